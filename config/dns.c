@@ -11,6 +11,7 @@
 #include "config/act.h"
 #include "config/print.h"
 #include "config/rules.h"
+#include "config/text.h"
 #include "config/value.h"
 
 enum {
@@ -129,8 +130,7 @@ static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], st
 	if (count == DNS_TARGETS_MAX)
 		return error_set(error, CODE_TOO_LARGE, "there are more than %d addresses",
 		                 DNS_TARGETS_MAX);
-	const size_t used = strlen(target);
-	(void)snprintf(target + used, CONFIG_HOST_BYTES - used, "%s%s", used > 0 ? "," : "", item);
+	text_append_item(target, CONFIG_HOST_BYTES, ",", item);
 	return CODE_OK;
 }
 

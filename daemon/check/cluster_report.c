@@ -9,6 +9,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "daemon/base/utc.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/cluster.h"
@@ -68,7 +69,6 @@ static void check_members_text(const cJSON *found, const cJSON *finding, char *o
 {
 	const int all = cJSON_GetArraySize(json_get(found, "members"));
 	const cJSON *names = json_get(finding, "members"), *name;
-	size_t used = 0;
 
 	out[0] = '\0';
 	if (all > 1 && cJSON_GetArraySize(names) == all) {
@@ -77,9 +77,7 @@ static void check_members_text(const cJSON *found, const cJSON *finding, char *o
 	}
 	cJSON_ArrayForEach(name, names)
 	{
-		if (used < size)
-			used += (size_t)snprintf(out + used, size - used, "%s%s",
-			                         used > 0 ? ", " : "", cJSON_GetStringValue(name));
+		text_append_item(out, size, ", ", cJSON_GetStringValue(name));
 	}
 }
 
@@ -141,15 +139,13 @@ static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
 {
 	const cJSON *layer;
-	size_t used = 0;
 
 	(void)found;
 	out[0] = '\0';
 	cJSON_ArrayForEach(layer, json_get(json_get(member, "document"), "layers"))
 	{
-		if (cJSON_IsString(layer) && used < VIEW_CELL_BYTES)
-			used += (size_t)snprintf(out + used, VIEW_CELL_BYTES - used, "%s%s",
-			                         used > 0 ? " " : "", cJSON_GetStringValue(layer));
+		if (cJSON_IsString(layer))
+			text_append_item(out, VIEW_CELL_BYTES, " ", cJSON_GetStringValue(layer));
 	}
 }
 
@@ -369,16 +365,14 @@ static void add_differences(const struct options *options, cJSON *found, struct 
 	char names[MEMBERS_MAX * NAME_BYTES] = "";
 	const struct gather_question question = {"check", "config", names, limit};
 	cJSON *configs = NULL, *member;
-	size_t used = 0;
 
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		if (check_config_differs(found, member) && used < sizeof names)
-			used +=
-			    (size_t)snprintf(names + used, sizeof names - used, "%s%s",
-			                     used > 0 ? "," : "", json_string(member, "name", "?"));
+		if (check_config_differs(found, member))
+			text_append_item(names, sizeof names, ",",
+			                 json_string(member, "name", "?"));
 	}
-	if (used == 0 || gather(options, &question, &configs) != EXIT_DONE)
+	if (names[0] == '\0' || gather(options, &question, &configs) != EXIT_DONE)
 		return;
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{

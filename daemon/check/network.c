@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/network.h"
@@ -257,16 +258,14 @@ static void list_interfaces(char out[LIST_BYTES])
 	uv_interface_address_t *all = NULL;
 	const char *last = "";
 	int count = 0;
-	size_t used = 0;
 	out[0] = '\0';
 	if (uv_interface_addresses(&all, &count) != 0)
 		return;
 	for (int i = 0; i < count; i++) {
 		const bool counts = all[i].address.address4.sin_family == AF_INET &&
 		                    !all[i].is_internal && strcmp(all[i].name, last) != 0;
-		if (counts && used < LIST_BYTES)
-			used += (size_t)snprintf(out + used, LIST_BYTES - used, "%s%s",
-			                         used > 0 ? ", " : "", all[i].name);
+		if (counts)
+			text_append_item(out, LIST_BYTES, ", ", all[i].name);
 		last = counts ? all[i].name : last;
 	}
 	uv_free_interface_addresses(all, count);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
@@ -53,17 +54,14 @@ static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *,
 {
 	const cJSON *member;
 	unsigned count = 0;
-	size_t used = 0;
 
 	out[0] = '\0';
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		if (view_is_passive(member) || !belongs(member, disarmed))
 			continue;
-		if (used < size)
-			used +=
-			    (size_t)snprintf(out + used, size - used, "%s%s", count > 0 ? ", " : "",
-			                     json_string(member, "name", "?"));
+		text_append(out, size, "%s%s", count > 0 ? ", " : "",
+		            json_string(member, "name", "?"));
 		count++;
 	}
 	return count;

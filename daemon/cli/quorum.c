@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
@@ -51,7 +52,7 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 	cJSON *forecast = ask(survey, &request);
 	bool survives =
 	    json_double(forecast, "voters_heard") >= json_double(forecast, "votes_needed");
-	size_t used = (size_t)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
+	(void)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
 	const cJSON *role;
 
 	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
@@ -66,13 +67,11 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 			continue;
 		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
 			survives = false;
-		if (used < TEXT_BYTES)
-			used += (size_t)snprintf(
-			    out + used, TEXT_BYTES - used, "%s%s: %s%s", used > 0 ? ", " : "",
-			    json_string(role, "name", "?"), next != NULL ? next : nowhere,
-			    waits ? " after a wait" : "");
+		text_append(out, TEXT_BYTES, "%s%s: %s%s", out[0] != '\0' ? ", " : "",
+		            json_string(role, "name", "?"), next != NULL ? next : nowhere,
+		            waits ? " after a wait" : "");
 	}
-	if (used == 0)
+	if (out[0] == '\0')
 		(void)snprintf(out, TEXT_BYTES, "nothing changes");
 	cJSON_Delete(forecast);
 	return survives;
@@ -102,7 +101,6 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	char fatal[TEXT_BYTES] = "", names[2 * NAME_BYTES], text[TEXT_BYTES];
 	const cJSON *one, *two;
 	int pairs = 0, outages = 0;
-	size_t used = 0;
 
 	cJSON_ArrayForEach(one, members)
 	{
@@ -116,15 +114,13 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 			(void)snprintf(names, sizeof names, "%s,%s", first, second);
 			if (tell_failure(survey, names, text))
 				continue;
-			if (++outages <= PAIRS_SHOWN && used < sizeof fatal)
-				used += (size_t)snprintf(fatal + used, sizeof fatal - used,
-				                         "%s%s and %s", used > 0 ? ", " : "", first,
-				                         second);
+			if (++outages <= PAIRS_SHOWN)
+				text_append(fatal, sizeof fatal, "%s%s and %s",
+				            fatal[0] != '\0' ? ", " : "", first, second);
 		}
 	}
-	if (outages > PAIRS_SHOWN && used < sizeof fatal)
-		(void)snprintf(fatal + used, sizeof fatal - used, ", and %d more",
-		               outages - PAIRS_SHOWN);
+	if (outages > PAIRS_SHOWN)
+		text_append(fatal, sizeof fatal, ", and %d more", outages - PAIRS_SHOWN);
 	if (survey->code != CODE_OK || pairs == 0)
 		return;
 	(void)snprintf(text, sizeof text, "any two failures at once: %s%.900s",

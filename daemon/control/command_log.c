@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/base/control_request.h"
 #include "daemon/base/json.h"
 #include "daemon/control/dispatch.h"
@@ -18,12 +19,12 @@ static void describe(const struct control_request *request, char *text, size_t s
 	const char *const words[] = {request->role, request->node, request->members,
 	                             request->reloads ? "--reload" : "",
 	                             request->others_are_off ? "--others-are-off" : ""};
-	size_t used = (size_t)snprintf(text, size, "%s", request->verb);
+	(void)snprintf(text, size, "%s", request->verb);
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-		if (words[i][0] != '\0' && used < size)
-			used += (size_t)snprintf(text + used, size - used, " %s", words[i]);
-	if (request->note[0] != '\0' && used < size)
-		(void)snprintf(text + used, size - used, ": %s", request->note);
+		if (words[i][0] != '\0')
+			text_append(text, size, " %s", words[i]);
+	if (request->note[0] != '\0')
+		text_append(text, size, ": %s", request->note);
 }
 
 /* The slot of this client, which has one command at a time; of NULL, a free slot. */

@@ -16,6 +16,7 @@
 #include "config/act.h"
 #include "config/option.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/timer.h"
@@ -486,9 +487,8 @@ static const char *describe_end(const struct agent *agent, const struct program_
 
 static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES])
 {
-	size_t used = strlen(text);
 	if (agent->last_line[0] != '\0')
-		snprintf(text + used, AGENT_TEXT_BYTES - used, ": %s", agent->last_line);
+		text_append(text, AGENT_TEXT_BYTES, ": %s", agent->last_line);
 }
 
 static void finish_off(struct agent *agent)

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "config/fences.h"
+#include "config/text.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 
@@ -120,9 +121,8 @@ static void on_said(void *context, const char *line, uint64_t left_out)
 
 static void add_text(struct run *run, const char *text)
 {
-	size_t used = strlen(run->text);
-	snprintf(run->text + used, sizeof run->text - used, "%s%s %s", used == 0 ? "" : "; ",
-	         run->agents[run->turn].agent, text);
+	text_append(run->text, sizeof run->text, "%s%s %s", run->text[0] == '\0' ? "" : "; ",
+	            run->agents[run->turn].agent, text);
 }
 
 static void on_ended(void *context, const struct agent_result *result);

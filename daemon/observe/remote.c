@@ -14,6 +14,7 @@
 
 #include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
+#include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
 
 /*
@@ -429,9 +430,7 @@ static void tick(void *context)
 		} else if (fetch->is_asking &&
 		           instant_since(now, fetch->moved_at).ns >= fetch->patience.ns) {
 			fetch->turn++;
-			fetch->patience = span_times(fetch->patience, 2);
-			if (fetch->patience.ns > span_ms(PATIENCE_MAX_MS).ns)
-				fetch->patience = span_ms(PATIENCE_MAX_MS);
+			fetch->patience = backoff(fetch->patience, span_ms(PATIENCE_MAX_MS), 1);
 			ask(fetches, fetch);
 		}
 	}

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/process.h"
@@ -18,8 +19,7 @@
 
 void harden_lack(char *lacking, size_t size, const char *what)
 {
-	size_t used = strlen(lacking);
-	(void)snprintf(lacking + used, size - used, "%s%s", used == 0 ? "" : "; ", what);
+	text_append_item(lacking, size, "; ", what);
 }
 
 void harden(char *lacking, size_t size)

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/base/backoff.h"
+
 static const int64_t SECOND_NS = 1000000000LL;
 static const struct span PAUSE_FIRST = {1000000000LL};
 static const struct span PAUSE_LIMIT = {60 * 1000000000LL};
@@ -99,9 +101,7 @@ bool repairs_tell(struct repairs *repairs, struct instant now)
 {
 	const bool is_first = repairs->pause.ns == 0;
 	repairs->told = repairs->total;
-	repairs->pause = is_first ? PAUSE_FIRST : span_times(repairs->pause, 2);
-	if (repairs->pause.ns > PAUSE_LIMIT.ns)
-		repairs->pause = PAUSE_LIMIT;
+	repairs->pause = is_first ? PAUSE_FIRST : backoff(repairs->pause, PAUSE_LIMIT, 1);
 	repairs->tell_at = instant_plus(now, repairs->pause);
 	return is_first;
 }
@@ -140,9 +140,7 @@ bool address_conflict_hear(struct address_conflict *conflict, const uint8_t stat
 	memcpy(conflict->station, station, STATION_BYTES);
 	if (instant_before(now, conflict->answer_at))
 		return false;
-	conflict->pause = is_new ? PAUSE_FIRST : span_times(conflict->pause, 2);
-	if (conflict->pause.ns > PAUSE_LIMIT.ns)
-		conflict->pause = PAUSE_LIMIT;
+	conflict->pause = is_new ? PAUSE_FIRST : backoff(conflict->pause, PAUSE_LIMIT, 1);
 	conflict->answer_at = instant_plus(now, conflict->pause);
 	return true;
 }

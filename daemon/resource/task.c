@@ -11,10 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/resource/tracking.h"
 #include "daemon/run/account.h"
 #include "daemon/run/output_lines.h"
+#include "proto/base/backoff.h"
 
 /*
  * The words that the configuration gives come first: what they set is not set again.
@@ -180,8 +182,7 @@ static void look(void *context)
 	is_gone = is_gone && platform_child_kill(task->child);
 	if (!is_gone || !task->has_ended) {
 		timer_set(task->alarm, task->look_again);
-		if (task->look_again.ns < LOOK_AGAIN_LAST.ns)
-			task->look_again = span_times(task->look_again, 2);
+		task->look_again = backoff(task->look_again, LOOK_AGAIN_LAST, 1);
 		return;
 	}
 	task->ending = ENDING_NOT;
@@ -218,10 +219,8 @@ static void on_output(void *context, const char *bytes, size_t length)
 static void quote_last_line(struct task *task)
 {
 	const char *line = task->lines.last + strspn(task->lines.last, " \t");
-	size_t used = strlen(task->problem);
-	if (used > 0 && *line != '\0')
-		snprintf(task->problem + used, sizeof task->problem - used, ": %.*s", QUOTED_BYTES,
-		         line);
+	if (task->problem[0] != '\0' && *line != '\0')
+		text_append(task->problem, sizeof task->problem, ": %.*s", QUOTED_BYTES, line);
 }
 
 static void describe_status(struct task *task, int status)

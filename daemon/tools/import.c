@@ -11,6 +11,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "config/value.h"
 #include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
@@ -61,9 +62,7 @@ static void directory_of(const char *path, char out[FILE_PATH_BYTES])
 
 static void add_name(struct included *out, const char *path)
 {
-	const size_t used = strlen(out->files);
-	(void)snprintf(out->files + used, sizeof out->files - used, "%s%s", used > 0 ? ", " : "",
-	               path);
+	text_append_item(out->files, sizeof out->files, ", ", path);
 }
 
 /* All files of the directory that fit, in the order of their names. */

@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
+
 enum { SECOND_MS = 1000, TEN_MINUTES_MS = 600 * 1000, MINUTE_MS = 60 * 1000, DAY_MIN = 24 * 60 };
 
 void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES])
@@ -30,13 +32,11 @@ void view_flags(const cJSON *member, char *out, unsigned size)
 {
 	static const char *const flags[] = {"paused",  "relearning",    "abstaining",
 	                                    "leaving", "voters_differ", "config_differs"};
-	size_t used = 0;
 
 	out[0] = '\0';
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-		if (json_is(member, flags[i]) && used < size)
-			used += (size_t)snprintf(out + used, size - used, "%s%s",
-			                         used > 0 ? " " : "", flags[i]);
+		if (json_is(member, flags[i]))
+			text_append_item(out, size, " ", flags[i]);
 	}
 }
 

@@ -19,6 +19,7 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
@@ -79,13 +80,12 @@ static enum exit_code list_unknown(const struct options *options, char out[NAMES
 	cJSON *status = NULL;
 	const cJSON *member;
 	const enum exit_code result = client_status(options, &status);
-	size_t used = (size_t)snprintf(out, NAMES_BYTES, "%s", json_string(status, "self", ""));
+	(void)snprintf(out, NAMES_BYTES, "%s", json_string(status, "self", ""));
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		const bool is_same = turns_is_up(member) && !json_is(member, "config_differs");
-		if (!is_same && !view_is_passive(member) && used < NAMES_BYTES)
-			used += (size_t)snprintf(out + used, NAMES_BYTES - used, ",%s",
-			                         json_string(member, "name", "?"));
+		if (!is_same && !view_is_passive(member))
+			text_append(out, NAMES_BYTES, ",%s", json_string(member, "name", "?"));
 	}
 	cJSON_Delete(status);
 	return result;

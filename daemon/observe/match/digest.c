@@ -337,11 +337,9 @@ static const struct span TIME_LIMIT = {20 * 1000000000LL};
 static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct match_run *run = context;
-	const size_t used = strlen(run->said);
 	(void)crypto_generichash_update(&run->hash, (const uint8_t *)bytes, length);
 	if (run->is_own)
-		(void)snprintf(run->said + used, sizeof run->said - used, "%.*s", (int)length,
-		               bytes);
+		text_append(run->said, sizeof run->said, "%.*s", (int)length, bytes);
 }
 
 static void describe(const struct match_run *run, const struct program_end *end,

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/match.h"
+#include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
@@ -261,13 +262,12 @@ static const char *list(const struct matcher *matcher, uint8_t match, uint16_t n
                         size_t size)
 {
 	const struct setup_role *role = role_of(matcher, match);
-	size_t used = 0;
 
 	out[0] = '\0';
-	for (uint8_t i = 0; i < role->node_count && used < size; i++)
+	for (uint8_t i = 0; i < role->node_count; i++)
 		if ((nodes >> i & 1) != 0)
-			used += (size_t)snprintf(
-			    out + used, size - used, "%s%s", used == 0 ? "" : ", ",
+			text_append_item(
+			    out, size, ", ",
 			    matcher->settings.config->setup.members[role->nodes[i]].name);
 	return out;
 }

@@ -13,6 +13,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
+#include "proto/base/backoff.h"
 
 enum {
 	WHY_BYTES = 200,
@@ -105,9 +106,7 @@ static void try_later(struct notifier *notifier)
 		          notifier->why);
 	}
 	timer_set(notifier->retry, notifier->delay);
-	notifier->delay = span_times(notifier->delay, 2);
-	if (notifier->delay.ns > RETRY_MAX.ns)
-		notifier->delay = RETRY_MAX;
+	notifier->delay = backoff(notifier->delay, RETRY_MAX, 1);
 }
 
 static void succeed(struct notifier *notifier)

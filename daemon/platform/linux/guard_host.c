@@ -24,6 +24,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "config/text.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/guard_channel.h"
@@ -106,10 +107,9 @@ static bool manager_is_there(const struct manager *manager)
 static void add_time(char *text, size_t size)
 {
 	struct timespec now;
-	size_t length = strlen(text);
 	(void)clock_gettime(CLOCK_MONOTONIC, &now); /* the clock that sd_notify(3) names */
-	(void)snprintf(text + length, size - length, "\nMONOTONIC_USEC=%" PRId64,
-	               (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000);
+	text_append(text, size, "\nMONOTONIC_USEC=%" PRId64,
+	            (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000);
 }
 
 static bool deliver(const struct manager *manager, enum manager_word word)

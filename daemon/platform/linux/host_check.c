@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/sockets.h"
 #include "daemon/platform/platform.h"
@@ -58,18 +59,16 @@ enum code platform_check_right(int64_t pid, enum right right, struct error *erro
 	                                          .pid = (int)pid};
 	struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
 	char list[LIST_BYTES] = "";
-	size_t used = 0;
 	memset(data, 0, sizeof data);
 	if (syscall(SYS_capget, &header, data) != 0)
 		return error_set(error, CODE_SYSTEM, "process %d: %s", (int)pid, strerror(errno));
 	for (const struct capability *one = needed[right]; one->name != NULL; one++)
 		if ((data[one->number / 32].permitted & 1U << one->number % 32) == 0)
-			used += (size_t)snprintf(list + used, sizeof list - used, "%s%s",
-			                         used == 0 ? "" : ", ", one->name);
-	if (used == 0 && right == RIGHT_USERS && has_fixed_groups(pid))
+			text_append_item(list, sizeof list, ", ", one->name);
+	if (list[0] == '\0' && right == RIGHT_USERS && has_fixed_groups(pid))
 		return error_set(error, CODE_DENIED,
 		                 "the user namespace of the daemon has no other users");
-	if (used == 0)
+	if (list[0] == '\0')
 		return CODE_OK;
 	return error_set(error, CODE_DENIED, "%s missing (root and the systemd unit have them)",
 	                 list);

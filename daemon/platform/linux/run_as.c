@@ -23,6 +23,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include "config/text.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/linux/users.h"
@@ -362,9 +363,7 @@ static bool add_right(struct question *question, const char *line)
 		if (line[length] == '\0' || strcmp(line + length, "~") == 0)
 			(void)snprintf(rights, sizeof question->rights[i], "%s", line + length);
 		else if (strcmp(rights, "~") != 0)
-			(void)snprintf(rights + strlen(rights),
-			               sizeof question->rights[i] - strlen(rights), " %s",
-			               line + length);
+			text_append(rights, sizeof question->rights[i], " %s", line + length);
 		return true;
 	}
 	return false;

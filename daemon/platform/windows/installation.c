@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/host_log.h"
@@ -159,9 +160,7 @@ static DWORD enter(struct service *service, const wchar_t *line, const wchar_t *
 static void lack(struct installation *installation, const char *name)
 {
 	char *text = installation->lacking;
-	const size_t used = strlen(text);
-	(void)snprintf(text + used, sizeof installation->lacking - used, "%s%s",
-	               used > 0 ? ", " : "", name);
+	text_append_item(text, sizeof installation->lacking, ", ", name);
 }
 
 static void wish(struct installation *installation, SC_HANDLE service)

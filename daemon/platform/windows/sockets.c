@@ -17,6 +17,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/system.h"
@@ -327,8 +328,7 @@ static enum code make_rights(struct access *access, const char *group, struct er
 	(void)snprintf(list, sizeof list, "D:P(A;;FA;;;SY)(A;;FA;;;BA)(A;;FA;;;%s)",
 	               own != NULL ? own : "BA");
 	if (others != NULL)
-		(void)snprintf(list + strlen(list), sizeof list - strlen(list), "(A;;0x%x;;;%s)",
-		               (unsigned)CLIENT_RIGHTS, others);
+		text_append(list, sizeof list, "(A;;0x%x;;;%s)", (unsigned)CLIENT_RIGHTS, others);
 	if (!ConvertStringSecurityDescriptorToSecurityDescriptorA(list, SDDL_REVISION_1,
 	                                                          &access->rights, NULL))
 		code = system_failure(error, GetLastError(), "access rights %s", list);

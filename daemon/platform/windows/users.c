@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/system.h"
 
@@ -295,8 +296,7 @@ static const char *owner_for_new_files(void)
 
 static void allow(char list[LIST_BYTES], const char *inherit, const char *what, const char *whom)
 {
-	const size_t used = strlen(list);
-	(void)snprintf(list + used, LIST_BYTES - used, "(A;%s;%s;;;%s)", inherit, what, whom);
+	text_append(list, LIST_BYTES, "(A;%s;%s;;;%s)", inherit, what, whom);
 }
 
 static bool allow_self(char list[LIST_BYTES], const char *inherit)

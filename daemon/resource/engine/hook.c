@@ -22,6 +22,7 @@
 #include "daemon/resource/run_file.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
+#include "proto/base/backoff.h"
 
 /*
  * In the run directory a file for each role, with one line: a version, the epoch, and 0 or 1. In
@@ -295,9 +296,7 @@ static void after_stop_failed(struct hook *hook, const char *problem)
 {
 	char failure[DETAIL_BYTES], refusal[DETAIL_BYTES + 16];
 	(void)snprintf(failure, sizeof failure, "hook after-stop: %.140s", problem);
-	hook->rest = has_failed(hook) ? span_times(hook->rest, 2) : REST_FIRST;
-	if (hook->rest.ns > REST_LIMIT.ns)
-		hook->rest = REST_LIMIT;
+	hook->rest = has_failed(hook) ? backoff(hook->rest, REST_LIMIT, 1) : REST_FIRST;
 	hook->not_before = instant_plus(platform_now(), hook->rest);
 	if (strcmp(failure, hook->failure) != 0) {
 		log_write(hook->options.site->log, LEVEL_ERROR,

@@ -13,6 +13,7 @@
 #include "config/hook.h"
 #include "config/plain.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "config/type.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/resource/engine/hook.h"
@@ -598,9 +599,8 @@ void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool
 
 static void list_one(char *out, size_t size, const char *name, const char *detail)
 {
-	const size_t length = strlen(out);
-	(void)snprintf(out + length, size - length, "%s%s%s%s", length > 0 ? ", " : "", name,
-	               detail[0] != '\0' ? ": " : "", detail);
+	text_append(out, size, "%s%s%s%s", out[0] != '\0' ? ", " : "", name,
+	            detail[0] != '\0' ? ": " : "", detail);
 }
 
 void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)

@@ -8,6 +8,7 @@
 
 #include "config/print.h"
 #include "daemon/resource/tracking.h"
+#include "proto/base/backoff.h"
 
 /* Before `stop` is tried again; the pause doubles, so that a stop that fails does not eat the host,
  * and stays short enough for a person who mends the cause and waits. */
@@ -161,9 +162,7 @@ static void enter_resting(struct script *script, const char *why)
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
 	          why, pause);
-	script->rest = span_times(script->rest, 2);
-	if (script->rest.ns > REST_LIMIT.ns)
-		script->rest = REST_LIMIT;
+	script->rest = backoff(script->rest, REST_LIMIT, 1);
 	rest_for(script, rest);
 }
 

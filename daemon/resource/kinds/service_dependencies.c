@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/option.h"
+#include "config/text.h"
 #include "config/unit.h"
 #include "daemon/platform/service_check.h"
 
@@ -129,11 +130,10 @@ const struct managed_unit *managed_find(const struct managed *managed, const cha
 
 void managed_format(const struct managed *managed, char word[MANAGED_WORD_BYTES])
 {
-	size_t length = (size_t)snprintf(word, MANAGED_WORD_BYTES, "%s=", MANAGED_VARIABLE);
+	(void)snprintf(word, MANAGED_WORD_BYTES, "%s=", MANAGED_VARIABLE);
 	for (unsigned i = 0; i < managed->count; i++)
-		length += (size_t)snprintf(word + length, MANAGED_WORD_BYTES - length,
-		                           "%c%08" PRIx32, managed->units[i].is_foreign ? '-' : '+',
-		                           managed->units[i].digest);
+		text_append(word, MANAGED_WORD_BYTES, "%c%08" PRIx32,
+		            managed->units[i].is_foreign ? '-' : '+', managed->units[i].digest);
 }
 
 void managed_parse(struct managed *managed, const char *value)

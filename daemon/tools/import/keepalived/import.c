@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/address.h"
+#include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/parser.h"
 
@@ -212,16 +213,13 @@ static void remark_from(struct walk *walk, size_t first)
 {
 	char list[LIST_BYTES] = "";
 	const char *instead = table[first].instead;
-	size_t used = 0;
 	for (size_t row = first; row < ROWS; row++) {
 		const struct block *line = walk->found[row];
 		if (line == NULL || table[row].instead != instead)
 			continue;
-		if (used < sizeof list)
-			used += (size_t)snprintf(list + used, sizeof list - used, "%s%.60s%s%.60s",
-			                         used > 0 ? ", " : "", line->words,
-			                         instead != NULL && line->word_count > 1 ? " " : "",
-			                         instead != NULL ? block_word(line, 1) : "");
+		text_append(list, sizeof list, "%s%.60s%s%.60s", list[0] != '\0' ? ", " : "",
+		            line->words, instead != NULL && line->word_count > 1 ? " " : "",
+		            instead != NULL ? block_word(line, 1) : "");
 		walk->found[row] = NULL;
 	}
 	sheet_remark(walk->sheet, "%s: %s.", list,

@@ -621,11 +621,10 @@ static void write_role(struct import *import, struct wsfc_role *role)
 static void remark_staying(struct import *import, const struct wsfc_role *role)
 {
 	char list[LIST_BYTES] = "";
-	size_t used = 0;
-	for (unsigned i = 0; i < role->part_count && used < sizeof list; i++)
+	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].name == NULL)
-			used += (size_t)snprintf(list + used, sizeof list - used, "%s\"%.100s\"",
-			                         used > 0 ? ", " : "", role->parts[i].source->name);
+			text_append(list, sizeof list, "%s\"%.100s\"", list[0] != '\0' ? ", " : "",
+			            role->parts[i].source->name);
 	sheet_remark(&import->sheet, "Role \"%.100s\": stays in the Windows cluster, with %s.",
 	             role->group->name, list);
 }
