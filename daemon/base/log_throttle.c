@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <string.h>
 
-bool refrain_is_due(struct refrain *refrain, const char *text)
+bool log_throttle_is_due(struct log_throttle *throttle, const char *text)
 {
-	if (strncmp(refrain->text, text, sizeof refrain->text - 1) != 0) {
-		(void)snprintf(refrain->text, sizeof refrain->text, "%s", text);
-		refrain->times = 0;
+	if (strncmp(throttle->text, text, sizeof throttle->text - 1) != 0) {
+		(void)snprintf(throttle->text, sizeof throttle->text, "%s", text);
+		throttle->times = 0;
 	}
-	refrain->times++;
-	return (refrain->times & (refrain->times - 1)) == 0;
+	throttle->times++;
+	return (throttle->times & (throttle->times - 1)) == 0;
 }

@@ -6,13 +6,13 @@
 
 #include <stdbool.h>
 
-enum { REFRAIN_BYTES = 160 };
+enum { LOG_THROTTLE_BYTES = 160 };
 
 /* All zero: nothing was logged yet. */
-struct refrain {
-	char text[REFRAIN_BYTES]; /* as far as it fits */
-	unsigned times;           /* in a row */
+struct log_throttle {
+	char text[LOG_THROTTLE_BYTES]; /* as far as it fits */
+	unsigned times;                /* in a row */
 };
 
 /* Counts it. True: it is another than the last, or that for the 2nd, 4th, 8th ... time. */
-bool refrain_is_due(struct refrain *refrain, const char *text);
+bool log_throttle_is_due(struct log_throttle *throttle, const char *text);

@@ -60,7 +60,7 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 	char text[ADDRESS_TEXT_BYTES];
 
 	if (to->family != from->family ||
-	    network_way(paths->network, from, to, &index, NULL) != CODE_OK ||
+	    network_route(paths->network, from, to, &index, NULL) != CODE_OK ||
 	    index == paths->index[path])
 		return false;
 	if (!network_link_of(paths->network, index, &link))
@@ -89,7 +89,8 @@ void check_paths(struct check *check)
 	struct paths paths = {.check = check,
 	                      .self = &check->config->members[check->config->setup.self]};
 
-	if (paths.self->address_count < 2 || network_open_deaf(&paths.network, NULL) != CODE_OK)
+	if (paths.self->address_count < 2 ||
+	    network_open_unsubscribed(&paths.network, NULL) != CODE_OK)
 		return;
 	look(&paths);
 	for (uint8_t i = 0; i < paths.self->address_count; i++) {
@@ -222,9 +223,9 @@ static void check_apart(struct check *check, struct network *network,
 	const uint8_t *mac = resource->station;
 	struct error error;
 
-	if (!network_is_apart(&address))
+	if (!network_has_subinterface(&address))
 		return;
-	if (network_can_set_apart(network, &address, &error) != CODE_OK) {
+	if (network_can_make_subinterface(network, &address, &error) != CODE_OK) {
 		check_lack(check, resource->name, &error);
 		return;
 	}

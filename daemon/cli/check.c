@@ -348,7 +348,7 @@ static void become_daemon(struct check *check)
 	if (sandbox_is_here() && check->guard == 0)
 		check_fine("user",
 		           "everything is checked as the user and in the sandbox of the unit");
-	const enum code code = platform_stand_in(check->guard > 0 ? check->guard : 0, &text);
+	const enum code code = platform_become_daemon(check->guard > 0 ? check->guard : 0, &text);
 	const bool is_outside = check->guard == 0 && check->unit.code == CODE_UNSUPPORTED;
 	if (text.text[0] != '\0' && (code != CODE_OK || is_outside))
 		check_warn(check, "user", text.text);

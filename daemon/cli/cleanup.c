@@ -124,7 +124,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 	}
 	if (validation_is_needed(cleanup->options->run_dir))
 		read_config(cleanup);
-	enum code code = network_open_deaf(&network, error);
+	enum code code = network_open_unsubscribed(&network, error);
 	/* Processes are given the time that a release of the role has for its stop commands. */
 	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
 		cleanup->done++;

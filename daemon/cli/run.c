@@ -62,7 +62,7 @@ static char *const *make_words(const struct options *options, const char *name, 
 static enum exit_code fail(const struct error *error)
 {
 	(void)fprintf(stderr, "failoverd: run: %s\n", error->text);
-	host_log_tell(EVENT_ID_REFUSED, LEVEL_ERROR, error->text);
+	host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR, error->text);
 	return EXIT_REFUSED;
 }
 
@@ -213,9 +213,9 @@ static enum exit_code run(const struct options *options)
 	if (result != EXIT_DONE) {
 		if (result == EXIT_CONFIG) {
 			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);
-			host_log_tell(EVENT_ID_REFUSED, LEVEL_ERROR,
-			              "configuration or key refused; nothing was started: "
-			              "`failoverd check` says why");
+			host_log_write(EVENT_ID_REFUSED, LEVEL_ERROR,
+			               "configuration or key refused; nothing was started: "
+			               "`failoverd check` says why");
 		}
 		/* Also after a guard became this program, which cannot go back. */
 		if (!is_worker && guard_release(options->run_dir))

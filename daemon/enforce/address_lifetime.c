@@ -243,7 +243,7 @@ static enum code start(struct address_lifetime *lifetime, struct error *error)
 {
 	const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,
 	                                     .stack_size = STACK_BYTES};
-	enum code code = network_open_deaf(&lifetime->network, error);
+	enum code code = network_open_unsubscribed(&lifetime->network, error);
 	if (code != CODE_OK)
 		return code;
 	if (uv_thread_create_ex(&lifetime->thread, &options, work, lifetime) == 0)

@@ -80,7 +80,7 @@ static struct span reboot_reason_limit(void)
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error)
 {
 	struct error unwritten;
-	enum code written = platform_last_words(path, why, span_ms(DISK_MS), &unwritten);
+	enum code written = platform_write_before_reboot(path, why, span_ms(DISK_MS), &unwritten);
 	enum code code = platform_reboot_now(error);
 
 	if (code != CODE_OK && written != CODE_OK)

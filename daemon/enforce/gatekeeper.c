@@ -466,7 +466,7 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings
 		remove_gates(keeper, NULL);
 		return CODE_OK;
 	}
-	enum code code = network_open_deaf(&keeper->network, error);
+	enum code code = network_open_unsubscribed(&keeper->network, error);
 	if (code != CODE_OK)
 		return code;
 	(void)uv_timer_init(settings->loop, &keeper->look); /* cannot fail */

@@ -276,7 +276,7 @@ static void notify_manager(struct guard *guard, struct instant now)
 	}
 	if (!instant_reached(now, guard->manager_at))
 		return;
-	guard_host_tell_manager(guard->host, MANAGER_ALIVE);
+	guard_host_notify_manager(guard->host, MANAGER_ALIVE);
 	guard->manager_at = instant_plus(now, interval);
 }
 
@@ -284,7 +284,7 @@ static void worker_is_ready(struct guard *guard)
 {
 	guard->is_ready = true;
 	if (!guard->manager_knows)
-		guard_host_tell_manager(guard->host, MANAGER_READY);
+		guard_host_notify_manager(guard->host, MANAGER_READY);
 	guard->has_worked = guard->manager_knows = true;
 }
 
@@ -293,7 +293,7 @@ static void worker_is_replaced(struct guard *guard)
 {
 	guard->is_replacing = true;
 	guard->manager_knows = false;
-	guard_host_tell_manager(guard->host, MANAGER_RELOADING);
+	guard_host_notify_manager(guard->host, MANAGER_RELOADING);
 }
 
 /* Runs the installed `failoverd reload`, which checks the file and logs its changes or its
@@ -320,7 +320,7 @@ static void asked_to_end(struct guard *guard)
 	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
 	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
-	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
+	guard_host_notify_manager(guard->host, MANAGER_STOPPING);
 	if (guard->is_hurried && guard->task == WORKER_CLEANS_UP)
 		guard_host_kill_worker(guard->host);
 	else if (!is_leaving)
@@ -392,7 +392,7 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	if (code == CODE_OK)
 		code = reboot_reason_path(guard->last_resort.path, settings->state_dir, error);
 	if (code == CODE_OK)
-		code = network_open_deaf(&guard->network, error);
+		code = network_open_unsubscribed(&guard->network, error);
 	if (code == CODE_OK)
 		code = guard_host_open(&guard->host, lacking, sizeof lacking, error);
 	if (code != CODE_OK)
@@ -503,7 +503,7 @@ bool guard_release(const char *run_dir)
 	const bool is_alone = (ledger_is_used(memory) || guard_host_worker_lives(&recorded)) &&
 	                      file_path(path, run_dir, "lock", &error) == CODE_OK &&
 	                      platform_lock(path, &error) == CODE_OK;
-	const bool can_enforce = is_alone && network_open_deaf(&network, &error) == CODE_OK;
+	const bool can_enforce = is_alone && network_open_unsubscribed(&network, &error) == CODE_OK;
 	if (can_enforce) {
 		const struct worker_id worker = validate_worker(run_dir, memory);
 		shut_worker_down(memory, network, &filter, &worker);

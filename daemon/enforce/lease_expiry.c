@@ -30,9 +30,9 @@ void guard_log(enum note_level level, const char *format, ...)
 	used += length < 0 ? 0 : (size_t)length;
 	used = used < LINE_BYTES ? used : LINE_BYTES - 1;
 	plain_make(line + head);
-	host_log_tell(EVENT_ID_GUARD, level, line + head);
+	host_log_write(EVENT_ID_GUARD, level, line + head);
 	line[used++] = '\n';
-	guard_host_say(line, used);
+	guard_host_write(line, used);
 }
 
 enum {

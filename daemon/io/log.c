@@ -262,7 +262,7 @@ static void put(struct log *log, const char *resource, enum event_id id, enum no
 		memcpy(line.text + sizeof line.text - 4, "...", 4);
 	/* Text of others (of a script, say) must not make two lines out of one. */
 	plain_make(line.text + head);
-	host_log_tell(id, level, line.text + head);
+	host_log_write(id, level, line.text + head);
 	(void)snprintf(line.resource, sizeof line.resource, "%s", resource);
 	uv_mutex_lock(&log->mutex);
 	if (strlen(line.resource) + strlen(line.text) + 2 > QUEUE_BYTES - log->length) {

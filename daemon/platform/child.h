@@ -34,8 +34,9 @@ extern const bool CHILD_IS_SLOW;
 struct child_id {
 	int64_t pid;
 	uint64_t started; /* distinguishes it from a later process with the same pid */
-	char group
-	    [CHILD_GROUP_BYTES]; /* the system's name for all its descendants; "": none, so those that detach are not found */
+	/* The system's name for all its descendants; "": none, so those that detach are not
+	 * found. */
+	char group[CHILD_GROUP_BYTES];
 };
 
 /*
@@ -78,7 +79,7 @@ struct child_options {
 	const char *output_path; /* NULL: output is lost with this daemon */
 	const char *input;       /* what it reads from standard input; NULL: nothing */
 	size_t input_length;     /* at most CHILD_INPUT_BYTES */
-	bool listens; /* there is no `input`; what platform_child_say gives takes its place, and
+	bool listens; /* there is no `input`; what platform_child_write gives takes its place, and
 	               * ends when this process does */
 	struct child_limits limits; /* as far as platform_child_can_limit */
 	bool keeps_rights;          /* of the daemon; only for COMMAND_SELF without a `user` */
@@ -154,13 +155,13 @@ void platform_child_go(struct child *child);
 /* Sends input to a child that listens; never blocks. False: the input does not fit beside what is
  * unread (at least CHILD_SAY_BYTES do), or there is no reader. The child may then have received a
  * part, and must be ended. */
-bool platform_child_say(struct child *child, const void *bytes, size_t length);
+bool platform_child_write(struct child *child, const void *bytes, size_t length);
 
 /* Whether it is the child, or a process that it started as far as that can be found. */
 bool platform_child_has(const struct child *child, int64_t pid);
 /* Asks the child and what it started to end, in the way that has this name in the configuration
  * (`stop_signal`, see value_signal); "": as is usual. */
-void platform_child_ask(struct child *child, const char *way);
+void platform_child_terminate(struct child *child, const char *way);
 /* Sends the child alone the signal of that name (value_signal). False: it has ended, or this system
  * has no such signal. */
 bool platform_child_signal(struct child *child, const char *signal);

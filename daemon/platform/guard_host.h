@@ -81,12 +81,12 @@ enum manager_word {
 };
 
 /* Notifies the service manager, if there is one. */
-void guard_host_tell_manager(struct guard_host *host, enum manager_word word);
+void guard_host_notify_manager(struct guard_host *host, enum manager_word word);
 /* How often the manager wants to hear that the guard is alive; 0: it does not. */
 struct span guard_host_manager_interval(const struct guard_host *host);
 
 /* To standard error; dropped rather than waited for. */
-void guard_host_say(const char *text, size_t length);
+void guard_host_write(const char *text, size_t length);
 
 /* Kills the child and what can be found of it without scanning the host. True: nothing is left. */
 bool guard_host_strike(const struct child_id *id);

@@ -34,9 +34,9 @@ struct network; /* a connection to this host's network configuration */
 
 /* Needs no privilege: what does fails later, by itself, with CODE_DENIED. */
 enum code network_open(struct network **network, struct error *error);
-/* The same without news, for who never hears them: network_listen and network_news_read do not know
+/* The same without notifications: network_listen and network_news_read cannot be used with
  * it. */
-enum code network_open_deaf(struct network **network, struct error *error);
+enum code network_open_unsubscribed(struct network **network, struct error *error);
 void network_close(struct network *network); /* accepts NULL */
 
 struct guard_channel;
@@ -85,8 +85,8 @@ enum code network_remove(struct network *network, const struct network_address *
 enum code network_present(struct network *network, const struct network_address *address,
                           bool *present, struct error *error);
 /* Whether it is on its own interface, as network_add would have it there. */
-enum code network_stands(struct network *network, const struct network_address *address,
-                         bool *stands, struct error *error);
+enum code network_is_in_place(struct network *network, const struct network_address *address,
+                              bool *stands, struct error *error);
 
 /* Where an address was found on this host. */
 struct network_place {
@@ -101,7 +101,7 @@ enum code network_find(struct network *network, const struct address *address,
                        struct network_place *place, struct error *error);
 
 /* Whether an address has an interface of its own. */
-bool network_is_apart(const struct network_address *address);
+bool network_has_subinterface(const struct network_address *address);
 /* Deletes that interface after network_remove. Blocks for tens of milliseconds: not for the event
  * loop. CODE_OK if the interface does not exist. */
 enum code network_clear(struct network *network, const struct network_address *address,
@@ -109,8 +109,8 @@ enum code network_clear(struct network *network, const struct network_address *a
 
 /* A question of `check`: could this host make one for it? Changes nothing. CODE_OK where it cannot
  * be known. Else a sentence on what is missing. Waits as network_add. */
-enum code network_can_set_apart(struct network *network, const struct network_address *address,
-                                struct error *error);
+enum code network_can_make_subinterface(struct network *network,
+                                        const struct network_address *address, struct error *error);
 
 enum { NETWORK_WHY_BYTES = 96 };
 
@@ -148,10 +148,10 @@ enum link_state network_link(struct network *network, const char *interface,
                              struct network_link *link);
 /* The same by its index; false: there is none. */
 bool network_link_of(struct network *network, unsigned index, struct network_link *link);
-/* The interface by which leaves what is sent from an address of this host to another host.
- * CODE_NOT_FOUND: there is no way. Waits as network_add. */
-enum code network_way(struct network *network, const struct address *from, const struct address *to,
-                      unsigned *index, struct error *error);
+/* The outgoing interface from an address of this host to another host.
+ * CODE_NOT_FOUND: no route. Waits as network_add. */
+enum code network_route(struct network *network, const struct address *from,
+                        const struct address *to, unsigned *index, struct error *error);
 /* Only the index, without waiting; 0: absent. */
 unsigned network_index(struct network *network, const char *interface);
 
@@ -203,21 +203,21 @@ void network_news_read(struct network *network,
                        void *context);
 
 /* Announces the address on the link in every form that neighbours need, and probes for conflicts;
- * network_rivals_open reports the answers. CODE_OK: the system accepted every frame, or the link
+ * network_conflicts_open reports the answers. CODE_OK: the system accepted every frame, or the link
  * needs none. Count other results as losses, but never stop for them: the next announcement makes
  * up. */
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error);
 
 /* Only asks which station has the address, like any host with a packet for it. That claims nothing,
- * and disturbs no host that is adding the address. network_rivals_open reports the answers.
+ * and disturbs no host that is adding the address. network_conflicts_open reports the answers.
  * CODE_OK: it was sent. */
 enum code network_inquire(struct network *network, const struct network_address *address);
 
-struct network_rivals;
+struct network_conflicts;
 
 struct rival_hooks {
-	void *context; /* borrowed until network_rivals_close */
+	void *context; /* borrowed until network_conflicts_close */
 	/* False: what has arrived is dropped unseen, which is far cheaper. */
 	bool (*cares)(const void *context);
 	void (*heard)(void *context, const uint8_t station[6]);
@@ -227,9 +227,9 @@ struct rival_hooks {
  * Calls `heard` from the loop when another station claims the address; echoes of this one, and
  * answers by another interface of this host, do not count. It follows the address to another
  * interface. All of one `network` use the same loop. `network` and `address` are borrowed until
- * network_rivals_close. CODE_UNSUPPORTED: conflicts cannot be detected on this link.
+ * network_conflicts_close. CODE_UNSUPPORTED: conflicts cannot be detected on this link.
  */
-enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
-                              uv_loop_t *loop, const struct network_address *address,
-                              const struct rival_hooks *hooks, struct error *error);
-void network_rivals_close(struct network_rivals *rivals); /* accepts NULL */
+enum code network_conflicts_open(struct network_conflicts **rivals, struct network *network,
+                                 uv_loop_t *loop, const struct network_address *address,
+                                 const struct rival_hooks *hooks, struct error *error);
+void network_conflicts_close(struct network_conflicts *rivals); /* accepts NULL */

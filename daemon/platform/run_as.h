@@ -18,7 +18,7 @@
  * empty if nothing had to change. CODE_UNSUPPORTED, CODE_SYSTEM: it continues as it is, and `text`
  * says why.
  */
-enum code platform_stand_in(int64_t guard, struct error *text);
+enum code platform_become_daemon(int64_t guard, struct error *text);
 
 /* Calls `ask` as the user; NULL: as this process. It may run in another process, of which only its
  * changes to the `size` bytes at `data` remain. False: this process cannot become that user, and
@@ -67,8 +67,8 @@ struct sandbox_call {
 	const char *state, *run;
 	const char *file; /* passed on even if the unit cannot read it; NULL: none */
 	bool is_quiet;    /* its output is not printed */
-	/* It begins as the administrator, so that platform_stand_in can give it the user and the
-	 * mounts of the running daemon. The unit supplies the rest, such as its system call
+	/* It begins as the administrator, so that platform_become_daemon can give it the user and
+	 * the mounts of the running daemon. The unit supplies the rest, such as its system call
 	 * filter. */
 	bool stands_in;
 };

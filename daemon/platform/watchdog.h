@@ -60,8 +60,8 @@ void platform_watchdog_abandon(struct watchdog_device *device);
  * and syncs it. A process of its own does that, for a disk may hang: after `limit` it is not waited
  * for any more. CODE_TIMEOUT: not known to be written. CODE_DENIED, CODE_SYSTEM.
  */
-enum code platform_last_words(const char *path, const char *text, struct span limit,
-                              struct error *error);
+enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
+                                       struct error *error);
 
 enum { PLATFORM_REBOOT_MS = 1000 };
 

@@ -117,7 +117,7 @@ struct resource {
 	struct address_conflict conflict; /* signs that it is up on another station, too */
 	struct stop_time stop_time;       /* of a script */
 	struct repairs repairs;           /* of what others removed */
-	struct refrain failures;          /* of one in the background, as the log has them */
+	struct log_throttle failures;     /* of one in the background, as the log has them */
 
 	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
 	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */

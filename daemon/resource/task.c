@@ -105,7 +105,7 @@ struct task {
 	const char *what;
 	const char *(*meaning)(int status); /* as in struct task_options, like the next two */
 	bool is_quiet;
-	struct refrain *refrain;
+	struct log_throttle *throttle;
 	struct task_events events;
 	struct child *child; /* owned */
 	struct timer *alarm; /* owned */
@@ -145,7 +145,7 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 		          "resource %s: %" PRIu64
 		          " lines of output left out here: more than %d a second",
 		          name, left_out, LINES_PER_SECOND);
-	const bool is_news = task->refrain == NULL || refrain_is_due(task->refrain, line);
+	const bool is_news = task->throttle == NULL || log_throttle_is_due(task->throttle, line);
 	log_output(task->resource->site->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
 	           "resource %s: %s", name, line);
 }
@@ -325,7 +325,7 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	made->is_quiet = options->is_quiet;
 	made->keeps_record = options->keeps_record;
 	made->is_waiting = options->waits;
-	made->refrain = options->refrain;
+	made->throttle = options->throttle;
 	made->events = *events;
 	output_lines_init(&made->lines, show_line, made);
 	made->lines.take = take_line;
@@ -359,7 +359,7 @@ bool task_begin(struct task *task, const struct task_events *events)
 	assert(task->is_waiting);
 	if (task->has_ended || task->ending != ENDING_NOT || platform_child_is_gone(task->child))
 		return false;
-	if (record_child(task) && !platform_child_say(task->child, "\n", 1)) {
+	if (record_child(task) && !platform_child_write(task->child, "\n", 1)) {
 		/* It has not got the one byte, so it does nothing: another may take its name. */
 		run_tracking_forget(task->resource, task->what);
 		task_kill(task);
@@ -443,7 +443,7 @@ bool task_kill_foreground(struct task *task)
 {
 	if (!task_signal(task, "KILL"))
 		return false;
-	platform_child_ask(task->child, "KILL");
+	platform_child_terminate(task->child, "KILL");
 	return true;
 }
 
@@ -458,7 +458,7 @@ void task_await(struct task *task)
 void task_ask(struct task *task)
 {
 	if (task->ending == ENDING_NOT)
-		platform_child_ask(task->child, task->resource->config->stop_signal);
+		platform_child_terminate(task->child, task->resource->config->stop_signal);
 	task_await(task);
 }
 

@@ -74,7 +74,7 @@ struct task_options {
 	void *context; /* of add_variables */
 	/* Lines that come again and again are told more and more rarely; of the caller, borrowed
 	 * until task_close. NULL: each of them is told. */
-	struct refrain *refrain;
+	struct log_throttle *throttle;
 	/* What an exit status means in words, "" where nobody knows; NULL for success. The function
 	 * itself NULL: 0 is success, and nothing is known of the others. */
 	const char *(*meaning)(int status);

@@ -38,7 +38,7 @@ struct finding {
 struct sought {
 	struct network_address address;
 	uint8_t role, resource;
-	struct network_rivals *ear; /* owned; NULL: not needed so far */
+	struct network_conflicts *ear; /* owned; NULL: not needed so far */
 	struct finding finding;
 };
 
@@ -69,13 +69,13 @@ static bool ask(struct address_use *use, struct sought *sought)
 {
 	const struct rival_hooks hooks = {.context = sought, .cares = cares, .heard = heard};
 
-	if (use->network == NULL && network_open_deaf(&use->network, NULL) != CODE_OK)
+	if (use->network == NULL && network_open_unsubscribed(&use->network, NULL) != CODE_OK)
 		return false;
 	network_share(use->network, use->settings.guard);
 	sought->address.index = network_index(use->network, sought->address.interface);
 	if (sought->ear == NULL &&
-	    network_rivals_open(&sought->ear, use->network, use->settings.loop, &sought->address,
-	                        &hooks, NULL) != CODE_OK)
+	    network_conflicts_open(&sought->ear, use->network, use->settings.loop, &sought->address,
+	                           &hooks, NULL) != CODE_OK)
 		return false;
 	return network_inquire(use->network, &sought->address) == CODE_OK;
 }
@@ -252,7 +252,7 @@ void address_use_close(struct address_use *use)
 		return;
 	timer_close(use->timer);
 	for (unsigned i = 0; i < use->count; i++)
-		network_rivals_close(use->sought[i].ear);
+		network_conflicts_close(use->sought[i].ear);
 	network_close(use->network);
 	free(use);
 }

@@ -296,7 +296,7 @@ enum code strays_open(struct strays *strays, const struct strays_settings *setti
 	strays->claims = claims_of(settings->leases);
 	strays->changes++;
 	list_roles(strays);
-	enum code code = network_open_deaf(&strays->network, error);
+	enum code code = network_open_unsubscribed(&strays->network, error);
 	if (code != CODE_OK)
 		return code;
 	(void)uv_timer_init(settings->loop, &strays->look); /* cannot fail */

@@ -266,7 +266,7 @@ static enum code start(struct helper *helper, struct error *error)
 	helper->has_answered = false;
 	helper->have = 0;
 	/* The request that follows fails if this does. */
-	(void)platform_child_say(process->child, &helper->place, sizeof helper->place);
+	(void)platform_child_write(process->child, &helper->place, sizeof helper->place);
 	return CODE_OK;
 }
 
@@ -300,8 +300,8 @@ enum code helper_ask(struct helper *helper, const struct store_message *request,
 {
 	if (helper->current == NULL && start(helper, error) != CODE_OK)
 		return error->code;
-	if (platform_child_say(helper->current->child, request,
-	                       MESSAGE_HEAD_BYTES + request->length))
+	if (platform_child_write(helper->current->child, request,
+	                         MESSAGE_HEAD_BYTES + request->length))
 		return CODE_OK;
 	helper_give_up(helper);
 	return error_set(error, CODE_SYSTEM, "the process that reads it accepts no request");

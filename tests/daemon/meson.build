@@ -12,7 +12,7 @@
 # Tests that need a network create one, or are skipped.
 daemon_tests = {
   'base': {
-    'refrain': ['pure', 'portable'],
+    'log_throttle': ['pure', 'portable'],
     'request': ['pure', 'portable'],
   },
   'io': {

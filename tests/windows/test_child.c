@@ -232,8 +232,8 @@ START_TEST(a_child_that_does_not_read_holds_nobody_up)
 	const struct command command = actor("sleep");
 	struct act *act = start(&command, LISTENS, NULL);
 	platform_child_go(act->child);
-	ck_assert(platform_child_say(act->child, bytes, sizeof bytes));
-	while (platform_child_say(act->child, bytes, sizeof bytes))
+	ck_assert(platform_child_write(act->child, bytes, sizeof bytes));
+	while (platform_child_write(act->child, bytes, sizeof bytes))
 		;
 	ck_assert(!platform_child_is_gone(act->child));
 	finish(act);
@@ -280,7 +280,7 @@ START_TEST(a_child_is_asked_as_by_a_console)
 	struct act *act = start(&command, NULL, NULL);
 	platform_child_go(act->child);
 	until(act, &act->has_said);
-	platform_child_ask(act->child, "");
+	platform_child_terminate(act->child, "");
 	until(act, &act->has_ended);
 	ck_assert(!act->end.was_killed);
 	ck_assert_int_ne(act->end.status, 3);

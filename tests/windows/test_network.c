@@ -223,7 +223,7 @@ START_TEST(an_added_address_is_no_source_and_asks_nobody)
 	ck_assert(windows.rows[0].SkipAsSource);
 	ck_assert_uint_eq(windows.questions_at_creation, 0);
 	ck_assert_uint_eq(windows.questions, QUESTIONS);
-	ck_assert_int_eq(network_stands(network, &address, &stands, NULL), CODE_OK);
+	ck_assert_int_eq(network_is_in_place(network, &address, &stands, NULL), CODE_OK);
 	ck_assert(stands);
 	ck_assert_int_eq(network_has_own(network, SECOND, ADDRESS_IPV4, &has_own, NULL), CODE_OK);
 	ck_assert(!has_own);

@@ -77,9 +77,9 @@ int transport_run(const struct transport *transport, const char *member, const c
 		(void)fprintf(stderr,
 		              "failoverd: %s: the command for %s took too long and was ended; see "
 		              "--timeout\n",
-		              transport->verb, member);
+		              transport->caller, member);
 	else if (result < 0)
-		(void)fprintf(stderr, "failoverd: %s: %s: %s\n", transport->verb, argv[0],
+		(void)fprintf(stderr, "failoverd: %s: %s: %s\n", transport->caller, argv[0],
 		              uv_strerror(result));
 	return result < 0 ? -1 : result;
 }

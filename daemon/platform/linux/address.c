@@ -298,8 +298,8 @@ static uint32_t flags_of_new(struct network *network, const struct network_addre
 	bool has_way = false;
 	/* On another interface than the host's own route, that of the kernel would compete with it.
 	 */
-	if (network_is_apart(address) && netlink_is_among_own(network, address, &has_way) == 0 &&
-	    has_way)
+	if (network_has_subinterface(address) &&
+	    netlink_is_among_own(network, address, &has_way) == 0 && has_way)
 		return IFA_F_NODAD | IFA_F_NOPREFIXROUTE;
 	if (seconds != NETWORK_FOR_EVER && address->prefix < 128 &&
 	    netlink_on_link_for(network, address, index) > 2 * seconds + ABOUT_AS_SOON)
@@ -412,7 +412,7 @@ enum code network_remove(struct network *network, const struct network_address *
 		for (unsigned i = 0; reason == 0 && i < search.count; i++)
 			reason = remove_one(network, address, &search, i, &loss);
 	} while (reason == 0 && search.count == FOUND_MAX);
-	if (reason == 0 && network_is_apart(address))
+	if (reason == 0 && network_has_subinterface(address))
 		reason = netlink_silence(network, address);
 	if (reason != 0)
 		return failure(address, "remove", reason, error);
@@ -433,8 +433,8 @@ enum code network_present(struct network *network, const struct network_address 
 	return reason == 0 ? CODE_OK : failure(address, "look for", reason, error);
 }
 
-enum code network_stands(struct network *network, const struct network_address *address,
-                         bool *stands, struct error *error)
+enum code network_is_in_place(struct network *network, const struct network_address *address,
+                              bool *stands, struct error *error)
 {
 	const struct network_address form = form_of(address);
 	struct search search = {.address = &address->address,
@@ -481,7 +481,7 @@ enum code network_find(struct network *network, const struct address *address,
 	return CODE_OK;
 }
 
-/* Settings that keep neighbours from an answer. Each counts as the larger of what the interface has
+/* Settings that suppress answers to neighbours. Each counts as the larger of what the interface has
  * and what "all" has. An IPv4 address of a role has scope "host": with arp_ignore 3 the
  * kernel answers for no such address, with 8 for none at all, and 4 to 7 are reserved. Answers from
  * an interface of its own may leave by the one below it, which rp_filter 1 refuses. (Linux,
@@ -514,7 +514,7 @@ enum code network_answers(struct network *network, const struct network_address 
 		const uint32_t here = is_made ? netlink_setting(network, index, at->number) : 0;
 		const uint32_t all = netlink_read_sysctl(path), value = all > here ? all : here;
 		if (value < at->from || value > at->to ||
-		    (at->is_for_apart && !network_is_apart(address)))
+		    (at->is_for_apart && !network_has_subinterface(address)))
 			continue;
 		snprintf(why, NETWORK_WHY_BYTES, "net.ipv4.conf.%s.%s is %u; %s",
 		         all > here ? "all" : address->interface, at->name, value, at->expected);

@@ -417,12 +417,12 @@ static const struct claim_layout {
 	uint8_t address, address_bytes, station;
 } ARP = {ETH_P_ARP, ARP_SENDER_IP, 4, ARP_SENDER_MAC}, ND = {ETH_P_IPV6, ND_TARGET, 16, SOURCE_MAC};
 
-struct network_rivals {
+struct network_conflicts {
 	struct network *network; /* borrowed, as is the next */
 	const struct network_address *address;
 	struct rival_hooks hooks;
-	struct network_rivals *next; /* of the same family */
-	bool has_heard;              /* not yet reported */
+	struct network_conflicts *next; /* of the same family */
+	bool has_heard;                 /* not yet reported */
 	uint8_t station[ETH_ALEN];
 };
 
@@ -431,7 +431,7 @@ struct sign {
 	uint8_t head[HEAD_BYTES];
 };
 
-static const struct claim_layout *layout_of(const struct network_rivals *rivals)
+static const struct claim_layout *layout_of(const struct network_conflicts *rivals)
 {
 	return rivals->address->address.family == AF_INET ? &ARP : &ND;
 }
@@ -475,7 +475,7 @@ static unsigned read_signs(int fd, const struct claim_layout *layout, struct sig
 }
 
 /* The interface and its link address are looked up as they are at this moment. */
-static void judge(struct network_rivals *rivals, const struct sign *signs, unsigned count)
+static void judge(struct network_conflicts *rivals, const struct sign *signs, unsigned count)
 {
 	const struct claim_layout *layout = layout_of(rivals);
 	struct link link = {0};
@@ -497,9 +497,9 @@ static void judge(struct network_rivals *rivals, const struct sign *signs, unsig
 	}
 }
 
-static struct network_rivals *find_untold(const struct network_frames *frames)
+static struct network_conflicts *find_untold(const struct network_frames *frames)
 {
-	struct network_rivals *rivals = frames->rivals;
+	struct network_conflicts *rivals = frames->rivals;
 	while (rivals != NULL && !rivals->has_heard)
 		rivals = rivals->next;
 	return rivals;
@@ -511,7 +511,7 @@ static void on_readable(void *context)
 	const struct network_frames *frames = context;
 	struct sign signs[SIGNS_MAX];
 	const unsigned count = read_signs(frames->fd, layout_of(frames->rivals), signs);
-	struct network_rivals *rivals;
+	struct network_conflicts *rivals;
 	for (rivals = frames->rivals; rivals != NULL; rivals = rivals->next)
 		judge(rivals, signs, count);
 	while ((rivals = find_untold(frames)) != NULL) {
@@ -537,7 +537,7 @@ static enum code attach_filter(const struct network_frames *frames,
 		filter_require(&filter, ND_TYPE, &advertisement, 1);
 	}
 	filter_look_at(&filter, layout->address + last);
-	for (const struct network_rivals *each = frames->rivals; each != NULL; each = each->next)
+	for (const struct network_conflicts *each = frames->rivals; each != NULL; each = each->next)
 		if (!filter_pass_if(&filter, each->address->address.bytes + last))
 			return error_set(error, CODE_TOO_LARGE, "too many addresses to watch");
 	return filter_attach_strict(&filter, frames->fd, error);
@@ -558,9 +558,9 @@ static enum code begin(struct network_frames *frames, uv_loop_t *loop, struct er
 	return failed == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "%s", uv_strerror(failed));
 }
 
-enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
-                              uv_loop_t *loop, const struct network_address *address,
-                              const struct rival_hooks *hooks, struct error *error)
+enum code network_conflicts_open(struct network_conflicts **rivals, struct network *network,
+                                 uv_loop_t *loop, const struct network_address *address,
+                                 const struct rival_hooks *hooks, struct error *error)
 {
 	struct network_frames *frames = announce_frames(network, &address->address);
 	struct link link;
@@ -572,17 +572,17 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 		code = announce_open(network, frames, error);
 	if (code != CODE_OK)
 		return code;
-	struct network_rivals *made = malloc(sizeof *made);
+	struct network_conflicts *made = malloc(sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	*made = (struct network_rivals){
+	*made = (struct network_conflicts){
 	    .network = network, .address = address, .hooks = *hooks, .next = frames->rivals};
 	frames->rivals = made;
 	code = attach_filter(frames, layout_of(made), error);
 	if (code == CODE_OK && frames->watch == NULL)
 		code = begin(frames, loop, error);
 	if (code != CODE_OK) {
-		network_rivals_close(made);
+		network_conflicts_close(made);
 		(void)error_wrap(error, "cannot watch for address conflicts");
 		return code;
 	}
@@ -592,12 +592,12 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 
 /* While others remain, the filter keeps the address until the next open; what it passes is
  * ignored. */
-void network_rivals_close(struct network_rivals *rivals)
+void network_conflicts_close(struct network_conflicts *rivals)
 {
 	if (rivals == NULL)
 		return;
 	struct network_frames *frames = announce_frames(rivals->network, &rivals->address->address);
-	struct network_rivals **link = &frames->rivals;
+	struct network_conflicts **link = &frames->rivals;
 	while (*link != rivals)
 		link = &(*link)->next;
 	*link = rivals->next;

@@ -86,18 +86,18 @@ static bool mount_point(const char *controller, char root[CHILD_PATH_BYTES],
 static void leave_own(char path[CHILD_PATH_BYTES])
 {
 	char *last = strrchr(path, '/');
-	if (last != NULL && last != path && strcmp(last + 1, CHILDGROUP_OWN) == 0)
+	if (last != NULL && last != path && strcmp(last + 1, CGROUP_OWN) == 0)
 		*last = '\0';
 }
 
 /* Where those of children are made, in the hierarchy of version 2, or in that of this controller of
  * version 1. False: there is none. */
-static bool childgroup_directory(const char *controller, char path[CHILD_PATH_BYTES])
+static bool cgroup_directory(const char *controller, char path[CHILD_PATH_BYTES])
 {
-	return childgroup_directory_of(0, controller, path);
+	return cgroup_directory_of(0, controller, path);
 }
 
-bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
 {
 	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
 	if (!group_of(pid, controller, own) || !mount_point(controller, root, mount))
@@ -116,11 +116,11 @@ bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHIL
 	return length > 0 && length < CHILD_PATH_BYTES;
 }
 
-bool childgroup_top(char path[CHILD_PATH_BYTES])
+bool cgroup_top(char path[CHILD_PATH_BYTES])
 {
 	char root[CHILD_PATH_BYTES];
 	static const char slice[] = ".slice";
-	if (!childgroup_directory("", path))
+	if (!cgroup_directory("", path))
 		return false;
 	for (char *at = path; at != NULL; at = strchr(at, '/')) {
 		size_t length = strcspn(++at, "/"), end = sizeof slice - 1;
@@ -133,11 +133,11 @@ bool childgroup_top(char path[CHILD_PATH_BYTES])
 	return mount_point("", root, path);
 }
 
-void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
+void cgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
 {
 	char directory[CHILD_PATH_BYTES];
 	path[0] = '\0';
-	if (!childgroup_directory("", directory))
+	if (!cgroup_directory("", directory))
 		return;
 	char made[CHILD_GROUP_BYTES];
 	int length = snprintf(made, sizeof made, "%s/failoverd.%s.%d.%" PRIx64, directory, name,
@@ -148,7 +148,7 @@ void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
 }
 
 /* The text is enough: the hierarchy has no links. */
-bool childgroup_is_ours(const char *path)
+bool cgroup_is_ours(const char *path)
 {
 	char root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
 	return mount_point("", root, mount) && strncmp(path, mount, strlen(mount)) == 0 &&
@@ -156,18 +156,18 @@ bool childgroup_is_ours(const char *path)
 	       fnmatch("/failoverd.*.*.*", strrchr(path, '/'), 0) == 0;
 }
 
-bool childgroup_is_possible(void)
+bool cgroup_is_possible(void)
 {
 	char path[CHILD_GROUP_BYTES];
-	childgroup_make("check", path);
-	childgroup_remove(path);
+	cgroup_make("check", path);
+	cgroup_remove(path);
 	return path[0] != '\0';
 }
 
-uint64_t childgroup_share(void)
+uint64_t cgroup_share(void)
 {
 	char directory[CHILD_PATH_BYTES], path[CHILD_PATH_BYTES + 16], line[32] = "";
-	if (!childgroup_directory("", directory))
+	if (!cgroup_directory("", directory))
 		return 0;
 	snprintf(path, sizeof path, "%s/pids.max", directory);
 	FILE *file = fopen(path, "re");
@@ -203,7 +203,7 @@ static int open_in(const char *path, const char *file, int flags)
 }
 
 /* A file of a group, of either version. */
-static bool childgroup_write(const char *path, const char *file, const char *text)
+static bool cgroup_write(const char *path, const char *file, const char *text)
 {
 	int fd = open_in(path, file, O_WRONLY);
 	if (fd < 0)
@@ -213,12 +213,12 @@ static bool childgroup_write(const char *path, const char *file, const char *tex
 	return done;
 }
 
-bool childgroup_join(const char *path)
+bool cgroup_join(const char *path)
 {
-	return childgroup_write(path, "cgroup.procs", "0");
+	return cgroup_write(path, "cgroup.procs", "0");
 }
 
-static bool childgroup_read(const char *path, const char *file, char *text, size_t size)
+static bool cgroup_read(const char *path, const char *file, char *text, size_t size)
 {
 	int fd = open_in(path, file, O_RDONLY);
 	ssize_t length = fd < 0 ? -1 : read(fd, text, size - 1);
@@ -230,15 +230,15 @@ static bool childgroup_read(const char *path, const char *file, char *text, size
 }
 
 /* Lets groups that are made there have this controller of version 2, if that is possible. */
-static void childgroup_pass_on(const char *controller)
+static void cgroup_pass_on(const char *controller)
 {
 	char directory[CHILD_PATH_BYTES], text[32];
 	(void)snprintf(text, sizeof text, "+%s", controller);
-	if (childgroup_directory("", directory))
-		(void)childgroup_write(directory, "cgroup.subtree_control", text);
+	if (cgroup_directory("", directory))
+		(void)cgroup_write(directory, "cgroup.subtree_control", text);
 }
 
-bool childgroup_is_empty(const char *path)
+bool cgroup_is_empty(const char *path)
 {
 	if (path[0] == '\0')
 		return true;
@@ -255,7 +255,7 @@ bool childgroup_is_empty(const char *path)
 }
 
 /* Its last part is given to no other group, so where the hierarchy is mounted does not matter. */
-bool childgroup_has(const char *path, int64_t pid)
+bool cgroup_has(const char *path, int64_t pid)
 {
 	char group[CHILD_PATH_BYTES];
 	const char *name = strrchr(path, '/');
@@ -282,13 +282,13 @@ static void kill_each(const char *path)
 		close(fd);
 }
 
-void childgroup_kill(const char *path)
+void cgroup_kill(const char *path)
 {
-	if (path[0] != '\0' && !childgroup_write(path, "cgroup.kill", "1"))
+	if (path[0] != '\0' && !cgroup_write(path, "cgroup.kill", "1"))
 		kill_each(path);
 }
 
-void childgroup_remove(const char *path)
+void cgroup_remove(const char *path)
 {
 	if (path[0] != '\0')
 		rmdir(path);
@@ -297,7 +297,7 @@ void childgroup_remove(const char *path)
 /*
  * One row for each controller. Version 2 offers a file in the groups of children once their parent
  * passes the controller on, which it can only while it has no processes of its own: that is so in
- * the first group of a host, and where the manager of services puts the daemon into CHILDGROUP_OWN.
+ * the first group of a host, and where the manager of services puts the daemon into CGROUP_OWN.
  */
 
 enum { NUMBER_BYTES = 24, EVENTS_BYTES = 512 };
@@ -316,7 +316,7 @@ static bool twin_of(const char *group, const struct controller *controller,
 {
 	char directory[CHILD_PATH_BYTES];
 	const char *name = strrchr(group, '/');
-	if (name == NULL || !childgroup_directory(controller->name, directory))
+	if (name == NULL || !cgroup_directory(controller->name, directory))
 		return false;
 	const int length = snprintf(path, CHILD_GROUP_BYTES, "%s%s", directory, name);
 	return length > 0 && length < CHILD_GROUP_BYTES;
@@ -330,8 +330,8 @@ static bool set_in_twin(const struct child_id *child, const struct controller *c
 	if (!twin_of(child->group, controller, path))
 		return false;
 	return (mkdir(path, 0755) == 0 || errno == EEXIST) &&
-	       childgroup_write(path, controller->file_of_version_1, number) &&
-	       (child->pid == 0 || childgroup_write(path, "cgroup.procs", pid));
+	       cgroup_write(path, controller->file_of_version_1, number) &&
+	       (child->pid == 0 || cgroup_write(path, "cgroup.procs", pid));
 }
 
 static bool set_one(const struct child_id *child, const struct controller *controller,
@@ -339,14 +339,14 @@ static bool set_one(const struct child_id *child, const struct controller *contr
 {
 	char number[NUMBER_BYTES];
 	(void)snprintf(number, sizeof number, "%" PRIu64, limit);
-	if (limit == 0 || childgroup_write(child->group, controller->file, number))
+	if (limit == 0 || cgroup_write(child->group, controller->file, number))
 		return true;
-	childgroup_pass_on(controller->name);
-	return childgroup_write(child->group, controller->file, number) ||
+	cgroup_pass_on(controller->name);
+	return cgroup_write(child->group, controller->file, number) ||
 	       set_in_twin(child, controller, number);
 }
 
-bool childlimit_set(const struct child_id *child, const struct child_limits *limits)
+bool cgroup_limits_set(const struct child_id *child, const struct child_limits *limits)
 {
 	const uint64_t numbers[CONTROLLERS] = {limits->memory, limits->tasks};
 	bool are_set = true;
@@ -358,26 +358,26 @@ bool childlimit_set(const struct child_id *child, const struct child_limits *lim
 static bool can_set(const struct child_limits *limits)
 {
 	struct child_id nobody = {.pid = 0};
-	childgroup_make("check", nobody.group);
-	const bool can = nobody.group[0] != '\0' && childlimit_set(&nobody, limits);
-	childlimit_remove(nobody.group);
-	childgroup_remove(nobody.group);
+	cgroup_make("check", nobody.group);
+	const bool can = nobody.group[0] != '\0' && cgroup_limits_set(&nobody, limits);
+	cgroup_limits_remove(nobody.group);
+	cgroup_remove(nobody.group);
 	return can;
 }
 
 static bool has_text(const char *group, const char *file, const char *wanted)
 {
 	char text[EVENTS_BYTES];
-	return childgroup_read(group, file, text, sizeof text) && strstr(text, wanted) != NULL;
+	return cgroup_read(group, file, text, sizeof text) && strstr(text, wanted) != NULL;
 }
 
 /* This process is in another control group than that daemon, so a trial here would say nothing. */
 static bool is_offered(int64_t by, const struct controller *controller)
 {
 	char group[CHILD_PATH_BYTES];
-	if (childgroup_directory_of(by, controller->name, group))
+	if (cgroup_directory_of(by, controller->name, group))
 		return access(group, W_OK) == 0;
-	if (!childgroup_directory_of(by, "", group))
+	if (!cgroup_directory_of(by, "", group))
 		return false;
 	const bool has_processes = has_text(group, "cgroup.procs", "\n");
 	return has_text(group, "cgroup.subtree_control", controller->name) ||
@@ -402,12 +402,11 @@ static bool has_ended_some(const char *group, const char *file)
 {
 	static const char word[] = "oom_kill ";
 	char text[EVENTS_BYTES];
-	const char *found =
-	    childgroup_read(group, file, text, sizeof text) ? strstr(text, word) : NULL;
+	const char *found = cgroup_read(group, file, text, sizeof text) ? strstr(text, word) : NULL;
 	return found != NULL && strtoull(found + sizeof word - 1, NULL, 10) > 0;
 }
 
-bool childlimit_was_short_of_memory(const char *group)
+bool cgroup_limits_was_short_of_memory(const char *group)
 {
 	char path[CHILD_GROUP_BYTES];
 	return has_ended_some(group, "memory.events") ||
@@ -415,7 +414,7 @@ bool childlimit_was_short_of_memory(const char *group)
 	        has_ended_some(path, "memory.oom_control"));
 }
 
-void childlimit_remove(const char *group)
+void cgroup_limits_remove(const char *group)
 {
 	char path[CHILD_GROUP_BYTES];
 	for (size_t i = 0; i < CONTROLLERS; i++)

@@ -91,7 +91,7 @@ static void describe_end(const siginfo_t *info, const char *group, struct child_
 		return;
 	}
 	end->was_killed = info->si_status == SIGKILL;
-	const bool is_short = end->was_killed && childlimit_was_short_of_memory(group);
+	const bool is_short = end->was_killed && cgroup_limits_was_short_of_memory(group);
 	(void)snprintf(end->cause, sizeof end->cause, "signal %d", info->si_status);
 	(void)snprintf(end->meaning, sizeof end->meaning, "%s",
 	               is_short ? "out of memory" : strsignal(info->si_status));
@@ -179,10 +179,10 @@ bool platform_child_has(const struct child *child, int64_t pid)
 {
 	if (pid <= 0 || is_somebody_elses(child))
 		return false;
-	return getsid((pid_t)pid) == (pid_t)child->id.pid || childgroup_has(child->id.group, pid);
+	return getsid((pid_t)pid) == (pid_t)child->id.pid || cgroup_has(child->id.group, pid);
 }
 
-bool platform_child_say(struct child *child, const void *bytes, size_t length)
+bool platform_child_write(struct child *child, const void *bytes, size_t length)
 {
 	return send(child->input, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)length;
 }
@@ -208,7 +208,7 @@ bool platform_child_knows(const char *signal)
 	return number_of(signal) != 0;
 }
 
-void platform_child_ask(struct child *child, const char *signal)
+void platform_child_terminate(struct child *child, const char *signal)
 {
 	signal_group(child, number_of(signal));
 	/* A stopped process would not hear. */
@@ -237,8 +237,8 @@ static void collect_orphans(const struct child *child)
 static void remove_group(const struct child *child)
 {
 	if (child->has_limits)
-		childlimit_remove(child->id.group);
-	childgroup_remove(child->id.group);
+		cgroup_limits_remove(child->id.group);
+	cgroup_remove(child->id.group);
 }
 
 bool platform_child_is_gone(struct child *child)
@@ -246,7 +246,7 @@ bool platform_child_is_gone(struct child *child)
 	if (!collect(child))
 		return false;
 	collect_orphans(child);
-	if (!childgroup_is_empty(child->id.group))
+	if (!cgroup_is_empty(child->id.group))
 		return false;
 	/* The group also has members as long as some init has not collected its dead. */
 	if (signal_group(child, 0) && procfs_session_lives(child->id.pid))
@@ -258,7 +258,7 @@ bool platform_child_is_gone(struct child *child)
 bool platform_child_kill(struct child *child)
 {
 	signal_group(child, SIGKILL);
-	childgroup_kill(child->id.group);
+	cgroup_kill(child->id.group);
 	return platform_child_is_gone(child);
 }
 
@@ -513,14 +513,14 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 	for (unsigned i = WATCHED_CHANNEL; code == CODE_OK && i < WATCHED_END; i++)
 		code = child_watch(child, loop, i, error);
 	if (code == CODE_OK) {
-		childgroup_make(options->name, child->id.group);
+		cgroup_make(options->name, child->id.group);
 		child->has_limits = options->limits.memory > 0 || options->limits.tasks > 0;
 		struct launch launch = {
 		    .environment = options->environment,
 		    .directory = options->directory,
 		    .user = options->user,
 		    .group = child->id.group,
-		    .processes = childgroup_share(),
+		    .processes = cgroup_share(),
 		    .keeps_rights = options->keeps_rights,
 		    .input = ends.input,
 		    .output = ends.output,
@@ -535,7 +535,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 	}
 	close_ends(&ends);
 	if (code == CODE_OK)
-		(void)childlimit_set(&child->id, &options->limits);
+		(void)cgroup_limits_set(&child->id, &options->limits);
 	if (code == CODE_OK)
 		code = child_watch(child, loop, WATCHED_END, error);
 	return code;
@@ -673,8 +673,8 @@ static enum remains kill_remains(struct hunt *hunt)
 {
 	enum remains result = REMAINS_NONE;
 	struct process leader;
-	if (!childgroup_is_empty(hunt->id->group)) {
-		childgroup_kill(hunt->id->group);
+	if (!cgroup_is_empty(hunt->id->group)) {
+		cgroup_kill(hunt->id->group);
 		result = REMAINS_KILLED;
 	}
 	bool has_leader = procfs_look(hunt->id->pid, &leader);
@@ -700,8 +700,8 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 		enum remains remains = kill_remains(&hunt);
 		*was_there = *was_there || remains != REMAINS_NONE;
 		if (remains == REMAINS_NONE) {
-			childlimit_remove(id->group);
-			childgroup_remove(id->group);
+			cgroup_limits_remove(id->group);
+			cgroup_remove(id->group);
 			return CODE_OK;
 		}
 		if (instant_reached(platform_now(), until)) {
@@ -738,7 +738,7 @@ static bool is_member_proven(int64_t pid, const struct child_id *id, const struc
 {
 	static const char worker[] = "failoverd\0run";
 	return procfs_is_of(pid, proofs->writer) || procfs_is_of(pid, proofs->user) ||
-	       childgroup_has(id->group, pid) ||
+	       cgroup_has(id->group, pid) ||
 	       (proofs->mark == NULL ? procfs_runs(pid, worker, sizeof worker)
 	                             : procfs_has_word(pid, proofs->mark));
 }
@@ -774,7 +774,7 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 	struct stat directory;
 	struct process leader;
 	if (id->pid <= 1 || id->pid > INT32_MAX || stat(run_dir, &directory) != 0 ||
-	    (id->group[0] != '\0' && !childgroup_is_ours(id->group)))
+	    (id->group[0] != '\0' && !cgroup_is_ours(id->group)))
 		return false;
 	const struct proofs proofs = {mark, directory.st_uid,
 	                              unprivileged_or(user, directory.st_uid)};

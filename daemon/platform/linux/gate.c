@@ -103,7 +103,7 @@ static enum code load_over(struct gate *gate, struct error *error)
 	enum code code = gate_load(&gate->load, gate->directory, error);
 	if (code != CODE_DAMAGED)
 		return code;
-	code = hook_detach(gate->directory, NULL, 0, error);
+	code = gate_detach(gate->directory, NULL, 0, error);
 	if (code == CODE_OK)
 		code = pin_remove(gate->directory, error);
 	if (code == CODE_OK)
@@ -126,7 +126,7 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error)
 		code = map_slots(made, made->load.slots, error);
 	if (code == CODE_OK) {
 		const struct gate_hooks hooks = hooks_of(made);
-		code = hook_renew(&hooks, error);
+		code = gate_reattach(&hooks, error);
 	}
 	if (code != CODE_OK) {
 		/* Their lease ends are no longer renewed, and an owner's processes must not be
@@ -174,7 +174,7 @@ static void forget_gone(struct gate *gate)
 
 enum code gate_cover(struct gate *gate, unsigned index, struct error *error)
 {
-	enum code code = hook_fits(index, error);
+	enum code code = gate_can_attach(index, error);
 	size_t place = cover_of(gate, index);
 	if (code != CODE_OK)
 		return code;
@@ -187,7 +187,7 @@ enum code gate_cover(struct gate *gate, unsigned index, struct error *error)
 		                 "the packet gate can be attached to %d interfaces at most",
 		                 GATE_INTERFACES_MAX);
 	const struct gate_hooks hooks = hooks_of(gate);
-	code = hook_attach(&hooks, index, error);
+	code = gate_attach(&hooks, index, error);
 	gate->covered[place] = index;
 	gate->stands[place] = code == CODE_OK;
 	if (place == gate->covered_count)
@@ -328,7 +328,7 @@ enum code gate_forget_rest(struct gate *gate, struct error *error)
 	gate_group_forget_gone(&gate->load, gate->directory);
 	forget_gone(gate);
 	if (code == CODE_OK)
-		code = hook_detach(gate->directory, gate->covered, gate->covered_count, error);
+		code = gate_detach(gate->directory, gate->covered, gate->covered_count, error);
 	return code;
 }
 
@@ -420,7 +420,7 @@ enum code gate_remove(const char *name, struct error *error)
 	char directory[PIN_PATH_BYTES];
 	enum code code = pin_directory(name, directory, error);
 	if (code == CODE_OK)
-		code = hook_detach(directory, NULL, 0, error);
+		code = gate_detach(directory, NULL, 0, error);
 	/* Whatever remains is found by its file on the next attempt. */
 	return code == CODE_OK ? pin_remove(directory, error) : code;
 }

@@ -35,7 +35,7 @@
 
 enum { FILTER_PRIORITY = 1, FILTER_HANDLE = 0xfa110, REQUEST_BYTES = 128 };
 
-static struct bpf_tc_hook hook_at(unsigned index, enum bpf_tc_attach_point point)
+static struct bpf_tc_hook tc_hook_at(unsigned index, enum bpf_tc_attach_point point)
 {
 	struct bpf_tc_hook hook;
 	memset(&hook, 0, sizeof hook);
@@ -63,7 +63,7 @@ static struct bpf_tc_opts ours(void)
 /* Filters need a queueing discipline; *made: this call created it. */
 static int gate_filter_make_room(unsigned index, bool *made)
 {
-	struct bpf_tc_hook hook = hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
+	struct bpf_tc_hook hook = tc_hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
 	int result = bpf_tc_hook_create(&hook);
 	*made = result == 0;
 	return result == -EEXIST ? 0 : -result;
@@ -72,7 +72,7 @@ static int gate_filter_make_room(unsigned index, bool *made)
 /* Puts the program before others, replacing ours atomically. */
 static int gate_filter_put(unsigned index, enum gate_filter_place place, int program)
 {
-	struct bpf_tc_hook hook = hook_at(index, point_of(place));
+	struct bpf_tc_hook hook = tc_hook_at(index, point_of(place));
 	struct bpf_tc_opts options = ours();
 	options.prog_fd = program;
 	options.flags = BPF_TC_F_REPLACE;
@@ -87,7 +87,7 @@ static bool is_gone(int reason)
 
 static int gate_filter_take(unsigned index, enum gate_filter_place place)
 {
-	struct bpf_tc_hook hook = hook_at(index, point_of(place));
+	struct bpf_tc_hook hook = tc_hook_at(index, point_of(place));
 	const struct bpf_tc_opts options = ours();
 	int reason = -bpf_tc_detach(&hook, &options);
 	return is_gone(reason) ? 0 : reason;
@@ -125,7 +125,7 @@ static int gate_filter_give_back_room(unsigned index)
 		reason = look_for_filters(network, index, TC_H_MIN_EGRESS, &found);
 	network_close(network);
 	if (reason == 0 && !found) {
-		struct bpf_tc_hook hook = hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
+		struct bpf_tc_hook hook = tc_hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
 		reason = -bpf_tc_hook_destroy(&hook);
 	}
 	return is_gone(reason) ? 0 : reason;
@@ -228,7 +228,7 @@ static int attach_filter(const struct gate_hooks *hooks, unsigned way, unsigned 
 	return reason;
 }
 
-enum code hook_attach(const struct gate_hooks *hooks, unsigned index, struct error *error)
+enum code gate_attach(const struct gate_hooks *hooks, unsigned index, struct error *error)
 {
 	for (unsigned way = 0; way < DIRECTIONS; way++) {
 		int reason = attach_link(hooks, way, index);
@@ -265,7 +265,7 @@ static int renew_filter(const struct gate_hooks *hooks, struct pin pin, unsigned
 	return 0;
 }
 
-enum code hook_renew(const struct gate_hooks *hooks, struct error *error)
+enum code gate_reattach(const struct gate_hooks *hooks, struct error *error)
 {
 	struct pin_list list;
 	enum code code = pin_list(hooks->directory, &list, error);
@@ -318,7 +318,7 @@ static bool is_among(unsigned index, const unsigned *list, size_t count)
 	return false;
 }
 
-enum code hook_detach(const char *directory, const unsigned *keep, size_t keep_count,
+enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_count,
                       struct error *error)
 {
 	struct pin_list list;
@@ -340,7 +340,7 @@ enum code hook_detach(const char *directory, const unsigned *keep, size_t keep_c
 }
 
 /* Only where packets begin with an Ethernet header does the program find what it looks for. */
-enum code hook_fits(unsigned index, struct error *error)
+enum code gate_can_attach(unsigned index, struct error *error)
 {
 	struct ifreq request;
 	memset(&request, 0, sizeof request);

@@ -23,18 +23,18 @@ struct gate_hooks {
 };
 
 /* CODE_NOT_FOUND: no such interface. CODE_UNSUPPORTED: not an Ethernet. */
-enum code hook_fits(unsigned index, struct error *error);
+enum code gate_can_attach(unsigned index, struct error *error);
 
 /* Attaches the programs to the interface, unless they are attached. */
-enum code hook_attach(const struct gate_hooks *hooks, unsigned index, struct error *error);
+enum code gate_attach(const struct gate_hooks *hooks, unsigned index, struct error *error);
 
 /* Atomically replaces the programs on each interface of the directory with these. Forgets
  * interfaces that are gone. */
-enum code hook_renew(const struct gate_hooks *hooks, struct error *error);
+enum code gate_reattach(const struct gate_hooks *hooks, struct error *error);
 
 /* Detaches them from every interface of the directory but those to keep. Continues after a failure,
  * and reports the last. */
-enum code hook_detach(const char *directory, const unsigned *keep, size_t keep_count,
+enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_count,
                       struct error *error);
 
 /* The program for control groups, as links owned by files in the gate's directory. */

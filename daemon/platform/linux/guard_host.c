@@ -465,7 +465,7 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 	return CODE_SYSTEM;
 }
 
-void guard_host_tell_manager(struct guard_host *host, enum manager_word word)
+void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 {
 	manager_tell(&host->manager, word);
 }
@@ -475,7 +475,7 @@ struct span guard_host_manager_interval(const struct guard_host *host)
 	return host->manager.interval;
 }
 
-void guard_host_say(const char *text, size_t length)
+void guard_host_write(const char *text, size_t length)
 {
 	struct pollfd out = {STDERR_FILENO, POLLOUT, 0};
 	if (poll(&out, 1, 0) == 1 && (out.revents & POLLOUT) != 0) {
@@ -489,9 +489,9 @@ void guard_host_say(const char *text, size_t length)
 bool guard_host_strike(const struct child_id *id)
 {
 	struct process leader;
-	bool group_gone = childgroup_is_empty(id->group);
+	bool group_gone = cgroup_is_empty(id->group);
 	if (!group_gone)
-		childgroup_kill(id->group);
+		cgroup_kill(id->group);
 	bool has_leader = procfs_look(id->pid, &leader);
 	if (has_leader && leader.started != id->started)
 		return group_gone; /* the number has been reused */

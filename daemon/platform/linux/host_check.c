@@ -99,7 +99,7 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 
 enum code platform_check_groups(struct error *error)
 {
-	if (childgroup_is_possible())
+	if (cgroup_is_possible())
 		return CODE_OK;
 	return error_set(error, CODE_UNSUPPORTED,
 	                 "no writable version 2 control group: a process that leaves the session "

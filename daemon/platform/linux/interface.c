@@ -208,10 +208,8 @@ int netlink_ignore_routers(unsigned index)
 	return reason;
 }
 
-/*
- * Routes around an address: for how long the host is on a link by itself, and the way from an
- * address to its network where there is no other.
- */
+/* Routes: how long the host itself is on a link, and the route from an address to its network if
+ * there is no other. */
 
 enum { TICKS_OF_A_SECOND = 100 /* USER_HZ */ };
 
@@ -272,8 +270,8 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 	return route.seconds;
 }
 
-enum code network_way(struct network *network, const struct address *from, const struct address *to,
-                      unsigned *index, struct error *error)
+enum code network_route(struct network *network, const struct address *from,
+                        const struct address *to, unsigned *index, struct error *error)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct route route = {.index = 0};

@@ -88,7 +88,7 @@ enum code network_open(struct network **network, struct error *error)
 	return open_network(network, false, error);
 }
 
-enum code network_open_deaf(struct network **network, struct error *error)
+enum code network_open_unsubscribed(struct network **network, struct error *error)
 {
 	return open_network(network, true, error);
 }
@@ -197,8 +197,8 @@ int netlink_take_ifa(const struct nlattr *attribute, void *context)
 
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
 {
-	/* The scope of an IPv6 address tells those of its link, that of an IPv4 address is what its
-	 * owner has made of it. */
+	/* The scope of an IPv6 address marks it as link-local; that of an IPv4 address is whatever
+	 * was set. */
 	return body->ifa_scope < RT_SCOPE_LINK && (flags & IFA_F_DEPRECATED) == 0;
 }
 
@@ -262,10 +262,7 @@ bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link
 	return link->interface[0] != '\0';
 }
 
-/*
- * News about addresses and links, as the kernel sends them. Keeps no picture of its own: where news
- * were lost it says so, and who cares looks again.
- */
+/* Notifications. No state is kept: a loss is reported, and listeners look again. */
 
 /* Reads of one turn: a host that makes a thousand containers must not keep the loop from its lease.
  */

@@ -17,9 +17,9 @@ enum { NETLINK_BUFFER_BYTES = 32768 };
  * they are slow to close, one after the other (guard_channel.h).
  */
 struct network_frames {
-	int fd;                        /* -1: not opened yet, or not allowed */
-	struct network_rivals *rivals; /* the first of a list; each is owned by who opened it */
-	struct watch *watch;           /* owned; NULL: the list is empty */
+	int fd;                           /* -1: not opened yet, or not allowed */
+	struct network_conflicts *rivals; /* the first of a list; each is owned by who opened it */
+	struct watch *watch;              /* owned; NULL: the list is empty */
 };
 
 struct network {

@@ -81,8 +81,8 @@ static int write_words(const void *what)
 	return fsync(fd) == 0 ? 0 : errno;
 }
 
-enum code platform_last_words(const char *path, const char *text, struct span limit,
-                              struct error *error)
+enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
+                                       struct error *error)
 {
 	const struct words words = {path, text};
 	int reason = 0;

@@ -134,7 +134,7 @@ static bool join_mounts(int64_t guard)
 	return joined;
 }
 
-enum code platform_stand_in(int64_t guard, struct error *text)
+enum code platform_become_daemon(int64_t guard, struct error *text)
 {
 	struct user user;
 	text->code = CODE_OK;
@@ -317,7 +317,7 @@ static bool counts(const char *line)
 	return false;
 }
 
-/* What platform_stand_in takes from the daemon that runs, and needs the rights of root for. */
+/* What platform_become_daemon takes from the daemon that runs, and needs the rights of root for. */
 static bool is_joined(const char *line)
 {
 	static const char *const joined[] = {"User=",   "Group=",     "SupplementaryGroups=",
@@ -495,7 +495,7 @@ static enum code judge(int code, struct error *text)
 
 bool sandbox_has(int64_t pid)
 {
-	return pid > 0 && childgroup_has("/failoverd.service", pid);
+	return pid > 0 && cgroup_has("/failoverd.service", pid);
 }
 
 bool sandbox_is_here(void)

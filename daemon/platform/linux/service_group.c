@@ -130,8 +130,7 @@ static int find_below(int directory, const char *unit, int depth)
 static int open_group(const char *unit)
 {
 	char top[CHILD_PATH_BYTES];
-	const int directory =
-	    childgroup_top(top) ? open(top, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+	const int directory = cgroup_top(top) ? open(top, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
 	return directory < 0 ? -1 : find_below(directory, unit, DEPTH_MAX);
 }
 

@@ -175,7 +175,7 @@ _Noreturn void launch_run(const struct launch *launch)
 	if (setsid() < 0)
 		give_up(&moved, STAGE_SESSION);
 	/* Without the group it is found by its session all the same. */
-	childgroup_join(launch->group);
+	cgroup_join(launch->group);
 	connect_standard(&moved);
 	wait_for_go(&moved);
 	umask(022);

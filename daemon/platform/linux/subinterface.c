@@ -29,24 +29,24 @@
 
 #include "daemon/platform/linux/netlink.h"
 
-enum { ABOVE_NOTE_BYTES = 64, ABOVE_KIND_BYTES = 16 };
+enum { UPPER_NOTE_BYTES = 64, UPPER_KIND_BYTES = 16 };
 
 /* An interface above another one. */
-struct above {
+struct upper {
 	unsigned index; /* 0: nothing */
 	unsigned below; /* that other one */
 	uint32_t flags; /* IFF_ */
 	uint16_t vlan;
 	uint8_t station[STATION_BYTES];
-	char kind[ABOVE_KIND_BYTES], note[ABOVE_NOTE_BYTES]; /* "macvlan"; its description */
+	char kind[UPPER_KIND_BYTES], note[UPPER_NOTE_BYTES]; /* "macvlan"; its description */
 };
 
-struct above_search {
+struct upper_search {
 	const char *kind; /* NULL: any */
-	bool (*fits)(const struct above_search *search, const struct above *link);
+	bool (*fits)(const struct upper_search *search, const struct upper *link);
 	const struct network_address *address;
 	unsigned index;     /* what `fits` compares with */
-	struct above found; /* the first that fits */
+	struct upper found; /* the first that fits */
 };
 
 /* Netlink messages about upper links. */
@@ -54,7 +54,7 @@ struct above_search {
 enum { REQUEST_BYTES = 512 };
 
 /* Kinds, as the kernel names them. */
-static const char ABOVE_VLAN[] = "vlan", ABOVE_MACVLAN[] = "macvlan";
+static const char UPPER_VLAN[] = "vlan", UPPER_MACVLAN[] = "macvlan";
 
 static void take_text(const struct nlattr *attribute, char *out, size_t size)
 {
@@ -65,8 +65,8 @@ static void take_text(const struct nlattr *attribute, char *out, size_t size)
 
 static int take_data(const struct nlattr *attribute, void *context)
 {
-	struct above *link = context;
-	if (mnl_attr_get_type(attribute) == IFLA_VLAN_ID && strcmp(link->kind, ABOVE_VLAN) == 0 &&
+	struct upper *link = context;
+	if (mnl_attr_get_type(attribute) == IFLA_VLAN_ID && strcmp(link->kind, UPPER_VLAN) == 0 &&
 	    mnl_attr_get_payload_len(attribute) == sizeof(uint16_t))
 		link->vlan = mnl_attr_get_u16(attribute);
 	return MNL_CB_OK;
@@ -75,7 +75,7 @@ static int take_data(const struct nlattr *attribute, void *context)
 /* The kind comes first. */
 static int take_info(const struct nlattr *attribute, void *context)
 {
-	struct above *link = context;
+	struct upper *link = context;
 	if (mnl_attr_get_type(attribute) == IFLA_INFO_KIND)
 		take_text(attribute, link->kind, sizeof link->kind);
 	else if (mnl_attr_get_type(attribute) == IFLA_INFO_DATA)
@@ -85,7 +85,7 @@ static int take_info(const struct nlattr *attribute, void *context)
 
 static int take_attribute(const struct nlattr *attribute, void *context)
 {
-	struct above *link = context;
+	struct upper *link = context;
 	const size_t length = mnl_attr_get_payload_len(attribute);
 	switch (mnl_attr_get_type(attribute)) {
 	case IFLA_LINK:
@@ -110,9 +110,9 @@ static int take_attribute(const struct nlattr *attribute, void *context)
 
 static int try_link(const struct nlmsghdr *message, void *context)
 {
-	struct above_search *search = context;
+	struct upper_search *search = context;
 	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
-	struct above link = {.index = (unsigned)body->ifi_index, .flags = body->ifi_flags};
+	struct upper link = {.index = (unsigned)body->ifi_index, .flags = body->ifi_flags};
 	if (message->nlmsg_type != RTM_NEWLINK || search->found.index != 0)
 		return MNL_CB_OK;
 	mnl_attr_parse(message, sizeof *body, take_attribute, &link);
@@ -123,7 +123,7 @@ static int try_link(const struct nlmsghdr *message, void *context)
 }
 
 /* Opens the attribute for the kind; the caller ends it. */
-static struct nlattr *above_put_kind(struct nlmsghdr *message, const char *kind)
+static struct nlattr *upper_put_kind(struct nlmsghdr *message, const char *kind)
 {
 	struct nlattr *info = mnl_attr_nest_start(message, IFLA_LINKINFO);
 	mnl_attr_put_strz(message, IFLA_INFO_KIND, kind);
@@ -131,7 +131,7 @@ static struct nlattr *above_put_kind(struct nlmsghdr *message, const char *kind)
 }
 
 /* The head of a message about the interface; 0: about all, or a new one. */
-static struct nlmsghdr *above_begin(void *buffer, uint16_t type, uint16_t flags, unsigned index)
+static struct nlmsghdr *upper_begin(void *buffer, uint16_t type, uint16_t flags, unsigned index)
 {
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = type;
@@ -142,22 +142,22 @@ static struct nlmsghdr *above_begin(void *buffer, uint16_t type, uint16_t flags,
 }
 
 /* 0, or an errno. Waits as netlink_ask. */
-static int above_find(struct network *network, struct above_search *search)
+static int upper_find(struct network *network, struct upper_search *search)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = above_begin(buffer, RTM_GETLINK, NLM_F_DUMP, 0);
+	struct nlmsghdr *message = upper_begin(buffer, RTM_GETLINK, NLM_F_DUMP, 0);
 	/* Without it the kernel describes all interfaces, of which a host with containers has many.
 	 */
 	if (search->kind != NULL)
-		mnl_attr_nest_end(message, above_put_kind(message, search->kind));
+		mnl_attr_nest_end(message, upper_put_kind(message, search->kind));
 	memset(&search->found, 0, sizeof search->found);
 	return netlink_ask(network, message, try_link, search);
 }
 
-static int above_switch(struct network *network, unsigned index, bool is_up)
+static int upper_switch(struct network *network, unsigned index, bool is_up)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	struct nlmsghdr *message = upper_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
 	struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
 	body->ifi_change = IFF_UP;
 	body->ifi_flags = is_up ? IFF_UP : 0;
@@ -166,7 +166,7 @@ static int above_switch(struct network *network, unsigned index, bool is_up)
 
 /* Each returns 0 or an errno. Made are the VLAN or the station of the address; what is made is
  * down. */
-static int above_make_vlan(struct network *network, const struct network_address *address,
+static int upper_make_vlan(struct network *network, const struct network_address *address,
                            unsigned below)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8))), name[CONFIG_INTERFACE_BYTES + 8];
@@ -174,10 +174,10 @@ static int above_make_vlan(struct network *network, const struct network_address
 	if (strlen(name) >= IFNAMSIZ)
 		snprintf(name, sizeof name, "vlan%u.%u", (unsigned)address->vlan, below % 100000);
 	struct nlmsghdr *message =
-	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	    upper_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
 	mnl_attr_put_strz(message, IFLA_IFNAME, name);
 	mnl_attr_put_u32(message, IFLA_LINK, below);
-	struct nlattr *info = above_put_kind(message, ABOVE_VLAN);
+	struct nlattr *info = upper_put_kind(message, UPPER_VLAN);
 	struct nlattr *data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
 	mnl_attr_put_u16(message, IFLA_VLAN_ID, address->vlan);
 	mnl_attr_nest_end(message, data);
@@ -186,7 +186,7 @@ static int above_make_vlan(struct network *network, const struct network_address
 }
 
 /* Others of the kind "bridge" on this host reach it, too. */
-static int above_make_macvlan(struct network *network, const struct network_address *address,
+static int upper_make_macvlan(struct network *network, const struct network_address *address,
                               unsigned below)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8))), name[IFNAMSIZ];
@@ -194,11 +194,11 @@ static int above_make_macvlan(struct network *network, const struct network_addr
 	snprintf(name, sizeof name, "vip-%02x%02x%02x%02x", station[2], station[3], station[4],
 	         station[5]);
 	struct nlmsghdr *message =
-	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	    upper_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
 	mnl_attr_put_strz(message, IFLA_IFNAME, name);
 	mnl_attr_put_u32(message, IFLA_LINK, below);
 	mnl_attr_put(message, IFLA_ADDRESS, STATION_BYTES, station);
-	struct nlattr *info = above_put_kind(message, ABOVE_MACVLAN);
+	struct nlattr *info = upper_put_kind(message, UPPER_MACVLAN);
 	struct nlattr *data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
 	mnl_attr_put_u32(message, IFLA_MACVLAN_MODE, MACVLAN_MODE_BRIDGE);
 	mnl_attr_nest_end(message, data);
@@ -217,28 +217,28 @@ static bool has_station(const struct network_address *address)
 	return memcmp(address->station, none, sizeof none) != 0;
 }
 
-bool network_is_apart(const struct network_address *address)
+bool network_has_subinterface(const struct network_address *address)
 {
 	return address->vlan != 0 || has_station(address);
 }
 
-static bool is_its_macvlan(const struct above_search *search, const struct above *link)
+static bool is_its_macvlan(const struct upper_search *search, const struct upper *link)
 {
 	return memcmp(link->station, search->address->station, STATION_BYTES) == 0;
 }
 
-static bool is_its_vlan(const struct above_search *search, const struct above *link)
+static bool is_its_vlan(const struct upper_search *search, const struct upper *link)
 {
 	return link->below == search->index && link->vlan == search->address->vlan;
 }
 
-static bool is_above(const struct above_search *search, const struct above *link)
+static bool is_above(const struct upper_search *search, const struct upper *link)
 {
 	return link->below == search->index;
 }
 
 /* One of ours that has an address now. */
-static bool is_in_use_above(const struct above_search *search, const struct above *link)
+static bool is_in_use_above(const struct upper_search *search, const struct upper *link)
 {
 	return is_above(search, link) && (link->flags & IFF_UP) != 0 &&
 	       strncmp(link->note, OURS, strlen(OURS)) == 0;
@@ -250,26 +250,26 @@ static unsigned bottom_of(struct network *network, const struct network_address 
 }
 
 static int find_vlan(struct network *network, const struct network_address *address,
-                     struct above *vlan)
+                     struct upper *vlan)
 {
-	struct above_search search = {.kind = ABOVE_VLAN, .fits = is_its_vlan, .address = address};
+	struct upper_search search = {.kind = UPPER_VLAN, .fits = is_its_vlan, .address = address};
 	search.index = bottom_of(network, address);
-	const int reason = search.index == 0 ? 0 : above_find(network, &search);
+	const int reason = search.index == 0 ? 0 : upper_find(network, &search);
 	*vlan = search.found;
 	return reason;
 }
 
 static int find_macvlan(struct network *network, const struct network_address *address,
-                        struct above *macvlan)
+                        struct upper *macvlan)
 {
-	struct above_search search = {
-	    .kind = ABOVE_MACVLAN, .fits = is_its_macvlan, .address = address};
-	const int reason = above_find(network, &search);
+	struct upper_search search = {
+	    .kind = UPPER_MACVLAN, .fits = is_its_macvlan, .address = address};
+	const int reason = upper_find(network, &search);
 	*macvlan = search.found;
 	return reason;
 }
 
-static bool is_this(const struct above_search *search, const struct above *link)
+static bool is_this(const struct upper_search *search, const struct upper *link)
 {
 	return link->index == search->index;
 }
@@ -278,14 +278,14 @@ static bool is_this(const struct above_search *search, const struct above *link)
  * drivers/net/macvlan.c). */
 static unsigned real_one(struct network *network, unsigned index)
 {
-	struct above_search search = {.kind = ABOVE_MACVLAN, .fits = is_this, .index = index};
-	return above_find(network, &search) == 0 && search.found.index != 0 ? search.found.below
+	struct upper_search search = {.kind = UPPER_MACVLAN, .fits = is_this, .index = index};
+	return upper_find(network, &search) == 0 && search.found.index != 0 ? search.found.below
 	                                                                    : index;
 }
 
 unsigned netlink_place(struct network *network, const struct network_address *address)
 {
-	struct above vlan, own;
+	struct upper vlan, own;
 	unsigned place = bottom_of(network, address);
 	if (place != 0 && address->vlan != 0)
 		place = find_vlan(network, address, &vlan) == 0 ? vlan.index : 0;
@@ -314,10 +314,10 @@ static const struct {
 static int make_quiet(struct network *network, unsigned index, const char *note)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	struct nlmsghdr *message = upper_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
 	mnl_attr_put_strz(message, IFLA_IFALIAS, note);
 	int reason = netlink_ask(network, message, NULL, NULL);
-	message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	message = upper_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
 	struct nlattr *families = mnl_attr_nest_start(message, IFLA_AF_SPEC);
 	struct nlattr *six = mnl_attr_nest_start(message, AF_INET6);
 	mnl_attr_put_u8(message, IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE);
@@ -331,14 +331,14 @@ static int make_quiet(struct network *network, unsigned index, const char *note)
 }
 
 /* The note of a macvlan in use above the interface, or one of what that is set to now. */
-static void describe(struct network *network, unsigned below, char note[ABOVE_NOTE_BYTES])
+static void describe(struct network *network, unsigned below, char note[UPPER_NOTE_BYTES])
 {
-	struct above_search search = {
-	    .kind = ABOVE_MACVLAN, .fits = is_in_use_above, .index = below};
-	if (above_find(network, &search) == 0 && search.found.index != 0)
-		snprintf(note, ABOVE_NOTE_BYTES, "%s", search.found.note);
+	struct upper_search search = {
+	    .kind = UPPER_MACVLAN, .fits = is_in_use_above, .index = below};
+	if (upper_find(network, &search) == 0 && search.found.index != 0)
+		snprintf(note, UPPER_NOTE_BYTES, "%s", search.found.note);
 	else
-		snprintf(note, ABOVE_NOTE_BYTES, NOTE,
+		snprintf(note, UPPER_NOTE_BYTES, NOTE,
 		         netlink_setting(network, below, IPV4_DEVCONF_ARP_IGNORE),
 		         netlink_setting(network, below, IPV4_DEVCONF_ARP_ANNOUNCE));
 }
@@ -350,13 +350,13 @@ static int raise_setting(struct network *network, unsigned index, unsigned numbe
 	return netlink_set(network, index, number, least);
 }
 
-static void put_back(struct network *network, const struct above *gone)
+static void put_back(struct network *network, const struct upper *gone)
 {
-	struct above_search search = {
-	    .kind = ABOVE_MACVLAN, .fits = is_in_use_above, .index = gone->below};
+	struct upper_search search = {
+	    .kind = UPPER_MACVLAN, .fits = is_in_use_above, .index = gone->below};
 	unsigned ignore, announce;
 	if (sscanf(gone->note, NOTE, &ignore, &announce) != 2 ||
-	    above_find(network, &search) != 0 || search.found.index != 0)
+	    upper_find(network, &search) != 0 || search.found.index != 0)
 		return;
 	/* A setting that was changed meanwhile is left alone. */
 	if (netlink_setting(network, gone->below, IPV4_DEVCONF_ARP_IGNORE) == IGNORE_OTHERS)
@@ -365,10 +365,10 @@ static void put_back(struct network *network, const struct above *gone)
 		(void)netlink_set(network, gone->below, IPV4_DEVCONF_ARP_ANNOUNCE, announce);
 }
 
-static int remove_link(struct network *network, const struct above *link)
+static int remove_link(struct network *network, const struct upper *link)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = above_begin(buffer, RTM_DELLINK, NLM_F_ACK, link->index);
+	struct nlmsghdr *message = upper_begin(buffer, RTM_DELLINK, NLM_F_ACK, link->index);
 	const int reason = netlink_ask(network, message, NULL, NULL);
 	if (reason != 0 && reason != ENODEV)
 		return reason;
@@ -380,28 +380,28 @@ static int remove_link(struct network *network, const struct above *link)
 static int have_vlan(struct network *network, const struct network_address *address,
                      unsigned *place)
 {
-	struct above vlan;
+	struct upper vlan;
 	const unsigned below = *place;
 	int reason = find_vlan(network, address, &vlan);
 	*place = vlan.index;
 	if (reason != 0 || (vlan.index != 0 && strcmp(vlan.note, OURS) != 0))
 		return reason;
 	if (vlan.index == 0) {
-		reason = above_make_vlan(network, address, below);
+		reason = upper_make_vlan(network, address, below);
 		if (reason == 0)
 			reason = find_vlan(network, address, &vlan);
 		if (reason == 0)
 			reason = make_quiet(network, vlan.index, OURS);
 	}
 	*place = vlan.index;
-	return reason == 0 ? above_switch(network, vlan.index, true) : reason;
+	return reason == 0 ? upper_switch(network, vlan.index, true) : reason;
 }
 
 static int have_macvlan(struct network *network, const struct network_address *address,
                         unsigned *place)
 {
-	struct above own;
-	char note[ABOVE_NOTE_BYTES];
+	struct upper own;
+	char note[UPPER_NOTE_BYTES];
 	const unsigned below = real_one(network, *place);
 	int reason = find_macvlan(network, address, &own);
 	/* The lower interface was renamed or recreated. */
@@ -410,7 +410,7 @@ static int have_macvlan(struct network *network, const struct network_address *a
 		own.index = 0;
 	}
 	if (reason == 0 && own.index == 0) {
-		reason = above_make_macvlan(network, address, *place);
+		reason = upper_make_macvlan(network, address, *place);
 		if (reason == 0)
 			reason = find_macvlan(network, address, &own);
 	}
@@ -423,7 +423,7 @@ static int have_macvlan(struct network *network, const struct network_address *a
 		reason = raise_setting(network, below, IPV4_DEVCONF_ARP_IGNORE, IGNORE_OTHERS);
 	if (reason == 0)
 		reason = raise_setting(network, below, IPV4_DEVCONF_ARP_ANNOUNCE, ANNOUNCE_BEST);
-	return reason == 0 ? above_switch(network, own.index, true) : reason;
+	return reason == 0 ? upper_switch(network, own.index, true) : reason;
 }
 
 static const struct {
@@ -458,10 +458,10 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 	if (address->vlan != 0)
 		reason = have_vlan(network, address, place);
 	if (reason != 0)
-		return failure(address, ABOVE_VLAN, reason, error);
+		return failure(address, UPPER_VLAN, reason, error);
 	if (has_station(address))
 		reason = have_macvlan(network, address, place);
-	return reason == 0 ? CODE_OK : failure(address, ABOVE_MACVLAN, reason, error);
+	return reason == 0 ? CODE_OK : failure(address, UPPER_MACVLAN, reason, error);
 }
 
 /* Removing. */
@@ -488,7 +488,7 @@ static bool has_address(struct network *network, unsigned index)
 	       any.is_found;
 }
 
-static bool is_our_vlan(const struct above_search *search, const struct above *link)
+static bool is_our_vlan(const struct upper_search *search, const struct upper *link)
 {
 	return link->vlan == search->address->vlan && strcmp(link->note, OURS) == 0 &&
 	       link->index > search->index;
@@ -497,27 +497,27 @@ static bool is_our_vlan(const struct above_search *search, const struct above *l
 /* Other addresses of roles may be in the same VLAN. */
 static bool is_idle(struct network *network, unsigned index)
 {
-	struct above_search above = {.fits = is_above, .index = index};
-	return above_find(network, &above) == 0 && above.found.index == 0 &&
+	struct upper_search above = {.fits = is_above, .index = index};
+	return upper_find(network, &above) == 0 && above.found.index == 0 &&
 	       !has_address(network, index);
 }
 
 /* Our next unused VLAN interface after `index`; 0: none. */
 static int find_idle_vlan(struct network *network, const struct network_address *address,
-                          struct above *vlan)
+                          struct upper *vlan)
 {
-	struct above_search search = {.kind = ABOVE_VLAN, .fits = is_our_vlan, .address = address};
-	int reason = above_find(network, &search);
+	struct upper_search search = {.kind = UPPER_VLAN, .fits = is_our_vlan, .address = address};
+	int reason = upper_find(network, &search);
 	while (reason == 0 && search.found.index != 0 && !is_idle(network, search.found.index)) {
 		search.index = search.found.index;
-		reason = above_find(network, &search);
+		reason = upper_find(network, &search);
 	}
 	*vlan = search.found;
 	return reason;
 }
 
 static int find_left(struct network *network, const struct network_address *address,
-                     struct above *link)
+                     struct upper *link)
 {
 	int reason = 0;
 	memset(link, 0, sizeof *link);
@@ -531,7 +531,7 @@ static int find_left(struct network *network, const struct network_address *addr
 enum code network_clear(struct network *network, const struct network_address *address,
                         struct error *error)
 {
-	struct above link;
+	struct upper link;
 	int reason = find_left(network, address, &link);
 	while (reason == 0 && link.index != 0) {
 		reason = remove_link(network, &link);
@@ -547,11 +547,11 @@ enum code network_clear(struct network *network, const struct network_address *a
 
 int netlink_silence(struct network *network, const struct network_address *address)
 {
-	struct above own;
+	struct upper own;
 	int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
 	if (!has_station(address) || reason != 0 || own.index == 0 || (own.flags & IFF_UP) == 0)
 		return reason;
-	reason = above_switch(network, own.index, false);
+	reason = upper_switch(network, own.index, false);
 	if (reason == 0)
 		put_back(network, &own);
 	return reason == ENODEV ? 0 : reason;
@@ -559,7 +559,7 @@ int netlink_silence(struct network *network, const struct network_address *addre
 
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is)
 {
-	struct above own = {.index = 0};
+	struct upper own = {.index = 0};
 	const int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
 	*is = (own.flags & IFF_UP) == 0;
 	return reason;
@@ -573,22 +573,22 @@ static bool is_kind_known(struct network *network, const char *kind)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message =
-	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
-	mnl_attr_nest_end(message, above_put_kind(message, kind));
+	    upper_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	mnl_attr_nest_end(message, upper_put_kind(message, kind));
 	return netlink_ask(network, message, NULL, NULL) != EOPNOTSUPP;
 }
 
-enum code network_can_set_apart(struct network *network, const struct network_address *address,
-                                struct error *error)
+enum code network_can_make_subinterface(struct network *network,
+                                        const struct network_address *address, struct error *error)
 {
 	char path[CONFIG_INTERFACE_BYTES + 32];
 	snprintf(path, sizeof path, "/sys/class/net/%s/phy80211", address->interface);
-	if (address->vlan != 0 && !is_kind_known(network, ABOVE_VLAN))
-		return failure(address, ABOVE_VLAN, EOPNOTSUPP, error);
+	if (address->vlan != 0 && !is_kind_known(network, UPPER_VLAN))
+		return failure(address, UPPER_VLAN, EOPNOTSUPP, error);
 	if (!has_station(address))
 		return CODE_OK;
-	if (!is_kind_known(network, ABOVE_MACVLAN))
-		return failure(address, ABOVE_MACVLAN, EOPNOTSUPP, error);
+	if (!is_kind_known(network, UPPER_MACVLAN))
+		return failure(address, UPPER_MACVLAN, EOPNOTSUPP, error);
 	if (access(path, F_OK) == 0)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "interface %s is wireless, where a host has one MAC address",

@@ -169,8 +169,8 @@ enum code network_add(struct network *network, const struct network_address *add
 {
 	if (!ip_api_is_complete(network->api))
 		return ip_api_refuse(error);
-	if (network_is_apart(address))
-		return network_can_set_apart(network, address, error);
+	if (network_has_subinterface(address))
+		return network_can_make_subinterface(network, address, error);
 	if (seconds != NETWORK_FOR_EVER)
 		return error_set(error, CODE_UNSUPPORTED, "Windows removes no address by itself");
 	const unsigned index = place_of(network, address);
@@ -253,8 +253,8 @@ enum code network_present(struct network *network, const struct network_address 
 	                                 : failure(address, "look for", search.failed, error);
 }
 
-enum code network_stands(struct network *network, const struct network_address *address,
-                         bool *stands, struct error *error)
+enum code network_is_in_place(struct network *network, const struct network_address *address,
+                              bool *stands, struct error *error)
 {
 	const unsigned index = place_of(network, address);
 	const struct search search = look_up(network, &address->address);

@@ -164,9 +164,9 @@ enum code network_inquire(struct network *network, const struct network_address 
 	return CODE_UNSUPPORTED; /* the answer could not be heard */
 }
 
-enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
-                              uv_loop_t *loop, const struct network_address *address,
-                              const struct rival_hooks *hooks, struct error *error)
+enum code network_conflicts_open(struct network_conflicts **rivals, struct network *network,
+                                 uv_loop_t *loop, const struct network_address *address,
+                                 const struct rival_hooks *hooks, struct error *error)
 {
 	(void)rivals;
 	(void)network;
@@ -178,7 +178,7 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 	                 "them itself (event 4199 of Tcpip)");
 }
 
-void network_rivals_close(struct network_rivals *rivals)
+void network_conflicts_close(struct network_conflicts *rivals)
 {
 	(void)rivals; /* there are none */
 }

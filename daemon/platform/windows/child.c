@@ -184,7 +184,7 @@ void platform_child_go(struct child *child)
 }
 
 /* The pipe takes what it has room for, and does not wait. */
-bool platform_child_say(struct child *child, const void *bytes, size_t length)
+bool platform_child_write(struct child *child, const void *bytes, size_t length)
 {
 	DWORD written;
 	return WriteFile(child->input, bytes, (DWORD)length, &written, NULL) && written == length;
@@ -215,7 +215,7 @@ static void ignore_interrupts(BOOL is_ignored)
 
 /* A process that ignores Ctrl+C passes that on to its children, so clear the setting, which the
  * daemon may itself have inherited. */
-/* To be called before a child is made, or it might ignore platform_child_ask. */
+/* To be called before a child is made, or it might ignore platform_child_terminate. */
 static void child_allow_interrupts(void)
 {
 	ignore_interrupts(FALSE);
@@ -240,7 +240,7 @@ static void interrupt(const int64_t *pids, unsigned count)
  * itself under a guard. The event also reaches this process, perhaps after the next child was
  * started: by then only the handler keeps it alive.
  */
-void platform_child_ask(struct child *child, const char *way)
+void platform_child_terminate(struct child *child, const char *way)
 {
 	int64_t pids[JOB_PROCESSES_MAX];
 	const unsigned count = child->job == NULL ? 0 : job_list(child->job, pids);
@@ -580,7 +580,7 @@ enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, c
 	(void)heard;
 	(void)context;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "programs of Windows cannot tell when they are ready: use `probe` instead "
+	                 "Windows programs cannot report readiness: use `probe` instead "
 	                 "of `ready = notify`");
 }
 

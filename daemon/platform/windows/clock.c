@@ -79,7 +79,7 @@ enum code platform_boot(struct boot *boot, struct error *error)
 	memset(&times, 0, sizeof times);
 	if (query == NULL || query(TIME_OF_DAY, &times, sizeof times, NULL) != 0 ||
 	    times.boot.QuadPart == 0)
-		return error_set(error, CODE_SYSTEM, "Windows does not tell when it was started");
+		return error_set(error, CODE_SYSTEM, "cannot get the boot time of Windows");
 	const uint64_t began = (uint64_t)times.boot.QuadPart - times.boot_bias;
 	static_assert(sizeof began <= sizeof boot->bytes, "it has room");
 	memset(boot, 0, sizeof *boot);

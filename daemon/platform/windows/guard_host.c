@@ -352,7 +352,7 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 	return CODE_OK;
 }
 
-void guard_host_tell_manager(struct guard_host *host, enum manager_word word)
+void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 {
 	manager_tell(host->manager, word);
 }
@@ -381,7 +381,7 @@ static bool has_room(HANDLE out, size_t length)
 	       facts.out_available >= length;
 }
 
-void guard_host_say(const char *text, size_t length)
+void guard_host_write(const char *text, size_t length)
 {
 	DWORD written;
 	HANDLE out = (HANDLE)_get_osfhandle(STANDARD_ERROR);

@@ -16,7 +16,7 @@
 bool event_log_add_source(void);
 void event_log_remove_source(void);
 
-/* After this host_log_tell allocates nothing. */
+/* After this host_log_write allocates nothing. */
 void event_log_begin(void);
 
 /* A service has no console, and writes to failoverd.log beside the configuration. host_log_trim

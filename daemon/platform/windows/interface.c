@@ -425,7 +425,7 @@ enum code news_open(struct network *network, struct error *error)
 	if (!see_links(network->api, &made->last) || !see_addresses(network->api, &made->last)) {
 		free(made);
 		return error_set(error, CODE_SYSTEM,
-		                 "Windows does not tell the interfaces and addresses of this host");
+		                 "cannot list the interfaces and addresses of this host");
 	}
 	made->look_at = instant_plus(platform_now(), span_ms(LOOK_EVERY_MS));
 	network->known = made;
@@ -553,7 +553,7 @@ enum code network_open(struct network **network, struct error *error)
 	return network_open_by(network, ip_api_of_system(), true, error);
 }
 
-enum code network_open_deaf(struct network **network, struct error *error)
+enum code network_open_unsubscribed(struct network **network, struct error *error)
 {
 	return network_open_by(network, ip_api_of_system(), false, error);
 }
@@ -583,8 +583,8 @@ static unsigned interface_of(struct network *network, const struct address *addr
 	           : 0;
 }
 
-enum code network_way(struct network *network, const struct address *from, const struct address *to,
-                      unsigned *index, struct error *error)
+enum code network_route(struct network *network, const struct address *from,
+                        const struct address *to, unsigned *index, struct error *error)
 {
 	SOCKADDR_INET source, target, best;
 	MIB_IPFORWARD_ROW2 route;
@@ -604,14 +604,14 @@ enum code network_way(struct network *network, const struct address *from, const
 
 /* Windows has no subinterfaces for addresses. */
 
-bool network_is_apart(const struct network_address *address)
+bool network_has_subinterface(const struct network_address *address)
 {
 	static const uint8_t none[STATION_BYTES];
 	return address->vlan != 0 || memcmp(address->station, none, sizeof none) != 0;
 }
 
-enum code network_can_set_apart(struct network *network, const struct network_address *address,
-                                struct error *error)
+enum code network_can_make_subinterface(struct network *network,
+                                        const struct network_address *address, struct error *error)
 {
 	(void)network;
 	(void)address;

@@ -57,8 +57,8 @@ struct network {
 	struct picture *known;    /* owned: the state last reported; NULL: no notifications */
 };
 
-/* As network_open and network_open_deaf, by other functions than the system's. `api` is borrowed.
- */
+/* As network_open and network_open_unsubscribed, by other functions than the system's. `api` is
+ * borrowed. */
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error);
 

@@ -10,7 +10,7 @@
 #include "daemon/platform/windows/system.h"
 
 /* Only an administrator may run the daemon here, and has all rights of its service. */
-enum code platform_stand_in(int64_t guard, struct error *text)
+enum code platform_become_daemon(int64_t guard, struct error *text)
 {
 	(void)guard;
 	text->code = CODE_OK;

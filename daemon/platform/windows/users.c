@@ -170,7 +170,7 @@ enum code platform_self(struct user *user, struct error *error)
 	memset(user, 0, sizeof *user);
 	if (!own_sid(TokenUser, user))
 		return system_failure(error, GetLastError(),
-		                      "cannot tell the user of this process");
+		                      "cannot determine the user of this process");
 	describe_self(user);
 	return CODE_OK;
 }

@@ -89,8 +89,8 @@ static DWORD WINAPI write_words(void *context)
 	return failed;
 }
 
-enum code platform_last_words(const char *path, const char *text, struct span limit,
-                              struct error *error)
+enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
+                                       struct error *error)
 {
 	struct words words;
 	DWORD failed = ERROR_SUCCESS;

@@ -186,7 +186,7 @@ void role_record_service(struct local_role *role)
 static bool is_news(const struct group_slot *slot, struct resource *resource)
 {
 	return !slot->options.is_in_background ||
-	       refrain_is_due(&resource->failures, resource->detail);
+	       log_throttle_is_due(&resource->failures, resource->detail);
 }
 
 static void tell_change(const struct local_role *role, const struct resource *resource,
@@ -249,7 +249,7 @@ void role_narrate(const struct local_role *role, struct resource *resource,
 	         resource->ops == &shared_ops ? resource->role : "");
 	snprintf(text, sizeof text, "resource %s: %s", name, is_start ? "up" : "down");
 	if (state == SLOT_UP)
-		resource->failures = (struct refrain){0};
+		resource->failures = (struct log_throttle){0};
 	if (role->group.slots[resource->slot].is_failed && !before->is_failed)
 		narrate_failure(role, resource, name, before->state == SLOT_UP);
 	else if (state == SLOT_DOWN)

@@ -127,7 +127,7 @@ static struct task_options options_of(struct script_task *task)
 	    .user = task->user,
 	    .add_variables = add_variables,
 	    .context = task,
-	    .refrain = type_at(config->type)->is_in_background ? &task->refrain : NULL,
+	    .throttle = type_at(config->type)->is_in_background ? &task->throttle : NULL,
 	    .meaning = task->resource->ops->dialect->meanings[task->which],
 	};
 }

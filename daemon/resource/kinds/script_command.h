@@ -34,12 +34,12 @@ enum { COMMANDS = COMMAND_STOP + 1 };
 struct script_task {
 	struct resource *resource; /* borrowed */
 	enum which which;
-	bool is_probe;             /* a `status` after `stop`, when it should be down */
-	struct task *task;         /* owned; NULL: nothing is left of it */
-	struct task *spare;        /* owned: waits to be the next `task`; NULL: none does */
-	struct timer *spare_limit; /* owned; NULL: there never was one */
-	struct refrain refrain;    /* of what it writes, in the background */
-	const struct user *user;   /* borrowed; NULL: as the daemon */
+	bool is_probe;                /* a `status` after `stop`, when it should be down */
+	struct task *task;            /* owned; NULL: nothing is left of it */
+	struct task *spare;           /* owned: waits to be the next `task`; NULL: none does */
+	struct timer *spare_limit;    /* owned; NULL: there never was one */
+	struct log_throttle throttle; /* of what it writes, in the background */
+	const struct user *user;      /* borrowed; NULL: as the daemon */
 	/* Runs instead of the configured command; borrowed for script_task_run. NULL: none does. */
 	const struct command *instead;
 	/* From the loop. `problem` as in struct task_events. */

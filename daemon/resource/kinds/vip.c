@@ -144,7 +144,7 @@ static void clear(uv_work_t *work)
 	const struct clearing *clearing = work->data;
 	struct network *network = NULL;
 	/* What stays is switched off, and removed by the next incarnation of the daemon. */
-	if (network_open_deaf(&network, NULL) == CODE_OK)
+	if (network_open_unsubscribed(&network, NULL) == CODE_OK)
 		(void)network_clear(network, &clearing->address, NULL);
 	network_close(network);
 }
@@ -163,7 +163,7 @@ static void cleared(uv_work_t *work, int status)
 
 void vip_clear(struct vip *vip, void (*done)(void *vip))
 {
-	if (!network_is_apart(&vip->address) || vip->clearing != NULL)
+	if (!network_has_subinterface(&vip->address) || vip->clearing != NULL)
 		return;
 	struct clearing *clearing = calloc(1, sizeof *clearing);
 	if (clearing == NULL)
@@ -248,7 +248,7 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 	char text[ADDRESS_TEXT_BYTES], detail[LINE_BYTES];
 	struct network_place place;
 	enum code code = network_present(cleaning->site.network, address, &is_here, error);
-	if (code == CODE_OK && !is_here && network_is_apart(address))
+	if (code == CODE_OK && !is_here && network_has_subinterface(address))
 		return network_clear(cleaning->site.network, address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
@@ -265,8 +265,9 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 	if (code != CODE_OK)
 		return code;
 	clean_report(cleaning, resource, detail);
-	return network_is_apart(address) ? network_clear(cleaning->site.network, address, error)
-	                                 : CODE_OK;
+	return network_has_subinterface(address)
+	           ? network_clear(cleaning->site.network, address, error)
+	           : CODE_OK;
 }
 
 static enum code end(const struct cleaning *cleaning, const struct leftover *leftover,
@@ -280,7 +281,7 @@ static enum code find_address(struct vip *vip, bool *stands, bool *is_here, stru
 {
 	struct network *network = vip->resource->site->network;
 	vip_confirm_link(vip);
-	(void)network_stands(network, &vip->address, stands, NULL);
+	(void)network_is_in_place(network, &vip->address, stands, NULL);
 	*is_here = *stands;
 	return *stands ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
@@ -492,7 +493,8 @@ static void put_back(struct vip *vip)
 static bool looks_fine(struct vip *vip)
 {
 	bool stands = false;
-	enum code code = network_stands(vip->resource->site->network, &vip->address, &stands, NULL);
+	enum code code =
+	    network_is_in_place(vip->resource->site->network, &vip->address, &stands, NULL);
 	vip->stands = code == CODE_OK && stands;
 	return vip->stands;
 }
@@ -632,7 +634,7 @@ static void hear_address(struct vip *vip, const struct network_change *change)
 		if (is_its_link && change->is_own &&
 		    change->address.family == vip->address.address.family)
 			hear_own(vip);
-	} else if (!is_its_link && !network_is_apart(&vip->address)) {
+	} else if (!is_its_link && !network_has_subinterface(&vip->address)) {
 		return;
 	} else if (change->news == NEWS_ADDRESS_GONE && is_on_link(vip)) {
 		/* Its own removal, heard late, is recognised by looking. Without a link it comes
@@ -668,7 +670,7 @@ static void vip_close(struct resource *resource)
 	timer_close(vip->waiter);
 	timer_close(vip->counter);
 	timer_close(vip->retry);
-	network_rivals_close(vip->ear);
+	network_conflicts_close(vip->ear);
 	vip_forget_clearing(vip);
 	vip_discard_draft(vip);
 	free(vip);

@@ -84,18 +84,18 @@ struct vip {
 	char text[ADDRESS_TEXT_BYTES];
 	enum vip_state state;
 	struct footing footing;
-	bool stands;                /* here, and seen on its interface */
-	bool is_waiting;            /* and it was said */
-	bool is_doubted;            /* it came, and whether the host answers for it was not seen */
-	struct timer *waiter;       /* owned; for the end of a wait */
-	struct timer *announcer;    /* owned */
-	unsigned pause;             /* the next one in BURST */
-	bool is_losing;             /* the last announcement was lost */
-	struct network_rivals *ear; /* owned; for rivals; NULL: never needed so far */
-	struct timer *retry;        /* owned */
-	struct timer *counter;      /* owned; for lines about repairs that are not due yet */
-	struct instant said_at;     /* the last announcement */
-	struct clearing *clearing;  /* under way; NULL: none is */
+	bool stands;             /* here, and seen on its interface */
+	bool is_waiting;         /* and it was said */
+	bool is_doubted;         /* it came, and whether the host answers for it was not seen */
+	struct timer *waiter;    /* owned; for the end of a wait */
+	struct timer *announcer; /* owned */
+	unsigned pause;          /* the next one in BURST */
+	bool is_losing;          /* the last announcement was lost */
+	struct network_conflicts *ear; /* owned; for rivals; NULL: never needed so far */
+	struct timer *retry;           /* owned */
+	struct timer *counter;         /* owned; for lines about repairs that are not due yet */
+	struct instant said_at;        /* the last announcement */
+	struct clearing *clearing;     /* under way; NULL: none is */
 	struct vip_draft draft;
 };
 

@@ -29,8 +29,8 @@ void vip_open_ear(struct vip *vip)
 	const struct resource_site *site = vip->resource->site;
 	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = hear_rival};
 	if (vip->ear == NULL)
-		(void)network_rivals_open(&vip->ear, site->network, site->loop, &vip->address,
-		                          &hooks, NULL);
+		(void)network_conflicts_open(&vip->ear, site->network, site->loop, &vip->address,
+		                             &hooks, NULL);
 }
 
 /* Tells it when the system would not answer who asks for the address. With the second announcement,

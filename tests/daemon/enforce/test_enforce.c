@@ -20,8 +20,8 @@
 /* Its functions have no other way to the test. */
 static unsigned reboots;
 
-enum code platform_last_words(const char *path, const char *text, struct span limit,
-                              struct error *error)
+enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
+                                       struct error *error)
 {
 	(void)path, (void)text, (void)limit, (void)error;
 	return CODE_OK;

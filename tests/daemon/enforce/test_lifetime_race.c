@@ -45,7 +45,7 @@ bool network_expires(void)
 	return true;
 }
 
-enum code network_open_deaf(struct network **network, struct error *error)
+enum code network_open_unsubscribed(struct network **network, struct error *error)
 {
 	(void)error;
 	*network = &kernel.network;

@@ -25,8 +25,8 @@ static struct played {
 
 static char directory[] = "/tmp/failoverd-lastwords-XXXXXX";
 
-enum code platform_last_words(const char *path, const char *text, struct span limit,
-                              struct error *error)
+enum code platform_write_before_reboot(const char *path, const char *text, struct span limit,
+                                       struct error *error)
 {
 	ck_assert_uint_eq(played.reboots, 0); /* before, not after */
 	ck_assert_int_le(limit.ns, span_ms(200).ns);

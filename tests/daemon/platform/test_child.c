@@ -159,16 +159,17 @@ START_TEST(a_child_that_listens_hears_more_and_more)
 	static const char much[CHILD_SAY_BYTES];
 	struct act *act = make_listener(
 	    "/bin/sh -c 'read a; echo $a; read b; echo $b; exec sleep 1000'", "", NULL, true);
-	ck_assert(platform_child_say(act->child, "one\n", 4)); /* it waits until the child may go */
+	ck_assert(
+	    platform_child_write(act->child, "one\n", 4)); /* it waits until the child may go */
 	platform_child_go(act->child);
 	while (strcmp(act->output, "one\n") != 0)
 		loop_fixture_turn(&act->loop);
-	ck_assert(platform_child_say(act->child, "two\n", 4));
+	ck_assert(platform_child_write(act->child, "two\n", 4));
 	while (strcmp(act->output, "one\ntwo\n") != 0)
 		loop_fixture_turn(&act->loop);
 	/* Nobody reads any more: there is room, but not for ever, and nothing waits for it. */
-	ck_assert(platform_child_say(act->child, much, sizeof much));
-	while (platform_child_say(act->child, much, sizeof much))
+	ck_assert(platform_child_write(act->child, much, sizeof much));
+	while (platform_child_write(act->child, much, sizeof much))
 		;
 	finish(act);
 }
@@ -279,7 +280,7 @@ START_TEST(asking_ends_the_whole_session)
 	while (act->output_length == 0)
 		loop_fixture_turn(&act->loop);
 	ck_assert(!platform_child_is_gone(act->child));
-	platform_child_ask(act->child, "");
+	platform_child_terminate(act->child, "");
 	until(act, &act->has_ended);
 	until_gone(act, false);
 	finish(act);
@@ -304,7 +305,7 @@ START_TEST(a_stopped_child_can_be_asked_and_killed)
 	struct act *act = start("/bin/sh -c 'echo ready; kill -STOP $$; exec sleep 60'");
 	while (act->output_length == 0)
 		loop_fixture_turn(&act->loop);
-	platform_child_ask(act->child, "");
+	platform_child_terminate(act->child, "");
 	until(act, &act->has_ended);
 	ck_assert(!act->end.exited && !act->end.was_killed);
 	finish(act);

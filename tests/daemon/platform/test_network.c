@@ -416,7 +416,7 @@ static void advertise_neighbour(void)
 	struct network *network = NULL;
 	struct network_address other = address_on_left("fd00:9::101/64");
 	(void)snprintf(other.interface, sizeof other.interface, "right0");
-	ck_assert_int_eq(network_open_deaf(&network, NULL), CODE_OK);
+	ck_assert_int_eq(network_open_unsubscribed(&network, NULL), CODE_OK);
 	ck_assert_int_eq(network_announce(network, &other, NULL), CODE_OK);
 	other.address.bytes[15] = 0;
 	other.address.bytes[14] = 1; /* fd00:9::100 */
@@ -433,7 +433,7 @@ START_TEST(another_station_that_advertises_the_ipv6_address_is_heard)
 	rival_fixture_open(&ear, network, &address);
 	other.address.bytes[15] = 2;          /* nobody advertises that one */
 	struct network *other_network = NULL; /* each fixture has a loop of its own */
-	ck_assert_int_eq(network_open_deaf(&other_network, NULL), CODE_OK);
+	ck_assert_int_eq(network_open_unsubscribed(&other_network, NULL), CODE_OK);
 	rival_fixture_open(&other_ear, other_network, &other);
 	net_fixture_station("right0", expected);
 	int host = net_fixture_part(advertise_neighbour);

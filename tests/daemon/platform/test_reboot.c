@@ -51,9 +51,11 @@ START_TEST(last_words_replace_those_before)
 {
 	char text[PATH_BYTES];
 	struct stat facts;
-	ck_assert_int_eq(platform_last_words(path, "a long reason", span_ms(5000), NULL), CODE_OK);
+	ck_assert_int_eq(platform_write_before_reboot(path, "a long reason", span_ms(5000), NULL),
+	                 CODE_OK);
 	ck_assert_str_eq(content(text), "a long reason");
-	ck_assert_int_eq(platform_last_words(path, "shorter", span_ms(5000), NULL), CODE_OK);
+	ck_assert_int_eq(platform_write_before_reboot(path, "shorter", span_ms(5000), NULL),
+	                 CODE_OK);
 	ck_assert_str_eq(content(text), "shorter");
 	ck_assert_int_eq(stat(path, &facts), 0);
 	ck_assert_uint_eq(facts.st_mode & 0777, 0600);
@@ -62,7 +64,7 @@ END_TEST
 
 START_TEST(last_words_leave_no_process_behind)
 {
-	ck_assert_int_eq(platform_last_words(path, "words", span_ms(5000), NULL), CODE_OK);
+	ck_assert_int_eq(platform_write_before_reboot(path, "words", span_ms(5000), NULL), CODE_OK);
 	ck_assert_int_eq(waitpid(-1, NULL, WNOHANG), -1);
 	ck_assert_int_eq(errno, ECHILD);
 }
@@ -84,7 +86,7 @@ START_TEST(a_disk_that_hangs_is_not_waited_for)
 	disk = mmap(NULL, sizeof *disk, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	ck_assert(disk != MAP_FAILED && sem_init(disk, 1, 0) == 0);
 	struct instant begin = platform_now();
-	const enum code code = platform_last_words(path, "words", span_ms(100), &error);
+	const enum code code = platform_write_before_reboot(path, "words", span_ms(100), &error);
 	sem_post(disk);
 	disk = NULL;
 	ck_assert_int_eq(code, CODE_TIMEOUT);
@@ -99,7 +101,8 @@ START_TEST(no_link_is_followed)
 	char elsewhere[PATH_BYTES];
 	snprintf(elsewhere, sizeof elsewhere, "%s/elsewhere", directory);
 	ck_assert_int_eq(symlink(elsewhere, path), 0);
-	ck_assert_int_eq(platform_last_words(path, "words", span_ms(5000), &error), CODE_SYSTEM);
+	ck_assert_int_eq(platform_write_before_reboot(path, "words", span_ms(5000), &error),
+	                 CODE_SYSTEM);
 	ck_assert_ptr_nonnull(strstr(error.text, path));
 	ck_assert_int_eq(access(elsewhere, F_OK), -1);
 }
@@ -108,8 +111,9 @@ END_TEST
 START_TEST(a_place_that_does_not_exist_is_reported)
 {
 	struct error error;
-	ck_assert_int_eq(platform_last_words("/nowhere/words", "words", span_ms(5000), &error),
-	                 CODE_SYSTEM);
+	ck_assert_int_eq(
+	    platform_write_before_reboot("/nowhere/words", "words", span_ms(5000), &error),
+	    CODE_SYSTEM);
 	ck_assert_str_eq(error.text, "/nowhere/words: No such file or directory");
 }
 END_TEST

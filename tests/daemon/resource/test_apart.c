@@ -42,7 +42,7 @@ static struct network_address apart(const char *text, uint16_t vlan, const uint8
 static bool stands(struct network *network, const struct network_address *address)
 {
 	bool is = false;
-	ck_assert_int_eq(network_stands(network, address, &is, NULL), CODE_OK);
+	ck_assert_int_eq(network_is_in_place(network, address, &is, NULL), CODE_OK);
 	return is;
 }
 
@@ -188,7 +188,7 @@ static bool has_vlans(struct network *network, const char *test)
 {
 	const struct network_address address = apart("10.7.0.100/24", 7, NULL);
 	struct error error;
-	if (network_can_set_apart(network, &address, &error) == CODE_OK)
+	if (network_can_make_subinterface(network, &address, &error) == CODE_OK)
 		return true;
 	ck_assert_str_eq(error.text, "cannot make a vlan interface above left0: the kernel has no "
 	                             "module for it");
@@ -265,7 +265,7 @@ START_TEST(what_cannot_be_made_is_reported)
 	struct network *network = open_lab();
 	const struct network_address address = apart(families[0], 0, FIRST);
 	struct error error;
-	ck_assert_int_eq(network_can_set_apart(network, &address, &error), CODE_OK);
+	ck_assert_int_eq(network_can_make_subinterface(network, &address, &error), CODE_OK);
 	net_fixture_ip("link add br0 type bridge");
 	net_fixture_ip("link set left0 master br0");
 	ck_assert_int_ne(network_add(network, &address, NETWORK_FOR_EVER, &error), CODE_OK);

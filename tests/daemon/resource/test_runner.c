@@ -299,7 +299,7 @@ static pid_t begin_removing(const struct network_address *address)
 		return child;
 	struct network *network;
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (network_open_deaf(&network, NULL) != CODE_OK)
+	if (network_open_unsubscribed(&network, NULL) != CODE_OK)
 		_exit(EXIT_FAILURE);
 	for (;;)
 		(void)network_remove(network, address, NULL);

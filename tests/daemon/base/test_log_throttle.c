@@ -9,38 +9,38 @@
 
 #include "tests/suite.h"
 
-static unsigned count_told(struct refrain *refrain, const char *text, unsigned times)
+static unsigned count_told(struct log_throttle *throttle, const char *text, unsigned times)
 {
 	unsigned told = 0;
 	for (unsigned i = 0; i < times; i++)
-		told += refrain_is_due(refrain, text);
+		told += log_throttle_is_due(throttle, text);
 	return told;
 }
 
 START_TEST(a_repeated_sentence_is_logged_more_and_more_rarely)
 {
-	struct refrain refrain = {0};
-	ck_assert_uint_eq(count_told(&refrain, "no answer", 2), 2);
-	ck_assert_uint_eq(count_told(&refrain, "no answer", 17280 - 2), 13); /* a day of them */
+	struct log_throttle throttle = {0};
+	ck_assert_uint_eq(count_told(&throttle, "no answer", 2), 2);
+	ck_assert_uint_eq(count_told(&throttle, "no answer", 17280 - 2), 13); /* a day of them */
 }
 END_TEST
 
 START_TEST(another_sentence_is_logged_at_once)
 {
-	struct refrain refrain = {0};
-	(void)count_told(&refrain, "no answer", 6);
-	ck_assert(refrain_is_due(&refrain, "refused"));
-	ck_assert(refrain_is_due(&refrain, "no answer"));
+	struct log_throttle throttle = {0};
+	(void)count_told(&throttle, "no answer", 6);
+	ck_assert(log_throttle_is_due(&throttle, "refused"));
+	ck_assert(log_throttle_is_due(&throttle, "no answer"));
 }
 END_TEST
 
 START_TEST(a_long_sentence_is_the_same_as_far_as_it_is_kept)
 {
-	struct refrain refrain = {0};
-	char text[2 * REFRAIN_BYTES];
+	struct log_throttle throttle = {0};
+	char text[2 * LOG_THROTTLE_BYTES];
 	memset(text, 'a', sizeof text);
 	text[sizeof text - 1] = '\0';
-	ck_assert_uint_eq(count_told(&refrain, text, 4), 3);
+	ck_assert_uint_eq(count_told(&throttle, text, 4), 3);
 }
 END_TEST
 
@@ -51,5 +51,5 @@ int main(void)
 	    another_sentence_is_logged_at_once,
 	    a_long_sentence_is_the_same_as_far_as_it_is_kept,
 	};
-	return suite_run(&(struct suite){.name = "refrain"}, tests);
+	return suite_run(&(struct suite){.name = "log_throttle"}, tests);
 }
