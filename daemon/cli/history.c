@@ -41,9 +41,9 @@ static enum code find_dates(const char *state_dir, struct dates *dates, struct e
 	if (code != CODE_OK)
 		return code;
 	while (journal_reader_next(reader, &entry))
-		dates_look(dates, &entry);
+		dates_add(dates, &entry);
 	journal_reader_close(reader);
-	dates_look_now(dates);
+	dates_add_now(dates);
 	return CODE_OK;
 }
 

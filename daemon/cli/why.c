@@ -22,7 +22,7 @@ enum { LIMIT_MS = 10000 };
 
 struct telling {
 	const struct options *options;
-	struct why_question question;
+	struct why_query question;
 	int64_t asked_ms;       /* since 1970 */
 	bool is_stale;          /* a journal was read before that, */
 	bool is_behind;         /* and before the time in question */
@@ -99,8 +99,8 @@ static void ask_for_owner(struct telling *telling)
 static bool find_outage(struct telling *telling)
 {
 	telling->question.now_ms = moment_now();
-	return why_tell(telling->entries.items, telling->entries.count, &telling->question,
-	                &telling->why);
+	return why_explain(telling->entries.items, telling->entries.count, &telling->question,
+	                   &telling->why);
 }
 
 static void print_steps(const struct steps *steps, int64_t began_ms, const char *role)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sentences of all verdicts, as templates in tables: the words in braces are replaced.
+ * The sentences for all verdicts, as tables of templates in which the words in braces are replaced.
  */
 #include "daemon/control/verdict_text.h"
 
@@ -51,7 +51,7 @@ static const char *const timed_out[REQUEST_KINDS] = {
     [REQUEST_RESTART] = restart_timeout, [REQUEST_RELOAD] = restart_timeout,
 };
 
-/* Of every command alike; NULL: see the tables above. */
+/* The same for every command; NULL: see the tables above. */
 static const char *const refused[VERDICTS] = {
     [VERDICT_UNLISTED] = "{target} is not among the nodes of {role}",
     [VERDICT_PAUSED] =
@@ -79,7 +79,7 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
 };
 
-/* Where a restart or a reload has other words than the above. */
+/* Restart and reload differ from the above in these. */
 static const char *const not_restarted[VERDICTS] = {
     [VERDICT_ALREADY] = "nothing was done for {name}",
     [VERDICT_BUSY] = "another restart or reload in {role} is in progress; retry when it is done",
@@ -113,7 +113,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_MUTE] = is_mute,
     [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
     [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
-    /* When it is known which role that is, its name is said instead. */
+    /* The name of the other role is used instead if it is known. */
     [UNFIT_CONSTRAINT] = is_mute,
 };
 
@@ -158,7 +158,7 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	return refused[verdict];
 }
 
-/* The word that a place in braces stands for; NULL: not such a place. *length is of the place. */
+/* The value of the placeholder at `at`, of *length bytes; NULL: there is none. */
 static const char *word_at(const char *at, const struct words *words, size_t *length)
 {
 	const struct {

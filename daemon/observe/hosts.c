@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A page that waited, because this process stood still, makes the clock of its sender look slow; a
- * daemon that has just started does not hear all members yet. So clocks and versions are compared
- * once a heartbeat, and one comparison alone counts only where neither can explain it.
+ * Compares clocks and versions once a heartbeat. A page that waited while this process was frozen
+ * makes its sender's clock look slow, and a daemon that has just started does not hear all members
+ * yet. So a single comparison counts only if neither can explain it.
  */
 #include "daemon/observe/hosts.h"
 
@@ -21,7 +21,7 @@
 
 enum {
 	STRIKES = 3,
-	/* Of two clocks nobody knows which is wrong. */
+	/* With two clocks, either could be the wrong one. */
 	MAJORITY_CLOCKS = 3,
 };
 static const struct span STALE = {10 * 1000000000LL};
@@ -44,8 +44,8 @@ static bool is_beyond(int64_t off_ms, struct span limit)
 	return llabs(off_ms) > limit.ns / 1000000;
 }
 
-/* Against the lease clock, which nobody sets: if the wall clock here jumps, only its own
- * changes. */
+/* Relative to the lease clock, which cannot be set: if the wall clock here jumps, only the origin
+ * of this host changes. */
 static int64_t origin_of(int64_t time_ms, struct instant now)
 {
 	return time_ms - now.ns / 1000000;
@@ -100,8 +100,8 @@ static void compare_versions(struct hosts *hosts)
 	const char *versions[MEMBERS_MAX] = {NULL};
 	enum version_standing standings[MEMBERS_MAX];
 
-	/* Also those of members that were lost: while they are down, others own their roles, and
-	 * when they return, no role should move because of that. */
+	/* Including lost members: others own their roles while they are down, and their return
+	 * should not make a role move. */
 	for (uint8_t i = 0; i < hosts->settings.config->setup.member_count; i++)
 		versions[i] = hosts->heard[i].report.version;
 	version_judge(versions, standings);
@@ -124,15 +124,15 @@ static void log_clocks(struct hosts *hosts)
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		struct host_heard *heard = &hosts->heard[i];
 		const bool is_off = hosts_clock_sentence(hosts, i, sentence);
-		/* Of a member that has gone, the last comparison stays. */
+		/* A member that has gone keeps its last comparison. */
 		const bool is_right = !is_beyond(heard->off_ms, warn_from(hosts->settings.config));
 
-		if (is_off && !heard->is_told)
+		if (is_off && !heard->is_logged)
 			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
-		else if (is_right && heard->is_told)
+		else if (is_right && heard->is_logged)
 			log_write(hosts->settings.log, LEVEL_INFO, "the clock of %s is right again",
 			          setup->members[i].name);
-		heard->is_told = is_off || (heard->is_told && !is_right);
+		heard->is_logged = is_off || (heard->is_logged && !is_right);
 	}
 }
 
@@ -145,9 +145,9 @@ static void log_versions(struct hosts *hosts)
 		struct host_heard *heard = &hosts->heard[i];
 		const bool is_apart = hosts_apart_sentence(hosts, i, sentence);
 
-		if (is_apart && !heard->is_apart_told)
+		if (is_apart && !heard->is_apart_logged)
 			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
-		heard->is_apart_told = is_apart;
+		heard->is_apart_logged = is_apart;
 	}
 }
 
@@ -216,7 +216,7 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 	}
 }
 
-/* A little less than a heartbeat, or a turn that comes a moment early would be left out. */
+/* A little less than a heartbeat, or a turn that comes slightly early would be skipped. */
 static struct instant next_after(const struct hosts *hosts, struct instant now)
 {
 	const struct span heartbeat = hosts->settings.config->setup.timing.heartbeat;
@@ -249,12 +249,12 @@ void hosts_open(struct hosts *hosts, const struct hosts_settings *settings)
 	hosts->compare_at = next_after(hosts, platform_now());
 }
 
-void hosts_say(const struct hosts *hosts, struct heartbeat *page)
+void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page)
 {
-	host_say(&hosts->heard[hosts->settings.config->setup.self].report, page);
+	host_fill_page(&hosts->heard[hosts->settings.config->setup.self].report, page);
 }
 
-void host_say(const struct host_report *own, struct heartbeat *page)
+void host_fill_page(const struct host_report *own, struct heartbeat *page)
 {
 	const int64_t now = wall_ms();
 
@@ -266,8 +266,8 @@ void host_say(const struct host_report *own, struct heartbeat *page)
 		page->host = (struct host_report){0};
 }
 
-void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
-                struct instant now)
+void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
+                   struct instant now)
 {
 	struct host_heard *heard = &hosts->heard[member];
 

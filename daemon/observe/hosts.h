@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Wall clocks and versions of all members: what each page says of its host is kept and compared.
- * No lease depends on a wall clock, but the services of a role often do. A clock counts as wrong by
- * how far it is from the one in the middle.
+ * Compares the wall clocks and the versions of all members, which every heartbeat page carries. No
+ * lease depends on a wall clock, but the services of a role often do. A clock is judged by its
+ * distance from the median.
  */
 #pragma once
 
@@ -30,38 +30,38 @@ struct hosts_settings {
 
 struct host_heard {
 	struct instant at; /* INSTANT_PAST: never */
-	int64_t origin_ms; /* what its wall clock showed when the lease clock here was at 0 */
+	int64_t origin_ms; /* its wall clock when the lease clock here was 0 */
 	struct host_report report;
-	int64_t off_ms;  /* from the clock in the middle, at the last comparison */
+	int64_t off_ms;  /* from the median, at the last comparison */
 	uint8_t strikes; /* comparisons in a row that found it off by more than is allowed */
-	bool is_told;
+	bool is_logged;
 	enum version_standing standing; /* at the last comparison, ... */
 	uint8_t apart;                  /* and so many in a row found it apart */
-	bool is_apart_told;
+	bool is_apart_logged;
 };
 
 struct hosts {
 	struct hosts_settings settings;
 	struct instant compare_at;
-	struct host_heard heard[MEMBERS_MAX]; /* that of this host: as the others would hear it */
+	struct host_heard heard[MEMBERS_MAX]; /* including this host */
 	uint8_t clocks;                       /* that were compared last */
 	bool is_refused[ROLES_MAX];           /* to this host, because of its clock */
 	bool is_yielded[ROLES_MAX];           /* by this host, because of its version */
 };
 
 void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
-/* For each turn of the loop, outside a step. That turns with every heartbeat, so the comparison
- * needs no timer, which would wake the process once more. */
+/* Call this on each turn of the loop, outside a step. The loop turns with every heartbeat, so the
+ * comparison needs no timer, which would wake the process once more. */
 void hosts_turn(struct hosts *hosts, struct instant now);
-/* Adds what this host has to say to a page that has room for it. */
-void hosts_say(const struct hosts *hosts, struct heartbeat *page);
+/* Adds the clock and version of this host to a page that has room. */
+void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page);
 /* The same where no hosts are compared; `own` has the version of this program. */
-void host_say(const struct host_report *own, struct heartbeat *page);
-/* Of a page that was let in, from that member. */
-void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
-                struct instant now);
+void host_fill_page(const struct host_report *own, struct heartbeat *page);
+/* Takes them from an admitted page of that member. */
+void hosts_receive(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
+                   struct instant now);
 
-/* What the member said of its host; NULL: nothing lately. */
+/* The last report of the member; NULL: there is no recent one. */
 const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now);
 /* "the clock of beta is 90s ahead of the others"; false: it is not. */
 bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member,
@@ -69,7 +69,7 @@ bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member,
 /* "beta runs failoverd 0.3.0, which is too new for most members: ..."; false: it is not. */
 bool hosts_apart_sentence(const struct hosts *hosts, uint8_t member,
                           char out[HOSTS_SENTENCE_BYTES]);
-/* "beta still runs failoverd 0.1.0, and alpha 0.2.0: upgrade beta"; false: nobody has a later
- * one. */
+/* "beta still runs failoverd 0.1.0, and alpha 0.2.0: upgrade beta"; false: no member has a later
+ * version. */
 bool hosts_version_sentence(const struct hosts *hosts, uint8_t member, struct instant now,
                             char out[HOSTS_SENTENCE_BYTES]);

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Sixteen pieces at a time: the next question leaves when all of them have arrived, or when no
- * further one came for a while, so that a slow link is not asked for what is on its way.
+ * Both sides of a query. The client asks for sixteen pieces at a time, and asks again when all have
+ * arrived or none has for a while, so that a slow link is not asked for what is on its way. The
+ * server paces its pieces, so that queries never delay a heartbeat noticeably.
+ *
+ * A stranger's datagram costs a comparison of a few bytes; one from the address of a member costs a
+ * decryption, at a limited rate. A query counts once: its stamp must grow, and it names the
+ * incarnation of its receiver, so that a replay means nothing to a later incarnation.
  */
 #include "daemon/observe/remote.h"
 
@@ -17,171 +22,58 @@
 #include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
 
-/*
- * However often somebody asks, a document costs the time to make it once a second.
- */
-
 enum {
+	/* However often it is asked for, a document is made at most once in this time. */
 	AGAIN_MS = 1000,
-	/* Another piece was asked for so lately: a new edition would make that member begin again.
-	 */
+	/* A new edition would make a member start over that asked for a piece this recently, */
 	CONTINUES_MS = 500,
-	/* But nobody keeps the others from a new edition for longer. */
+	/* but no member keeps the others from a new edition for longer than this. */
 	OLDEST_MS = 5000,
-};
-
-static bool is_too_old(const struct document *document, struct instant now)
-{
-	const struct span age = instant_since(now, document->made_at);
-
-	if (age.ns >= span_ms(OLDEST_MS).ns)
-		return true;
-	return age.ns >= span_ms(AGAIN_MS).ns &&
-	       instant_since(now, document->continued_at).ns >= span_ms(CONTINUES_MS).ns;
-}
-
-/* False: not yet. */
-static bool make(struct documents *documents, uint8_t number, struct instant now)
-{
-	struct document *document = &documents->documents[number];
-	bool is_later = false;
-	char *text = documents->make(documents->context, (enum question_document)number, &is_later);
-	size_t length;
-
-	if (is_later)
-		return false;
-	cJSON_free(document->bytes);
-	document->bytes = text;
-	length = document->bytes == NULL ? 0 : strlen(document->bytes);
-	if (length > DOCUMENT_BYTES_MAX)
-		length = 0;
-	document->length = (uint32_t)length;
-	document->edition = ++documents->editions;
-	document->made_at = now;
-	document->continued_at = INSTANT_PAST;
-	return true;
-}
-
-const struct document *documents_find(struct documents *documents, uint8_t number, uint64_t edition,
-                                      struct instant now, bool *is_later)
-{
-	struct document *document;
-
-	*is_later = false;
-	if (number == 0 || number >= DOCUMENTS)
-		return NULL;
-	document = &documents->documents[number];
-	if (edition != 0 && edition == document->edition)
-		document->continued_at = now;
-	else if (is_too_old(document, now))
-		*is_later = !make(documents, number, now);
-	return document->length == 0 || *is_later ? NULL : document;
-}
-
-void documents_forget(struct documents *documents)
-{
-	for (unsigned i = 0; i < DOCUMENTS; i++) {
-		cJSON_free(documents->documents[i].bytes);
-		documents->documents[i] = (struct document){.made_at = INSTANT_PAST};
-	}
-}
-
-/*
- * A turn every four milliseconds while somebody waits, with a few pieces each: at most 1,000 pieces
- * a second for all members together, which takes a twentieth of a slow core.
- */
-
-enum {
+	/* Documents that are not asked for in this time are freed. */
+	KEPT_MS = 10000,
+	/* At most 1,000 pieces a second for all members together: a twentieth of a slow core. */
 	TURN_MS = 4,
 	TURN_PIECES = 4,
-	/* Documents that nobody asked for so long are given back. */
-	KEPT_MS = 10000,
+	/* For each member; more than the pieces that it can send. */
+	DECRYPTIONS_PER_S = 2000,
 };
 
-/* The member after the last that waits for a piece; NULL: none does. */
-static struct answers_waiting *find_next(struct answers *answers)
-{
-	for (unsigned i = 1; i <= MEMBERS_MAX; i++) {
-		const uint8_t member = (uint8_t)((answers->last + i) % MEMBERS_MAX);
+enum {
+	TICK_MS = 20,
+	/* For the first answer: longer than a round trip in one site. Doubled with each query that
+	 * brought nothing. */
+	PATIENCE_MS = 100,
+	/* For each further piece: longer than TURN_MS, plus so many round trips. */
+	PAUSE_MS = 20,
+	PATIENT_TRIPS = 4,
+	PATIENCE_MAX_MS = 800,
+	WHY_BYTES = 128,
+};
 
-		if (answers->waiting[member].wanted == 0)
-			continue;
-		answers->last = member;
-		return &answers->waiting[member];
-	}
-	return NULL;
+static struct remote_peer peer_of(const struct remote *remote, uint8_t member)
+{
+	return remote->settings.hooks.peer(remote->settings.hooks.context, member);
 }
 
-/* The member knows another edition, or none: it gets this one from the start. */
-static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
+static uint64_t own_id(const struct remote *remote)
 {
-	waiting->question.edition = edition;
-	waiting->question.first = 0;
-	waiting->wanted = UINT16_MAX;
+	const struct setup *setup = &remote->settings.config->setup;
+
+	return setup->members[setup->self].id;
 }
 
-/* The next of the pieces that the member wants, where the document has it. */
-static void send_one(struct answers *answers, struct answers_waiting *waiting, struct instant now)
+static uint8_t path_count(const struct config *config, uint8_t member)
 {
-	struct question *question = &waiting->question;
-	bool is_later;
-	const struct document *document = documents_find(&answers->documents, question->document,
-	                                                 question->edition, now, &is_later);
-	struct piece piece = {.seq = question->stamp.seq, .document = question->document};
-	unsigned bit = 0;
+	const uint8_t ours = config->members[config->setup.self].address_count;
+	const uint8_t theirs = config->members[member].address_count;
 
-	if (document == NULL) {
-		waiting->wanted = 0;
-		/* Without an answer the other asks again, and has it then. */
-		if (!is_later)
-			answers->send(answers->context, &waiting->way, &piece);
-		return;
-	}
-	if (question->edition != document->edition)
-		restart_edition(waiting, document->edition);
-	while ((waiting->wanted & 1U << bit) == 0)
-		bit++;
-	waiting->wanted &= (uint16_t) ~(1U << bit);
-	piece.edition = document->edition;
-	piece.length = document->length;
-	piece.number = (uint16_t)(question->first + bit);
-	piece.size = question_piece_size(piece.length, piece.number);
-	if (piece.size == 0) {
-		waiting->wanted = 0; /* nor does it have those after it */
-		return;
-	}
-	piece.bytes =
-	    (const uint8_t *)document->bytes + (size_t)piece.number * QUESTION_PIECE_BYTES;
-	answers->send(answers->context, &waiting->way, &piece);
+	return ours < theirs ? ours : theirs;
 }
 
-static void take_turn(void *context)
-{
-	struct answers *answers = context;
-	struct answers_waiting *waiting = find_next(answers);
-
-	if (waiting == NULL) {
-		documents_forget(&answers->documents);
-		return;
-	}
-	for (int i = 0; i < TURN_PIECES && waiting != NULL; i++) {
-		send_one(answers, waiting, platform_now());
-		waiting = find_next(answers);
-	}
-	answers->next_at = instant_plus(platform_now(), span_ms(TURN_MS));
-	timer_set(answers->timer, span_ms(waiting != NULL ? TURN_MS : KEPT_MS));
-}
-
-enum code answers_open(struct answers *answers, uv_loop_t *loop, struct error *error)
-{
-	documents_forget(&answers->documents);
-	answers->next_at = INSTANT_PAST;
-	answers->timer = timer_open(loop, take_turn, answers);
-	return answers->timer != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
-}
-
-bool answers_take(struct answers *answers, const struct answers_way *way,
-                  const struct question *question)
+/* Takes an authentic query for this incarnation; it replaces an earlier one of the same member.
+ * False: it is a replay. */
+static bool take_query(struct answers *answers, const struct answers_way *way,
+                       const struct question *question)
 {
 	struct answers_waiting *waiting = &answers->waiting[way->member];
 	const struct instant now = platform_now();
@@ -197,32 +89,78 @@ bool answers_take(struct answers *answers, const struct answers_way *way,
 	return true;
 }
 
-void answers_close(struct answers *answers)
+static void send_question(struct remote *remote, uint8_t member, unsigned turn,
+                          struct question *question)
 {
-	timer_close(answers->timer);
-	answers->timer = NULL;
-	documents_forget(&answers->documents);
+	const struct config *config = remote->settings.config;
+	const struct remote_hooks *hooks = &remote->settings.hooks;
+	/* It signs its heartbeats with the key that it has. */
+	const uint8_t key = remote->settings.admission->pairs[member].key;
+	const uint8_t path = (uint8_t)(turn % path_count(config, member));
+	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
+	size_t length;
+
+	question->stamp.incarnation = peer_of(remote, config->setup.self).incarnation;
+	question->stamp.seq = ++remote->seq;
+	question->receiver = peer_of(remote, member).incarnation;
+	if (member == config->setup.self) {
+		const struct answers_way here = {.member = member};
+
+		(void)take_query(&remote->answers, &here, question);
+		return;
+	}
+	/* Neither its incarnation nor its key is known yet, so it would count this as an attack.
+	 * The query is repeated like a lost one. */
+	if (peer_of(remote, member).is_expected)
+		return;
+	randombytes_buf(nonce, sizeof nonce);
+	length = question_write(question, own_id(remote), nonce, &remote->keys[member].to[key],
+	                        datagram);
+	hooks->send(hooks->context, member, path, datagram, length);
 }
 
-enum {
-	TICK_MS = 20,
-	/* For the first answer: longer than a round trip in one site. Doubled with each question
-	 * that brought nothing. */
-	PATIENCE_MS = 100,
-	/* For each further piece: longer than the other waits between two, see remote.c, and so
-	 * many round trips. */
-	PAUSE_MS = 20,
-	PATIENT_TRIPS = 4,
-	PATIENCE_MAX_MS = 800,
-	WHY_BYTES = 128,
-};
+/* Whether pages in its name were made with other keys or another configuration. */
+static bool was_refused(const struct remote *remote, uint8_t member)
+{
+	const uint64_t *refused = remote->settings.admission->refused[member];
+
+	return refused[REFUSAL_BAD_TAG] > 0 || refused[REFUSAL_BAD_SIGNATURE] > 0 ||
+	       refused[REFUSAL_UNKNOWN_KEY] > 0 || refused[REFUSAL_WRONG_CLUSTER] > 0;
+}
+
+static enum code check_peer(const struct remote *remote, uint8_t member, struct error *error)
+{
+	const struct remote_peer peer = peer_of(remote, member);
+
+	if (peer.is_expected)
+		return CODE_OK;
+	if (!peer.is_heard && was_refused(remote, member))
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "nothing is heard from it, and datagrams in its name were refused: if "
+		    "its daemon runs, compare keys and names in the two configurations");
+	if (!peer.is_heard)
+		return error_set(error, CODE_NOT_FOUND,
+		                 "nothing is heard from it: is its daemon running, and the UDP "
+		                 "port open between the two?");
+	if (!peer.is_reachable)
+		return error_set(error, CODE_NOT_FOUND,
+		                 "it is heard, but does not hear this member");
+	if (peer.minor < QUESTION_SINCE_MINOR)
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "it runs an older version of failoverd, which answers no "
+		                 "questions: upgrade it");
+	return CODE_OK;
+}
+
+/* --- the client side */
 
 static size_t pieces_of(uint32_t length)
 {
 	return (length + QUESTION_PIECE_BYTES - 1) / QUESTION_PIECE_BYTES;
 }
 
-/* Whether a piece of the last question is still on its way. */
+/* Whether a piece of the last query is still on its way. */
 static bool is_awaiting(const struct fetch *fetch)
 {
 	for (unsigned i = 0; i < QUESTION_PIECES_MAX; i++) {
@@ -236,7 +174,7 @@ static bool is_awaiting(const struct fetch *fetch)
 }
 
 /* Asks for the first pieces that are missing. */
-static void ask(struct fetches *fetches, struct fetch *fetch)
+static void ask(struct remote *remote, struct fetch *fetch)
 {
 	struct question *question = &fetch->asked;
 
@@ -249,20 +187,20 @@ static void ask(struct fetches *fetches, struct fetch *fetch)
 		if (question->first + i < pieces_of(fetch->length) &&
 		    !fetch->has[question->first + i])
 			question->wanted |= (uint16_t)(1U << i);
-	fetches->ask(fetches->context, fetch->member, fetch->turn, question);
+	send_question(remote, fetch->member, fetch->turn, question);
 	if (fetch->first_seq == 0)
 		fetch->first_seq = question->stamp.seq;
 	fetch->is_answered = false;
 	fetch->asked_at = fetch->moved_at = platform_now();
 }
 
-/* The member's next document, unless one is on its way. */
-static void begin_next(struct fetches *fetches, uint8_t member)
+/* Starts the member's next fetch, unless one is in progress. */
+static void begin_next(struct remote *remote, uint8_t member)
 {
 	struct fetch *next = NULL;
 
 	for (unsigned i = FETCHES_MAX; i-- > 0;) {
-		struct fetch *fetch = &fetches->fetches[i];
+		struct fetch *fetch = &remote->fetches[i];
 
 		if (fetch->asker == NULL || fetch->member != member)
 			continue;
@@ -273,20 +211,20 @@ static void begin_next(struct fetches *fetches, uint8_t member)
 	if (next == NULL)
 		return;
 	next->is_asking = true;
-	ask(fetches, next);
+	ask(remote, next);
 }
 
-static void free_place(struct fetches *fetches, struct fetch *fetch)
+static void free_slot(struct remote *remote, struct fetch *fetch)
 {
 	const uint8_t member = fetch->member;
 
 	free(fetch->bytes);
 	memset(fetch, 0, sizeof *fetch);
-	begin_next(fetches, member);
+	begin_next(remote, member);
 }
 
-/* The place is free before the asker hears of it: it may ask again at once, or go. */
-static void end(struct fetches *fetches, struct fetch *fetch, const char *why)
+/* The slot is freed before the callback, which may ask again at once or forget the asker. */
+static void end(struct remote *remote, struct fetch *fetch, const char *why)
 {
 	const struct fetch_result result = {
 	    .member = fetch->member,
@@ -301,12 +239,10 @@ static void end(struct fetches *fetches, struct fetch *fetch, const char *why)
 	char *bytes = fetch->bytes;
 
 	fetch->bytes = NULL;
-	free_place(fetches, fetch);
-	fetches->done(fetches->context, asker, &result);
+	free_slot(remote, fetch);
+	remote->settings.hooks.done(remote->settings.hooks.context, asker, &result);
 	free(bytes);
 }
-
-/* --- pieces */
 
 static bool begin_edition(struct fetch *fetch, const struct piece *piece)
 {
@@ -328,8 +264,8 @@ static bool begin_edition(struct fetch *fetch, const struct piece *piece)
 	return true;
 }
 
-/* The first piece after a question dates it. The clock there was read between question and answer:
- * in the middle, give or take half the round trip. */
+/* The first piece after a query gives the offset of the clocks: the sender read its clock halfway
+ * between query and answer, give or take half the round trip. */
 static void measure(struct fetch *fetch, const struct piece *piece, struct instant now)
 {
 	const struct span round_trip = instant_since(now, fetch->asked_at);
@@ -347,10 +283,10 @@ static void measure(struct fetch *fetch, const struct piece *piece, struct insta
 static_assert(FETCH_PIECES_MAX * QUESTION_PIECE_BYTES >= DOCUMENT_BYTES_MAX,
               "question_read_piece lets no greater number in");
 
-static struct fetch *find_asking(struct fetches *fetches, uint8_t member, const struct piece *piece)
+static struct fetch *find_asking(struct remote *remote, uint8_t member, const struct piece *piece)
 {
 	for (unsigned i = 0; i < FETCHES_MAX; i++) {
-		struct fetch *fetch = &fetches->fetches[i];
+		struct fetch *fetch = &remote->fetches[i];
 
 		if (fetch->asker != NULL && fetch->is_asking && fetch->member == member)
 			return fetch->document == piece->document &&
@@ -362,10 +298,11 @@ static struct fetch *find_asking(struct fetches *fetches, uint8_t member, const 
 	return NULL;
 }
 
-void fetches_take(struct fetches *fetches, uint8_t member, const struct piece *piece,
-                  struct instant now)
+/* Takes an authentic piece; one that is not awaited changes nothing. */
+static void take_piece(struct remote *remote, uint8_t member, const struct piece *piece,
+                       struct instant now)
 {
-	struct fetch *fetch = find_asking(fetches, member, piece);
+	struct fetch *fetch = find_asking(remote, member, piece);
 
 	if (fetch == NULL)
 		return;
@@ -375,14 +312,14 @@ void fetches_take(struct fetches *fetches, uint8_t member, const struct piece *p
 	fetch->patience =
 	    span_plus(span_ms(PAUSE_MS), span_times(fetch->round_trip, PATIENT_TRIPS));
 	if (piece->length == 0) {
-		end(fetches, fetch, "it has no such document");
+		end(remote, fetch, "it has no such document");
 		return;
 	}
 	/* What is left of an earlier edition may be overtaken by the next one. */
 	if (piece->edition != fetch->edition && piece->seq < fetch->edition_seq)
 		return;
 	if (piece->edition != fetch->edition && !begin_edition(fetch, piece)) {
-		end(fetches, fetch, "no memory here for the answer");
+		end(remote, fetch, "no memory here for the answer");
 		return;
 	}
 	if (piece->length != fetch->length || fetch->has[piece->number])
@@ -391,14 +328,12 @@ void fetches_take(struct fetches *fetches, uint8_t member, const struct piece *p
 	       piece->size);
 	fetch->has[piece->number] = true;
 	if (--fetch->missing == 0)
-		end(fetches, fetch, NULL);
+		end(remote, fetch, NULL);
 	else if (!is_awaiting(fetch))
-		ask(fetches, fetch);
+		ask(remote, fetch);
 }
 
-/* --- time */
-
-static void give_up(struct fetches *fetches, struct fetch *fetch)
+static void give_up(struct remote *remote, struct fetch *fetch)
 {
 	char why[WHY_BYTES];
 
@@ -407,109 +342,151 @@ static void give_up(struct fetches *fetches, struct fetch *fetch)
 	else
 		(void)snprintf(why, sizeof why, "%zu of %zu pieces of the answer are missing",
 		               fetch->missing, pieces_of(fetch->length));
-	end(fetches, fetch, why);
+	end(remote, fetch, why);
 }
 
 static void tick(void *context)
 {
-	struct fetches *fetches = context;
+	struct remote *remote = context;
 	const struct instant now = platform_now();
 	struct error error;
 	bool is_any = false;
 
 	for (unsigned i = 0; i < FETCHES_MAX; i++) {
-		struct fetch *fetch = &fetches->fetches[i];
+		struct fetch *fetch = &remote->fetches[i];
 
 		if (fetch->asker == NULL)
 			continue;
 		is_any = true;
-		if (fetches->check(fetches->context, fetch->member, &error) != CODE_OK) {
-			end(fetches, fetch, error.text);
+		if (check_peer(remote, fetch->member, &error) != CODE_OK) {
+			end(remote, fetch, error.text);
 		} else if (instant_reached(now, fetch->until)) {
-			give_up(fetches, fetch);
+			give_up(remote, fetch);
 		} else if (fetch->is_asking &&
 		           instant_since(now, fetch->moved_at).ns >= fetch->patience.ns) {
 			fetch->turn++;
 			fetch->patience = backoff(fetch->patience, span_ms(PATIENCE_MAX_MS), 1);
-			ask(fetches, fetch);
+			ask(remote, fetch);
 		}
 	}
 	if (is_any)
-		timer_set(fetches->timer, span_ms(TICK_MS));
+		timer_set(remote->fetch_timer, span_ms(TICK_MS));
 }
 
-enum code fetches_open(struct fetches *fetches, uv_loop_t *loop, struct error *error)
+enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
+                     enum question_document document, struct span limit, struct error *error)
 {
-	fetches->timer = timer_open(loop, tick, fetches);
-	return fetches->timer != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
-}
+	const enum code code = check_peer(remote, member, error);
+	struct fetch *fetch = remote->fetches;
 
-enum code fetches_begin(struct fetches *fetches, void *asker, uint8_t member,
-                        enum question_document document, struct span limit, struct error *error)
-{
-	struct fetch *fetch = fetches->fetches;
-
-	while (fetch < fetches->fetches + FETCHES_MAX && fetch->asker != NULL)
+	if (code != CODE_OK)
+		return code;
+	while (fetch < remote->fetches + FETCHES_MAX && fetch->asker != NULL)
 		fetch++;
-	if (fetch == fetches->fetches + FETCHES_MAX)
+	if (fetch == remote->fetches + FETCHES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "too many questions are under way: try again in a moment");
+		                 "too many queries are in progress: retry in a moment");
 	fetch->asker = asker;
 	fetch->member = member;
 	fetch->document = (uint8_t)document;
 	fetch->until = instant_plus(platform_now(), limit);
 	fetch->patience = span_ms(PATIENCE_MS);
-	begin_next(fetches, member);
-	timer_set(fetches->timer, span_ms(TICK_MS));
+	begin_next(remote, member);
+	timer_set(remote->fetch_timer, span_ms(TICK_MS));
 	return CODE_OK;
 }
 
-void fetches_forget(struct fetches *fetches, const void *asker)
+void remote_forget(struct remote *remote, const void *asker)
 {
 	for (unsigned i = 0; i < FETCHES_MAX; i++)
-		if (fetches->fetches[i].asker != NULL && fetches->fetches[i].asker == asker)
-			free_place(fetches, &fetches->fetches[i]);
+		if (remote->fetches[i].asker != NULL && remote->fetches[i].asker == asker)
+			free_slot(remote, &remote->fetches[i]);
 }
 
-void fetches_close(struct fetches *fetches)
+/* --- the server side */
+
+static bool is_too_old(const struct document *document, struct instant now)
 {
-	timer_close(fetches->timer);
-	fetches->timer = NULL;
-	for (unsigned i = 0; i < FETCHES_MAX; i++) {
-		free(fetches->fetches[i].bytes);
-		fetches->fetches[i] = (struct fetch){.asker = NULL};
+	const struct span age = instant_since(now, document->made_at);
+
+	if (age.ns >= span_ms(OLDEST_MS).ns)
+		return true;
+	return age.ns >= span_ms(AGAIN_MS).ns &&
+	       instant_since(now, document->continued_at).ns >= span_ms(CONTINUES_MS).ns;
+}
+
+/* False: not yet. */
+static bool make(struct remote *remote, uint8_t number, struct instant now)
+{
+	struct document *document = &remote->answers.documents[number];
+	bool is_later = false;
+	char *text = remote->settings.hooks.make(remote->settings.hooks.context,
+	                                         (enum question_document)number, &is_later);
+	size_t length;
+
+	if (is_later)
+		return false;
+	cJSON_free(document->bytes);
+	document->bytes = text;
+	length = document->bytes == NULL ? 0 : strlen(document->bytes);
+	if (length > DOCUMENT_BYTES_MAX)
+		length = 0;
+	document->length = (uint32_t)length;
+	document->edition = ++remote->answers.editions;
+	document->made_at = now;
+	document->continued_at = INSTANT_PAST;
+	return true;
+}
+
+/* The document for a query about `edition`. NULL: there is none, or with *is_later not yet. */
+static const struct document *find_document(struct remote *remote, uint8_t number, uint64_t edition,
+                                            struct instant now, bool *is_later)
+{
+	struct document *document;
+
+	*is_later = false;
+	if (number == 0 || number >= DOCUMENTS)
+		return NULL;
+	document = &remote->answers.documents[number];
+	if (edition != 0 && edition == document->edition)
+		document->continued_at = now;
+	else if (is_too_old(document, now))
+		*is_later = !make(remote, number, now);
+	return document->length == 0 || *is_later ? NULL : document;
+}
+
+static void free_documents(struct remote *remote)
+{
+	for (unsigned i = 0; i < DOCUMENTS; i++) {
+		cJSON_free(remote->answers.documents[i].bytes);
+		remote->answers.documents[i] = (struct document){.made_at = INSTANT_PAST};
 	}
 }
 
-/*
- * What strangers send costs the comparison of a few bytes; what comes from the address of a member,
- * a decryption at a limited rate. A question counts once: it has a stamp that grows, and names the
- * incarnation of the daemon that it is for, so that a recorded one means nothing to a later
- * incarnation.
- */
-
-enum {
-	/* Of one member. More than the pieces that a member sends, see remote.c. */
-	DECRYPTIONS_PER_S = 2000,
-};
-
-static struct remote_peer peer_of(const struct remote *remote, uint8_t member)
+/* Round robin: the next member that waits for a piece; NULL: none does. */
+static struct answers_waiting *find_next(struct answers *answers)
 {
-	return remote->settings.hooks.peer(remote->settings.hooks.context, member);
+	for (unsigned i = 1; i <= MEMBERS_MAX; i++) {
+		const uint8_t member = (uint8_t)((answers->last + i) % MEMBERS_MAX);
+
+		if (answers->waiting[member].wanted == 0)
+			continue;
+		answers->last = member;
+		return &answers->waiting[member];
+	}
+	return NULL;
 }
 
-static uint64_t own_id(const struct remote *remote)
+/* The member knows another edition, or none: it gets this one from the start. */
+static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
 {
-	const struct setup *setup = &remote->settings.config->setup;
-
-	return setup->members[setup->self].id;
+	waiting->question.edition = edition;
+	waiting->question.first = 0;
+	waiting->wanted = UINT16_MAX;
 }
 
-/* --- out */
-
-static void send_piece(void *context, const struct answers_way *way, struct piece *piece)
+static void send_piece(struct remote *remote, const struct answers_way *way, struct piece *piece)
 {
-	struct remote *remote = context;
 	const struct remote_hooks *hooks = &remote->settings.hooks;
 	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
 	uv_timeval64_t now = {0};
@@ -518,7 +495,7 @@ static void send_piece(void *context, const struct answers_way *way, struct piec
 	(void)uv_gettimeofday(&now);
 	piece->utc_us = (uint64_t)(now.tv_sec * INT64_C(1000000) + now.tv_usec);
 	if (way->member == remote->settings.config->setup.self) {
-		fetches_take(&remote->fetches, way->member, piece, platform_now());
+		take_piece(remote, way->member, piece, platform_now());
 		return;
 	}
 	randombytes_buf(nonce, sizeof nonce);
@@ -527,49 +504,64 @@ static void send_piece(void *context, const struct answers_way *way, struct piec
 	hooks->send(hooks->context, way->member, way->path, datagram, length);
 }
 
-static uint8_t path_count(const struct config *config, uint8_t member)
+/* Sends the next piece that the member wants, if the document has it. */
+static void send_one(struct remote *remote, struct answers_waiting *waiting, struct instant now)
 {
-	const uint8_t ours = config->members[config->setup.self].address_count;
-	const uint8_t theirs = config->members[member].address_count;
+	struct question *question = &waiting->question;
+	bool is_later;
+	const struct document *document =
+	    find_document(remote, question->document, question->edition, now, &is_later);
+	struct piece piece = {.seq = question->stamp.seq, .document = question->document};
+	unsigned bit = 0;
 
-	return ours < theirs ? ours : theirs;
-}
-
-static void send_question(void *context, uint8_t member, unsigned turn, struct question *question)
-{
-	struct remote *remote = context;
-	const struct config *config = remote->settings.config;
-	const struct remote_hooks *hooks = &remote->settings.hooks;
-	/* It signs its heartbeats with the key that it has. */
-	const uint8_t key = remote->settings.admission->pairs[member].key;
-	const uint8_t path = (uint8_t)(turn % path_count(config, member));
-	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
-	size_t length;
-
-	question->stamp.incarnation = peer_of(remote, config->setup.self).incarnation;
-	question->stamp.seq = ++remote->seq;
-	question->receiver = peer_of(remote, member).incarnation;
-	if (member == config->setup.self) {
-		const struct answers_way here = {.member = member};
-
-		(void)answers_take(&remote->answers, &here, question);
+	if (document == NULL) {
+		waiting->wanted = 0;
+		/* Without an answer the member asks again, and the document is ready by then. */
+		if (!is_later)
+			send_piece(remote, &waiting->way, &piece);
 		return;
 	}
-	/* Neither its incarnation nor its key is known yet: it would count this as an attack. The
-	 * question is repeated like a lost one. */
-	if (peer_of(remote, member).is_expected)
+	if (question->edition != document->edition)
+		restart_edition(waiting, document->edition);
+	while ((waiting->wanted & 1U << bit) == 0)
+		bit++;
+	waiting->wanted &= (uint16_t) ~(1U << bit);
+	piece.edition = document->edition;
+	piece.length = document->length;
+	piece.number = (uint16_t)(question->first + bit);
+	piece.size = question_piece_size(piece.length, piece.number);
+	if (piece.size == 0) {
+		waiting->wanted = 0; /* nor does it have those after it */
 		return;
-	randombytes_buf(nonce, sizeof nonce);
-	length = question_write(question, own_id(remote), nonce, &remote->keys[member].to[key],
-	                        datagram);
-	hooks->send(hooks->context, member, path, datagram, length);
+	}
+	piece.bytes =
+	    (const uint8_t *)document->bytes + (size_t)piece.number * QUESTION_PIECE_BYTES;
+	send_piece(remote, &waiting->way, &piece);
 }
 
-/* --- in */
+static void take_turn(void *context)
+{
+	struct remote *remote = context;
+	struct answers *answers = &remote->answers;
+	struct answers_waiting *waiting = find_next(answers);
+
+	if (waiting == NULL) {
+		free_documents(remote);
+		return;
+	}
+	for (int i = 0; i < TURN_PIECES && waiting != NULL; i++) {
+		send_one(remote, waiting, platform_now());
+		waiting = find_next(answers);
+	}
+	answers->next_at = instant_plus(platform_now(), span_ms(TURN_MS));
+	timer_set(answers->timer, span_ms(waiting != NULL ? TURN_MS : KEPT_MS));
+}
+
+/* --- datagrams that arrive */
 
 /* True: it was decrypted. */
-static bool take(struct remote *remote, enum question_kind kind, const struct answers_way *way,
-                 const uint8_t *datagram, size_t length, enum refusal *refusal)
+static bool decrypt(struct remote *remote, enum question_kind kind, const struct answers_way *way,
+                    const uint8_t *datagram, size_t length, enum refusal *refusal)
 {
 	const struct tag_key *key = &remote->keys[way->member].from[way->key];
 	const uint8_t self = remote->settings.config->setup.self;
@@ -580,18 +572,18 @@ static bool take(struct remote *remote, enum question_kind kind, const struct an
 	if (kind == QUESTION_ANSWERS) {
 		if (!question_read_piece(datagram, length, key, plain, &piece))
 			return false;
-		fetches_take(&remote->fetches, way->member, &piece, platform_now());
+		take_piece(remote, way->member, &piece, platform_now());
 		return true;
 	}
 	if (!question_read(datagram, length, key, plain, &question))
 		return false;
 	if (question.receiver != peer_of(remote, self).incarnation ||
-	    !answers_take(&remote->answers, way, &question))
+	    !take_query(&remote->answers, way, &question))
 		*refusal = REFUSAL_REPLAY;
 	return true;
 }
 
-static enum refusal judge(struct remote *remote, enum question_kind kind, uint64_t sender,
+static enum refusal admit(struct remote *remote, enum question_kind kind, uint64_t sender,
                           struct arrival arrival, const uint8_t *datagram, size_t length)
 {
 	const struct config *config = remote->settings.config;
@@ -605,7 +597,7 @@ static enum refusal judge(struct remote *remote, enum question_kind kind, uint64
 	                     span_us(1000000 / DECRYPTIONS_PER_S), DECRYPTIONS_PER_S))
 		return REFUSAL_TOO_MANY;
 	for (; way.key < config->members[way.member].key_count; way.key++)
-		if (take(remote, kind, &way, datagram, length, &refusal))
+		if (decrypt(remote, kind, &way, datagram, length, &refusal))
 			return refusal;
 	return REFUSAL_BAD_TAG;
 }
@@ -619,76 +611,16 @@ bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t
 
 	if (!question_peek(datagram, length, &kind, &sender))
 		return false;
-	refusal = judge(remote, kind, sender, arrival, datagram, length);
+	refusal = admit(remote, kind, sender, arrival, datagram, length);
 	if (refusal != REFUSAL_NONE)
 		admission_count(remote->settings.admission, arrival.source, refusal);
 	return true;
-}
-
-/* --- asking */
-
-/* Whether pages came in its name that were made with other keys or another configuration. */
-static bool was_refused(const struct remote *remote, uint8_t member)
-{
-	const uint64_t *refused = remote->settings.admission->refused[member];
-
-	return refused[REFUSAL_BAD_TAG] > 0 || refused[REFUSAL_BAD_SIGNATURE] > 0 ||
-	       refused[REFUSAL_UNKNOWN_KEY] > 0 || refused[REFUSAL_WRONG_CLUSTER] > 0;
-}
-
-static enum code check_peer(void *context, uint8_t member, struct error *error)
-{
-	const struct remote_peer peer = peer_of(context, member);
-
-	if (peer.is_expected)
-		return CODE_OK;
-	if (!peer.is_heard && was_refused(context, member))
-		return error_set(
-		    error, CODE_NOT_FOUND,
-		    "nothing is heard from it, and datagrams in its name were refused: if "
-		    "its daemon runs, compare keys and names in the two configurations");
-	if (!peer.is_heard)
-		return error_set(error, CODE_NOT_FOUND,
-		                 "nothing is heard from it: is its daemon running, and the UDP "
-		                 "port open between the two?");
-	if (!peer.is_reachable)
-		return error_set(error, CODE_NOT_FOUND,
-		                 "it is heard, but does not hear this member");
-	if (peer.minor < QUESTION_SINCE_MINOR)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "it runs an older version of failoverd, which answers no "
-		                 "questions: upgrade it");
-	return CODE_OK;
-}
-
-enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
-                     enum question_document document, struct span limit, struct error *error)
-{
-	const enum code code = check_peer(remote, member, error);
-
-	return code != CODE_OK
-	           ? code
-	           : fetches_begin(&remote->fetches, asker, member, document, limit, error);
-}
-
-void remote_forget(struct remote *remote, const void *asker)
-{
-	fetches_forget(&remote->fetches, asker);
-}
-
-static void pass_on(void *context, void *asker, const struct fetch_result *result)
-{
-	const struct remote *remote = context;
-
-	remote->settings.hooks.done(remote->settings.hooks.context, asker, result);
 }
 
 enum code remote_open(struct remote *remote, const struct remote_settings *settings,
                       struct error *error)
 {
 	const struct config *config = settings->config;
-	const struct remote_hooks *hooks = &settings->hooks;
-	enum code code;
 
 	remote->settings = *settings;
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
@@ -701,21 +633,24 @@ enum code remote_open(struct remote *remote, const struct remote_settings *setti
 			keys->from[k] = auth_question_key(&pair->from[k]);
 		}
 	}
-	remote->answers.documents.context = hooks->context;
-	remote->answers.documents.make = hooks->make;
-	remote->answers.context = remote;
-	remote->answers.send = send_piece;
-	remote->fetches.context = remote;
-	remote->fetches.check = check_peer;
-	remote->fetches.ask = send_question;
-	remote->fetches.done = pass_on;
-	code = answers_open(&remote->answers, settings->loop, error);
-	return code == CODE_OK ? fetches_open(&remote->fetches, settings->loop, error) : code;
+	free_documents(remote);
+	remote->answers.next_at = INSTANT_PAST;
+	remote->answers.timer = timer_open(settings->loop, take_turn, remote);
+	remote->fetch_timer = timer_open(settings->loop, tick, remote);
+	return remote->answers.timer != NULL && remote->fetch_timer != NULL
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM, "out of memory");
 }
 
 void remote_close(struct remote *remote)
 {
-	answers_close(&remote->answers);
-	fetches_close(&remote->fetches);
+	timer_close(remote->answers.timer);
+	timer_close(remote->fetch_timer);
+	remote->answers.timer = remote->fetch_timer = NULL;
+	free_documents(remote);
+	for (unsigned i = 0; i < FETCHES_MAX; i++) {
+		free(remote->fetches[i].bytes);
+		remote->fetches[i] = (struct fetch){.asker = NULL};
+	}
 	sodium_memzero(remote->keys, sizeof remote->keys);
 }

@@ -238,8 +238,8 @@ static void add_reports(struct daemon *daemon)
 {
 	const struct instant now = platform_now();
 
-	hosts_say(&daemon->hosts, &daemon->page);
-	matcher_say(daemon->matcher, &daemon->page, now);
+	hosts_fill_page(&daemon->hosts, &daemon->page);
+	matcher_fill_page(daemon->matcher, &daemon->page, now);
 	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
 	                  &daemon->leases, &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)

@@ -81,11 +81,11 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 			journal_restart(daemon->journal, &daemon->member, sender,
 			                daemon->page.abstaining);
 		resource_news_hear(&daemon->resource_news, &daemon->page, sender, platform_now());
-		matcher_hear(daemon->matcher, &daemon->page, sender, platform_now());
-		hosts_hear(&daemon->hosts, &daemon->page, sender, platform_now());
+		matcher_receive(daemon->matcher, &daemon->page, sender, platform_now());
+		hosts_receive(&daemon->hosts, &daemon->page, sender, platform_now());
 		recorder_hear(daemon->recorder, bytes, length - WIRE_TRAILER_BYTES);
 		events_step(daemon, event);
-		journal_heard(daemon->journal, &daemon->member, sender, roles_up, interrupted);
+		journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
 	} else if (refusal == REFUSAL_TWIN) {
 		struct event event = {.kind = EVENT_TWIN};
 

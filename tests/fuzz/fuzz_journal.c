@@ -55,10 +55,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	}
 	for (size_t i = 0; i < count; i++)
 		if (entries[i].role[0] != '\0' &&
-		    why_tell(entries, count,
-		             &(struct why_question){
-				 .role = entries[i].role, .self = "", .at_ms = entries[i].time_ms},
-		             &why))
+		    why_explain(entries, count,
+		                &(struct why_query){.role = entries[i].role,
+		                                    .self = "",
+		                                    .at_ms = entries[i].time_ms},
+		                &why))
 			assert(why.cause[0] != '\0' && why.steps.count <= STEPS_MAX);
 	return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The C library knows the time zone; one thread asks it here.
+ * Parses and prints local time with the C library, whose functions for that are not thread-safe.
  */
 #include "daemon/cli/base/moment.h"
 
@@ -57,7 +57,7 @@ static bool parse_date(const char *text, struct tm *time)
 
 static int64_t ms_of(struct tm time)
 {
-	time.tm_isdst = -1; /* as it is at that time */
+	time.tm_isdst = -1; /* let mktime find out */
 	return (int64_t)mktime(&time) * 1000;
 }
 

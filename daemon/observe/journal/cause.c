@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An owner that loses a role knows why. Others see only what it does, and whether it can be heard.
+ * Puts the cause of an outage into words. The journal of the owner says why it lost the role;
+ * without it, the other journals show only what it did and whether it was reachable.
  */
 #include "daemon/observe/journal/outage.h"
 
@@ -9,15 +10,14 @@
 #include <string.h>
 
 enum {
-	/* Between a command and what it does. */
+	/* From a command to its effect. */
 	COMMAND_MS = 30000,
-	/* Two clocks are compared to half a round trip. */
+	/* Clocks are compared to within half a round trip. */
 	COMPARED_MS = 20,
 };
 
-static void say(struct cause *cause, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void say(struct cause *cause, const char *format, ...)
+__attribute__((format(__printf__, 2, 3))) static void say(struct cause *cause, const char *format,
+                                                          ...)
 {
 	const size_t used = strlen(cause->text);
 	va_list arguments;
@@ -52,7 +52,7 @@ static bool is_later(const struct journal_entry *entry, const struct journal_ent
 	return entry != NULL && (than == NULL || entry > than);
 }
 
-/* What stands behind "web: " or "resource app: " in a line of the log. */
+/* What follows "web: " or "resource app: " in a line of the log. */
 static const char *after_name(const char *text)
 {
 	const char *colon = strstr(text, ": ");
@@ -61,8 +61,8 @@ static const char *after_name(const char *text)
 
 /* --- operators */
 
-/* What was typed last and has to do with the entry; NULL: nothing is known. `about`: the role or
- * the node that it names, NULL: any; `asked_on`: the member where it was typed, "": any. */
+/* The last command that can have caused the entry; NULL: none is known. `about`: the role or node
+ * that it names, NULL: any; `asked_on`: the member where it was run, "": any. */
 static const struct journal_entry *command_before(const struct incident *incident,
                                                   const struct journal_entry *entry,
                                                   const char *verb, const char *about,
@@ -165,7 +165,7 @@ static void say_shutdown(struct cause *cause, const struct incident *incident,
 	    is_loop ? "kept crashing" : "was shut down");
 }
 
-/* What is said of it in the log. */
+/* The reason as the log gives it. */
 static void say_reason(struct cause *cause, const struct incident *incident,
                        const struct journal_entry *loss)
 {
@@ -244,7 +244,7 @@ static void say_release(struct cause *cause, const struct incident *incident,
 	releases[i].say(cause, incident, releasing);
 }
 
-/* `entry`: with which the owner stops the role, or begins to. */
+/* `entry`: the owner's decision to stop the role. */
 static void say_decision(struct cause *cause, const struct incident *incident,
                          const struct journal_entry *entry)
 {
@@ -271,7 +271,7 @@ static bool names_role(const char *text, const char *role)
 	return false;
 }
 
-/* What befell the role for whose sake `entry` stops this one; NULL: nothing, or it is not known. */
+/* The event of the other role that makes `entry` stop this one; NULL: none is known. */
 static const struct journal_entry *find_leader(const struct incident *incident,
                                                const struct journal_entry *entry)
 {
@@ -365,7 +365,8 @@ static void say_silence(struct cause *cause, const struct incident *incident)
 		say(cause, "; its daemon started again later, so it or its host had failed");
 }
 
-/* The word of `list_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
+/* Whether a `candidates` entry has this word for the node: "web: nodes: alpha paused, beta
+ * ready". */
 static bool calls_node(const struct journal_entry *candidates, const char *node, const char *word)
 {
 	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
@@ -424,7 +425,7 @@ static void explain_by_others(struct cause *cause, const struct incident *incide
 		say_hand_over(cause, incident);
 }
 
-/* --- all of them */
+/* --- the cause */
 
 /* What keeps a role down that no node is starting. */
 static void say_obstacle(struct cause *cause, const struct incident *incident)

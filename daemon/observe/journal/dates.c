@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Both clocks at the last entry of a boot date all others of it.
+ * Dates each entry from the wall clock and the lease clock at the last entry of its boot.
  */
 #include "daemon/observe/journal/dates.h"
 
@@ -10,12 +10,10 @@
 
 #include "daemon/platform/platform.h"
 
-enum {
-	/* Between the two clocks of one entry some time may pass. */
-	SAME_MS = 100,
-};
+/* The two clocks of an entry are not read at the same instant. */
+enum { SAME_MS = 100 };
 
-/* What a number of JSON counts exactly. */
+/* A JSON number holds 53 bits exactly. */
 static const int64_t BOOT_MASK = (INT64_C(1) << 53) - 1;
 
 int64_t dates_boot(void)
@@ -39,15 +37,14 @@ void dates_stamp(struct journal_entry *entry, int64_t boot)
 	entry->boot = boot;
 }
 
-/* Entries of earlier versions do not name their boot: for them an incarnation of the daemon is
- * one. */
+/* Where the boot is not known, each incarnation of the daemon counts as one. */
 static bool is_same_boot(const struct dates_boot *boot, const struct journal_entry *entry)
 {
 	return entry->clock_ms >= boot->clock_ms && entry->boot == boot->boot &&
 	       (entry->boot != 0 || entry->incarnation == boot->incarnation);
 }
 
-void dates_look(struct dates *dates, const struct journal_entry *entry)
+void dates_add(struct dates *dates, const struct journal_entry *entry)
 {
 	struct dates_boot *boot = &dates->boots[dates->count - (dates->count > 0)];
 
@@ -67,12 +64,12 @@ void dates_look(struct dates *dates, const struct journal_entry *entry)
 	boot->clock_ms = entry->clock_ms;
 }
 
-void dates_look_now(struct dates *dates)
+void dates_add_now(struct dates *dates)
 {
 	struct journal_entry now = {.sequence = INT64_MAX};
 
 	dates_stamp(&now, dates_boot());
-	dates_look(dates, &now);
+	dates_add(dates, &now);
 }
 
 int64_t dates_find(const struct dates *dates, const struct journal_entry *entry)

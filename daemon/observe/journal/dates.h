@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The time of day at which each entry of a journal was written, also where the clock of that host
- * was set later. Between two boots of a host the lease clock, which nobody sets, tells how long ago
- * an entry was written; what is older has the time that the host had at the end of that boot.
- * Knows no file.
+ * Corrects the times of journal entries for later changes of the wall clock. Within one boot the
+ * lease clock, which cannot be set, gives the age of an entry; entries of earlier boots are dated
+ * by the wall clock at the end of that boot.
  */
 #pragma once
 
@@ -11,7 +10,7 @@
 
 #include "daemon/observe/journal/entry.h"
 
-/* Entries of more boots than that have the time that stands in them. */
+/* Entries of older boots keep their recorded time. */
 enum { DATES_BOOTS_MAX = 64 };
 
 /* The entries of one boot, and both clocks at the last of them. */
@@ -21,21 +20,21 @@ struct dates_boot {
 	int64_t time_ms, clock_ms;
 };
 
-/* All zero at first. */
+/* Starts zeroed. */
 struct dates {
 	unsigned count;
 	struct dates_boot boots[DATES_BOOTS_MAX];
 };
 
-/* A number for the present boot of this host, another after each; 0: the host does not tell. */
+/* Identifies the current boot of this host; 0: the system cannot. */
 int64_t dates_boot(void);
-/* Writes down when an entry is made: now. */
+/* Sets the times and the boot of an entry that is made now. */
 void dates_stamp(struct journal_entry *entry, int64_t boot);
 
 /* Call this for each entry of a journal, oldest first. If an entry was stamped just now, pass it
  * last. */
-void dates_look(struct dates *dates, const struct journal_entry *entry);
+void dates_add(struct dates *dates, const struct journal_entry *entry);
 /* The same for the present moment of this host. */
-void dates_look_now(struct dates *dates);
+void dates_add_now(struct dates *dates);
 /* When the entry was written, in milliseconds since 1970. */
 int64_t dates_find(const struct dates *dates, const struct journal_entry *entry);

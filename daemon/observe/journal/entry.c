@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One table of fields for both directions.
+ * Encodes and decodes journal lines. One table of fields serves both directions.
  */
 #include "daemon/observe/journal/entry.h"
 
@@ -12,9 +12,10 @@
 #include <string.h>
 
 #include "config/plain.h"
+#include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 
-/* The end of each line. */
+/* Every line ends like this. */
 static const char SUM[] = ",\"sum\":\"0123456789abcdef\"}";
 enum { SUM_BYTES = sizeof SUM - 1, SUM_DIGITS_AT = 8, SUM_DIGITS = 16 };
 
@@ -29,7 +30,7 @@ static const char *const level_words[] = {
 };
 enum { LEVELS = sizeof level_words / sizeof level_words[0] };
 
-/* In the order in which they stand in a line. */
+/* In the order of a line. */
 static const struct field {
 	const char *name;
 	size_t at;   /* in struct journal_entry */
@@ -88,8 +89,8 @@ bool journal_is_about(const struct journal_entry *entry, const char *role, bool 
 	       (role == NULL || entry->role[0] == '\0' || strcmp(entry->role, role) == 0);
 }
 
-/* Detects damage, not forgery: anybody who can write the file can compute the checksum. */
-static void sum_up(const char *line, size_t length, char digits[SUM_DIGITS + 1])
+/* Detects damage, not forgery: the key is not secret. */
+static void checksum(const char *line, size_t length, char digits[SUM_DIGITS + 1])
 {
 	static const uint8_t key[crypto_shorthash_KEYBYTES] = {0};
 	uint8_t sum[crypto_shorthash_BYTES];
@@ -136,38 +137,32 @@ size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_
 	if (!fits)
 		return 0;
 	const size_t length = strlen(line) - 1; /* without its brace */
-	sum_up(line, length, digits);
+	checksum(line, length, digits);
 	memcpy(line + length, SUM, SUM_BYTES);
 	memcpy(line + length + SUM_DIGITS_AT, digits, SUM_DIGITS);
 	memcpy(line + length + SUM_BYTES, "\n", 2);
 	return length + SUM_BYTES + 1;
 }
 
-static bool is_whole(const char *line, size_t length)
+static bool is_intact(const char *line, size_t length)
 {
 	char digits[SUM_DIGITS + 1];
 	if (length <= SUM_BYTES)
 		return false;
 	const char *sum = line + length - SUM_BYTES;
-	sum_up(line, length - SUM_BYTES, digits);
+	checksum(line, length - SUM_BYTES, digits);
 	return memcmp(sum, SUM, SUM_DIGITS_AT) == 0 &&
 	       memcmp(sum + SUM_DIGITS_AT, digits, SUM_DIGITS) == 0;
 }
 
 static int64_t number_of(const cJSON *json, const char *name)
 {
-	const cJSON *value = cJSON_GetObjectItemCaseSensitive(json, name);
-	/* What a double counts exactly. */
+	const cJSON *value = json_get(json, name);
+	/* A double holds integers up to this exactly. */
 	const double most = 9007199254740992.0;
 	return cJSON_IsNumber(value) && value->valuedouble <= most && value->valuedouble >= -most
 	           ? (int64_t)value->valuedouble
 	           : 0;
-}
-
-static const char *text_of(const cJSON *json, const char *name)
-{
-	const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(json, name));
-	return text == NULL ? "" : text;
 }
 
 static void take_fields(const cJSON *json, struct journal_entry *entry)
@@ -178,27 +173,25 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 		if (fields[i].size == 0)
 			memcpy(at, &number, sizeof number);
 		else
-			journal_set(at, fields[i].size, text_of(json, fields[i].name));
+			journal_set(at, fields[i].size, json_string(json, fields[i].name, ""));
 	}
-	const int64_t epoch = strtoll(text_of(json, "epoch_text"), NULL, 10);
+	const int64_t epoch = strtoll(json_string(json, "epoch_text", ""), NULL, 10);
 	if (epoch > EXACT_MAX)
 		entry->epoch = epoch;
 	for (unsigned i = 0; i < LEVELS; i++)
-		if (strcmp(level_words[i], text_of(json, "level")) == 0)
+		if (strcmp(level_words[i], json_string(json, "level", "")) == 0)
 			entry->level = (enum note_level)i;
 	const cJSON *number;
-	cJSON_ArrayForEach(number, cJSON_GetObjectItemCaseSensitive(json, "evidence"))
-	    journal_add_number(
-		entry, number->string,
-		number_of(cJSON_GetObjectItemCaseSensitive(json, "evidence"), number->string));
+	cJSON_ArrayForEach(number, json_get(json, "evidence")) journal_add_number(
+	    entry, number->string, number_of(json_get(json, "evidence"), number->string));
 }
 
 bool journal_decode(const char *line, size_t length, struct journal_entry *entry)
 {
 	memset(entry, 0, sizeof *entry);
-	cJSON *json = is_whole(line, length) ? cJSON_ParseWithLength(line, length) : NULL;
+	cJSON *json = is_intact(line, length) ? cJSON_ParseWithLength(line, length) : NULL;
 	const bool is_known = cJSON_IsObject(json) && number_of(json, "v") == JOURNAL_VERSION &&
-	                      utc_parse(text_of(json, "time"), &entry->time_ms);
+	                      utc_parse(json_string(json, "time", ""), &entry->time_ms);
 	if (is_known) {
 		entry->sequence = number_of(json, "seq");
 		take_fields(json, entry);

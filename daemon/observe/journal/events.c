@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One table says what the numbers of each decision are called, and which of its reasons is meant.
+ * Makes the journal entries for decisions, resources and the daemon itself. A table names the
+ * numbers and the reason of each kind of decision.
  */
 #include "daemon/observe/journal/events.h"
 
@@ -16,9 +17,8 @@
 #include "proto/base/quorum.h"
 #include "proto/explain/note.h"
 
-/*
- * One function for each list: the nodes of a role, the paths to a member, the votes for a lease.
- */
+/* --- context: what the member knew when it decided. Only `why` needs it, so it is neither in the
+ * log nor in recordings. */
 
 enum { NS_PER_MS = 1000000 };
 
@@ -35,7 +35,7 @@ __attribute__((format(__printf__, 2, 3))) static void add_item(struct journal_en
 	va_end(arguments);
 }
 
-/* Who could have the role, and what is to be said against the others. */
+/* Which nodes could own the role, and why the others cannot. */
 static void list_candidates(struct journal_entry *entry, const struct member *member, uint8_t role)
 {
 	const struct setup *setup = member->setup;
@@ -72,8 +72,8 @@ static void list_paths(struct journal_entry *entry, const struct member *member,
 	}
 }
 
-/* A cut stops the votes about a lease before the lease expires. If a majority still voted in its
- * second half, the votes did not stop: they took too long. */
+/* A partition stops the votes about one lease before the lease expires. If a majority still voted
+ * in its second half, the votes did not stop: they took too long. */
 static void list_votes(struct journal_entry *entry, const struct member *member, uint8_t role)
 {
 	const struct setup *setup = member->setup;
@@ -100,8 +100,9 @@ static void list_votes(struct journal_entry *entry, const struct member *member,
 		journal_set(entry->reason, sizeof entry->reason, "late");
 }
 
-void journal_context(struct journal *journal, const struct member *member, const struct note *note,
-                     uint8_t role)
+/* `role`: role_count of the setup if the decision has none. */
+static void write_context(struct journal *journal, const struct member *member,
+                          const struct note *note, uint8_t role)
 {
 	struct journal_entry entry = {.level = LEVEL_INFO};
 	if (note->kind == NOTE_PEER_SILENT) {
@@ -151,7 +152,7 @@ static const char *word_of_verdict(const struct note *note)
 	return verdict_word((enum verdict)note->detail);
 }
 
-/* What a Windows failover cluster calls the same. */
+/* The equivalent events of a Windows failover cluster. */
 enum wsfc {
 	WSFC_RESOURCE_FAILED = 1069,
 	WSFC_INTERFACE_FAILED = 1127,
@@ -167,8 +168,8 @@ static const struct evidence {
 	const char *count, *total, *span;
 	const char *(*reason)(const struct note *note);
 	enum wsfc wsfc;
-	bool is_asked;       /* its peer is where an operator typed the command */
-	bool is_incarnation; /* its epoch is one */
+	bool is_asked;       /* its peer is where an operator ran the command */
+	bool is_incarnation; /* its epoch is an incarnation */
 } evidence[NOTES] = {
     [NOTE_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
     [NOTE_RELEARNED] = {.count = "members"},
@@ -236,7 +237,7 @@ static void add_evidence(struct journal_entry *entry, const struct note *note)
 		journal_add_number(entry, known->total, note->total);
 	if (known->span != NULL)
 		journal_add_number(entry, known->span,
-		                   note->span.ns > 0 ? note->span.ns / 1000000 : 0);
+		                   note->span.ns > 0 ? note->span.ns / NS_PER_MS : 0);
 	if (known->is_incarnation)
 		journal_add_number(entry, "incarnation", (int64_t)note->epoch);
 	else
@@ -268,7 +269,7 @@ void journal_note(struct journal *journal, const struct member *member, const st
 	journal_set(entry.event, sizeof entry.event, note_word(note->kind));
 	if (role < setup->role_count)
 		journal_set(entry.role, sizeof entry.role, setup->roles[role].name);
-	else if (note->role != 0) /* as the log has it */
+	else if (note->role != 0) /* as in the log */
 		(void)snprintf(entry.role, sizeof entry.role, "role-%016" PRIx64, note->role);
 	if (known->is_asked)
 		journal_set(entry.asked_on, sizeof entry.asked_on, member_name(setup, note->peer));
@@ -281,27 +282,26 @@ void journal_note(struct journal *journal, const struct member *member, const st
 		journal_set(entry.reason, sizeof entry.reason, "not-up");
 	if (note->kind == NOTE_PEER_SILENT || note->kind == NOTE_FOUND_OFF ||
 	    note->kind == NOTE_LEASE_OVER)
-		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
+		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / NS_PER_MS);
 	journal_write(journal, &entry);
-	journal_context(journal, member, note, role);
+	write_context(journal, member, note, role);
 }
 
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
                      bool has_lost_memory)
 {
-	struct journal_entry entry = {.level = LEVEL_INFO};
+	struct journal_entry entry = {.level = LEVEL_INFO, .event = "member-restarted"};
 	struct peer_view view;
 	member_view_peer(member, peer, platform_now(), &view);
-	/* A longer silence was reported as a lost member, and a shorter one is a reload. */
+	/* A longer silence was reported as a lost member; a shorter one is normal. */
 	if (!view.heard || (view.age.ns < member->timing.heartbeat.ns && !has_lost_memory))
 		return;
-	journal_set(entry.event, sizeof entry.event, "member-restarted");
 	journal_set(entry.peer, sizeof entry.peer, member_name(member->setup, peer));
 	(void)snprintf(entry.text, sizeof entry.text,
 	               "the daemon on %s has restarted: no heartbeat for %" PRId64 " ms",
-	               member_name(member->setup, peer), view.age.ns / 1000000);
-	journal_add_number(&entry, "silent_ms", view.age.ns / 1000000);
-	journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
+	               member_name(member->setup, peer), view.age.ns / NS_PER_MS);
+	journal_add_number(&entry, "silent_ms", view.age.ns / NS_PER_MS);
+	journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / NS_PER_MS);
 	journal_write(journal, &entry);
 }
 
@@ -313,8 +313,8 @@ uint64_t journal_roles_up(const struct member *member, uint8_t peer)
 	return roles;
 }
 
-void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
-                   uint64_t before, uint64_t interrupted)
+void journal_heartbeat(struct journal *journal, const struct member *member, uint8_t peer,
+                       uint64_t before, uint64_t interrupted)
 {
 	const struct setup *setup = member->setup;
 	for (uint8_t r = 0; r < setup->role_count; r++) {
@@ -367,9 +367,9 @@ void journal_resource(struct journal *journal, const struct config *config,
 	journal_set(entry.resource, sizeof entry.resource, change->resource);
 	journal_set(entry.text, sizeof entry.text, change->text);
 	if (kinds[change->kind].span != NULL)
-		journal_add_number(&entry, kinds[change->kind].span, change->took.ns / 1000000);
+		journal_add_number(&entry, kinds[change->kind].span, change->took.ns / NS_PER_MS);
 	if (change->unchecked.ns > 0)
-		journal_add_number(&entry, "interval_ms", change->unchecked.ns / 1000000);
+		journal_add_number(&entry, "interval_ms", change->unchecked.ns / NS_PER_MS);
 	if (change->failure != 0)
 		journal_add_number(&entry, "failure", change->failure);
 	if (change->is_optional)
@@ -382,11 +382,10 @@ void journal_resource(struct journal *journal, const struct config *config,
 void journal_unable(struct journal *journal, const struct config *config, uint8_t role,
                     const char *why)
 {
-	struct journal_entry entry = {.level = LEVEL_WARNING};
+	struct journal_entry entry = {.level = LEVEL_WARNING, .event = "unable"};
 	const char *name = config->setup.roles[role].name;
 	char text[JOURNAL_TEXT_BYTES];
 	(void)snprintf(text, sizeof text, "%s: not possible here: %s", name, why);
-	journal_set(entry.event, sizeof entry.event, "unable");
 	journal_set(entry.role, sizeof entry.role, name);
 	journal_set(entry.text, sizeof entry.text, text);
 	journal_write(journal, &entry);
@@ -404,7 +403,7 @@ enum ending {
 	ENDED_WATCHDOG
 };
 
-/* How the one before it ended, as far as its last line and the watchdog device tell. */
+/* How the previous daemon ended, judging by its last entry and the watchdog device. */
 static enum ending how_it_ended(const struct journal_entry *before, const char *device)
 {
 	struct journal_entry now = {0};
@@ -413,7 +412,7 @@ static enum ending how_it_ended(const struct journal_entry *before, const char *
 		return ENDED_NEVER;
 	const bool was_orderly = strcmp(before->event, "daemon-ended") == 0;
 	dates_stamp(&now, dates_boot());
-	/* The clock counts from the boot; lines of earlier versions do not name that. */
+	/* The lease clock starts at boot; not every system identifies the boot. */
 	if (before->clock_ms <= now.clock_ms && (before->boot == 0 || before->boot == now.boot))
 		return was_orderly ? ENDED_START : ENDED_KILLED;
 	if (was_orderly && strcmp(before->reason, "replaced") != 0)
@@ -440,21 +439,20 @@ void journal_begin(struct journal *journal, const struct config *config, bool is
 	};
 	const enum ending ending =
 	    is_crash_loop ? ENDED_OFTEN
-			  : how_it_ended(journal_before(journal), config->watchdog_device);
+			  : how_it_ended(journal_previous(journal), config->watchdog_device);
 	const char *fault = endings[ending].fault;
-	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO};
+	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO,
+	                              .event = "daemon-started"};
 	(void)snprintf(entry.text, sizeof entry.text,
 	               "failoverd %s started with configuration %016" PRIx64 "%s",
 	               failoverd_version, config->setup.config_digest, fault);
-	journal_set(entry.event, sizeof entry.event, "daemon-started");
 	journal_set(entry.reason, sizeof entry.reason, endings[ending].reason);
 	journal_write(journal, &entry);
 }
 
 void journal_end(struct journal *journal, const char *reason, const char *text)
 {
-	struct journal_entry entry = {.level = LEVEL_INFO};
-	journal_set(entry.event, sizeof entry.event, "daemon-ended");
+	struct journal_entry entry = {.level = LEVEL_INFO, .event = "daemon-ended"};
 	journal_set(entry.reason, sizeof entry.reason, reason);
 	journal_set(entry.text, sizeof entry.text, text);
 	journal_write_last(journal, &entry);

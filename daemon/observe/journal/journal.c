@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Two lists of entries: one fills while a thread writes the other.
+ * The journal's writer. Entries are double-buffered: the loop fills one list while a thread writes
+ * the other.
  */
 #include "daemon/observe/journal/journal.h"
 
@@ -32,19 +33,19 @@ struct journal {
 	int64_t boot;                                    /* of this host */
 	struct journal_entry recent[JOURNAL_RECENT_MAX]; /* by sequence */
 	struct list *waiting;                            /* owned, as is `writing` */
-	unsigned kept;   /* the first of those that wait have failed to be written */
-	int64_t lost;    /* since a line said so */
-	bool is_failing; /* the last write failed, and the log has it */
+	unsigned kept;   /* so many of the waiting entries have failed to be written */
+	int64_t lost;    /* since the last entry that reports a loss */
+	bool is_failing; /* the last write failed; that is logged */
 	bool is_deferred;
 	bool is_ended;  /* the last entry was added */
 	bool is_closed; /* freed when the thread is done */
 
 	uv_work_t work;
-	bool is_writing;      /* `work` is with its thread, which alone uses the rest */
-	struct list *writing; /* which it only reads */
+	bool is_writing;      /* the thread owns the fields below */
+	struct list *writing; /* read only */
 	unsigned done;        /* of these */
 	char path[FILE_PATH_BYTES];
-	bool is_torn; /* the file does not end with the end of a line */
+	bool is_torn; /* the file does not end with a newline */
 	struct error error;
 };
 
@@ -76,13 +77,14 @@ static int write_line(int file, const char *line, size_t length)
 {
 	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)line, (unsigned)length);
 	uv_fs_t request;
-	const int written = uv_fs_write(NULL, &request, file, &buffer, 1, -1, NULL);
+	const int on_written = uv_fs_write(NULL, &request, file, &buffer, 1, -1, NULL);
 	uv_fs_req_cleanup(&request);
 	/* A disk that is nearly full takes a part. */
-	return written < 0 ? written : (size_t)written == length ? 0 : UV_ENOSPC;
+	return on_written < 0 ? on_written : (size_t)on_written == length ? 0 : UV_ENOSPC;
 }
 
-size_t journal_line(struct journal_entry entry, char line[JOURNAL_LINE_BYTES])
+/* journal_encode with the name of the user; may block to look that up. */
+static size_t encode_named(struct journal_entry entry, char line[JOURNAL_LINE_BYTES])
 {
 	if (entry.user[0] != '\0')
 		platform_user_name(entry.user, sizeof entry.user);
@@ -94,7 +96,7 @@ static int write_entries(struct journal *journal, int file)
 	char line[JOURNAL_LINE_BYTES];
 	int failed = journal->is_torn ? write_line(file, "\n", 1) : 0;
 	while (failed == 0 && journal->done < journal->writing->count) {
-		const size_t length = journal_line(journal->writing->entries[journal->done], line);
+		const size_t length = encode_named(journal->writing->entries[journal->done], line);
 		failed = length == 0 ? UV_ENOMEM : write_line(file, line, length);
 		journal->done += failed == 0;
 	}
@@ -159,18 +161,18 @@ static void add(struct journal *journal, const struct journal_entry *entry)
 	journal->recent[added->sequence % JOURNAL_RECENT_MAX] = *added;
 }
 
-static void tell_lost(struct journal *journal)
+static void add_loss_entry(struct journal *journal)
 {
-	struct journal_entry entry = {.level = LEVEL_WARNING};
-	journal_set(entry.event, sizeof entry.event, "entries-lost");
-	journal_set(entry.text, sizeof entry.text,
-	            "journal: entries are missing here: the disk was too slow or full");
+	struct journal_entry entry = {
+	    .level = LEVEL_WARNING,
+	    .event = "entries-lost",
+	    .text = "journal: entries are missing here: the disk was too slow or full"};
 	journal_add_number(&entry, "entries", journal->lost);
 	journal->lost = 0;
 	add(journal, &entry);
 }
 
-/* The newest entries that were not written wait again, and leave room for others. */
+/* Queues the newest unwritten entries again, leaving room for new ones. */
 static void keep_unwritten(struct journal *journal)
 {
 	struct list *waiting = journal->waiting;
@@ -188,9 +190,9 @@ static void keep_unwritten(struct journal *journal)
 	journal->lost += left - kept;
 }
 
-static void follow(struct journal *journal);
+static void flush(struct journal *journal);
 
-static void written(uv_work_t *work, int status)
+static void on_written(uv_work_t *work, int status)
 {
 	struct journal *journal = work->data;
 	const bool has_failed = journal->error.code != CODE_OK;
@@ -207,12 +209,12 @@ static void written(uv_work_t *work, int status)
 		log_write(journal->settings.log, LEVEL_INFO, "journal: writable again");
 	journal->is_failing = has_failed;
 	if (!has_failed && journal->lost > 0 && journal->waiting->count < JOURNAL_WAITING_MAX)
-		tell_lost(journal);
-	follow(journal);
+		add_loss_entry(journal);
+	flush(journal);
 }
 
-/* Has written what waits; one write at a time. */
-static void follow(struct journal *journal)
+/* Hands the waiting entries to the thread, one write at a time. */
+static void flush(struct journal *journal)
 {
 	struct list *list = journal->writing;
 	if (journal->is_writing)
@@ -227,7 +229,7 @@ static void follow(struct journal *journal)
 	list->count = journal->kept = journal->done = 0;
 	journal->is_writing = true;
 	const int failed =
-	    uv_queue_work(journal->settings.loop, &journal->work, write_in_thread, written);
+	    uv_queue_work(journal->settings.loop, &journal->work, write_in_thread, on_written);
 	assert(failed == 0);
 }
 
@@ -255,7 +257,7 @@ enum code journal_open(struct journal **journal, const struct journal_settings *
 	return CODE_OK;
 }
 
-const struct journal_entry *journal_before(const struct journal *journal)
+const struct journal_entry *journal_previous(const struct journal *journal)
 {
 	return journal->before.sequence > 0 ? &journal->before : NULL;
 }
@@ -269,7 +271,8 @@ const struct journal_entry *journal_recent(const struct journal *journal, unsign
 	return entry->sequence > 0 ? entry : NULL;
 }
 
-struct journal_entry *journal_unwritten(const struct journal *journal, size_t *count)
+/* A copy of the entries that may not be in the file yet, oldest first, which the caller frees. */
+static struct journal_entry *copy_unwritten(const struct journal *journal, size_t *count)
 {
 	*count = 0;
 	if (journal == NULL)
@@ -290,7 +293,7 @@ void journal_retry(struct journal *journal)
 	if (journal == NULL || journal->is_closed)
 		return;
 	journal->kept = 0;
-	follow(journal);
+	flush(journal);
 }
 
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation)
@@ -307,7 +310,7 @@ void journal_write(struct journal *journal, const struct journal_entry *entry)
 	else
 		add(journal, entry);
 	if (!journal->is_deferred || journal->waiting->count >= JOURNAL_WAITING_MAX / 2)
-		follow(journal);
+		flush(journal);
 }
 
 void journal_defer(struct journal *journal, bool is_deferred)
@@ -316,7 +319,7 @@ void journal_defer(struct journal *journal, bool is_deferred)
 		return;
 	journal->is_deferred = is_deferred;
 	if (!is_deferred)
-		follow(journal);
+		flush(journal);
 }
 
 void journal_write_last(struct journal *journal, const struct journal_entry *entry)
@@ -332,108 +335,43 @@ void journal_close(struct journal *journal)
 		return;
 	journal->is_closed = true;
 	journal->kept = 0;
-	follow(journal);
+	flush(journal);
 }
 
-/*
- * The end of the newer file, and where that is short the end of the older one before it.
- */
+/* --- the tail */
 
-/* The one who asked may have gone before it was read. */
+/* The member that asked may be gone by the time the lines are read. */
 enum { FRESH_MS = 2000 };
 
 struct journal_tail {
 	uv_loop_t *loop; /* borrowed */
-	char path[FILE_PATH_BYTES];
+	char state_dir[FILE_PATH_BYTES];
 	uv_work_t work;
 	bool is_reading, is_closed;
 	struct journal_entry *unwritten; /* owned, while it reads */
 	size_t unwritten_count;
-	char *text; /* owned; what was read and not taken yet, */
+	char *text; /* owned; read but not taken yet */
 	struct instant read_at;
 };
 
-/* The last `size` bytes of a file, or all; returns how many. */
-static size_t read_end(const char *path, char *bytes, size_t size)
+/* Adds those that have not reached the file meanwhile. The oldest lines make room for them. */
+static void add_unwritten(cJSON *lines, const struct journal_tail *tail, int64_t last)
 {
-	uv_buf_t buffer = uv_buf_init(bytes, (unsigned)size);
-	uv_fs_t request;
-	const int file = file_open_to_read(path);
-	int64_t length;
-	int got;
-
-	if (file < 0)
-		return 0;
-	(void)uv_fs_fstat(NULL, &request, file, NULL);
-	length = (int64_t)request.statbuf.st_size;
-	uv_fs_req_cleanup(&request);
-	got = uv_fs_read(NULL, &request, file, &buffer, 1,
-	                 length > (int64_t)size ? length - (int64_t)size : 0, NULL);
-	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, file, NULL);
-	uv_fs_req_cleanup(&request);
-	return got > 0 ? (size_t)got : 0;
-}
-
-/* Whole lines; `bytes` has room for a zero behind them. The first may have lost its beginning: its
- * checksum tells the reader. */
-static void add_lines(cJSON *lines, char *bytes, size_t length)
-{
-	char *line = bytes, *end;
-
-	bytes[length] = '\0';
-	while ((end = strchr(line, '\n')) != NULL) {
-		*end = '\0';
-		if (*line != '\0')
-			(void)cJSON_AddItemToArray(lines, cJSON_CreateString(line));
-		line = end + 1;
-	}
-}
-
-/* Tells those who ask elsewhere how long ago each line was written. */
-static void add_now(cJSON *json)
-{
-	struct journal_entry now = {.sequence = INT32_MAX};
 	char line[JOURNAL_LINE_BYTES];
-	size_t length;
-
-	dates_stamp(&now, dates_boot());
-	length = journal_encode(&now, line);
-	if (length == 0)
-		return;
-	line[length - 1] = '\0'; /* its end */
-	(void)cJSON_AddStringToObject(json, "now", line);
-}
-
-static int64_t last_sequence(const cJSON *lines)
-{
-	struct journal_entry entry;
-	const cJSON *line = lines != NULL ? lines->child : NULL;
-
-	while (line != NULL) {
-		line = line->prev; /* that of the first is the last */
-		if (journal_decode(line->valuestring, strlen(line->valuestring), &entry))
-			return entry.sequence;
-		if (line == lines->child)
-			break;
-	}
-	return 0;
-}
-
-/* Some may have reached the file meanwhile. The oldest lines make room for the others. */
-static void add_unwritten(cJSON *lines, const struct journal_tail *tail, size_t used)
-{
-	const int64_t written = last_sequence(lines);
-	char line[JOURNAL_LINE_BYTES];
+	const cJSON *item;
+	size_t used = 0;
 
 	for (size_t i = 0; i < tail->unwritten_count; i++) {
 		const struct journal_entry *entry = &tail->unwritten[i];
-		const size_t length = entry->sequence > written ? journal_line(*entry, line) : 0;
+		const size_t length = entry->sequence > last ? encode_named(*entry, line) : 0;
 
-		add_lines(lines, line, length);
-		used += length;
+		if (length == 0)
+			continue;
+		line[length - 1] = '\0'; /* the newline */
+		(void)cJSON_AddItemToArray(lines, cJSON_CreateString(line));
 	}
-	while (used > JOURNAL_TAIL_BYTES && lines != NULL && lines->child != NULL) {
+	cJSON_ArrayForEach(item, lines) used += strlen(item->valuestring) + 1;
+	while (used > JOURNAL_TAIL_BYTES) {
 		used -= strlen(lines->child->valuestring) + 1;
 		cJSON_DeleteItemFromArray(lines, 0);
 	}
@@ -442,24 +380,16 @@ static void add_unwritten(cJSON *lines, const struct journal_tail *tail, size_t 
 static void read_in_thread(uv_work_t *work)
 {
 	struct journal_tail *tail = work->data;
-	char *bytes = malloc(2 * (JOURNAL_TAIL_BYTES + 1)), *newer;
-	char older[FILE_PATH_BYTES + 4];
-	cJSON *json = cJSON_CreateObject(), *lines = cJSON_AddArrayToObject(json, "lines");
-	size_t length, before;
+	struct journal_reader *reader = NULL;
+	int64_t last;
 
-	if (bytes != NULL) {
-		newer = bytes + JOURNAL_TAIL_BYTES + 1;
-		length = read_end(tail->path, newer, JOURNAL_TAIL_BYTES);
-		(void)snprintf(older, sizeof older, "%s.old", tail->path);
-		before = read_end(older, bytes, JOURNAL_TAIL_BYTES - length);
-		add_lines(lines, bytes, before);
-		add_lines(lines, newer, length);
-		add_unwritten(lines, tail, before + length);
-	}
-	add_now(json);
+	if (journal_reader_open(&reader, tail->state_dir, NULL) == CODE_OK)
+		journal_reader_keep_last(reader, JOURNAL_TAIL_BYTES);
+	cJSON *json = journal_reader_document(reader, &last);
+	journal_reader_close(reader);
+	add_unwritten(cJSON_GetObjectItemCaseSensitive(json, "lines"), tail, last);
 	tail->text = cJSON_PrintUnformatted(json);
 	cJSON_Delete(json);
-	free(bytes);
 }
 
 static void free_tail(struct journal_tail *tail)
@@ -468,7 +398,7 @@ static void free_tail(struct journal_tail *tail)
 	free(tail);
 }
 
-static void was_read(uv_work_t *work, int status)
+static void on_read(uv_work_t *work, int status)
 {
 	struct journal_tail *tail = work->data;
 
@@ -484,10 +414,9 @@ struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir)
 {
 	struct journal_tail *tail = calloc(1, sizeof *tail);
 
-	if (tail == NULL || file_path(tail->path, state_dir, JOURNAL_FILE, NULL) != CODE_OK) {
-		free(tail);
+	if (tail == NULL)
 		return NULL;
-	}
+	(void)snprintf(tail->state_dir, sizeof tail->state_dir, "%s", state_dir);
 	tail->loop = loop;
 	tail->work.data = tail;
 	return tail;
@@ -507,8 +436,8 @@ char *journal_tail_take(struct journal_tail *tail, const struct journal *journal
 	}
 	if (text != NULL)
 		return text;
-	tail->unwritten = journal_unwritten(journal, &tail->unwritten_count);
-	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, was_read) == 0;
+	tail->unwritten = copy_unwritten(journal, &tail->unwritten_count);
+	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, on_read) == 0;
 	if (!tail->is_reading)
 		free(tail->unwritten);
 	return NULL;

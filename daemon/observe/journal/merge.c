@@ -50,11 +50,11 @@ enum code entries_read(struct entries *entries, const char *state_dir, struct er
 	if (code != CODE_OK)
 		return code;
 	while (code == CODE_OK && journal_reader_next(reader, &entry)) {
-		dates_look(&dates, &entry);
+		dates_add(&dates, &entry);
 		code = add(entries, &entry, error);
 	}
 	journal_reader_close(reader);
-	dates_look_now(&dates);
+	dates_add_now(&dates);
 	correct_times(entries, &dates, 0);
 	return code;
 }
@@ -163,10 +163,10 @@ void entries_find_dates(const cJSON *document, struct dates *dates)
 		const char *text = cJSON_GetStringValue(line);
 
 		if (text != NULL && journal_decode(text, strlen(text), &entry))
-			dates_look(dates, &entry);
+			dates_add(dates, &entry);
 	}
 	if (journal_decode(now, strlen(now), &entry))
-		dates_look(dates, &entry);
+		dates_add(dates, &entry);
 }
 
 /*

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One pass follows the role from owner to owner. Epochs decide which entry is news, not times: a
- * host that stood still writes of its old epoch long after the next owner is up.
+ * Finds an outage in one pass that follows the role from owner to owner. Epochs decide which entry
+ * is newer, not times: a host that was frozen writes about its old epoch long after the next owner
+ * is up.
+ *
+ * The entries of one member are in the order in which it wrote them. Between members the order is
+ * only as good as their clocks.
  */
 #include "daemon/observe/journal/outage.h"
 
 #include <string.h>
 
-/*
- * The entries of one member are in the order in which it wrote them. Between members the order is
- * only as good as their clocks.
- */
+/* --- searching the journals */
 
 bool entry_is(const struct journal_entry *entry, const char *event)
 {
@@ -175,7 +176,7 @@ const struct journal_entry *incident_restart(const struct incident *incident)
 	const struct wanted_entry start = {"daemon-started", incident->from, NULL};
 	const struct journal_entry *loss = incident->loss;
 	if (loss != NULL) {
-		/* An earlier one had time to renew the lease. */
+		/* An earlier start left time to renew the lease. */
 		const struct journal_entry *last =
 		    incident_last(incident, incident_index(incident, loss), start);
 		const int64_t since_ms = loss->time_ms - journal_number(loss, "silent_ms") / 2;
@@ -236,7 +237,7 @@ enum {
 	STARTED_MS = 1000,
 	/* Between two entries that one event causes. */
 	SAME_MS = 50,
-	/* Of two clocks, after they were compared. */
+	/* The remaining error between two clocks after correction. */
 	SKEW_MS = 1000,
 	/* From the return of a node that has lost its roles to their next owner. */
 	TAKEOVER_MS = 10000,
@@ -246,17 +247,18 @@ static const char *const losses[] = {"interrupted", "lease-over", "stalled", "re
 
 struct pass {
 	struct incident now; /* the outage under way, or the one that would come next */
-	const struct journal_entry *news; /* of the present owner; NULL: none so far */
+	const struct journal_entry
+	    *owner; /* the entry that showed the current owner; NULL: none yet */
 	bool is_down;
-	bool is_interrupted; /* the last word of the owner on its resources */
+	bool is_interrupted; /* according to the owner's last entry */
 	bool has_failure;    /* within this outage */
 };
 
 static bool is_of(const struct journal_entry *entry, const char *role,
-                  const struct journal_entry *news)
+                  const struct journal_entry *owner)
 {
-	return news != NULL && entry->epoch == news->epoch && strcmp(entry->role, role) == 0 &&
-	       strcmp(entry->member, entry_owner(news)) == 0;
+	return owner != NULL && entry->epoch == owner->epoch && strcmp(entry->role, role) == 0 &&
+	       strcmp(entry->member, entry_owner(owner)) == 0;
 }
 
 /* --- when it began and ended */
@@ -276,7 +278,7 @@ static void begin_at(struct incident *incident, enum onset onset, const struct j
 	    window_from(is_heard ? entry_last_heard_ms(entry) : entry->time_ms, entry);
 }
 
-/* A release that no `releasing` announced is forced, and its reason may be written after it. */
+/* A release without a preceding `releasing` is forced, and its reason may be written after it. */
 static const struct journal_entry *find_loss(const struct incident *incident)
 {
 	const struct journal_entry *forced = NULL;
@@ -321,7 +323,7 @@ static const struct journal_entry *find_silence(const struct incident *incident,
 	return found;
 }
 
-/* The owner wrote nothing of it: its journal is missing, or its host failed. */
+/* The owner recorded nothing: its journal is missing, or its host failed. */
 static void begin_unrecorded(struct incident *incident)
 {
 	const struct journal_entry *sign = &incident->entries[incident->sign];
@@ -335,7 +337,8 @@ static void begin_unrecorded(struct incident *incident)
 	                  (struct wanted_entry){"member-leaving", NULL, incident->from});
 	const struct journal_entry *seeking =
 	    incident_last(incident, incident->sign, (struct wanted_entry){"seeking", NULL, NULL});
-	/* A live owner that is heard again has let go for another reason. */
+	/* An owner that is heard again without a restart has released the role for another
+	 * reason. */
 	if (silence != NULL && entry_is(silence, "member-restarted") && restart == NULL)
 		silence = NULL;
 	const struct journal_entry *stopping =
@@ -353,7 +356,7 @@ static void begin_unrecorded(struct incident *incident)
 	}
 }
 
-/* Clients lose a host that is cut off at once. They keep one that only lacks votes or its daemon
+/* Clients lose a partitioned host at once. A host that only lacks votes or its daemon serves them
  * until the lease expires. */
 static void begin_without_lease(struct incident *incident)
 {
@@ -445,51 +448,52 @@ static void find_end(struct incident *incident)
 
 /* --- from owner to owner */
 
-/* A journal may begin after the role was acquired. Epochs begin again when all state is lost. */
-static bool is_news(const struct pass *pass, const struct journal_entry *entry)
+/* A journal may begin after the role was acquired. Epochs start over when all state is lost. */
+static bool shows_new_owner(const struct pass *pass, const struct journal_entry *entry)
 {
 	static const char *const events[] = {"acquired",  "owner-seen", "up", "interrupted",
 	                                     "releasing", "lease-over", NULL};
 	if (!entry_is_any(entry, events))
 		return false;
-	if (pass->news == NULL || entry->epoch > pass->news->epoch)
+	if (pass->owner == NULL || entry->epoch > pass->owner->epoch)
 		return true;
-	return entry_is(entry, "acquired") && entry->time_ms > pass->news->time_ms + SKEW_MS &&
-	       !(entry_is(pass->news, "owner-seen") && is_of(entry, entry->role, pass->news));
+	return entry_is(entry, "acquired") && entry->time_ms > pass->owner->time_ms + SKEW_MS &&
+	       !(entry_is(pass->owner, "owner-seen") && is_of(entry, entry->role, pass->owner));
 }
 
 /* The owner's own entry of how this ownership began; NULL: its journal lacks that. */
 static const struct journal_entry *find_start(const struct incident *incident,
-                                              const struct journal_entry *news)
+                                              const struct journal_entry *owner)
 {
-	for (size_t i = incident_index(incident, news); i < incident->count; i++) {
+	for (size_t i = incident_index(incident, owner); i < incident->count; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
 		if (!entry_is(entry, "acquired") && !entry_is(entry, "up"))
 			continue;
-		if (is_of(entry, incident->role, news))
+		if (is_of(entry, incident->role, owner))
 			return entry;
-		if (strcmp(entry->role, incident->role) == 0 && entry->epoch > news->epoch &&
-		    entry->time_ms > news->time_ms + SKEW_MS)
+		if (strcmp(entry->role, incident->role) == 0 && entry->epoch > owner->epoch &&
+		    entry->time_ms > owner->time_ms + SKEW_MS)
 			break;
 	}
 	return NULL;
 }
 
 /* Without the journal of that owner: whether it can have brought the role up. */
-static bool may_have_served(const struct incident *incident, const struct journal_entry *news)
+static bool may_have_served(const struct incident *incident, const struct journal_entry *owner)
 {
-	if (!entry_is(news, "owner-seen") || strcmp(news->reason, "not-up") != 0)
+	if (!entry_is(owner, "owner-seen") || strcmp(owner->reason, "not-up") != 0)
 		return true;
-	for (size_t i = incident_index(incident, news); i < incident->count; i++) {
+	for (size_t i = incident_index(incident, owner); i < incident->count; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
-		if (entry->epoch == news->epoch && strcmp(entry->role, news->role) == 0 &&
+		if (entry->epoch == owner->epoch && strcmp(entry->role, owner->role) == 0 &&
 		    entry_is(entry, "up-seen"))
 			return true;
 	}
 	return false;
 }
 
-/* A new daemon takes what it adopts for up until it has looked. `next`: its first interruption. */
+/* A new daemon assumes that what it adopts is up until it has checked. `next`: its first
+ * interruption. */
 static bool was_still_down(const struct incident *incident, const struct journal_entry *up,
                            const struct journal_entry *next)
 {
@@ -536,27 +540,27 @@ static void go_down(struct pass *pass, size_t index)
 	pass->now.sign = index;
 }
 
-/* The owner has no memory of the role, or says itself that there is none. */
+/* The owner has forgotten the role, or itself reports that it has no owner. */
 static bool shows_loss(const struct pass *pass, const struct journal_entry *entry)
 {
-	if (pass->news == NULL || strcmp(entry->member, entry_owner(pass->news)) != 0)
+	if (pass->owner == NULL || strcmp(entry->member, entry_owner(pass->owner)) != 0)
 		return false;
 	return entry_is_fresh_start(entry) || entry_is(entry, "unowned") ||
-	       (entry_is_any(entry, losses) && entry->epoch == pass->news->epoch);
+	       (entry_is_any(entry, losses) && entry->epoch == pass->owner->epoch);
 }
 
 /* True: the outage in pass->now ends with this entry. */
-static bool take(struct pass *pass, size_t index)
+static bool advance(struct pass *pass, size_t index)
 {
 	struct incident *now = &pass->now;
 	const struct journal_entry *entry = &now->entries[index];
 	const bool is_role = strcmp(entry->role, now->role) == 0;
 	if (!is_role && entry->role[0] != '\0')
 		return false;
-	if (is_role && is_news(pass, entry)) {
+	if (is_role && shows_new_owner(pass, entry)) {
 		const struct journal_entry *start = find_start(now, entry);
 		go_down(pass, index);
-		pass->news = entry;
+		pass->owner = entry;
 		pass->is_interrupted = false;
 		now->next = start != NULL ? start : entry;
 		if (start == NULL)
@@ -564,7 +568,7 @@ static bool take(struct pass *pass, size_t index)
 	}
 	if (shows_loss(pass, entry))
 		go_down(pass, index);
-	if (!is_of(entry, now->role, pass->news))
+	if (!is_of(entry, now->role, pass->owner))
 		return false;
 	if (entry_is(entry, "interrupted") || entry_is(entry, "restored"))
 		pass->is_interrupted = entry_is(entry, "interrupted");
@@ -576,7 +580,7 @@ static bool take(struct pass *pass, size_t index)
 	return now->is_up;
 }
 
-/* Whether the writer of this `member-lost` or the like has not heard that member since. */
+/* Whether `member` has lost contact with the owner and not heard it since. */
 static bool still_misses(const struct incident *incident, const char *member)
 {
 	static const char *const events[] = {"member-lost", "member-leaving", "member-one-way",
@@ -593,7 +597,7 @@ static bool still_misses(const struct incident *incident, const char *member)
 }
 
 /* Without the owner's journal: every other member misses it, or one that hears it sees no owner. */
-static void look_for_absence(struct pass *pass)
+static void detect_absence(struct pass *pass)
 {
 	const struct incident *now = &pass->now;
 	const char *members[MEMBERS_MAX];
@@ -647,7 +651,7 @@ bool outage_find(const struct journal_entry *entries, size_t count, const char *
 	size_t i = 0;
 	bool is_over = false;
 	for (; i < count && !is_over; i++) {
-		if (!take(&pass, i))
+		if (!advance(&pass, i))
 			continue;
 		is_over = entries[i].time_ms > at_ms;
 		if (is_over)
@@ -659,13 +663,13 @@ bool outage_find(const struct journal_entry *entries, size_t count, const char *
 		pass.now = (struct incident){.entries = entries,
 		                             .count = count,
 		                             .role = role,
-		                             .from = entry_owner(pass.news),
-		                             .epoch = pass.news->epoch,
+		                             .from = entry_owner(pass.owner),
+		                             .epoch = pass.owner->epoch,
 		                             .first = before.is_up ? i + 1 : i,
 		                             .sign = i};
 	}
-	if (!pass.is_down && pass.news != NULL)
-		look_for_absence(&pass);
+	if (!pass.is_down && pass.owner != NULL)
+		detect_absence(&pass);
 	if (pass.is_down) {
 		*incident = finished(pass.now, i, is_over);
 		if (incident->began.earliest_ms <= at_ms)

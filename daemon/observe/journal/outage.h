@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One outage of a role in the merged journals of the members, and how to search them. Pure.
+ * Finds an outage of a role in the merged journals of the members, and its cause. An outage lasts
+ * from when the role was last up until it is up again, however many owners try in between. Pure.
  */
 #pragma once
 
@@ -9,10 +10,10 @@
 
 #include "daemon/observe/journal/entry.h"
 
-/* What led to the end of a lease happened at most so long before it. */
+/* The cause of a lease's expiry lies at most this long before it. */
 enum { INCIDENT_NEAR_MS = 10000 };
 
-/* When something happened that no member saw happen; since 1970. */
+/* Bounds on the time of something that no member observed; since 1970. */
 struct window {
 	int64_t earliest_ms, latest_ms;
 };
@@ -31,13 +32,13 @@ struct incident {
 	const struct journal_entry *entries; /* of all members, oldest first */
 	size_t count;
 	const char *role;
-	const char *from; /* the owner before; "": none is known */
-	int64_t epoch;    /* of that one */
+	const char *from; /* the previous owner; "": none is known */
+	int64_t epoch;    /* of that owner */
 	size_t first;     /* the first entry after the role was last up */
 	size_t sign;      /* the first that shows that it is down */
-	size_t end;       /* behind the last entry of the outage */
-	/* How `from` lost the role, in its own journal; NULL: not there. After a pause of that host
-	 * this lies behind `end`. */
+	size_t end;       /* after the last entry of the outage */
+	/* How `from` lost the role, in its own journal; NULL: not recorded. If that host was
+	 * frozen, this lies after `end`. */
 	const struct journal_entry *loss;
 	/* The last sign of life of `from`, if its silence began the outage; else NULL. */
 	const struct journal_entry *silence;
@@ -45,7 +46,7 @@ struct incident {
 	 * no new one. */
 	const struct journal_entry *next;
 	bool is_over; /* false: the role is still down */
-	bool is_up; /* false: the journal of the last owner is missing, so it only had its votes */
+	bool is_up;   /* false: the last owner's journal is missing; only its votes are known */
 	enum onset onset;
 	struct window began, ended;
 };
@@ -58,11 +59,11 @@ struct wanted_entry {
 bool entry_is(const struct journal_entry *entry, const char *event);
 /* `events` ends with NULL. */
 bool entry_is_any(const struct journal_entry *entry, const char *const *events);
-/* The node of which `acquired`, `owner-seen` or an owner's own entry speaks. */
+/* The owner that `acquired`, `owner-seen` or an owner's own entry refers to. */
 const char *entry_owner(const struct journal_entry *entry);
 /* When its writer last heard the member, or had a vote or a successful check. */
 int64_t entry_last_heard_ms(const struct journal_entry *entry);
-/* Whether it is the failure of something that the role cannot do without. */
+/* Whether it is the failure of a critical resource or a hook. */
 bool entry_is_failure(const struct journal_entry *entry);
 /* Whether it shows that its writer has started without the roles of its previous daemon. */
 bool entry_is_fresh_start(const struct journal_entry *entry);
@@ -83,29 +84,22 @@ bool incident_is_attempt(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);
 /* Whether older entries of the member are missing, up to and including that index. */
 bool incident_is_cut(const struct incident *incident, const char *member, size_t index);
-/* How the daemon of `from` started, if that start follows the fault; else NULL. */
+/* The start of the daemon of `from`, if that follows the fault; else NULL. */
 const struct journal_entry *incident_restart(const struct incident *incident);
 /* The start of another member's daemon that gave `from` its quorum back, if none had missed `from`
  * itself; else NULL. */
 const struct journal_entry *incident_absent_voter(const struct incident *incident);
-/* The entry which shows that `from` stood still until its lease had expired; else NULL. */
+/* The entry that shows that `from` was frozen until its lease had expired; else NULL. */
 const struct journal_entry *incident_pause(const struct incident *incident);
 /* Whether the lease of `from` expired although a majority still voted. */
 bool incident_votes_were_late(const struct incident *incident);
 
-/* --- outage:
- * Finds an outage of a role in the merged journals of the members: from when it was last up until
- * it was up again, however many owners tried in between. Pure.
- */
-
-/* The last one that began until `at_ms` (since 1970); the first start of a role counts as one.
- * False: there is none. */
+/* Finds the last outage that began no later than `at_ms` (since 1970); the first start of a role
+ * counts as one. False: there is none. */
 bool outage_find(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
                  struct incident *incident);
 
-/* --- cause:
- * The cause of an outage in words, as far as the journals at hand tell it. Pure.
- */
+/* --- cause.c: the cause in words, as far as the available journals show it */
 
 enum { CAUSE_BYTES = 512 };
 
@@ -113,7 +107,7 @@ enum { CAUSE_BYTES = 512 };
 struct cause {
 	char text[CAUSE_BYTES];
 	const struct journal_entry *command; /* that led to it; NULL: none is known */
-	const char *asked_on;                /* where one was typed; "": nowhere */
+	const char *asked_on;                /* where one was run; "": nowhere */
 };
 
 void cause_find(const struct incident *incident, struct cause *cause);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Lines out of two files through one buffer.
+ * Reads the lines of the older and the newer journal file through one buffer.
  */
 #include "daemon/observe/journal/reader.h"
 
@@ -10,10 +10,11 @@
 #include <uv.h>
 
 #include "daemon/io/file.h"
+#include "daemon/observe/journal/dates.h"
 
 enum {
 	BUFFER_BYTES = 32 * 1024,
-	/* The last lines, for journal_read_last. */
+	/* journal_read_last tries these first. */
 	TAIL_BYTES = 4 * JOURNAL_LINE_BYTES,
 	FILES = 2,
 	CLOSED = -1,
@@ -22,9 +23,11 @@ enum {
 const char JOURNAL_FILE[] = "journal.jsonl";
 
 struct journal_reader {
-	int files[FILES];  /* the older one first; CLOSED: read, or never there */
-	size_t from, have; /* of the buffer: what is not read yet */
-	bool skips;        /* the end of a line that is too long */
+	int files[FILES]; /* the older one first; CLOSED: done, or missing */
+	int64_t offsets[FILES];
+	size_t from, have; /* the unread part of the buffer */
+	bool skips;        /* the rest of an overlong line */
+	bool is_torn;      /* the newer file does not end with a newline */
 	unsigned damaged;
 	const char *line;
 	char buffer[BUFFER_BYTES + 1];
@@ -49,19 +52,7 @@ static uv_stat_t facts_of(int file)
 	return facts;
 }
 
-/* `offset` -1: where the last read ended. */
-static size_t read_some(int file, char *bytes, size_t size, int64_t offset)
-{
-	uv_buf_t buffer = uv_buf_init(bytes, (unsigned)size);
-	uv_fs_t request;
-	const int got = uv_fs_read(NULL, &request, file, &buffer, 1, offset, NULL);
-	uv_fs_req_cleanup(&request);
-	return got > 0 ? (size_t)got : 0;
-}
-
-/* --- all lines */
-
-static enum code tell_failure(const char *path, int failed, struct error *error)
+static enum code open_failure(const char *path, int failed, struct error *error)
 {
 	if (failed == UV_ENOENT)
 		return error_set(error, CODE_NOT_FOUND,
@@ -74,10 +65,9 @@ static enum code tell_failure(const char *path, int failed, struct error *error)
 		                 "read the journal",
 		                 path);
 	if (failed == UV_EFTYPE)
-		return error_set(error, CODE_INVALID,
-		                 "%s: this is no regular file: remove it, and the daemon makes the "
-		                 "journal anew",
-		                 path);
+		return error_set(
+		    error, CODE_INVALID,
+		    "%s: not a regular file: remove it, and the daemon starts a new journal", path);
 	return error_set(error, CODE_SYSTEM, "%s: open: %s", path, uv_strerror(failed));
 }
 
@@ -93,8 +83,8 @@ enum code journal_reader_open(struct journal_reader **reader, const char *state_
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	memset(made, 0, offsetof(struct journal_reader, buffer));
-	/* The daemon may make the newer one the older one right now: it is opened first, and not
-	 * read twice. */
+	/* The daemon may be rotating the files right now: open the newer one first, and do not read
+	 * it twice. */
 	const int failed = made->files[1] = file_open_to_read(path);
 	made->files[0] = file_open_to_read(older);
 	if (made->files[0] >= 0 && made->files[1] >= 0 &&
@@ -102,27 +92,44 @@ enum code journal_reader_open(struct journal_reader **reader, const char *state_
 		close_file(&made->files[1]);
 	if (made->files[0] < 0 && made->files[1] < 0) {
 		free(made);
-		return tell_failure(path, failed, error);
+		return open_failure(path, failed, error);
 	}
 	*reader = made;
 	return CODE_OK;
 }
 
-/* Moves what is left to the front and adds to it; false: there is no more. */
+void journal_reader_keep_last(struct journal_reader *reader, uint64_t bytes)
+{
+	for (int i = FILES - 1; i >= 0; i--) {
+		const uint64_t size = reader->files[i] < 0 ? 0 : facts_of(reader->files[i]).st_size;
+		const uint64_t kept = size < bytes ? size : bytes;
+		reader->offsets[i] = (int64_t)(size - kept);
+		bytes -= kept;
+	}
+}
+
+/* Moves the unread bytes to the front and reads more; false: there are no more. */
 static bool fill(struct journal_reader *reader)
 {
 	memmove(reader->buffer, reader->buffer + reader->from, reader->have);
 	reader->from = 0;
 	for (int i = 0; i < FILES; i++) {
+		const uv_buf_t room = uv_buf_init(reader->buffer + reader->have,
+		                                  (unsigned)(BUFFER_BYTES - reader->have));
+		uv_fs_t request;
 		if (reader->files[i] < 0)
 			continue;
-		const size_t got = read_some(reader->files[i], reader->buffer + reader->have,
-		                             BUFFER_BYTES - reader->have, -1);
-		reader->have += got;
-		if (got > 0)
+		const int got = uv_fs_read(NULL, &request, reader->files[i], &room, 1,
+		                           reader->offsets[i], NULL);
+		uv_fs_req_cleanup(&request);
+		if (got > 0) {
+			reader->have += (size_t)got;
+			reader->offsets[i] += got;
 			return true;
+		}
 		close_file(&reader->files[i]);
-		/* What stands at the end of a file without the end of its line is no line. */
+		/* A last line without a newline is torn. */
+		reader->is_torn = i == FILES - 1 && (reader->have > 0 || reader->skips);
 		reader->damaged += reader->have > 0 && !reader->skips;
 		reader->have = 0;
 		reader->skips = false;
@@ -130,7 +137,7 @@ static bool fill(struct journal_reader *reader)
 	return false;
 }
 
-/* The next line without its end; NULL: there is none. */
+/* The next line without its newline; NULL at the end. */
 static char *next_line(struct journal_reader *reader, size_t *length)
 {
 	for (;;) {
@@ -168,9 +175,24 @@ bool journal_reader_next(struct journal_reader *reader, struct journal_entry *en
 	return false;
 }
 
-const char *journal_reader_line(const struct journal_reader *reader)
+cJSON *journal_reader_document(struct journal_reader *reader, int64_t *last)
 {
-	return reader->line;
+	cJSON *json = cJSON_CreateObject(), *lines = cJSON_AddArrayToObject(json, "lines");
+	struct journal_entry entry, now = {.sequence = INT32_MAX};
+	char line[JOURNAL_LINE_BYTES];
+
+	*last = 0;
+	while (reader != NULL && journal_reader_next(reader, &entry)) {
+		(void)cJSON_AddItemToArray(lines, cJSON_CreateString(reader->line));
+		*last = entry.sequence;
+	}
+	dates_stamp(&now, dates_boot());
+	const size_t length = journal_encode(&now, line);
+	if (length > 0) {
+		line[length - 1] = '\0'; /* the newline */
+		(void)cJSON_AddStringToObject(json, "now", line);
+	}
+	return json;
 }
 
 unsigned journal_reader_damaged(const struct journal_reader *reader)
@@ -185,56 +207,27 @@ void journal_reader_close(struct journal_reader *reader)
 	free(reader);
 }
 
-/* --- the last line */
-
-/* Finds the last whole line in `bytes`, of which the first may have lost its beginning. */
-static bool find_last(char *bytes, size_t length, struct journal_entry *entry)
+static bool find_last(const char *state_dir, uint64_t bytes, struct journal_entry *entry,
+                      bool *is_torn)
 {
-	while (length > 0) {
-		size_t from = --length; /* without the end of the line */
-		while (from > 0 && bytes[from - 1] != '\n')
-			from--;
-		if (journal_decode(bytes + from, length - from, entry))
-			return true;
-		length = from;
-	}
-	return false;
-}
-
-static bool read_last_of(const char *path, struct journal_entry *entry, bool *is_torn)
-{
-	char bytes[TAIL_BYTES];
-	int file = file_open_to_read(path);
-	if (file < 0)
-		return false;
-	const uint64_t size = facts_of(file).st_size;
-	const size_t length = read_some(file, bytes, sizeof bytes,
-	                                size > sizeof bytes ? (int64_t)(size - sizeof bytes) : 0);
-	close_file(&file);
-	*is_torn = length > 0 && bytes[length - 1] != '\n';
-	return find_last(bytes, length, entry);
-}
-
-/* Where the end of the journal is damaged by more than a few lines. */
-static bool search_last(const char *state_dir, struct journal_entry *entry)
-{
-	struct journal_reader *reader;
+	struct journal_reader *reader = NULL;
 	struct journal_entry next;
 	bool is_found = false;
-	if (journal_reader_open(&reader, state_dir, NULL) != CODE_OK)
+	if (journal_reader_open(&reader, state_dir, NULL) != CODE_OK || reader == NULL)
 		return false;
+	journal_reader_keep_last(reader, bytes);
 	while (journal_reader_next(reader, &next)) {
 		*entry = next;
 		is_found = true;
 	}
+	*is_torn = reader->is_torn;
 	journal_reader_close(reader);
 	return is_found;
 }
 
 bool journal_read_last(const char *state_dir, struct journal_entry *entry, bool *is_torn)
 {
-	char path[FILE_PATH_BYTES];
 	*is_torn = false;
-	return file_path(path, state_dir, JOURNAL_FILE, NULL) == CODE_OK &&
-	       (read_last_of(path, entry, is_torn) || search_last(state_dir, entry));
+	return find_last(state_dir, TAIL_BYTES, entry, is_torn) ||
+	       find_last(state_dir, UINT64_MAX, entry, is_torn);
 }

@@ -1,31 +1,37 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads the journal of a member from its files, oldest entry first, also while a daemon writes it
- * or when none runs. Keeps one entry in memory. Blocks on the disk: for commands, not for the loop.
+ * Reads the journal of a member from its files, oldest entry first, whether or not a daemon is
+ * writing it. Blocks on the disk: for commands and threads, not for the loop.
  */
 #pragma once
 
 #include <stdbool.h>
 
+#include <cjson/cJSON.h>
+
 #include "daemon/observe/journal/entry.h"
 #include "proto/base/error.h"
 
-/* In the state directory; the older one has ".old" behind its name. */
+/* In the state directory; the older file has the suffix ".old". */
 extern const char JOURNAL_FILE[];
 
 struct journal_reader;
 
-/* CODE_NOT_FOUND: there is no journal yet. CODE_DENIED: it is not for this user. CODE_SYSTEM. */
+/* CODE_NOT_FOUND: there is no journal yet. CODE_DENIED, CODE_INVALID (not a file), CODE_SYSTEM. */
 enum code journal_reader_open(struct journal_reader **reader, const char *state_dir,
                               struct error *error);
-/* False: there is none after the last one. Lines that are damaged are skipped. */
+/* Skips all but the last `bytes` of the journal; call it before reading. */
+void journal_reader_keep_last(struct journal_reader *reader, uint64_t bytes);
+/* False at the end. Damaged lines are skipped. */
 bool journal_reader_next(struct journal_reader *reader, struct journal_entry *entry);
-/* The last entry as it stands in the file, without the end of the line; until the next call. */
-const char *journal_reader_line(const struct journal_reader *reader);
+/* Reads all that is left, in the form that members send each other: {"lines": [...], "now": LINE},
+ * where LINE is an empty entry that dates the others. *last is the sequence number of the last
+ * line, or 0. The caller frees the result. A NULL reader has no lines. */
+cJSON *journal_reader_document(struct journal_reader *reader, int64_t *last);
 /* How many lines were skipped so far. */
 unsigned journal_reader_damaged(const struct journal_reader *reader);
 void journal_reader_close(struct journal_reader *reader); /* accepts NULL */
 
-/* The last entry of the journal; takes no time unless its end is damaged. False: there is none.
- * `is_torn`: the file does not end with the end of a line. */
+/* Finds the last entry; fast unless the end of the journal is damaged. False: there is none.
+ * `is_torn`: the file does not end with a newline. */
 bool journal_read_last(const char *state_dir, struct journal_entry *entry, bool *is_torn);

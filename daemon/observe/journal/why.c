@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * outage.c finds the outage, cause.c its cause and why.c its lines; here they become sentences.
+ * Selects the entries that `why` shows, and writes its sentences. It shows every step of the loss
+ * of the role and of its last start, and a few of each attempt in between. outage.c finds the
+ * outage and cause.c its cause.
  */
 #include "daemon/observe/journal/why.h"
 
@@ -11,15 +13,10 @@
 
 #include "daemon/observe/journal/outage.h"
 
-/*
- * Selects the entries that `why` shows: all steps of the loss of the role and of its last start,
- * and a few of each attempt between them.
- */
+/* --- the steps */
 
-enum {
-	/* What led to an outage happened within so long before it. */
-	LEAD_MS = 30 * 1000,
-};
+/* The cause of an outage lies at most this long before it. */
+enum { LEAD_MS = 30 * 1000 };
 
 enum about {
 	ABOUT_ROLE,   /* that role */
@@ -29,7 +26,7 @@ enum about {
 	ABOUT_WRITER, /* the writer, if that had the role */
 };
 
-/* Everything else is in `timeline --all`. */
+/* `history --all --verbose` shows everything else. */
 static const struct rule {
 	const char *event;
 	enum about about;
@@ -131,7 +128,7 @@ static bool is_detail_shown(const struct incident *incident, const struct journa
 	       (incident->next != NULL && entry->epoch >= incident->next->epoch);
 }
 
-/* A host that stood still or was reset writes how it lost the role after the outage. */
+/* A host that was frozen or reset records how it lost the role after the outage. */
 static bool is_epilogue(const struct incident *incident, const struct journal_entry *entry)
 {
 	if (strcmp(entry->member, incident->from) != 0 || incident->next == NULL)
@@ -175,7 +172,7 @@ static bool is_shown(const struct incident *incident, const struct steps *steps,
 	return false;
 }
 
-/* Where there are too many, the first and the last ones stay. */
+/* If there are too many, the first and the last ones are kept. */
 static void add(struct steps *steps, const struct journal_entry *entry)
 {
 	if (steps->count == STEPS_MAX) {
@@ -187,8 +184,9 @@ static void add(struct steps *steps, const struct journal_entry *entry)
 	steps->entries[steps->count++] = entry;
 }
 
-void steps_find(const struct incident *incident, const struct journal_entry *command,
-                struct steps *steps)
+/* `command`: the one that caused the outage; NULL: none. */
+static void find_steps(const struct incident *incident, const struct journal_entry *command,
+                       struct steps *steps)
 {
 	if (command != NULL && incident_index(incident, command) < incident->first)
 		add(steps, command);
@@ -197,8 +195,10 @@ void steps_find(const struct incident *incident, const struct journal_entry *com
 			add(steps, &incident->entries[i]);
 }
 
+/* --- the sentences */
+
 enum {
-	/* A smaller doubt about the length of an outage is not mentioned. */
+	/* A smaller uncertainty in the length of an outage is not mentioned. */
 	DOUBT_MS = 10,
 	/* Pairs of a resource and a node that the summary of the attempts names. */
 	PLACES_MAX = 8,
@@ -234,56 +234,56 @@ static const char *last_owner(const struct incident *incident)
 	return incident->next != NULL ? entry_owner(incident->next) : incident->from;
 }
 
-/* The status knows that the role is up where the journals cannot: on a node other than the last
- * owner that they show, or on one whose journal is missing. */
-static bool is_up_elsewhere(const struct incident *incident, const struct why_question *question)
+/* The status shows the role up where the journals cannot: on a node other than their last owner, or
+ * on one whose journal is missing. */
+static bool is_up_elsewhere(const struct incident *incident, const struct why_query *query)
 {
-	return !incident->is_over && question->owner != NULL &&
-	       (strcmp(question->owner, last_owner(incident)) != 0 ||
-	        !incident_has_journal(incident, question->owner));
+	return !incident->is_over && query->owner != NULL &&
+	       (strcmp(query->owner, last_owner(incident)) != 0 ||
+	        !incident_has_journal(incident, query->owner));
 }
 
-/* All that the journals show is that its owner is not heard. */
-static bool has_stayed(const struct incident *incident, const struct why_question *question)
+/* The journals show only that its owner is unreachable. */
+static bool has_stayed(const struct incident *incident, const struct why_query *query)
 {
-	return is_up_elsewhere(incident, question) && incident->next == NULL &&
-	       incident->loss == NULL && strcmp(question->owner, incident->from) == 0;
+	return is_up_elsewhere(incident, query) && incident->next == NULL &&
+	       incident->loss == NULL && strcmp(query->owner, incident->from) == 0;
 }
 
 /* A member that is cut off, or has only just resumed, would not know of another owner. */
-static bool is_surely_down(const struct incident *incident, const struct why_question *question)
+static bool is_surely_down(const struct incident *incident, const struct why_query *query)
 {
 	const struct journal_entry *last = incident->next != NULL ? incident->next : incident->loss;
-	if (question->is_majority)
+	if (query->is_majority)
 		return true;
-	if (!question->is_running || last == NULL || strcmp(entry_owner(last), question->self) != 0)
+	if (!query->is_running || last == NULL || strcmp(entry_owner(last), query->self) != 0)
 		return false;
 	for (; last < incident->entries + incident->count; last++)
-		if (strcmp(last->member, question->self) == 0 &&
+		if (strcmp(last->member, query->self) == 0 &&
 		    strcmp(last->role, incident->role) == 0 &&
 		    (entry_is(last, "lease-over") || entry_is(last, "released")))
 			return false;
 	return true;
 }
 
-static void write_cause(const struct incident *incident, const struct why_question *question,
+static void write_cause(const struct incident *incident, const struct why_query *query,
                         const struct cause *cause, char *out)
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
-	if (has_stayed(incident, question)) {
+	if (has_stayed(incident, query)) {
 		say(out,
 		    "%s is still on %s as far as %s knows, which does not hear it: no outage is "
 		    "known",
-		    role, from, question->self);
+		    role, from, query->self);
 		return;
 	}
-	if (is_up_elsewhere(incident, question))
-		say(out, "%s is on %s now%s; before that", role, question->owner,
-		    question->is_unheard ? ", as the witness shows" : "");
-	else if (!incident->is_over && is_surely_down(incident, question))
+	if (is_up_elsewhere(incident, query))
+		say(out, "%s is on %s now%s; before that", role, query->owner,
+		    query->is_unheard ? ", as the witness shows" : "");
+	else if (!incident->is_over && is_surely_down(incident, query))
 		say(out, "%s is down", role);
 	else if (!incident->is_over)
-		say(out, "%s has no owner that %s knows of", role, question->self);
+		say(out, "%s has no owner that %s knows of", role, query->self);
 	else if (from[0] == '\0')
 		say(out, "%s started on %s", role, to);
 	else if (incident->next == NULL)
@@ -295,8 +295,7 @@ static void write_cause(const struct incident *incident, const struct why_questi
 	say(out, ": %s", cause->text);
 }
 
-static void write_outage(const struct incident *incident, const struct why_question *question,
-                         char *out)
+static void write_outage(const struct incident *incident, const struct why_query *query, char *out)
 {
 	static const char *const onsets[] = {
 	    [ONSET_UNKNOWN] = "the first sign of it",
@@ -308,12 +307,12 @@ static void write_outage(const struct incident *incident, const struct why_quest
 	const bool is_over = incident->is_over, is_known = incident->onset != ONSET_UNKNOWN;
 	const struct window began = incident->began;
 	const struct window ended =
-	    is_over ? incident->ended : (struct window){question->now_ms, question->now_ms};
+	    is_over ? incident->ended : (struct window){query->now_ms, query->now_ms};
 	const int64_t doubt_ms =
 	    (began.latest_ms - began.earliest_ms + ended.latest_ms - ended.earliest_ms + 1) / 2;
-	/* A member that was away hears of the next owner long after that had its votes. */
+	/* A member that was away learns of the next owner long after its election. */
 	if (is_over ? !incident->is_up
-	            : !is_surely_down(incident, question) || is_up_elsewhere(incident, question))
+	            : !is_surely_down(incident, query) || is_up_elsewhere(incident, query))
 		return;
 	say(out, "%s %s down for %s", incident->role, is_over ? "was" : "has been",
 	    is_known ? "" : "at least ");
@@ -407,21 +406,21 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		    out[0] != '\0' ? "\n" : "", incident->from);
 }
 
-bool why_tell(const struct journal_entry *entries, size_t count,
-              const struct why_question *question, struct why *why)
+bool why_explain(const struct journal_entry *entries, size_t count, const struct why_query *query,
+                 struct why *why)
 {
 	struct incident incident;
 	struct cause cause;
 	memset(why, 0, sizeof *why);
-	if (!outage_find(entries, count, question->role, question->at_ms, &incident))
+	if (!outage_find(entries, count, query->role, query->at_ms, &incident))
 		return false;
 	cause_find(&incident, &cause);
-	write_cause(&incident, question, &cause, why->cause);
+	write_cause(&incident, query, &cause, why->cause);
 	why->time_ms = middle_of(incident.began);
-	steps_find(&incident, cause.command, &why->steps);
+	find_steps(&incident, cause.command, &why->steps);
 	write_attempts(&incident, why->attempts);
 	if (incident.from[0] != '\0' || why->attempts[0] != '\0')
-		write_outage(&incident, question, why->outage);
+		write_outage(&incident, query, why->outage);
 	write_partition(&incident, why->outage);
 	write_more(&incident, &cause, why->more);
 	why->is_whole = incident.is_up;

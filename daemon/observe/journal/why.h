@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The story of an outage, from the merged journals of the members: its cause, its steps, its length
- * and the attempts that failed. Pure, so members that have the same journals tell the same story.
+ * Explains an outage from the merged journals of the members: its cause, its steps, its length and
+ * the attempts that failed. Pure, so members with the same journals give the same answer.
  */
 #pragma once
 
@@ -9,10 +9,6 @@
 #include <stddef.h>
 
 #include "daemon/observe/journal/outage.h"
-
-/* --- steps:
- * Which entries of the journals tell an outage. Pure.
- */
 
 enum { STEPS_MAX = 200 };
 
@@ -22,14 +18,10 @@ struct steps {
 	size_t left_out;                                /* between the two halves */
 };
 
-/* `command`: the one that caused the outage; NULL: none. *steps is all zero. */
-void steps_find(const struct incident *incident, const struct journal_entry *command,
-                struct steps *steps);
-
 enum { WHY_SENTENCE_BYTES = 704 };
 
 /* All pointers are borrowed. */
-struct why_question {
+struct why_query {
 	const char *role;
 	const char *self;      /* the member that was asked */
 	int64_t at_ms, now_ms; /* since 1970; the outage is the last that began until `at_ms` */
@@ -51,6 +43,6 @@ struct why {
 };
 
 /* `entries`: of all members, oldest first by one clock; borrowed as long as *why is used. False:
- * nothing happened to the role. */
-bool why_tell(const struct journal_entry *entries, size_t count,
-              const struct why_question *question, struct why *why);
+ * the journals have no outage of the role. */
+bool why_explain(const struct journal_entry *entries, size_t count,
+                 const struct why_query *question, struct why *why);

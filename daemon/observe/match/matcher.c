@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What comes of the comparisons: sentences, and whether this host may own a role. Nodes are counted
- * by their place in the list of the role here.
+ * The three steps of a match: find out what this host has, exchange reports with the other nodes,
+ * and compare them. Nodes are numbered by their position in the role's list on this host.
  */
 #include "daemon/observe/match/matcher.h"
 
@@ -13,14 +13,33 @@
 #include "config/match.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/observe/match/scanner.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
 #include "proto/wire/wire.h"
 
-/*
- * Reports of matches on their way to the others and from them. Each goes out at once when it has
- * changed, and once a second, so that a lost page does no harm; what is not repeated is forgotten.
- */
+enum { BINDING_WHY_BYTES = 160 };
+
+struct matcher {
+	struct matcher_settings settings;
+	struct timer *rounds; /* owned, as is the next; fires every `pause` */
+	struct timer *judges; /* fires when a report has changed */
+	struct match_run run;
+	uint8_t running; /* the item whose command runs */
+
+	struct scanner *scanner; /* owned; NULL: there are no files */
+	struct instant opened_at;
+	struct span pause; /* usually a heartbeat */
+
+	uint8_t next;                           /* the item to send next */
+	char why[ROLES_MAX][BINDING_WHY_BYTES]; /* this host cannot own the role; "": it can */
+	uint64_t outranked;                     /* roles for which it is not even the last resort */
+	uint8_t count;
+	struct match_item items[]; /* one for each match of the configuration */
+};
+
+/* --- the exchange. A report is sent at once when it changes, and once a second, so that a lost
+ * page does no harm; one that is not repeated is forgotten. */
 
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};
@@ -38,14 +57,14 @@ static uint16_t days_until(int64_t ends_ms)
 	return days < MATCH_DAYS_NONE ? (uint16_t)days : MATCH_DAYS_NONE - 1;
 }
 
-/* For each other node of the role that is heard; a set of members. */
+/* Adds a digest for each other node of the role that is heard; returns those members. */
 static uint16_t add_digests(const struct matcher *matcher, const struct match_item *item,
                             struct match_report *report, struct instant now)
 {
 	const struct setup *setup = &matcher->settings.config->setup;
 	const struct setup_role *role = &setup->roles[item->match->role];
 	uint8_t bytes[sizeof item->id + CONTENT_BYTES];
-	uint16_t told = 0;
+	uint16_t recipients = 0;
 
 	memcpy(bytes + sizeof item->id, item->content.digest, CONTENT_BYTES);
 	for (size_t i = 0; i < sizeof item->id; i++)
@@ -60,9 +79,9 @@ static uint16_t add_digests(const struct matcher *matcher, const struct match_it
 			continue;
 		digest->member = setup->members[member].id;
 		report->digest_count++;
-		told |= (uint16_t)(1u << member);
+		recipients |= (uint16_t)(1u << member);
 	}
-	return told;
+	return recipients;
 }
 
 static uint16_t heard_nodes(const struct matcher *matcher, const struct match_item *item,
@@ -80,28 +99,29 @@ static uint16_t heard_nodes(const struct matcher *matcher, const struct match_it
 	return set;
 }
 
-void matcher_make_report(struct matcher *matcher, struct match_item *item, struct instant now)
+/* Renews the report of this host if its content or its recipients have changed. */
+static void make_report(struct matcher *matcher, struct match_item *item, struct instant now)
 {
 	const uint16_t days = days_until(item->content.ends_ms);
 	const bool is_read = item->content.state == MATCH_READ;
 
-	/* Again with each repetition: the other may have changed its key. */
+	/* Also for each repetition: a recipient may have changed its key. */
 	if (!item->is_ours || !item->is_known ||
 	    (!item->is_changed && item->report.days == days &&
-	     instant_since(now, item->said_at).ns < REPEAT.ns &&
-	     (!is_read || item->told == heard_nodes(matcher, item, now))))
+	     instant_since(now, item->sent_at).ns < REPEAT.ns &&
+	     (!is_read || item->recipients == heard_nodes(matcher, item, now))))
 		return;
 	item->report =
 	    (struct match_report){.match = item->id, .state = item->content.state, .days = days};
-	item->told = is_read ? add_digests(matcher, item, &item->report, now) : 0;
+	item->recipients = is_read ? add_digests(matcher, item, &item->report, now) : 0;
 	item->is_changed = false;
-	item->said_at = INSTANT_PAST;
+	item->sent_at = INSTANT_PAST;
 }
 
 /* False: it is due and does not fit. */
-static bool say_one(struct match_item *item, struct heartbeat *page, struct instant now)
+static bool add_report(struct match_item *item, struct heartbeat *page, struct instant now)
 {
-	if (!item->is_ours || !item->is_known || instant_since(now, item->said_at).ns < REPEAT.ns)
+	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns)
 		return true;
 	if (page->match_count == MATCHES_SAID_MAX)
 		return false;
@@ -110,27 +130,11 @@ static bool say_one(struct match_item *item, struct heartbeat *page, struct inst
 		page->match_count--;
 		return false;
 	}
-	item->said_at = now;
+	item->sent_at = now;
 	return true;
 }
 
-void matcher_say(struct matcher *matcher, struct heartbeat *page, struct instant now)
-{
-	/* Who was switched off has a page of its own, and no word beside it. */
-	if (matcher == NULL || page->fenced_count > 0)
-		return;
-	matcher_take_files(matcher);
-	for (uint8_t i = 0; i < matcher->count; i++) {
-		const uint8_t turn = matcher->next;
-
-		matcher_make_report(matcher, &matcher->items[turn], now);
-		if (!say_one(&matcher->items[turn], page, now))
-			return;
-		matcher->next = (uint8_t)((turn + 1) % matcher->count);
-	}
-}
-
-static bool is_news(const struct match_heard *heard, const struct match_report *report)
+static bool has_changed(const struct match_heard *heard, const struct match_report *report)
 {
 	const struct match_report *known = &heard->report;
 
@@ -140,8 +144,8 @@ static bool is_news(const struct match_heard *heard, const struct match_report *
 	              report->digest_count * sizeof report->digests[0]) != 0;
 }
 
-void matcher_hear(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
-                  struct instant now)
+void matcher_receive(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
+                     struct instant now)
 {
 	for (uint8_t i = 0; matcher != NULL && i < page->match_count; i++) {
 		const struct match_report *report = &page->matches[i];
@@ -151,7 +155,7 @@ void matcher_hear(struct matcher *matcher, const struct heartbeat *page, uint8_t
 
 			if (matcher->items[j].id != report->match)
 				continue;
-			if (is_news(heard, report))
+			if (has_changed(heard, report))
 				timer_set(matcher->judges, (struct span){0});
 			*heard = (struct match_heard){.at = now, .report = *report};
 		}
@@ -172,14 +176,16 @@ const struct match_report *matcher_report(const struct matcher *matcher, uint8_t
 	           : NULL;
 }
 
-/* A certificate that is about to end is in the log once a day. */
+/* --- the comparison */
+
+/* A certificate that is about to expire is logged once a day. */
 static const struct span REMIND = {24 * 3600 * 1000000000LL};
 
-/* Long enough for a takeover or a cold start. Not for ever: a node may never get its vote, and one
- * that has forgotten the owner compares differently, so that two could yield to each other. */
+/* Long enough for a takeover or a cold start. Not forever: a node may never get its vote, and one
+ * that has forgotten the owner compares differently, so two could yield to each other. */
 enum { PATIENCE_PROMISES = 4 };
 
-struct scene {
+struct census {
 	struct match_node nodes[MEMBERS_MAX];
 	uint8_t count, owner, self; /* `count`: none of them */
 	bool claims;                /* this host owns the role, or is about to */
@@ -197,8 +203,8 @@ static struct span patience_of(const struct matcher *matcher)
 	                  PATIENCE_PROMISES);
 }
 
-/* An owner that is heard keeps the role, whatever speaks against it as a candidate. A node that
- * yields stops doing so once the others agree with it. At a cold start, all are about to vote. */
+/* A reachable owner keeps the role, however unfit it is as a candidate. A node that yields stops
+ * doing so once the others agree with it. At a cold start, all are about to vote. */
 static bool is_fit(const struct matcher *matcher, const struct candidate_view *candidate,
                    const struct role_view *view, struct instant now)
 {
@@ -229,21 +235,21 @@ static uint16_t failing_others(const struct matcher *matcher, uint8_t match)
 }
 
 static void survey(const struct matcher *matcher, uint8_t match, struct instant now,
-                   struct scene *scene)
+                   struct census *census)
 {
 	const struct setup *setup = &matcher->settings.config->setup;
 	const uint16_t failing = failing_others(matcher, match);
 	struct role_view view;
 
 	member_view_role(matcher->settings.member, matcher->items[match].match->role, now, &view);
-	scene->count = scene->owner = scene->self = view.candidate_count;
-	scene->claims = view.claim != CLAIM_NONE;
+	census->count = census->owner = census->self = view.candidate_count;
+	census->claims = view.claim != CLAIM_NONE;
 	for (uint8_t i = 0; i < view.candidate_count; i++) {
 		const struct candidate_view *candidate = &view.candidates[i];
 		const uint8_t member = candidate->member;
 
-		/* What a lost node had there is of no interest until it is back. */
-		scene->nodes[i] = (struct match_node){
+		/* The report of an unreachable node does not count. */
+		census->nodes[i] = (struct match_node){
 		    .id = setup->members[member].id,
 		    .report =
 			candidate->reachable ? matcher_report(matcher, match, member, now) : NULL,
@@ -251,9 +257,9 @@ static void survey(const struct matcher *matcher, uint8_t match, struct instant 
 		              (member == view.owner || (failing >> i & 1) == 0),
 		};
 		if (member == view.owner)
-			scene->owner = i;
+			census->owner = i;
 		if (member == setup->self)
-			scene->self = i;
+			census->self = i;
 	}
 }
 
@@ -283,8 +289,8 @@ static const char *subject_of(const struct config_match *match)
 	                                           : match->command.words;
 }
 
-static void say_end(const struct match_item *item, const struct match_report *report,
-                    const char *names, char *out)
+static void describe_expiry(const struct match_item *item, const struct match_report *report,
+                            const char *names, char *out)
 {
 	const unsigned days = report->days;
 
@@ -297,9 +303,9 @@ static void say_end(const struct match_item *item, const struct match_report *re
 		               days == 1 ? "" : "s", names);
 }
 
-/* The report of the node whose certificate ends first. */
-static const struct match_report *first_to_end(const struct matcher *matcher, uint8_t match,
-                                               uint16_t nodes)
+/* The report of the node whose certificate expires first. */
+static const struct match_report *first_to_expire(const struct matcher *matcher, uint8_t match,
+                                                  uint16_t nodes)
 {
 	const struct setup_role *role = role_of(matcher, match);
 	const struct match_report *first = NULL;
@@ -352,23 +358,24 @@ bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_t
 		                   : "match %s: %.200s cannot be compared on %s: see the log there",
 		               name, subject, odd);
 		break;
-	case TROUBLE_ENDS:
-		ends = first_to_end(matcher, match, nodes);
+	case TROUBLE_EXPIRES:
+		ends = first_to_expire(matcher, match, nodes);
 		if (ends == NULL)
 			return false;
-		say_end(item, ends, odd, out);
+		describe_expiry(item, ends, odd, out);
 		break;
 	}
 	return true;
 }
 
-static uint16_t ending(const struct scene *scene, uint16_t warn_days)
+static uint16_t expiring(const struct census *census, uint16_t warn_days)
 {
 	uint16_t set = 0;
 
-	for (uint8_t i = 0; i < scene->count; i++)
-		if (scene->nodes[i].report != NULL && scene->nodes[i].report->state == MATCH_READ &&
-		    scene->nodes[i].report->days <= warn_days)
+	for (uint8_t i = 0; i < census->count; i++)
+		if (census->nodes[i].report != NULL &&
+		    census->nodes[i].report->state == MATCH_READ &&
+		    census->nodes[i].report->days <= warn_days)
 			set |= (uint16_t)(1u << i);
 	return set;
 }
@@ -380,7 +387,7 @@ static void log_trouble(struct matcher *matcher, uint8_t match, enum match_troub
 
 	if (matcher_sentence(matcher, match, trouble, sentence))
 		log_write(matcher->settings.log, LEVEL_WARNING, "%s", sentence);
-	/* Why, only the node itself knows. */
+	/* Only the node itself knows why. */
 	if (trouble == TROUBLE_UNREADABLE && item->is_ours && item->content.problem[0] != '\0')
 		log_write(matcher->settings.log, LEVEL_WARNING, "match %s: %s", item->match->name,
 		          item->content.problem);
@@ -394,7 +401,7 @@ static bool is_in_order(const struct match_item *item)
 	return true;
 }
 
-static void note_troubles(struct matcher *matcher, uint8_t match, const struct scene *scene,
+static void note_troubles(struct matcher *matcher, uint8_t match, const struct census *census,
                           struct instant now)
 {
 	struct match_item *item = &matcher->items[match];
@@ -403,12 +410,12 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct s
 	    [TROUBLE_ODD] = item->verdict.odd,
 	    [TROUBLE_MISSING] = item->verdict.missing,
 	    [TROUBLE_UNREADABLE] = item->verdict.unreadable,
-	    [TROUBLE_ENDS] = ending(scene, item->match->warn_days),
+	    [TROUBLE_EXPIRES] = expiring(census, item->match->warn_days),
 	};
 
 	for (unsigned t = 0; t < MATCH_TROUBLES; t++) {
 		const bool is_new = found[t] != item->troubles[t].nodes;
-		const bool is_daily = t == TROUBLE_ENDS &&
+		const bool is_daily = t == TROUBLE_EXPIRES &&
 		                      instant_since(now, item->troubles[t].logged).ns >= REMIND.ns;
 
 		item->troubles[t].nodes = found[t];
@@ -425,14 +432,15 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct s
 }
 
 /* The first reason of the role counts. */
-static void find_reason(const struct matcher *matcher, uint8_t match, const struct scene *scene,
+static void find_reason(const struct matcher *matcher, uint8_t match, const struct census *census,
                         char why[BINDING_WHY_BYTES])
 {
 	const struct match_item *item = &matcher->items[match];
 	char good[64];
 
-	if (!item->match->binds || why[0] != '\0' || scene->claims || scene->self == scene->count ||
-	    !match_yields(&item->verdict, scene->nodes, scene->count, scene->self))
+	if (!item->match->binds || why[0] != '\0' || census->claims ||
+	    census->self == census->count ||
+	    !match_yields(&item->verdict, census->nodes, census->count, census->self))
 		return;
 	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: what is here does not agree with %s",
 	               item->match->name,
@@ -440,21 +448,21 @@ static void find_reason(const struct matcher *matcher, uint8_t match, const stru
 }
 
 /* Whether this host would still yield if the nodes that agree with the owner were lost. */
-static bool is_outranked(const struct match_item *item, struct scene scene)
+static bool is_outranked(const struct match_item *item, struct census census)
 {
-	if (!item->match->binds || scene.self == scene.count)
+	if (!item->match->binds || census.self == census.count)
 		return false;
-	for (uint8_t i = 0; i < scene.count; i++)
+	for (uint8_t i = 0; i < census.count; i++)
 		if ((item->verdict.good >> i & 1) != 0)
-			scene.nodes[i].report = NULL;
+			census.nodes[i].report = NULL;
 	const struct match_verdict then =
-	    match_judge(scene.nodes, scene.count, scene.count, item->match->differs);
+	    match_judge(census.nodes, census.count, census.count, item->match->differs);
 
-	return match_yields(&then, scene.nodes, scene.count, scene.self);
+	return match_yields(&then, census.nodes, census.count, census.self);
 }
 
-static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
-                         uint64_t outranked)
+static void report_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
+                           uint64_t outranked)
 {
 	const uint64_t changed = outranked ^ matcher->outranked;
 
@@ -469,54 +477,54 @@ static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WH
 	}
 }
 
-static bool has_read(const struct scene *scene, uint8_t node)
+static bool has_read(const struct census *census, uint8_t node)
 {
-	return node < scene->count && scene->nodes[node].report != NULL &&
-	       scene->nodes[node].report->state == MATCH_READ;
+	return node < census->count && census->nodes[node].report != NULL &&
+	       census->nodes[node].report->state == MATCH_READ;
 }
 
 /* The nodes are compared with the owner, and during a takeover with one that agreed with it. */
 static void compare(const struct matcher *matcher, struct match_item *item,
-                    const struct scene *scene, struct instant now)
+                    const struct census *census, struct instant now)
 {
 	const uint16_t agreed = instant_before(now, item->agreed_until) ? item->agreed : 0;
-	uint8_t reference = scene->owner;
+	uint8_t reference = census->owner;
 
-	for (uint8_t i = 0; i < scene->count && !has_read(scene, reference); i++)
+	for (uint8_t i = 0; i < census->count && !has_read(census, reference); i++)
 		if ((agreed >> i & 1) != 0)
 			reference = i;
-	item->verdict = match_judge(scene->nodes, scene->count, reference, item->match->differs);
-	if (!has_read(scene, scene->owner))
+	item->verdict = match_judge(census->nodes, census->count, reference, item->match->differs);
+	if (!has_read(census, census->owner))
 		return;
 	item->agreed = item->verdict.good;
 	item->agreed_until = instant_plus(now, patience_of(matcher));
 }
 
-void matcher_judge(struct matcher *matcher, struct instant now)
+/* Compares, logs what is new, and reports which roles this host may own. */
+static void judge(struct matcher *matcher, struct instant now)
 {
 	char why[ROLES_MAX][BINDING_WHY_BYTES] = {{0}};
 	uint64_t outranked = 0;
 
 	for (uint8_t i = 0; i < matcher->count; i++) {
 		struct match_item *item = &matcher->items[i];
-		struct scene scene;
+		struct census census;
 
-		matcher_make_report(matcher, item, now);
-		survey(matcher, i, now, &scene);
-		compare(matcher, item, &scene, now);
-		note_troubles(matcher, i, &scene, now);
-		find_reason(matcher, i, &scene, why[item->match->role]);
-		if (is_outranked(item, scene))
+		make_report(matcher, item, now);
+		survey(matcher, i, now, &census);
+		compare(matcher, item, &census, now);
+		note_troubles(matcher, i, &census, now);
+		find_reason(matcher, i, &census, why[item->match->role]);
+		if (is_outranked(item, census))
 			outranked |= (uint64_t)1 << item->match->role;
 	}
-	tell_fitness(matcher, why, outranked);
+	report_fitness(matcher, why, outranked);
 }
 
-/*
- * What a thread has found in files is taken with each heartbeat. Commands run one after the other.
- */
+/* --- what this host has. The scanner's results are collected with each heartbeat; commands run one
+ * at a time. */
 
-/* Looks cost something, however short the heartbeat. */
+/* Limits the cost of scans with a short heartbeat. */
 static const struct span LEAST_PAUSE = {100 * 1000000LL};
 
 static struct span pause_of(const struct timing *timing)
@@ -529,7 +537,7 @@ static bool is_command(const struct match_item *item)
 	return item->match->command.word_count > 0 || item->match->version[0] != '\0';
 }
 
-/* A private key is checked beside the look at its certificate, as a user who may read it. */
+/* A private key is checked apart from its certificate, as a user who may read it. */
 static bool has_key(const struct match_item *item)
 {
 	return item->match->private_key[0] != '\0';
@@ -546,17 +554,16 @@ static void take(struct matcher *matcher, struct match_item *item,
 		return;
 	item->content = *content;
 	item->is_known = true;
-	item->told = 0; /* the digests are others now */
+	item->recipients = 0; /* the digests have changed */
 	item->is_changed = true;
 	timer_set(matcher->judges, (struct span){0});
 }
 
-/* Files. */
-
 /* A certificate whose private key cannot be used is of no use. */
-static void take_file(struct matcher *matcher, struct match_item *item,
-                      const struct match_content *found)
+static void take_file(void *context, uint8_t match, const struct match_content *found)
 {
+	struct matcher *matcher = context;
+	struct match_item *item = &matcher->items[match];
 	struct match_content content = *found;
 
 	if (content.state == MATCH_READ && item->key_problem[0] != '\0') {
@@ -565,20 +572,6 @@ static void take_file(struct matcher *matcher, struct match_item *item,
 	}
 	take(matcher, item, &content);
 }
-
-static void take_found(void *context, uint8_t match, const struct match_content *found)
-{
-	struct matcher *matcher = context;
-
-	take_file(matcher, &matcher->items[match], found);
-}
-
-void matcher_take_files(struct matcher *matcher)
-{
-	looker_take(matcher->looker, matcher, take_found);
-}
-
-/* Commands. */
 
 static void take_output(struct matcher *matcher, struct match_item *item,
                         const struct match_content *content)
@@ -623,7 +616,7 @@ static void run_next(struct matcher *matcher, struct instant now)
 	}
 }
 
-/* The whole. */
+/* --- timers and life cycle */
 
 static void on_round(void *context)
 {
@@ -631,14 +624,14 @@ static void on_round(void *context)
 	const struct instant now = platform_now();
 
 	timer_set(matcher->rounds, matcher->pause);
-	matcher_take_files(matcher);
+	scanner_take(matcher->scanner, matcher, take_file);
 	run_next(matcher, now);
-	matcher_judge(matcher, now);
+	judge(matcher, now);
 }
 
 static void on_judges(void *context)
 {
-	matcher_judge(context, platform_now());
+	judge(context, platform_now());
 }
 
 static void open_item(struct matcher *matcher, uint8_t index)
@@ -651,7 +644,7 @@ static void open_item(struct matcher *matcher, uint8_t index)
 	item->id = name_id(item->match->name);
 	item->is_ours = setup_role_lists(role, config->setup.self) &&
 	                (!match_is_of_windows(item->match) || platform_has_registry());
-	item->due = item->said_at = INSTANT_PAST;
+	item->due = item->sent_at = INSTANT_PAST;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		item->heard[i].at = INSTANT_PAST;
 	if (item->is_ours && (is_command(item) || has_key(item)) && item->match->user[0] != '\0')
@@ -687,7 +680,7 @@ enum code matcher_open(struct matcher **matcher, const struct matcher_settings *
 	                     ? error_set(error, CODE_SYSTEM, "out of memory")
 	                     : CODE_OK;
 	if (code == CODE_OK && files != 0)
-		code = looker_open(&made->looker, settings->config, files, made->pause, error);
+		code = scanner_open(&made->scanner, settings->config, files, made->pause, error);
 	if (code != CODE_OK) {
 		matcher_close(made);
 		return code;
@@ -704,11 +697,27 @@ void matcher_close(struct matcher *matcher)
 	timer_close(matcher->rounds);
 	timer_close(matcher->judges);
 	program_close(matcher->run.program);
-	looker_close(matcher->looker);
+	scanner_close(matcher->scanner);
 	free(matcher);
 }
 
 const struct match_item *matcher_item(const struct matcher *matcher, uint8_t match)
 {
 	return &matcher->items[match];
+}
+
+void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct instant now)
+{
+	/* A page that reports fencing carries nothing else. */
+	if (matcher == NULL || page->fenced_count > 0)
+		return;
+	scanner_take(matcher->scanner, matcher, take_file);
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		const uint8_t turn = matcher->next;
+
+		make_report(matcher, &matcher->items[turn], now);
+		if (!add_report(&matcher->items[turn], page, now))
+			return;
+		matcher->next = (uint8_t)((turn + 1) % matcher->count);
+	}
 }

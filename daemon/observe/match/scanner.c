@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The loop of the daemon has real-time priority, the thread has not; so the loop never waits for
- * it. What was found changes hands under a lock that the loop only tries to get: if it is taken,
- * the next heartbeat tries again. All else belongs to the thread once it runs.
+ * The scanner's thread. The daemon's loop has real-time priority and the thread has not, so the
+ * loop never waits for it: results change hands under a lock that the loop only tries, and tries
+ * again at the next heartbeat. Everything else belongs to the thread once it runs.
  */
 #include "daemon/observe/match/scanner.h"
 
@@ -18,23 +18,23 @@
 
 enum {
 	STACK_BYTES = 256 * 1024, /* all of it is locked in memory */
-	/* Looks cost something, however many files there are: at most a fiftieth of a processor. */
+	/* Scans take at most a fiftieth of a processor, however many files there are. */
 	REST_TIMES = 50,
 	/* A file that is being written is read when nothing was added for so long. */
 	SETTLE_MS = 5,
 	MILLION = 1000000,
 };
 
-struct looker {
+struct scanner {
 	uv_loop_t loop;
 	uv_async_t closing;
 	uv_timer_t timer;
-	uint64_t rested, planned; /* ms of `loop`: no look before, and one at the latest */
+	uint64_t rested, planned; /* ms of `loop`: earliest and latest time of the next scan */
 	uint64_t pause_ms;
 	uint32_t which;
 	struct watch {
 		uv_fs_event_t handle;
-		struct looker *looker;
+		struct scanner *scanner;
 		const char *pattern; /* of names in the directory */
 	} watches[CONFIG_MATCHES_MAX];
 	struct match_look looks[CONFIG_MATCHES_MAX];
@@ -48,65 +48,65 @@ struct looker {
 
 static_assert(CONFIG_MATCHES_MAX <= 32, "a set of them fits `which`");
 
-static void publish(struct looker *looker)
+static void publish(struct scanner *scanner)
 {
-	while (atomic_exchange(&looker->is_locked, true))
+	while (atomic_exchange(&scanner->is_locked, true))
 		uv_sleep(1);
 	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX; i++)
-		if ((looker->which >> i & 1) != 0)
-			looker->contents[i] = looker->looks[i].content;
-	looker->is_new = true;
-	atomic_store(&looker->is_locked, false);
+		if ((scanner->which >> i & 1) != 0)
+			scanner->contents[i] = scanner->looks[i].content;
+	scanner->is_new = true;
+	atomic_store(&scanner->is_locked, false);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
-	struct looker *looker = timer->data;
+	struct scanner *scanner = timer->data;
 	const uint64_t began = uv_hrtime();
 
 	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX; i++)
-		if ((looker->which >> i & 1) != 0)
-			match_look_at(&looker->looks[i]);
-	publish(looker);
+		if ((scanner->which >> i & 1) != 0)
+			match_look_at(&scanner->looks[i]);
+	publish(scanner);
 	const uint64_t rest_ms = (uv_hrtime() - began) * REST_TIMES / MILLION;
-	const uint64_t pause_ms = rest_ms > looker->pause_ms ? rest_ms : looker->pause_ms;
-	uv_update_time(&looker->loop);
-	looker->rested = uv_now(&looker->loop) + rest_ms;
-	looker->planned = uv_now(&looker->loop) + pause_ms;
+	const uint64_t pause_ms = rest_ms > scanner->pause_ms ? rest_ms : scanner->pause_ms;
+	uv_update_time(&scanner->loop);
+	scanner->rested = uv_now(&scanner->loop) + rest_ms;
+	scanner->planned = uv_now(&scanner->loop) + pause_ms;
 	(void)uv_timer_start(timer, on_timer, pause_ms, 0);
 }
 
 static void on_change(uv_fs_event_t *handle, const char *name, int events, int status)
 {
 	const struct watch *watch = handle->data;
-	struct looker *looker = watch->looker;
-	const uint64_t now = uv_now(&looker->loop);
+	struct scanner *scanner = watch->scanner;
+	const uint64_t now = uv_now(&scanner->loop);
 	uint64_t due = now + SETTLE_MS;
 
 	(void)events;
 	if (status < 0 || (name != NULL && !match_name_fits(watch->pattern, name)))
 		return;
-	due = due < looker->rested ? looker->rested : due;
-	due = due > looker->planned ? looker->planned : due;
-	(void)uv_timer_start(&looker->timer, on_timer, due > now ? due - now : 0, 0);
+	due = due < scanner->rested ? scanner->rested : due;
+	due = due > scanner->planned ? scanner->planned : due;
+	(void)uv_timer_start(&scanner->timer, on_timer, due > now ? due - now : 0, 0);
 }
 
-/* The directory, as files are replaced by others of their name. Without it there is the pause,
- * as for a value of the registry or the account of a service, which have no path. */
-static void watch_files(struct looker *looker, uint8_t match)
+/* Watches the directory, because files are often replaced by renaming. Without a watch, as for the
+ * registry or the account of a service, only the periodic scan finds a change. */
+static void watch_files(struct scanner *scanner, uint8_t match)
 {
-	struct watch *watch = &looker->watches[match];
-	const char *path = match_path(&looker->matches[match]);
+	struct watch *watch = &scanner->watches[match];
+	const char *path = match_path(&scanner->matches[match]);
 	const char *end = path == NULL ? NULL : strrchr(path, '/');
 	char directory[CONFIG_PATH_BYTES];
 
 	if (end == NULL)
 		return;
 	(void)snprintf(directory, sizeof directory, "%.*s", (int)(end - path) + 1, path);
-	watch->looker = looker;
+	watch->scanner = scanner;
 	watch->pattern = end + 1;
 	watch->handle.data = watch;
-	(void)uv_fs_event_init(&looker->loop, &watch->handle);
+	(void)uv_fs_event_init(&scanner->loop, &watch->handle);
 	(void)uv_fs_event_start(&watch->handle, on_change, directory, 0);
 }
 
@@ -124,45 +124,45 @@ static void on_closing(uv_async_t *closing)
 
 static void work(void *context)
 {
-	struct looker *looker = context;
+	struct scanner *scanner = context;
 
 	platform_work_in_background();
 	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX; i++)
-		if ((looker->which >> i & 1) != 0)
-			watch_files(looker, i);
-	(void)uv_timer_start(&looker->timer, on_timer, 0, 0);
-	(void)uv_run(&looker->loop, UV_RUN_DEFAULT);
-	(void)uv_loop_close(&looker->loop);
-	free(looker);
+		if ((scanner->which >> i & 1) != 0)
+			watch_files(scanner, i);
+	(void)uv_timer_start(&scanner->timer, on_timer, 0, 0);
+	(void)uv_run(&scanner->loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&scanner->loop);
+	free(scanner);
 }
 
-/* Also where the thread does not start. */
-static int start(struct looker *looker)
+/* Cleans up if the thread does not start. */
+static int start(struct scanner *scanner)
 {
 	const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,
 	                                     .stack_size = STACK_BYTES};
 	uv_thread_t thread;
-	int failed = uv_loop_init(&looker->loop);
+	int failed = uv_loop_init(&scanner->loop);
 
 	if (failed != 0)
 		return failed;
-	looker->timer.data = looker;
-	(void)uv_timer_init(&looker->loop, &looker->timer);
-	failed = uv_async_init(&looker->loop, &looker->closing, on_closing);
+	scanner->timer.data = scanner;
+	(void)uv_timer_init(&scanner->loop, &scanner->timer);
+	failed = uv_async_init(&scanner->loop, &scanner->closing, on_closing);
 	if (failed == 0)
-		failed = uv_thread_create_ex(&thread, &options, work, looker);
+		failed = uv_thread_create_ex(&thread, &options, work, scanner);
 	if (failed != 0) {
-		uv_walk(&looker->loop, close_handle, NULL);
-		(void)uv_run(&looker->loop, UV_RUN_DEFAULT);
-		(void)uv_loop_close(&looker->loop);
+		uv_walk(&scanner->loop, close_handle, NULL);
+		(void)uv_run(&scanner->loop, UV_RUN_DEFAULT);
+		(void)uv_loop_close(&scanner->loop);
 	}
 	return failed;
 }
 
-enum code looker_open(struct looker **looker, const struct config *config, uint32_t which,
-                      struct span pause, struct error *error)
+enum code scanner_open(struct scanner **scanner, const struct config *config, uint32_t which,
+                       struct span pause, struct error *error)
 {
-	struct looker *made =
+	struct scanner *made =
 	    calloc(1, sizeof *made + config->match_count * sizeof made->matches[0]);
 
 	if (made == NULL)
@@ -176,29 +176,29 @@ enum code looker_open(struct looker **looker, const struct config *config, uint3
 	const int failed = start(made);
 	if (failed != 0) {
 		free(made);
-		return error_set(error, CODE_SYSTEM, "no thread to look at files: %s",
+		return error_set(error, CODE_SYSTEM, "cannot start a thread to scan files: %s",
 		                 uv_strerror(failed));
 	}
-	*looker = made;
+	*scanner = made;
 	return CODE_OK;
 }
 
-void looker_take(struct looker *looker, void *context,
-                 void (*take)(void *context, uint8_t match, const struct match_content *content))
+void scanner_take(struct scanner *scanner, void *context,
+                  void (*take)(void *context, uint8_t match, const struct match_content *content))
 {
-	if (looker == NULL || atomic_exchange(&looker->is_locked, true))
+	if (scanner == NULL || atomic_exchange(&scanner->is_locked, true))
 		return;
-	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX && looker->is_new; i++)
-		if ((looker->which >> i & 1) != 0)
-			take(context, i, &looker->contents[i]);
-	looker->is_new = false;
-	atomic_store(&looker->is_locked, false);
+	for (uint8_t i = 0; i < CONFIG_MATCHES_MAX && scanner->is_new; i++)
+		if ((scanner->which >> i & 1) != 0)
+			take(context, i, &scanner->contents[i]);
+	scanner->is_new = false;
+	atomic_store(&scanner->is_locked, false);
 }
 
-/* The thread frees the looker only when it was told so, and libuv closes the handle only when this
+/* The thread frees the scanner only after this signal, and libuv closes the handle only when this
  * call no longer uses it. */
-void looker_close(struct looker *looker)
+void scanner_close(struct scanner *scanner)
 {
-	if (looker != NULL)
-		(void)uv_async_send(&looker->closing);
+	if (scanner != NULL)
+		(void)uv_async_send(&scanner->closing);
 }

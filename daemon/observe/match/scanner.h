@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A thread that looks at the files of matches: a disk may hang, and a large file takes long to
- * digest. Neither holds up the loop, or the end of this process.
+ * A thread that scans the files of matches, because a disk may hang and a large file takes long to
+ * digest. Neither holds up the loop or the exit of this process.
  */
 #pragma once
 
@@ -12,15 +12,14 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-struct looker;
+struct scanner;
 
-/* For the matches whose bit is set in `which`; there is at least one. Looks now, when the system
- * reports a change, and `pause` after the last look: not every change is reported. */
-enum code looker_open(struct looker **looker, const struct config *config, uint32_t which,
-                      struct span pause, struct error *error);
-/* Calls `take` for each of these matches if there was a look since the last call. Never waits. */
-void looker_take(struct looker *looker, void *context,
-                 void (*take)(void *context, uint8_t match, const struct match_content *content));
-/* Does not wait for the thread, which ends when it has looked, or with the process. Accepts
- * NULL. */
-void looker_close(struct looker *looker);
+/* For the matches whose bit is set in `which`; there is at least one. Scans now, when the system
+ * reports a change, and `pause` after the last scan, as not every change is reported. */
+enum code scanner_open(struct scanner **scanner, const struct config *config, uint32_t which,
+                       struct span pause, struct error *error);
+/* Calls `take` for each of these matches if there was a scan since the last call. Never waits. */
+void scanner_take(struct scanner *scanner, void *context,
+                  void (*take)(void *context, uint8_t match, const struct match_content *content));
+/* Does not wait for the thread, which ends after its scan or with the process. Accepts NULL. */
+void scanner_close(struct scanner *scanner);

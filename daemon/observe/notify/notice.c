@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of events, and the lines of a notice. A line that does not fit is omitted.
+ * Makes and parses notices. A table lists the events; a line that does not fit is omitted.
  */
 #include "daemon/observe/notify/notice.h"
 
@@ -12,12 +12,12 @@
 
 static const char ROLE[] = "FAILOVERD_ROLE=";
 
-/* What is lost and comes back. */
-enum thing { THING_NONE, THING_QUORUM, THING_MEMBER };
+/* What can be lost and come back. */
+enum subject { SUBJECT_NONE, SUBJECT_QUORUM, SUBJECT_MEMBER };
 
 static const struct event {
 	enum event_id id; /* 0: no notice */
-	enum thing thing;
+	enum subject subject;
 	bool is_back;
 } events[NOTES] = {
     [NOTE_UP] = {.id = EVENT_ID_UP},
@@ -28,11 +28,11 @@ static const struct event {
     [NOTE_UNOWNED] = {.id = EVENT_ID_UNOWNED},
     [NOTE_FENCED] = {.id = EVENT_ID_FENCED},
     [NOTE_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
-    [NOTE_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .thing = THING_QUORUM},
-    [NOTE_QUORUM_SEEN] = {.id = EVENT_ID_QUORUM_BACK, .thing = THING_QUORUM, .is_back = true},
-    [NOTE_PEER_SILENT] = {.id = EVENT_ID_MEMBER_LOST, .thing = THING_MEMBER},
-    [NOTE_PEER_LEAVING] = {.id = EVENT_ID_MEMBER_LEAVING, .thing = THING_MEMBER},
-    [NOTE_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK, .thing = THING_MEMBER, .is_back = true},
+    [NOTE_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .subject = SUBJECT_QUORUM},
+    [NOTE_QUORUM_SEEN] = {.id = EVENT_ID_QUORUM_BACK, .subject = SUBJECT_QUORUM, .is_back = true},
+    [NOTE_PEER_SILENT] = {.id = EVENT_ID_MEMBER_LOST, .subject = SUBJECT_MEMBER},
+    [NOTE_PEER_LEAVING] = {.id = EVENT_ID_MEMBER_LEAVING, .subject = SUBJECT_MEMBER},
+    [NOTE_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK, .subject = SUBJECT_MEMBER, .is_back = true},
     [NOTE_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
     [NOTE_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
     [NOTE_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
@@ -46,15 +46,15 @@ enum event_id notice_id(enum note_kind kind)
 	return events[kind].id != 0 ? events[kind].id : EVENT_ID_OTHER;
 }
 
-/* A member that starts hears every other one for the first time: that is no recovery. */
-static bool is_news(struct notice_past *past, const struct note *note)
+/* A member that starts hears every other one for the first time, which is not a recovery. */
+static bool needs_notice(struct notice_past *past, const struct note *note)
 {
 	const struct event *event = &events[note->kind];
-	if (event->thing == THING_NONE)
+	if (event->subject == SUBJECT_NONE)
 		return event->id != 0;
-	if (event->thing == THING_MEMBER && note->peer >= MEMBERS_MAX)
+	if (event->subject == SUBJECT_MEMBER && note->peer >= MEMBERS_MAX)
 		return false;
-	bool *lost = event->thing == THING_QUORUM ? &past->quorum : &past->members[note->peer];
+	bool *lost = event->subject == SUBJECT_QUORUM ? &past->quorum : &past->members[note->peer];
 	const bool was_lost = *lost;
 	*lost = !event->is_back;
 	return was_lost || !event->is_back;
@@ -99,7 +99,7 @@ bool notice_make(const struct config *config, struct notice_past *past, const st
 	const struct setup *setup = &config->setup;
 	const uint8_t role = note->role != 0 ? setup_role_of(setup, note->role) : ROLES_MAX;
 	char number[24];
-	if (!is_news(past, note))
+	if (!needs_notice(past, note))
 		return false;
 	begin(notice, config, note_word(note->kind));
 	if (role < setup->role_count) {
@@ -126,11 +126,6 @@ void notice_make_stray(const struct config *config, const struct stray_notice *s
 	finish(notice, time, stray->text);
 }
 
-static const struct command *set_or_null(const struct command *command)
-{
-	return command->word_count > 0 ? command : NULL;
-}
-
 const struct command *notice_command(const struct config *config, const struct notice *notice)
 {
 	const char *line = strstr(notice->lines, ROLE);
@@ -141,7 +136,7 @@ const struct command *notice_command(const struct config *config, const struct n
 		    config->roles[r].notify.word_count > 0)
 			return &config->roles[r].notify;
 	}
-	return set_or_null(&config->notify);
+	return config->notify.word_count > 0 ? &config->notify : NULL;
 }
 
 void notice_words(const struct notice *notice, struct notice *scratch,

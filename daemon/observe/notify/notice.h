@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Notices: the decisions of the member that administrators are notified of, as environment
- * variables for the command of `notify`. Pure; runs no command and writes no file.
+ * Notices: the events that administrators are notified of, as environment variables for the
+ * `notify` command. Pure.
  */
 #pragma once
 
@@ -29,7 +29,7 @@ struct notice_past {
 	const char *reasons[ROLES_MAX], *previous_owners[ROLES_MAX];
 };
 
-/* The number of that event for the log of the host; EVENT_ID_OTHER: it is none. */
+/* The event's ID in the host's log; EVENT_ID_OTHER if it has none. */
 enum event_id notice_id(enum note_kind kind);
 
 /* Fills in *notice; false: the note needs none. `text` is the line of the log, `time` in seconds
@@ -49,10 +49,10 @@ void notice_make_stray(const struct config *config, const struct stray_notice *s
 
 /* The command to run: that of the role, else that of the cluster. NULL: none is set. */
 const struct command *notice_command(const struct config *config, const struct notice *notice);
-/* Points `words` at its lines, of which *scratch gets a copy; NULL behind the last. */
+/* Copies the notice to *scratch and points `words` at its lines, with NULL after the last. */
 void notice_words(const struct notice *notice, struct notice *scratch,
                   const char *words[NOTICE_WORDS_MAX + 1]);
 
 /* Reads the next notice of a text in which each ends with an empty line, and skips invalid ones.
- * Returns the text behind it, or NULL if there is no more. */
+ * Returns the rest of the text, or NULL if there is no more. */
 const char *notice_read(const char *text, struct notice *notice);

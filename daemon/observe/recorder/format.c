@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each kind of event describes its bytes for both directions.
+ * Encodes and decodes recordings. One function for each kind of event describes its bytes for both
+ * directions.
  */
 #include "daemon/observe/recorder/format.h"
 
@@ -10,17 +11,15 @@
 #include "proto/base/bytes.h"
 #include "proto/explain/note.h"
 
-/*
- * Heads: 8 magic, 4 length, 4 whether it begins with an image, 8 checksum of these two and of the
- * bytes that follow.
- */
+/* --- chunks. The head is 8 bytes of magic, 4 of length, 4 that flag an image, and an 8-byte
+ * checksum of those two fields and of the body. */
 
 enum { MAGIC_BYTES = 8, CHECKED_FROM = MAGIC_BYTES, SUM_AT = 16 };
 
 static const uint8_t MAGIC[MAGIC_BYTES] = {'F', 'O', 'V', 'D', 'R', 'E', 'C', 1};
 
 /* Detects damage, not forgery: there is no secret key. */
-static void sum_up(const uint8_t *chunk, size_t length, uint8_t sum[crypto_generichash_BYTES_MIN])
+static void checksum(const uint8_t *chunk, size_t length, uint8_t sum[crypto_generichash_BYTES_MIN])
 {
 	crypto_generichash_state state;
 
@@ -38,11 +37,11 @@ void chunk_seal(uint8_t *chunk, size_t length, bool has_image)
 	memcpy(chunk, MAGIC, sizeof MAGIC);
 	writer_put(&writer, length, 4);
 	writer_put(&writer, has_image, 4);
-	sum_up(chunk, length, sum);
+	checksum(chunk, length, sum);
 	memcpy(chunk + SUM_AT, sum, CHUNK_HEAD_BYTES - SUM_AT);
 }
 
-static bool is_whole(const uint8_t *at, size_t left, struct chunk *chunk)
+static bool is_intact(const uint8_t *at, size_t left, struct chunk *chunk)
 {
 	struct reader reader = {at + MAGIC_BYTES, left < SUM_AT ? 0 : SUM_AT - MAGIC_BYTES, false};
 	uint8_t sum[crypto_generichash_BYTES_MIN];
@@ -54,7 +53,7 @@ static bool is_whole(const uint8_t *at, size_t left, struct chunk *chunk)
 	chunk->bytes = at + CHUNK_HEAD_BYTES;
 	if (chunk->length > left - CHUNK_HEAD_BYTES)
 		return false;
-	sum_up(at, chunk->length, sum);
+	checksum(at, chunk->length, sum);
 	return memcmp(at + SUM_AT, sum, CHUNK_HEAD_BYTES - SUM_AT) == 0;
 }
 
@@ -62,7 +61,7 @@ bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *c
 {
 	chunk->is_orphan = false;
 	for (; *at < length; (*at)++) {
-		if (is_whole(bytes + *at, length - *at, chunk)) {
+		if (is_intact(bytes + *at, length - *at, chunk)) {
 			*at += CHUNK_HEAD_BYTES + chunk->length;
 			return true;
 		}
@@ -70,6 +69,8 @@ bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *c
 	}
 	return false;
 }
+
+/* --- entries */
 
 /* Added to the first byte of a step that ends with a digest of its effects. */
 enum { WITH_EFFECTS = 0x80 };
@@ -391,8 +392,8 @@ static void pack_image(struct packer *packer, struct entry_history *history, str
 
 void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
-	/* Both directions read each field, and events share their memory: what the entry before has
-	 * left there may be no value of this one's type. */
+	/* Both directions read each field, and events share a union: what the previous entry left
+	 * there may be an invalid value for this one. */
 	if (packer->is_reading)
 		memset(entry, 0, sizeof *entry);
 	/* Most entries are steps, so the kind of event is in the same byte. */
@@ -431,9 +432,7 @@ void entry_pack(struct packer *packer, struct entry_history *history, struct ent
 	}
 }
 
-/*
- * What an entry keeps of the outcome of a step: enough to notice that a replay decides otherwise.
- */
+/* --- digests of the outcome of a step: enough to detect a replay that decides differently */
 
 /* FNV-1a, one byte of it. */
 static uint64_t mix(uint64_t digest, uint64_t value)
@@ -466,7 +465,7 @@ static uint64_t mix_text(uint64_t digest, const char *text)
 	return digest;
 }
 
-/* Its word stays the same when a kind of note is added. */
+/* By its word, which does not change when a kind of note is added. */
 static uint64_t mix_note(uint64_t digest, const struct note *note)
 {
 	const uint64_t values[] = {note->role,

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a recording consists of, as bytes: an image of the member, then everything that changed it
- * since, in its order. Most values are written as what differs from the entry before. Pure; knows
- * no file.
+ * The format of a recording. A file is a sequence of checksummed chunks, each written at once;
+ * after damage, reading resumes at the next chunk that begins with an image. A chunk holds entries:
+ * an image of the member, then every input since, in order. Most values are stored as the
+ * difference from the previous entry. Pure.
  */
 #pragma once
 
@@ -15,10 +16,7 @@
 #include "proto/state/event.h"
 #include "proto/wire/wire.h"
 
-/* --- chunk:
- * The file of a recording: chunks of entries, each written at once, with a checksum. What a crash
- * or a bad disk damaged is skipped up to the next chunk that begins with an image. Pure.
- */
+/* --- chunks */
 
 enum {
 	CHUNK_HEAD_BYTES = 24,
@@ -44,8 +42,10 @@ struct chunk {
 /* Takes the next whole chunk from *at on; false: there is none. */
 bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *chunk);
 
+/* --- entries */
+
 enum entry_kind {
-	ENTRY_IMAGE,   /* the member as it is then; forgets what came before */
+	ENTRY_IMAGE,   /* the whole member; resets the history */
 	ENTRY_PAGE,    /* it was asked for its next page */
 	ENTRY_TIMING,  /* member_set_timing */
 	ENTRY_PROLONG, /* member_prolong */
@@ -72,9 +72,9 @@ struct entry {
 	const uint8_t *body;
 	uint64_t body_length;
 
-	/* PAGE and STEP: a digest of the result, to notice a copy that decides differently. */
+	/* PAGE and STEP: a digest of the result, to detect a replay that decides differently. */
 	uint8_t outcome;
-	/* STEP: a digest of its effects, where it has any. Early recordings lack it. */
+	/* STEP: a digest of its effects, if it has any. */
 	bool has_effects;
 	uint64_t effects;
 };
@@ -84,7 +84,7 @@ struct entry_body {
 	uint8_t bytes[WIRE_BODY_BYTES];
 };
 
-/* What entries refer to; all zero before the first, which is an image. */
+/* What differences refer to; zeroed before the first entry, which is an image. */
 struct entry_history {
 	struct instant now;
 	struct span behind;
@@ -95,8 +95,8 @@ struct entry_history {
 	struct witness_votes votes;
 };
 
-/* Writes the entry, or reads the next: then its pointers are to `history` and to the packer's
- * bytes. packer->has_failed afterwards: there was no room, or these bytes are no entry. */
+/* Writes the entry, or reads the next one, whose pointers then refer to `history` and to the
+ * packer's bytes. Sets packer->has_failed if there is no room, or if the bytes are not an entry. */
 void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry);
 
 uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects);

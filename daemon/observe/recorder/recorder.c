@@ -21,10 +21,10 @@
 #include "proto/record/image.h"
 
 enum {
-	/* Sooner, if there is more than this. */
+	/* More than this is written at once. */
 	FLUSH_BYTES = 64 * 1024,
-	/* What was decided is on disk soon. Heartbeats alone may wait: each write takes as long as
-	 * the recording of some hundred of them. */
+	/* Decisions reach the disk soon. Heartbeats alone may wait: a write costs as much as
+	 * recording several hundred of them. */
 	FLUSH_MS = 250,
 	QUIET_FLUSH_MS = 4000,
 	FINISH_MS = 1000,
@@ -40,16 +40,16 @@ struct copy {
 	uint8_t outcome;
 };
 
-struct buffer {
-	struct packer packer; /* behind the head of a chunk */
+struct chunk_buffer {
+	struct packer packer; /* positioned after the head of a chunk */
 	bool has_image;
 	uint8_t bytes[CHUNK_BYTES_MAX];
 };
 
 struct recorder {
 	struct recorder_settings settings;
-	struct buffer *filling; /* owned, as is the next */
-	struct buffer *writing;
+	struct chunk_buffer *filling; /* owned, as is the next */
+	struct chunk_buffer *writing;
 	struct instant flushed_at;
 	bool has_decision; /* since then */
 	bool has_gap;      /* an image is due before the next entry */
@@ -62,11 +62,11 @@ struct recorder {
 	struct entry_history history;
 
 	uv_work_t work;
-	bool is_writing; /* the thread alone uses `writing` and the next three */
+	bool is_writing; /* the thread owns `writing` and the next three */
 	atomic_bool is_written;
 	char path[FILE_PATH_BYTES];
 	struct error error;
-	bool is_in_trouble; /* it was said */
+	bool is_in_trouble; /* that is logged */
 	bool is_closed;
 };
 
@@ -94,7 +94,7 @@ static enum code append(const char *path, const uint8_t *bytes, size_t length, s
 
 static void write_buffer(struct recorder *recorder)
 {
-	const struct buffer *buffer = recorder->writing;
+	const struct chunk_buffer *buffer = recorder->writing;
 
 	recorder->error.code = CODE_OK;
 	/* Leave the rest of the disk to the state file. */
@@ -118,7 +118,7 @@ static void write_in_thread(uv_work_t *work)
 
 /* --- the buffers */
 
-static void begin(struct buffer *buffer)
+static void begin(struct chunk_buffer *buffer)
 {
 	buffer->packer = packer_write(buffer->bytes, sizeof buffer->bytes);
 	buffer->packer.at = CHUNK_HEAD_BYTES;
@@ -171,7 +171,7 @@ static void put_copies(struct recorder *recorder)
 	recorder->copied = 0;
 }
 
-static void put_next(struct recorder *recorder, struct entry *entry)
+static void put_in_order(struct recorder *recorder, struct entry *entry)
 {
 	put_copies(recorder);
 	put(recorder, entry);
@@ -180,10 +180,10 @@ static void put_next(struct recorder *recorder, struct entry *entry)
 /* The member as it is now; only at the beginning of a buffer. */
 static void put_image(struct recorder *recorder)
 {
-	struct buffer *buffer = recorder->filling;
+	struct chunk_buffer *buffer = recorder->filling;
 	struct entry entry = {.kind = ENTRY_IMAGE, .now = recorder->settings.member->now};
 	uv_timeval64_t wall;
-	/* entry_pack moves the image to its place behind the head of the entry. */
+	/* entry_pack moves the image to its place after the head of the entry. */
 	uint8_t *room = buffer->bytes + CHUNK_HEAD_BYTES + sizeof entry.version + 32;
 
 	(void)uv_gettimeofday(&wall);
@@ -200,10 +200,10 @@ static void put_image(struct recorder *recorder)
 
 static void written(uv_work_t *work, int status);
 
-/* Both buffers change places, the full one gets its head. */
+/* Seals the full buffer and swaps the two. */
 static void swap(struct recorder *recorder)
 {
-	struct buffer *full = recorder->filling;
+	struct chunk_buffer *full = recorder->filling;
 
 	chunk_seal(full->bytes, full->packer.at - CHUNK_HEAD_BYTES, full->has_image);
 	recorder->filling = recorder->writing;
@@ -266,7 +266,7 @@ static bool is_due(const struct recorder *recorder, struct instant now)
 }
 
 /* Between two steps, with no copies left. */
-static void follow(struct recorder *recorder, struct instant now)
+static void flush_if_due(struct recorder *recorder, struct instant now)
 {
 	if (is_due(recorder, now) || recorder->filling->packer.at >= FLUSH_BYTES) {
 		flush(recorder);
@@ -277,7 +277,7 @@ static void follow(struct recorder *recorder, struct instant now)
 		put_image(recorder);
 }
 
-/* --- what happens */
+/* --- inputs */
 
 enum code recorder_open(struct recorder **recorder, const struct recorder_settings *settings,
                         struct error *error)
@@ -323,7 +323,7 @@ void recorder_step(struct recorder *recorder, const struct event *event,
                    const struct effects *effects)
 {
 	const bool is_heard = event->kind == EVENT_HEARTBEAT;
-	/* Some other events point to memory that is used again. */
+	/* Some other events point to memory that is reused. */
 	const bool is_quiet = effects->count == 0 && (is_heard || event->kind == EVENT_TWIN ||
 	                                              event->kind == EVENT_DEADLINE);
 
@@ -335,15 +335,15 @@ void recorder_step(struct recorder *recorder, const struct event *event,
 	if (is_quiet && !recorder->has_gap && !is_due(recorder, event->now) &&
 	    keep_copy(recorder, &copy))
 		return;
-	put_next(recorder, &(struct entry){.kind = ENTRY_STEP,
-	                                   .event = *event,
-	                                   .body = recorder->body,
-	                                   .body_length = copy.body_length,
-	                                   .outcome = copy.outcome,
-	                                   .has_effects = effects->count > 0,
-	                                   .effects = entry_effects_digest(effects)});
+	put_in_order(recorder, &(struct entry){.kind = ENTRY_STEP,
+	                                       .event = *event,
+	                                       .body = recorder->body,
+	                                       .body_length = copy.body_length,
+	                                       .outcome = copy.outcome,
+	                                       .has_effects = effects->count > 0,
+	                                       .effects = entry_effects_digest(effects)});
 	recorder->has_decision |= effects->count > 0;
-	follow(recorder, event->now);
+	flush_if_due(recorder, event->now);
 }
 
 void recorder_page(struct recorder *recorder, struct instant now, const struct heartbeat *page)
@@ -352,20 +352,21 @@ void recorder_page(struct recorder *recorder, struct instant now, const struct h
 		return;
 	const struct copy copy = {{.now = now}, ENTRY_PAGE, 0, entry_page_outcome(page)};
 	if (!keep_copy(recorder, &copy))
-		put_next(recorder,
-		         &(struct entry){.kind = ENTRY_PAGE, .now = now, .outcome = copy.outcome});
+		put_in_order(
+		    recorder,
+		    &(struct entry){.kind = ENTRY_PAGE, .now = now, .outcome = copy.outcome});
 }
 
 void recorder_timing(struct recorder *recorder, struct timing timing)
 {
 	if (recorder != NULL)
-		put_next(recorder, &(struct entry){.kind = ENTRY_TIMING, .timing = timing});
+		put_in_order(recorder, &(struct entry){.kind = ENTRY_TIMING, .timing = timing});
 }
 
 void recorder_prolong(struct recorder *recorder, struct span lease)
 {
 	if (recorder != NULL)
-		put_next(recorder, &(struct entry){.kind = ENTRY_PROLONG, .lease = lease});
+		put_in_order(recorder, &(struct entry){.kind = ENTRY_PROLONG, .lease = lease});
 }
 
 void recorder_finish(struct recorder *recorder)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The flight recorder: everything that enters the member, in two files of the state directory, so
- * that `failoverd replay` can show later why it decided as it did. Costs the loop a copy of what
- * has changed; a slow or full disk costs a gap in the recording and nothing else. When the process
- * is killed, decisions older than a quarter of a second are on disk; while nothing is decided, the
+ * The flight recorder: writes every input of the member to two files in the state directory, so
+ * that `failoverd replay` can show later why it decided as it did. The loop only copies what has
+ * changed; a slow or full disk causes a gap in the recording and nothing else. If the process is
+ * killed, decisions older than a quarter of a second are on disk; while nothing is decided, the
  * last four seconds of heartbeats may be missing.
  */
 #pragma once
@@ -17,7 +17,7 @@
 #include "proto/state/effect.h"
 #include "proto/state/event.h"
 
-/* Their names in the state directory: what is recorded now, and what was before it. */
+/* The current and the previous file in the state directory. */
 #define RECORDING     "recording"
 #define RECORDING_OLD "recording.old"
 
@@ -48,5 +48,5 @@ void recorder_prolong(struct recorder *recorder, struct span lease);
 
 /* Writes what is left before the process aborts. Blocks on the disk for a second at most. */
 void recorder_finish(struct recorder *recorder);
-/* Writes what is left, and frees the recorder with the next turns of the loop. */
+/* Writes what is left, and frees the recorder once the thread is done. */
 void recorder_close(struct recorder *recorder);

@@ -57,7 +57,7 @@ static void add_troubles(cJSON *json, cJSON *risks, const struct match_item *ite
 
 		if (!matcher_sentence(from->matcher, match, (enum match_trouble)t, sentence))
 			continue;
-		if (t == TROUBLE_ENDS)
+		if (t == TROUBLE_EXPIRES)
 			json_sentence(risks, "%s", sentence);
 		else
 			json_sentence(risks, "%s, for %s", sentence, health_seconds(age).text);
@@ -115,8 +115,8 @@ static void add_journal(cJSON *json, const struct journal *journal)
 		count++;
 	/* The clock of this host may have been set since. */
 	for (unsigned back = count; back > 0; back--)
-		dates_look(&dates, journal_recent(journal, back - 1));
-	dates_look_now(&dates);
+		dates_add(&dates, journal_recent(journal, back - 1));
+	dates_add_now(&dates);
 	for (unsigned back = 0; back < count; back++) {
 		const struct journal_entry *entry = journal_recent(journal, back);
 		cJSON *line = json_append(list);

@@ -109,7 +109,7 @@ static void send_pages(struct cluster *cluster)
 
 		if (!member_next_page(&incarnation->member, now, &site->page))
 			return;
-		host_say(&own, &site->page);
+		host_fill_page(&own, &site->page);
 		if (wire_encode(&site->page, datagram, &length, &error) != CODE_OK) {
 			log_write(site->log, LEVEL_ERROR, "%s: a page was not sent: %s",
 			          cluster->name, error.text);

@@ -50,7 +50,7 @@ START_TEST(an_entry_has_the_time_at_which_it_was_written)
 	for (; count < ENTRIES_MAX && dated[count].time_ms != 0; count++) {
 		const struct journal_entry entry = entry_of(&dated[count], count + 1);
 
-		dates_look(&dates, &entry);
+		dates_add(&dates, &entry);
 	}
 	for (int i = 0; i < count; i++) {
 		const struct journal_entry entry = entry_of(&dated[i], i + 1);
@@ -67,7 +67,7 @@ START_TEST(of_too_many_boots_the_first_keep_their_own_times)
 	struct journal_entry entry = {.sequence = 1, .time_ms = HOUR_MS, .clock_ms = 5, .boot = 1};
 
 	for (; entry.boot <= 2 * DATES_BOOTS_MAX; entry.boot++, entry.sequence++)
-		dates_look(&dates, &entry);
+		dates_add(&dates, &entry);
 	entry = (struct journal_entry){.sequence = 1, .time_ms = HOUR_MS, .clock_ms = 1, .boot = 1};
 	ck_assert_int_eq(dates_find(&dates, &entry), HOUR_MS);
 }
@@ -83,8 +83,8 @@ START_TEST(now_is_on_the_present_boot)
 	ck_assert_int_eq(entry.boot, dates_boot());
 	const int64_t was_ms = entry.time_ms;
 	entry.time_ms += HOUR_MS; /* as the clock was then */
-	dates_look(&dates, &entry);
-	dates_look_now(&dates);
+	dates_add(&dates, &entry);
+	dates_add_now(&dates);
 	ck_assert_int_le(llabs(dates_find(&dates, &entry) - was_ms), 1000);
 }
 END_TEST

@@ -66,11 +66,11 @@ static void scene_free(struct scene *scene)
 static void hear(struct scene *scene, uint8_t member, const char *version, int64_t ahead_s)
 {
 	struct heartbeat page = page_plain();
-	hosts_say(&scene->hosts, &page);
+	hosts_fill_page(&scene->hosts, &page);
 	ck_assert_str_eq(page.host.version, failoverd_version);
 	page.host.wall_ms = (uint64_t)((int64_t)page.host.wall_ms + ahead_s * 1000);
 	(void)snprintf(page.host.version, sizeof page.host.version, "%s", version);
-	hosts_hear(&scene->hosts, &page, member, platform_now());
+	hosts_receive(&scene->hosts, &page, member, platform_now());
 }
 
 static void compare(struct scene *scene)

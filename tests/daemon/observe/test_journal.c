@@ -180,7 +180,7 @@ START_TEST(a_torn_end_costs_one_line)
 	ck_assert_uint_eq(damaged, 1);
 
 	open_journal(&bench);
-	ck_assert_str_eq(journal_before(bench.journal)->text, "two");
+	ck_assert_str_eq(journal_previous(bench.journal)->text, "two");
 	write_text(&bench, "three");
 	finish(&bench);
 	ck_assert_uint_eq(read_all(&bench, &last, &damaged), 3);

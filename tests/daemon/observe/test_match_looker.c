@@ -20,7 +20,7 @@ static const struct span PAUSE = {3600 * 1000000000LL};
 
 static char place[] = "/tmp/failoverd-looker-XXXXXX";
 static struct config *config;
-static struct looker *looker;
+static struct scanner *looker;
 static struct match_content found[2];
 
 static void write_file(const char *name, const char *text)
@@ -46,14 +46,14 @@ static void setup(void)
 	write_file("app.conf", "one");
 	write_file("a.d", "one");
 	memset(found, 0, sizeof found);
-	ck_assert_int_eq(looker_open(&looker, config, 3, PAUSE, NULL), CODE_OK);
+	ck_assert_int_eq(scanner_open(&looker, config, 3, PAUSE, NULL), CODE_OK);
 }
 
 static void teardown(void)
 {
 	static const char *const names[] = {"app.conf", "a.d", "b.d"};
 	char path[64];
-	looker_close(looker);
+	scanner_close(looker);
 	free(config);
 	for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
 		(void)snprintf(path, sizeof path, "%s/%s", place, names[i]);
@@ -74,7 +74,7 @@ static void wait_look(void)
 {
 	bool is_taken = false;
 	for (int ms = 0; ms < PATIENCE_MS && !is_taken; ms++) {
-		looker_take(looker, &is_taken, take);
+		scanner_take(looker, &is_taken, take);
 		if (!is_taken)
 			uv_sleep(1);
 	}
@@ -99,13 +99,13 @@ END_TEST
 
 START_TEST(what_is_no_file_is_read_without_being_watched)
 {
-	looker_close(looker);
+	scanner_close(looker);
 	memset(config->matches, 0, 2 * sizeof config->matches[0]);
 	(void)snprintf(config->matches[0].registry, sizeof config->matches[0].registry,
 	               "HKLM\\SOFTWARE\\Ledger\\Endpoint");
 	(void)snprintf(config->matches[1].service_account,
 	               sizeof config->matches[1].service_account, "ledger");
-	ck_assert_int_eq(looker_open(&looker, config, 3, PAUSE, NULL), CODE_OK);
+	ck_assert_int_eq(scanner_open(&looker, config, 3, PAUSE, NULL), CODE_OK);
 	wait_look();
 	ck_assert_str_ne(found[0].problem, "");
 	ck_assert_str_ne(found[1].problem, "");

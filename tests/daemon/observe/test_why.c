@@ -23,7 +23,7 @@ enum { LINES_MAX = 24, NOW_MS = 100000 };
 /* A line is "MS MEMBER EVENT EPOCH KEY=VALUE... :TEXT"; with an epoch it is about web. */
 static const struct story {
 	const char *lines[LINES_MAX];
-	struct why_question question;
+	struct why_query question;
 	const char *cause, *outage, *attempts, *more; /* NULL: not compared */
 } stories[] = {
     {
@@ -300,12 +300,12 @@ static size_t make_entries(const char *const *lines, struct journal_entry entrie
 static bool tell(const struct story *story, const char *role, int64_t at_ms, struct why *why)
 {
 	struct journal_entry entries[LINES_MAX];
-	struct why_question question = story->question;
+	struct why_query question = story->question;
 	question.role = role;
 	question.self = "alpha";
 	question.at_ms = at_ms;
 	question.now_ms = NOW_MS;
-	return why_tell(entries, make_entries(story->lines, entries), &question, why);
+	return why_explain(entries, make_entries(story->lines, entries), &question, why);
 }
 
 START_TEST(each_cause_is_explained)
