@@ -26,10 +26,10 @@ static const char *const accepted[REQUEST_KINDS] = {
 };
 
 static const char *const already[REQUEST_KINDS] = {
-    [REQUEST_MOVE] = "{role} is on {target} already",
-    [REQUEST_STOP] = "{role} is stopped already",
-    [REQUEST_START] = "{role} is started already",
-    [REQUEST_PAUSE] = "{target} is paused already",
+    [REQUEST_MOVE] = "{role} is already on {target}",
+    [REQUEST_STOP] = "{role} is already stopped",
+    [REQUEST_START] = "{role} is already started",
+    [REQUEST_PAUSE] = "{target} is already paused",
     [REQUEST_RESUME] = "{target} is not paused",
     [REQUEST_CLEAR] = "{role} has no failures on {target}",
 };
@@ -147,7 +147,7 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	if (follows && (verdict == VERDICT_UNFIT || verdict == VERDICT_NO_TARGET))
 		return "{role} follows {other}: `failoverd move {other}` moves both";
 	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && about->is_unowned)
-		return "{role} is started already, but has no owner; `failoverd status {role}` "
+		return "{role} is already started, but has no owner; `failoverd status {role}` "
 		       "shows why";
 	if (verdict == VERDICT_ACCEPTED)
 		return accepted[kind];

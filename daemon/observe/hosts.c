@@ -130,8 +130,8 @@ static void log_clocks(struct hosts *hosts)
 		if (is_off && !heard->is_logged)
 			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
 		else if (is_right && heard->is_logged)
-			log_write(hosts->settings.log, LEVEL_INFO, "the clock of %s is right again",
-			          setup->members[i].name);
+			log_write(hosts->settings.log, LEVEL_INFO,
+			          "the clock of %s is correct again", setup->members[i].name);
 		heard->is_logged = is_off || (heard->is_logged && !is_right);
 	}
 }

@@ -137,11 +137,11 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 	if (!peer.is_heard && was_refused(remote, member))
 		return error_set(
 		    error, CODE_NOT_FOUND,
-		    "nothing is heard from it, and datagrams in its name were refused: if "
+		    "it is unreachable, and datagrams in its name were refused: if "
 		    "its daemon runs, compare keys and names in the two configurations");
 	if (!peer.is_heard)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "nothing is heard from it: is its daemon running, and the UDP "
+		                 "it is unreachable: is its daemon running, and the UDP "
 		                 "port open between the two?");
 	if (!peer.is_reachable)
 		return error_set(error, CODE_NOT_FOUND,
@@ -319,7 +319,7 @@ static void take_piece(struct remote *remote, uint8_t member, const struct piece
 	if (piece->edition != fetch->edition && piece->seq < fetch->edition_seq)
 		return;
 	if (piece->edition != fetch->edition && !begin_edition(fetch, piece)) {
-		end(remote, fetch, "no memory here for the answer");
+		end(remote, fetch, "out of memory");
 		return;
 	}
 	if (piece->length != fetch->length || fetch->has[piece->number])

@@ -84,7 +84,7 @@ def measure_differences(options):
         stories = {
             "a file differs": ("match keys", lambda: file.write_text("other"),
                                lambda: file.write_text("same")),
-            "a certificate ends": ("ends within", lambda: make_certificate(cluster, "beta", 5),
+            "a certificate ends": ("expires within", lambda: make_certificate(cluster, "beta", 5),
                                    lambda: make_certificate(cluster, "beta", 90)),
             "a clock is 90 s off": ("clock of beta", lambda: cluster.set_wall_clock("beta", 90),
                                     lambda: cluster.set_wall_clock("beta", 0)),

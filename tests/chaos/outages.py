@@ -36,7 +36,7 @@ CHECK_INTERVAL, SLOW_START_MS = "100ms", 1500
 STEADY = 1.0
 #: What the first line of `why` says; {node} is where the step was taken, {word} what it names.
 CAUSES = {
-    "power-off": "{node} lost its power",
+    "power-off": "{node} lost power",
     "isolate": "{node} was cut off",
     "shut-down": "the daemon on {node} was shut down",
     "crash": "resource {word}: ",

@@ -349,7 +349,7 @@ def test_what_should_differ_or_ends_soon_is_reported(make, tmp_path):
     for node in cluster.nodes:
         make_certificate(cluster, node, 90)
     cluster.boot()
-    cluster.wait_for(lambda: "match own" in risks(cluster) and "ends within" in risks(cluster),
+    cluster.wait_for(lambda: "match own" in risks(cluster) and "expires within" in risks(cluster),
                      lambda: f"both are in {risks(cluster)}")
     assert named(cluster.status("alpha").json["matches"], "account")["agrees"]
 

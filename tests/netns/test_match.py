@@ -127,9 +127,9 @@ def test_a_certificate_that_ends_soon_is_reported(make, place):
     make_certificate(cluster, "alpha", 90)
     make_certificate(cluster, "beta", 5)
     cluster.boot()
-    wait_told(cluster, "match tls", "ends within 5 days on beta")
+    wait_told(cluster, "match tls", "expires within 5 days on beta")
     make_certificate(cluster, "alpha", 5)
-    wait_told(cluster, "match tls", "ends within 5 days on alpha, beta")
+    wait_told(cluster, "match tls", "expires within 5 days on alpha, beta")
     assert not cluster.said_anywhere("differs from that on")
     make_certificate(cluster, "beta", 5, "-addext", "subjectAltName=DNS:other.example")
     wait_told(cluster, "match tls", "on beta differs from that on alpha")
@@ -195,7 +195,7 @@ def test_each_difference_is_reported_everywhere_within_two_heartbeats(make, plac
 
     for text, make_differ in {
             "match keys": lambda: write(cluster, "other", "beta"),
-            "ends within 5 days on beta": lambda: make_certificate(cluster, "beta", 5),
+            "expires within 5 days on beta": lambda: make_certificate(cluster, "beta", 5),
             "the clock of beta": lambda: cluster.set_wall_clock("beta", 90),
             "runs failoverd": lambda: cluster.restart_with("beta", paths.tool("distant"))}.items():
         assert reporters(text) == []

@@ -78,7 +78,7 @@ def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
                      "the voters cannot change")
     out = cluster.command("alpha", "quorum")[1]
     assert "down to 4" in out and "The last vote" not in out, out
-    assert "no majority without share, which takes no part in changes" in out, out
+    assert "not a majority without share, which takes no part in changes" in out, out
 
 
 def test_why_invents_no_outage_for_an_owner_that_keeps_its_role_through_the_witness(share):

@@ -68,7 +68,7 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.isolate("beta")
     cluster.wait_up("web", "alpha", seen_by="alpha")
     cluster.wait_log("beta", "alpha is unreachable", since)
-    tell(cluster, "alpha", "web", "beta fell silent, and was not heard since")
+    tell(cluster, "alpha", "web", "beta fell silent, and has not been heard since")
     cluster.heal()
     cluster.wait_all_agree()
     for member in "alpha", "beta":
@@ -133,7 +133,7 @@ def test_every_cause_is_told(make, tmp_path):
 
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha")
-    tell(cluster, "alpha", "web", "beta fell silent, and was not heard since")
+    tell(cluster, "alpha", "web", "beta fell silent, and has not been heard since")
 
 
 def test_a_lost_carrier_is_told(make):
@@ -156,7 +156,7 @@ def test_a_host_that_stood_still_is_told(make):
     cluster.thaw("alpha")
     cluster.wait_all_agree()
     for member in "alpha", "beta":
-        tell(cluster, member, "web", "alpha stood still: this process was not scheduled for ")
+        tell(cluster, member, "web", "alpha was frozen: this process was not scheduled for ")
 
 
 def test_a_timing_that_is_too_short_is_told(make):
@@ -184,7 +184,7 @@ def fake_watchdog(cluster, member, directory, bootstatus):
 
 
 @pytest.mark.parametrize("fault, bootstatus, cause", [
-    ("power-off", 0, "alpha lost its power, crashed or was reset"),
+    ("power-off", 0, "alpha lost power, crashed or was reset"),
     ("watchdog", WDIOF_CARDRESET, "alpha was reset by its watchdog")], ids=["power", "watchdog"])
 def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
     """The next boot has another identity, and the watchdog knows whether it caused that."""
@@ -288,12 +288,12 @@ def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.isolate("alpha")
     cluster.thaw("alpha")
-    cluster.wait_for(lambda: "stood still" in why(cluster, "alpha", "web"), "alpha has noticed")
+    cluster.wait_for(lambda: "was frozen" in why(cluster, "alpha", "web"), "alpha has noticed")
     assert why(cluster, "alpha", "web").startswith("web has no owner that alpha knows of: ")
     cluster.heal()
     cluster.wait_all_agree()
 
-    assert story(cluster, "web").startswith("web went from alpha to beta: alpha stood still: ")
+    assert story(cluster, "web").startswith("web went from alpha to beta: alpha was frozen: ")
 
 
 def test_the_timeline_shows_what_an_operator_cares_about(make):
@@ -349,7 +349,7 @@ def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
     cluster.wait_all_agree()
 
     text = story(cluster, "web")
-    assert "alpha stood still" in text and re.search(r"last votes: .*\(took \d{4} ms\)", text)
+    assert "alpha was frozen" in text and re.search(r"last votes: .*\(took \d{4} ms\)", text)
     assert abs(length(text) - before) <= 0.1, f"{before} s, not:\n{text}"
 
 

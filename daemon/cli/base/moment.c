@@ -81,10 +81,11 @@ enum code moment_parse(const char *text, int64_t now, int64_t *ms, struct error 
 		return CODE_OK;
 	}
 	if (value_span(text, &ago, NULL) != CODE_OK)
-		return error_set(error, CODE_INVALID,
-		                 "\"%s\" is no time; expected a duration such as 10m, a time such "
-		                 "as 03:12, or both date and time: \"2026-12-20 03:12\"",
-		                 text);
+		return error_set(
+		    error, CODE_INVALID,
+		    "\"%s\" is not a time; expected a duration such as 10m, a time such "
+		    "as 03:12, or both date and time: \"2026-12-20 03:12\"",
+		    text);
 	*ms = now - ago.ns / NS_PER_MS;
 	return CODE_OK;
 }

@@ -179,7 +179,7 @@ static void say_start(struct cause *cause, const struct journal_entry *started)
 		const char *reason, *before, *after;
 	} starts[] = {
 	    {"killed", "the daemon on ", " was killed or crashed"},
-	    {"power-lost", "", " lost its power, crashed or was reset"},
+	    {"power-lost", "", " lost power, crashed or was reset"},
 	    {"watchdog", "", " was reset by its watchdog"},
 	    {"boot", "", " was rebooted"},
 	    {"", "the daemon on ", " was not running"},
@@ -204,7 +204,7 @@ static void say_lease_over(struct cause *cause, const struct incident *incident,
 	if (started != NULL) {
 		say_start(cause, started);
 	} else if (paused != NULL) {
-		say(cause, "%s stood still: %s", from, paused->text);
+		say(cause, "%s was frozen: %s", from, paused->text);
 	} else if (incident_votes_were_late(incident)) {
 		say(cause,
 		    "the timing is too short: votes reached %s too late for its lease of %u ms; "
@@ -253,7 +253,7 @@ static void say_decision(struct cause *cause, const struct incident *incident,
 	else if (entry_is(entry, "restarting"))
 		say_who(cause, incident, "it was restarted", entry, "restart", NULL);
 	else if (entry_is(entry, "stalled"))
-		say(cause, "its resources on %s did not answer any more", incident->from);
+		say(cause, "its resources on %s stopped responding", incident->from);
 	else if (entry_is(entry, "lease-over"))
 		say_lease_over(cause, incident, entry);
 	else
@@ -357,10 +357,10 @@ static void say_silence(struct cause *cause, const struct incident *incident)
 	    seen_last(incident, "found-off")->time_ms >= incident->began.earliest_ms)
 		say(cause, ", and its fence agent found it powered off");
 	else if (back == NULL)
-		say(cause, ", and was not heard since: it has no power, hangs, or is cut off");
+		say(cause, ", and has not been heard since: it is powered off, hung or cut off");
 	else if (journal_number(back, "incarnation") == journal_number(lost, "incarnation"))
 		say(cause, "; its daemon did not end, so its network was interrupted, or the host "
-		           "stood still");
+		           "was frozen");
 	else
 		say(cause, "; its daemon started again later, so it or its host had failed");
 }
@@ -443,7 +443,7 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	    incident, incident->end, (struct wanted_entry){"fenced", NULL, incident->from});
 	*cause = (struct cause){.asked_on = ""};
 	if (incident->from[0] == '\0')
-		say(cause, "it was not up before, as far as the journals reach");
+		say(cause, "the journals show no earlier owner");
 	else if (incident->loss != NULL)
 		explain_by_owner(cause, incident);
 	else

@@ -430,12 +430,11 @@ void journal_begin(struct journal *journal, const struct config *config, bool is
 	    [ENDED_NEVER] = {"first-start", ""},
 	    [ENDED_START] = {"start", ""},
 	    [ENDED_BOOT] = {"boot", ""},
-	    [ENDED_KILLED] = {"killed", "; the daemon before it was killed or crashed"},
-	    [ENDED_POWER] = {"power-lost",
-	                     "; the host before it lost its power, crashed or was reset"},
+	    [ENDED_KILLED] = {"killed", "; the previous daemon was killed or crashed"},
+	    [ENDED_POWER] = {"power-lost", "; the host had lost power, crashed or been reset"},
 	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
 	    [ENDED_OFTEN] = {"crash-loop",
-	                     "; the daemons before it kept crashing: it hands its roles over"},
+	                     "; the previous daemons kept crashing: it hands its roles over"},
 	};
 	const enum ending ending =
 	    is_crash_loop ? ENDED_OFTEN

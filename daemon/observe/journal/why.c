@@ -272,7 +272,7 @@ static void write_cause(const struct incident *incident, const struct why_query 
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
 	if (has_stayed(incident, query)) {
 		say(out,
-		    "%s is still on %s as far as %s knows, which does not hear it: no outage is "
+		    "%s is still on %s as far as %s knows, which cannot reach it: no outage is "
 		    "known",
 		    role, from, query->self);
 		return;
@@ -390,11 +390,12 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		for (size_t j = 0; j < i; j++)
 			is_named = is_named || strcmp(members[i], members[j]) == 0;
 		if (!is_named)
-			say(out, "%s%s", out[0] == '\0' ? "Told without the journal of " : " or ",
+			say(out, "%s%s",
+			    out[0] == '\0' ? "No journal could be fetched from " : " or ",
 			    members[i]);
 	}
 	if (out[0] != '\0')
-		say(out, ", which could not be asked.");
+		say(out, ".");
 	if (incident->is_over && !incident->is_up && incident->from[0] != '\0' &&
 	    entry_is(incident->next, "owner-seen") &&
 	    incident_has_journal(incident, last_owner(incident)))

@@ -295,12 +295,12 @@ static void describe_expiry(const struct match_item *item, const struct match_re
 	const unsigned days = report->days;
 
 	if (days == 0)
-		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s has ended on %s",
+		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s has expired on %s",
 		               item->match->name, item->match->certificate, names);
 	else
-		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s ends within %u day%s on %s",
-		               item->match->name, item->match->certificate, days,
-		               days == 1 ? "" : "s", names);
+		(void)snprintf(out, MATCH_SENTENCE_BYTES,
+		               "match %s: %s expires within %u day%s on %s", item->match->name,
+		               item->match->certificate, days, days == 1 ? "" : "s", names);
 }
 
 /* The report of the node whose certificate expires first. */
@@ -347,8 +347,8 @@ bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_t
 		    odd, good);
 		break;
 	case TROUBLE_MISSING:
-		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: there is no %.200s on %s",
-		               name, subject, odd);
+		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %.200s is missing on %s", name,
+		               subject, odd);
 		break;
 	case TROUBLE_UNREADABLE:
 		(void)snprintf(out, MATCH_SENTENCE_BYTES,
@@ -428,7 +428,7 @@ static void note_troubles(struct matcher *matcher, uint8_t match, const struct c
 	}
 	if (!was_in_order && is_in_order(item))
 		log_write(matcher->settings.log, LEVEL_INFO,
-		          "match %s: the nodes that are heard agree again", item->match->name);
+		          "match %s: the reachable nodes agree again", item->match->name);
 }
 
 /* The first reason of the role counts. */
@@ -442,7 +442,7 @@ static void find_reason(const struct matcher *matcher, uint8_t match, const stru
 	    census->self == census->count ||
 	    !match_yields(&item->verdict, census->nodes, census->count, census->self))
 		return;
-	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: what is here does not agree with %s",
+	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: this host does not agree with %s",
 	               item->match->name,
 	               list(matcher, match, item->verdict.good, good, sizeof good));
 }

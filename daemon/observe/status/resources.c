@@ -264,7 +264,7 @@ static void warn_of_optional(cJSON *risks, const struct config_resource *resourc
 	if (!is_missing(report) && (report->state != RESOURCE_STARTING || detail[0] == '\0'))
 		return;
 	if (resource->type == RESOURCE_DNS)
-		json_sentence(risks, "%s: %s may not lead to %s: %s", resource->name,
+		json_sentence(risks, "%s: %s may not resolve to %s: %s", resource->name,
 		              resource->record, owner, why);
 	else
 		json_sentence(risks, "%s: the role runs without it: %s", resource->name, why);

@@ -17,12 +17,12 @@ static const struct {
     [HINDRANCE_NONE] = {"", ""},
     [HINDRANCE_OFF] = {"off", "the old set counts, see `failoverd help voters set`"},
     [HINDRANCE_JOINING] = {"joining", "this member is joining"},
-    [HINDRANCE_NO_QUORUM] = {"no-quorum", "the members that are reachable are no majority"},
+    [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
     [HINDRANCE_OLD_PEER] = {"old-member", "runs a version that cannot follow a change"},
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with other voters"},
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
-    [HINDRANCE_TOO_FEW] = {"too-few", "those that are reachable would be no majority then"},
+    [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
     [HINDRANCE_LAST_MAN] = {"last-man", "of two voters only one keeps its vote, with floor = 1"},
     [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
     [HINDRANCE_FORGOTTEN] = {"forgotten",
@@ -82,7 +82,7 @@ static void describe_change(const struct setup *setup, const struct chain_view *
 {
 	char spare[NAME_BYTES];
 
-	buffer_add(out, "the voters change: ");
+	buffer_add(out, "the voters are changing: ");
 	if (view->change.kind != CHANGE_RENEW)
 		buffer_add(out, "%s %s its vote, ", names_of_id(setup, view->change.member, spare),
 		           view->change.kind == CHANGE_ADD ? "gets" : "loses");
@@ -97,7 +97,7 @@ static void describe_hindrance(const struct setup *setup, const struct chain_vie
 	                      view->hindrance == HINDRANCE_FILES ||
 	                      view->hindrance == HINDRANCE_ABSENT;
 
-	buffer_add(out, "the voters are not those of the configuration: ");
+	buffer_add(out, "the voters differ from the configuration: ");
 	if (is_named)
 		buffer_add(out, "%s ",
 		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);

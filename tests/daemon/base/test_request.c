@@ -165,7 +165,7 @@ START_TEST(a_start_of_a_started_role_without_an_owner_says_so)
 
 	fill_setup(&setup);
 	verdict_text(&setup, &about, &answer, text);
-	ck_assert_str_eq(text, "ledger is started already, but has no owner; `failoverd status "
+	ck_assert_str_eq(text, "ledger is already started, but has no owner; `failoverd status "
 	                       "ledger` shows why");
 }
 END_TEST

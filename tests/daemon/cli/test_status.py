@@ -155,7 +155,7 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     assert status["risks"][0].startswith("w1 was never heard")
     assert status["risks"][1:] == ["losing one voter loses quorum: all 2 are needed until the "
                                    "voters of the configuration count"]
-    assert ("the voters are not those of the configuration: w1 gets its vote when it is reachable"
+    assert ("the voters differ from the configuration: w1 gets its vote when it is reachable"
             in status["warnings"])
     assert (status["members"][2]["votes"], status["members"][2]["votes_in_file"]) == (False, True)
     cluster.w1.start()

@@ -371,7 +371,7 @@ def test_a_stopped_role_stays_stopped_over_a_restart_of_all_until_it_is_started(
     status = until(lambda: not cluster.w1.status()["abstaining"] and cluster.w1.status(), "votes")
     assert status["healthy"] and status["roles"][0]["wanted"] == "stopped"
     assert status["roles"][0]["owner"] is None
-    assert cluster.w1.ask("stop", "web").stdout.startswith("web is stopped already")
+    assert cluster.w1.ask("stop", "web").stdout.startswith("web is already stopped")
     result = cluster.w1.ask("move", "web")
     assert result.returncode == REFUSED
     assert cluster.w1.ask("start", "web").returncode == DONE

@@ -26,7 +26,7 @@ STORIES = pathlib.Path(__file__).parent / "stories"
 MEMBERS = ["alpha", "beta", "w1"]
 #: With the true cause, which no update of a story may lose.
 FAULTS = {
-    "power-off": "lost its power",
+    "power-off": "lost power",
     "isolation": "was cut off",
     "one-way-cut": "worked one way only",
     "carrier-lost": "has no carrier",
@@ -202,7 +202,7 @@ def test_what_is_no_file_is_refused_at_once(make, tmp_path):
 def test_a_wrong_time_is_told(time, tmp_path):
     for words in ["history", "--since"], ["why", "web", "--at"]:
         result = failoverd(*words, time, "--state-dir", tmp_path)
-        assert result.code == USAGE and f'"{time}" is no time' in result.err
+        assert result.code == USAGE and f'"{time}" is not a time' in result.err
 
 
 def test_local_times_are_understood(tmp_path):

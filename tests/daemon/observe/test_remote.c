@@ -335,7 +335,7 @@ END_TEST
 START_TEST(a_member_that_was_expected_in_vain_is_called_silent)
 {
 	expect_until_it_speaks(0);
-	ck_assert_ptr_nonnull(strstr(ends[0].why, "nothing is heard from it"));
+	ck_assert_ptr_nonnull(strstr(ends[0].why, "it is unreachable"));
 }
 END_TEST
 

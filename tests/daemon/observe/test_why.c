@@ -32,7 +32,7 @@ static const struct story {
 	.question = {.is_majority = true},
 	.cause = "web is down: it was stopped by an operator, on w1",
 	.outage = "web has been down for 94.9 s: since the first resource that stopped on alpha.",
-	.more = "Told without the journal of w1, which could not be asked.",
+	.more = "No journal could be fetched from w1.",
     },
     {
 	/* That it had acquired the role never reached the disk. */
@@ -44,16 +44,16 @@ static const struct story {
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
                   "5000 alpha lease-over 1 silent_ms=3000", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha stood still: not scheduled for 3000 ms",
+	.cause = "web went from alpha to beta: alpha was frozen: not scheduled for 3000 ms",
 	.outage = "",
-	.more = "Told without the journal of beta, which could not be asked.",
+	.more = "No journal could be fetched from beta.",
     },
     {
 	/* It has resumed, and has not heard the others yet. */
 	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
                   "5000 alpha lease-over 1 silent_ms=3000"},
 	.question = {.is_running = true},
-	.cause = "web has no owner that alpha knows of: alpha stood still: not scheduled for "
+	.cause = "web has no owner that alpha knows of: alpha was frozen: not scheduled for "
 		 "3000 ms",
 	.outage = "",
     },
@@ -64,14 +64,14 @@ static const struct story {
                   "5000 alpha process-paused 0 :not scheduled for 3000 ms",
                   "5000 alpha lease-over 1 silent_ms=3000", "5001 alpha released 1"},
 	.question = {.is_majority = true},
-	.cause = "web went from alpha to beta: alpha stood still: not scheduled for 3000 ms",
+	.cause = "web went from alpha to beta: alpha was frozen: not scheduled for 3000 ms",
 	.outage = "web was down for 310 ms: from the loss of contact with alpha until it was up on "
 		  "beta.",
 	.more = "",
     },
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha stalled 1", "5100 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: its resources on alpha did not answer any more",
+	.cause = "web went from alpha to beta: its resources on alpha stopped responding",
     },
     {
 	.lines = {UP_ON_ALPHA,
@@ -90,14 +90,13 @@ static const struct story {
     {
 	.lines = {UP_ON_ALPHA, "99999 alpha daemon-started 0 reason=power-lost",
                   "99999 alpha owner-seen 2 peer=beta"},
-	.cause = "web went from alpha to beta: alpha lost its power, crashed or was reset",
+	.cause = "web went from alpha to beta: alpha lost power, crashed or was reset",
     },
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
                   "6000 alpha fenced 0 peer=beta", "6010 alpha acquired 2", "6019 alpha up 2"},
-	.cause =
-	    "web went from beta to alpha: beta fell silent, and was not heard since: it has no "
-	    "power, hangs, or is cut off; it was fenced",
+	.cause = "web went from beta to alpha: beta fell silent, and has not been heard since: it "
+		 "is powered off, hung or cut off; it was fenced",
 	.outage = "web was down for 1219 ms: from the loss of contact with beta until it was up on "
 		  "alpha.",
     },
@@ -115,28 +114,29 @@ static const struct story {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
                   "5001 alpha quorum-lost 0", "90000 alpha quorum-back 0",
                   "90001 alpha owner-seen 2 peer=w2"},
-	.cause = "web went from beta to w2: beta fell silent, and was not heard since: it has no "
-		 "power, hangs, or is cut off",
+	.cause = "web went from beta to w2: beta fell silent, and has not been heard since: it is "
+		 "powered off, hung or cut off",
 	.outage = "",
     },
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
                   "5001 alpha quorum-lost 0",
                   "9000 alpha unowned 1 reason=no-quorum :web: no owner: no quorum"},
-	.cause = "web has no owner that alpha knows of: beta fell silent, and was not heard since: "
-		 "it has no power, hangs, or is cut off; alpha cannot acquire it: no quorum",
+	.cause =
+	    "web has no owner that alpha knows of: beta fell silent, and has not been heard since: "
+	    "it is powered off, hung or cut off; alpha cannot acquire it: no quorum",
     },
     {
 	.lines = {SEEN_ON_BETA, "5001 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
                   "9900 alpha quorum-back 0"},
-	.cause = "web started on beta: it was not up before, as far as the journals reach",
+	.cause = "web started on beta: the journals show no earlier owner",
     },
     {
 	.lines = {SEEN_ON_BETA, "5000 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
                   "9900 alpha quorum-back 0", "20000 alpha member-lost 0 peer=beta silent_ms=200",
                   "20500 alpha acquired 2", "20509 alpha up 2"},
-	.cause = "web went from beta to alpha: beta fell silent, and was not heard since: it has "
-		 "no power, hangs, or is cut off",
+	.cause = "web went from beta to alpha: beta fell silent, and has not been heard since: it "
+		 "is powered off, hung or cut off",
     },
     {
 	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=shutdown", "5004 alpha released 1",

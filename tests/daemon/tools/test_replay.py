@@ -72,7 +72,7 @@ def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
 @pytest.mark.parametrize("option", ["--since", "--until"])
 def test_a_wrong_time_is_told(option):
     result = failoverd("replay", option, "soon", *RECORDINGS)
-    assert result.code == USAGE and f'{option}: "soon" is no time' in result.err
+    assert result.code == USAGE and f'{option}: "soon" is not a time' in result.err
 
 
 def at_noon():
