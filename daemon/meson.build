@@ -178,7 +178,6 @@ command_sources = files(
   'cli/status.c',
   'cli/status_screen.c',
   'cli/status_view.c',
-  'cli/timeline.c',
   'cli/voters.c',
   'cli/web.c',
   'cli/why.c',

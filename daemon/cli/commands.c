@@ -84,7 +84,7 @@ static const struct subcommand internal = {
 /* clang-format off */
 static const struct subcommand *const table[] = {
     &(const struct subcommand){.summary = "Every day"},
-    &command_status, &command_why, &command_history, &command_timeline, &command_move,
+    &command_status, &command_why, &command_history, &command_move,
     &command_start, &command_stop, &command_restart, &command_clear, &command_am_i,
     &command_standby,
     &(const struct subcommand){.summary = "Planned work"},

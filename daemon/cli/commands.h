@@ -10,9 +10,8 @@
 /* Finds the command that argv names and runs it. Returns the exit code. May reorder argv. */
 int commands_main(int argc, char **argv);
 
-extern const struct subcommand command_status, command_why, command_history, command_timeline,
-    command_move, command_start, command_stop, command_restart, command_clear, command_am_i,
-    command_standby;
+extern const struct subcommand command_status, command_why, command_history, command_move,
+    command_start, command_stop, command_restart, command_clear, command_am_i, command_standby;
 extern const struct subcommand command_drain, command_resume, command_maintenance, command_roll,
     command_rehearse;
 extern const struct subcommand command_check, command_quorum, command_what_if;

@@ -1,112 +1,355 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd history`: the journal of this member, from its files, so that it works without a
- * daemon.
+ * `failoverd history`: prints the journal of this member from its files, which needs no daemon, or
+ * with --all the journals of all members that answer, as one. Times are those of this host's clock
+ * as it is set now.
  */
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "daemon/base/json.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/cli/commands.h"
-#include "daemon/observe/journal/dates.h"
+#include "daemon/observe/journal/merge.h"
+#include "daemon/observe/journal/outage.h"
 #include "daemon/observe/journal/reader.h"
 
+static const struct cli_option all_option = {.name = "--all",
+                                             .help = "all members, not only this one"};
+static const struct cli_option verbose_option = {.name = "--verbose",
+                                                 .help = "with --all: every line, including votes"};
 static const struct cli_option since_option = {
     .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
 
-static void print_entry(const struct journal_entry *entry)
-{
-	char time[MOMENT_BYTES];
+enum {
+	/* A whole journal over a slow link. */
+	LIMIT_MS = 10000,
+	/* All members have noticed the same thing within this time. */
+	ECHO_MS = 15 * 1000,
+	SHOWN_MAX = 64,
+};
 
+/* --- the summary: what was asked for, what failed and where roles went, each once */
+
+/* The last entries that were shown. */
+struct summary {
+	size_t count; /* of all so far */
+	struct journal_entry entries[SHOWN_MAX];
+};
+
+/* How members come to agree, and the steps of a start or stop that goes well. An event that is not
+ * listed is shown, so that a new kind of trouble is not hidden by default. */
+static const char *const routine[] = {"acquired",
+                                      "candidates",
+                                      "failed",
+                                      "fence-status-works",
+                                      "fit",
+                                      "join-over",
+                                      "joined",
+                                      "last-heartbeats",
+                                      "last-votes",
+                                      "may-vote",
+                                      "member-restarted",
+                                      "owner-leaving",
+                                      "owner-seen",
+                                      "probe-failed",
+                                      "promise-lapsed",
+                                      "released",
+                                      "request-refused",
+                                      "resource-down",
+                                      "resource-up",
+                                      "seeking",
+                                      "unfit",
+                                      "up-seen",
+                                      "vote-freed",
+                                      "vote-granted",
+                                      "vote-refused",
+                                      "waiting",
+                                      "withdrawn",
+                                      "witness-spare",
+                                      NULL};
+
+/* Every member writes these. */
+static const char *const echoed[] = {
+    "member-lost",    "member-leaving", "member-one-way", "config-differs",
+    "voters-changed", "disarmed",       "armed",          "fenced",
+    "found-off",      "quarantined",    "failover-limit", NULL,
+};
+
+/* Shown only if the fault that they end was shown. */
+static const struct {
+	const char *event, *const *faults;
+} recoveries[] = {
+    {"member-back", (const char *const[]){"member-lost", "member-one-way", NULL}},
+    {"quorum-back", (const char *const[]){"quorum-lost", NULL}},
+};
+
+/* The last entry shown for the same role and peer that is among `events` or is `other`; NULL: none.
+ * `member`: who wrote it; NULL: any. */
+static const struct journal_entry *find_shown(const struct summary *summary,
+                                              const struct journal_entry *entry,
+                                              const char *const *events, const char *other,
+                                              const char *member)
+{
+	for (size_t back = 1; back <= SHOWN_MAX && back <= summary->count; back++) {
+		const struct journal_entry *last =
+		    &summary->entries[(summary->count - back) % SHOWN_MAX];
+		if ((entry_is_any(last, events) || entry_is(last, other)) &&
+		    strcmp(last->role, entry->role) == 0 && strcmp(last->peer, entry->peer) == 0 &&
+		    (member == NULL || strcmp(last->member, member) == 0))
+			return last;
+	}
+	return NULL;
+}
+
+static bool is_notable(const struct summary *summary, const struct journal_entry *entry)
+{
+	const char *const same[] = {entry->event, NULL};
+	const struct journal_entry *last;
+	for (size_t i = 0; i < sizeof recoveries / sizeof recoveries[0]; i++) {
+		if (!entry_is(entry, recoveries[i].event))
+			continue;
+		last =
+		    find_shown(summary, entry, recoveries[i].faults, entry->event, entry->member);
+		return last != NULL && !entry_is(last, entry->event);
+	}
+	if (entry_is_any(entry, echoed)) {
+		last = find_shown(summary, entry, same, entry->peer[0] != '\0' ? "member-back" : "",
+		                  NULL);
+		return last == NULL || !entry_is(last, entry->event) ||
+		       strcmp(last->member, entry->member) == 0 ||
+		       entry->time_ms - last->time_ms > ECHO_MS;
+	}
+	/* After each attempt a node repeats why it cannot acquire the role. */
+	if (entry_is(entry, "unowned")) {
+		last = find_shown(summary, entry, same, "", entry->member);
+		return last == NULL || strcmp(last->reason, entry->reason) != 0 ||
+		       entry_is(find_shown(summary, entry, same, "up", NULL), "up");
+	}
+	/* Another line gives the reason for these. */
+	if (entry_is(entry, "interrupted"))
+		return strcmp(entry->reason, "release") != 0 &&
+		       strcmp(entry->reason, "failed") != 0;
+	if (entry_is(entry, "releasing"))
+		return strcmp(entry->reason, "failed") != 0;
+	if (entry_is(entry, "restored"))
+		return strcmp(entry->reason, "adopted") != 0;
+	if (entry_is(entry, "daemon-ended"))
+		return strcmp(entry->reason, "replaced") != 0;
+	return !entry_is_any(entry, routine);
+}
+
+/* --- the journals, read side by side */
+
+/* The journal of one member, read up to its next entry. */
+struct cursor {
+	const char *name;  /* of the member; NULL: not printed */
+	const cJSON *line; /* after the entry; NULL: there is none */
+	int64_t ahead_ms;  /* of the clock there */
+	struct dates dates;
+	bool is_known; /* for journal_is_about */
+	bool has_entry;
+	struct journal_entry entry;
+	const char *text; /* its line */
+};
+
+struct history {
+	const char *role; /* NULL: all */
+	int64_t since;
+	bool is_summary;
+	struct summary summary;
+	int width; /* of the longest name */
+	unsigned count;
+	struct cursor cursors[MEMBERS_MAX];
+};
+
+static void advance(const struct history *history, struct cursor *cursor)
+{
+	cursor->has_entry = false;
+	while (cursor->line != NULL && !cursor->has_entry) {
+		const char *text = cJSON_GetStringValue(cursor->line);
+
+		cursor->line = cursor->line->next;
+		if (text == NULL || !journal_decode(text, strlen(text), &cursor->entry))
+			continue;
+		cursor->entry.time_ms =
+		    dates_find(&cursor->dates, &cursor->entry) - cursor->ahead_ms;
+		cursor->text = text;
+		cursor->has_entry =
+		    journal_is_about(&cursor->entry, history->role, &cursor->is_known) &&
+		    cursor->entry.time_ms >= history->since;
+	}
+}
+
+/* `document`: a journal_reader_document; borrowed. */
+static void add_journal(struct history *history, const char *name, const cJSON *document,
+                        int64_t ahead_ms)
+{
+	struct cursor *cursor = &history->cursors[history->count++];
+
+	cursor->name = name;
+	cursor->line = cJSON_GetArrayItem(json_get(document, "lines"), 0);
+	cursor->ahead_ms = ahead_ms;
+	merge_find_dates(document, &cursor->dates);
+	advance(history, cursor);
+	if (name != NULL && (int)strlen(name) > history->width)
+		history->width = (int)strlen(name);
+}
+
+/* The epoch of the ownership that the entry is part of; 0: none. */
+static int64_t ownership_of(const struct journal_entry *entry)
+{
+	static const char *const events[] = {"seeking",    "acquired",  "up",       "vote-granted",
+	                                     "owner-seen", "releasing", "released", NULL};
+
+	return entry_is_any(entry, events) ? entry->epoch : 0;
+}
+
+/* The epochs of a role grow, whatever the clocks say. */
+static bool comes_before(const struct journal_entry *a, const struct journal_entry *b)
+{
+	const int64_t one = ownership_of(a), other = ownership_of(b);
+
+	if (strcmp(a->role, b->role) == 0 && one != 0 && other != 0 && one != other)
+		return one < other;
+	if (a->time_ms == b->time_ms) /* a command comes before what it causes */
+		return entry_is(a, "command") && !entry_is(b, "command");
+	return a->time_ms < b->time_ms;
+}
+
+/* The cursor with the earliest entry; NULL: all are at their end. Each journal keeps its order. */
+static struct cursor *find_next(struct history *history)
+{
+	struct cursor *next = NULL;
+
+	for (struct cursor *at = history->cursors; at < history->cursors + history->count; at++)
+		if (at->has_entry && (next == NULL || comes_before(&at->entry, &next->entry)))
+			next = at;
+	return next;
+}
+
+static void print_entry(const struct cursor *cursor, int width, bool is_first)
+{
+	const struct journal_entry *entry = &cursor->entry;
+	char time[MOMENT_BYTES], zone[ZONE_BYTES];
+
+	if (is_first) {
+		moment_zone(entry->time_ms, zone);
+		(void)printf("Times are in %s.\n", zone);
+	}
 	moment_format(entry->time_ms, time);
-	(void)printf("%s  %s%s%s%s\n", time, entry->text, entry->user[0] != '\0' ? " (by " : "",
-	             entry->user, entry->user[0] != '\0' ? ")" : "");
+	(void)printf("%s  ", time);
+	if (cursor->name != NULL)
+		(void)printf("%-*s  ", width, cursor->name);
+	(void)printf(entry->user[0] != '\0' ? "%s (by %s)\n" : "%s%s\n", entry->text, entry->user);
 }
 
-/* The first line of what follows. */
-static void print_zone(const struct journal_entry *entry)
+static void print_all(struct history *history, const struct options *options)
 {
-	char zone[ZONE_BYTES];
+	struct summary *summary = &history->summary;
 
-	moment_zone(entry->time_ms, zone);
-	(void)printf("Times are in %s.\n", zone);
+	for (struct cursor *next; (next = find_next(history)) != NULL; advance(history, next)) {
+		if (history->is_summary && !is_notable(summary, &next->entry))
+			continue;
+		if (options->json)
+			(void)puts(next->text);
+		else
+			print_entry(next, history->width, summary->count == 0);
+		summary->entries[summary->count++ % SHOWN_MAX] = next->entry;
+	}
+	if (summary->count == 0)
+		(void)command_fail(options, "no matching entries");
 }
 
-/* Reads all once: when an entry was written depends on later ones. */
-static enum code find_dates(const char *state_dir, struct dates *dates, struct error *error)
+/* --- the command */
+
+static enum exit_code print_own(struct history *history, const struct options *options)
 {
 	struct journal_reader *reader;
-	struct journal_entry entry;
-	const enum code code = journal_reader_open(&reader, state_dir, error);
+	struct error error;
+	int64_t last;
 
-	if (code != CODE_OK)
-		return code;
-	while (journal_reader_next(reader, &entry))
-		dates_add(dates, &entry);
+	if (journal_reader_open(&reader, options->state_dir, &error) != CODE_OK)
+		return command_fail(options, "%s", error.text);
+	cJSON *document = journal_reader_document(reader, &last);
+	const unsigned damaged = journal_reader_damaged(reader);
+
 	journal_reader_close(reader);
-	dates_add_now(dates);
-	return CODE_OK;
+	add_journal(history, NULL, document, 0);
+	print_all(history, options);
+	if (damaged > 0)
+		(void)command_fail(options, "%u damaged line%s skipped", damaged,
+		                   damaged == 1 ? "" : "s");
+	cJSON_Delete(document);
+	return EXIT_DONE;
 }
 
-/* False: there was nothing to print. */
-static bool print_all(struct journal_reader *reader, const struct dates *dates,
-                      const struct options *options, int64_t since)
+static enum exit_code print_members(struct history *history, const struct options *options)
 {
-	const char *role = options->operand_count > 0 ? options->operands[0] : NULL;
-	struct journal_entry entry;
-	bool has_printed = false, is_known = false;
+	const struct gather_question question = {"history", "journal", NULL, span_ms(LIMIT_MS)};
+	const int64_t asked_ms = moment_now();
+	const cJSON *member;
+	cJSON *found = NULL;
+	enum exit_code result;
+	unsigned waits = 0;
 
-	while (journal_reader_next(reader, &entry)) {
-		entry.time_ms = dates_find(dates, &entry);
-		if (!journal_is_about(&entry, role, &is_known) || entry.time_ms < since)
-			continue;
-		if (options->json) {
-			(void)puts(journal_reader_line(reader));
-		} else {
-			if (!has_printed)
-				print_zone(&entry);
-			print_entry(&entry);
-		}
-		has_printed = true;
+	do {
+		cJSON_Delete(found);
+		result = gather(options, &question, &found);
+		if (result != EXIT_DONE)
+			return result;
+	} while (merge_is_stale(json_get(found, "members"), asked_ms) && merge_wait(&waits));
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const char *name = json_string(member, "name", "?");
+
+		if (!json_is(member, "ok"))
+			(void)command_fail(options, "without %s: %s", name,
+			                   json_string(member, "error", "no answer"));
+		else if (history->count < MEMBERS_MAX)
+			add_journal(history, name, json_get(member, "document"),
+			            merge_ahead_ms(member));
 	}
-	return has_printed;
+	history->is_summary = !option_is_set(options, &verbose_option);
+	print_all(history, options);
+	cJSON_Delete(found);
+	return EXIT_DONE;
 }
 
 static enum exit_code run_history(const struct options *options)
 {
-	struct journal_reader *reader;
-	struct dates dates = {0};
+	const char *since = option_text(options, &since_option);
 	struct error error;
-	int64_t since = 0;
+	int64_t since_ms = 0;
 
-	if (option_text(options, &since_option) != NULL &&
-	    moment_parse(option_text(options, &since_option), moment_now(), &since, &error) !=
-	        CODE_OK) {
-		(void)fprintf(stderr, "failoverd: history: --since: %s\n", error.text);
+	if (since != NULL && moment_parse(since, moment_now(), &since_ms, &error) != CODE_OK) {
+		(void)command_fail(options, "--since: %s", error.text);
 		return EXIT_USAGE;
 	}
-	if (find_dates(options->state_dir, &dates, &error) != CODE_OK ||
-	    journal_reader_open(&reader, options->state_dir, &error) != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: history: %s\n", error.text);
-		return EXIT_REFUSED;
-	}
-	if (!print_all(reader, &dates, options, since))
-		(void)fprintf(stderr, "failoverd: history: the journal of this member has no such "
-		                      "entries\n");
-	if (journal_reader_damaged(reader) > 0)
-		(void)fprintf(stderr, "failoverd: history: %u damaged line%s skipped\n",
-		              journal_reader_damaged(reader),
-		              journal_reader_damaged(reader) == 1 ? "" : "s");
-	journal_reader_close(reader);
-	return EXIT_DONE;
+	struct history *history = calloc(1, sizeof *history);
+	if (history == NULL)
+		return command_fail(options, "out of memory");
+	history->role = options->operand_count > 0 ? options->operands[0] : NULL;
+	history->since = since_ms;
+	const enum exit_code result = option_is_set(options, &all_option)
+	                                  ? print_members(history, options)
+	                                  : print_own(history, options);
+	free(history);
+	return result;
 }
 
 const struct subcommand command_history = {
     .name = "history",
     .operands = "[ROLE]",
     .most = 1,
-    .options = {&since_option, &option_json, &option_state_dir},
+    .options = {&all_option, &verbose_option, &since_option, &option_json, &option_state_dir,
+                &option_run_dir},
     .run = run_history,
-    .summary = "show what happened on this member, and who asked for it",
-    .details = "Reads the journal of this member, even while no daemon runs. failoverd-status(5) "
-	       "describes its lines under JOURNAL.",
+    .summary = "show what happened, and who asked for it",
+    .details = "Prints the journal of this member, even while no daemon runs. failoverd-status(5) "
+	       "describes its lines under JOURNAL.\n"
+	       "With --all: the commands, failures, lost members and changes of owner of all "
+	       "members, in the order in which they happened, even if clocks differ.",
 };

@@ -20,11 +20,11 @@ static const struct cli_option at_option = {
 /* For the answers of all members. One that is unreachable is not waited for. */
 enum { LIMIT_MS = 10000 };
 
-struct telling {
+struct inquiry {
 	const struct options *options;
-	struct why_query question;
+	struct why_query query;
 	int64_t asked_ms;       /* since 1970 */
-	bool is_stale;          /* a journal was read before that, */
+	bool is_stale;          /* a journal was copied before that, */
 	bool is_behind;         /* and before the time in question */
 	char self[NAME_BYTES];  /* a copy, as entries move when they grow */
 	char owner[NAME_BYTES]; /* likewise */
@@ -33,74 +33,73 @@ struct telling {
 };
 
 /* NULL: no daemon answers, or it is not the one whose journal was read. */
-static cJSON *ask(const struct telling *telling, const char *document, const char *members)
+static cJSON *ask(const struct inquiry *inquiry, const char *document, const char *members)
 {
-	const struct gather_question question = {"why", document, members, span_ms(LIMIT_MS)};
+	const struct gather_question query = {"why", document, members, span_ms(LIMIT_MS)};
 	cJSON *found = NULL;
 	struct error error;
 
-	if (gather_quietly(telling->options->run_dir, &question, &found, &error) == CODE_OK &&
-	    strcmp(json_string(found, "self", ""), telling->self) == 0)
+	if (gather_quietly(inquiry->options->run_dir, &query, &found, &error) == CODE_OK &&
+	    strcmp(json_string(found, "self", ""), inquiry->self) == 0)
 		return found;
 	cJSON_Delete(found);
 	return NULL;
 }
 
-/* The files of this host reach further back than what members send each other, but lack what its
- * disk has refused. */
-static enum code read_journals(struct telling *telling, struct error *error)
+/* The files of this host reach further back than what members send each other, but lack what could
+ * not be written. */
+static enum code read_journals(struct inquiry *inquiry, struct error *error)
 {
-	struct entries *entries = &telling->entries;
+	struct entries *entries = &inquiry->entries;
 	const cJSON *member;
 	int answers = 0;
 
 	entries_free(entries);
-	enum code code = entries_read(entries, telling->options->state_dir, error);
+	enum code code = entries_read(entries, inquiry->options->state_dir, error);
 	if (code != CODE_OK || entries->count == 0)
 		return code;
-	memcpy(telling->self, entries->items[entries->count - 1].member, sizeof telling->self);
+	memcpy(inquiry->self, entries->items[entries->count - 1].member, sizeof inquiry->self);
 	const int64_t written = entries->items[entries->count - 1].sequence;
-	cJSON *found = ask(telling, "journal", NULL);
+	cJSON *found = ask(inquiry, "journal", NULL);
 
 	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const bool is_self = strcmp(json_string(member, "name", ""), telling->self) == 0;
+		const bool is_self = strcmp(json_string(member, "name", ""), inquiry->self) == 0;
 
 		answers += json_is(member, "ok");
 		if (code == CODE_OK)
 			code = entries_merge(entries, member, is_self ? written : 0, error);
 	}
-	telling->is_stale = entries_are_older(json_get(found, "members"), telling->asked_ms);
-	telling->is_behind = telling->is_stale &&
-	                     entries_are_older(json_get(found, "members"), telling->question.at_ms);
-	telling->question.is_running = found != NULL;
-	telling->question.is_majority =
-	    2 * answers > cJSON_GetArraySize(json_get(found, "members"));
+	inquiry->is_stale = merge_is_stale(json_get(found, "members"), inquiry->asked_ms);
+	inquiry->is_behind =
+	    inquiry->is_stale && merge_is_stale(json_get(found, "members"), inquiry->query.at_ms);
+	inquiry->query.is_running = found != NULL;
+	inquiry->query.is_majority = 2 * answers > cJSON_GetArraySize(json_get(found, "members"));
 	cJSON_Delete(found);
 	return code;
 }
 
 /* The daemon may know of an owner whose journal is missing or behind. */
-static void ask_for_owner(struct telling *telling)
+static void ask_for_owner(struct inquiry *inquiry)
 {
-	cJSON *found = ask(telling, "status", telling->self);
+	cJSON *found = ask(inquiry, "status", inquiry->self);
 	const cJSON *status =
-	    json_get(json_named(json_get(found, "members"), telling->self), "document");
-	const cJSON *role = json_named(json_get(status, "roles"), telling->question.role);
+	    json_get(json_named(json_get(found, "members"), inquiry->self), "document");
+	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
 	const char *phase = json_string(role, "phase", "");
 
-	(void)snprintf(telling->owner, sizeof telling->owner, "%s", json_string(role, "owner", ""));
-	telling->question.is_unheard = strcmp(phase, "unknown") == 0;
-	if (telling->question.is_unheard || strcmp(phase, "up") == 0)
-		telling->question.owner = telling->owner;
+	(void)snprintf(inquiry->owner, sizeof inquiry->owner, "%s", json_string(role, "owner", ""));
+	inquiry->query.is_unheard = strcmp(phase, "unknown") == 0;
+	if (inquiry->query.is_unheard || strcmp(phase, "up") == 0)
+		inquiry->query.owner = inquiry->owner;
 	cJSON_Delete(found);
 }
 
-static bool find_outage(struct telling *telling)
+static bool find_outage(struct inquiry *inquiry)
 {
-	telling->question.now_ms = moment_now();
-	return why_explain(telling->entries.items, telling->entries.count, &telling->question,
-	                   &telling->why);
+	inquiry->query.now_ms = moment_now();
+	return why_explain(inquiry->entries.items, inquiry->entries.count, &inquiry->query,
+	                   &inquiry->why);
 }
 
 static void print_steps(const struct steps *steps, int64_t began_ms, const char *role)
@@ -115,12 +114,12 @@ static void print_steps(const struct steps *steps, int64_t began_ms, const char 
 		const struct journal_entry *entry = steps->entries[i];
 		const char *text = entry->text;
 
-		/* The role is known. */
+		/* Every line is about this role. */
 		if (strncmp(text, role, head) == 0 && strncmp(text + head, ": ", 2) == 0)
 			text += head + 2;
 		if (i == STEPS_MAX / 2 && steps->left_out > 0)
-			(void)printf("%12s  %zu more lines: see `failoverd timeline %s`\n", "...",
-			             steps->left_out, role);
+			(void)printf("%12s  %zu more lines: see `failoverd history %s --all`\n",
+			             "...", steps->left_out, role);
 		(void)printf("%+9" PRId64 " ms  %-*s  %s%s%s%s\n", entry->time_ms - began_ms, width,
 		             entry->member, text, entry->user[0] != '\0' ? " (by " : "",
 		             entry->user, entry->user[0] != '\0' ? ")" : "");
@@ -145,51 +144,45 @@ static void print_why(const struct why *why, const char *role)
 	}
 }
 
-static enum exit_code explain(struct telling *telling)
+static enum exit_code explain(struct inquiry *inquiry)
 {
-	const char *role = telling->question.role;
+	const char *role = inquiry->query.role;
 	struct error error;
-	enum code code = read_journals(telling, &error);
+	enum code code = read_journals(inquiry, &error);
 	unsigned waits = 0;
 
-	while (code == CODE_OK && telling->is_stale &&
-	       (telling->is_behind || !find_outage(telling) || !telling->why.is_whole) &&
-	       entries_wait(&waits))
-		code = read_journals(telling, &error);
-	if (code != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: why: %s\n", error.text);
-		return EXIT_REFUSED;
-	}
-	if (find_outage(telling) && !telling->why.is_whole)
-		ask_for_owner(telling);
-	if (!find_outage(telling)) {
-		(void)fprintf(stderr,
-		              "failoverd: why: nothing happened to a role %s, as far as the "
-		              "journals reach\n",
-		              role);
-		return EXIT_REFUSED;
-	}
-	print_why(&telling->why, role);
+	while (code == CODE_OK && inquiry->is_stale &&
+	       (inquiry->is_behind || !find_outage(inquiry) || !inquiry->why.is_whole) &&
+	       merge_wait(&waits))
+		code = read_journals(inquiry, &error);
+	if (code != CODE_OK)
+		return command_fail(inquiry->options, "%s", error.text);
+	if (find_outage(inquiry) && !inquiry->why.is_whole)
+		ask_for_owner(inquiry);
+	if (!find_outage(inquiry))
+		return command_fail(inquiry->options, "the journals have no record of role %s",
+		                    role);
+	print_why(&inquiry->why, role);
 	return EXIT_DONE;
 }
 
 static enum exit_code run_why(const struct options *options)
 {
-	struct telling telling = {.options = options, .question.role = options->operands[0]};
+	struct inquiry inquiry = {.options = options, .query.role = options->operands[0]};
 	struct error error;
 	enum exit_code result;
 
-	telling.question.self = telling.self;
-	telling.question.at_ms = INT64_MAX;
-	telling.asked_ms = moment_now();
+	inquiry.query.self = inquiry.self;
+	inquiry.query.at_ms = INT64_MAX;
+	inquiry.asked_ms = moment_now();
 	if (option_text(options, &at_option) != NULL &&
-	    moment_parse(option_text(options, &at_option), moment_now(), &telling.question.at_ms,
+	    moment_parse(option_text(options, &at_option), moment_now(), &inquiry.query.at_ms,
 	                 &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);
 		return EXIT_USAGE;
 	}
-	result = explain(&telling);
-	entries_free(&telling.entries);
+	result = explain(&inquiry);
+	entries_free(&inquiry.entries);
 	return result;
 }
 

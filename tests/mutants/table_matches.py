@@ -32,7 +32,7 @@ MATCHES = [
         killers=("proto/version",)),
     Mutant(
         "match-waits-for-the-next-look", "daemon/observe/match/scanner.c",
-        "due = due > looker->planned ? looker->planned : due;", "due = looker->planned;",
+        "due = due > scanner->planned ? scanner->planned : due;", "due = scanner->planned;",
         "a changed file is looked at when the system reports it",
         killers=("daemon/match_looker",)),
     Mutant(

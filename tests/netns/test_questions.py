@@ -153,13 +153,14 @@ def test_the_journals_of_all_members_become_one(asked):
     asked.set_wall_clock("beta", 3600)
 
     lines = [json.loads(line) for line in
-             asked.must("w1", "timeline", "web", "--since", "1m", "--json", "--all").splitlines()]
+             asked.must("w1", "history", "web", "--all", "--since", "1m", "--json",
+                        "--verbose").splitlines()]
     taken = [line for line in lines if line["event"] in ("seeking", "acquired", "up")]
     epochs = [line["epoch"] for line in taken]
     assert [line["member"] for line in taken if line["event"] == "up"][-2:] == ["beta", "alpha"]
     assert epochs == sorted(epochs)
     assert {line["member"] for line in lines} >= {"alpha", "beta"}
-    text = asked.must("w1", "timeline", "web")
+    text = asked.must("w1", "history", "web", "--all")
     ups = re.findall(r"(\d+):(\d+):(\d+)\.\d+  \w+ +web: up at", text)
     on_beta, on_alpha = (int(h) * 3600 + int(m) * 60 + int(s) for h, m, s in ups[-2:])
     assert (on_alpha - on_beta + 30) % (24 * 3600) < 90, "both by one clock"

@@ -296,7 +296,7 @@ def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
     assert story(cluster, "web").startswith("web went from alpha to beta: alpha was frozen: ")
 
 
-def test_the_timeline_shows_what_an_operator_cares_about(make):
+def test_the_history_of_all_shows_what_an_operator_cares_about(make):
     app = {"type": "process", "command": "/bin/sleep 1000"}
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
     move(cluster, "web", "beta")
@@ -309,16 +309,16 @@ def test_the_timeline_shows_what_an_operator_cares_about(make):
     cluster.wait_all_agree()
 
     def events(*words):
-        lines = cluster.must("w1", "timeline", "--json", *words).splitlines()
+        lines = cluster.must("w1", "history", "--all", "--json", *words).splitlines()
         names = [json.loads(line)["event"] for line in lines]
         # Within a millisecond, members are in any order.
         return names[min(len(names) - names[::-1].index(name) - 1
                          for name in ("command", "releasing")):]
-    cluster.wait_for(lambda: "member-back" in events(), "the timeline has the return of beta")
+    cluster.wait_for(lambda: "member-back" in events(), "the history has the return of beta")
     assert sorted(events()) == sorted([
         "command", "releasing", "command-done", "up", "resource-failed", "restored", "member-lost",
         "up", "daemon-started", "member-back"])
-    assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--all"))
+    assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--verbose"))
 
 
 def wait_for_datagram(cluster, names):
@@ -394,13 +394,13 @@ def test_a_takeover_by_a_node_with_a_full_disk_is_told(make):
     text = cluster.must("w1", "why", "web")
     assert " was down for " in text and text.strip() == on_beta("why", "state-dir", "run-dir")
     assert_length(text, cluster.probe("web"), since)
-    assert "web: up at epoch 2" in cluster.must("w1", "timeline")
+    assert "web: up at epoch 2" in cluster.must("w1", "history", "--all")
     cluster.empty_disk("beta")
     cluster.wait_for(lambda: "web: up at epoch 2" in on_beta("history", "state-dir"),
                      "the journal has caught up")
 
 
-@pytest.mark.parametrize("words", [("why", "web"), ("timeline",)], ids=["why", "timeline"])
+@pytest.mark.parametrize("words", [("why", "web"), ("history", "--all")], ids=["why", "history"])
 def test_an_answer_has_what_happened_since_the_last_one(make, words):
     """Members keep a copy of their journal for the next question."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()

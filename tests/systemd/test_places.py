@@ -99,7 +99,7 @@ COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help"
             ("drain", "beta", "--keep-roles"), ("resume", "beta"),
             ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
 #: Likewise, with one start after all: they only read, or ask a daemon.
-READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "status web",
+READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear web", "status web",
            "maintenance web --for 1s", "what-if alpha", "maintenance --cluster --for 1s",
            "maintenance --cluster --end", "restart app", "am-i web", "standby",
            "config polkit", "internal unit status failoverd", "internal probe tcp 127.0.0.1:9",

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One question to the daemon here; the answers come in any order.
+ * Sends one request to the daemon here, and collects the members' answers, which come in any order.
  */
 #include "daemon/cli/base/gather.h"
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 
-/* A place for each member that is asked, until its answer comes. */
+/* A placeholder for each member that is asked, until its answer comes. */
 static cJSON *make_places(const cJSON *names)
 {
 	cJSON *places = cJSON_CreateArray();

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The same document of several members, fetched through the daemon of this host. Knows nothing of
- * what it says.
+ * Fetches the same document from several members, through the daemon of this host.
  */
 #pragma once
 
@@ -21,9 +20,9 @@ struct gather_question {
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error);
 
-/* Has this member and those in `members` check their hosts, so that their facts are those of now;
- * blocks for `limit` at most. A member that is too slow or too old keeps the facts that it has; so
- * do all if the user lacks the right. Fails only if the daemon here cannot be asked at all. */
+/* Makes this member and those in `members` check their hosts, so that their facts are current;
+ * blocks for `limit` at most. A member that is too slow keeps its old facts; so do all if the user
+ * lacks the right. Fails only if the daemon here cannot be asked at all. */
 enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
                          struct error *error);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The digests of the files of a glob are added up bit by bit, so their order does not matter. A
- * file that changed a moment ago is read again: a later change may leave its times as they are.
+ * The digests of the files of a glob are combined by XOR, so their order does not matter. A file
+ * that changed a moment ago is always read again, as a later change may leave its times as they
+ * are.
  */
 #include "daemon/observe/match/digest.h"
 
@@ -29,7 +30,7 @@ enum {
 
 static_assert(CONTENT_BYTES == crypto_generichash_BYTES, "a digest has room");
 
-/* One look at all files of a match. */
+/* One scan of all files of a match. */
 struct round {
 	struct match_look *look;
 	uint8_t mark[CONTENT_BYTES];
@@ -68,7 +69,7 @@ static enum code explain(int failed, const char *path, struct error *error)
 	return error_set(error, code, "%s: %s", path, uv_strerror(failed));
 }
 
-/* Its size and times. */
+/* Adds its size and times to the mark. */
 static enum code mark_file(struct round *round, const char *path, struct error *error)
 {
 	uv_fs_t request;
@@ -80,7 +81,7 @@ static enum code mark_file(struct round *round, const char *path, struct error *
 	if (failed < 0)
 		return explain(failed, path, error);
 	if ((stat.st_mode & S_IFMT) != S_IFREG)
-		return error_set(error, CODE_INVALID, "%s: it is no regular file", path);
+		return error_set(error, CODE_INVALID, "%s: not a regular file", path);
 	round->files++;
 	round->bytes += stat.st_size;
 	if (stat.st_ctim.tv_sec > round->newest_s)
@@ -114,10 +115,11 @@ static enum code read_pieces(uv_file file, const char *path, crypto_generichash_
 	free(piece);
 	if (length < 0)
 		return explain((int)length, path, error);
-	return length == 0 ? CODE_OK : error_set(error, CODE_TOO_LARGE, "%s: it grows", path);
+	return length == 0 ? CODE_OK
+	                   : error_set(error, CODE_TOO_LARGE, "%s: the file keeps growing", path);
 }
 
-/* With the name that the others know it by, which is its own without the directory. */
+/* Includes the file's name without its directory. */
 static enum code digest_file(struct round *round, const char *path, struct error *error)
 {
 	const char *name = strrchr(path, '/');
@@ -214,7 +216,7 @@ bool match_name_fits(const char *pattern, const char *name)
 	return pattern[strspn(pattern, "*")] == '\0';
 }
 
-/* Hidden files are for a pattern that begins with a dot, as in shells. */
+/* As in shells, hidden files match only a pattern that begins with a dot. */
 static enum code each_of_glob(struct round *round, const char *glob,
                               enum code (*act)(struct round *round, const char *path,
                                                struct error *error),
@@ -227,8 +229,7 @@ static enum code each_of_glob(struct round *round, const char *glob,
 	unsigned count = 0;
 	enum code code = CODE_OK;
 	if (pattern == NULL)
-		return error_set(error, CODE_INVALID, "%s: write it with / between its parts",
-		                 glob);
+		return error_set(error, CODE_INVALID, "%s: use / to separate directories", glob);
 	(void)snprintf(directory, sizeof directory, "%.*s", (int)(pattern - glob) + 1, glob);
 	const int failed = uv_fs_scandir(NULL, &request, directory, 0, NULL);
 	while (failed >= 0 && code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
@@ -266,7 +267,7 @@ static void conclude(struct match_content *content, enum code code, const struct
 	               code == CODE_OK ? "" : error->text);
 }
 
-/* Cheap enough to be read each time; nothing says when it changed. */
+/* Cheap enough to read each time, and there is no time of the last change. */
 static void look_at_windows(struct match_look *look)
 {
 	const struct config_match *match = look->match;
@@ -293,7 +294,7 @@ static enum code read_all(struct round *round, struct error *error)
 {
 	const bool is_certificate = round->look->match->certificate[0] != '\0';
 	if (round->files == 0)
-		return error_set(error, CODE_NOT_FOUND, "%s: there is no such file",
+		return error_set(error, CODE_NOT_FOUND, "%s: no such file",
 		                 round->look->match->glob);
 	if (round->bytes > LOOK_BYTES_MAX)
 		return error_set(error, CODE_TOO_LARGE, "more than %d MiB to compare",
@@ -325,13 +326,11 @@ void match_look_at(struct match_look *look)
 	conclude(content, code, &error);
 }
 
-/*
- * What a command prints is digested as it comes, and kept nowhere.
- */
+/* --- commands: their output is digested as it comes, and not kept */
 
 enum { PATH_VARIABLE_BYTES = 96 };
 
-/* Longer than any command needs that only reads. */
+/* Ample for a command that only reads. */
 static const struct span TIME_LIMIT = {20 * 1000000000LL};
 
 static void on_output(void *context, const char *bytes, size_t length)

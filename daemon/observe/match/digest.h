@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What stands at the place that a match compares, as a digest. Blocks as long as the disk does, so
- * scanner.h has a thread for it. Knows no other members.
+ * Digests what a match compares on this host: files, a certificate, a value of the system, or the
+ * output of a command.
  */
 #pragma once
 
@@ -18,41 +18,40 @@
 
 enum {
 	CONTENT_BYTES = 32,
-	GLOB_FILES_MAX = 1000, /* more is a directory that grows, and no configuration */
+	GLOB_FILES_MAX = 1000, /* more would be a growing directory, not configuration */
 	/* Of all files of a match: a second of reading, or two. */
 	LOOK_BYTES_MAX = 512 * 1024 * 1024,
 };
 
-/* What a node has there. */
+/* What a node has for a match. */
 struct match_content {
 	enum match_state state;
 	uint8_t digest[CONTENT_BYTES];  /* never leaves this host */
-	int64_t ends_ms;                /* of a certificate, since 1970; INT64_MAX: it does not */
-	char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare; "": there is */
+	int64_t ends_ms;                /* expiry of a certificate, since 1970; else INT64_MAX */
+	char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare, or "" */
 };
 
 struct match_look {
-	const struct config_match *match; /* borrowed; none with a command */
-	/* Of names, sizes and times: files that look the same are not read again. */
+	const struct config_match *match; /* borrowed; not one with a command */
+	/* A digest of names, sizes and times: unchanged files are not read again. */
 	uint8_t mark[CONTENT_BYTES];
 	bool is_settled; /* they had not changed for a while when they were read */
 	struct match_content content;
 };
 
-/* Digests of output and of nothing, as those of files are made. */
+/* The digest function that is used for files. */
 void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES]);
 
-/* The path with which file, glob or certificate is set; NULL: it is something else. */
+/* The path of `file`, `glob` or `certificate`; NULL: the match is of another kind. */
 const char *match_path(const struct config_match *match);
-/* `*` stands for any characters, `?` for one. */
+/* `*` matches any characters, `?` one. */
 bool match_name_fits(const char *pattern, const char *name);
 
-/* Looks again. */
+/* Updates look->content. Blocks as long as the disk does, so the daemon calls it in the scanner's
+ * thread. */
 void match_look_at(struct match_look *look);
 
-/* --- run:
- * Runs the commands of matches, one at a time, and digests what they print. Knows no other members.
- */
+/* --- commands, one at a time */
 
 struct match_run {
 	uv_loop_t *loop; /* borrowed, as is `context` */

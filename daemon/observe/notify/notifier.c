@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The oldest notice leaves the queue when its command has succeeded, or the queue is full.
+ * Delivers the oldest notice, and retries with back-off. A notice leaves the queue when its command
+ * has succeeded, or when the queue is full.
  */
 #include "daemon/observe/notify/notifier.h"
 
@@ -19,8 +20,8 @@ enum {
 	WHY_BYTES = 200,
 	REASON_LENGTH = 130,
 	PATH_VARIABLE_BYTES = 96,
-	/* To make a process takes a millisecond, which the role that the notice is about would
-	 * wait for. */
+	/* Starting a process takes a millisecond, which would delay the role that the notice is
+	 * about. */
 	RUN_AFTER_MS = 50,
 };
 
@@ -31,7 +32,7 @@ struct notifier {
 	struct notice_past past;
 	struct spool *spool;        /* owned */
 	struct notice_queue *queue; /* borrowed from it */
-	bool is_first_told;         /* its command runs or has run */
+	bool is_first_started;      /* its command runs or has run */
 	unsigned lost;              /* since the queue was last empty */
 
 	struct user user; /* as whom commands run */
@@ -48,12 +49,12 @@ static struct log *log_of(const struct notifier *notifier)
 	return notifier->settings.log;
 }
 
-/* The queue. */
+/* --- the queue */
 
 static void drop_first(struct notifier *notifier)
 {
 	notice_queue_drop(notifier->queue);
-	notifier->is_first_told = false;
+	notifier->is_first_started = false;
 }
 
 static void count_loss(struct notifier *notifier)
@@ -88,7 +89,7 @@ static void finish_first(struct notifier *notifier)
 	notifier->lost = 0;
 }
 
-/* The command. */
+/* --- the command */
 
 static void on_line(void *context, const char *line)
 {
@@ -115,7 +116,7 @@ static void succeed(struct notifier *notifier)
 		log_write(log_of(notifier), LEVEL_INFO, "notifications: the command works again");
 	notifier->why[0] = '\0';
 	notifier->delay = (struct span){0};
-	if (notifier->is_first_told)
+	if (notifier->is_first_started)
 		finish_first(notifier);
 	run_next(notifier);
 }
@@ -169,7 +170,7 @@ static void run_next(struct notifier *notifier)
 			finish_first(notifier);
 			continue;
 		}
-		notifier->is_first_told = true;
+		notifier->is_first_started = true;
 		if (start(notifier, command, &notice, &error) != CODE_OK) {
 			snprintf(notifier->why, sizeof notifier->why, "could not be run: %.*s",
 			         REASON_LENGTH, error.text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the command of `notify` for each notice, one after the other in the order of the events. A
- * notice stays until its command succeeded, also over a restart of the daemon: it is kept in a file
- * of the state directory. So a command may see a notice twice, if the daemon ends while it runs.
+ * Runs the `notify` command for each notice, one at a time and in the order of the events. A notice
+ * is kept in a file of the state directory until its command has succeeded, so it survives a
+ * restart. A command may see a notice twice if the daemon ends while it runs.
  */
 #pragma once
 
@@ -17,9 +17,9 @@
 
 struct notifier_backlog {
 	unsigned count; /* that wait */
-	unsigned lost;  /* for want of room, since none waited */
+	unsigned lost;  /* for lack of room, since the queue was last empty */
 	bool is_half_full;
-	const char *why; /* what the last command said if it failed, else ""; borrowed */
+	const char *why; /* why the last command failed, or ""; borrowed */
 };
 
 struct notifier;
@@ -31,8 +31,8 @@ struct notifier_settings {
 	const char *state_dir;
 };
 
-/* Goes on with what an earlier incarnation of the daemon left. *notifier is NULL where nothing is
- * to be told. Blocks for reading a file. */
+/* Resumes the queue of the previous daemon; blocks to read its file. *notifier is NULL if no
+ * command is configured. */
 enum code notifier_open(struct notifier **notifier, const struct notifier_settings *settings,
                         struct error *error);
 /* Why the role starts or is released here, and which node owned it before, for the notices that
@@ -45,5 +45,5 @@ void notifier_tell(struct notifier *notifier, const struct note *note, const cha
 void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray);
 /* Accepts NULL. */
 struct notifier_backlog notifier_backlog(const struct notifier *notifier);
-/* Ends with the loop's next turns, once its file is written. Accepts NULL. */
+/* Frees it once its file is written. Accepts NULL. */
 void notifier_close(struct notifier *notifier);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One write at a time, each of the queue as it is then.
+ * A linked list of notices, each allocated at its own length, and the file that mirrors it.
  */
 #include "daemon/observe/notify/spool.h"
 
@@ -9,13 +9,9 @@
 
 #include "daemon/io/writer.h"
 
-/*
- * A singly linked list, in which each entry is as long as its notice.
- */
-
 struct queued_notice {
 	struct queued_notice *next;
-	size_t bytes; /* with the zero, which in a text is the empty line */
+	size_t bytes; /* with the NUL, which becomes the empty line in the file */
 	char lines[];
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Notices that wait, oldest first. Takes as much memory as their text. Knows neither commands nor
- * files.
+ * The queue of notices, oldest first, and its file. The queue in memory is authoritative; a thread
+ * rewrites the file after each change, because the disk may hang.
  */
 #pragma once
 
@@ -29,19 +29,15 @@ bool notice_queue_add(struct notice_queue *queue, const struct notice *notice);
 void notice_queue_first(const struct notice_queue *queue, struct notice *notice);
 void notice_queue_drop(struct notice_queue *queue);
 
-/* --- spool:
- * A queue of notices with its file. The queue in memory is what counts; the file follows, written
- * whole by another thread, because a disk may hang. Knows no command.
- */
+/* --- the queue with its file */
 
 struct spool;
 
-/* Blocks for reading what an earlier incarnation of the daemon left. Borrows its arguments until
- * closed. */
+/* Blocks to read what the previous daemon left. Borrows its arguments until closed. */
 enum code spool_open(struct spool **spool, uv_loop_t *loop, struct log *log, const char *state_dir,
                      struct error *error);
 /* Borrowed until closed. After a change, call spool_save, which does not block. */
 struct notice_queue *spool_queue(struct spool *spool);
 void spool_save(struct spool *spool);
-/* Ends with the loop's next turns, once its file is written. Accepts NULL. */
+/* Frees it once its file is written. Accepts NULL. */
 void spool_close(struct spool *spool);

@@ -158,7 +158,7 @@ def listen_as_a_daemon(tmp_path):
         yield listener
 
 
-@pytest.mark.parametrize("words", [["status"], ["quorum"], ["am-i", "a"], ["timeline"],
+@pytest.mark.parametrize("words", [["status"], ["quorum"], ["am-i", "a"], ["history", "--all"],
                                    ["move", "a"], ["move", "a", "--wait"], ["stop", "a"]])
 def test_a_daemon_that_hangs_is_told_soon_and_gets_no_command(words, listener, tmp_path):
     result = failoverd(*words, "--run-dir", tmp_path)

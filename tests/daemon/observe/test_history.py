@@ -111,7 +111,7 @@ def test_a_dead_daemon_leaves_its_history(cluster):
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
     assert cluster.alpha.ask("stop", "nothing").returncode == REFUSED
-    until(lambda: "no role nothing" in history(cluster.alpha).stdout.replace('"', ""),
+    until(lambda: "unknown role nothing" in history(cluster.alpha).stdout.replace('"', ""),
           "the last answer is written")
     cluster.alpha.kill()
 
@@ -171,7 +171,7 @@ def test_the_history_of_a_role_has_its_causes(tmp_path):
 def test_a_history_without_entries_is_told(words, tmp_path):
     (tmp_path / "journal.jsonl").write_text((STORIES / "alpha.jsonl").read_text())
     result = failoverd("history", *words, "--state-dir", tmp_path)
-    assert result.out == "" and "has no such entries" in result.err
+    assert result.out == "" and "no matching entries" in result.err
 
 
 @pytest.mark.parametrize("command", ["replay", "audit"])
@@ -195,7 +195,7 @@ def test_what_is_no_file_is_refused_at_once(make, tmp_path):
     for words in (["history", "--state-dir", tmp_path], ["why", "web", "--state-dir", tmp_path],
                   ["replay", "--state-dir", tmp_path], ["audit", tmp_path / "recording"]):
         result = failoverd(*words)
-        assert result.code != DONE and "no regular file" in result.err, words
+        assert result.code != DONE and "regular file" in result.err, words
 
 
 @pytest.mark.parametrize("time", ["soon", "25:00", "2026-13-01", "10x", "03:12:99"])
@@ -218,8 +218,10 @@ def test_local_times_are_understood(tmp_path):
 def test_the_manual_lists_every_event():
     sources = (ROOT / "proto" / "explain" / "note.c").read_text()
     words = re.findall(r'\[NOTE_\w+\] = {"([\w-]+)"', sources)
-    for file in (ROOT / "daemon" / "journal").glob("*.c"):
+    for file in [*(ROOT / "daemon/observe/journal").glob("*.c"),
+                 ROOT / "daemon/control/command_log.c"]:
         text = file.read_text()
+        words += re.findall(r'\.event = "([\w-]+)"', text)
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
         for pair in re.findall(r'event, sizeof [^,]+, \w+ \? "([\w-]+)" : "([\w-]+)"', text):
             words += pair

@@ -163,14 +163,14 @@ START_TEST(a_wrong_clock_does_not_become_right_by_the_loss_of_its_member)
 	const struct host_heard *beta = &scene->hosts.heard[1];
 	hear(scene, 1, "1", -90);
 	hear(scene, 2, "1", 0);
-	while (!beta->is_told)
+	while (!beta->is_logged)
 		compare(scene);
 	scene->hosts.heard[1].at = INSTANT_PAST;
 	compare(scene);
-	ck_assert(beta->is_told);
+	ck_assert(beta->is_logged);
 	hear(scene, 1, "1", 0);
 	compare(scene);
-	ck_assert(!beta->is_told);
+	ck_assert(!beta->is_logged);
 	scene_free(scene);
 }
 END_TEST

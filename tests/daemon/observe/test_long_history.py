@@ -25,7 +25,7 @@ Use = collections.namedtuple("Use", "words codes ready ends_at", defaults=((DONE
 USES = [
     Use("status", (DONE, DEGRADED)), Use("status web --json", (DONE, DEGRADED)),
     Use("status beta", (DONE, DEGRADED)), Use("history"), Use("history web --json"),
-    Use("timeline"), Use("timeline web --json"), Use("why web"), Use("what-if"),
+    Use("history --all"), Use("history web --all --json"), Use("why web"), Use("what-if"),
     Use("what-if alpha"), Use("what-if alpha beta", (UNHEALTHY,)), Use("quorum"), Use("am-i web"),
     Use("standby web"),
     Use("check", (DONE, REFUSED)), Use("check --all", (DONE, REFUSED)),

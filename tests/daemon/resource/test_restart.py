@@ -55,7 +55,8 @@ def test_a_restart_from_any_member_is_in_place_and_in_order(cluster):
                                  "start data", "start db", "start app"]
     assert (role(cluster.beta)["owner"], role(cluster.beta)["epoch"]) == ("alpha", epoch)
     for line in ("command: restart db", "restart in place, requested on w1", "restart: done"):
-        until(lambda line=line: line in cluster.beta.ask("timeline").stdout, f"it has {line}")
+        until(lambda line=line: line in cluster.beta.ask("history", "--all").stdout,
+              f"it has {line}")
 
 
 def test_a_restart_that_moves_the_role_has_failed(cluster):
@@ -65,7 +66,8 @@ def test_a_restart_that_moves_the_role_has_failed(cluster):
     assert result.returncode == REFUSED, result
     assert "web did not come up again on alpha: app: " in result.stderr
     assert "no start today" in result.stderr
-    until(lambda: "restart: failed" in cluster.w1.ask("timeline").stdout, "the journal has it")
+    until(lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout,
+          "the journal has it")
 
 
 def test_a_restart_that_cannot_be_done_is_refused_with_the_reason(cluster):

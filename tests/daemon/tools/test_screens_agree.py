@@ -108,7 +108,8 @@ def test_a_name_that_still_leads_to_the_old_owner_degrades_every_member(cluster,
     until(lambda: server.leads_to() == [("A", cluster.alpha.address)], "it leads to alpha")
     server.end()
     assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
-    all_exit(cluster, DEGRADED, r"name: \S+ may not resolve to beta: name server .*, restart in \d s")
+    all_exit(cluster, DEGRADED,
+             r"name: \S+ may not resolve to beta: name server .*, restart in \d s")
     all_measure(webs, 'failoverd_role_resource_up{role="web",resource="name"}', "0")
     server.start()
     all_exit(cluster, DONE)

@@ -24,6 +24,7 @@ EXAMPLES = ROOT / "examples/monitoring"
 MARKUP = "<img src=x onerror=alert(1)>\"&"
 OPEN = "application/openmetrics-text"
 
+
 class Web:
     """One process beside one member."""
 
@@ -59,6 +60,7 @@ class Web:
         return dict(line.rsplit(" ", 1) for line in self.get("/metrics")[1].splitlines()
                     if not line.startswith("#"))
 
+
 @pytest.fixture(name="webs", scope="module")
 def make_webs(shared):
     """Of alpha, which owns the role, and of beta."""
@@ -71,6 +73,7 @@ def make_webs(shared):
         web.process.terminate()
         web.process.communicate()
 
+
 def test_metrics_are_clean_and_in_the_manual(webs):
     status, text = webs[0].get("/metrics")
     lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=False,
@@ -79,6 +82,7 @@ def test_metrics_are_clean_and_in_the_manual(webs):
     names = set(re.findall(r"^# TYPE (\S+)", text, re.M))
     told = set(re.findall(r"^\.It Va (.*)$", MANUAL.read_text(encoding="utf-8"), re.M))
     assert names == {name for item in told for name in item.split(" , ")}
+
 
 @pytest.mark.parametrize("accept, kind", [
     (f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
@@ -95,6 +99,7 @@ def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
     told, text = webs[0].metrics(accept)
     assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
 
+
 def test_openmetrics_has_the_same_series(webs, tmp_path):
     """The parser of Prometheus for this format reads a file only if its samples have a time."""
     text = webs[0].metrics(OPEN)[1]
@@ -109,6 +114,7 @@ def test_openmetrics_has_the_same_series(webs, tmp_path):
                           cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
+
 def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
     names = set(re.findall(r"^# TYPE (\S+)", webs[0].get("/metrics")[1], re.M))
     for file in EXAMPLES.iterdir():
@@ -116,12 +122,14 @@ def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
         assert used and used <= names, file
     json.loads((EXAMPLES / "grafana.json").read_text(encoding="utf-8"))
 
+
 def test_alerts_fire_when_they_should():
     for words in (["check", "rules", EXAMPLES / "failoverd.rules.yml"],
                   ["test", "rules", ROOT / "tests/daemon/tools/monitoring/rules.test.yml"]):
         done = subprocess.run(["promtool", *words], capture_output=True, text=True, timeout=60,
                               check=False)
         assert done.returncode == 0, done.stdout + done.stderr
+
 
 def test_metrics_tell_who_owns_what_as_values(webs):
     for web in webs:
@@ -132,6 +140,7 @@ def test_metrics_tell_who_owns_what_as_values(webs):
         assert samples["failoverd_up"] == samples["failoverd_healthy"] == "1"
     leases = [float(web.samples()['failoverd_role_lease_left_seconds{role="web"}']) for web in webs]
     assert 0 < leases[0] <= 1.5 and leases[1] == 0
+
 
 def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
     share, name = cluster.path / "share", 'failoverd_witness_healthy{member="share"}'
@@ -156,6 +165,7 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
         web.process.terminate()
         web.process.communicate()
 
+
 def test_metrics_have_the_histogram_of_the_status(webs):
     name = "failoverd_lease_renewal_seconds"
     def renewals():
@@ -170,12 +180,14 @@ def test_metrics_have_the_histogram_of_the_status(webs):
     assert samples[f'{name}_bucket{{le="+Inf"}}'] == samples[f"{name}_count"]
     assert float(samples[f"{name}_sum"]) > 0
 
+
 def test_only_the_owner_takes_the_traffic_of_a_role(webs):
     assert [web.get("/role/web") for web in webs] == [(200, "up here\n"), (503, "up on alpha\n")]
     assert webs[0].get("/role/nothing") == (404, "no such role\n")
     assert webs[0].get("/role/../../etc/passwd")[0] == 404
     assert webs[0].get("/role/web", "POST")[0] == 405
     assert webs[0].get("/healthz", "HEAD") == (200, "")
+
 
 @pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
 def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
@@ -222,6 +234,7 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
           "alpha owns the role again")
     until(lambda: webs[0].get("/role/web")[0] == 200, "its page knows that")
 
+
 def test_clients_that_mean_no_good_change_nothing_for_others(webs):
     web = webs[1]
     def connect():
@@ -242,6 +255,7 @@ def test_clients_that_mean_no_good_change_nothing_for_others(webs):
                 slow.sendall(b"a")
                 time.sleep(0.2)
     assert web.get("/healthz")[0] == 200
+
 
 def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):
     web, alpha = webs[0], shared.alpha
