@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A head of 512 bytes for each file, its bytes filled up to a multiple of that, and two empty
- * blocks at the end.
+ * An archive has a header of 512 bytes for each file, then its contents padded to a multiple of
+ * that, and two empty blocks at the end.
  */
 #include "daemon/tools/tar.h"
 
@@ -19,12 +19,12 @@ enum { BLOCK_BYTES = 512, END_BLOCKS = 2, MODE = 0600, CHECKSUM_AT = 148, CHECKS
 enum { STANDARD_OUTPUT = 1 };
 
 /* Numbers are octal text. */
-struct head {
+struct header {
 	char name[100], mode[8], user[8], group[8], size[12], time[12], checksum[CHECKSUM_BYTES];
 	char type, link[100], magic[6], version[2], rest[247];
 };
-static_assert(sizeof(struct head) == BLOCK_BYTES, "a head is a block");
-static_assert(offsetof(struct head, checksum) == CHECKSUM_AT, "where POSIX has it");
+static_assert(sizeof(struct header) == BLOCK_BYTES, "a head is a block");
+static_assert(offsetof(struct header, checksum) == CHECKSUM_AT, "where POSIX has it");
 
 static enum code put(struct tar *tar, const void *bytes, size_t length, struct error *error)
 {
@@ -55,42 +55,43 @@ void tar_open_output(struct tar *tar)
 	*tar = (struct tar){STANDARD_OUTPUT, (int64_t)time(NULL), "standard output", false, true};
 }
 
-static void make_head(struct head *head, const struct tar *tar, const char *name, size_t length)
+static void make_header(struct header *header, const struct tar *tar, const char *name,
+                        size_t length)
 {
-	const uint8_t *bytes = (const uint8_t *)head;
+	const uint8_t *bytes = (const uint8_t *)header;
 	unsigned sum = 0;
 
-	memset(head, 0, sizeof *head);
-	(void)snprintf(head->name, sizeof head->name, "%s", name);
-	(void)snprintf(head->mode, sizeof head->mode, "%07o", MODE);
-	(void)snprintf(head->user, sizeof head->user, "%07o", 0);
-	(void)snprintf(head->group, sizeof head->group, "%07o", 0);
-	(void)snprintf(head->size, sizeof head->size, "%011llo", (unsigned long long)length);
-	(void)snprintf(head->time, sizeof head->time, "%011llo", (unsigned long long)tar->time);
-	head->type = '0';
-	memcpy(head->magic, "ustar", sizeof head->magic);
-	memcpy(head->version, "00", sizeof head->version);
-	/* Of the head with blanks in this place. */
-	memset(head->checksum, ' ', sizeof head->checksum);
-	for (size_t i = 0; i < sizeof *head; i++)
+	memset(header, 0, sizeof *header);
+	(void)snprintf(header->name, sizeof header->name, "%s", name);
+	(void)snprintf(header->mode, sizeof header->mode, "%07o", MODE);
+	(void)snprintf(header->user, sizeof header->user, "%07o", 0);
+	(void)snprintf(header->group, sizeof header->group, "%07o", 0);
+	(void)snprintf(header->size, sizeof header->size, "%011llo", (unsigned long long)length);
+	(void)snprintf(header->time, sizeof header->time, "%011llo", (unsigned long long)tar->time);
+	header->type = '0';
+	memcpy(header->magic, "ustar", sizeof header->magic);
+	memcpy(header->version, "00", sizeof header->version);
+	/* The checksum is computed with blanks in its own field. */
+	memset(header->checksum, ' ', sizeof header->checksum);
+	for (size_t i = 0; i < sizeof *header; i++)
 		sum += bytes[i];
-	(void)snprintf(head->checksum, sizeof head->checksum, "%06o", sum);
+	(void)snprintf(header->checksum, sizeof header->checksum, "%06o", sum);
 }
 
 enum code tar_add(struct tar *tar, const char *name, const void *bytes, size_t length,
                   struct error *error)
 {
-	static const uint8_t filling[BLOCK_BYTES];
+	static const uint8_t padding[BLOCK_BYTES];
 	const size_t part = length % BLOCK_BYTES;
-	struct head head;
+	struct header header;
 	enum code code;
 
-	make_head(&head, tar, name, length);
-	code = put(tar, &head, sizeof head, error);
+	make_header(&header, tar, name, length);
+	code = put(tar, &header, sizeof header, error);
 	if (code == CODE_OK && length > 0)
 		code = put(tar, bytes, length, error);
 	if (code == CODE_OK && part > 0)
-		code = put(tar, filling, BLOCK_BYTES - part, error);
+		code = put(tar, padding, BLOCK_BYTES - part, error);
 	return code;
 }
 
@@ -114,20 +115,20 @@ enum code tar_close(struct tar *tar, struct error *error)
 const char *tar_find(const char *archive, size_t archive_length, const char *name, size_t *length)
 {
 	for (size_t at = 0; at + BLOCK_BYTES <= archive_length;) {
-		struct head head;
+		struct header header;
 
-		if (memcmp(archive + at + offsetof(struct head, magic), "ustar",
-		           sizeof head.magic) != 0) {
+		if (memcmp(archive + at + offsetof(struct header, magic), "ustar",
+		           sizeof header.magic) != 0) {
 			at++;
 			continue;
 		}
-		memcpy(&head, archive + at, sizeof head);
+		memcpy(&header, archive + at, sizeof header);
 		at += BLOCK_BYTES;
-		head.size[sizeof head.size - 1] = '\0';
-		const unsigned long long size = strtoull(head.size, NULL, 8);
+		header.size[sizeof header.size - 1] = '\0';
+		const unsigned long long size = strtoull(header.size, NULL, 8);
 		if (size > archive_length - at)
 			return NULL;
-		if (strncmp(head.name, name, sizeof head.name) == 0) {
+		if (strncmp(header.name, name, sizeof header.name) == 0) {
 			*length = (size_t)size;
 			return archive + at;
 		}

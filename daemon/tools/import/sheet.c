@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Two buffers of fixed size: what does not fit could not be read as a configuration either.
+ * Builds the text of an imported configuration, and its names. The buffers have a fixed size: a
+ * larger configuration could not be loaded anyway.
  */
 #include "daemon/tools/import/sheet.h"
 
@@ -10,9 +11,7 @@
 
 #include "config/plain.h"
 
-/*
- * The characters are those of value_name.
- */
+/* --- names, with the characters that value_name accepts */
 
 static bool is_letter_or_digit(char c)
 {
@@ -89,7 +88,7 @@ static struct buffer remarks_of(struct sheet *sheet)
 	return (struct buffer){sheet->remarks, sizeof sheet->remarks, &sheet->remarks_length};
 }
 
-/* Nothing follows what did not fit. */
+/* After an overflow, nothing more is added. */
 static void add(const struct buffer *buffer, const char *text, size_t length)
 {
 	const size_t left = buffer->size - *buffer->length;
@@ -106,7 +105,7 @@ static void add_text(const struct buffer *buffer, const char *text)
 	add(buffer, text, strlen(text));
 }
 
-/* How much of the text stands in a line of so many columns: it ends at a blank, if there is one. */
+/* Returns how much of the text fits into `columns`, breaking at a blank if there is one. */
 static size_t line_of(const char *text, size_t columns)
 {
 	size_t end = columns;

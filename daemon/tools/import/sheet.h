@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A configuration under construction, and below it the remarks on what did not fit into it. Lines,
- * comments and names as failoverd.ini(5) has them. Knows nothing of where they come from.
+ * The output of an importer: a configuration in the syntax of failoverd.ini(5), followed by remarks
+ * on what could not be translated.
  */
 #pragma once
 
@@ -11,9 +11,7 @@
 #include "config/config.h"
 #include "config/print.h"
 
-/* --- names:
- * Names of failoverd.ini(5) for things that were called otherwise, each only once. Knows no things.
- */
+/* --- unique, valid names */
 
 enum { NAMES_MAX = CONFIG_RESOURCES_MAX };
 
@@ -25,7 +23,7 @@ struct names {
 /* "SQL Server (LEDGER)" becomes "SQL-Server-LEDGER". A name that is taken gets a number. The
  * result is one of names->items; NULL: there are too many. */
 const char *names_add(struct names *names, const char *source);
-/* The same in small letters. */
+/* The same in lower case. */
 const char *names_add_small(struct names *names, const char *source);
 
 enum { SHEET_COLUMNS = 100, REMARKS_BYTES = CONFIG_FILE_BYTES / 2 };
@@ -37,22 +35,22 @@ struct sheet {
 	char remarks[REMARKS_BYTES];
 };
 
-/* Comments of any length and content: they are wrapped, and shortened beyond a line's limit. */
+/* Comments may have any length and content: they are wrapped, and long words are cut. */
 void sheet_comment(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 void sheet_gap(struct sheet *sheet); /* an empty line */
 void sheet_section(struct sheet *sheet, const char *kind, const char *name);
 void sheet_key(struct sheet *sheet, const char *key, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
-/* An entry of the list at the end. */
+/* Adds an entry to the list of remarks. */
 void sheet_remark(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 
-/* The file: configuration and remarks. */
+/* Writes the configuration and the remarks. */
 void sheet_write(const struct sheet *sheet, const struct sink *sink);
 
-/* Whether the configuration had room. Remarks beyond theirs are only counted. */
+/* Whether the configuration fitted. Excess remarks are only counted. */
 bool sheet_is_whole(const struct sheet *sheet);
 
-/* Whether a value can be written in one line and is read as the same. */
+/* Whether a value fits into one line and reads back unchanged. */
 bool sheet_can_hold(const char *value);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
+ * Audits ownership and commands.
+ *
  * A role may be up on a member from the start of its resources until they are released, or until
  * its lease and `release` are over: by then another layer has ended it. No other may start before.
  * A gated role uses the short release that it declared. If the gate fails before the role is down,
@@ -12,11 +14,10 @@
 #include <stdio.h>
 #include <string.h>
 
-/*
- * A request names what it follows: the number of earlier decisions, or for a move the epoch. So an
- * accepted one has a place in that order, whenever others were typed, and a member that is back at
- * or before that place has lost it. `clear` acts at once and leaves nothing that could be lost.
- */
+/* Acknowledged commands. A request names its predecessor: the number of earlier decisions, or for a
+ * move the epoch. So an accepted one has a place in that order, whenever others were given, and a
+ * member that is back at or before that place has lost it. `clear` acts at once and leaves nothing
+ * to lose. */
 
 struct command_look {
 	struct acknowledged *all;
@@ -26,7 +27,7 @@ struct command_look {
 	struct error *error;
 };
 
-/* Takes a free place for a new id. `count`: there is none. */
+/* Takes a free slot for a new id; returns `count` if there is none. */
 static unsigned place_of(uint64_t *ids, unsigned count, uint64_t id)
 {
 	unsigned i = 0;
@@ -71,7 +72,7 @@ static void look_at_answer(struct command_look *look, const struct effect *effec
 	for (uint8_t i = 0; i < self->open_count; i++)
 		if (self->open[i].request.id == id && !self->open[i].is_held_back)
 			acknowledge(look, &self->open[i].request);
-	/* Typed on the owner, a move is answered in the same step. */
+	/* On the owner, a move is answered in the same step. */
 	if (event->kind == EVENT_REQUEST && event->as.request.kind == REQUEST_MOVE &&
 	    event->as.request.handle == effect->as.answer.handle) {
 		const struct role *role = &player->member.roles[event->as.request.role];
@@ -98,7 +99,7 @@ static void look_at_answers(struct command_look *look)
 	memcpy(self->open, player->member.requests, self->open_count * sizeof self->open[0]);
 }
 
-/* A lease later, no difference between the clocks of two hosts can explain what a member does. */
+/* After a lease, no clock offset can explain what a member does. */
 static bool binds(const struct command_look *look, const struct acknowledgement *last)
 {
 	return last->request.id != 0 &&
@@ -190,7 +191,7 @@ static enum code acknowledged_look(struct acknowledged *all, const struct player
 	return CODE_OK;
 }
 
-/* Error of a comparison between the clocks of two hosts. */
+/* The uncertainty of comparing the clocks of two hosts. */
 static const int64_t CLOCK_ERROR_NS = 1000000;
 /* Of two commands that were typed within this time, either may take effect last. */
 static const int64_t CONTESTED_NS = 60 * INT64_C(1000000000);
@@ -359,7 +360,7 @@ static void begun(struct look *look)
 	}
 }
 
-/* --- what a stop must do; that commands are kept is checked in audit.c */
+/* --- stop commands */
 
 static void typed(struct look *look, const struct event *event)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What recordings prove of a cluster: that no role had two owners, that epochs grew, and that no
- * acknowledged command was lost. Looks at members while they are played in the order of time;
- * knows no file. What was not recorded proves nothing.
+ * Checks recordings for the cluster's promises: no role had two owners, epochs grew, and no
+ * acknowledged command was lost. It observes members as they are replayed in time order. What was
+ * not recorded proves nothing.
  */
 #pragma once
 
@@ -11,12 +11,7 @@
 
 #include "daemon/tools/replay/player.h"
 
-/* --- acknowledged:
- * The commands that members acknowledged, and whether they still hold. Looks at members while
- * their recordings are played in the order of time; knows nothing of leases or files.
- */
-
-/* The last acknowledged command of one sort: about a role, its place, or a node. */
+/* The last acknowledged command of one kind: for a role, its owner, or a node. */
 struct acknowledgement {
 	struct request request; /* id 0: there is none */
 	int64_t at_ns;
@@ -31,15 +26,15 @@ struct acknowledged_role {
 struct acknowledged_member {
 	struct acknowledgement pause; /* or resume */
 	uint8_t open_count;
-	struct own_request open[REQUESTS_MAX]; /* typed there, as after its last step */
+	struct own_request open[REQUESTS_MAX]; /* given there, as of its last step */
 };
 
-/* All zero at first. Members and roles have their places in the order in which they appear. */
+/* Members and roles get slots in the order in which they appear. */
 struct acknowledged {
-	uint64_t member_ids[MEMBERS_MAX], role_ids[ROLES_MAX]; /* 0: this place is free */
+	uint64_t member_ids[MEMBERS_MAX], role_ids[ROLES_MAX]; /* 0: the slot is free */
 	struct acknowledged_member members[MEMBERS_MAX];
 	struct acknowledged_role roles[ROLES_MAX];
-	uint32_t recorded; /* set of the members that were looked at */
+	uint32_t recorded; /* the set of members seen so far */
 	uint64_t count;    /* of commands */
 };
 
@@ -54,8 +49,8 @@ struct audit_reign {
 	int64_t since_ns;
 	int64_t until_ns;         /* by then its lease and `release` are over */
 	int64_t ungated_until_ns; /* and not before this, since it ceased to rest on the gate */
-	/* Another member started it before that. Whether this one had released it by then, its own
-	 * next entry tells: a recording may lack its end. */
+	/* Another member started it before that. A recording may lack its end, so only this
+	 * member's next entry shows whether it had released the role by then. */
 	bool has_rival;
 	unsigned rival; /* as in audit.members */
 	uint64_t rival_epoch;
@@ -63,7 +58,7 @@ struct audit_reign {
 };
 
 struct audit_role {
-	uint64_t id; /* 0: this place is free */
+	uint64_t id; /* 0: the slot is free */
 	char name[NAME_BYTES];
 	uint64_t epoch;                         /* the last that was taken, ... */
 	uint64_t owner;                         /* ... by this member */
@@ -73,7 +68,7 @@ struct audit_role {
 };
 
 struct audit_request {
-	uint64_t member, handle; /* 0: this place is free */
+	uint64_t member, handle; /* 0: the slot is free */
 	enum request_kind kind;
 	uint64_t role;
 };
@@ -90,10 +85,10 @@ struct audit {
 	unsigned next_request;
 	struct acknowledged acknowledged;
 	int64_t from_ns, to_ns;
-	uint64_t reigns;                  /* how many were looked at */
+	uint64_t reigns;                  /* how many were checked */
 	char violation[AUDIT_TEXT_BYTES]; /* the first; "": none */
 };
 
-/* After each turn; `now_ns` is its time on a clock that all players share. False: something was
- * violated; audit->violation says what. */
+/* Call it after each turn; `now_ns` is on a clock that all players share. Returns false on a
+ * violation, which audit->violation describes. */
 bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns);

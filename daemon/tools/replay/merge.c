@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Of the players that wait for no other, the one whose next entry is the earliest has its turn.
+ * Merges recordings: of the players that wait for no other, the one with the earliest next entry
+ * takes its turn.
  */
 #include "daemon/tools/replay/merge.h"
 
@@ -9,9 +10,8 @@
 #include "daemon/io/file.h"
 #include "daemon/observe/recorder/format.h"
 
-/*
- * The transit time is part of both directions and cancels out.
- */
+/* Clock offsets are estimated as NTP does (RFC 5905, section 8): half the difference between the
+ * quickest heartbeats in both directions, so that the transit time cancels out. */
 
 /* A recording may lack its last seconds. A page from much later may stem from another boot. */
 static const int64_t UNRECORDED_MAX_NS = 10 * INT64_C(1000000000);
@@ -89,8 +89,8 @@ static int64_t quickest(const struct clocks *clocks, uint64_t from, uint64_t to)
 	return least;
 }
 
-/* What has to be added to a time of `member` to compare it with those of `reference`; 0 where they
- * did not hear each other. */
+/* Returns what to add to a time of `member` to compare it with those of `reference`; 0 if they
+ * never heard each other. */
 static int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t reference)
 {
 	const int64_t there = quickest(clocks, member, reference);
@@ -207,7 +207,8 @@ static int64_t next_time(const struct merge *merge, unsigned i)
 	return merge->players[i]->next_utc_ns + merge->shifts_ns[i];
 }
 
-/* For the sender of what it hears next, or for an earlier recording of its own member. */
+/* Whether it waits for the sender of its next heartbeat, or for an earlier recording of its own
+ * member. */
 static bool waits(const struct merge *merge, unsigned i)
 {
 	const struct heartbeat *page = merge->players[i]->next_heard;
@@ -256,7 +257,7 @@ const struct player *merge_turn(struct merge *merge, struct error *error)
 	unsigned next = earliest(merge, true);
 
 	error->code = CODE_OK;
-	/* Only recordings that do not belong together all wait for each other. */
+	/* All wait for each other only if the recordings do not belong together. */
 	if (next == merge->count)
 		next = earliest(merge, false);
 	if (next == merge->count)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How far the clocks of hosts were apart, from what their members heard of each other. Half of the
- * difference between the quickest heartbeats in both directions, as NTP does it (RFC 5905, section
- * 8). Pure.
+ * Replays several recordings, of one member or of many, in the order in which things happened.
+ * Heartbeats reveal the offsets between the hosts' clocks, and none arrives before it was sent.
  */
 #pragma once
 
@@ -38,11 +37,6 @@ struct clocks {
 	struct clocks_offset offsets[CLOCKS_OFFSETS_MAX];
 	struct clocks_link links[CLOCKS_LINKS_MAX];
 };
-
-/* --- merge:
- * Several recordings, of one member or of many, played in the order in which things happened.
- * Heartbeats show how far the clocks of the hosts were apart, and none arrives before it was sent.
- */
 
 enum { MERGE_FILES_MAX = 2 * MEMBERS_MAX };
 

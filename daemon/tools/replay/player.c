@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * From chunk to chunk, and from entry to entry.
+ * Reads a recording chunk by chunk, and applies its entries to a member.
  */
 #include "daemon/tools/replay/player.h"
 
@@ -11,7 +11,7 @@
 #include "daemon/observe/recorder/format.h"
 #include "proto/record/image.h"
 
-/* What a time daemon slews between two images is less. */
+/* More than a time daemon slews between two images. */
 enum { CLOCK_SET_NS = 1000000000 };
 
 /* 146 years. Sums and differences of times below it do not overflow. */
@@ -40,9 +40,8 @@ static bool next_chunk(struct player *player)
 	return false;
 }
 
-/* Whether somebody has set the time of day of the host since the last entry. The lease clock, which
- * nobody sets, begins at 0 when the host boots: so after a reboot at least as much time has passed
- * as it shows. */
+/* Whether the host's time of day was set since the last entry. The lease clock cannot be set, and
+ * starts at 0 at boot, so after a reboot at least as much time has passed as it shows. */
 static bool is_clock_set(const struct player *player, const struct entry *image)
 {
 	const int64_t by_clock = image->now.ns - player->next_now.ns;
@@ -81,7 +80,8 @@ static enum code read_entry(struct player *player, struct error *error)
 	if (player->packer.has_failed || (uint64_t)player->history.now.ns >= TIME_MAX_NS ||
 	    next->utc_ns >= TIME_MAX_NS)
 		return error_set(error, CODE_INVALID, "the recording is damaged");
-	/* Else the time of the entries would jump, and with it their order among other members. */
+	/* Otherwise the times of the entries would jump, and with them their order among other
+	 * members. */
 	if (next->kind == ENTRY_IMAGE && !is_clock_set(player, next)) {
 		player->image_now = next->now;
 		player->image_utc_ns = next->utc_ns;
@@ -174,7 +174,7 @@ static void play_page(struct player *player)
 	compare(player, entry_page_outcome(is_made ? &player->page : NULL));
 }
 
-/* What changes the member beside its steps. */
+/* Applies changes to the member other than steps. */
 static void play_other(struct player *player)
 {
 	if (player->entry.kind == ENTRY_PAGE)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Plays a recording: gives everything that entered a member to a copy of it, with the rules of this
- * program. Knows no file and no clock.
+ * Replays a recording: feeds a member's recorded inputs to a copy of it, under the rules of this
+ * program. Does no I/O.
  */
 #pragma once
 
@@ -23,7 +23,7 @@ struct player {
 	const struct heartbeat *next_heard;
 	unsigned image_count; /* played so far */
 
-	/* The last one, and what it has left: */
+	/* The last entry, and the state after it. */
 	struct entry entry;
 	int64_t utc_ns;
 	struct setup setup;
@@ -35,7 +35,7 @@ struct player {
 	bool differs;
 	bool has_differed;
 	bool has_gap;        /* something before this image is missing */
-	size_t unread_bytes; /* so far: damaged, or useless without something that is */
+	size_t unread_bytes; /* so far: damaged, or dependent on damaged bytes */
 
 	/* Private. */
 	struct entry next;
@@ -52,14 +52,14 @@ struct player {
 	uint64_t image_utc_ns;
 };
 
-/* Copies `bytes`, a whole file. CODE_INVALID: they are no recording, or nothing can be read. */
+/* Copies `bytes`, a whole file. CODE_INVALID: it is not a recording, or none of it is readable. */
 enum code player_open(struct player **player, const uint8_t *bytes, size_t length,
                       struct error *error);
 /* Plays the next entry. CODE_INVALID: the file is damaged in a way that no
  * checksum shows, or made by hand. */
 enum code player_turn(struct player *player, struct error *error);
-/* Whether something is still to be played that was recorded no later than `at`, on the lease clock,
- * behind the image that made image_count `image`. */
+/* Whether an entry remains that follows image number `image` and was recorded no later than `at`,
+ * on the lease clock. */
 bool player_is_before(const struct player *player, unsigned image, struct instant at);
 /* Back to the beginning. */
 enum code player_rewind(struct player *player, struct error *error);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * libmicrohttpd with limits. Its own time limit is for silence; the one here also ends who sends or
- * reads a few bytes now and then.
+ * failoverd-web: watches the status of this host's daemon and serves it over HTTP with
+ * libmicrohttpd. It is a separate program, which keeps HTTP out of the daemon and needs only the
+ * right to read the status. The library's time-out covers idle connections; the deadline here also
+ * ends clients that trickle bytes.
  */
 #include <errno.h>
 #include <microhttpd.h>
@@ -97,20 +99,20 @@ static enum MHD_Result take_request(void *context, struct MHD_Connection *connec
 	struct server *server = context;
 
 	(void)version, (void)upload, (void)upload_length;
-	/* The first call is for the headers. An answer to it would also end the connection, which
-	 * is right only where a body may follow. */
+	/* The first call carries only the headers. Answering it would close the connection, which
+	 * is right only if a body may follow. */
 	if (*request == NULL && strcmp(method, "GET") == 0) {
 		*request = server;
 		return MHD_YES;
 	}
-	/* Events never end; who does not read them is silent. */
+	/* An event stream never ends; a client that stops reading becomes idle. */
 	if (strcmp(path, "/events") == 0)
 		set_since(server, connection, INSTANT_NEVER);
 	return site_answer(server->site, connection, method, path);
 }
 
-/* Ends connections that have not sent a whole request, or not read the answer, for too long. To be
- * called about once a second. */
+/* Closes connections that are too slow to send a request or to read the answer. Call it about once
+ * a second. */
 static void server_tick(struct server *server)
 {
 	const struct instant now = platform_now();
@@ -145,8 +147,8 @@ static bool read_address(const char *listen, struct sockaddr_storage *address)
 	                : uv_ip4_addr(host, (int)port, (struct sockaddr_in *)address)) == 0;
 }
 
-/* Answers at `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", in threads of its own, as long as the
- * process lives. `site` is borrowed. CODE_INVALID, CODE_EXISTS: the port is in use, CODE_SYSTEM. */
+/* Serves `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", from its own threads until the process ends.
+ * `site` is borrowed. CODE_EXISTS: the port is in use. */
 static enum code server_open(struct server **server, const char *listen, struct site *site,
                              struct error *error)
 {
@@ -179,19 +181,16 @@ static enum code server_open(struct server **server, const char *listen, struct 
 	return CODE_OK;
 }
 
-/*
- * failoverd-web: watches the status of this host's daemon and serves it as web pages. A program of
- * its own, so that nothing of HTTP is in the daemon: it needs no rights but to read the status.
- */
+/* --- the program */
 
-/* A daemon that is replaced is back sooner. */
+/* A daemon that is being replaced returns sooner than this. */
 enum { RETURN_MS = WATCHERS_REPEAT_MS };
 
 struct web {
 	struct server *server;
 	struct site *site;
 	struct instant heard;
-	bool is_lost; /* and the log says so */
+	bool is_lost; /* and that was logged */
 };
 
 static bool take_status(void *context, cJSON *status)

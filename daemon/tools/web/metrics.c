@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One table: for each metric which objects of the document have it, and in which member. What the
- * document does not know (null) has no sample.
+ * A table maps each metric to the objects of the status document that have it, and to their field.
+ * A null value has no sample.
  */
 #include "daemon/tools/web/metrics.h"
 
@@ -13,7 +13,7 @@
 
 #include "daemon/cli/base/document.h"
 
-/* What the document counts in, and what that is in the base units of Prometheus. */
+/* The document's units, and their factors to the base units of Prometheus. */
 enum unit { ONE, MS, US, PERCENT };
 static const double scales[] = {[ONE] = 1, [MS] = 1e-3, [US] = 1e-6, [PERCENT] = 1e-2};
 
@@ -61,8 +61,8 @@ struct metric {
 	enum scope scope;
 	const char *name;
 	const char *help;
-	/* Member of the object: a number, a truth value, a list that is counted, or a text that is
-	 * `word` or not. With a point: of an inner object. NULL: `value` tells. */
+	/* The field: a number, a boolean, a list that is counted, or a text that is compared with
+	 * `word`. A dot selects an inner object. NULL: `value` computes it. */
 	const char *member;
 	enum unit unit;
 	const char *word;
@@ -231,7 +231,7 @@ static const struct metric metrics[] = {
      "Restarts in place since the role came up here.", .member = "restarts"},
 };
 
-/* Label values: the format knows three escapes, and names may contain none of them. */
+/* Label values need no escapes: names cannot contain those characters. */
 static void add_label(struct buffer *buffer, const char *name, const char *value)
 {
 	buffer_add(buffer, "%s=\"", name);
@@ -256,7 +256,7 @@ static const cJSON *find_member(const cJSON *object, const char *path)
 	return find_member(json_get(object, outer), point + 1);
 }
 
-/* False: the document does not know. */
+/* Returns false if the value is unknown. */
 static bool find_value(const struct metric *metric, const struct sample *sample, double *value)
 {
 	const cJSON *item =
@@ -364,7 +364,8 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 		add_object(buffer, metric, status);
 	cJSON_ArrayForEach(object, objects)
 	{
-		/* A role that only others have is called by a number here, and soon forgotten. */
+		/* A role that only other members have is named by a number here, and soon
+		 * disappears. */
 		if (!cJSON_IsFalse(json_get(object, "configured")))
 			add_object(buffer, metric, object);
 	}
@@ -419,10 +420,8 @@ void metrics_write(struct buffer *buffer, const cJSON *status)
 	add_renewals(buffer, find_member(status, "timing.renewals"));
 }
 
-/*
- * Samples are the same in both formats. OpenMetrics describes a counter by its name without
- * "_total", and marks the end of the text.
- */
+/* --- OpenMetrics: the same samples, but a counter is described without "_total", and the text has
+ * an end marker */
 
 static const char *skip_blanks(const char *text)
 {
@@ -438,7 +437,7 @@ static const char *behind(const char *text, const char *word)
 	return skip_blanks(text);
 }
 
-/* Of the first entry in `list`, as RFC 9110, 12.5.1 has it; 0: it is for another type. */
+/* The quality of the first entry in `list` (RFC 9110, 12.5.1); 0 if it is for another type. */
 static double weight_of_entry(const char *list, const char *type)
 {
 	const char *at = behind(list, type);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The text format of OpenMetrics 1.0, for scrapers that ask for it. Knows no metric.
+ * The status document as metrics, in the text formats of Prometheus
+ * (https://prometheus.io/docs/instrumenting/exposition_formats/) and OpenMetrics 1.0.
+ * failoverd-web(8) lists them. Labels change only with the configuration.
  */
 #pragma once
 
@@ -9,16 +11,11 @@
 
 #include "daemon/base/buffer.h"
 
-/* --- metrics:
- * The status document as metrics, in the text format of Prometheus
- * (https://prometheus.io/docs/instrumenting/exposition_formats/). failoverd-web(8) lists them.
- * Every series keeps its labels while the configuration stays the same: what changes are values.
- */
-
-/* `status` NULL: the daemon does not answer, and nothing but that is known. */
+/* `status` is NULL if the daemon does not answer; only that is then reported. */
 void metrics_write(struct buffer *buffer, const cJSON *status);
 
-/* Whether the header Accept names it, and ranks plain text no higher. NULL: there is no header. */
+/* Whether the Accept header, which may be NULL, names OpenMetrics and ranks plain text no
+ * higher. */
 bool openmetrics_is_preferred(const char *accept);
-/* The same series as in `text`, which is of metrics_write. */
+/* Converts the output of metrics_write to OpenMetrics. */
 void openmetrics_write(struct buffer *buffer, const char *text);

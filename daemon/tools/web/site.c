@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Long pages are written once for each document, short answers for each request.
+ * The pages of failoverd-web. Long ones are rendered once for each status document, short ones for
+ * each request.
  */
 #include "daemon/tools/web/site.h"
 
@@ -17,23 +18,24 @@
 #include "daemon/platform/platform.h"
 #include "daemon/tools/web/metrics.h"
 
-/*
- * A stream that has told everything is suspended until there are news. The lock is held when a
- * stream is suspended or resumed, so that none sleeps through them.
- */
+/* Server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). A slow
+ * browser skips to the latest event, and holds one text in memory. An idle stream is suspended;
+ * suspending and resuming happen under the lock, so no wake-up is lost. */
+
+enum { EVENTS_STREAMS_MAX = 32 };
 
 enum { BLOCK_BYTES = 16 * 1024 };
 
 /* One event as it is sent. */
 struct news {
-	unsigned users; /* under the lock of events; the last one frees it */
+	unsigned users; /* under the lock; the last user frees it */
 	size_t length;
 	char text[];
 };
 
 struct stream {
 	struct events *events;             /* borrowed, as is the next */
-	struct MHD_Connection *connection; /* NULL: this place is free */
+	struct MHD_Connection *connection; /* NULL: the slot is free */
 	struct news *sending;              /* NULL: everything until `told` is sent */
 	size_t sent;
 	uint64_t told;
@@ -53,7 +55,8 @@ static void let_go(struct news *news)
 		free(news);
 }
 
-struct events *events_open(void)
+/* NULL without memory. It lives as long as the process. */
+static struct events *events_open(void)
 {
 	struct events *events = calloc(1, sizeof *events);
 
@@ -63,8 +66,8 @@ struct events *events_open(void)
 	return NULL;
 }
 
-/* Everybody gets `text`, which has no line ends, now or when the one before is read. From any
- * thread. */
+/* Sends `text`, which has no line ends, to every stream, now or once it has read the previous one.
+ * Thread-safe. */
 static void events_publish(struct events *events, const char *text, size_t length)
 {
 	static const char before[] = "data: ", behind[] = "\n\n";
@@ -134,7 +137,7 @@ static void end_stream(void *context)
 	uv_mutex_unlock(&events->lock);
 }
 
-/* The endless answer for a connection; NULL: there are too many. */
+/* Opens a stream for a connection; NULL if there are too many. */
 static struct MHD_Response *events_stream(struct events *events, struct MHD_Connection *connection)
 {
 	struct MHD_Response *response = NULL;
@@ -157,10 +160,8 @@ static struct MHD_Response *events_stream(struct events *events, struct MHD_Conn
 	return response;
 }
 
-/*
- * A lease that the document tells of counts until it expires, whatever became of the daemon since:
- * so an owner that is lost says no before another node says yes.
- */
+/* Health checks. A lease in the document counts until it expires, whatever has become of the
+ * daemon, so a lost owner says no before another node says yes. */
 
 enum { OK = 200, NOT_FOUND = 404, UNAVAILABLE = 503 };
 
@@ -314,7 +315,7 @@ static struct MHD_Response *make_dashboard(void)
 	return response;
 }
 
-/* --- what the daemon says */
+/* --- status documents */
 
 enum code site_open(struct site **site, struct error *error)
 {
@@ -384,7 +385,7 @@ void site_lose(struct site *site, const char *why)
 
 /* --- requests */
 
-/* Sends it, and lets go of it. */
+/* Sends and releases it. */
 static enum MHD_Result send_response(struct MHD_Connection *connection, unsigned status,
                                      struct MHD_Response *response)
 {
@@ -417,7 +418,7 @@ static enum MHD_Result answer_events(struct site *site, struct MHD_Connection *c
 	return send_response(connection, MHD_HTTP_OK, response);
 }
 
-/* What depends on the document, under the lock. False: there is no such page. */
+/* Renders a page from the document, under the lock. Returns false for an unknown path. */
 static bool answer_status(struct site *site, struct MHD_Connection *connection, const char *path,
                           enum MHD_Result *result)
 {

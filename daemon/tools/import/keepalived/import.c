@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * From sources to hosts and their instances; the order of the file, and what is said at its start.
+ * Imports keepalived: finds the hosts and their VRRP instances, writes the sections of the cluster,
+ * and remarks on keywords that have no equivalent.
  */
 #include "daemon/tools/import/keepalived/import.h"
 
@@ -13,10 +14,7 @@
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/parser.h"
 
-/*
- * The keywords of keepalived.conf(5) 2.2: which are translated by the other files here, which need
- * no equivalent, and what to do about the rest.
- */
+/* --- the keywords of keepalived.conf(5) 2.2: translated, needless, or with advice */
 
 enum { LIST_BYTES = 1500, UNKNOWN_MAX = 32 };
 
@@ -44,7 +42,7 @@ static const char LISTS[] = "not read: write its lines out, and import the file 
 static const char STATIC[] = "not part of a role: add it to the network configuration of each host";
 
 static const struct known table[] = {
-    /* Blocks, and what names them. */
+    /* Blocks and their names. */
     {"global_defs", ""},
     {"vrrp_instance", ""},
     {"vrrp_sync_group", ""},
@@ -152,7 +150,7 @@ static const struct known table[] = {
 };
 enum { ROWS = sizeof table / sizeof *table };
 
-/* A '*' at either end stands for any text. */
+/* A '*' at either end matches any text. */
 static bool fits(const char *pattern, const char *keyword)
 {
 	const bool is_open = *pattern == '*';
@@ -186,7 +184,7 @@ static void remark_unknown(struct walk *walk, const char *keyword, const char *o
 	             *of != '\0' ? " in " : "", of);
 }
 
-/* Each keyword once, whatever the number of hosts and instances that have it. */
+/* Reports each keyword once, however many hosts and instances have it. */
 static void walk_line(struct walk *walk, const struct block *line, const char *of)
 {
 	size_t row = 0;
@@ -208,7 +206,7 @@ static bool is_open(const struct block *block)
 	return false;
 }
 
-/* All that have the same advice as the first one, in one remark. */
+/* Joins all keywords with the same advice as the first into one remark. */
 static void remark_from(struct walk *walk, size_t first)
 {
 	char list[LIST_BYTES] = "";
@@ -243,16 +241,13 @@ static void keepalived_known(struct keepalived *import)
 			remark_from(&walk, row);
 }
 
-/*
- * The sections of the cluster, its nodes and the witness. Addresses are known where keepalived
- * talks to single hosts: unicast_src_ip and unicast_peer.
- */
+/* --- cluster, nodes and witness; only unicast_src_ip and unicast_peer reveal addresses */
 
 enum { ADVERTS_MISSED = 3 /* before others take over: RFC 5798 */ };
 
 /* --- addresses */
 
-/* As value_address reads it. Some files have the length of a prefix behind it. */
+/* Accepts what value_address does, with an optional prefix length. */
 static bool read_address(const char *word, char out[ADDRESS_TEXT_BYTES])
 {
 	char text[ADDRESS_TEXT_BYTES];
@@ -299,8 +294,8 @@ static bool sends_to(const struct keepalived *import, unsigned host, const char 
 	return false;
 }
 
-/* Finds the host that has the address to which others send: it names no address of its own and does
- * not send there. NULL: the file of that host is missing. */
+/* Finds the owner of a peer address: the host that has no address yet and does not send to this
+ * one. NULL: that host's file is missing. */
 static struct keepalived_host *host_of(struct keepalived *import, const char *address)
 {
 	for (unsigned i = 0; i < import->host_count; i++)
@@ -394,8 +389,7 @@ static void write_member(struct sheet *sheet, const char *kind, const char *name
 	sheet_key(sheet, "key", "<what `failoverd keygen` prints on %s>", name);
 }
 
-/* Its parts: sections for the cluster and its members; for each role and its resources; and remarks
- * on the lines that neither of them reads. */
+/* Writes the sections of the cluster and its members. */
 static void keepalived_members(struct keepalived *import)
 {
 	struct sheet *sheet = &import->sheet;
@@ -427,10 +421,10 @@ static void keepalived_members(struct keepalived *import)
 
 /* --- hosts */
 
-/* keepalived's own example, which many files have kept on every host. */
+/* The name from keepalived's sample, which many files keep on every host. */
 static const char SAMPLE_ROUTER_ID[] = "LVS_DEVEL";
 
-/* What the host calls itself; "": nothing, or the same as another one. */
+/* The host's own name; "" if it has none, or shares it with another host. */
 static const char *router_id(const struct keepalived *import, const struct tree *tree)
 {
 	const struct block *global = block_find(tree->first, "global_defs");
@@ -487,8 +481,8 @@ static enum code add_reader(struct keepalived *import, struct expansion *expansi
 	return code == CODE_OK ? add_host(import, expansion, error) : code;
 }
 
-/* A file with lines for single hosts is read as each of them. If it names only one, there is
- * another that has no such lines. */
+/* A file with @host lines is read once for each such host. If it names only one, a second host
+ * without such lines is assumed. */
 static enum code add_source(struct keepalived *import, struct expansion *expansion,
                             const char *text, struct error *error)
 {
@@ -559,7 +553,7 @@ static void add_instances(struct keepalived *import, unsigned host)
 	}
 }
 
-/* --- all together */
+/* --- the import */
 
 static void write_head(struct keepalived *import, const struct keepalived_source *sources,
                        unsigned count)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A configuration for failoverd that does what keepalived did on some hosts: a comment for each
- * decision, "<...>" for what the source cannot tell, and a remark for everything that has no
- * equivalent. Knows no files.
+ * Translates the configurations of keepalived on some hosts into one for failoverd, with a comment
+ * for each decision, "<...>" for what the source does not say, and a remark for everything that has
+ * no equivalent. Does no I/O.
  */
 #pragma once
 
@@ -18,13 +18,13 @@ enum { INSTANCES_MAX = 128 };
 struct keepalived_source {
 	const char *path;     /* for people */
 	const char *included; /* files whose lines are in the text, with commas; "": none */
-	const char *text;     /* ends with a zero; what it includes stands in it */
+	const char *text;     /* NUL-terminated, with its includes expanded */
 };
 
 struct keepalived_host {
 	const char *name;                 /* in the configuration */
 	char address[ADDRESS_TEXT_BYTES]; /* "": not known */
-	struct tree tree;                 /* owned; empty: there is no file of it */
+	struct tree tree;                 /* owned; empty if the host's file is missing */
 };
 
 /* A virtual router: what the vrrp_instance of each host describes. */
@@ -42,11 +42,11 @@ struct keepalived {
 	struct names members, role_names, resources;
 	unsigned address_count;
 	struct address addresses[CONFIG_RESOURCES_MAX]; /* of all roles */
-	unsigned local_count, probe_count; /* of which a configuration has a limited number */
+	unsigned local_count, probe_count;              /* both are limited in a configuration */
 };
 
-/* Fills *import, which has to be all zero. CODE_INVALID: a source cannot be read, and the text says
- * why. CODE_TOO_LARGE: it would be larger than a configuration may be. */
+/* Fills *import, which must be zeroed. CODE_INVALID: a source cannot be parsed. CODE_TOO_LARGE: the
+ * result exceeds the size of a configuration. */
 enum code keepalived_import(struct keepalived *import, const struct keepalived_source *sources,
                             unsigned count, struct error *error);
 void keepalived_free(struct keepalived *import);
@@ -68,7 +68,7 @@ static inline const struct block *keepalived_first(const struct keepalived_insta
 	return instance->on[host]->inner;
 }
 
-/* The word as a number; `otherwise` if it is none, or out of the limits. */
+/* Parses a number; returns `otherwise` if it is invalid or out of range. */
 static inline double keepalived_number(const char *word, double low, double high, double otherwise)
 {
 	char *end;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A line whose parameters were replaced is read again, as their values can be conditions,
- * definitions, and several lines. How deep that goes and how much comes of it is limited, so that
- * parameters which contain each other end.
+ * Parses keepalived.conf(5) in two passes. The first expands conditions and parameters. An expanded
+ * line is read again, since a value can hold conditions, definitions and several lines; depth and
+ * work are limited, so recursive parameters end. The second builds a tree.
  */
 #include "daemon/tools/import/keepalived/parser.h"
 
@@ -42,7 +42,7 @@ static bool add(struct expansion *to, const char *text, size_t length)
 	return true;
 }
 
-/* --- what a line is for */
+/* --- conditions */
 
 static void note_id(struct expansion *to, const char *id, size_t length)
 {
@@ -87,7 +87,7 @@ static struct parameter *find(struct expansion *to, const char *name, size_t len
 	return NULL;
 }
 
-/* Where the value begins in "$NAME=value"; NULL: it is no definition. */
+/* Returns the value of "$NAME=value", or NULL if the line is not a definition. */
 static const char *value_in(const char *line)
 {
 	const size_t length = *line == '$' ? strspn(line + 1, LETTERS) : 0;
@@ -137,11 +137,11 @@ static bool has_parameter(struct expansion *to, const char *line)
 	return false;
 }
 
-/* --- all together */
+/* --- expansion */
 
 static bool expand_text(struct expansion *to, const char *text, unsigned depth);
 
-/* The line with the values in their places; `out` is NULL to learn how long that is. */
+/* Substitutes the parameters of a line. With `out` NULL, only measures the result. */
 static size_t put_values(struct expansion *to, const char *line, char *out)
 {
 	size_t used = 0, length;
@@ -157,7 +157,7 @@ static size_t put_values(struct expansion *to, const char *line, char *out)
 	return used;
 }
 
-/* What comes of it is read again. */
+/* The result is read again. */
 static bool replace(struct expansion *to, const char *line, unsigned depth)
 {
 	const size_t length = put_values(to, line, NULL);
@@ -171,7 +171,7 @@ static bool replace(struct expansion *to, const char *line, unsigned depth)
 	return fits;
 }
 
-/* One line; it is several where a backslash stood before their ends. */
+/* Reads one line, joining those that end in a backslash. */
 static bool expand_line(struct expansion *to, char *line, unsigned depth)
 {
 	const char *at = line + strspn(line, BLANKS);
@@ -218,10 +218,8 @@ bool expand(struct expansion *expansion, const char *text)
 	return expand_text(expansion, text, 0);
 }
 
-/*
- * Words end at blanks and braces outside of quotes. A brace may open on the line after its keyword,
- * and several lines may stand in one: keepalived reads both.
- */
+/* --- the tree: as in keepalived, a brace may open on the next line, and a line may hold several
+ * statements */
 
 /* Far more than files have, and few enough to compare each line with each other. */
 enum { DEPTH_MAX = 16, LINES_MAX = 16 * 1024, WORDS_MAX = 64 };
@@ -237,7 +235,7 @@ struct reader {
 	struct block *last; /* to which a brace belongs */
 };
 
-/* Letters and digits behind a backslash stay as they are: in scripts they mean something. */
+/* A backslash before a letter or digit is kept: it has a meaning in scripts. */
 static const char *read_word(struct reader *reader, const char *at)
 {
 	char quote = '\0';

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The lines of keepalived.conf(5) as a tree: words, and the lines in the braces behind them. Knows
- * no keywords.
+ * The parser of keepalived.conf(5). It handles the syntax only, and interprets no keywords.
  */
 #pragma once
 
@@ -11,10 +10,8 @@
 #include "config/config.h"
 #include "proto/base/error.h"
 
-/* --- expand:
- * The text of keepalived.conf(5) as one host reads it: without comments and without the lines for
- * other hosts, with the values of its parameters. Knows no keywords.
- */
+/* --- the text as one host reads it: without comments and other hosts' lines, with parameters
+ * expanded */
 
 enum {
 	KEEPALIVED_BYTES = CONFIG_FILE_BYTES, /* of the text, before and after */
@@ -29,26 +26,23 @@ struct parameter {
 struct expansion {
 	char id[NAME_BYTES]; /* as after `keepalived -i` */
 	unsigned id_count;
-	char ids[MEMBERS_MAX]
-		[NAME_BYTES]; /* the hosts that have lines of their own, as they come */
+	char ids[MEMBERS_MAX][NAME_BYTES]; /* the hosts named by @host, in order */
 	unsigned parameter_count;
 	struct parameter parameters[PARAMETERS_MAX];
 	size_t used;
 	char memory[PARAMETER_BYTES];
-	size_t work; /* about how many bytes were looked at */
+	size_t work; /* roughly the bytes processed */
 	size_t length;
 	char text[KEEPALIVED_BYTES]; /* with the zero */
 };
 
-/*
- * Fills *expansion, which is all zero but for its id. `text` ends with a zero. Sequences (~SEQ) are
- * left as they stand. False: the result is too large.
- */
+/* Fills *expansion, which must be zeroed except for its id. Sequences (~SEQ) are not expanded.
+ * Returns false if the result is too large. */
 bool expand(struct expansion *expansion, const char *text);
 
 struct block {
 	unsigned word_count; /* at least 1 */
-	const char *words;   /* one behind the other, each with its zero */
+	const char *words;   /* consecutive, each NUL-terminated */
 	struct block *inner, *next;
 };
 
@@ -58,20 +52,19 @@ struct tree {
 	struct block *blocks;
 };
 
-/* `text` is that of an expansion. The text of an error says which block is not closed, or where a
- * brace is too many. After an error, too, *tree has to be freed. */
+/* Parses expanded text. An error names the unbalanced brace. Free *tree even after an error. */
 enum code tree_read(const char *text, struct tree *tree, struct error *error);
 void tree_free(struct tree *tree);
 
 /* The word of this index, the keyword being 0; "" if there are fewer. */
 const char *block_word(const struct block *block, unsigned index);
-/* The first of a list that has this keyword; NULL: none. So is it for an empty list. */
+/* The first line of a list (which may be NULL) with this keyword, or NULL. */
 const struct block *block_find(const struct block *list, const char *keyword);
 /* The next one after `block` that has the same keyword. */
 const struct block *block_again(const struct block *block);
-/* The first of a list with this keyword and this word behind it. */
+/* The first line of a list with this keyword and argument. */
 const struct block *block_named(const struct block *list, const char *keyword, const char *name);
 /* Whether two lines have the same words, whatever is in their braces. */
 bool block_is_same(const struct block *one, const struct block *other);
-/* The word behind a keyword in a list; "" if there is none. */
+/* The argument of a keyword in a list, or "". */
 const char *block_value(const struct block *list, const char *keyword);

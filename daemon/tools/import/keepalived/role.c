@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles from keepalived instances and groups: their nodes, the order of those, and failback.
+ * Translates a vrrp_sync_group or a lone instance into a role: its nodes, failback, addresses and
+ * routes. The addresses of one interface become one resource.
  */
 #include "daemon/tools/import/keepalived/role.h"
 
@@ -14,7 +15,7 @@ enum { PRIORITY_DEFAULT = 100, PRIORITY_MAX = 255, DELAY_MAX_S = 1000 };
 
 /* --- nodes */
 
-/* How much a host is preferred. One whose file is missing is behind a master and before others. */
+/* A host's priority. One whose file is missing ranks below a master and above the others. */
 static double rank_of(const struct keepalived *import, const struct keepalived_role *role,
                       unsigned host)
 {
@@ -62,8 +63,8 @@ static void write_nodes(struct keepalived *import, const struct keepalived_role 
 	          is_known ? "by priority" : "best first: check the order, as a file is missing");
 }
 
-/* keepalived moves an address back to the host with the highest priority, unless that says
- * nopreempt; hosts of the same priority keep what they have. */
+/* keepalived moves an address back to the host with the highest priority, unless that has
+ * nopreempt; equal priorities do not preempt. */
 static void write_failback(struct keepalived *import, const struct keepalived_role *role)
 {
 	const struct block *best = keepalived_on(role->instances[0], role->nodes[0]);
@@ -165,7 +166,7 @@ static void add_member(struct keepalived *import, struct keepalived_role *role, 
 	role->instances[role->instance_count++] = instance;
 }
 
-/* `group` is the block of this host. Names stand on lines of their own, or beside each other. */
+/* `group` is the block of this host. Names may share a line. */
 static void write_group(struct keepalived *import, unsigned host, const struct block *group)
 {
 	struct keepalived_role role = {.source = block_word(group, 1), .group_keyword = "GROUP"};

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One role on its way into the configuration: a vrrp_sync_group, or an instance that is in none.
+ * A role under construction, from a vrrp_sync_group or an instance outside any group.
  */
 #pragma once
 
@@ -45,7 +45,7 @@ struct keepalived_role {
 void role_find_addresses(struct keepalived *import, struct keepalived_role *role);
 void role_find_routes(struct keepalived *import, struct keepalived_role *role);
 void role_find_scripts(struct keepalived *import, struct keepalived_role *role);
-/* A new part with room for one resource; NULL: there is none, and a remark says so. */
+/* Adds a part for one resource. Returns NULL, after a remark, if the role is full. */
 struct part *role_add(struct keepalived *import, struct keepalived_role *role, const char *source,
                       const char *ending, const char *what);
 
@@ -61,6 +61,6 @@ void script_write(struct keepalived *import, const struct keepalived_role *role,
 /* What the role tracks (track_script, track_interface, track_process), as probes. */
 void track_write(struct keepalived *import, const struct keepalived_role *role);
 
-/* A script of keepalived as a command of failoverd.ini(5): with a shell where it needs one. False:
- * it cannot be written in one line. */
+/* Converts a script of keepalived into a command, with a shell if it needs one. Returns false if it
+ * does not fit into one line. */
 bool script_command(const char *script, char out[CONFIG_LINE_BYTES]);

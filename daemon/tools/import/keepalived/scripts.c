@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an instance tracks becomes probes of its address that run on every node. A node where one
- * fails cannot have the address.
+ * Translates the scripts of keepalived. The notify scripts become a resource, which notify_master
+ * starts and notify_backup stops. Whatever an instance tracks becomes probes of its address that
+ * run on every node; a node where one fails cannot have the address.
  */
 #include <stdio.h>
 #include <string.h>
@@ -11,10 +12,7 @@
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"
 
-/*
- * Scripts of keepalived as commands, and those that it ran at each change of state as a resource:
- * notify_master starts it, notify_backup stops it.
- */
+/* --- notify scripts */
 
 static const char NOTHING[] = "/usr/bin/true";
 
@@ -116,7 +114,7 @@ void role_find_scripts(struct keepalived *import, struct keepalived_role *role)
 
 /* --- writing */
 
-/* `notify` gets what changed, its name, the new state and the priority as its last words. */
+/* `notify` receives the type, the name, the new state and the priority as its last arguments. */
 static void write_command(struct sheet *sheet, const char *key, const struct keepalived_role *role,
                           const struct part *part, const struct block *line, const char *state)
 {
@@ -154,7 +152,7 @@ static void write_commands(struct keepalived *import, const struct keepalived_ro
 	}
 }
 
-/* Without a user of its own a script ran as that of global_defs, as a rule root. */
+/* Without its own user, a script ran as that of global_defs, usually root. */
 static const char *user_of(const struct keepalived *import, const struct block *line, char out[])
 {
 	const char *user = block_word(line, 2);
@@ -186,9 +184,9 @@ struct tracked {
 	bool has_scripts, has_weights;
 };
 
-/* --- what to ask */
+/* --- probes */
 
-/* Only root may send signals to others, also signal 0: so look for the process. */
+/* Only root may signal other users' processes, even with signal 0, so look for the process. */
 static bool ask_for_process(const char *script, char out[CONFIG_LINE_BYTES])
 {
 	static const char *const asks[] = {"killall -0 ", "/usr/bin/killall -0 ",
@@ -271,7 +269,7 @@ static bool ask_track_process(const struct keepalived *import, struct tracked *t
 	return ask_for_process(script, out);
 }
 
-/* --- all that is tracked */
+/* --- tracking */
 
 static const struct {
 	const char *keyword;
@@ -324,8 +322,8 @@ static bool is_one_script(const struct keepalived *import, const char *name)
 	return true;
 }
 
-/* Whether every node tracks it. A probe runs on all nodes, and would keep failing on a node that
- * does not have what it asks for. */
+/* Whether every node tracks it. A probe runs on all nodes, and would always fail on one that lacks
+ * its target. */
 static bool is_everywhere(const struct keepalived *import, const struct keepalived_role *role,
                           unsigned turn, size_t kind, const char *name)
 {
@@ -349,7 +347,7 @@ static bool is_asked(const struct tracked *tracked, const char *command)
 	return false;
 }
 
-/* Reports only once what is left out. */
+/* Reports each omission once. */
 static bool was_seen(const struct keepalived_role *role, unsigned turn, unsigned host, size_t kind,
                      const char *name)
 {
@@ -404,8 +402,8 @@ static void track_lines(struct keepalived *import, const struct keepalived_role 
 	}
 }
 
-/* A resource has started when its probes have succeeded once, and a run may take an interval. More
- * successes (rise) would delay each start by an interval, so they are not asked for. */
+/* A resource has started once its probes succeed, and a run may take an interval. `rise` is
+ * dropped: each further success would delay a start by an interval. */
 static void write_limits(struct sheet *sheet, const struct tracked *tracked, enum part_kind kind)
 {
 	static const double start_timeout_s[] = {

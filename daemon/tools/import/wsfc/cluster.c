@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One value has many shapes in JSON:
+ * Parses the export of a Windows cluster. One value has many shapes in JSON:
  *
  *   a reference   {"Name": "SQL1", ...}, "SQL1", or "@{Name=SQL1; State=Up}" where -Depth ended
  *   a number      2, or with its name, {"value": 2, "Value": "Online"}, from another session
@@ -20,9 +20,7 @@
 
 #include "config/plain.h"
 
-/*
- * Look-ups. Names of Windows have no letter case.
- */
+/* --- look-ups; names in Windows ignore case */
 
 const char *wsfc_text(const struct wsfc_setting *settings, const char *name)
 {
@@ -66,9 +64,7 @@ bool wsfc_lists(const char *names, const char *name)
 	return false;
 }
 
-/*
- * UTF-16 as in RFC 2781, UTF-8 as in RFC 3629.
- */
+/* --- UTF-16 (RFC 2781) to UTF-8 (RFC 3629) */
 
 enum { UNIT_BYTES = 2, UTF8_BYTES_MAX = 3 /* for each unit */ };
 
@@ -129,7 +125,7 @@ enum {
 	/* The smallest object in JSON has 13 bytes and becomes 110. */
 	GROWTH = 9,
 	SPARE_BYTES = 4096,
-	SHAPES_MAX = 4, /* one in the other, as in {"value": [{"Name": ...}]} */
+	SHAPES_MAX = 4, /* nesting, as in {"value": [{"Name": ...}]} */
 	NUMBER_BYTES = 32,
 };
 
@@ -139,7 +135,7 @@ struct reader {
 	bool is_full;
 };
 
-/* Room for `size` bytes, all zero, or NULL. */
+/* Allocates `size` zeroed bytes, or returns NULL. */
 static void *take(struct reader *reader, size_t size)
 {
 	const size_t padding = (size_t)(-(uintptr_t)reader->at % sizeof(void *));
@@ -243,7 +239,7 @@ static const char *text_of(struct reader *reader, const cJSON *item)
 
 /* --- objects */
 
-/* Sections are lists, but one object stands alone, and some lists have a number beside them. */
+/* A section is a list, a single object, or a list with a count. */
 static const cJSON *first_of(const cJSON *section)
 {
 	const cJSON *list = cJSON_GetObjectItem(section, "value");
@@ -297,11 +293,11 @@ static struct wsfc_object *objects_of(struct reader *reader, const cJSON *sectio
 	return first;
 }
 
-/* --- what other cmdlets say of these objects */
+/* --- details from other cmdlets */
 
 typedef void tell_fact(struct reader *reader, struct wsfc_object *object, const cJSON *item);
 
-/* Each says of which object it speaks. Those of one object follow each other, so the last one is
+/* Each detail names its object. Those of one object are consecutive, so the previous object is
  * tried first. */
 static void tell_all(struct reader *reader, const cJSON *section, struct wsfc_object *objects,
                      tell_fact *tells)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections of the cluster, its nodes and its witness.
+ * Imports a Windows cluster: writes the sections of the cluster, its nodes and its witness, and a
+ * role for each group that has a service or a program. The other resources of a group join the
+ * role, or are listed in the remarks.
  */
 #include "daemon/tools/import/wsfc/import.h"
 
@@ -19,7 +21,7 @@ static const char *const network_roles[] = {"None", "Cluster", "Client", "Cluste
 
 /* --- networks */
 
-/* The address of a node in a network, as text; false: it has none that a member can have. */
+/* Formats the address of a node in a network. Returns false if it has no usable one. */
 static bool address_in(const struct import *import, const struct import_node *node,
                        const char *network, char text[ADDRESS_TEXT_BYTES])
 {
@@ -61,8 +63,8 @@ static void add_networks(const struct import *import, int role, struct networks 
 	}
 }
 
-/* Paths are made of the first addresses of all members, the second ones, and so on. So these are
- * the networks that all nodes have, those of clients first; without any, each has its own. */
+/* A path pairs the n-th addresses of all members. So this picks the networks that all nodes share,
+ * client networks first; if there are none, each node uses its own. */
 static void find_networks(const struct import *import, struct networks *networks)
 {
 	*networks = (struct networks){.is_one_subnet = true};
@@ -86,7 +88,7 @@ static double patience_s(const struct import *import, bool is_one_subnet)
 	return wsfc_number(of, delay, NULL, 0) * wsfc_number(of, threshold, NULL, 0) / 1000;
 }
 
-/* The most that any version has as its default. */
+/* The largest default of any version. */
 static const double PATIENCE_DEFAULT_S = 20;
 
 static void write_cluster(struct import *import, const struct networks *networks)
@@ -175,7 +177,7 @@ static unsigned count_votes(const struct import *import)
 	return count;
 }
 
-/* One more than an odd number of voters is one more that can fail, and no more safety. */
+/* Adding a voter to an odd number only adds something that can fail. */
 static void write_witness(struct import *import)
 {
 	struct sheet *sheet = &import->sheet;
@@ -216,7 +218,7 @@ static void write_witness(struct import *import)
 	write_key(sheet, made);
 }
 
-/* Its parts: sections for the cluster and its members, and for one group and its resources. */
+/* Writes the sections of the cluster and its members. */
 static void import_members(struct import *import)
 {
 	struct networks networks;
@@ -237,9 +239,7 @@ static void import_members(struct import *import)
 	write_witness(import);
 }
 
-/*
- * The order of the file, and what is said at its start and end.
- */
+/* --- the import */
 
 static void write_head(struct import *import)
 {
@@ -283,20 +283,15 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 	return CODE_OK;
 }
 
-/*
- * A group becomes a role if it has a service or a program. Its other resources become part of the
- * role, or are listed in the remarks.
- */
+/* --- groups */
 
-/*
- * A group depends on nothing outside: Windows does not allow it. So each is put in order alone.
- */
+/* --- the start order; Windows allows no dependencies between groups */
 
 /* --- resources */
 
 static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part);
 
-/* Those in brackets, such as "([IP Address]) and ([Cluster Disk 1])". */
+/* The names in brackets: "([IP Address]) and ([Cluster Disk 1])". */
 static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, const char *needs)
 {
 	size_t length;
@@ -309,7 +304,7 @@ static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, 
 	}
 }
 
-/* Marked before what it needs is looked at, so that a circle ends. */
+/* Marked before its dependencies are visited, so that a cycle ends. */
 static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part)
 {
 	if (part->is_seen)
@@ -320,7 +315,7 @@ static void add_part(struct wsfc_role *role, struct part *all, unsigned count, s
 	role->parts[role->part_count++] = *part;
 }
 
-/* The resources of a group, those first that others need. */
+/* Collects the resources of a group, dependencies first. */
 static void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group,
                          struct wsfc_role *role)
 {
@@ -376,7 +371,7 @@ static void add_preferred(const struct import *import, struct wsfc_role *role, c
 	}
 }
 
-/* Preferred owners first, without those that are no possible owners of a resource. */
+/* Preferred owners come first; a node that cannot own one of the resources is dropped. */
 static void role_find_nodes(const struct import *import, struct wsfc_role *role)
 {
 	bool is_left[MEMBERS_MAX];
@@ -448,7 +443,7 @@ static const struct part *find_address(const struct import *import, const struct
 	return NULL;
 }
 
-/* Without an address that can follow the role, its name leads to the owner. */
+/* Without an address that can move, the role's DNS name points to the owner. */
 static bool is_resource(const struct import *import, const struct wsfc_role *role,
                         const struct part *part, const struct part *address)
 {
@@ -468,7 +463,7 @@ static bool has_name(const struct wsfc_role *role, const char *name)
 	return false;
 }
 
-/* Names those that come into the configuration, as many as a role may have. */
+/* Names the resources that are imported, up to the limit of a role. */
 static void name_parts(struct import *import, struct wsfc_role *role)
 {
 	const struct part *address = find_address(import, role);
@@ -652,7 +647,7 @@ static void write_follow(struct import *import, const struct wsfc_role *role)
 	sheet_key(sheet, "command", "<program that exits with 0 where SQL Server runs>");
 }
 
-/* The sections of its resources. What another role has written already has only its settings. */
+/* Writes the sections of its resources. One that another role has written is not repeated. */
 static void write_parts(struct import *import, const struct wsfc_role *role)
 {
 	if (role->follow != NULL)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A configuration for failoverd that does what a Windows cluster did: a comment for each decision,
- * "<...>" for what the source cannot tell, and a remark for everything that has no equivalent.
- * Knows neither files nor JSON.
+ * Translates a Windows cluster into a configuration for failoverd, with a comment for each
+ * decision, "<...>" for what the source does not say, and a remark for everything that has no
+ * equivalent. Does no I/O.
  */
 #pragma once
 
@@ -40,8 +40,8 @@ struct import {
 	struct names members, role_names, resources;
 };
 
-/* Fills *import, which has to be all zero. CODE_TOO_LARGE: it would be larger than a configuration
- * may be. */
+/* Fills *import, which must be zeroed. CODE_TOO_LARGE: the result exceeds the size of a
+ * configuration. */
 enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error);
 
 void import_group(struct import *import, const struct wsfc_object *group);
@@ -49,13 +49,11 @@ void import_group(struct import *import, const struct wsfc_object *group);
 /* The interface of a node in a network, or NULL. */
 const struct wsfc_object *import_interface(const struct import *import,
                                            const struct import_node *node, const char *network);
-/* Whether a node has an interface in a network; true if the source does not tell. */
+/* Whether a node has an interface in a network; true if that is unknown. */
 bool import_reaches(const struct import *import, const struct import_node *node,
                     const char *network);
 
-/* --- resource:
- * What becomes of each type of resource.
- */
+/* --- types of resources */
 
 enum fate {
 	FATE_ADDRESS, /* becomes type vip */
@@ -73,20 +71,14 @@ struct kind {
 	const char *instead; /* what to do */
 };
 
-/* Never NULL: a type that is not known is of other vendors. */
+/* Never NULL: an unknown type is taken for a third party's. */
 const struct kind *kind_of(const struct wsfc_object *resource);
 
-/* --- command_line:
- * The command lines of Windows, which are one text, as words.
- */
-
-/* Splits as the C runtime of Windows does for a program. False: it is empty or too long. */
+/* Splits a command line as the C runtime of Windows does. Returns false if it is empty or too
+ * long. */
 bool command_line_read(const char *text, struct command *command);
 
-/* --- group:
- * One group on its way to a role: its resources in the order in which they start, each with its
- * name in the configuration.
- */
+/* --- a role under construction: the resources of a group, in start order */
 
 enum { ROLE_PARTS_MAX = 64 /* of a group; a role has fewer */ };
 
@@ -102,7 +94,7 @@ struct wsfc_role {
 	const struct wsfc_object *group;
 	const char *name;
 	bool is_beside;     /* a part of it stays in the Windows cluster, and the role follows it */
-	const char *follow; /* the resource by which it does, where no address tells */
+	const char *follow; /* the resource that follows it, if no address does */
 	unsigned node_count;
 	const struct import_node *nodes[MEMBERS_MAX]; /* best first */
 	unsigned part_count, left_out;

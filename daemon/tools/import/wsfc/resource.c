@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One resource: its section, or what to do instead.
+ * Translates one resource of a Windows cluster into a section, or into a remark on what to do
+ * instead.
  */
 #include "daemon/tools/import/wsfc/import.h"
 
@@ -15,9 +16,7 @@
 #include "config/value.h"
 #include "daemon/tools/import/wsfc/settings.h"
 
-/*
- * The types of Get-ClusterResourceType in Windows Server 2012 to 2025, and those of SQL Server.
- */
+/* --- the resource types of Windows Server 2012 to 2025, and of SQL Server */
 
 static const char STAYS[] = "it runs only in the Windows cluster and stays there";
 static const char SHARE[] =
@@ -80,11 +79,9 @@ const struct kind *kind_of(const struct wsfc_object *resource)
 	return &unknown;
 }
 
-/*
- * Blanks part words but in quotation marks. 2n backslashes before such a mark are n, and one more
- * makes the mark literal; all others are literal. See
- * https://learn.microsoft.com/cpp/c-language/parsing-c-command-line-arguments
- */
+/* Blanks separate words, except within quotation marks. 2n backslashes before such a mark become n,
+ * and one more makes the mark literal; all others are literal. See
+ * https://learn.microsoft.com/cpp/c-language/parsing-c-command-line-arguments */
 
 static bool add(struct command *command, char c)
 {
@@ -94,7 +91,7 @@ static bool add(struct command *command, char c)
 	return true;
 }
 
-/* One word; *at moves behind it. */
+/* Reads one word, and advances *at. */
 static bool read_word(const char **at, struct command *command)
 {
 	bool is_quoted = false, fits = true;
@@ -146,7 +143,7 @@ static void name_subject(const struct wsfc_role *role, const struct part *part,
 
 /* --- addresses */
 
-/* The length of a prefix as a mask such as 255.255.255.0 has it; 0: it is none. */
+/* The prefix length of a mask such as 255.255.255.0; 0 if it is invalid. */
 static unsigned bits_of(const char *mask)
 {
 	struct address address;
@@ -178,7 +175,7 @@ static void format_network(struct address address, unsigned bits, char out[NETWO
 	(void)snprintf(out + strlen(out), 4, "/%u", bits % 100);
 }
 
-/* An interface may be called by an IPv4 network in which it has an address. */
+/* An interface can be named by an IPv4 network in which it has an address. */
 static void write_address(struct import *import, const struct wsfc_role *role,
                           const struct part *part)
 {
@@ -284,7 +281,7 @@ static void write_process(struct import *import, const struct part *part)
 		sheet_key(sheet, "directory", "<absolute path of the directory it runs in>");
 }
 
-/* --- what all have in common */
+/* --- common keys */
 
 static void write_timeouts(struct sheet *sheet, const struct wsfc_setting *settings)
 {
@@ -361,7 +358,7 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 	remark_checkpoints(import, subject, source->checkpoints);
 }
 
-/* --- what has no section */
+/* --- remarks */
 
 const struct wsfc_object *import_interface(const struct import *import,
                                            const struct import_node *node, const char *network)

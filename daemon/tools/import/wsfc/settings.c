@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Names and defaults are those of the cmdlets in Windows Server 2012 to 2025; what they mean stands
- * in https://learn.microsoft.com/previous-versions/windows/desktop/mscs/failover-cluster-properties
+ * The settings of Windows Server 2012 to 2025, with their defaults and advice. See
+ * https://learn.microsoft.com/previous-versions/windows/desktop/mscs/failover-cluster-properties
  */
 #include "daemon/tools/import/wsfc/settings.h"
 
@@ -17,8 +17,8 @@ static const char EVERY[] = "*";
 struct known {
 	const char *of;      /* NULL: of anything */
 	const char *name;    /* may end in '*' */
-	const char *values;  /* that need nothing, with '|' between them */
-	const char *instead; /* for others; NULL: failoverd has nothing that this is for */
+	const char *values;  /* that need no remark, separated by '|' */
+	const char *instead; /* for other values; NULL: failoverd has no such feature */
 };
 
 static const struct known table[] = {
@@ -91,7 +91,7 @@ static const struct known table[] = {
     {"cluster", "WitnessDynamicWeight", EVERY, NULL},
     {"cluster", "WitnessRestartInterval", "15", NULL},
 
-    /* What a session on another host adds to each object. */
+    /* Properties that a remote session adds to each object. */
     {NULL, "PSComputerName", EVERY, NULL},
     {NULL, "PSShowComputerName", EVERY, NULL},
     {NULL, "RunspaceId", EVERY, NULL},
@@ -211,7 +211,7 @@ static const struct known table[] = {
     {"Physical Disk", "DiskPnpUpdate", EVERY, NULL},
 };
 
-/* One '*' stands for any text. */
+/* One '*' matches any text. */
 static bool fits(const char *pattern, const char *name)
 {
 	const char *star = strchr(pattern, '*');
@@ -248,7 +248,7 @@ static bool needs_nothing(const struct known *known, const char *text)
 	}
 }
 
-/* Some parameters are keys to other systems. */
+/* Some parameters are credentials. */
 static const char *shown(const struct wsfc_setting *setting)
 {
 	return secret_is_meant(setting->name) ? "(not shown)" : setting->text;
