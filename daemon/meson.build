@@ -178,8 +178,8 @@ command_sources = files(
   'cli/status.c',
   'cli/status_screen.c',
   'cli/status_view.c',
+  'cli/tools.c',
   'cli/voters.c',
-  'cli/web.c',
   'cli/why.c',
   'join/guest.c',
   'join/inviter.c',
@@ -188,32 +188,32 @@ command_sources = files(
   'observe/journal/merge.c',
   'observe/journal/outage.c',
   'observe/journal/why.c',
-  'recorder/scenario.c',
-  'recorder/scenario_print.c',
-  'tools/bundle.c',
-  'tools/import.c',
-  'tools/replay.c',
-  'tools/replay/audit.c',
-  'tools/replay/merge.c',
-  'tools/replay/player.c',
-  'tools/tar.c',
   'witness/trial.c',
 )
 
 daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources,
   resource_program_sources, http_sources, optional_sources,
-  command_sources, import_sources,
+  command_sources,
   c_pch: platform_headers, override_options: small, c_args: smaller,
   include_directories: root, dependencies: [config, uv, sodium, cjson, curl_headers,
     platform_dependencies])
-daemon = declare_dependency(link_with: daemon_lib, include_directories: root,
-  dependencies: [config, uv, sodium, cjson, platform_dependencies])
+daemon_dependencies = [config, uv, sodium, cjson, platform_dependencies]
+tools_lib = static_library('tools', tools_sources, override_options: small, c_args: smaller,
+  include_directories: root, dependencies: daemon_dependencies)
+daemon = declare_dependency(link_with: [tools_lib, daemon_lib], include_directories: root,
+  dependencies: daemon_dependencies)
+
+# Beside failoverd, which executes it, in the build directory too.
+tools_exe = executable('failoverd-tools', 'tools/main.c', program_resources, dependencies: daemon,
+  link_args: meson.get_external_property('failoverd_link_args', []),
+  install: true, install_dir: get_option('sbindir'))
 
 # Whole, so that its parts keep their order: the kernel maps the neighbours of each page that is
 # run, and the daemon locks what is mapped.
 failoverd_exe = executable('failoverd', 'main.c', program_resources,
-  link_whole: [proto_lib, config_lib, daemon_lib], dependencies: daemon,
+  link_whole: [proto_lib, config_lib, daemon_lib], include_directories: root,
+  dependencies: daemon_dependencies, link_depends: tools_exe,
   link_args: meson.get_external_property('failoverd_link_args', []),
   install: true, install_dir: get_option('sbindir'))
 

@@ -96,7 +96,6 @@ static const struct subcommand *const table[] = {
     &config, &command_reload,
     &(const struct subcommand){.summary = "Repair"},
     &command_force_quorum, &voters, &command_cleanup, &command_bundle, &command_replay,
-    &command_audit,
     &(const struct subcommand){.summary = "Other"},
     &command_run, &command_web, &service, &version_command, &help_command, &internal, NULL};
 /* clang-format on */

@@ -22,7 +22,7 @@ extern const struct subcommand command_init, command_invite, command_join, comma
 extern const struct subcommand command_config_receive, command_config_switch,
     command_config_discard, command_config_send;
 extern const struct subcommand command_force_quorum, command_voters_set, command_cleanup,
-    command_bundle, command_replay, command_audit;
+    command_bundle, command_replay;
 extern const struct subcommand command_run, command_web, command_service_install,
     command_service_uninstall, command_service_start, command_service_stop;
 extern const struct subcommand command_unit, command_dns, command_probe, command_witness_store;

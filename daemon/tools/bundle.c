@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd bundle`: one archive with what helps to understand an incident, for those who were not
- * there. No secrets: keys are not in it, and configurations have those of fence agents taken out.
+ * `failoverd bundle`: one archive with what helps to understand an incident, without secrets: it
+ * has no keys, and its configurations are redacted.
  *
  * Recordings are too large for the heartbeat port, which is needed in an incident. Those of other
  * members come through the operator's command, which runs `failoverd bundle -` there.
@@ -19,21 +19,21 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/commands.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/journal/reader.h"
 #include "daemon/observe/recorder/format.h"
 #include "daemon/observe/recorder/recorder.h"
 #include "daemon/platform/files.h"
 #include "daemon/tools/tar.h"
+#include "daemon/tools/tools.h"
 
 enum { NAME_BYTES_MAX = 100, CONFIG_BYTES_MAX = 256 * 1024, GATHER_MS = 10000 };
 
-/* What the members are asked for, and what it is called in the archive. */
+/* The documents that members are asked for, by their names in the archive. */
 static const char *const documents[] = {"status", "facts", "config", "journal"};
-/* What is taken from the state directory, here and on other members; each with its predecessor. */
+/* The files of the state directory, each with its predecessor (.old). */
 static const char *const state_files[] = {JOURNAL_FILE, RECORDING};
-/* In place of the name of the archive, and the directory that it then has. */
+/* The operand for standard output, and the archive's directory in that case. */
 static const char TO_OUTPUT[] = "-", UNNAMED[] = "bundle";
 
 struct bundle {
@@ -54,7 +54,7 @@ static void add(struct bundle *bundle, const char *part, const char *name, const
 		bundle->code = tar_add(&bundle->tar, path, bytes, length, &bundle->error);
 }
 
-/* --- what the members answer */
+/* --- the members' answers */
 
 static void add_member(struct bundle *bundle, const char *document, const cJSON *member)
 {
@@ -70,7 +70,7 @@ static void add_member(struct bundle *bundle, const char *document, const cJSON 
 	cJSON_free(text);
 }
 
-/* False: no daemon answers here. */
+/* Returns false if no daemon answers here. */
 static bool add_members(struct bundle *bundle)
 {
 	for (size_t i = 0; i < sizeof documents / sizeof documents[0]; i++) {
@@ -88,7 +88,7 @@ static bool add_members(struct bundle *bundle)
 	return true;
 }
 
-/* --- what stands here */
+/* --- files of this host */
 
 /* Otherwise a reader of the archive would assume that there was no such file. */
 static void leave_out(const struct error *error)
@@ -199,10 +199,10 @@ static void add_here(struct bundle *bundle)
 	}
 }
 
-/* --- what stands on other members */
+/* --- files of other members */
 
-/* The names are those that are asked for, never those that the member sent: it does not choose
- * where a file lands when the archive is unpacked. */
+/* Uses the names that were asked for, never those that the member sent: it must not choose where a
+ * file lands when the archive is unpacked. */
 static bool add_sent(struct bundle *bundle, const char *member, const struct buffer *sent,
                      const char *name)
 {
@@ -216,7 +216,7 @@ static bool add_sent(struct bundle *bundle, const char *member, const struct buf
 	return bytes != NULL;
 }
 
-/* False: its latest recording did not come. */
+/* Returns false if the member's latest recording did not arrive. */
 static bool fetch(struct bundle *bundle, const struct transport *transport, const char *member)
 {
 	const char *const words[] = {"failoverd", "bundle", TO_OUTPUT, NULL};
@@ -227,7 +227,7 @@ static bool fetch(struct bundle *bundle, const struct transport *transport, cons
 	                                          2 * (RECORDING_FILE_BYTES + JOURNAL_FILE_BYTES)};
 	bool has_recording = false;
 
-	/* Also after a failure: the files that came whole are of use. */
+	/* Even after a failure, the files that arrived whole are useful. */
 	(void)transport_run(transport, member, words, &pipes, bundle->options->timeout);
 	transport_print(stderr, member, problems.text, '\0');
 	(void)add_sent(bundle, member, &sent, "host.txt");
@@ -247,7 +247,8 @@ static bool fetch(struct bundle *bundle, const struct transport *transport, cons
 	return has_recording;
 }
 
-/* Of the members in the file, for no daemon may run here. False: some are missing. */
+/* Takes the members from the configuration file, since no daemon may be running. Returns false if
+ * some are missing. */
 static bool fetch_all(struct bundle *bundle, const struct transport *transport)
 {
 	struct host *host = NULL;
@@ -264,7 +265,7 @@ static bool fetch_all(struct bundle *bundle, const struct transport *transport)
 	return has_all;
 }
 
-/* --- the whole */
+/* --- the command */
 
 /* The archive unpacks into a directory that has its name. */
 static void name_directory(struct bundle *bundle, const char *path)
@@ -282,7 +283,7 @@ static void name_directory(struct bundle *bundle, const char *path)
 	               name);
 }
 
-/* False after a message. */
+/* Returns false after printing an error. */
 static bool finish(struct bundle *bundle)
 {
 	struct error error;
@@ -315,7 +316,7 @@ static enum exit_code send_here(const struct options *options)
 	return finish(&bundle) ? EXIT_DONE : EXIT_REFUSED;
 }
 
-static enum exit_code run_bundle(const struct options *options)
+enum exit_code tool_bundle(const struct options *options)
 {
 	const struct transport transport = {"bundle", options->operands + 1,
 	                                    options->operand_count - 1};
@@ -329,10 +330,8 @@ static enum exit_code run_bundle(const struct options *options)
 		    "the command needs %m where the name of each member goes, as in "
 		    "-- ssh root@%m");
 	bundle.code = tar_open(&bundle.tar, path, &bundle.error);
-	if (bundle.code != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: bundle: %s\n", bundle.error.text);
-		return EXIT_REFUSED;
-	}
+	if (bundle.code != CODE_OK)
+		return command_fail(options, "%s", bundle.error.text);
 	name_directory(&bundle, path);
 	const bool is_answered = add_members(&bundle);
 	add_here(&bundle);
@@ -346,22 +345,8 @@ static enum exit_code run_bundle(const struct options *options)
 	             : transport.count > 0 ? "some members"
 	                                   : "this host");
 	if (!has_all)
-		(void)printf(
-		    "`failoverd audit` needs those of all members, which keep them for hours or "
-		    "days:\n    failoverd bundle FILE -- ssh root@%%m\n");
+		(void)printf("`failoverd replay --audit` needs those of all members, which keep "
+		             "them for hours "
+		             "or days:\n    failoverd bundle FILE -- ssh root@%%m\n");
 	return EXIT_DONE;
 }
-
-const struct subcommand command_bundle = {
-    .name = "bundle",
-    .operands = "FILE [-- COMMAND WORD...]",
-    .least = 1,
-    .most = OPERANDS_MAX,
-    .options = {HOST_OPTIONS, &option_timeout},
-    .run = run_bundle,
-    .summary = "collect what helps others to understand an incident",
-    .details =
-	"Writes a tar archive with the status, facts, configurations and journals of all members "
-	"that answer, and the recordings of this host. With a command such as `ssh root@%m`, adds "
-	"the recordings of the others. Contains no secrets. Works without a daemon, too.",
-};

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A file may be included anywhere, also in the middle of a block, so this works on lines. Names are
- * relative to the directory of the file that includes them; only their last part may have
- * wildcards.
+ * `failoverd import`: reads the files of keepalived or of a Windows cluster, and prints a
+ * configuration. The translation itself is in import/.
  */
 #include "daemon/tools/import.h"
 
@@ -13,20 +12,23 @@
 
 #include "config/text.h"
 #include "config/value.h"
-#include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/tools/import/keepalived/import.h"
 #include "daemon/tools/import/wsfc/cluster.h"
 #include "daemon/tools/import/wsfc/import.h"
+#include "daemon/tools/tools.h"
+
+/* --- includes of keepalived.conf. They may occur anywhere, even within a block, so this works on
+ * lines. Names are relative to the including file; only their last part may have wildcards. */
 
 enum { DEPTH_MAX = 8, FILES_MAX = 256 };
 
 static const char BLANKS[] = " \t\r";
 static const char HERE[] = "${_PWD}/"; /* the directory of this file */
 
-/* '*' stands for any text, '?' for any character. */
-static bool fits(const char *pattern, const char *name)
+/* '*' matches any text, '?' any character. */
+static bool matches_pattern(const char *pattern, const char *name)
 {
 	const char *star = NULL, *from = name;
 	while (*name != '\0') {
@@ -49,7 +51,7 @@ static bool fits(const char *pattern, const char *name)
 static enum code add_file(struct included *out, const char *path, unsigned depth,
                           struct error *error);
 
-/* The directory in which a path lies, without the last separator. */
+/* The directory of a path, without a trailing separator. */
 static void directory_of(const char *path, char out[FILE_PATH_BYTES])
 {
 	size_t length = strlen(path);
@@ -65,9 +67,9 @@ static void add_name(struct included *out, const char *path)
 	text_append_item(out->files, sizeof out->files, ", ", path);
 }
 
-/* All files of the directory that fit, in the order of their names. */
-static enum code add_fitting(struct included *out, const char *directory, const char *pattern,
-                             unsigned depth, unsigned *count, struct error *error)
+/* Adds the matching files of the directory, sorted by name. */
+static enum code add_matching(struct included *out, const char *directory, const char *pattern,
+                              unsigned depth, unsigned *count, struct error *error)
 {
 	char path[FILE_PATH_BYTES];
 	uv_fs_t request;
@@ -76,7 +78,7 @@ static enum code add_fitting(struct included *out, const char *directory, const 
 	(void)uv_fs_scandir(NULL, &request, directory, 0, NULL);
 	while (code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
 		if (entry.name[0] == '.' || entry.type == UV_DIRENT_DIR ||
-		    !fits(pattern, entry.name))
+		    !matches_pattern(pattern, entry.name))
 			continue;
 		code = file_path(path, directory, entry.name, error);
 		if (code == CODE_OK)
@@ -107,7 +109,7 @@ static enum code add_included(struct included *out, const char *from, const char
 	const char *last = path + strlen(path);
 	while (last > path && strchr(PLATFORM_SEPARATORS, last[-1]) == NULL)
 		last--;
-	return add_fitting(out, directory, last, depth, count, error);
+	return add_matching(out, directory, last, depth, count, error);
 }
 
 static enum code add_line(struct included *out, const char *line, size_t length,
@@ -173,9 +175,7 @@ enum code include_read(const char *path, struct included *out, struct error *err
 	return add_file(out, path, 0, error);
 }
 
-/*
- * `failoverd import-keepalived`: from files of keepalived to a configuration on standard output.
- */
+/* --- import keepalived */
 
 struct work {
 	struct keepalived import;
@@ -202,27 +202,23 @@ static enum code import_files(struct work *work, const struct options *options, 
 	                       : code;
 }
 
-static enum exit_code run_import_keepalived(const struct options *options)
+enum exit_code tool_import_keepalived(const struct options *options)
 {
 	struct work *work = calloc(1, sizeof *work);
 	struct error error;
-	if (work == NULL) {
-		(void)fputs("failoverd: import-keepalived: no memory\n", stderr);
-		return EXIT_REFUSED;
-	}
+	if (work == NULL)
+		return command_fail(options, "out of memory");
 	const enum code code = import_files(work, options, &error);
 	if (code == CODE_OK)
 		sheet_write(&work->import.sheet, &(struct sink){.write = print});
 	else
-		(void)fprintf(stderr, "failoverd: import-keepalived: %s\n", error.text);
+		(void)command_fail(options, "%s", error.text);
 	keepalived_free(&work->import);
 	free(work);
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/*
- * `failoverd import-wsfc`: from a file of Windows PowerShell to a configuration on standard output.
- */
+/* --- import wsfc */
 
 struct wsfc_work {
 	struct wsfc wsfc;
@@ -244,43 +240,18 @@ static enum code import_file(struct wsfc_work *work, const char *path, struct er
 	return code == CODE_OK ? code : error_wrap(error, "%s", path);
 }
 
-static enum exit_code run_import_wsfc(const struct options *options)
+enum exit_code tool_import_wsfc(const struct options *options)
 {
 	struct wsfc_work *work = calloc(1, sizeof *work);
 	struct error error;
-	if (work == NULL) {
-		(void)fputs("failoverd: import-wsfc: no memory\n", stderr);
-		return EXIT_REFUSED;
-	}
+	if (work == NULL)
+		return command_fail(options, "out of memory");
 	const enum code code = import_file(work, options->operands[0], &error);
 	if (code == CODE_OK)
 		sheet_write(&work->import.sheet, &(struct sink){.write = print});
 	else
-		(void)fprintf(stderr, "failoverd: import-wsfc: %s\n", error.text);
+		(void)command_fail(options, "%s", error.text);
 	wsfc_free(&work->wsfc);
 	free(work);
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
-
-const struct subcommand command_import_keepalived = {
-    .name = "import keepalived",
-    .operands = "FILE...",
-    .least = 1,
-    .most = MEMBERS_MAX,
-    .run = run_import_keepalived,
-    .summary = "print a configuration that does what keepalived did",
-    .details =
-	"FILE is the keepalived.conf of a host; give those of all hosts if you have them. What has "
-	"no equivalent is listed at the end, with what to do instead. Changes nothing.",
-};
-
-const struct subcommand command_import_wsfc = {
-    .name = "import wsfc",
-    .operands = "FILE",
-    .least = 1,
-    .most = 1,
-    .run = run_import_wsfc,
-    .summary = "print a configuration that does what a Windows cluster did",
-    .details = "FILE is what export-wsfc.ps1 wrote there; - is standard input. What has no "
-	       "equivalent is listed at the end, with what to do instead. Changes nothing.",
-};

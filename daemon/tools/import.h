@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A file of keepalived.conf(5) with the files that it includes in their places. Knows no other
- * keyword.
+ * Reads a keepalived.conf(5) with its includes expanded.
  */
 #pragma once
 
@@ -14,7 +13,7 @@ struct included {
 	unsigned file_count;
 	char files[1024]; /* those that were included, with commas */
 	size_t length;
-	char text[KEEPALIVED_BYTES]; /* with the zero */
+	char text[KEEPALIVED_BYTES]; /* NUL-terminated */
 };
 
 /* Reads `path`, or standard input for "-". Blocks on the disk. The line of an include without a

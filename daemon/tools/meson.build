@@ -12,3 +12,13 @@ import_sources = files(
   'import/wsfc/resource.c',
   'import/wsfc/settings.c',
 )
+# failoverd-tools, without its main.
+tools_sources = import_sources + files(
+  'bundle.c',
+  'import.c',
+  'replay.c',
+  'replay/audit.c',
+  'replay/merge.c',
+  'replay/player.c',
+  'tar.c',
+)

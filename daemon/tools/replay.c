@@ -1,42 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd replay`: what members decided, from their recordings, up to the first promise that was
- * broken. All of it is played, whatever is left out of the output.
+ * `failoverd replay`: prints what members decided, from their recordings, up to the first broken
+ * promise. Everything is replayed, whatever the filters omit. With --audit, only the verdict is
+ * printed.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "daemon/base/version.h"
 #include <string.h>
-#include <time.h>
 #include <uv.h>
 
 #include "config/plain.h"
+#include "daemon/base/utc.h"
+#include "daemon/base/version.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/tools.h"
 #include "daemon/observe/recorder/recorder.h"
-#include "daemon/recorder/scenario.h"
 #include "daemon/tools/replay/audit.h"
 #include "daemon/tools/replay/merge.h"
+#include "daemon/tools/tools.h"
 
-static const struct cli_option role_option = {
-    .name = "--role", .value = "NAME", .help = "only decisions about this role"};
-static const struct cli_option since_option = {
-    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
-static const struct cli_option until_option = {
-    .name = "--until", .value = "TIME", .help = "only what happened until then: 10m, 03:12"};
-static const struct cli_option step_option = {.name = "--step",
-                                              .help = "wait for Enter after each decision"};
-static const struct cli_option scenario_option = {.name = "--scenario",
-                                                  .help = "print what happened as a test scenario"};
+enum { NS_PER_MS = 1000000 };
 
-enum { RECORDINGS_TIME_BYTES = 32 };
-
-/*
- * Where recordings are, and how a line that is made of them looks.
- */
-
-static bool is_there(const char *path)
+static bool exists(const char *path)
 {
 	uv_fs_t request;
 	const bool found = uv_fs_stat(NULL, &request, path, NULL) == 0;
@@ -45,7 +31,7 @@ static bool is_there(const char *path)
 	return found;
 }
 
-/* The caller closes *merge. Blocks on the disk. */
+/* Opens the named recordings, or those of this host. The caller closes *merge. */
 static enum code recordings_open(struct merge *merge, const struct options *options,
                                  struct error *error)
 {
@@ -58,60 +44,38 @@ static enum code recordings_open(struct merge *merge, const struct options *opti
 	if (file_path(before, options->state_dir, RECORDING_OLD, error) != CODE_OK ||
 	    file_path(now, options->state_dir, RECORDING, error) != CODE_OK)
 		return error->code;
-	return merge_open(merge, own, is_there(before) ? 2 : 1, error);
+	return merge_open(merge, own, exists(before) ? 2 : 1, error);
 }
 
-/* In UTC, as the log has it. */
-/* The time (nanoseconds since 1970) as every line begins with it. */
-static void recordings_time(int64_t at_ns, char out[RECORDINGS_TIME_BYTES])
+/* `at_ns` counts from 1970. */
+static void print_line(int64_t at_ns, const char *member, const char *text)
 {
-	const time_t seconds = (time_t)(at_ns / 1000000000);
-	const struct tm *utc = gmtime(&seconds);
-	char date[20] = "";
+	char time[UTC_BYTES];
 
-	if (utc != NULL)
-		(void)strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", utc);
-	(void)snprintf(out, RECORDINGS_TIME_BYTES, "%s.%03uZ", date,
-	               (unsigned)(at_ns / 1000000 % 1000));
-}
-
-/* Prints a line: when (nanoseconds since 1970), who, and what. */
-static void recordings_tell(int64_t at_ns, const char *member, const char *text)
-{
-	char time[RECORDINGS_TIME_BYTES];
-
-	recordings_time(at_ns, time);
+	utc_format(at_ns / NS_PER_MS, time);
 	(void)printf("%s  %-10s  %s\n", time, member, text);
 }
 
-/* After the last turn: names on standard error every recording that was not read as a whole. */
-static void recordings_tell_damage(const char *verb, const struct merge *merge)
+/* After the last turn, names every recording that could not be read completely. */
+static void report_damage(const struct merge *merge)
 {
 	for (unsigned i = 0; i < merge->count; i++) {
 		const struct player *player = merge->players[i];
 
 		if (player->unread_bytes > 0)
-			(void)fprintf(stderr,
-			              "failoverd: %s: a recording of %s is damaged: %zu of its %zu "
-			              "bytes were left out\n",
-			              verb, player->setup.members[player->setup.self].name,
-			              player->unread_bytes, player->length);
+			(void)fprintf(
+			    stderr,
+			    "failoverd: replay: a recording of %s is damaged: %zu of its %zu "
+			    "bytes were left out\n",
+			    player->setup.members[player->setup.self].name, player->unread_bytes,
+			    player->length);
 	}
 }
 
-/* Says why, and returns the exit code. */
-static enum exit_code recordings_failed(const char *verb, const struct error *error)
-{
-	(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error->text);
-	return EXIT_REFUSED;
-}
+/* --- the audit */
 
-/*
- * `failoverd audit`: whether a cluster kept its promises, from the recordings of its members.
- */
-
-/* Returns whether all of it is sound. */
-static bool look_through(struct merge *merge, struct audit *audit, struct error *error)
+/* Returns true if no promise was broken. */
+static bool audit_all(struct merge *merge, struct audit *audit, struct error *error)
 {
 	const struct player *player;
 
@@ -130,7 +94,7 @@ static bool look_through(struct merge *merge, struct audit *audit, struct error 
 	return error->code == CODE_OK;
 }
 
-static void print(const struct audit *audit, unsigned files)
+static void print_verdict(const struct audit *audit, unsigned files)
 {
 	(void)printf("%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles, "
 	             "%" PRIu64 " command%s: never two owners, epochs grew, no acknowledged "
@@ -142,9 +106,9 @@ static void print(const struct audit *audit, unsigned files)
 	             audit->acknowledged.count == 1 ? "" : "s");
 }
 
-/* Nobody may take the verdict for one about the whole cluster. A witness without a host records
+/* The verdict must not be mistaken for one about the whole cluster. A passive witness records
  * nothing. */
-static void tell_missing(const struct audit *audit, const struct setup *setup)
+static void report_missing(const struct audit *audit, const struct setup *setup)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		bool is_covered = setup->members[i].is_passive;
@@ -152,50 +116,49 @@ static void tell_missing(const struct audit *audit, const struct setup *setup)
 		for (unsigned known = 0; known < audit->member_count; known++)
 			is_covered |= audit->members[known] == setup->members[i].id;
 		if (!is_covered)
-			(void)fprintf(stderr,
-			              "failoverd: audit: no recording of %s: its decisions are not "
-			              "checked\n",
-			              setup->members[i].name);
+			(void)fprintf(
+			    stderr,
+			    "failoverd: replay: no recording of %s: its decisions are not "
+			    "checked\n",
+			    setup->members[i].name);
 	}
 }
 
-static enum exit_code run_audit(const struct options *options)
+static enum exit_code run_audit(const struct options *options, struct audit *audit)
 {
-	struct audit *audit = calloc(1, sizeof *audit);
 	struct merge merge;
 	struct error error;
-	bool is_sound;
 
-	if (audit == NULL || recordings_open(&merge, options, &error) != CODE_OK) {
-		free(audit);
-		return recordings_failed("audit", &error);
-	}
-	is_sound = look_through(&merge, audit, &error);
+	if (option_is_set(options, &replay_role) || option_is_set(options, &replay_since) ||
+	    option_is_set(options, &replay_until) || option_is_set(options, &replay_step))
+		return command_misused(options,
+		                       "--audit excludes --role, --since, --until and --step");
+	if (recordings_open(&merge, options, &error) != CODE_OK)
+		return command_fail(options, "%s", error.text);
+	const bool is_sound = audit_all(&merge, audit, &error);
 	if (is_sound) {
-		print(audit, merge.count);
-		tell_missing(audit, &merge.players[0]->setup);
+		print_verdict(audit, merge.count);
+		report_missing(audit, &merge.players[0]->setup);
 	} else if (audit->violation[0] != '\0') {
-		recordings_tell(audit->to_ns, "VIOLATED", audit->violation);
+		print_line(audit->to_ns, "VIOLATED", audit->violation);
 	}
-	recordings_tell_damage("audit", &merge);
+	report_damage(&merge);
 	merge_close(&merge);
-	free(audit);
 	if (error.code != CODE_OK)
-		return recordings_failed("audit", &error);
+		return command_fail(options, "%s", error.text);
 	return is_sound ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum {
-	/* Shown before a broken promise, although they were not asked for. */
-	LAST_LINES = 20,
-	NS_PER_MS = 1000000,
-};
+/* --- the replay */
+
+/* The lines that are shown before a broken promise, even if they were filtered out. */
+enum { LAST_LINES = 20 };
 
 struct line {
 	int64_t at_ns;
 	char member[NAME_BYTES];
 	char text[NOTE_TEXT_BYTES];
-	bool is_told;
+	bool is_shown;
 };
 
 struct replay {
@@ -203,20 +166,20 @@ struct replay {
 	int64_t since_ns, until_ns;
 	struct merge merge;
 	struct audit audit;
-	struct scenario scenario;
-	struct line last[LAST_LINES]; /* of all lines, by their number */
+	const char *role;             /* of --role; NULL: all */
+	struct line last[LAST_LINES]; /* a ring, by line number */
 	unsigned line_count;
 	int64_t first_ns; /* of the first entry; 0: there is none */
-	bool is_any_told;
-	bool knows_role; /* a member has the one of --role */
+	bool is_any_shown;
+	bool knows_role; /* some member has that role */
 	bool differs;
 };
 
-static void tell_line(struct line *line)
+static void show_line(struct line *line)
 {
-	if (!line->is_told)
-		recordings_tell(line->at_ns, line->member, line->text);
-	line->is_told = true;
+	if (!line->is_shown)
+		print_line(line->at_ns, line->member, line->text);
+	line->is_shown = true;
 }
 
 static void add_line(struct replay *replay, const struct player *player, const char *text,
@@ -230,18 +193,17 @@ static void add_line(struct replay *replay, const struct player *player, const c
 	(void)snprintf(line->text, sizeof line->text, "%s", text);
 	if (!is_wanted || line->at_ns < replay->since_ns)
 		return;
-	tell_line(line);
-	replay->is_any_told = true;
+	show_line(line);
+	replay->is_any_shown = true;
 }
 
-/* What is about no role befell the cluster, and may be why a role moved. */
+/* A note without a role concerns the cluster, and may explain why a role moved. */
 static bool is_wanted(const struct replay *replay, const struct setup *setup, uint64_t role)
 {
 	const uint8_t index = role == 0 ? setup->role_count : setup_role_of(setup, role);
 
-	return option_text(replay->options, &role_option) == NULL || role == 0 ||
-	       (index < setup->role_count &&
-	        strcmp(setup->roles[index].name, option_text(replay->options, &role_option)) == 0);
+	return replay->role == NULL || role == 0 ||
+	       (index < setup->role_count && strcmp(setup->roles[index].name, replay->role) == 0);
 }
 
 static void add_notes(struct replay *replay, const struct player *player)
@@ -273,23 +235,20 @@ static void add_entry(struct replay *replay, const struct player *player)
 	}
 	if (player->entry.kind == ENTRY_STEP)
 		add_notes(replay, player);
-	for (uint8_t i = 0;
-	     option_text(replay->options, &role_option) != NULL && i < player->setup.role_count;
-	     i++)
-		replay->knows_role |= strcmp(player->setup.roles[i].name,
-		                             option_text(replay->options, &role_option)) == 0;
+	for (uint8_t i = 0; replay->role != NULL && i < player->setup.role_count; i++)
+		replay->knows_role |= strcmp(player->setup.roles[i].name, replay->role) == 0;
 }
 
-static void tell_violation(struct replay *replay)
+static void show_violation(struct replay *replay)
 {
 	const unsigned count = replay->line_count < LAST_LINES ? replay->line_count : LAST_LINES;
 
 	for (unsigned i = replay->line_count - count; i < replay->line_count; i++)
-		tell_line(&replay->last[i % LAST_LINES]);
-	recordings_tell(replay->audit.to_ns, "VIOLATED", replay->audit.violation);
+		show_line(&replay->last[i % LAST_LINES]);
+	print_line(replay->audit.to_ns, "VIOLATED", replay->audit.violation);
 }
 
-/* False: nobody is there to type it, so there is no further pause. */
+/* Returns false at the end of input, after which there are no more pauses. */
 static bool wait_for_enter(void)
 {
 	int typed;
@@ -305,7 +264,7 @@ static bool wait_for_enter(void)
 static bool play(struct replay *replay, struct error *error)
 {
 	const struct player *player;
-	bool pauses = option_is_set(replay->options, &step_option);
+	bool pauses = option_is_set(replay->options, &replay_step);
 
 	while ((player = merge_turn(&replay->merge, error)) != NULL) {
 		const int64_t now_ns = merge_time(&replay->merge, player);
@@ -318,31 +277,14 @@ static bool play(struct replay *replay, struct error *error)
 		add_entry(replay, player);
 		replay->differs |= player->differs;
 		if (!audit_look(&replay->audit, player, now_ns)) {
-			tell_violation(replay);
+			show_violation(replay);
 			return false;
 		}
 		if (pauses && replay->line_count > before &&
-		    replay->last[(replay->line_count - 1) % LAST_LINES].is_told)
+		    replay->last[(replay->line_count - 1) % LAST_LINES].is_shown)
 			pauses = wait_for_enter();
 	}
 	return true;
-}
-
-/* It goes on beyond a broken promise: that is what the scenario is to show. */
-static enum exit_code print_scenario(struct replay *replay)
-{
-	const struct player *player;
-	struct error error;
-
-	while ((player = merge_turn(&replay->merge, &error)) != NULL &&
-	       merge_time(&replay->merge, player) <= replay->until_ns)
-		scenario_look(&replay->scenario, player, merge_time(&replay->merge, player));
-	recordings_tell_damage("replay", &replay->merge);
-	merge_close(&replay->merge);
-	if (error.code != CODE_OK || scenario_end(&replay->scenario, &error) != CODE_OK)
-		return recordings_failed("replay", &error);
-	scenario_print(&replay->scenario, stdout);
-	return EXIT_DONE;
 }
 
 static enum code parse_times(struct replay *replay, struct error *error)
@@ -351,30 +293,25 @@ static enum code parse_times(struct replay *replay, struct error *error)
 	const int64_t now = moment_now();
 	int64_t since = 0, until = INT64_MAX / NS_PER_MS - 1;
 
-	if (option_is_set(options, &scenario_option) &&
-	    (option_text(options, &since_option) != NULL ||
-	     option_text(options, &role_option) != NULL || option_is_set(options, &step_option)))
-		return error_set(error, CODE_INVALID,
-		                 "--scenario does not go with --since, --role or --step");
-	if (option_text(options, &since_option) != NULL &&
-	    moment_parse(option_text(options, &since_option), now, &since, error) != CODE_OK)
+	if (option_text(options, &replay_since) != NULL &&
+	    moment_parse(option_text(options, &replay_since), now, &since, error) != CODE_OK)
 		return error_wrap(error, "--since");
-	if (option_text(options, &until_option) != NULL &&
-	    moment_parse_end(option_text(options, &until_option), now, since, &until, error) !=
+	if (option_text(options, &replay_until) != NULL &&
+	    moment_parse_end(option_text(options, &replay_until), now, since, &until, error) !=
 	        CODE_OK)
 		return error_wrap(error, "--until");
 	if (until < since)
 		return error_set(error, CODE_INVALID, "--until is before --since");
 	replay->since_ns = since * NS_PER_MS;
-	replay->until_ns = (until + 1) * NS_PER_MS - 1; /* with all of that millisecond */
+	replay->until_ns = (until + 1) * NS_PER_MS - 1; /* inclusive */
 	return CODE_OK;
 }
 
-static void tell_nothing(const struct replay *replay)
+static void report_nothing(const struct replay *replay)
 {
-	char first[RECORDINGS_TIME_BYTES];
+	char first[UTC_BYTES];
 
-	recordings_time(replay->first_ns, first);
+	utc_format(replay->first_ns / NS_PER_MS, first);
 	(void)fprintf(stderr,
 	              "failoverd: replay: nothing was decided in that time; the recordings begin "
 	              "at %s\n",
@@ -383,64 +320,41 @@ static void tell_nothing(const struct replay *replay)
 
 static enum exit_code run(struct replay *replay)
 {
-	const char *role = option_text(replay->options, &role_option);
+	const struct options *options = replay->options;
+	const char *role = replay->role;
 	struct error error;
 	bool is_sound;
 
 	if (parse_times(replay, &error) != CODE_OK) {
-		(void)recordings_failed("replay", &error);
+		(void)command_fail(options, "%s", error.text);
 		return EXIT_USAGE;
 	}
 	if (recordings_open(&replay->merge, replay->options, &error) != CODE_OK)
-		return recordings_failed("replay", &error);
-	if (option_is_set(replay->options, &scenario_option))
-		return print_scenario(replay);
+		return command_fail(options, "%s", error.text);
 	is_sound = play(replay, &error);
-	recordings_tell_damage("replay", &replay->merge);
+	report_damage(&replay->merge);
 	merge_close(&replay->merge);
 	const bool is_before_all = replay->first_ns > replay->until_ns;
 	if (error.code == CODE_OK && role != NULL && !replay->knows_role && !is_before_all)
 		(void)error_set(&error, CODE_NOT_FOUND, "these recordings have no role %s", role);
 	if (error.code != CODE_OK)
-		return recordings_failed("replay", &error);
-	if (!replay->is_any_told && replay->first_ns != 0)
-		tell_nothing(replay);
+		return command_fail(options, "%s", error.text);
+	if (!replay->is_any_shown && replay->first_ns != 0)
+		report_nothing(replay);
 	return is_sound && !replay->differs ? EXIT_DONE : EXIT_REFUSED;
 }
 
-static enum exit_code run_replay(const struct options *options)
+enum exit_code tool_replay(const struct options *options)
 {
 	struct replay *replay = calloc(1, sizeof *replay);
-	enum exit_code result = EXIT_REFUSED;
 
 	if (replay == NULL)
-		return result;
+		return command_fail(options, "out of memory");
 	replay->options = options;
-	result = run(replay);
+	replay->role = option_text(options, &replay_role);
+	const enum exit_code result = option_is_set(options, &replay_audit)
+	                                  ? run_audit(options, &replay->audit)
+	                                  : run(replay);
 	free(replay);
 	return result;
 }
-
-const struct subcommand command_replay = {
-    .name = "replay",
-    .operands = "[RECORDING...]",
-    .most = OPERANDS_MAX,
-    .options = {&role_option, &since_option, &until_option, &step_option, &scenario_option,
-                &option_state_dir},
-    .run = run_replay,
-    .summary = "show again what members decided, from their recordings",
-    .details = "Feeds the recorded events to the rules of this program; without operands, those of "
-	       "this host. Ends at the first broken promise. Exit code 1: there was one, or the "
-	       "rules now decide differently.",
-};
-
-const struct subcommand command_audit = {
-    .name = "audit",
-    .operands = "[RECORDING...]",
-    .most = OPERANDS_MAX,
-    .options = {&option_state_dir},
-    .run = run_audit,
-    .summary = "check the recordings of all members for broken promises",
-    .details = "Checks that no role had two owners, that epochs grew, and that no acknowledged "
-	       "command was lost. Exit code 1: something was violated.",
-};

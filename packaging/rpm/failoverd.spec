@@ -104,6 +104,7 @@ fi
 %dir %{_sysconfdir}/failoverd \
 %config(noreplace) %{_sysconfdir}/needrestart/restart.d/failoverd.service \
 %{_sbindir}/failoverd \
+%{_sbindir}/failoverd-tools \
 %{_unitdir}/failoverd.service \
 %{_sysusersdir}/failoverd.conf \
 %{_datadir}/bash-completion/completions/failoverd \

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 <#
 .SYNOPSIS
-Writes what a Windows cluster consists of to a file for `failoverd import-wsfc`.
+Writes what a Windows cluster consists of to a file for `failoverd import wsfc`.
 
 .DESCRIPTION
 Run it as an administrator on a node of the cluster, in Windows PowerShell 5.1 or PowerShell 7. It

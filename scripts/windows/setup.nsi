@@ -165,6 +165,9 @@ Section
 	!insertmacro find_place
 	SetOutPath "$INSTDIR"
 	Delete "$INSTDIR\setup.log"
+	StrCpy $2 failoverd-tools
+	Call SetAside
+	Delete /REBOOTOK $Old
 	StrCpy $2 failoverd-web
 	Call SetAside
 	Delete /REBOOTOK $Old
@@ -172,6 +175,7 @@ Section
 	Call SetAside
 	ClearErrors
 	File "/oname=failoverd.exe" "${PROGRAM}"
+	File "/oname=failoverd-tools.exe" "${TOOLS}"
 !ifdef WEB
 	File "/oname=failoverd-web.exe" "${WEB}"
 !endif
@@ -242,6 +246,7 @@ Section Uninstall
 	DeleteRegKey HKLM "${ENTRY}"
 	Call un.RemoveData
 	Delete "$INSTDIR\failoverd.*"
+	Delete /REBOOTOK "$INSTDIR\failoverd-tools.*"
 	Delete /REBOOTOK "$INSTDIR\failoverd-web.*"
 	Delete "$INSTDIR\setup.log"
 	Delete "$INSTDIR\example.ini"

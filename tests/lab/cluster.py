@@ -94,6 +94,9 @@ class Member:
         fresh = self.directory / "failoverd.new"
         shutil.copy(program, fresh)
         fresh.rename(self.binary)
+        tools = self.directory / "failoverd-tools"
+        tools.unlink(missing_ok=True)
+        tools.symlink_to(paths.FAILOVERD.resolve().with_name(tools.name))
         self.is_current = program == paths.FAILOVERD
 
     def options(self, *names):

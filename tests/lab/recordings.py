@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the members of a cluster recorded, put before `failoverd audit`."""
+"""What the members of a cluster recorded, put before `failoverd replay --audit`."""
 
 import subprocess
 
@@ -16,7 +16,8 @@ def violations(state_directories):
     files = files_of(state_directories)
     if not files:
         return []
-    done = subprocess.run([paths.FAILOVERD, "audit", *files], capture_output=True, text=True)
+    done = subprocess.run([paths.FAILOVERD, "replay", "--audit", *files], capture_output=True,
+                          text=True)
     return [] if done.returncode == 0 else [f"audit: {(done.stdout + done.stderr).strip()}"]
 
 
@@ -25,5 +26,5 @@ def wait_all_found(cluster):
     def summary():
         files = files_of(cluster.audited())
         return "no recordings" if not files else subprocess.run(
-            [paths.FAILOVERD, "audit", *files], capture_output=True, text=True).stdout
+            [paths.FAILOVERD, "replay", "--audit", *files], capture_output=True, text=True).stdout
     cluster.wait_for(lambda: f" of {len(cluster.members)} members, " in summary(), summary)

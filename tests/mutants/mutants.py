@@ -135,6 +135,8 @@ class Bench:
         name = self.build.command_of(killer)[0]
         if changed is None:
             return str(self.build.directory / name)
+        if name == "daemon/failoverd":  # it executes this one, whose replay needs the same rules
+            self.build.link("daemon/failoverd-tools", changed, place)
         return str(self.build.link(name, changed, place))
 
     def simulate(self, profile: str, changed: pathlib.Path | None, place: pathlib.Path,

@@ -84,7 +84,7 @@ def test_a_scenario_has_the_short_promise(make, tmp_path):
     cluster = boot(make)
     cluster.end_daemon("alpha", signal.SIGTERM)
     files = recordings.files_of([cluster.members["alpha"].directory / "state"])
-    written = subprocess.run([paths.FAILOVERD, "replay", "--scenario", *files],
+    written = subprocess.run([paths.BUILD / "tests/recorded/to_scenario", *files],
                              capture_output=True, text=True, check=True).stdout
 
     scenario = tmp_path / "incident.txt"

@@ -50,7 +50,7 @@ def test_the_verdict_finds_all_recordings_and_a_missing_one_is_no_violation(make
     for node in cluster.nodes:
         cluster.end_daemon(node, signal.SIGTERM)
 
-    code, text = run("audit", *files_of(cluster, *cluster.nodes))
+    code, text = run("replay", "--audit", *files_of(cluster, *cluster.nodes))
 
     assert code == 0 and "1 command: " in text and "no acknowledged command was lost" in text, text
 
@@ -64,7 +64,7 @@ def test_an_audit_finds_two_owners(make):
 
     files = *files_of(clusters[0], "alpha"), *files_of(clusters[1], "beta")
 
-    code, text = run("audit", *files)
+    code, text = run("replay", "--audit", *files)
 
     assert code == 1
     assert "two owners: web" in text
@@ -92,7 +92,7 @@ def test_a_clock_that_is_set_looks_like_no_violation(make, ahead_s):
     cluster.end_daemon("beta", signal.SIGTERM)
     files = files_of(cluster, "alpha", "beta", "w1")
 
-    code, text = run("audit", *files)
+    code, text = run("replay", "--audit", *files)
 
     assert code == 0, text
     times = [line.split()[0] for line in run("replay", *files)[1].splitlines()]
@@ -117,7 +117,7 @@ def test_a_recording_that_ends_early_looks_like_no_violation(make, tmp_path):
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.end_daemon("beta", signal.SIGTERM)
 
-    code, text = run("audit", early, *files_of(cluster, "beta"))
+    code, text = run("replay", "--audit", early, *files_of(cluster, "beta"))
 
     assert code == 0, text
 
@@ -128,10 +128,10 @@ def test_an_audit_finds_a_member_with_a_changed_program(make):
     cluster.give_key_to_thief("gamma", "seeks", 100)
     cluster.wait_log("alpha", "gamma changes what it reports all the time")
 
-    code, text = run("audit", *files_of(cluster, "alpha", "beta", "gamma"))
+    code, text = run("replay", "--audit", *files_of(cluster, "alpha", "beta", "gamma"))
 
     assert code == 1 and "gamma decided otherwise" in text
-    assert run("audit", *files_of(cluster, "alpha", "beta"))[0] == 0
+    assert run("replay", "--audit", *files_of(cluster, "alpha", "beta"))[0] == 0
 
 
 def test_an_audit_compares_what_was_decided_in_full(make):
@@ -141,7 +141,7 @@ def test_an_audit_compares_what_was_decided_in_full(make):
     cluster.wait_all_agree()
     cluster.end_daemon("w1", signal.SIGTERM)
 
-    code, text = run("audit", *files_of(cluster, "alpha", "beta", "w1"))
+    code, text = run("replay", "--audit", *files_of(cluster, "alpha", "beta", "w1"))
 
     assert code == 1 and "w1 decided otherwise" in text, text
 
@@ -198,7 +198,7 @@ def test_one_bundle_is_enough_for_an_audit(make, tmp_path):
 
     subprocess.run(["tar", "-xf", "incident.tar"], cwd=tmp_path, check=True)
     assert code == 0
-    code, text = run("audit", *tmp_path.glob("incident/*/recording*"))
+    code, text = run("replay", "--audit", *tmp_path.glob("incident/*/recording*"))
     assert code == 0 and "3 recordings of 3 members" in text, text
 
 
@@ -222,7 +222,7 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
 
     scenario = tmp_path / "incident.txt"
     files = files_of(cluster, "alpha", "beta", "w1")
-    scenario.write_text(subprocess.run([paths.FAILOVERD, "replay", "--scenario", *files],
+    scenario.write_text(subprocess.run([paths.BUILD / "tests/recorded/to_scenario", *files],
                                        capture_output=True, text=True, check=True).stdout)
     played = subprocess.run([paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario],
                             capture_output=True, text=True)

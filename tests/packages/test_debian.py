@@ -26,7 +26,8 @@ def test_a_build_elsewhere_gives_the_same_bytes(packages, tmp_path):
 def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):
     witness, node = files_of(unpacked["failoverd-witness"]), files_of(unpacked["failoverd"])
     assert witness - node == {"usr/lib/systemd/system/failoverd.service.d/witness.conf"}
-    assert "usr/sbin/failoverd" in witness and len(witness) < len(node)
+    assert {"usr/sbin/failoverd", "usr/sbin/failoverd-tools"} <= witness
+    assert len(witness) < len(node)
 
 
 def test_no_file_is_in_the_package_of_the_daemon_and_in_that_of_the_web_server(unpacked):

@@ -32,6 +32,12 @@ def test_it_runs_where_nothing_else_is(program, tmp_path):
                                  "version")
 
 
+def test_it_comes_with_its_tools(program):
+    assert "INTERP" not in run("readelf", "--segments", program.with_name("failoverd-tools"))
+    assert "never two owners" in run(program, "replay", "--audit",
+                                     *ROOT.glob("tests/recorded/owner-loses-power/*.recording"))
+
+
 def test_its_bill_names_what_is_inside(program):
     """All that has to be replaced when one of them has a mistake."""
     text = (program.parents[1] / "share/doc/failoverd/failoverd.spdx.json").read_text()

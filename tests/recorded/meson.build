@@ -3,5 +3,7 @@
 test('recorded', find_program('python3'), args: [files('play.py'), failoverd_exe],
   suite: 'scenario')
 
+to_scenario = executable('to_scenario', 'incident.c', 'incident_print.c', 'to_scenario.c',
+  dependencies: daemon)
 test('to_scenario', find_program('/usr/bin/python3', 'python3'),
-  args: [files('test_to_scenario.py'), failoverd_exe, scenario], suite: 'scenario')
+  args: [files('test_to_scenario.py'), to_scenario, scenario], suite: 'scenario')

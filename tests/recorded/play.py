@@ -29,8 +29,8 @@ def play(failoverd, directory, is_update):
     expected = file.read_text(encoding="utf-8") if file.exists() else ""
     sys.stdout.writelines(difflib.unified_diff(
         expected.splitlines(True), told.splitlines(True), str(file), "told now"))
-    audit = subprocess.run([failoverd, "audit", *recordings], capture_output=True, text=True,
-                           check=False)
+    audit = subprocess.run([failoverd, "replay", "--audit", *recordings], capture_output=True,
+                           text=True, check=False)
     if audit.returncode != 0:
         print(f"{directory.name}: {audit.stdout}{audit.stderr}")
     return told == expected and audit.returncode == 0

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A recorded incident becomes a scenario, in which roles have the same owners one after the other.
 
-usage: test_to_scenario.py FAILOVERD SCENARIO
+usage: test_to_scenario.py TO_SCENARIO SCENARIO
 """
 import pathlib
 import re
@@ -20,10 +20,10 @@ ROLES = {"web": "r1", "db": "r2"}
 
 
 class Incident(unittest.TestCase):
-    failoverd = scenario = ""
+    to_scenario = scenario = ""
 
     def write(self, *words):
-        return subprocess.run([self.failoverd, "replay", "--scenario", *words],
+        return subprocess.run([self.to_scenario, *words],
                               capture_output=True, text=True, check=False)
 
     def test_the_same_owners_follow_each_other(self):
@@ -50,5 +50,5 @@ class Incident(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    Incident.scenario, Incident.failoverd = sys.argv.pop(), sys.argv.pop()
+    Incident.scenario, Incident.to_scenario = sys.argv.pop(), sys.argv.pop()
     unittest.main()

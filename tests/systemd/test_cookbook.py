@@ -199,7 +199,7 @@ def test_keepalived_is_replaced(members):
                  name="lb2", priority=100, own=other, other=own, vip=VIP)}
     members.shell("alpha", "mkdir -p /etc/keepalived; cd /root\n" + "".join(
         f"cat >{name} <<'END'\n{text}END\n" for name, text in files.items())
-        + COOKBOOK.block("import-keepalived"))
+        + COOKBOOK.block("import keepalived"))
     text = members.shell("alpha", "cat /root/failoverd.ini").replace("<address of w1>", witness)
     for name, member in (("lb1", "alpha"), ("lb2", "beta"), ("w1", "w1")):
         text = text.replace(f"<what `failoverd keygen` prints on {name}>", members.keys[member][0])

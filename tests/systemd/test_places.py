@@ -104,10 +104,10 @@ READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear
            "maintenance --cluster --end", "restart app", "am-i web", "standby",
            "config polkit", "internal unit status failoverd", "internal probe tcp 127.0.0.1:9",
            "replay",
-           "audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
+           "replay --audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
            "internal complete -- sta",
            "force-quorum --voters alpha --reason none",
-           "import-keepalived /dev/null", "import-wsfc /dev/null", "bundle /root/made/stopped.tar"]
+           "import keepalived /dev/null", "import wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
          "digest=$(failoverd config send --config /root/made/new.ini | awk '{print $2; exit}')\n"
          "failoverd config receive $digest </root/made/new.ini\n")

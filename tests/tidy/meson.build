@@ -18,7 +18,8 @@ if get_option('b_sanitize') == 'none' # which leaves some tests out
     suite: 'tidy')
 endif
 test('purity', python, args: [files('symbols.py'), '--pure', proto_lib], suite: 'tidy')
-test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib], suite: 'tidy')
+test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib, tools_lib],
+  suite: 'tidy')
 if is_hardened
   test('hardening', python, args: [files('hardening.py'), failoverd_exe], suite: 'tidy')
 endif

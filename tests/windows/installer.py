@@ -64,6 +64,7 @@ def first_time(setup, path):
     run(PROGRAM, "status", expected=NOT_RUNNING)
     assert (PROGRAMS / "fence_hyperv.ps1").exists() and (PROGRAMS / "completion.ps1").exists()
     assert "usage" in run(PROGRAMS / "failoverd-web.exe", "--help")
+    assert "usage" in run(PROGRAMS / "failoverd-tools.exe", "replay", "--help")
 
 
 def upgrade(setup):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""failoverd.exe is all there is to install: small, and with no DLL but those of Windows.
+"""failoverd.exe is all that a member needs: small, and with no DLL but those of Windows.
 
 usage: one_file.py OBJDUMP STRIP BINARY
 """

@@ -26,7 +26,7 @@ ROWS = [
     ("daemon/failoverd", 1, ["check", "--config", REFUSED, "--key", "no.key"]),
     ("daemon/failoverd", 1, ["mvoe"]),
     ("daemon/failoverd", 1, ["replay", *RECORDINGS]),
-    ("daemon/failoverd", 1, ["audit", *RECORDINGS]),
+    ("daemon/failoverd", 1, ["replay", "--audit", *RECORDINGS]),
 ]
 TIMES = re.compile(rb"\d+ ms: \d+ takeovers/s, \d+ events/s")
 

@@ -15,15 +15,12 @@
 #include "config/value.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/options.h"
+#include "daemon/cli/commands.h"
+#include "daemon/cli/tools.h"
 #include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/tools/web/site.h"
-
-static const struct cli_option listen_option = {.name = "--listen",
-                                                .value = "ADDRESS:PORT",
-                                                .help = "where to serve",
-                                                .fallback = "127.0.0.1:7361"};
 
 enum {
 	CONNECTIONS_MAX = 256,
@@ -220,27 +217,25 @@ static void lose(struct web *web, const struct error *error)
 
 int main(int argc, char **argv)
 {
-	const struct subcommand command = {.name = "web",
-	                                   .options = {&listen_option, &option_run_dir}};
 	struct options options;
 	struct web web = {.heard = INSTANT_PAST};
 	struct error error;
 
 	argv = platform_words(&argc, argv);
 	if (platform_open_standard(&error) != CODE_OK ||
-	    options_parse(&command, argc - 1, argv + 1, &options, &error) != CODE_OK)
+	    options_parse(&command_web, argc - 1, argv + 1, &options, &error) != CODE_OK)
 		return complain(&error);
 	if (options.help) {
 		(void)printf("usage: failoverd-web [OPTIONS]\n\n");
-		options_print(&command);
+		options_print(&command_web);
 		return EXIT_DONE;
 	}
 	if (site_open(&web.site, &error) != CODE_OK ||
-	    server_open(&web.server, option_text(&options, &listen_option), web.site, &error) !=
+	    server_open(&web.server, option_text(&options, &web_listen), web.site, &error) !=
 	        CODE_OK)
 		return complain(&error);
 	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n",
-	              option_text(&options, &listen_option));
+	              option_text(&options, &web_listen));
 	for (;;) {
 		(void)watch_status(options.run_dir, take_status, &web, &error);
 		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)

@@ -258,10 +258,10 @@ def test_a_command_runs_with_closed_standard_descriptors(tmp_path, closed):
 def test_a_windows_cluster_is_read_from_a_file_or_standard_input(tmp_path):
     source = pathlib.Path(__file__).parents[2] / "import" / "wsfc" / "generic-service.json"
     expected = source.with_suffix(".ini").read_text()
-    assert failoverd("import-wsfc", source).out == expected
+    assert failoverd("import", "wsfc", source).out == expected
     with source.open("rb") as file:
-        done = subprocess.run([BINARY, "import-wsfc", "-"], stdin=file, capture_output=True,
+        done = subprocess.run([BINARY, "import", "wsfc", "-"], stdin=file, capture_output=True,
                               text=True, check=True)
     assert done.stdout == expected
-    missing = failoverd("import-wsfc", tmp_path / "none")
+    missing = failoverd("import", "wsfc", tmp_path / "none")
     assert missing.code == REFUSED and "none: open: no such file or directory" in missing.err

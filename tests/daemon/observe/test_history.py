@@ -174,15 +174,15 @@ def test_a_history_without_entries_is_told(words, tmp_path):
     assert result.out == "" and "no matching entries" in result.err
 
 
-@pytest.mark.parametrize("command", ["replay", "audit"])
+@pytest.mark.parametrize("command", ["replay", "replay --audit"])
 def test_a_damaged_recording_is_named(command, tmp_path):
     """Nobody may believe that all of it was checked."""
     whole = ROOT / "tests" / "recorded" / "owner-loses-power" / "alpha.recording"
     damaged = tmp_path / "recording"
     damaged.write_bytes(whole.read_bytes() + b"damage")
     told = "a recording of alpha is damaged: "
-    assert told in failoverd(command, damaged).err
-    assert told not in failoverd(command, whole).err
+    assert told in failoverd(*command.split(), damaged).err
+    assert told not in failoverd(*command.split(), whole).err
 
 
 @pytest.mark.parametrize("make", [os.mkfifo, os.mkdir,
@@ -193,7 +193,8 @@ def test_what_is_no_file_is_refused_at_once(make, tmp_path):
     for name in "journal.jsonl", "recording":
         make(tmp_path / name)
     for words in (["history", "--state-dir", tmp_path], ["why", "web", "--state-dir", tmp_path],
-                  ["replay", "--state-dir", tmp_path], ["audit", tmp_path / "recording"]):
+                  ["replay", "--state-dir", tmp_path],
+                  ["replay", "--audit", tmp_path / "recording"]):
         result = failoverd(*words)
         assert result.code != DONE and "regular file" in result.err, words
 

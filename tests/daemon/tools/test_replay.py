@@ -3,6 +3,7 @@
 import datetime
 import hashlib
 import pathlib
+import shutil
 import subprocess
 
 import pytest
@@ -48,14 +49,28 @@ def test_a_step_waits_for_enter():
         assert "".join(seen) + replay.stdout.read() == "\n".join(whole) + "\n"
 
 
+def test_an_audit_is_of_everything():
+    result = failoverd("replay", "--audit", "--role", "web", *RECORDINGS)
+    assert result.code == USAGE and "--audit excludes --role" in result.err
+
+
+@pytest.mark.parametrize("words", ["replay", "bundle -", "import wsfc -", "import keepalived -"])
+def test_missing_tools_are_named(words, tmp_path):
+    alone = shutil.copy(BINARY, tmp_path)
+    result = subprocess.run([alone, *words.split()], capture_output=True, text=True, check=False)
+    assert result.returncode == REFUSED and f"{tmp_path}/failoverd-tools: " in result.stderr
+    assert "reinstall failoverd" in result.stderr
+
+
 def test_an_audit_names_the_members_that_it_does_not_cover():
-    assert failoverd("audit", *RECORDINGS).err == ""
-    result = failoverd("audit", INCIDENT / "alpha.recording", INCIDENT / "gamma.recording")
+    assert failoverd("replay", "--audit", *RECORDINGS).err == ""
+    result = failoverd("replay", "--audit", INCIDENT / "alpha.recording",
+                       INCIDENT / "gamma.recording")
     assert result.code == DONE
-    assert result.err == "failoverd: audit: no recording of beta: its decisions are not checked\n"
+    assert result.err == "failoverd: replay: no recording of beta: its decisions are not checked\n"
 
 
-@pytest.mark.parametrize("command", ["replay", "audit"])
+@pytest.mark.parametrize("command", ["replay", "replay --audit"])
 def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
     """Its first chunk, with another version and an entry of a kind that does not exist."""
     whole = RECORDINGS[0].read_bytes()
@@ -64,7 +79,7 @@ def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
     head = len(body).to_bytes(4, "big") + whole[12:16]
     checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
     (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
-    result = failoverd(command, tmp_path / "recording")
+    result = failoverd(*command.split(), tmp_path / "recording")
     assert result.code == REFUSED
     assert "cannot read what failoverd 9.9.9 recorded: use that version" in result.err
 

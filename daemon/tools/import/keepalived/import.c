@@ -559,7 +559,7 @@ static void write_head(struct keepalived *import, const struct keepalived_source
                        unsigned count)
 {
 	struct sheet *sheet = &import->sheet;
-	sheet_comment(sheet, "Made by `failoverd import-keepalived` from:");
+	sheet_comment(sheet, "Made by `failoverd import keepalived` from:");
 	for (unsigned i = 0; i < count; i++)
 		sheet_comment(sheet, "  %.500s%s%.1000s", sources[i].path,
 		              *sources[i].included != '\0' ? " with " : "", sources[i].included);

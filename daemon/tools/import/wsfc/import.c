@@ -244,7 +244,7 @@ static void import_members(struct import *import)
 static void write_head(struct import *import)
 {
 	struct sheet *sheet = &import->sheet;
-	sheet_comment(sheet, "Made by `failoverd import-wsfc` from the Windows cluster \"%.100s\".",
+	sheet_comment(sheet, "Made by `failoverd import wsfc` from the Windows cluster \"%.100s\".",
 	              import->wsfc->cluster.name);
 	sheet_comment(sheet, "Replace each <...>, read the remarks at the end, copy the file to "
 	                     "every member, and run `failoverd check` there.");

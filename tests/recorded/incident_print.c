@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "daemon/recorder/scenario.h"
+#include "tests/recorded/incident.h"
 
 enum {
 	NS_PER_MS = 1000000,

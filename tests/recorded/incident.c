@@ -3,7 +3,7 @@
  * What a recording does not have is left out: single datagrams that were lost or late, why a member
  * ended, and its last moments. Members without a recording run all the time.
  */
-#include "daemon/recorder/scenario.h"
+#include "tests/recorded/incident.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
