@@ -96,7 +96,6 @@ running_sources = files(
 )
 # What they run in some clusters.
 optional_sources = files(
-  'certificate.c',
   'observe/match/digest.c',
   'observe/match/scanner.c',
   'observe/notify/spool.c',
@@ -181,6 +180,7 @@ command_sources = files(
   'cli/tools.c',
   'cli/voters.c',
   'cli/why.c',
+  'io/certificate.c',
   'join/guest.c',
   'join/inviter.c',
   'join/link.c',

@@ -35,6 +35,7 @@ LICENSES = {
     "libuv1": "MIT",
     "linux": "GPL-2.0-only WITH Linux-syscall-note",
     "llvm-toolchain": "Apache-2.0 WITH LLVM-exception",
+    "openssl": "Apache-2.0",
     "systemd": "LGPL-2.1-or-later",
     "zlib": "Zlib",
 }

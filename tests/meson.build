@@ -14,7 +14,7 @@ check = declare_dependency(dependencies: dependency('check'),
 # more than most tests: each looks for leaks at its end.
 in_one_process = ['CK_FORK=no']
 
-parts = ['proto', 'config', 'daemon', 'import', 'world', 'sim', 'scenario']
+parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario']
 if host_machine.system() == 'linux'
   parts += ['chaos', 'fuzz', 'lab/tools', 'linux', 'recorded', 'tidy', 'witness']
   if get_option('b_sanitize') == 'none'

@@ -14,6 +14,7 @@
 #include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
+#include "daemon/io/certificate.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/resource/probe/builtin.h"
@@ -286,7 +287,7 @@ static bool run_once(const struct config_match *match, struct match_content *con
 	if (uv_loop_init(&loop) != 0)
 		return false;
 	const bool has_begun =
-	    match_run_start(&run, match, is_other ? &user : NULL, &error) == CODE_OK;
+	    match_run_start(&run, match, false, is_other ? &user : NULL, &error) == CODE_OK;
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	(void)uv_loop_close(&loop);
 	return has_begun;
@@ -313,9 +314,14 @@ static void try_command(struct check *check, const char *what, const struct conf
 static void check_files(struct check *check, const char *what, const struct config_match *match)
 {
 	struct match_look look = {.match = match};
+	struct certificate certificate;
+	struct error error;
 
 	match_look_at(&look);
-	if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
+	if (look.content.state == MATCH_READ && match->certificate[0] != '\0' &&
+	    certificate_read(match->certificate, 0, &certificate, &error) != CODE_OK)
+		check_warn(check, what, error.text);
+	else if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
 		try_command(check, what, match);
 	else
 		report(check, what, &look.content);

@@ -72,7 +72,8 @@ static const struct subcommand service = {
     .children = service_commands,
 };
 static const struct subcommand *const internal_commands[] = {
-    &command_unit, &command_dns, &command_probe, &command_witness_store, &complete_command, NULL};
+    &command_certificate,   &command_unit,     &command_dns, &command_probe,
+    &command_witness_store, &complete_command, NULL};
 static const struct subcommand internal = {
     .name = "internal",
     .summary = "what the daemon and the shells run",

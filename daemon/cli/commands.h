@@ -25,7 +25,8 @@ extern const struct subcommand command_force_quorum, command_voters_set, command
     command_bundle, command_replay;
 extern const struct subcommand command_run, command_web, command_service_install,
     command_service_uninstall, command_service_start, command_service_stop;
-extern const struct subcommand command_unit, command_dns, command_probe, command_witness_store;
+extern const struct subcommand command_certificate, command_unit, command_dns, command_probe,
+    command_witness_store;
 
 /* `cleanup` within a daemon, which holds the lock and has no other worker. Keeps the packet
  * gate. */

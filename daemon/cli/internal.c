@@ -3,13 +3,17 @@
  * `failoverd internal`: what the daemon runs as a child process, because it may block or needs
  * another account.
  */
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/dns.h"
 #include "config/probe.h"
 #include "daemon/cli/commands.h"
+#include "daemon/io/certificate.h"
+#include "daemon/platform/process.h"
 #include "daemon/resource/kinds/dns.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/probe/builtin.h"
@@ -139,6 +143,34 @@ static enum exit_code run_witness_store(const struct options *options)
 	message_serve();
 	return EXIT_DONE;
 }
+
+static enum exit_code run_certificate(const struct options *options)
+{
+	const uint8_t compare = (uint8_t)strtoul(options->operands[1], NULL, 10);
+	char hex[2 * CERTIFICATE_DIGEST_BYTES + 1];
+	struct certificate certificate;
+	struct error error;
+
+	platform_no_core_dumps(); /* the private key may be in the same file */
+	if (certificate_read(options->operands[0], compare, &certificate, &error) != CODE_OK) {
+		(void)printf("%s\n", error.text);
+		return EXIT_REFUSED;
+	}
+	(void)sodium_bin2hex(hex, sizeof hex, certificate.digest, sizeof certificate.digest);
+	(void)printf("%s %" PRId64 "\n", hex, certificate.ends_ms);
+	return EXIT_DONE;
+}
+
+const struct subcommand command_certificate = {
+    .name = "internal certificate",
+    .operands = "FILE PARTS",
+    .least = 2,
+    .most = 2,
+    .run = run_certificate,
+    .summary = "print the digest and the expiry of a certificate",
+    .details = "For matches. PARTS is 0 for the fingerprint, or a sum of 2 (subject), 4 (issuer) "
+	       "and 8 (public key). The expiry is in milliseconds since 1970.",
+};
 
 const struct subcommand command_unit = {
     .name = "internal unit",

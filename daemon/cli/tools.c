@@ -119,7 +119,7 @@ const struct subcommand command_replay = {
     .details = "Feeds the recorded events to the rules of this program; without operands, those of "
 	       "this host. Ends at the first broken promise. Exit code 1: there was one, or the "
 	       "rules now decide differently.\n--audit, given the recordings of all members, "
-               "checks that no role had two "
+	       "checks that no role had two "
 	       "owners, that epochs grew, and that no acknowledged command was lost.",
 };
 

@@ -16,6 +16,7 @@ BuildRequires:  systemd-rpm-macros
 BuildRequires:  pkgconfig(inih)
 BuildRequires:  pkgconfig(libbpf) >= 1.0
 BuildRequires:  pkgconfig(libcjson)
+BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl)
 BuildRequires:  pkgconfig(libmicrohttpd)
 BuildRequires:  pkgconfig(libmnl)
@@ -23,6 +24,7 @@ BuildRequires:  pkgconfig(libsodium)
 BuildRequires:  pkgconfig(libsystemd)
 BuildRequires:  pkgconfig(libuv)
 Recommends:     libcurl
+Recommends:     openssl-libs
 Suggests:       failoverd-web
 Conflicts:      failoverd-witness
 %{?systemd_requires}

@@ -4,7 +4,8 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-dev libinih-dev
-	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libmicrohttpd-dev check)
+	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libssl-dev libmicrohttpd-dev
+	check)
 packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
 packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
 packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils)

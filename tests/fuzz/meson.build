@@ -20,7 +20,6 @@ if get_option('fuzzers')
   fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
     files('game.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c',
-      '../../daemon/certificate.c',
       '../../daemon/tools/tar.c',
       '../../daemon/io/file.c',
       '../../daemon/fence/redaction.c',
@@ -60,7 +59,7 @@ if get_option('fuzzers')
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
-  foreach name : ['admission', 'certificate', 'config', 'control', 'dns', 'door', 'import', 'join',
+  foreach name : ['admission',  'config', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

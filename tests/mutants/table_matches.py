@@ -36,14 +36,14 @@ MATCHES = [
         "a changed file is looked at when the system reports it",
         killers=("daemon/match_looker",)),
     Mutant(
-        "certificate-without-its-names", "daemon/observe/match/digest.c",
-        "digest_names(certificate->names, digests[COMPARES]);", "(void)digest_names;",
+        "certificate-without-its-names", "daemon/io/certificate.c",
+        "(digests->compare >> selected_by[part] & 1) == 0)",
+        "(digests->compare >> selected_by[part] & 1) == 0 || part == CERTIFICATE_ALT_NAME)",
         "the alternative names are compared with the subject",
-        killers=("daemon/match_look",)),
+        killers=("certificates/certificate",)),
     Mutant(
-        "key-of-another-certificate", "daemon/certificate.c",
-        "find(text, length, part.bytes, part.left) != NULL || is_made_from(&part, text, length)",
-        "text != NULL",
+        "key-of-another-certificate", "daemon/platform/linux/x509.c",
+        "code = CODE_DENIED;", "code = CODE_OK;",
         "a private key belongs to its certificate",
         killers=("daemon/test_probe.py::test_a_private_key_belongs_to_its_certificate",)),
 ]

@@ -19,7 +19,7 @@
 #include "config/match.h"
 #include "config/probe.h"
 #include "config/text.h"
-#include "daemon/certificate.h"
+#include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/service_check.h"
 
@@ -141,61 +141,6 @@ static enum code digest_file(struct round *round, const char *path, struct error
 	return code;
 }
 
-/* The order of the alternative names does not matter: authorities change it. */
-static void digest_names(struct reader names, uint8_t sum[CONTENT_BYTES])
-{
-	uint8_t digest[CONTENT_BYTES];
-	while (names.left > 0) {
-		const struct reader name = certificate_next(&names);
-		match_digest_of(name.bytes, name.left, digest);
-		add_up(sum, digest);
-	}
-}
-
-static void digest_parts(const struct certificate *certificate, uint8_t compare,
-                         uint8_t out[CONTENT_BYTES])
-{
-	const struct reader *parts[COMPARES] = {
-	    [COMPARE_SUBJECT] = &certificate->subject,
-	    [COMPARE_ISSUER] = &certificate->issuer,
-	    [COMPARE_PUBLIC_KEY] = &certificate->public_key,
-	};
-	/* What is not compared stays zero, so no two sets of parts have the same digests. */
-	uint8_t digests[COMPARES + 1][CONTENT_BYTES] = {{0}};
-	if (compare == 0 || (compare >> COMPARE_FINGERPRINT & 1) != 0) {
-		match_digest_of(certificate->whole.bytes, certificate->whole.left, out);
-		return;
-	}
-	for (unsigned i = 0; i < COMPARES; i++)
-		if ((compare >> i & 1) != 0)
-			match_digest_of(parts[i]->bytes, parts[i]->left, digests[i]);
-	if ((compare >> COMPARE_SUBJECT & 1) != 0)
-		digest_names(certificate->names, digests[COMPARES]);
-	match_digest_of(digests, sizeof digests, out);
-}
-
-static enum code digest_certificate(struct round *round, const char *path, struct error *error)
-{
-	uint8_t *bytes = malloc(CERTIFICATE_BYTES);
-	struct certificate certificate;
-	size_t length = 0;
-	if (bytes == NULL)
-		return error_set(error, CODE_SYSTEM, "%s: out of memory", path);
-	enum code code = file_read(path, bytes, CERTIFICATE_BYTES, &length, error);
-	if (code == CODE_OK) {
-		code = certificate_read(bytes, length, &certificate, error);
-		if (code != CODE_OK)
-			error_wrap(error, "%s", path);
-	}
-	if (code == CODE_OK) {
-		round->look->content.ends_ms = certificate.ends_ms;
-		digest_parts(&certificate, round->look->match->compare, round->digest);
-	}
-	sodium_memzero(bytes, CERTIFICATE_BYTES); /* its key may stand beside it */
-	free(bytes);
-	return code;
-}
-
 bool match_name_fits(const char *pattern, const char *name)
 {
 	const char *star = NULL, *behind = NULL;
@@ -292,14 +237,13 @@ static void look_at_windows(struct match_look *look)
 
 static enum code read_all(struct round *round, struct error *error)
 {
-	const bool is_certificate = round->look->match->certificate[0] != '\0';
 	if (round->files == 0)
 		return error_set(error, CODE_NOT_FOUND, "%s: no such file",
 		                 round->look->match->glob);
 	if (round->bytes > LOOK_BYTES_MAX)
 		return error_set(error, CODE_TOO_LARGE, "more than %d MiB to compare",
 		                 LOOK_BYTES_MAX / 1024 / 1024);
-	return each_file(round, is_certificate ? digest_certificate : digest_file, error);
+	return each_file(round, digest_file, error);
 }
 
 void match_look_at(struct match_look *look)
@@ -360,6 +304,24 @@ static void describe(const struct match_run *run, const struct program_end *end,
 	content->state = out[0] == '\0' ? MATCH_READ : MATCH_UNREADABLE;
 }
 
+/* Parses "DIGEST END" as `failoverd internal certificate` prints it. */
+static void take_certificate(const char *line, struct match_content *content)
+{
+	static_assert((int)CONTENT_BYTES == (int)CERTIFICATE_DIGEST_BYTES, "the digest fits");
+	const char *rest = line;
+	char *end = NULL;
+	size_t length = 0;
+
+	(void)sodium_hex2bin(content->digest, CONTENT_BYTES, line, strlen(line), NULL, &length,
+	                     &rest);
+	content->ends_ms = strtoll(rest, &end, 10);
+	if (length == CONTENT_BYTES && end != rest)
+		return;
+	*content = (struct match_content){.state = MATCH_UNREADABLE,
+	                                  .ends_ms = INT64_MAX,
+	                                  .problem = "the reader of certificates gave no answer"};
+}
+
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct match_run *run = context;
@@ -368,13 +330,25 @@ static void on_ended(void *context, const struct program_end *end)
 	run->program = NULL;
 	(void)crypto_generichash_final(&run->hash, content.digest, sizeof content.digest);
 	describe(run, end, &content);
+	if (run->reads_certificate && content.state == MATCH_READ)
+		take_certificate(run->said, &content);
 	run->ended(run->context, &content);
 }
 
-static void set_command(const struct config_match *match, struct command *command)
+static void set_command(const struct config_match *match, bool reads_certificate,
+                        struct command *command)
 {
 	struct config_probe probe = {.kind = PROBE_KEY};
-	if (match->version[0] != '\0') {
+	char compare[4];
+
+	if (reads_certificate) {
+		(void)snprintf(compare, sizeof compare, "%u", match->compare);
+		act_add(command, COMMAND_SELF);
+		act_add(command, "internal");
+		act_add(command, "certificate");
+		act_add(command, match->certificate);
+		act_add(command, compare);
+	} else if (match->version[0] != '\0') {
 		act_add(command, match->version);
 		act_add(command, "--version");
 	} else if (match->private_key[0] != '\0') {
@@ -388,12 +362,12 @@ static void set_command(const struct config_match *match, struct command *comman
 }
 
 enum code match_run_start(struct match_run *run, const struct config_match *match,
-                          const struct user *user, struct error *error)
+                          bool reads_certificate, const struct user *user, struct error *error)
 {
 	struct command command = {0};
 	char path[PATH_VARIABLE_BYTES];
 	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
-	set_command(match, &command);
+	set_command(match, reads_certificate, &command);
 	const struct child_options options = {
 	    .command = &command,
 	    .environment = (const char *const[]){path, "LC_ALL=C", NULL},
@@ -403,7 +377,8 @@ enum code match_run_start(struct match_run *run, const struct config_match *matc
 	};
 	const struct program_events events = {
 	    .context = run, .output = on_output, .ended = on_ended};
-	run->is_own = match->private_key[0] != '\0';
+	run->reads_certificate = reads_certificate;
+	run->is_own = reads_certificate || match->private_key[0] != '\0';
 	run->said[0] = '\0';
 	(void)crypto_generichash_init(&run->hash, NULL, 0, CONTENT_BYTES);
 	return program_start(&run->program, run->loop, &options, TIME_LIMIT, &events, error);

@@ -61,11 +61,13 @@ struct match_run {
 
 	struct program *program; /* NULL: none runs; else the owner of this struct closes it */
 	crypto_generichash_state hash;
+	bool reads_certificate;
 	bool is_own; /* this program runs, and says in a line what is wrong */
 	char said[ERROR_TEXT_BYTES];
 };
 
-/* Runs the command of a match, its program with --version, or a check of its private key. `user`
- * NULL: as this process. */
+/* With `reads_certificate`, digests the certificate of the match: its library must not be loaded
+ * into the daemon. Otherwise runs its command, its program with --version, or a check of its
+ * private key. `user` NULL: as this process. */
 enum code match_run_start(struct match_run *run, const struct config_match *match,
-                          const struct user *user, struct error *error);
+                          bool reads_certificate, const struct user *user, struct error *error);

@@ -560,10 +560,9 @@ static void take(struct matcher *matcher, struct match_item *item,
 }
 
 /* A certificate whose private key cannot be used is of no use. */
-static void take_file(void *context, uint8_t match, const struct match_content *found)
+static void take_file(struct matcher *matcher, struct match_item *item,
+                      const struct match_content *found)
 {
-	struct matcher *matcher = context;
-	struct match_item *item = &matcher->items[match];
 	struct match_content content = *found;
 
 	if (content.state == MATCH_READ && item->key_problem[0] != '\0') {
@@ -573,13 +572,42 @@ static void take_file(void *context, uint8_t match, const struct match_content *
 	take(matcher, item, &content);
 }
 
+static void take_scanned(void *context, uint8_t match, const struct match_content *found)
+{
+	struct matcher *matcher = context;
+	struct match_item *item = &matcher->items[match];
+	const struct match_content *file = &item->certificate.file;
+
+	if (item->match->certificate[0] == '\0') {
+		take_file(matcher, item, found);
+		return;
+	}
+	if (file->state != found->state ||
+	    memcmp(file->digest, found->digest, CONTENT_BYTES) != 0) {
+		item->certificate.has_content = false;
+		item->certificate.due = INSTANT_PAST;
+	}
+	item->certificate.file = *found;
+	if (found->state != MATCH_READ)
+		take_file(matcher, item, found);
+	else if (item->certificate.has_content)
+		take_file(matcher, item, &item->certificate.content);
+}
+
 static void take_output(struct matcher *matcher, struct match_item *item,
                         const struct match_content *content)
 {
-	if (has_key(item))
+	if (matcher->run.reads_certificate) {
+		if (item->certificate.due.ns == INSTANT_PAST.ns)
+			return; /* the file has changed meanwhile */
+		item->certificate.content = *content;
+		item->certificate.has_content = true;
+		take_file(matcher, item, content);
+	} else if (has_key(item)) {
 		memcpy(item->key_problem, content->problem, sizeof item->key_problem);
-	else
+	} else {
 		take(matcher, item, content);
+	}
 }
 
 static void command_ended(void *context, const struct match_content *content)
@@ -589,30 +617,44 @@ static void command_ended(void *context, const struct match_content *content)
 	take_output(matcher, &matcher->items[matcher->running], content);
 }
 
-static void run_one(struct matcher *matcher, struct match_item *item, struct instant now)
+static void run_one(struct matcher *matcher, struct match_item *item, bool reads_certificate,
+                    struct instant now)
 {
-	const bool has_user = item->match->user[0] != '\0';
-	struct error error = item->no_user;
+	const bool has_user = !reads_certificate && item->match->user[0] != '\0';
+	struct error error = has_user ? item->no_user : (struct error){0};
 
-	item->due = instant_plus(now, item->match->interval);
+	*(reads_certificate ? &item->certificate.due : &item->due) =
+	    instant_plus(now, item->match->interval);
 	matcher->running = (uint8_t)(item - matcher->items);
+	matcher->run.reads_certificate = reads_certificate;
 	if (error.code == CODE_OK &&
-	    match_run_start(&matcher->run, item->match, has_user ? &item->user : NULL, &error) ==
-	        CODE_OK)
+	    match_run_start(&matcher->run, item->match, reads_certificate,
+	                    has_user ? &item->user : NULL, &error) == CODE_OK)
 		return;
 	struct match_content content = {.state = MATCH_UNREADABLE, .ends_ms = INT64_MAX};
 	(void)snprintf(content.problem, sizeof content.problem, "%s", error.text);
 	take_output(matcher, item, &content);
 }
 
+/* A certificate is read when its file has changed, and again each interval while that fails. */
+static bool is_certificate_due(const struct match_item *item, struct instant now)
+{
+	return item->certificate.file.state == MATCH_READ &&
+	       instant_reached(now, item->certificate.due) &&
+	       (!item->certificate.has_content || item->certificate.content.state != MATCH_READ);
+}
+
 static void run_next(struct matcher *matcher, struct instant now)
 {
+	for (uint8_t i = 0; i < matcher->count && matcher->run.program == NULL; i++)
+		if (is_certificate_due(&matcher->items[i], now))
+			run_one(matcher, &matcher->items[i], true, now);
 	for (uint8_t i = 0; i < matcher->count && matcher->run.program == NULL; i++) {
 		struct match_item *item = &matcher->items[i];
 
 		if (item->is_ours && (is_command(item) || has_key(item)) &&
 		    instant_reached(now, item->due))
-			run_one(matcher, item, now);
+			run_one(matcher, item, false, now);
 	}
 }
 
@@ -624,7 +666,7 @@ static void on_round(void *context)
 	const struct instant now = platform_now();
 
 	timer_set(matcher->rounds, matcher->pause);
-	scanner_take(matcher->scanner, matcher, take_file);
+	scanner_take(matcher->scanner, matcher, take_scanned);
 	run_next(matcher, now);
 	judge(matcher, now);
 }
@@ -645,6 +687,7 @@ static void open_item(struct matcher *matcher, uint8_t index)
 	item->is_ours = setup_role_lists(role, config->setup.self) &&
 	                (!match_is_of_windows(item->match) || platform_has_registry());
 	item->due = item->sent_at = INSTANT_PAST;
+	item->certificate.file.state = MATCH_MISSING;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		item->heard[i].at = INSTANT_PAST;
 	if (item->is_ours && (is_command(item) || has_key(item)) && item->match->user[0] != '\0')
@@ -711,7 +754,7 @@ void matcher_fill_page(struct matcher *matcher, struct heartbeat *page, struct i
 	/* A page that reports fencing carries nothing else. */
 	if (matcher == NULL || page->fenced_count > 0)
 		return;
-	scanner_take(matcher->scanner, matcher, take_file);
+	scanner_take(matcher->scanner, matcher, take_scanned);
 	for (uint8_t i = 0; i < matcher->count; i++) {
 		const uint8_t turn = matcher->next;
 

@@ -42,6 +42,12 @@ struct match_item {
 	struct instant due;                 /* the next run of a command */
 	struct user user;                   /* that runs it; without a name, that of this process */
 	struct error no_user;
+	/* The scanner only notices that the file of a certificate changed; a child reads it. */
+	struct {
+		struct match_content file, content;
+		bool has_content;
+		struct instant due; /* of the next reading, while there is a file */
+	} certificate;
 	struct match_report report;
 	uint16_t recipients;    /* members that the report has a digest for */
 	bool is_changed;        /* since it was last sent */

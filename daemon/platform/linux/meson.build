@@ -75,3 +75,10 @@ else
   platform_sources += files('../gate_absent.c', 'gate_unbuilt.c')
 endif
 summary('packet gate', gate_is_possible, bool_yn: true)
+
+# Certificates need only the headers of libcrypto. A static program cannot load it.
+libcrypto = dependency(get_option('static') ? '' : 'libcrypto', required: false)
+has_x509 = libcrypto.found()
+platform_sources += has_x509 ? files('x509.c') : files('../x509_absent.c')
+platform_dependencies += libcrypto.partial_dependency(compile_args: true, includes: true)
+summary('certificates', has_x509, bool_yn: true)

@@ -34,7 +34,9 @@ platform_sources = files(
   'system.c',
   'users.c',
   'watchdog.c',
+  'x509.c',
 )
+has_x509 = true
 
 platform_headers = ['platform/windows/precompiled.h']
 platform_dependencies = [dependency('threads')]

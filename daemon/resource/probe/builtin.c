@@ -4,13 +4,12 @@
  */
 #include "daemon/resource/probe/builtin.h"
 
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <uv.h>
 
 #include "config/print.h"
-#include "daemon/certificate.h"
+#include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/process.h"
 
@@ -86,42 +85,12 @@ enum code probe_ask_file(const struct probe_question *question, struct error *er
 
 /* --- key */
 
-static enum code read_text(const char *path, uint8_t *text, size_t *length, struct error *error)
-{
-	const enum code code = file_read(path, text, CERTIFICATE_BYTES, length, error);
-	return code == CODE_NOT_FOUND ? error_set(error, code, "there is no %s", path) : code;
-}
-
-static enum code check_key(const struct probe_question *question, uint8_t *texts,
-                           struct error *error)
-{
-	const char *place = question->certificate != NULL ? question->certificate : question->path;
-	uint8_t *key = texts + CERTIFICATE_BYTES;
-	struct certificate certificate;
-	size_t length, key_length;
-	enum code code = read_text(place, texts, &length, error);
-	if (code == CODE_OK)
-		code = read_text(question->path, key, &key_length, error);
-	if (code != CODE_OK)
-		return code;
-	if (certificate_read(texts, length, &certificate, error) != CODE_OK)
-		return error_wrap(error, "%s", place);
-	if (certificate_check_key(&certificate, key, key_length, error) != CODE_OK)
-		return error_wrap(error, "%s", question->path);
-	return CODE_OK;
-}
-
 enum code probe_ask_key(const struct probe_question *question, struct error *error)
 {
-	enum { SIZE = 2 * CERTIFICATE_BYTES };
-	uint8_t *texts = malloc(SIZE);
 	platform_no_core_dumps();
-	if (texts == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	const enum code code = check_key(question, texts, error);
-	sodium_memzero(texts, SIZE);
-	free(texts);
-	return code;
+	return certificate_check_key(question->certificate != NULL ? question->certificate
+	                                                           : question->path,
+	                             question->path, error);
 }
 
 /* --- all */

@@ -91,18 +91,13 @@ def test_a_private_key_belongs_to_its_certificate(tmp_path, kind, convert):
 
 
 @pytest.mark.parametrize("form", [["ec", "-no_public"], ["pkcs8", "-topk8", "-nocrypt"]])
-def test_a_private_key_without_its_public_half_is_not_called_a_wrong_one(tmp_path, form):
-    """The advice leads to one that can be compared."""
+def test_a_private_key_without_its_public_half_is_matched(tmp_path, form):
     key, pair = tmp_path / "app.key", ("certificate", tmp_path / "app.pem")
     openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
             "-subj", "/CN=app", "-keyout", tmp_path / "whole.key", "-out", tmp_path / "app.pem")
     openssl("ec", "-no_public", "-in", tmp_path / "whole.key", "-out", tmp_path / "half.key")
     openssl(*form, "-in", tmp_path / "half.key", "-out", key)
-    code, text = probe("key", key, *pair)
-    assert code == REFUSED and "lacks its public half" in text, text
-    assert text.endswith("openssl ec -in KEY -out NEW"), text
-    openssl("ec", "-in", key, "-out", tmp_path / "new.key")
-    assert probe("key", tmp_path / "new.key", *pair) == (DONE, "ok")
+    assert probe("key", key, *pair) == (DONE, "ok")
 
 
 def test_a_private_key_that_cannot_be_used_is_refused(tmp_path):
@@ -113,7 +108,7 @@ def test_a_private_key_that_cannot_be_used_is_refused(tmp_path):
     code, text = probe("key", tmp_path / "app.key", *certificate)
     assert code == REFUSED and "is encrypted" in text and "leave private_key out" in text, text
     code, text = probe("key", tmp_path / "app.pem", *certificate)
-    assert code == REFUSED and "there is no private key" in text, text
+    assert code == REFUSED and "no private key" in text, text
     code, text = probe("key", tmp_path / "none.key", *certificate)
     assert code == REFUSED and text == f"there is no {tmp_path / 'none.key'}", text
 

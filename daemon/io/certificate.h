@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The first certificate of a file in PEM (RFC 7468) or DER: its digest and expiry, and whether a
+ * private key belongs to it. These functions block on the disk and load a large library, so the
+ * daemon calls them only in child processes.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "proto/base/error.h"
+
+enum {
+	CERTIFICATE_BYTES = 64 * 1024, /* of a file; a chain of a dozen fits */
+	CERTIFICATE_DIGEST_BYTES = 32,
+};
+
+struct certificate {
+	uint8_t digest[CERTIFICATE_DIGEST_BYTES]; /* the same on every system */
+	int64_t ends_ms;                          /* since 1970 */
+};
+
+/* `compare` has a bit for each enum match_part that is digested; 0 means the fingerprint.
+ * CODE_INVALID: the file holds no certificate. CODE_UNSUPPORTED: the library is missing. */
+enum code certificate_read(const char *path, uint8_t compare, struct certificate *certificate,
+                           struct error *error);
+/* Checks that the private key belongs to the certificate. Both may be in the same file. */
+enum code certificate_check_key(const char *path, const char *key_path, struct error *error);

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * X.509 certificates (RFC 5280) and private keys in DER, parsed by the system's library. It is
+ * loaded on first use, so never call this in a process that renews leases. No chain or signature
+ * of a certificate is verified.
+ */
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/base/error.h"
+
+/* Every system yields the same bytes for a part. */
+enum certificate_part {
+	CERTIFICATE_SUBJECT,    /* the Name, with tag and length */
+	CERTIFICATE_ISSUER,     /* likewise */
+	CERTIFICATE_PUBLIC_KEY, /* the bits of subjectPublicKey */
+	CERTIFICATE_ALT_NAME,   /* one GeneralName of subjectAltName, with tag and length */
+	CERTIFICATE_PARTS,
+};
+
+struct der {
+	const uint8_t *bytes;
+	size_t length;
+};
+
+/* Calls `visit` with each part, whose bytes are valid during that call, and sets *ends_ms to
+ * notAfter, since 1970. CODE_INVALID, without a text: it is not a certificate. CODE_UNSUPPORTED:
+ * the library is missing. */
+enum code platform_certificate_read(struct der certificate,
+                                    void (*visit)(void *context, enum certificate_part part,
+                                                  struct der bytes),
+                                    void *context, int64_t *ends_ms, struct error *error);
+
+/* Checks that an unencrypted private key (PKCS #8, PKCS #1 or SEC 1) belongs to the certificate.
+ * Without a text, CODE_DENIED: it does not; CODE_INVALID: it is not a key. CODE_UNSUPPORTED: the
+ * library is missing, or lacks the algorithm. */
+enum code platform_certificate_check_key(struct der certificate, struct der key,
+                                         struct error *error);
