@@ -118,10 +118,11 @@ optional_sources = files(
 )
 # What only commands run.
 command_sources = files(
+  'check/check.c',
   'check/cluster.c',
-  'check/cluster_report.c',
   'check/fencing.c',
   'check/host.c',
+  'check/html.c',
   'check/network.c',
   'check/program.c',
   'check/report.c',

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each thing that is compared. The member that was asked is what the others are
- * compared with.
+ * Judges a cluster by the facts that its members report, for `check --all`: who did not answer, and
+ * what differs from the member that was asked. Also formats the table of members.
  */
 #include "daemon/check/cluster.h"
 
@@ -9,13 +9,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
 #include "proto/explain/version_skew.h"
 
-/*
- * Only the last write is judged, so that a warning ends with its cause.
- */
+/* --- the state disk: only the last write is judged, so that a warning ends with its cause */
 
 enum {
 	/* A healthy disk stays far below this, even under load. */
@@ -52,13 +51,15 @@ const char *check_disk_warning(const cJSON *member)
 
 enum {
 	SENTENCE_BYTES = 512,
-	/* Times in the logs of two members can be compared up to here. */
+	/* Beyond this, times in the logs of two members cannot be compared. */
 	CLOCK_WARNS_US = 1000000,
 	/* Half of what leases allow for. */
 	RATE_WARNS_PPM = 5000,
-	/* An older check of a host was not made for this command. */
+	/* An older check of a host predates this command. */
 	CHECK_WARNS_MS = 10000,
 };
+
+/* --- findings */
 
 struct judge {
 	const cJSON *members;
@@ -67,7 +68,7 @@ struct judge {
 	cJSON *problems, *warnings;
 };
 
-/* What is wrong in several places is said once. */
+/* A finding that applies to several members is listed once. */
 static void add(cJSON *list, const char *member, const char *text)
 {
 	cJSON *item;
@@ -163,7 +164,8 @@ static void judge_clock(const struct judge *judge, const char *name, const cJSON
 	}
 }
 
-/* How many of the members that answered could be heard there on this network, and how many are. */
+/* Returns how many of the answering members it should hear on this network; *heard is how many it
+ * does. */
 static int count_heard(const struct judge *judge, const cJSON *document, int network, int *heard)
 {
 	const cJSON *other;
@@ -183,7 +185,7 @@ static int count_heard(const struct judge *judge, const cJSON *document, int net
 	return all;
 }
 
-/* A member that is off a network hears none of several others there: said once, of that member. */
+/* A member that hears none of several others is off that network, which is reported once. */
 static bool is_off(const struct judge *judge, const cJSON *document, int network)
 {
 	int heard;
@@ -313,3 +315,129 @@ void findings_all(cJSON *found)
 		judge_check(&judge, name, document);
 	}
 }
+
+/* --- the table of members */
+
+enum { MILLION = 1000000 };
+
+const cJSON *check_own_document(const cJSON *found)
+{
+	return json_get(json_named(json_get(found, "members"), json_string(found, "self", "?")),
+	                "document");
+}
+
+double check_takeover_ms(const cJSON *found, const cJSON *role)
+{
+	const cJSON *member;
+	double longest = 0;
+
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const cJSON *theirs = json_named(json_get(json_get(member, "document"), "roles"),
+		                                 json_string(role, "name", "?"));
+		const cJSON *gated = json_get(theirs, "gated_takeover_ms");
+
+		if (!cJSON_IsNumber(gated))
+			return json_double(role, "takeover_ms");
+		if (cJSON_GetNumberValue(gated) > longest)
+			longest = cJSON_GetNumberValue(gated);
+	}
+	return longest;
+}
+
+bool check_config_differs(const cJSON *found, const cJSON *member)
+{
+	const char *ours = json_string(check_own_document(found), "config", "");
+
+	return json_is(member, "ok") &&
+	       strcmp(json_string(json_get(member, "document"), "config", ""), ours) != 0;
+}
+
+void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size)
+{
+	const int all = cJSON_GetArraySize(json_get(found, "members"));
+	const cJSON *names = json_get(finding, "members"), *name;
+
+	out[0] = '\0';
+	if (all > 1 && cJSON_GetArraySize(names) == all) {
+		(void)snprintf(out, size, "every member");
+		return;
+	}
+	cJSON_ArrayForEach(name, names)
+	{
+		text_append_item(out, size, ", ", cJSON_GetStringValue(name));
+	}
+}
+
+static void version_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	(void)found;
+	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+	               json_string(json_get(member, "document"), "version", "?"));
+}
+
+static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const double ahead = json_double(member, "clock_ahead_us");
+
+	(void)found;
+	if (ahead >= MILLION || ahead <= -MILLION)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%+.1f s", ahead / MILLION);
+	else
+		(void)snprintf(out, VIEW_CELL_BYTES, "%+d ms", (int)ahead / 1000);
+}
+
+/* "5/6": heartbeats arrive on 5 of the 6 paths from the others. */
+static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *other, *path;
+	int heard = 0, all = 0;
+
+	(void)found;
+	cJSON_ArrayForEach(other, json_get(json_get(member, "document"), "hears"))
+	{
+		all += cJSON_GetArraySize(json_get(other, "paths"));
+		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
+	}
+	(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
+}
+
+static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+	               check_config_differs(found, member) ? "differs" : "same");
+}
+
+static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *check = json_get(json_get(member, "document"), "check");
+	const int missing = cJSON_GetArraySize(json_get(check, "missing"));
+	const int warnings = cJSON_GetArraySize(json_get(check, "warnings"));
+
+	(void)found;
+	if (missing > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d lack", missing);
+	else if (warnings > 0)
+		(void)snprintf(out, VIEW_CELL_BYTES, "%d warn", warnings);
+	else
+		(void)snprintf(out, VIEW_CELL_BYTES, "%s",
+		               cJSON_IsNumber(json_get(check, "ago_ms")) ? "ok" : "not yet");
+}
+
+static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *layer;
+
+	(void)found;
+	out[0] = '\0';
+	cJSON_ArrayForEach(layer, json_get(json_get(member, "document"), "layers"))
+	{
+		if (cJSON_IsString(layer))
+			text_append_item(out, VIEW_CELL_BYTES, " ", cJSON_GetStringValue(layer));
+	}
+}
+
+const struct check_column check_columns[CHECK_COLUMNS] = {
+    {"VERSION", 8, version_text}, {"CLOCK", 9, clock_text}, {"HEARS", 7, hears_text},
+    {"CONFIG", 7, config_text},   {"CHECK", 9, check_text}, {"LAYERS", 0, layers_text},
+};

@@ -1,24 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Describes and judges the disk that holds a member's state, for `check --all` and `check
- * --timing`. Each function takes a member as gather() found it for "facts". Prints nothing.
+ * The result of `check --all`. `found` is what gather() returns for the members' "facts", and
+ * `member` is one of its "members". Nothing here prints or blocks.
  */
 #pragma once
 
 #include <cjson/cJSON.h>
+#include <stdbool.h>
+#include <stddef.h>
 
-enum { CHECK_DISK_BYTES = 96 };
+#include "daemon/cli/base/document.h"
+
+enum { CHECK_DISK_BYTES = 96, CHECK_COLUMNS = 6 };
+
+/* Adds "problems" and "warnings": arrays of {"text": SENTENCE, "members": [NAME, ...]}. */
+void findings_all(cJSON *found);
 
 /* "sync 2.1 ms, slowest 14.0 ms, 900 MiB free", or "unknown". */
 void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES]);
-/* The worst that is wrong with the disk; NULL: nothing. */
+/* The worst problem of the member's state disk, or NULL. */
 const char *check_disk_warning(const cJSON *member);
 
-/* --- findings_all:
- * What is wrong in a cluster, as the facts of its members tell: which of them did not answer, and
- * what differs between them that should not. Prints nothing.
- */
+/* A column of the table of members, for those that answered. */
+struct check_column {
+	const char *title;
+	int width;
+	void (*text)(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES]);
+};
+extern const struct check_column check_columns[CHECK_COLUMNS];
 
-/* Adds "problems" and "warnings" to what gather() found of "facts": arrays of {"text": SENTENCE,
- * "members": [NAME, ...]}. */
-void findings_all(cJSON *found);
+/* Whether the member answered, and its configuration differs from this host's. */
+bool check_config_differs(const cJSON *found, const cJSON *member);
+/* This host's own facts, or NULL. */
+const cJSON *check_own_document(const cJSON *found);
+/* The bound for a role in this host's facts. The shorter bound of `release = gate` applies only if
+ * every member confirms it: one may lack the gate. */
+double check_takeover_ms(const cJSON *found, const cJSON *role);
+/* The members of a finding: "alpha, beta", or "every member". */
+void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each of its objects.
+ * Builds the facts that a member reports for `check --all`.
  */
 #include "daemon/check/facts.h"
 
@@ -47,7 +47,7 @@ static void add_hears(cJSON *json, const struct status_sources *from, struct ins
 	}
 }
 
-/* What ends an ownership here although the daemon cannot. */
+/* The self-fencing layers that are active here. */
 static void add_layers(cJSON *json, const struct status_sources *from)
 {
 	const struct setup *setup = &from->config->setup;
@@ -95,9 +95,7 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 		              check->told.items[i].text);
 }
 
-/* How long each role may be without an owner after one has failed, and how long its resources may
- * then take to start, or to stop. */
-/* The daemon learns it only when it starts the unit, and the unit may extend it. */
+/* The daemon learns such a time-out only when it starts the unit, which may extend it. */
 static bool has_unit_timeout(const struct config *config, const struct config_role *role)
 {
 	for (uint8_t i = 0; i < role->resource_count; i++) {
@@ -109,11 +107,12 @@ static bool has_unit_timeout(const struct config *config, const struct config_ro
 	return false;
 }
 
+/* For each role, the bound on a takeover, and how long its resources may take to start and stop. */
 static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct config *config = from->config;
 	const struct setup *setup = &config->setup;
-	/* As `check` has it: with the order of candidates and two round trips. */
+	/* As in `check`: with the order of candidates and two round trips. */
 	const struct span usual = span_plus(timing_promise(setup->timing), setup->timing.heartbeat);
 	const struct span gated = span_plus(setup_gated_promise(setup), setup->timing.heartbeat);
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
@@ -143,8 +142,8 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 	}
 }
 
-/* What this host cannot run, even if it is paused. That it differs from other members is left out:
- * in an upgrade, one has to be the first. */
+/* The roles that this host cannot run, even if it is paused. Differences from other members are
+ * left out: in an upgrade, one has to go first. */
 static void add_unfit(cJSON *json, const struct status_sources *from)
 {
 	const struct setup *setup = &from->config->setup;

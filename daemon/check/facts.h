@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What `failoverd check --all` compares between members: what only this member knows of itself. The
- * names of its fields are in failoverd-status(5).
+ * The facts that only a member itself knows, and that `failoverd check --all` compares. The fields
+ * are documented in failoverd-status(5).
  */
 #pragma once
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What `check` asks of fence agents that cut a node off from its storage: that nothing takes their
- * "off" for a power-off, that this node has access, and that the disks are reserved. Runs only
- * actions that change nothing.
+ * Checks of fencing: the self-fencing layers (packet gate, address lifetime, watchdog), fence
+ * agents, and unfencing. The watchdog is not opened, since that would arm it. Fabric agents cut a
+ * node off from its storage: nothing may take their "off" for a power-off, this node must have
+ * access, and the disks must be reserved. Agents run only actions that change nothing.
  */
 #include "daemon/check/checks.h"
 
@@ -23,11 +24,9 @@
 #include "daemon/platform/gate.h"
 #include "daemon/platform/watchdog.h"
 
-/*
- * The questions to the platform behind each layer.
- */
+/* --- self-fencing: each probe describes its layer in `text`, or says why it is unavailable */
 
-enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text)
+static enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text)
 {
 	enum code code;
 
@@ -50,7 +49,7 @@ enum code probe_gate(const struct config *config, bool daemon_runs, struct error
 	return code;
 }
 
-enum code probe_lifetime(const struct config *config, bool daemon_runs, struct error *text)
+static enum code probe_lifetime(const struct config *config, bool daemon_runs, struct error *text)
 {
 	const struct timing *timing = &config->setup.timing;
 	char both[SPAN_TEXT_BYTES];
@@ -71,7 +70,7 @@ enum code probe_lifetime(const struct config *config, bool daemon_runs, struct e
 	return CODE_OK;
 }
 
-enum code probe_watchdog(const struct config *config, bool daemon_runs, struct error *text)
+static enum code probe_watchdog(const struct config *config, bool daemon_runs, struct error *text)
 {
 	struct watchdog_facts facts;
 	struct span timeout;
@@ -96,7 +95,34 @@ enum code probe_watchdog(const struct config *config, bool daemon_runs, struct e
 	return CODE_OK;
 }
 
-/* This node may have to switch off that one, or to ask about it. */
+/* A layer that the configuration requires must be available. */
+void check_layers(struct check *check)
+{
+	const struct {
+		const char *name;
+		enum config_use use;
+		enum code (*look)(const struct config *, bool, struct error *);
+	} layers[] = {
+	    {"gate", check->config->gate, probe_gate},
+	    {"lifetime", USE_AUTO, probe_lifetime},
+	    {"watchdog", check->config->watchdog, probe_watchdog},
+	};
+
+	for (size_t i = 0; i < sizeof layers / sizeof layers[0]; i++) {
+		struct error text;
+
+		if (layers[i].look(check->config, check->guard != 0, &text) == CODE_OK)
+			check_ok(check, layers[i].name, "%s", text.text);
+		else if (layers[i].use == USE_REQUIRED)
+			check_missing(check, layers[i].name, "%s", text.text);
+		else
+			check_warning(check, layers[i].name, "%s", text.text);
+	}
+}
+
+/* --- fence agents */
+
+/* Whether this node may have to fence that member, or query its status. */
 static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpose purpose)
 {
 	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++) {
@@ -108,8 +134,8 @@ static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpo
 	return setup->is_pair && member != setup->self && purpose == FENCE_TO_SWITCH;
 }
 
-static enum code look_at_fence(const struct config_fence *fence, enum fence_purpose purpose,
-                               bool is_asked, struct error *text)
+static enum code find_agent(const struct config_fence *fence, enum fence_purpose purpose,
+                            bool is_asked, struct error *text)
 {
 	struct fence_commands commands;
 	struct agent_stdin *input = NULL;
@@ -126,31 +152,51 @@ static enum code look_at_fence(const struct config_fence *fence, enum fence_purp
 	return CODE_OK;
 }
 
-void probe_fences(const struct config *config,
-                  void (*tell)(void *context, const char *name, uint8_t member, enum code code,
-                               const struct error *text),
-                  void *context)
+static bool fencing_fails(const struct check *check, uint8_t member)
 {
+	cJSON *status = check_ask_status(check);
+	const cJSON *node =
+	    json_named(json_get(status, "members"), check->config->setup.members[member].name);
+	const bool fails = json_is(json_get(node, "fencing"), "failing");
+
+	cJSON_Delete(status);
+	return fails;
+}
+
+/* Checks each agent for a node whose roles this one may take over. An agent that fails is only a
+ * warning: MISSING would stop the reload that repairs it. That row is not named "fence NAME",
+ * because the status repeats those rows and already reports the failure. */
+void check_fences(struct check *check)
+{
+	const struct config *config = check->config;
+
 	for (uint8_t i = 0; i < config->fence_count; i++) {
 		const struct config_fence *fence = &config->fences[i];
-		char name[FENCE_NAME_BYTES + 8];
-		struct error text;
-
+		const struct check_name name = check_name("fence", fence->name);
 		const bool switches = may_need(&config->setup, fence->member, FENCE_TO_SWITCH);
 		const bool is_asked = may_need(&config->setup, fence->member, FENCE_TO_ASK) &&
 		                      fences_for_status(config, fence->member) == fence;
+		struct error text;
+
 		if (!switches && !is_asked)
 			continue;
-		(void)snprintf(name, sizeof name, "fence %s", fence->name);
-		enum code code = look_at_fence(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK,
-		                               is_asked, &text);
-		tell(context, name, fence->member, code, &text);
+		if (find_agent(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK, is_asked, &text) !=
+		    CODE_OK)
+			check_missing(check, name.text, "%s", text.text);
+		else if (fencing_fails(check, fence->member))
+			check_warning(
+			    check, check_name("fencing", fence->name).text,
+			    "its fence agent failed its last test or run; the log has the reason");
+		else
+			check_ok(check, name.text, "%s", text.text);
 	}
 }
 
-enum { ROW_BYTES = FENCE_NAME_BYTES + 8, LINE_BYTES = 120, DIGEST_BYTES = 24, ANSWER_MS = 5000 };
+enum { LINE_BYTES = 120 };
 
-/* The agents whose status does not tell whether a reservation exists, and what does. */
+/* --- unfencing */
+
+/* Agents whose status omits whether a reservation exists, and the program that shows it. */
 static const struct reader {
 	const char *agent, *option, *program, *arguments;
 } readers[] = {
@@ -166,7 +212,7 @@ struct reply {
 };
 
 /* The types "registrants only" and "all registrants" keep out exactly those without a key. */
-static void on_said(void *context, const char *line, uint64_t left_out)
+static void on_line(void *context, const char *line, uint64_t left_out)
 {
 	struct reply *answer = context;
 
@@ -186,9 +232,10 @@ static void on_ended(void *context, const struct agent_result *result)
 }
 
 /* Blocks for the time-out of the section at most. */
-static void ask(const struct config_fence *fence, struct agent_order order, struct reply *answer)
+static void run_agent(const struct config_fence *fence, struct agent_order order,
+                      struct reply *answer)
 {
-	const struct agent_events events = {answer, on_said, on_ended};
+	const struct agent_events events = {answer, on_line, on_ended};
 	uv_loop_t loop;
 
 	*answer = (struct reply){.result.text = "out of memory"};
@@ -224,7 +271,7 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 	               device);
 	if (option_add(&as.options, "is_off", command, why) != CODE_OK)
 		return false;
-	ask(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
+	run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
 	if (!answer.is_reserved)
 		(void)error_set(why, CODE_NOT_FOUND,
 		                "%.*s is not reserved for registered nodes, so a fenced node can "
@@ -235,7 +282,7 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 	return answer.is_reserved;
 }
 
-/* `text`: what was found, either way. */
+/* Sets `text` in either case. */
 static bool are_disks_reserved(const struct config_fence *fence, struct error *text)
 {
 	const char *const all = option_of(fence, "devices", "");
@@ -255,47 +302,28 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 	return true;
 }
 
-bool check_is_file_in_use(const struct check *check)
-{
-	const struct setup *setup = &check->config->setup;
-	const char *self = setup->members[setup->self].name;
-	const struct gather_question question = {"check", "facts", self, span_ms(ANSWER_MS)};
-	char digest[DIGEST_BYTES];
-	cJSON *found = NULL;
-	struct error error;
-
-	if (check->guard == 0)
-		return false;
-	(void)snprintf(digest, sizeof digest, "%016" PRIx64, setup->config_digest);
-	(void)gather_quietly(check->run_dir, &question, &found, &error);
-	const cJSON *facts = json_get(json_named(json_get(found, "members"), self), "document");
-	const bool is_same = strcmp(json_string(facts, "config", digest), digest) == 0;
-	cJSON_Delete(found);
-	return is_same;
-}
-
-/* `check` comes before a start or a reload, which must not depend on what only they bring about. */
+/* `check` precedes a start or a reload, so it must not demand what only they bring about. */
 static void check_access(struct check *check, const char *row, const struct config_fence *fence)
 {
 	struct reply answer;
 	struct error text;
 
 	if (!fence->verify) {
-		check_warn(check, row,
-		           "with verify = no, nothing proves that this node is unfenced");
+		check_warning(check, row,
+		              "with verify = no, nothing proves that this node is unfenced");
 		return;
 	}
-	ask(fence, (struct agent_order){.purpose = FENCE_TO_ASK, .method = FENCE_FABRIC}, &answer);
+	run_agent(fence, (struct agent_order){.purpose = FENCE_TO_ASK, .method = FENCE_FABRIC},
+	          &answer);
 	if (answer.result.is_on && are_disks_reserved(fence, &text)) {
-		check_fine(row, text.text);
+		check_ok(check, row, "%s", text.text);
 	} else if (!answer.result.is_on && !answer.result.is_off) {
-		(void)error_set(&text, CODE_SYSTEM, "this node cannot be unfenced: %s %s",
-		                metadata_agent_name(fence), answer.result.text);
-		check_lack(check, row, &text);
+		check_missing(check, row, "this node cannot be unfenced: %s %s",
+		              metadata_agent_name(fence), answer.result.text);
 	} else if (!check_is_file_in_use(check)) {
-		check_warn(check, row,
-		           "this node is not unfenced yet: the daemon does that when it has a "
-		           "quorum; run `failoverd check` again then");
+		check_warning(check, row,
+		              "this node is not unfenced yet: the daemon does that when it has a "
+		              "quorum; run `failoverd check` again then");
 	} else {
 		if (answer.result.is_off)
 			(void)error_set(
@@ -303,7 +331,7 @@ static void check_access(struct check *check, const char *row, const struct conf
 			    "this node is not unfenced: %s reports it off, so it has no "
 			    "access to its storage; see `failoverd status`",
 			    metadata_agent_name(fence));
-		check_lack(check, row, &text);
+		check_missing(check, row, "%s", text.text);
 	}
 }
 
@@ -320,7 +348,6 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 	const struct config *config = check->config;
 	const char *problem = NULL;
 	char row[ROW_BYTES];
-	struct error error;
 
 	(void)snprintf(row, sizeof row, "fence %s", fence->name);
 	if (config->setup.is_pair)
@@ -331,10 +358,8 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 		problem =
 		    "it protects only roles with fence = before-takeover, and that node has none";
 	if (problem != NULL) {
-		(void)error_set(&error, CODE_INVALID,
-		                "%s needs unfencing and does not power the node off: %s",
-		                metadata_agent_name(fence), problem);
-		check_lack(check, row, &error);
+		check_missing(check, row, "%s needs unfencing and does not power the node off: %s",
+		              metadata_agent_name(fence), problem);
 	} else if (fence->member == config->setup.self) {
 		check_access(check, row, fence);
 	}
@@ -352,19 +377,17 @@ void check_unfencing(struct check *check)
 		struct agent_order order = {.purpose = FENCE_TO_IDENTIFY};
 		struct reply answer;
 		char row[ROW_BYTES];
-		struct error error;
 
 		for (uint8_t j = 0; j < i; j++)
 			if (strcmp(config->fences[j].agent, fence->agent) == 0 &&
 			    config->fences[j].verify == fence->verify)
 				order.method = methods[j];
-		ask(fence, order, &answer);
+		run_agent(fence, order, &answer);
 		methods[i] = answer.result.method;
 		(void)snprintf(row, sizeof row, "fence %s", fence->name);
-		(void)error_set(&error, CODE_SYSTEM, "%s", answer.result.text);
 		if (methods[i] == FENCE_FABRIC)
 			check_fabric(check, fence);
 		else if (methods[i] == FENCE_UNKNOWN && !answer.result.is_missing)
-			check_lack(check, row, &error);
+			check_missing(check, row, "%s", answer.result.text);
 	}
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether the interface of a virtual address serves, and whether the address is here already.
+ * Checks of the network: the heartbeat port, whether the heartbeat networks are independent on this
+ * host, and the interfaces of virtual addresses.
  */
 #include <stdio.h>
 #include <string.h>
@@ -10,14 +11,16 @@
 #include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/vip.h"
 
-/*
- * Whether several networks between the members are several for this host, too. Two addresses on one
- * interface are cut together. And what is sent leaves by the interface that the route to the other
- * member says, whichever address it is sent from: of two interfaces in one network the first.
- */
+/* --- heartbeat networks: two addresses on one interface fail together, and a datagram leaves by
+ * the route to its destination, whatever its source address */
 
 struct paths {
 	struct check *check;
@@ -27,7 +30,7 @@ struct paths {
 	struct network_place place[PATHS_MAX];
 };
 
-static void look(struct paths *paths)
+static void find_interfaces(struct paths *paths)
 {
 	for (uint8_t i = 0; i < paths->self->address_count; i++)
 		if (network_find(paths->network, &paths->self->addresses[i], &paths->place[i],
@@ -37,16 +40,12 @@ static void look(struct paths *paths)
 
 static void check_sharing(struct paths *paths, uint8_t path)
 {
-	struct error error;
-
 	for (uint8_t i = 0; i < path; i++) {
 		if (paths->index[i] == 0 || paths->index[i] != paths->index[path])
 			continue;
-		(void)error_set(
-		    &error, CODE_INVALID,
-		    "networks %u and %u share the interface %s here: they fail together", i + 1u,
-		    path + 1u, paths->place[path].interface);
-		check_warn(paths->check, "address", error.text);
+		check_warning(paths->check, "address",
+		              "networks %u and %u share the interface %s here: they fail together",
+		              i + 1u, path + 1u, paths->place[path].interface);
 		return;
 	}
 }
@@ -55,7 +54,6 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 {
 	const struct address *from = &paths->self->addresses[path];
 	struct network_link link;
-	struct error error;
 	unsigned index = 0;
 	char text[ADDRESS_TEXT_BYTES];
 
@@ -66,15 +64,14 @@ static bool leaves_elsewhere(struct paths *paths, uint8_t path, const struct add
 	if (!network_link_of(paths->network, index, &link))
 		return false;
 	address_format(to, text);
-	(void)error_set(&error, CODE_INVALID,
-	                "datagrams over network %u to %s leave through %s, not through %s, which "
-	                "has the address: give each interface a network of its own, or bond them",
-	                path + 1u, text, link.interface, paths->place[path].interface);
-	check_warn(paths->check, "address", error.text);
+	check_warning(paths->check, "address",
+	              "datagrams over network %u to %s leave through %s, not through %s, which "
+	              "has the address: give each interface a network of its own, or bond them",
+	              path + 1u, text, link.interface, paths->place[path].interface);
 	return true;
 }
 
-static void check_way(struct paths *paths, uint8_t path)
+static void check_route(struct paths *paths, uint8_t path)
 {
 	const struct config *config = paths->check->config;
 
@@ -92,18 +89,20 @@ void check_paths(struct check *check)
 	if (paths.self->address_count < 2 ||
 	    network_open_unsubscribed(&paths.network, NULL) != CODE_OK)
 		return;
-	look(&paths);
+	find_interfaces(&paths);
 	for (uint8_t i = 0; i < paths.self->address_count; i++) {
 		check_sharing(&paths, i);
-		check_way(&paths, i);
+		check_route(&paths, i);
 	}
 	network_close(paths.network);
 }
 
 enum { LIST_BYTES = 128 };
 
-/* An address that is here although nobody runs the role: from an earlier incarnation, or another
- * program's. */
+/* --- virtual addresses */
+
+/* An address that is present without a daemon was left by a crash, or belongs to another
+ * program. */
 static void check_leftover(struct check *check, struct network *network,
                            const struct config_resource *resource)
 {
@@ -112,16 +111,15 @@ static void check_leftover(struct check *check, struct network *network,
 
 	if (check->guard == 0 && network_present(network, &address, &present, NULL) == CODE_OK &&
 	    present)
-		check_warn(check, resource->name,
-		           "its address is on this host although the daemon is not running; the "
-		           "daemon removes it when it starts");
+		check_warning(check, resource->name,
+		              "its address is on this host although the daemon is not running; the "
+		              "daemon removes it when it starts");
 }
 
-/* What the interface's own IPv4 addresses say of a role's. */
-enum place { PLACE_ALONE, PLACE_AMONG, PLACE_ELSEWHERE, PLACE_NOBODYS };
+/* Where a role's address lies relative to the interface's own IPv4 addresses. */
+enum place { PLACE_ALONE, PLACE_AMONG, PLACE_ELSEWHERE, PLACE_RESERVED };
 
-/* In the network of an own address with this mask. The first and the last address of a network with
- * room for them belong to nobody, and the last is taken for everybody. */
+/* The first and last addresses of a network (network and broadcast) are reserved. */
 static enum place place_in(const struct address *address, const uv_interface_address_t *own)
 {
 	enum { ROOM = 3 };
@@ -131,10 +129,10 @@ static enum place place_in(const struct address *address, const uv_interface_add
 	memcpy(&mask, &own->netmask.netmask4.sin_addr, sizeof mask);
 	const uint32_t hosts = ntohl(~mask), host = ntohl(bits) & hosts;
 	if (hosts == 0)
-		return PLACE_ALONE; /* as those of roles are */
+		return PLACE_ALONE; /* probably the address of a role */
 	if (((bits ^ net) & mask) != 0)
 		return PLACE_ELSEWHERE;
-	return hosts >= ROOM && (host == 0 || host == hosts) ? PLACE_NOBODYS : PLACE_AMONG;
+	return hosts >= ROOM && (host == 0 || host == hosts) ? PLACE_RESERVED : PLACE_AMONG;
 }
 
 static enum place place_of(const struct address *address, const char *interface)
@@ -150,74 +148,65 @@ static enum place place_of(const struct address *address, const char *interface)
 		    strcmp(all[i].name, interface) == 0 &&
 		    memcmp(&all[i].address.address4.sin_addr, address->bytes, 4) != 0;
 		const enum place place = counts ? place_in(address, &all[i]) : PLACE_ALONE;
-		if (place == PLACE_AMONG || place == PLACE_NOBODYS || found == PLACE_ALONE)
+		if (place == PLACE_AMONG || place == PLACE_RESERVED || found == PLACE_ALONE)
 			found = place;
 	}
 	uv_free_interface_addresses(all, count);
 	return found;
 }
 
-/* It can serve; can the address belong there? */
 static void check_place(struct check *check, const struct config_resource *resource,
                         const char *interface)
 {
 	char text[ADDRESS_TEXT_BYTES];
-	struct error error;
 	address_format(&resource->address, text);
 	switch (place_of(&resource->address, interface)) {
 	case PLACE_ALONE:
 	case PLACE_AMONG:
-		check_fine(resource->name, resource->interface);
+		check_ok(check, resource->name, "%s", resource->interface);
 		return;
 	case PLACE_ELSEWHERE:
-		(void)error_set(&error, CODE_OK,
-		                "%s, which has its own addresses in other networks than %s/%u",
-		                resource->interface, text, resource->prefix);
-		check_fine(resource->name, error.text);
+		check_ok(check, resource->name,
+		         "%s, which has its own addresses in other networks than %s/%u",
+		         resource->interface, text, resource->prefix);
 		return;
-	case PLACE_NOBODYS:
-		(void)error_set(&error, CODE_INVALID,
-		                "%s is the first or the last address of the network on interface "
-		                "%s, which no host can have",
-		                text, resource->interface);
-		check_lack(check, resource->name, &error);
+	case PLACE_RESERVED:
+		check_missing(check, resource->name,
+		              "%s is the first or the last address of the network on interface "
+		              "%s, which no host can have",
+		              text, resource->interface);
 		return;
 	}
 }
 
-/* In a VLAN the interface's own addresses say nothing. */
-static void check_vlan(const struct config_resource *resource)
+/* In a VLAN the interface's own addresses are irrelevant. */
+static void check_vlan(struct check *check, const struct config_resource *resource)
 {
-	struct error error;
-	(void)error_set(&error, CODE_OK, "%s, VLAN %u", resource->interface,
-	                (unsigned)resource->vlan);
-	check_fine(resource->name, error.text);
+	check_ok(check, resource->name, "%s, VLAN %u", resource->interface,
+	         (unsigned)resource->vlan);
 }
 
-/* What arrives at a port of a bridge or bond is taken by that one, so an address there is never
- * heard. */
-static void check_part(struct check *check, const struct config_resource *resource,
+/* A bridge or bond consumes what arrives at its ports, so an address on a port is unreachable. */
+static void check_link(struct check *check, const struct config_resource *resource,
                        const struct network_link *link)
 {
-	struct error error;
 	if (!link->is_part && resource->vlan != 0) {
-		check_vlan(resource);
+		check_vlan(check, resource);
 		return;
 	}
 	if (!link->is_part) {
 		check_place(check, resource, link->interface);
 		return;
 	}
-	(void)error_set(&error, CODE_INVALID,
-	                "interface %s is a port of a bridge or bond: its role cannot run here; use "
-	                "the bridge or bond instead",
-	                resource->interface);
-	check_lack(check, resource->name, &error);
+	check_missing(check, resource->name,
+	              "interface %s is a port of a bridge or bond: its role cannot run here; use "
+	              "the bridge or bond instead",
+	              resource->interface);
 }
 
-/* Administrators of switches have to know its MAC address. */
-static void check_apart(struct check *check, struct network *network,
-                        const struct config_resource *resource)
+/* Prints the MAC address, which switch administrators need. */
+static void check_subinterface(struct check *check, struct network *network,
+                               const struct config_resource *resource)
 {
 	const struct network_address address = vip_address(resource);
 	const uint8_t *mac = resource->station;
@@ -226,34 +215,31 @@ static void check_apart(struct check *check, struct network *network,
 	if (!network_has_subinterface(&address))
 		return;
 	if (network_can_make_subinterface(network, &address, &error) != CODE_OK) {
-		check_lack(check, resource->name, &error);
+		check_missing(check, resource->name, "%s", error.text);
 		return;
 	}
 	if (!resource->mac_is_virtual)
 		return;
-	(void)error_set(&error, CODE_OK, "its MAC address is %02x:%02x:%02x:%02x:%02x:%02x", mac[0],
-	                mac[1], mac[2], mac[3], mac[4], mac[5]);
-	check_fine(resource->name, error.text);
+	check_ok(check, resource->name, "its MAC address is %02x:%02x:%02x:%02x:%02x:%02x", mac[0],
+	         mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
-/* An interface may be told not to answer for such addresses; then nobody finds the role. */
-static void check_answers(struct check *check, struct network *network,
-                          const struct config_resource *resource)
+/* An interface can be configured to ignore ARP requests for such addresses. */
+static void check_arp(struct check *check, struct network *network,
+                      const struct config_resource *resource)
 {
 	const struct network_address address = vip_address(resource);
 	char why[NETWORK_WHY_BYTES];
-	struct error error;
 
 	if (network_answers(network, &address, why) == CODE_OK)
 		return;
-	(void)error_set(
-	    &error, CODE_UNSUPPORTED,
+	check_warning(
+	    check, resource->name,
 	    "this host would not answer ARP requests for its address on interface %s (%s)",
 	    resource->interface, why);
-	check_warn(check, resource->name, error.text);
 }
 
-/* Those that have an address, as "eth0, eth1". */
+/* Lists the interfaces that have an address: "eth0, eth1". */
 static void list_interfaces(char out[LIST_BYTES])
 {
 	uv_interface_address_t *all = NULL;
@@ -272,7 +258,7 @@ static void list_interfaces(char out[LIST_BYTES])
 	uv_free_interface_addresses(all, count);
 }
 
-void vip_check(struct check *check, const struct config_resource *resource)
+void check_vip(struct check *check, const struct config_resource *resource)
 {
 	struct network *network = NULL;
 	struct error error = {0};
@@ -280,30 +266,66 @@ void vip_check(struct check *check, const struct config_resource *resource)
 	char others[LIST_BYTES];
 
 	if (network_open(&network, &error) != CODE_OK) {
-		check_lack(check, resource->name, &error);
+		check_missing(check, resource->name, "%s", error.text);
 		return;
 	}
 	switch (network_link(network, resource->interface, &link)) {
 	case LINK_ABSENT:
 		list_interfaces(others);
-		(void)error_set(&error, CODE_NOT_FOUND,
-		                "interface %s does not exist on this host%s%s", resource->interface,
-		                others[0] == '\0' ? "" : ", which has ", others);
-		check_lack(check, resource->name, &error);
+		check_missing(check, resource->name, "interface %s does not exist on this host%s%s",
+		              resource->interface, others[0] == '\0' ? "" : ", which has ", others);
 		break;
 	case LINK_DOWN:
-		(void)error_set(
-		    &error, CODE_NOT_FOUND,
+		check_warning(
+		    check, resource->name,
 		    "interface %s is down or has no carrier: the address cannot be used here",
 		    resource->interface);
-		check_warn(check, resource->name, error.text);
 		break;
 	case LINK_UP:
-		check_part(check, resource, &link);
+		check_link(check, resource, &link);
 		break;
 	}
-	check_apart(check, network, resource);
-	check_answers(check, network, resource);
+	check_subinterface(check, network, resource);
+	check_arp(check, network, resource);
 	check_leftover(check, network, resource);
 	network_close(network);
+}
+
+/* --- the heartbeat port */
+
+/* A loopback address works only if all members are on this host, as in a test. */
+static void check_reach(struct check *check, const struct address *own, uint8_t path)
+{
+	const struct config *config = check->config;
+	char text[ADDRESS_TEXT_BYTES];
+
+	for (uint8_t i = 0; i < config->setup.member_count && address_is_loopback(own); i++) {
+		const struct config_member *other = &config->members[i];
+
+		if (path >= other->address_count || address_is_loopback(&other->addresses[path]))
+			continue;
+		address_format(own, text);
+		check_missing(check, "address",
+		              "%s is a loopback address: %s cannot reach it from another host",
+		              text, config->setup.members[i].name);
+		return;
+	}
+}
+
+void check_port(struct check *check)
+{
+	const struct config_member *self = &check->config->members[check->config->setup.self];
+	struct error error;
+	char text[ADDRESS_TEXT_BYTES];
+
+	for (uint8_t i = 0; i < self->address_count; i++) {
+		enum code code = platform_check_port(&self->addresses[i], self->port, &error);
+
+		address_format(&self->addresses[i], text);
+		if (code == CODE_OK || (code == CODE_EXISTS && check->guard != 0))
+			check_ok(check, "address", "%s", text);
+		else
+			check_missing(check, "address", "%s", error.text);
+		check_reach(check, &self->addresses[i], i);
+	}
 }

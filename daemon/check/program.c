@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the commands of a resource need: a user, a directory, programs that this user may run, what
- * reads them where they are scripts, and the files that they name. One row each.
+ * Checks what the commands of a resource need: their user and directory, programs, interpreters,
+ * scripts and log files, each as that user sees it and in the sandbox of the unit.
  */
 #include "daemon/check/program.h"
 
@@ -19,9 +19,7 @@
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 
-/*
- * File systems that come with a role. A node that has not mounted one cannot tell what is on it.
- */
+/* --- file systems of roles: a node that has not mounted one cannot check what is on it */
 
 static bool ends_with(const char *text, const char *end)
 {
@@ -48,7 +46,8 @@ static void place_of_unit(const char *unit, char place[FILE_PATH_BYTES])
 	place[length] = '\0';
 }
 
-/* Of the agent Filesystem, of a mount unit, or of mount(8). "": it is none of these. */
+/* Finds the mount point of a Filesystem agent, a mount unit or mount(8); "" for any other
+ * resource. */
 static void find_place(const struct config_resource *resource, char place[FILE_PATH_BYTES])
 {
 	const char *name = NULL, *value, *word = resource->start.words;
@@ -110,16 +109,12 @@ static bool check_is_unmounted(const struct check *check, const char *path, stru
 	return false;
 }
 
-/*
- * The rows about files, and what hides a file from the daemon that this process can see.
- */
+/* --- rows about files */
 
 static const char HIDDEN[] =
     "hidden by the unit (ProtectHome=); allow it in a drop-in with ProtectHome=no";
 
-enum { ROW_BYTES = 64 };
-
-/* Whether nothing was told of this file in this respect; from now on something was. */
+/* Returns true only the first time for each `what` and path. */
 static bool subject_is_new(struct check_subject *on, const char *what, const char *path)
 {
 	char fact[FILE_PATH_BYTES + ROW_BYTES];
@@ -139,16 +134,9 @@ static bool subject_is_new(struct check_subject *on, const char *what, const cha
 static void report(struct check_subject *on, const char *what, const char *path, const char *why,
                    bool is_known)
 {
-	struct error error;
-	char row[ROW_BYTES + NAME_BYTES];
-
 	on->is_wanting = true;
-	(void)snprintf(row, sizeof row, "%s %s", on->resource, what);
-	(void)error_set(&error, CODE_NOT_FOUND, "%s: %s", path, why);
-	if (is_known)
-		check_lack(on->check, row, &error);
-	else
-		check_unknown(row, error.text);
+	(is_known ? check_missing : check_unknown)(on->check, check_name(on->resource, what).text,
+	                                           "%s: %s", path, why);
 }
 
 void subject_miss(struct check_subject *on, const char *what, const char *path, const char *why)
@@ -168,10 +156,7 @@ void subject_lacks_user(struct check_subject *on, const char *name, const struct
 
 static void subject_find(const struct check_subject *on, const char *what, const char *path)
 {
-	char row[ROW_BYTES + NAME_BYTES];
-
-	(void)snprintf(row, sizeof row, "%s %s", on->resource, what);
-	check_fine(row, path);
+	check_ok(on->check, check_name(on->resource, what).text, "%s", path);
 }
 
 bool subject_can_act(const struct check_subject *on)
@@ -205,7 +190,7 @@ static bool is_hidden(const struct check_subject *on, const char *path)
 	return false;
 }
 
-/* What it finds is what the daemon would. */
+/* Whether this process sees the file system as the daemon does. */
 static bool sees_sandbox(const struct check *check)
 {
 	return check->guard != 0 || sandbox_is_here();
@@ -239,12 +224,9 @@ bool subject_looks_up(const struct check_subject *on, const char *name)
 	return platform_find_program(on->user, name, path);
 }
 
-/*
- * Programs that rely on a set-ID bit or on file capabilities, neither of which has an effect in the
- * sandbox of the unit: sudo, ping, and the helpers through which mail is submitted.
- */
+/* --- set-ID bits and file capabilities (sudo, ping, mail), which have no effect in the sandbox */
 
-/* A script is read for hints, and each costs a search of the disk. */
+/* Each command in a script costs a search of the disk. */
 enum { COMMANDS_MAX = 256 };
 
 /* Each word of `list` has a blank on either side. */
@@ -258,7 +240,7 @@ static bool is_among(const char *list, const char *word)
 	return false;
 }
 
-/* False: mail is submitted without a privilege. */
+/* Returns false if mail is submitted without a privilege. */
 static bool find_mail_helper(const struct check_subject *on, char path[CONFIG_PATH_BYTES])
 {
 	static const char *const helpers[] = {"postdrop", "nullmailer-queue", "sendmail"};
@@ -272,22 +254,20 @@ static bool find_mail_helper(const struct check_subject *on, char path[CONFIG_PA
 	return false;
 }
 
-/* False: the program sends no mail. */
+/* Returns false if the program is not a mailer. */
 static bool check_mail(struct check_subject *on, const char *path)
 {
 	const char *slash = strrchr(path, '/');
 	char helper[CONFIG_PATH_BYTES];
-	struct error error;
 
 	if (slash == NULL || !is_among(" sendmail mail mailx mutt s-nail ", slash + 1))
 		return false;
 	if (!find_mail_helper(on, helper))
 		return true;
-	(void)error_set(&error, CODE_DENIED,
-	                "%s cannot submit mail in the sandbox of the unit, where the set-ID bit of "
-	                "%s has no effect; use notify-mail, see failoverd-notify(7)",
-	                path, helper);
-	check_warn(on->check, on->resource, error.text);
+	check_warning(on->check, on->resource,
+	              "%s cannot submit mail in the sandbox of the unit, where the set-ID bit of "
+	              "%s has no effect; use notify-mail, see failoverd-notify(7)",
+	              path, helper);
 	return true;
 }
 
@@ -302,17 +282,15 @@ static void check_privilege(struct check_subject *on, const char *path, enum pri
 	    [PRIVILEGE_CAPABILITIES] = "does not get its file capabilities in the sandbox of the "
 				       "unit; if it needs them, set user or probe_user to root",
 	};
-	struct error error;
 
 	if (!platform_root_is_limited(on->check->guard) || !subject_is_new(on, "privilege", path) ||
 	    check_mail(on, path) || privilege == PRIVILEGE_NONE || subject_is_root(on))
 		return;
 	on->has_privileged = true;
-	(void)error_set(&error, CODE_DENIED, "%s %s", path, texts[privilege]);
-	check_warn(on->check, on->resource, error.text);
+	check_warning(on->check, on->resource, "%s %s", path, texts[privilege]);
 }
 
-static void check_name(struct check_subject *on, const char *name)
+static void check_program_name(struct check_subject *on, const char *name)
 {
 	char path[CONFIG_PATH_BYTES];
 
@@ -322,8 +300,7 @@ static void check_name(struct check_subject *on, const char *name)
 		check_privilege(on, path, platform_privilege_of(path));
 }
 
-/* A keyword, a wrapper with its options and numbers, or an assignment: the command is still to
- * come. */
+/* Whether the word precedes a command: a keyword, a wrapper with its options, or an assignment. */
 static bool is_prefix(const char *word)
 {
 	return is_among(" ! { if then elif else while until do exec env nice timeout ", word) ||
@@ -348,7 +325,7 @@ static size_t word_length(const char *text)
 	return length;
 }
 
-/* The same for each program that a text for a shell runs, as far as that can be told by reading. */
+/* Checks the privileges of each program that the shell text visibly runs. */
 static void check_shell_text(struct check_subject *on, const char *text)
 {
 	bool is_command = true;
@@ -373,14 +350,83 @@ static void check_shell_text(struct check_subject *on, const char *text)
 		count++;
 		/* "ping)" is a pattern of `case`. */
 		if (*text != ')')
-			check_name(on, word);
+			check_program_name(on, word);
 	}
 }
 
-/*
- * Files that a command names behind its program: what an interpreter is to run, which has to be
- * there, and logs, which have to be writable.
- */
+/* --- scripts and log files that a command names */
+
+enum { HEADER_BYTES = 128, TEXT_BYTES = 16 * 1024 };
+
+/* A file as the resource's user sees it; the daemon's user may be unable to enter its directory. */
+struct file_info {
+	const char *path;
+	unsigned kind; /* S_IFREG and the like; 0: not known */
+	enum privilege privilege;
+	char text[TEXT_BYTES]; /* its start; "" if it is unreadable, which a program may be */
+};
+
+static void read_start(struct file_info *file_info)
+{
+	uv_fs_t request;
+	uv_buf_t buffer = uv_buf_init(file_info->text, TEXT_BYTES - 1);
+	const int fd = file_open_named(file_info->path);
+
+	if (fd < 0)
+		return;
+	(void)uv_fs_read(NULL, &request, fd, &buffer, 1, -1, NULL);
+	uv_fs_req_cleanup(&request);
+	(void)uv_fs_close(NULL, &request, fd, NULL);
+	uv_fs_req_cleanup(&request);
+}
+
+static void read_info(void *data)
+{
+	struct file_info *file_info = data;
+	uv_fs_t request;
+
+	if (uv_fs_stat(NULL, &request, file_info->path, NULL) == 0)
+		file_info->kind = (unsigned)request.statbuf.st_mode & S_IFMT;
+	uv_fs_req_cleanup(&request);
+	file_info->privilege = platform_privilege_of(file_info->path);
+	if (file_info->kind == S_IFREG)
+		read_start(file_info);
+}
+
+static void inspect(const struct check_subject *on, const char *path, struct file_info *file_info)
+{
+	*file_info = (struct file_info){.path = path};
+	if (!platform_as_user(on->user, read_info, file_info, sizeof *file_info))
+		read_info(file_info);
+}
+
+/* "#!/bin/sh -e", "#!/usr/bin/env bash" */
+static bool is_for_shell(const char *text)
+{
+	const char *end = text + strcspn(text, "\n");
+
+	for (const char *at = text; (at = strstr(at, "sh")) != NULL && at < end; at++)
+		if (at[2] == '\n' || at[2] == ' ')
+			return strncmp(text, "#!", 2) == 0;
+	return false;
+}
+
+static void check_info(struct check_subject *on, const struct file_info *file_info, bool is_program)
+{
+	if (is_program)
+		check_privilege(on, file_info->path, file_info->privilege);
+	if (is_for_shell(file_info->text))
+		check_shell_text(on, file_info->text);
+}
+
+/* Checks the programs that a program or script runs in turn. */
+static void check_contents(struct check_subject *on, const char *path, bool is_program)
+{
+	struct file_info file_info;
+
+	inspect(on, path, &file_info);
+	check_info(on, &file_info, is_program);
+}
 
 static const char READ_ONLY[] = "read-only file system; if it is the sandbox of the unit, allow it "
 				"in a drop-in with ReadWritePaths=";
@@ -439,7 +485,7 @@ static void check_log(struct check_subject *on, const char *path)
 		subject_refuse(on, "log", path, USE_WRITE, &error);
 }
 
-/* Wherever it is in a word: --log=FILE, -lFILE, or `>>FILE` in a word for a shell. */
+/* Finds paths inside words too: --log=FILE, -lFILE, or `>>FILE` in shell text. */
 static void check_logs(struct check_subject *on, const struct command *command)
 {
 	static const char ends[] = " \t=:,;<>|&()'\"";
@@ -456,7 +502,7 @@ static void check_logs(struct check_subject *on, const struct command *command)
 	}
 }
 
-/* sh -c TEXT, and its like: -ec. */
+/* sh -c TEXT, also with combined flags such as -ec. */
 static void check_inline(struct check_subject *on, const struct command *command)
 {
 	const char *word = command->words;
@@ -472,7 +518,6 @@ static void check_inline(struct check_subject *on, const struct command *command
 	}
 }
 
-/* Files that the command names: what an interpreter is to run, and logs. */
 static void check_words(struct check_subject *on, const struct command *command)
 {
 	check_operand(on, command);
@@ -480,51 +525,7 @@ static void check_words(struct check_subject *on, const struct command *command)
 	check_logs(on, command);
 }
 
-enum { HEADER_BYTES = 128, TEXT_BYTES = 16 * 1024 };
-
-/* A file as its user sees it: the daemon's user may not get into its directory. */
-struct sight {
-	const char *path;
-	unsigned kind; /* S_IFREG and the like; 0: not known */
-	enum privilege privilege;
-	char text[TEXT_BYTES]; /* its start; "": it cannot be read, which a program need not be */
-};
-
-static void read_start(struct sight *sight)
-{
-	uv_fs_t request;
-	uv_buf_t buffer = uv_buf_init(sight->text, TEXT_BYTES - 1);
-	const int fd = file_open_named(sight->path);
-
-	if (fd < 0)
-		return;
-	(void)uv_fs_read(NULL, &request, fd, &buffer, 1, -1, NULL);
-	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
-}
-
-static void see(void *data)
-{
-	struct sight *sight = data;
-	uv_fs_t request;
-
-	if (uv_fs_stat(NULL, &request, sight->path, NULL) == 0)
-		sight->kind = (unsigned)request.statbuf.st_mode & S_IFMT;
-	uv_fs_req_cleanup(&request);
-	sight->privilege = platform_privilege_of(sight->path);
-	if (sight->kind == S_IFREG)
-		read_start(sight);
-}
-
-static void look_at(const struct check_subject *on, const char *path, struct sight *sight)
-{
-	*sight = (struct sight){.path = path};
-	if (!platform_as_user(on->user, see, sight, sizeof *sight))
-		see(sight);
-}
-
-/* The kernel takes everything behind #! up to a blank for a path, a carriage return, too. */
+/* The kernel takes everything after #! up to a blank as the path, including a carriage return. */
 static void check_interpreter(struct check_subject *on, const char *path, char *header)
 {
 	char *program = header + 2 + strspn(header + 2, " \t");
@@ -552,55 +553,28 @@ static void check_interpreter(struct check_subject *on, const char *path, char *
 	subject_refuse(on, "script", path, USE_READ, &error);
 }
 
-static void check_header(struct check_subject *on, const struct sight *sight)
+static void check_header(struct check_subject *on, const struct file_info *file_info)
 {
 	char header[HEADER_BYTES] = "";
 
-	if (sight->text[0] == '\0')
+	if (file_info->text[0] == '\0')
 		return;
-	(void)snprintf(header, sizeof header, "%.*s", HEADER_BYTES - 1, sight->text);
+	(void)snprintf(header, sizeof header, "%.*s", HEADER_BYTES - 1, file_info->text);
 	header[strcspn(header, "\n")] = '\0';
 	if (strncmp(header, "#!", 2) == 0)
-		check_interpreter(on, sight->path, header);
-	else if (!platform_is_program(sight->path, header))
-		subject_miss(on, "script", sight->path,
+		check_interpreter(on, file_info->path, header);
+	else if (!platform_is_program(file_info->path, header))
+		subject_miss(on, "script", file_info->path,
 		             "it has no #! line with an interpreter, so it cannot be run");
-}
-
-/* "#!/bin/sh -e", "#!/usr/bin/env bash" */
-static bool is_for_shell(const char *text)
-{
-	const char *end = text + strcspn(text, "\n");
-
-	for (const char *at = text; (at = strstr(at, "sh")) != NULL && at < end; at++)
-		if (at[2] == '\n' || at[2] == ' ')
-			return strncmp(text, "#!", 2) == 0;
-	return false;
-}
-
-static void check_sight(struct check_subject *on, const struct sight *sight, bool is_program)
-{
-	if (is_program)
-		check_privilege(on, sight->path, sight->privilege);
-	if (is_for_shell(sight->text))
-		check_shell_text(on, sight->text);
-}
-
-void check_contents(struct check_subject *on, const char *path, bool is_program)
-{
-	struct sight sight;
-
-	look_at(on, path, &sight);
-	check_sight(on, &sight, is_program);
 }
 
 static void check_file(struct check_subject *on, const char *what, const char *path)
 {
-	struct sight sight;
+	struct file_info file_info;
 	struct error error;
 
 	if (platform_may_use(on->user, path, USE_EXECUTE, &error) != CODE_OK) {
-		/* "/bin/app --port 80" within quotes is the name of a program. */
+		/* Within quotes, "/bin/app --port 80" is the name of a program. */
 		if (error.code == CODE_NOT_FOUND && strpbrk(path, " \t") != NULL)
 			(void)error_set(&error, error.code,
 			                "no such file; quotes make one word, so put none around a "
@@ -608,14 +582,14 @@ static void check_file(struct check_subject *on, const char *what, const char *p
 		subject_refuse(on, what, path, USE_EXECUTE, &error);
 		return;
 	}
-	look_at(on, path, &sight);
-	if (sight.kind != 0 && sight.kind != S_IFREG) {
+	inspect(on, path, &file_info);
+	if (file_info.kind != 0 && file_info.kind != S_IFREG) {
 		subject_miss(on, what, path, "not a file");
 		return;
 	}
 	subject_place(on, what, path);
-	check_sight(on, &sight, true);
-	check_header(on, &sight);
+	check_info(on, &file_info, true);
+	check_header(on, &file_info);
 }
 
 void check_command(struct check_subject *on, const char *what, const struct command *command)
@@ -629,7 +603,7 @@ void check_command(struct check_subject *on, const char *what, const struct comm
 
 static void check_directory(struct check_subject *on, const char *path)
 {
-	struct sight sight;
+	struct file_info file_info;
 	struct error error;
 
 	if (path[0] == '\0')
@@ -638,22 +612,22 @@ static void check_directory(struct check_subject *on, const char *path)
 		subject_refuse(on, "directory", path, USE_EXECUTE, &error);
 		return;
 	}
-	look_at(on, path, &sight);
-	if (sight.kind != 0 && sight.kind != S_IFDIR)
+	inspect(on, path, &file_info);
+	if (file_info.kind != 0 && file_info.kind != S_IFDIR)
 		subject_miss(on, "directory", path, "not a directory");
 	else
 		subject_place(on, "directory", path);
 }
 
-static void check_distance(const struct check_subject *on, const char *user)
+static void check_not_daemon_user(const struct check_subject *on, const char *user)
 {
 	struct user self;
 
 	if (on->check->is_in_unit && platform_self(&self, NULL) == CODE_OK &&
 	    strcmp(self.name, user) == 0)
-		check_warn(on->check, on->resource,
-		           "it runs as the user of the daemon, who can read the secret key: set "
-		           "another `user`");
+		check_warning(on->check, on->resource,
+		              "it runs as the user of the daemon, who can read the secret key: set "
+		              "another `user`");
 }
 
 bool subject_user(struct check_subject *on, const char *name, struct user *user)
@@ -669,21 +643,14 @@ bool subject_user(struct check_subject *on, const char *name, struct user *user)
 	return true;
 }
 
-void check_program(struct check *check, const struct config_resource *resource, const char *key)
+void check_commands(struct check_subject *on, const struct config_resource *resource,
+                    const char *key, struct user *user)
 {
-	struct check_subject on = {.check = check, .resource = resource->name};
-	struct user user;
-
-	if (resource->user[0] != '\0' && subject_user(&on, resource->user, &user))
-		check_distance(&on, resource->user);
-	check_directory(&on, resource->directory);
-	check_command(&on, key, &resource->start);
-	check_command(&on, "stop", &resource->stop);
-	check_command(&on, "status", &resource->status);
-	check_command(&on, "standby", &resource->standby);
-	/* The daemon runs it on every node, unless it ignores strays. */
-	if (resource->type == RESOURCE_SCRIPT && resource->stray != STRAY_IGNORE &&
-	    resource->status.word_count > 0)
-		subject_try(&on, resource, "status", &resource->status,
-		            times_of(resource, NULL).status);
+	if (resource->user[0] != '\0' && subject_user(on, resource->user, user))
+		check_not_daemon_user(on, resource->user);
+	check_directory(on, resource->directory);
+	check_command(on, key, &resource->start);
+	check_command(on, "stop", &resource->stop);
+	check_command(on, "status", &resource->status);
+	check_command(on, "standby", &resource->standby);
 }

@@ -1,42 +1,94 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The answers of `failoverd check`, a line each.
+ * Adds rows to the result. Text is printed row by row, because checks can be slow. The daemon
+ * parses that text when it checks itself.
  */
 #include "daemon/check/report.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 
 #include "config/plain.h"
 
-enum { LINE_BYTES = 2048 };
-
-/* Names of files and what programs say of themselves may contain anything. */
-static void print(const char *verdict, const char *what, const char *text)
+struct check_name check_name(const char *first, const char *second)
 {
-	char line[LINE_BYTES];
-	(void)snprintf(line, sizeof line, "%-8s %s: %s", verdict, what, text);
-	plain_make(line);
-	(void)printf("%s\n", line);
+	struct check_name name;
+
+	(void)snprintf(name.text, sizeof name.text, "%s %s", first, second);
+	return name;
 }
 
-void check_lack(struct check *check, const char *what, const struct error *error)
+__attribute__((format(__printf__, 5, 0))) static void
+add_row(struct check *check, const char *verdict, const char *label, const char *subject,
+        const char *format, va_list arguments)
 {
-	check->lacks++;
-	print("MISSING", what, error->text);
+	char name[ROW_BYTES], text[CHECK_TEXT_BYTES];
+	cJSON *row = cJSON_CreateObject();
+
+	(void)snprintf(name, sizeof name, "%s", subject);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	/* File names and the output of programs may contain control characters. */
+	plain_make(name);
+	plain_make(text);
+	(void)cJSON_AddStringToObject(row, "check", check->name);
+	(void)cJSON_AddStringToObject(row, "verdict", verdict);
+	(void)cJSON_AddStringToObject(row, "subject", name);
+	(void)cJSON_AddStringToObject(row, "text", text);
+	if (!cJSON_AddItemToArray(check->rows, row))
+		cJSON_Delete(row);
+	if (check->format == CHECK_TEXT)
+		(void)printf("%-8s %s: %s\n", label, name, text);
 }
 
-void check_warn(struct check *check, const char *what, const char *text)
+void check_ok(struct check *check, const char *subject, const char *format, ...)
 {
+	va_list arguments;
+
+	va_start(arguments, format);
+	add_row(check, "ok", "ok", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_warning(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
 	check->warnings++;
-	print("warning", what, text);
+	va_start(arguments, format);
+	add_row(check, "warning", "warning", subject, format, arguments);
+	va_end(arguments);
 }
 
-void check_fine(const char *what, const char *text)
+void check_missing(struct check *check, const char *subject, const char *format, ...)
 {
-	print("ok", what, text);
+	va_list arguments;
+
+	check->missing++;
+	va_start(arguments, format);
+	add_row(check, "missing", "MISSING", subject, format, arguments);
+	va_end(arguments);
 }
 
-void check_unknown(const char *what, const char *text)
+void check_unknown(struct check *check, const char *subject, const char *format, ...)
 {
-	print("unknown", what, text);
+	va_list arguments;
+
+	va_start(arguments, format);
+	add_row(check, "unknown", "unknown", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_each_resource(struct check *check,
+                         void (*visit)(struct check *check, const struct config_resource *resource,
+                                       void *context),
+                         void *context)
+{
+	const struct config *config = check->config;
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			visit(check, &config->resources[config->roles[r].resources[i]], context);
+	}
 }

@@ -1,60 +1,63 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the questions of `failoverd check` have in common: whom they ask about, and the four ways
- * to answer; and those questions that several kinds of resources ask. A question changes nothing.
+ * The state of one run of the checks, and the four verdicts with which a check adds a row.
  */
 #pragma once
 
+#include <cjson/cJSON.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #include "config/config.h"
+#include "daemon/cli/base/options.h"
 #include "proto/base/error.h"
 
-struct options;
-struct service;
+enum { ROW_BYTES = 2 * NAME_BYTES + 64, CHECK_TEXT_BYTES = 2048 };
+
+enum check_format { CHECK_TEXT, CHECK_JSON, CHECK_HTML };
 
 struct check {
-	const struct options *options; /* of the command line */
-	const struct config *config;
+	/* Set by the caller. */
+	const struct options *options;
 	const char *run_dir;
-	int64_t guard; /* process of the daemon that runs now; 0: none does */
-	/* Whether the daemon has it down now, or none runs. Who runs it all the same is not the
-	 * daemon. */
-	bool (*is_down)(const struct check *check, const struct config_resource *resource);
-	/* Whether the daemon has it up now. */
-	bool (*is_up)(const struct check *check, const struct config_resource *resource);
-	/* Whether a daemon runs with the file that is checked. One that does not answer may. */
-	bool (*is_file_in_use)(const struct check *check);
-	struct span trials; /* how long commands have run for subject_try */
+	enum check_format format;
+	bool (*would_refuse_reload)(const struct check *check, const cJSON *status,
+	                            char why[CHECK_TEXT_BYTES]);
+
+	const struct config *config;
+	int64_t guard;      /* process of the running daemon; 0: there is none */
+	struct error lock;  /* its text describes that process */
+	struct span trials; /* time spent on trial runs of commands */
 	bool is_periodic;   /* the daemon runs this check */
 	bool is_in_unit;    /* commands run in the sandbox of the daemon's unit */
-	bool stands_in;     /* for the daemon of the unit, as its user */
+	bool stands_in;     /* this process has become the unit's user */
 	struct error unit;  /* CODE_SYSTEM: why the unit cannot be started */
-	unsigned lacks;     /* the daemon, or a role here, will not work */
-	unsigned warnings;  /* it will, but an operator should know */
+
+	const char *name; /* of the current check */
+	cJSON *rows;      /* borrowed from the result */
+	unsigned missing, warnings;
 };
 
-void check_lack(struct check *check, const char *what, const struct error *error);
-void check_warn(struct check *check, const char *what, const char *text);
-void check_fine(const char *what, const char *text);
-/* This process cannot tell. That is neither a lack nor a warning. */
-void check_unknown(const char *what, const char *text);
+/* The subject of a row: "FIRST SECOND". */
+struct check_name {
+	char text[ROW_BYTES];
+};
+struct check_name check_name(const char *first, const char *second);
 
-/* What the commands of a resource need. `key` is that of its `start`. */
-void check_program(struct check *check, const struct config_resource *resource, const char *key);
-/* What its probes need, and how soon they notice a failure. */
-void check_probes(struct check *check, const struct config_resource *resource);
-/* Whether anybody else on this host starts the services that its `start` names. False: it names
- * none. */
-bool check_services(struct check *check, const struct config_resource *resource);
-/* What such a service pulls in. Corrects its `wanted_by`: the units of roles do not count, and
- * every other dependency does. `resource` is one of check->config. */
-void check_dependencies(struct check *check, const struct config_resource *resource,
-                        struct service *service);
-/* Whether this process is the user of the resource, and so has its permissions. */
-bool check_is_user(const struct config_resource *resource);
-/* As check_services, of one service that it may start, if this host has it. */
-void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
-/* Whether the program of its `start` runs already. */
-void check_running(struct check *check, const struct config_resource *resource);
+void check_ok(struct check *check, const char *subject, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* It will work, but an operator should know. */
+void check_warning(struct check *check, const char *subject, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* The daemon, or a role on this host, will not work. */
+void check_missing(struct check *check, const char *subject, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* This process cannot find out. Not counted. */
+void check_unknown(struct check *check, const char *subject, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+
+/* Calls `visit` for each resource that may run on this host. */
+void check_each_resource(struct check *check,
+                         void (*visit)(struct check *check, const struct config_resource *resource,
+                                       void *context),
+                         void *context);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What only the daemon that runs knows: what of its roles is down here, whether an address of a
- * role stands on this host without a claim to the role or on another station, whether the file may
- * be taken over now, and which versions the members run.
+ * Checks that ask the running daemon: stray and conflicting addresses, whether a reload would be
+ * refused, and the members' versions. Also the store of a passive witness.
  */
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>
@@ -12,11 +12,13 @@
 #include "daemon/check/checks.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/rollout/order.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/platform/platform.h"
 #include "daemon/witness/passive.h"
 #include "daemon/witness/trial.h"
 #include "proto/explain/version_skew.h"
+
+enum { DIGEST_BYTES = 24, ANSWER_MS = 5000 };
 
 /* NULL: the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *verb)
@@ -38,7 +40,7 @@ static cJSON *ask_daemon(const struct check *check, const char *verb)
 
 cJSON *check_ask_status(const struct check *check)
 {
-	return ask_daemon(check, "status");
+	return check->guard != 0 ? ask_daemon(check, "status") : NULL;
 }
 
 static bool has_state(const struct check *check, const struct config_resource *resource,
@@ -67,6 +69,25 @@ bool check_is_up(const struct check *check, const struct config_resource *resour
 	return check->guard != 0 && has_state(check, resource, "up");
 }
 
+bool check_is_file_in_use(const struct check *check)
+{
+	const struct setup *setup = &check->config->setup;
+	const char *self = setup->members[setup->self].name;
+	const struct gather_question question = {"check", "facts", self, span_ms(ANSWER_MS)};
+	char digest[DIGEST_BYTES];
+	cJSON *found = NULL;
+	struct error error;
+
+	if (check->guard == 0)
+		return false;
+	(void)snprintf(digest, sizeof digest, "%016" PRIx64, setup->config_digest);
+	(void)gather_quietly(check->run_dir, &question, &found, &error);
+	const cJSON *facts = json_get(json_named(json_get(found, "members"), self), "document");
+	const bool is_same = strcmp(json_string(facts, "config", digest), digest) == 0;
+	cJSON_Delete(found);
+	return is_same;
+}
+
 static bool daemon_says(const struct check *check, const char *verb, const char *flag)
 {
 	cJSON *answer = ask_daemon(check, verb);
@@ -76,14 +97,14 @@ static bool daemon_says(const struct check *check, const char *verb, const char 
 	return is;
 }
 
-/* The daemon looks for itself: this check may have been of another file, or by a newer program. */
+/* The daemon repeats the check itself: this one may have used another file or a newer program. */
 void check_update_daemon(const struct check *check)
 {
 	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
 	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
 
 	if (check->guard == 0 || check->is_periodic ||
-	    (check->lacks == 0 && !daemon_says(check, "checking", "doubtful")))
+	    (check->missing == 0 && !daemon_says(check, "checking", "doubtful")))
 		return;
 	(void)fflush(stdout);
 	for (bool runs = daemon_says(check, "recheck", "running");
@@ -92,25 +113,21 @@ void check_update_daemon(const struct check *check)
 		uv_sleep(POLL_MS);
 }
 
-/* Whether `reload` would refuse. */
-static void check_order(struct check *check, const cJSON *status)
+static void check_reload(struct check *check, const cJSON *status)
 {
-	const char *run_dir = check->options->run_dir;
-	char why[RELOAD_WHY_BYTES];
+	char why[CHECK_TEXT_BYTES];
 
-	if (status != NULL && (reload_cuts_off(run_dir, check->config, status, why) ||
-	                       reload_is_too_early(run_dir, check->config, status, why)))
-		check_warn(check, "reload", why);
+	if (status != NULL && check->would_refuse_reload(check, status, why))
+		check_warning(check, "reload", "%s", why);
 }
 
-/* Whether this host leaves its roles to others because of its version. */
+/* Warns if this host yields its roles to others because of its version. */
 static void check_version(struct check *check, const cJSON *status)
 {
 	const char *versions[MEMBERS_MAX] = {NULL};
 	enum version_standing standings[MEMBERS_MAX];
 	const cJSON *member;
 	unsigned count = 0, self = 0;
-	struct error text;
 
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
@@ -124,14 +141,13 @@ static void check_version(struct check *check, const cJSON *status)
 	if (standings[self] == VERSION_NEAR)
 		return;
 	const bool is_old = standings[self] == VERSION_TOO_OLD;
-	(void)error_set(&text, CODE_INVALID,
-	                "%s is too %s for most members: this host owns a role only where no other "
-	                "node can; upgrade %s",
-	                versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
-	check_warn(check, "version", text.text);
+	check_warning(check, "version",
+	              "%s is too %s for most members: this host owns a role only where no other "
+	              "node can; upgrade %s",
+	              versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
 }
 
-/* The owner asks its neighbours every minute, so an older answer says nothing about now. */
+/* The owner probes for conflicts every minute, so an older one is obsolete. */
 static void check_conflicts(struct check *check, const cJSON *status)
 {
 	enum { RECENT_MS = 90 * 1000 };
@@ -141,55 +157,52 @@ static void check_conflicts(struct check *check, const cJSON *status)
 	{
 		const cJSON *conflicts = json_get(resource, "conflicts");
 		const char *station = json_string(conflicts, "station", NULL);
-		struct error text;
 
 		if (station == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
 			continue;
-		(void)error_set(&text, CODE_EXISTS,
-		                "%s is not free: station %s claims it; remove the address there",
-		                json_string(resource, "name", "?"), station);
-		check_warn(check, "address", text.text);
+		check_warning(check, "address",
+		              "%s is not free: station %s claims it; remove the address there",
+		              json_string(resource, "name", "?"), station);
 	}
 }
 
-void check_strays(struct check *check)
+static void check_strays(struct check *check, const cJSON *status)
 {
-	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
 	const cJSON *resource;
 
-	/* Without an answer nothing is known; another row reports that no daemon runs. */
-	cJSON_ArrayForEach(resource, cJSON_GetObjectItemCaseSensitive(status, "resources"))
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
 	{
-		const cJSON *name = cJSON_GetObjectItemCaseSensitive(resource, "name");
-		const cJSON *stray = cJSON_GetObjectItemCaseSensitive(resource, "stray");
-		const cJSON *network = cJSON_GetObjectItemCaseSensitive(resource, "stray_network");
-		struct error text;
+		const char *stray = json_string(resource, "stray", NULL);
+		const char *network = json_string(resource, "stray_network", NULL);
 
-		if (!cJSON_IsString(name) || !cJSON_IsString(stray))
-			continue;
-		(void)error_set(
-		    &text, CODE_EXISTS,
-		    "its address is on interface %s of this host, which does not own its role%s%s: "
-		    "configured by another program or by hand; remove it there",
-		    stray->valuestring,
-		    cJSON_IsString(network) ? " and so reaches no other host in " : "",
-		    cJSON_IsString(network) ? network->valuestring : "");
-		check_warn(check, name->valuestring, text.text);
+		if (stray != NULL)
+			check_warning(check, json_string(resource, "name", "?"),
+			              "its address is on interface %s of this host, which does not "
+			              "own its role%s%s: "
+			              "configured by another program or by hand; remove it there",
+			              stray,
+			              network != NULL ? " and so reaches no other host in " : "",
+			              network != NULL ? network : "");
 	}
+}
+
+/* Reports nothing without an answer; another row says that no daemon runs. */
+void check_status(struct check *check)
+{
+	cJSON *status = check_ask_status(check);
+
+	check_strays(check, status);
 	check_conflicts(check, status);
-	check_order(check, status);
+	check_reload(check, status);
 	check_version(check, status);
 	cJSON_Delete(status);
 }
 
-/*
- * Reads the votes of a passive witness some times, as the daemon does, and lets two processes race
- * for a value beside them. Tells if they give no vote. Never writes the votes.
- */
+/* --- the passive witness: reads the votes, and has two processes race for a value beside them */
 
-enum { READS = 10, RACES = 3, SLOW_PART = 4, WHAT_BYTES = NAME_BYTES + sizeof "witness " };
+enum { READS = 10, RACES = 3, SLOW_PART = 4 };
 
-/* After a race: what was shown, and what cannot be. */
+/* What a race has shown, and what it cannot show. */
 static const char promises[] = "; of two who write at the same time one succeeds; it must never "
 			       "forget a write that it has confirmed";
 
@@ -223,10 +236,10 @@ static bool is_refused(const struct check *check, uint8_t witness,
 	return refuses;
 }
 
-/* Only the daemon knows whether the votes are the newest that there were. */
+/* Only the daemon knows whether the votes were rolled back. */
 static bool has_lost_votes(const struct check *check, uint8_t witness, struct error *text)
 {
-	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
+	cJSON *status = check_ask_status(check);
 	const char *name = check->config->setup.members[witness].name;
 	const bool has_lost = json_is(json_named(json_get(status, "members"), name), "abstaining");
 
@@ -244,35 +257,34 @@ static void check_store(struct check *check, uint8_t witness)
 	const struct config *config = check->config;
 	const struct span most = span_divided(config->setup.timing.lease, SLOW_PART);
 	const bool races = !check->is_periodic;
-	char what[WHAT_BYTES], longest[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	char what[ROW_BYTES], longest[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 	struct span took = {0};
 	struct store_message newest;
 	struct error text;
 
 	(void)snprintf(what, sizeof what, "witness %s", config->setup.members[witness].name);
 	if (try_store(config, witness, races, &took, &newest, &text) != CODE_OK) {
-		check_lack(check, what, &text);
+		check_missing(check, what, "%s", text.text);
 		return;
 	}
-	/* No lack: that would stop the reload which mends it. The daemon that runs this check
-	 * reports the same by itself. */
+	/* Only a warning: MISSING would stop the reload that repairs it. The periodic check skips
+	 * this, as the daemon reports it anyway. */
 	if (races &&
 	    (is_refused(check, witness, &newest, &text) || has_lost_votes(check, witness, &text))) {
-		check_warn(check, what, text.text);
+		check_warning(check, what, "%s", text.text);
 		return;
 	}
 	span_text(span_ms(took.ns / 1000000 + 1), longest);
 	span_text(most, limit);
 	(void)error_set(&text, CODE_OK, "answers within %s%s", longest, races ? promises : "");
 	if (took.ns <= most.ns) {
-		check_fine(what, text.text);
+		check_ok(check, what, "%s", text.text);
 		return;
 	}
-	(void)error_set(&text, CODE_OK,
-	                "answers take up to %s, more than a quarter of the lease, %s: its vote may "
-	                "come too late%s",
-	                longest, limit, races ? promises : "");
-	check_warn(check, what, text.text);
+	check_warning(check, what,
+	              "answers take up to %s, more than a quarter of the lease, %s: its vote may "
+	              "come too late%s",
+	              longest, limit, races ? promises : "");
 }
 
 void check_witness(struct check *check)

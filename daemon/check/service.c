@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether this host starts by itself what a role starts, or runs it already: then it would run on
- * two nodes. A service of the host that a role starts has to be disabled; that its package enables
- * it again with an upgrade is usual, so the question is worth asking again.
+ * Checks of the services that resources start: their dependencies, who else starts them,
+ * permissions, time-outs and defects. A service that the host also starts would run on two nodes.
+ * Package upgrades often enable one again, so the daemon repeats this check.
  */
-#include "daemon/check/service.h"
-
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +14,7 @@
 #include "config/print.h"
 #include "config/times.h"
 #include "config/type.h"
+#include "daemon/check/checks.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
@@ -25,11 +24,9 @@
 #include "daemon/resource/kinds/service_dependencies.h"
 #include "daemon/resource/stop_time.h"
 
-/*
- * What `check` says about the dependencies of a unit that a resource starts.
- */
+/* --- dependencies */
 
-enum { TEXT_BYTES = 1536, ROW_BYTES = NAME_BYTES + 16 };
+enum { TEXT_BYTES = 1536 };
 
 struct report {
 	struct check *check;
@@ -38,7 +35,7 @@ struct report {
 	char row[ROW_BYTES];
 };
 
-/* Its place in the role; -1: the role does not list it. */
+/* Returns its position in the role, or -1. */
 static int place_in(const struct config *config, uint8_t role, size_t resource)
 {
 	const struct config_role *of = &config->roles[role];
@@ -54,7 +51,7 @@ static const char *first_role(const struct config *config, uint8_t resource)
 	return "";
 }
 
-/* Whether a role lists both, and need not have started the other one by then. */
+/* Whether a role lists both, and may start this one first. */
 static bool is_early(const struct report *report, uint8_t other)
 {
 	const struct config *config = report->check->config;
@@ -68,7 +65,7 @@ static bool is_early(const struct report *report, uint8_t other)
 	return false;
 }
 
-static void print(void *context, const struct dependency *dependency)
+static void report_dependency(void *context, const struct dependency *dependency)
 {
 	static const char *const consequences[] = {
 	    [DEPENDENCY_FOREIGN] =
@@ -89,7 +86,6 @@ static void print(void *context, const struct dependency *dependency)
 	const bool early = kind == DEPENDENCY_LOCAL && is_early(report, managed->resource);
 	const bool is_direct = strcmp(dependency->from, report->unit) == 0;
 	char text[TEXT_BYTES];
-	struct error error;
 
 	(void)snprintf(text, sizeof text, "%s %s %s (%s%s%s)%s%s, %s%s", report->unit,
 	               kind == DEPENDENCY_BOUND ? "is tied to" : "pulls in", dependency->unit,
@@ -99,34 +95,30 @@ static void print(void *context, const struct dependency *dependency)
 	               early ? "out of order: list that resource first" : consequences[kind],
 	               kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_LEFT ? report->unit : "");
 	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER) {
-		(void)error_set(&error, CODE_DENIED, "%s", text);
-		check_lack(report->check, report->row, &error);
+		check_missing(report->check, report->row, "%s", text);
 	} else if (kind == DEPENDENCY_BOUND || kind == DEPENDENCY_LEFT || early) {
-		check_warn(report->check, report->row, text);
+		check_warning(report->check, report->row, "%s", text);
 	} else {
-		check_fine(report->row, text);
+		check_ok(report->check, report->row, "%s", text);
 	}
 }
 
 /* Two resources of type service cannot get this far: see config/unit.c. */
-static void find_namesake(struct report *report, const struct managed *managed)
+static void check_duplicates(struct report *report, const struct managed *managed)
 {
 	const struct managed_unit *own = managed_find(managed, report->unit);
 	const struct config *config = report->check->config;
-	struct error error;
 
 	for (unsigned i = 0; own != NULL && i < managed->count; i++) {
 		const struct managed_unit *other = &managed->units[i];
 
 		if (other->digest != own->digest || !other->is_foreign)
 			continue;
-		(void)error_set(
-		    &error, CODE_EXISTS,
-		    "resource %s of role %s starts %s, too: keep one resource, and list "
-		    "it in both roles",
-		    config->resources[other->resource].name, first_role(config, other->resource),
-		    report->unit);
-		check_lack(report->check, report->row, &error);
+		check_missing(report->check, report->row,
+		              "resource %s of role %s starts %s, too: keep one resource, and list "
+		              "it in both roles",
+		              config->resources[other->resource].name,
+		              first_role(config, other->resource), report->unit);
 	}
 }
 
@@ -144,8 +136,10 @@ static void find_starter(struct dependencies *dependencies, struct service *serv
 	               "disable that, or remove the dependency");
 }
 
-void check_dependencies(struct check *check, const struct config_resource *resource,
-                        struct service *service)
+/* Also corrects service->wanted_by: the units of roles do not count, and every other dependency
+ * does. */
+static void check_dependencies(struct check *check, const struct config_resource *resource,
+                               struct service *service)
 {
 	struct report report = {.check = check, .resource = resource, .unit = service->name};
 	struct service_manager *manager = NULL;
@@ -155,30 +149,32 @@ void check_dependencies(struct check *check, const struct config_resource *resou
 
 	(void)snprintf(report.row, sizeof report.row, "%s dependency", resource->name);
 	managed_list(&managed, check->config, resource);
-	find_namesake(&report, &managed);
+	check_duplicates(&report, &managed);
 	/* A manager that does not answer is reported elsewhere. */
 	if (service_manager_open(&manager, service->name, &error) != CODE_OK)
 		return;
 	const enum code code =
 	    dependencies_open(&dependencies, manager, service->name, &managed, &error);
 	if (code == CODE_OK) {
-		dependencies_each(dependencies, print, &report);
+		dependencies_each(dependencies, report_dependency, &report);
 		find_starter(dependencies, service);
 	} else if (code == CODE_TOO_LARGE) {
-		check_lack(check, report.row, &error);
+		check_missing(check, report.row, "%s", error.text);
 	} else {
-		check_warn(check, report.row, error.text);
+		check_warning(check, report.row, "%s", error.text);
 	}
 	dependencies_close(dependencies);
 	service_manager_close(manager);
 }
+
+/* --- other starters, and permissions */
 
 struct service_rows {
 	struct check *check;
 	const struct config_resource *resource;
 	unsigned found;
 	bool has_named;
-	bool is_guess; /* what is asked about need not be here */
+	bool is_guess; /* the service may well be absent */
 };
 
 /* Why nothing of a role should run here. */
@@ -187,13 +183,12 @@ static const char *why_not(const struct check *check)
 	return check->guard == 0 ? "the daemon does not" : "this host does not own its role";
 }
 
-static void judge(void *context, const struct service *found)
+static void check_starter(void *context, const struct service *found)
 {
 	struct service copy = *found, *service = &copy;
 	struct service_rows *row = context;
 	char what[NAME_BYTES + 16];
 	char remedy[SERVICE_REMEDY_BYTES];
-	struct error error;
 	(void)snprintf(what, sizeof what, "%s service", row->resource->name);
 	if (service->is_absent && row->is_guess)
 		return;
@@ -202,25 +197,20 @@ static void judge(void *context, const struct service *found)
 	if (service->is_named && !service->is_absent && !row->is_guess)
 		check_dependencies(row->check, row->resource, service);
 	if (service->is_absent) {
-		(void)error_set(&error, CODE_NOT_FOUND, "there is no %s on this host",
-		                service->name);
-		check_lack(row->check, what, &error);
+		check_missing(row->check, what, "there is no %s on this host", service->name);
 	} else if (service->wanted_by[0] != '\0') {
-		(void)error_set(&error, CODE_EXISTS, "%s is also started by %s, on any node: %s",
-		                service->name, service->wanted_by, service->remedy);
-		check_lack(row->check, what, &error);
-	} else if (service->is_active && row->check->is_down(row->check, row->resource)) {
+		check_missing(row->check, what, "%s is also started by %s, on any node: %s",
+		              service->name, service->wanted_by, service->remedy);
+	} else if (service->is_active && check_is_down(row->check, row->resource)) {
 		services_remedy(SERVICE_FAULT_RUNS, service->name, remedy);
-		(void)error_set(&error, CODE_EXISTS, "%s runs although %s: %s", service->name,
-		                why_not(row->check), remedy);
-		check_warn(row->check, what, error.text);
+		check_warning(row->check, what, "%s runs although %s: %s", service->name,
+		              why_not(row->check), remedy);
 	} else {
-		(void)error_set(&error, CODE_OK, "only the daemon starts %s", service->name);
-		check_fine(what, error.text);
+		check_ok(row->check, what, "only the daemon starts %s", service->name);
 	}
 }
 
-bool check_is_user(const struct config_resource *resource)
+static bool check_is_user(const struct config_resource *resource)
 {
 	struct user self;
 	struct error error;
@@ -243,8 +233,8 @@ static void ask_manager(void *data)
 	service_manager_close(manager);
 }
 
-/* Of a unit the manager can be asked, by the user who will give the orders. CODE_UNSUPPORTED: this
- * process cannot become that user, or the manager does not answer. */
+/* Asks the service manager as the user who will give the orders. CODE_UNSUPPORTED: this process
+ * cannot become that user, or the manager does not answer. */
 static enum code ask_permission(const struct config_resource *resource, struct error *error)
 {
 	struct permission permission = {.unit = resource->unit};
@@ -259,7 +249,7 @@ static enum code ask_permission(const struct config_resource *resource, struct e
 	                                                                    : CODE_UNSUPPORTED;
 }
 
-/* The manager of services obeys root. Others it asks for a password, unless a rule says not to. */
+/* The service manager obeys root. Other users need a polkit rule. */
 static void check_permission(struct check *check, const struct config_resource *resource)
 {
 	char what[NAME_BYTES + 16];
@@ -271,22 +261,21 @@ static void check_permission(struct check *check, const struct config_resource *
 	(void)snprintf(what, sizeof what, "%s permission", resource->name);
 	const enum code code = ask_permission(resource, &error);
 	if (code == CODE_OK)
-		check_fine(what, "polkit has a rule for it");
+		check_ok(check, what, "polkit has a rule for it");
 	else if (code == CODE_DENIED)
-		check_lack(check, what, &error);
+		check_missing(check, what, "%s", error.text);
 	if (code != CODE_UNSUPPORTED)
 		return;
-	(void)error_set(&error, CODE_DENIED,
-	                "systemd lets user %s start no service, unless polkit has a rule for it: "
-	                "set user = root",
-	                has_user ? resource->user : "failoverd");
-	check_warn(check, what, error.text);
+	check_warning(check, what,
+	              "systemd lets user %s start no service, unless polkit has a rule for it: "
+	              "set user = root",
+	              has_user ? resource->user : "failoverd");
 }
 
 bool check_services(struct check *check, const struct config_resource *resource)
 {
 	struct service_rows row = {.check = check, .resource = resource};
-	services_of(&resource->start, judge, &row);
+	services_of(&resource->start, check_starter, &row);
 	if (row.has_named)
 		check_permission(check, resource);
 	return row.found > 0;
@@ -301,17 +290,17 @@ void check_unit_of(struct check *check, const struct config_resource *resource, 
 	command.length = (uint16_t)(sizeof start + strlen(unit) + 1);
 	assert(command.length <= sizeof command.words);
 	memcpy(command.words + sizeof start, unit, strlen(unit) + 1);
-	services_of(&command, judge, &row);
+	services_of(&command, check_starter, &row);
 }
 
 /* Whether the daemon runs the same command here for another resource. */
-static bool is_of_another(struct check *check, const struct config_resource *resource)
+static bool is_run_for_another(struct check *check, const struct config_resource *resource)
 {
 	for (unsigned i = 0; i < check->config->resource_count; i++) {
 		const struct config_resource *other = &check->config->resources[i];
 		if (other != resource && other->start.length == resource->start.length &&
 		    memcmp(other->start.words, resource->start.words, other->start.length) == 0 &&
-		    !check->is_down(check, other))
+		    !check_is_down(check, other))
 			return true;
 	}
 	return false;
@@ -321,24 +310,19 @@ void check_running(struct check *check, const struct config_resource *resource)
 {
 	const int64_t process = services_process(&resource->start);
 	char what[NAME_BYTES + 16];
-	struct error error;
-	if (process == 0 || !check->is_down(check, resource) || is_of_another(check, resource))
+	if (process == 0 || !check_is_down(check, resource) || is_run_for_another(check, resource))
 		return;
 	(void)snprintf(what, sizeof what, "%s process", resource->name);
-	(void)error_set(&error, CODE_EXISTS,
-	                "process %" PRId64 " runs the same command although %s", process,
-	                why_not(check));
-	check_warn(check, what, error.text);
+	check_warning(check, what, "process %" PRId64 " runs the same command although %s", process,
+	              why_not(check));
 }
 
-/*
- * A start that is cut short is begun again, and a long recovery never ends; a stop that is cut
- * short is a kill.
- */
+/* --- time-outs: an interrupted start begins again, so a long recovery never ends; an interrupted
+ * stop is a kill */
 
 static const char OWN_UNIT[] = "failoverd.service";
 
-static bool look(const char *unit, struct service_view *view)
+static bool look_up_unit(const char *unit, struct service_view *view)
 {
 	struct service_manager *manager = NULL;
 	struct error error;
@@ -357,38 +341,38 @@ static void write_timeout(struct span timeout, char text[SPAN_TEXT_BYTES])
 		span_text(timeout, text);
 }
 
-/* `allowed` 0: it is not set. */
-static void compare(struct check *check, const struct config_resource *config, const char *action,
-                    struct span needed, const char *setting, struct span allowed,
-                    const char *remedy)
+/* `allowed` is 0 if it is not set. */
+static void compare_timeouts(struct check *check, const struct config_resource *config,
+                             const char *action, struct span needed, const char *setting,
+                             struct span allowed, const char *remedy)
 {
-	char row[ROW_BYTES], text[TEXT_BYTES], theirs[SPAN_TEXT_BYTES], ours[SPAN_TEXT_BYTES];
+	char row[ROW_BYTES], theirs[SPAN_TEXT_BYTES], ours[SPAN_TEXT_BYTES];
 	if (allowed.ns == 0 || needed.ns <= allowed.ns)
 		return;
 	write_timeout(needed, theirs);
 	write_timeout(allowed, ours);
 	(void)snprintf(row, sizeof row, "%s time-outs", config->name);
-	(void)snprintf(text, sizeof text, "%s may take %s to %s, but %s is %s: %s", config->unit,
-	               theirs, action, setting, ours, remedy);
-	check_warn(check, row, text);
+	check_warning(check, row, "%s may take %s to %s, but %s is %s: %s", config->unit, theirs,
+	              action, setting, ours, remedy);
 }
 
 /* Asks the service manager, and blocks meanwhile. Says nothing if there is no answer. */
-static void service_check_times(struct check *check, const struct config_resource *config)
+static void check_timeouts(struct check *check, const struct config_resource *config)
 {
 	static const char remove_key[] = "remove it to use the unit's own";
 	struct service_view unit, own;
-	if (!look(config->unit, &unit))
+	if (!look_up_unit(config->unit, &unit))
 		return;
-	compare(check, config, "start", unit.start_timeout, "start_timeout", config->start_timeout,
-	        remove_key);
-	compare(check, config, "stop", unit.stop_timeout, "stop_timeout", config->stop_timeout,
-	        remove_key);
-	if (look(OWN_UNIT, &own))
-		compare(check, config, "stop",
-		        config->stop_timeout.ns > 0 ? config->stop_timeout : unit.stop_timeout,
-		        "TimeoutStopSec of failoverd.service", own.stop_timeout,
-		        "raise it with systemctl edit failoverd, or a shutdown may kill the unit");
+	compare_timeouts(check, config, "start", unit.start_timeout, "start_timeout",
+	                 config->start_timeout, remove_key);
+	compare_timeouts(check, config, "stop", unit.stop_timeout, "stop_timeout",
+	                 config->stop_timeout, remove_key);
+	if (look_up_unit(OWN_UNIT, &own))
+		compare_timeouts(
+		    check, config, "stop",
+		    config->stop_timeout.ns > 0 ? config->stop_timeout : unit.stop_timeout,
+		    "TimeoutStopSec of failoverd.service", own.stop_timeout,
+		    "raise it with systemctl edit failoverd, or a shutdown may kill the unit");
 }
 
 /* 0 for what stops at once. */
@@ -398,18 +382,19 @@ static struct span stop_time_of(const struct config_resource *config)
 	if (type_is_address(config) || type_at(config->type)->is_in_background ||
 	    config->type == RESOURCE_FOLLOW)
 		return (struct span){0};
-	if (config->unit[0] != '\0' && config->stop_timeout.ns == 0 && look(config->unit, &unit))
+	if (config->unit[0] != '\0' && config->stop_timeout.ns == 0 &&
+	    look_up_unit(config->unit, &unit))
 		return unit.stop_timeout;
 	return times_of(config, NULL).stop;
 }
 
-void service_check_role_times(struct check *check, uint8_t role)
+void check_role_stop_time(struct check *check, uint8_t role)
 {
 	const struct config *config = check->config;
-	char row[ROW_BYTES], text[TEXT_BYTES], theirs[SPAN_TEXT_BYTES], ours[SPAN_TEXT_BYTES];
+	char row[ROW_BYTES], theirs[SPAN_TEXT_BYTES], ours[SPAN_TEXT_BYTES];
 	struct span sum = hook_limit(config, role), longest_unit = {0};
 	struct service_view own;
-	if (!check->is_in_unit || !look(OWN_UNIT, &own))
+	if (!check->is_in_unit || !look_up_unit(OWN_UNIT, &own))
 		return;
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const struct config_resource *one =
@@ -427,18 +412,13 @@ void service_check_role_times(struct check *check, uint8_t role)
 	write_timeout(sum, theirs);
 	write_timeout(own.stop_timeout, ours);
 	(void)snprintf(row, sizeof row, "role %s", config->setup.roles[role].name);
-	(void)snprintf(
-	    text, sizeof text,
-	    "its resources may take %s to stop, but TimeoutStopSec of %s is %s: raise it "
-	    "with systemctl edit failoverd, or a shutdown may kill them",
-	    theirs, OWN_UNIT, ours);
-	check_warn(check, row, text);
+	check_warning(check, row,
+	              "its resources may take %s to stop, but TimeoutStopSec of %s is %s: raise it "
+	              "with systemctl edit failoverd, or a shutdown may kill them",
+	              theirs, OWN_UNIT, ours);
 }
 
-/*
- * Each fault of a unit, and what to do about it. Whether somebody else starts it, and who may, is
- * asked for every type: check_services.
- */
+/* --- resources of type service */
 
 struct unit {
 	struct check *check;
@@ -446,8 +426,8 @@ struct unit {
 	char row[ROW_BYTES];
 };
 
-/* The role cannot run here with such a unit. False: it can. */
-static bool find_lack(const struct unit *unit, const struct service *service, struct error *error)
+/* Returns true, with the reason, if the role cannot run with this unit. */
+static bool find_defect(const struct unit *unit, const struct service *service, struct error *error)
 {
 	const char *name = unit->resource->unit;
 	char remedy[SERVICE_REMEDY_BYTES];
@@ -475,7 +455,7 @@ static void check_shutdown(const struct unit *unit)
 	if (service_manager_open(&manager, unit->resource->unit, &error) == CODE_OK &&
 	    service_outlast_daemon(manager, true, &error) != CODE_OK &&
 	    (error.code != CODE_DENIED || check_is_user(unit->resource)))
-		check_warn(unit->check, unit->row, error.text);
+		check_warning(unit->check, unit->row, "%s", error.text);
 	service_manager_close(manager);
 }
 
@@ -488,43 +468,65 @@ static void judge_unit(void *context, const struct service *service)
 
 	if (service->is_absent)
 		return;
-	if (find_lack(unit, service, &error)) {
-		check_lack(unit->check, unit->row, &error);
+	if (find_defect(unit, service, &error)) {
+		check_missing(unit->check, unit->row, "%s", error.text);
 		return;
 	}
 	check_shutdown(unit);
 	if (service->is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
-		(void)error_set(&error, CODE_DAMAGED,
-		                "the files of %s have changed and are not in effect: %s", name,
-		                remedy);
-		check_warn(unit->check, unit->row, error.text);
+		check_warning(unit->check, unit->row,
+		              "the files of %s have changed and are not in effect: %s", name,
+		              remedy);
 	}
 	if (service->is_restarted) {
 		services_remedy(SERVICE_FAULT_RESTARTED, name, remedy);
-		(void)error_set(&error, CODE_EXISTS,
-		                "the host restarts %s by itself, even where the role has ended: %s",
-		                name, remedy);
-		check_warn(unit->check, unit->row, error.text);
+		check_warning(unit->check, unit->row,
+		              "the host restarts %s by itself, even where the role has ended: %s",
+		              name, remedy);
 	}
 }
 
-void service_check(struct check *check, const struct config_resource *config)
+/* The stop is never run for this: the daemon measures it. */
+void check_stop_time(struct check *check, const struct config_resource *resource)
+{
+	const struct timing timing = check->config->setup.timing;
+	const struct stop_time time = stop_time_find(check->run_dir, resource);
+	const struct check_name row = check_name(resource->name, "stop time");
+	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
+
+	span_text(timing.release, release);
+	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
+	if (!time.is_known)
+		check_ok(check, row.text,
+		         "not measured since this host booted; it should take at most half "
+		         "of release (%s)",
+		         release);
+	else if (stop_time_is_long(&time, timing))
+		check_warning(check, row.text,
+		              "took up to %s, more than half of release (%s): after a lost lease "
+		              "another node may start it before it is down; set a longer release, "
+		              "or escalate, watchdog or fence",
+		              longest, release);
+	else
+		check_ok(check, row.text, "took up to %s; release is %s", longest, release);
+}
+
+void check_service(struct check *check, const struct config_resource *config)
 {
 	struct unit unit = {.check = check, .resource = config};
-	char remedy[SERVICE_REMEDY_BYTES], text[SERVICE_REMEDY_BYTES + 80];
+	char remedy[SERVICE_REMEDY_BYTES];
 
 	(void)snprintf(unit.row, sizeof unit.row, "%s unit", config->name);
 	if (check_services(check, config)) {
 		services_of(&config->start, judge_unit, &unit);
-		service_check_times(check, config);
+		check_timeouts(check, config);
 	} else {
 		services_remedy(SERVICE_FAULT_SILENT, config->unit, remedy);
-		(void)snprintf(text, sizeof text,
-		               "the service manager of this host does not answer: %s", remedy);
-		check_warn(check, unit.row, text);
+		check_warning(check, unit.row,
+		              "the service manager of this host does not answer: %s", remedy);
 	}
-	/* Only of those that cannot be killed. */
+	/* Measured only for units that cannot be killed. */
 	if (stop_time_find(check->run_dir, config).is_known)
-		script_check_time(check, config);
+		check_stop_time(check, config);
 }

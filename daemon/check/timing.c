@@ -12,6 +12,7 @@
 #include "config/print.h"
 #include "config/schema.h"
 #include "config/value.h"
+#include "daemon/check/check.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/cluster.h"
 #include "daemon/cli/base/client.h"
@@ -25,16 +26,16 @@
 #include "proto/state/margin.h"
 
 enum {
-	/* What was sent last is up to two heartbeats older when the next answer comes. */
+	/* The last heartbeat sent is up to two periods older when the next answer arrives. */
 	HEARTBEATS_OF_AGE = 2,
 	/* Safety factor for the slowest answer: a short measurement misses rare delays. */
 	SAFETY = 3,
-	/* As most presets have it. */
+	/* The ratio in most presets. */
 	HEARTBEATS_OF_LEASE = 10,
 	HEARTBEAT_LEAST_MS = 5,
 	/* For the answers of all members. */
 	FACTS_MS = 1000,
-	/* Between two looks at the clock. */
+	/* Between two readings of the clock. */
 	WATCH_MS = 1,
 	PAUSES_SHOWN = 3,
 };
@@ -46,7 +47,7 @@ struct sample {
 	uint64_t classes[MARGIN_CLASSES];
 };
 
-/* How late this command woke up: the renewals of a member without a heartbeat or a network. */
+/* How late this command woke up, counted like renewals without a heartbeat or a network. */
 struct pauses {
 	struct sample sample;
 	struct span longest[PAUSES_SHOWN]; /* the longest first */
@@ -82,7 +83,7 @@ static struct sample sample_of(const cJSON *status)
 	return sample;
 }
 
-static enum exit_code take(const struct options *options, struct sample *sample)
+static enum exit_code fetch_sample(const struct options *options, struct sample *sample)
 {
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
@@ -108,7 +109,7 @@ static void add_pause(struct pauses *pauses, struct span pause)
 	}
 }
 
-static void watch(struct pauses *pauses, struct span time)
+static void watch_pauses(struct pauses *pauses, struct span time)
 {
 	struct error error;
 
@@ -163,8 +164,8 @@ static uint64_t losses(const struct sample *sample, struct span heartbeat, struc
 	return lost;
 }
 
-/* Whether the classes are too wide to tell such a lease by them: what the heartbeat adds to each
- * renewal hides the rest. */
+/* Whether the histogram is too coarse to judge such a lease: the heartbeat's share of each renewal
+ * hides the rest. */
 static bool is_too_coarse(const struct sample *sample, struct span lease)
 {
 	const unsigned class =
@@ -178,7 +179,7 @@ static struct span longer(struct span a, struct span b)
 	return a.ns > b.ns ? a : b;
 }
 
-/* So that two heartbeats, a tenth of it each, and the slowest answers fit into it. */
+/* Two heartbeats, each a tenth of the lease, and the slowest answers must fit into it. */
 static struct span shortest_lease(const struct sample *sample)
 {
 	const int64_t heartbeats = HEARTBEATS_OF_AGE * sample->heartbeat.ns;
@@ -275,28 +276,23 @@ static void judge(struct check *check, const struct sample *sample)
 	const struct timing *timing = &check->config->setup.timing;
 	const uint64_t lost = losses(sample, timing->heartbeat, timing->lease);
 	char lease[SPAN_TEXT_BYTES];
-	struct error text;
 
 	span_text(timing->lease, lease);
 	if (sample->count == 0 || is_too_coarse(sample, timing->lease))
-		(void)error_set(&text, CODE_OK,
-		                "whether this host can keep %s is not measured yet: see `failoverd "
-		                "check --timing`",
-		                lease);
+		check_ok(check, "lease",
+		         "whether this host can keep %s is not measured yet: see `failoverd "
+		         "check --timing`",
+		         lease);
 	else if (lost > 0)
-		(void)error_set(&text, CODE_TIMEOUT,
-		                "this host or its network is too slow for %s: %" PRIu64
-		                " of %" PRIu64 " renewals since the daemon started would have "
-		                "been too late; see `failoverd check --timing`",
-		                lease, lost, sample->count);
+		check_warning(check, "lease",
+		              "this host or its network is too slow for %s: %" PRIu64 " of %" PRIu64
+		              " renewals since the daemon started would have "
+		              "been too late; see `failoverd check --timing`",
+		              lease, lost, sample->count);
 	else
-		(void)error_set(&text, CODE_OK,
-		                "%s; renewed %" PRIu64 " times, the slowest within %.0f ms", lease,
-		                sample->count, (double)slowest(sample).ns / 1e6);
-	if (text.code == CODE_OK)
-		check_fine("lease", text.text);
-	else
-		check_warn(check, "lease", text.text);
+		check_ok(check, "lease",
+		         "%s; renewed %" PRIu64 " times, the slowest within %.0f ms", lease,
+		         sample->count, (double)slowest(sample).ns / 1e6);
 }
 
 void check_short_lease(struct check *check)
@@ -308,10 +304,10 @@ void check_short_lease(struct check *check)
 	if (check->config->setup.timing.lease.ns >= span_ms(REALTIME_SHORT_LEASE_MS).ns)
 		return;
 	if (latency_probe(&error) == CODE_OK)
-		check_fine("latency", "an owner can keep processors from deep sleep");
+		check_ok(check, "latency", "an owner can keep processors from deep sleep");
 	else
-		check_warn(check, "latency", error.text);
-	status = check->guard != 0 ? check_ask_status(check) : NULL;
+		check_warning(check, "latency", "%s", error.text);
+	status = check_ask_status(check);
 	if (status != NULL)
 		sample = sample_of(status);
 	cJSON_Delete(status);
@@ -323,12 +319,12 @@ enum exit_code check_timing(const struct options *options, struct span duration)
 	struct sample before = {0}, now;
 	struct pauses pauses = {0};
 	const bool waits = duration.ns > 0;
-	enum exit_code result = waits ? take(options, &before) : EXIT_DONE;
+	enum exit_code result = waits ? fetch_sample(options, &before) : EXIT_DONE;
 
 	if (result == EXIT_DONE && waits)
-		watch(&pauses, duration);
+		watch_pauses(&pauses, duration);
 	if (result == EXIT_DONE)
-		result = take(options, &now);
+		result = fetch_sample(options, &now);
 	if (result != EXIT_DONE)
 		return result;
 	if (waits && now.incarnation != before.incarnation) {
@@ -348,9 +344,7 @@ enum exit_code check_timing(const struct options *options, struct span duration)
 	return EXIT_DONE;
 }
 
-/*
- * The last paragraph of `failoverd check`: how long a takeover may take, and what that is made of.
- */
+/* --- the bound on a takeover */
 
 static void print_pair_time(const struct setup *setup)
 {
@@ -363,7 +357,7 @@ static void print_pair_time(const struct setup *setup)
 	    (double)setup_pair_takeover(setup).ns / 1e9, (double)setup->fence_delay.ns / 1e9);
 }
 
-/* lease + release, stretched by what clocks may differ, plus the way to a new owner. */
+/* lease + release, stretched by the allowed clock drift, plus the election. */
 void check_print_bound(const struct setup *setup)
 {
 	const struct timing *timing = &setup->timing;

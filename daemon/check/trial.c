@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One real run of a probe or of a status command, with the user, directory and environment that the
- * daemon gives it. Where the resource is down such a command fails by design, so only its words can
- * tell that it would fail with the resource up, too.
+ * Runs probes, status commands and the commands of matches once, with the user, directory and
+ * environment that the daemon gives them. A probe fails by design while its resource is down, so
+ * only its output can show that it would fail with the resource up, too.
  */
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #include "config/print.h"
 #include "config/probe.h"
 #include "config/text.h"
+#include "config/times.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
 #include "daemon/io/certificate.h"
@@ -23,7 +24,6 @@
 #include "daemon/run/program.h"
 
 enum {
-	ROW_BYTES = NAME_BYTES + 24,
 	OUTPUT_BYTES = 4096,
 	QUOTED_BYTES = 100,
 	/* What the sandbox refuses fails at once. */
@@ -38,10 +38,10 @@ enum weight {
 	WEIGHT_DOUBTFUL,
 };
 
-static const struct sign {
+static const struct symptom {
 	const char *words;
 	enum weight weight;
-} signs[] = {
+} symptoms[] = {
     {"socket: Operation not permitted", WEIGHT_CERTAIN},
     {"error while loading shared libraries", WEIGHT_CERTAIN},
     {"\"no new privileges\" flag", WEIGHT_CERTAIN},
@@ -52,19 +52,19 @@ static const struct sign {
     {"Address family not supported", WEIGHT_DOUBTFUL},
 };
 
-/* NULL: none. *line: where its line begins, else the first line. */
-static const struct sign *find_sign(const char *output, const char **line)
+/* Returns NULL if there is none. *line is the line of the symptom, or the first line. */
+static const struct symptom *find_symptom(const char *output, const char **line)
 {
 	*line = output;
-	for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
-		const char *at = strstr(output, signs[i].words);
+	for (size_t i = 0; i < sizeof symptoms / sizeof *symptoms; i++) {
+		const char *at = strstr(output, symptoms[i].words);
 
 		if (at == NULL)
 			continue;
 		while (at > output && at[-1] != '\n')
 			at--;
 		*line = at;
-		return &signs[i];
+		return &symptoms[i];
 	}
 	return NULL;
 }
@@ -93,26 +93,26 @@ static void judge(const struct check_subject *on, const char *row, const char *p
 {
 	const struct child_end *end = &result->end.child;
 	const char *line = NULL;
-	const struct sign *sign = find_sign(result->text, &line);
+	const struct symptom *symptom = find_symptom(result->text, &line);
 	struct error text;
 
 	if (result->end.problem[0] != '\0') {
-		(void)error_set(&text, CODE_DENIED, "%s", result->end.problem);
-		check_lack(on->check, row, &text);
+		check_missing(on->check, row, "%s", result->end.problem);
 		return;
 	}
 	if (end->exited && end->status == 0) {
-		check_fine(row, "it succeeds");
+		check_ok(on->check, row, "it succeeds");
 		return;
 	}
 	describe(on, program, result, line, &text);
-	if (sign != NULL && (sign->weight == WEIGHT_CERTAIN ||
-	                     (sign->weight == WEIGHT_PRIVILEGED && on->has_privileged)))
-		check_lack(on->check, row, &text);
-	else if (sign != NULL || !end->exited || is_up || on->has_privileged)
-		check_warn(on->check, row, text.text);
+	if (symptom != NULL && (symptom->weight == WEIGHT_CERTAIN ||
+	                        (symptom->weight == WEIGHT_PRIVILEGED && on->has_privileged)))
+		check_missing(on->check, row, "%s", text.text);
+	else if (symptom != NULL || !end->exited || is_up || on->has_privileged)
+		check_warning(on->check, row, "%s", text.text);
 	else
-		check_fine(row, "it runs, and fails as it should while the resource is down");
+		check_ok(on->check, row,
+		         "it runs, and fails as it should while the resource is down");
 }
 
 static const char *role_of(const struct config *config, const struct config_resource *resource)
@@ -149,8 +149,10 @@ static enum code run(const struct check_subject *on, const struct config_resourc
 	return code;
 }
 
-void subject_try(struct check_subject *on, const struct config_resource *resource,
-                 const char *event, const struct command *command, struct span limit)
+/* Runs a probe or status command (`event`) as the daemon would, and reports a failure that a
+ * stopped resource does not explain. Blocks for `limit` at most. */
+static void subject_try(struct check_subject *on, const struct config_resource *resource,
+                        const char *event, const struct command *command, struct span limit)
 {
 	const struct child_options options = {.command = command,
 	                                      .directory = resource->directory,
@@ -164,22 +166,32 @@ void subject_try(struct check_subject *on, const struct config_resource *resourc
 	if (on->is_wanting)
 		return;
 	(void)snprintf(row, sizeof row, "%s %s trial", resource->name, event);
-	const bool is_up = check->is_up(check, resource);
+	const bool is_up = check_is_up(check, resource);
 	/* A second run might disturb that of the daemon, and a status must not overlap a start or
 	 * a stop. A probe that keeps its resource from coming up is still tried. */
-	const bool is_busy =
-	    strcmp(event, "status") == 0 ? !check->is_down(check, resource) : is_up;
-	if (is_busy && (check->is_periodic || check->is_file_in_use(check)))
-		check_fine(row, "the daemon runs it here");
+	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
+	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
+		check_ok(on->check, row, "the daemon runs it here");
 	else if (run(on, resource, event, options, limit, &result, &error) != CODE_OK)
-		check_unknown(row, error.text);
+		check_unknown(on->check, row, "%s", error.text);
 	else
 		judge(on, row, command->words, &result, is_up);
 }
 
-/*
- * What the probes of a resource need of this host. Those that run a command are tried once.
- */
+void check_program(struct check *check, const struct config_resource *resource, const char *key)
+{
+	struct check_subject on = {.check = check, .resource = resource->name};
+	struct user user;
+
+	check_commands(&on, resource, key, &user);
+	/* The daemon runs it on every node, unless it ignores strays. */
+	if (resource->type == RESOURCE_SCRIPT && resource->stray != STRAY_IGNORE &&
+	    resource->status.word_count > 0)
+		subject_try(&on, resource, "status", &resource->status,
+		            times_of(resource, NULL).status);
+}
+
+/* --- probes */
 
 static void check_library(struct check *check, const struct config_resource *resource)
 {
@@ -188,25 +200,23 @@ static void check_library(struct check *check, const struct config_resource *res
 
 	(void)snprintf(row, sizeof row, "%s probe", resource->name);
 	if (probe_ask_is_possible(&error) != CODE_OK)
-		check_lack(check, row, &error);
+		check_missing(check, row, "%s", error.text);
 }
 
-/* One run has just succeeded, and those after it time out back to back. */
-static void tell_limit(const struct config_resource *resource)
+/* The worst case: one run has just succeeded, and the next ones time out back to back. */
+static void report_detection_time(struct check *check, const struct config_resource *resource)
 {
 	const struct span limit = span_plus(
 	    resource->probe_interval, span_times(probe_time_limit(resource), resource->probe_fall));
-	char row[ROW_BYTES], time[SPAN_TEXT_BYTES], text[SPAN_TEXT_BYTES + 64];
+	char row[ROW_BYTES], time[SPAN_TEXT_BYTES];
 
 	(void)snprintf(row, sizeof row, "%s probes", resource->name);
 	span_text(limit, time);
-	(void)snprintf(text, sizeof text, "a resource that does not answer has failed within %s",
-	               time);
-	check_fine(row, text);
+	check_ok(check, row, "a resource that does not answer has failed within %s", time);
 }
 
-static void check_user(struct check_subject *on, const struct config_resource *resource,
-                       struct user *user)
+static void check_probe_user(struct check_subject *on, const struct config_resource *resource,
+                             struct user *user)
 {
 	const char *name = account_of_probe(resource);
 
@@ -223,7 +233,7 @@ static void check_user(struct check_subject *on, const struct config_resource *r
 		on->is_wanting = true;
 }
 
-/* Commands run there. For the user of the resource it has a row already. */
+/* The working directory already has a row for the resource's user, but not for the probe's. */
 static void check_directory(struct check_subject *on, const struct config_resource *resource)
 {
 	const char *path = resource->directory;
@@ -248,7 +258,7 @@ void check_probes(struct check *check, const struct config_resource *resource)
 
 	if (probe_next(check->config, index, NULL) == NULL)
 		return;
-	check_user(&on, resource, &user);
+	check_probe_user(&on, resource, &user);
 	while ((probe = probe_next(check->config, index, probe)) != NULL) {
 		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
 		if (probe->kind != PROBE_EXEC)
@@ -259,15 +269,10 @@ void check_probes(struct check *check, const struct config_resource *resource)
 	}
 	if (needs_library)
 		check_library(check, resource);
-	tell_limit(resource);
+	report_detection_time(check, resource);
 }
 
-/*
- * Whether the daemon can compare what [match NAME] names: files that it may read, and commands that
- * succeed. Whether the others have the same, `status` says.
- */
-
-enum { WHAT_BYTES = NAME_BYTES + sizeof "match " };
+/* --- matches: whether the daemon can read them; `status` shows whether the nodes agree */
 
 static void on_ended(void *context, const struct match_content *content)
 {
@@ -296,9 +301,9 @@ static bool run_once(const struct config_match *match, struct match_content *con
 static void report(struct check *check, const char *what, const struct match_content *content)
 {
 	if (content->state == MATCH_READ)
-		check_fine(what, "can be compared");
+		check_ok(check, what, "can be compared");
 	else
-		check_warn(check, what, content->problem);
+		check_warning(check, what, "%s", content->problem);
 }
 
 static void try_command(struct check *check, const char *what, const struct config_match *match)
@@ -308,7 +313,7 @@ static void try_command(struct check *check, const char *what, const struct conf
 	if (run_once(match, &content))
 		report(check, what, &content);
 	else
-		check_unknown(what, "no process could be made to try it");
+		check_unknown(check, what, "no process could be made to try it");
 }
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)
@@ -320,25 +325,25 @@ static void check_files(struct check *check, const char *what, const struct conf
 	match_look_at(&look);
 	if (look.content.state == MATCH_READ && match->certificate[0] != '\0' &&
 	    certificate_read(match->certificate, 0, &certificate, &error) != CODE_OK)
-		check_warn(check, what, error.text);
+		check_warning(check, what, "%s", error.text);
 	else if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
 		try_command(check, what, match);
 	else
 		report(check, what, &look.content);
 }
 
-/* As a resource has its commands asked about. */
+/* Checks the command like that of a resource. */
 static void check_output(struct check *check, const char *what, const struct config_match *match)
 {
 	struct config_resource as = {.type = RESOURCE_PROCESS, .start = match->command};
-	const unsigned lacks = check->lacks;
+	const unsigned lacks = check->missing;
 
 	(void)snprintf(as.name, sizeof as.name, "%.*s", NAME_BYTES - 1, what);
 	(void)snprintf(as.user, sizeof as.user, "%s", match->user);
 	if (match->version[0] != '\0')
 		act_add(&as.start, match->version);
 	check_program(check, &as, match->version[0] != '\0' ? "version" : "command");
-	if (check->lacks == lacks)
+	if (check->missing == lacks)
 		try_command(check, what, match);
 }
 
@@ -349,7 +354,7 @@ void check_matches(struct check *check)
 	for (uint8_t i = 0; i < config->match_count; i++) {
 		const struct config_match *match = &config->matches[i];
 		const struct setup_role *role = &config->setup.roles[match->role];
-		char what[WHAT_BYTES];
+		char what[ROW_BYTES];
 
 		if (!setup_role_lists(role, config->setup.self) ||
 		    (match_is_of_windows(match) && !platform_has_registry()))

@@ -156,7 +156,6 @@ struct resource {
 	bool is_elsewhere; /* of kind `follow`: it is unfit because it was seen not to be here */
 };
 
-struct check;
 struct cleaning;
 struct dialect;
 struct probing;
@@ -202,7 +201,7 @@ enum resource_basis {
 };
 
 /*
- * All but `sweep` and `check` are called from the loop and do not block. None of them is called
+ * All but `sweep` are called from the loop and do not block. None of them is called
  * before open or after close.
  */
 struct resource_ops {
@@ -263,8 +262,6 @@ struct resource_ops {
 	 * thing. */
 	enum code (*sweep)(const struct cleaning *cleaning, const struct config_resource *config,
 	                   struct error *error);
-	/* What it needs of this host, for `failoverd check`; see check.h. */
-	void (*check)(struct check *check, const struct config_resource *config);
 };
 
 /*

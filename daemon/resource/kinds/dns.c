@@ -243,10 +243,7 @@ static enum verdict_of_status verdict(bool exited, int number, const char *last_
 static const struct dialect dialect = {
     .is_plain = true, .verdict = verdict, .ends_with_commands = true};
 
-void(dns_check)(struct check *check, const struct config_resource *config);
-
 const struct resource_ops dns_ops = {
     SCRIPT_OPS,
     .dialect = &dialect,
-    .check = dns_check,
 };

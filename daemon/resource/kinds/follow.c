@@ -12,7 +12,6 @@
 
 #include "config/print.h"
 #include "daemon/base/timer.h"
-#include "daemon/check/report.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/program.h"
 
@@ -185,12 +184,6 @@ static enum code follow_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-static void follow_check(struct check *check, const struct config_resource *config)
-{
-	if (config->start.word_count > 0)
-		check_program(check, config, "command");
-}
-
 /* Nothing of it outlives the daemon. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
@@ -203,5 +196,4 @@ const struct resource_ops follow_ops = {
     .kill = follow_kill,
     .network = catch_up_hear,
     .parts = parts,
-    .check = follow_check,
 };

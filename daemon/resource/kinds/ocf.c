@@ -346,9 +346,7 @@ static void ocf_close(struct resource *resource)
 	script_close(resource);
 }
 
-void(ocf_check)(struct check *check, const struct config_resource *config);
-
 const struct resource_ops ocf_ops = {
-    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,   .close = ocf_close,   .start = ocf_start,
-    .dialect = &dialect,     .check = ocf_check, .basis = BASIS_AGENT, .may_provide = true,
+    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,     .close = ocf_close,  .start = ocf_start,
+    .dialect = &dialect,     .basis = BASIS_AGENT, .may_provide = true,
 };

@@ -13,7 +13,6 @@
 
 #include "config/digest.h"
 #include "daemon/base/timer.h"
-#include "daemon/check/report.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
 #include "daemon/resource/kinds/sd_notify.h"
@@ -370,18 +369,6 @@ static const struct resource_part parts[] = {
     {.what = NULL},
 };
 
-static void process_check(struct check *check, const struct config_resource *config)
-{
-	const struct child_limits limits = limits_of(config);
-	struct error error;
-	check_program(check, config, "command");
-	if (has_limits(config) &&
-	    platform_child_can_limit(&limits, check->guard, &error) != CODE_OK)
-		check_lack(check, config->name, &error);
-	if (!check_services(check, config))
-		check_running(check, config);
-}
-
 const struct resource_ops process_ops = {
     .open = process_open,
     .close = process_close,
@@ -391,5 +378,4 @@ const struct resource_ops process_ops = {
     .kill = process_kill,
     .reload = process_reload,
     .parts = parts,
-    .check = process_check,
 };

@@ -561,5 +561,4 @@ const struct resource_ops script_ops = {
     SCRIPT_OPS,
     .may_provide = true,
     .dialect = &dialect,
-    .check = script_check,
 };

@@ -138,8 +138,3 @@ enum code script_clean_all(const struct cleaning *cleaning, const struct leftove
  * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error);
-
-/* What its commands need, and whether it is down in time and what proves it. */
-void script_check(struct check *check, const struct config_resource *config);
-/* Whether it is down in time. */
-void script_check_time(struct check *check, const struct config_resource *resource);

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "config/act.h"
-#include "daemon/check/service.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_dependencies.h"
@@ -170,5 +169,8 @@ static const struct dialect dialect = {
 };
 
 const struct resource_ops service_ops = {
-    SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,
+    SCRIPT_OPS,
+    .expect = expect,
+    .basis = BASIS_UNIT,
+    .dialect = &dialect,
 };

@@ -714,5 +714,4 @@ const struct resource_ops vip_ops = {
     .network = vip_network,
     .parts = vip_parts,
     .sweep = vip_sweep,
-    .check = vip_check,
 };

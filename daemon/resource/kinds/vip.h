@@ -114,9 +114,6 @@ void vip_discard_draft(struct vip *vip);
 /* As run_tracking_leave. */
 enum code vip_leave_trail(struct vip *vip, struct error *error);
 
-/* Whether the interface serves, and whether the address is here already. */
-void vip_check(struct check *check, const struct config_resource *config);
-
 /* Has an interface of its own removed, in a thread; `done` is called in the loop, unless
  * vip_forget_clearing comes first. */
 void vip_clear(struct vip *vip, void (*done)(void *vip));

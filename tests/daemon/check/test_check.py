@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What `check` says of configurations, keys and hosts, and that `run` refuses the same ones."""
+import json
+import re
 import subprocess
 
 import pytest
@@ -75,6 +77,21 @@ def test_check_finds_a_program_that_cannot_be_run(host):
     assert result.code == REFUSED
     assert f"MISSING  app command: {script}: Permission denied" in result.out
     assert "\n1 missing, " in result.out
+
+
+def test_text_json_and_html_have_the_same_rows(host):
+    host.write(host.good() + "directory = /no/<such>%s\n")
+    text, document, page = (failoverd("check", *host.options(), *words)
+                            for words in ([], ["--json"], ["--html"]))
+    result = json.loads(document.out)
+    assert text.code == document.code == page.code == REFUSED
+    assert [(verdict.lower(), rest) for verdict, rest
+            in re.findall(r"^(ok|warning|MISSING|unknown) +(.*)", text.out, re.M)] \
+        == [(row["verdict"], f"{row['subject']}: {row['text']}") for row in result["rows"]]
+    assert f"\n{result['missing']} missing, {result['warnings']} warning" in text.out
+    assert f"replaced within {result['takeover_ms'] / 1000:.3f} s" in text.out
+    assert page.out.count("<tr><td") == len(result["rows"])
+    assert "/no/&lt;such&gt;%s" in page.out and "<such>" not in page.out
 
 
 def test_check_finds_a_directory_that_is_none(host):

@@ -104,8 +104,3 @@ def test_the_page_needs_no_other_host(run_dir):
     style = re.search("<style>(.*?)</style>", text, re.S)[1]
     assert "url(" not in style and "@import" not in style
     assert "prefers-color-scheme: dark" in style and "@media print" in style
-
-
-def test_a_page_is_of_all_members():
-    result = failoverd("check", "--html")
-    assert result.code == USAGE and "--html needs --all" in result.err

@@ -112,7 +112,6 @@ def test_version_names_version_and_protocol(words):
     (["run", "--log-level", "loud"], "\"loud\" is not a log level"),
     (["keygen", "--out", ""], "--out needs a FILE"),
     (["check", "--timing", "--jsno"], "unknown option --jsno"),
-    (["check", "--json"], "--json needs --all"),
     (["config", "show", "a"], "expected diff, push, rollback, polkit"),
     (["config", "push"], "expected -- COMMAND WORD..."),
     (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),

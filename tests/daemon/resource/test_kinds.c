@@ -17,7 +17,6 @@ START_TEST(every_type_can_do_all_that_is_asked_of_a_resource)
 	ck_assert_ptr_nonnull(ops);
 	ck_assert(ops->open != NULL && ops->close != NULL && ops->adopt != NULL);
 	ck_assert(ops->start != NULL && ops->stop != NULL && ops->kill != NULL);
-	ck_assert(ops->check != NULL);
 }
 END_TEST
 
