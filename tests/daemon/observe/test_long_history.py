@@ -59,7 +59,7 @@ USES = [
 
 def type_at(member, words, output, ends_at):
     """The exit code of the command, with those of the member's options that it takes."""
-    known = member.command("help", *words[:2]).stdout
+    known = member.command("help", *(word for word in words[:2] if word[0] != "-")).stdout
     given = member.options()
     options = [word for option, value in zip(given[::2], given[1::2])
                if re.search(rf"^ +{option} ", known, re.M) for word in (option, value)]
