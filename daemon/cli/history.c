@@ -11,7 +11,6 @@
 #include "daemon/base/json.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/cli/commands.h"
 #include "daemon/observe/journal/merge.h"
 #include "daemon/observe/journal/outage.h"
 #include "daemon/observe/journal/reader.h"

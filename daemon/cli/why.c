@@ -11,7 +11,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
-#include "daemon/cli/commands.h"
 #include "daemon/observe/journal/merge.h"
 
 static const struct cli_option at_option = {

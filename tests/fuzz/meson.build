@@ -25,6 +25,7 @@ if get_option('fuzzers')
       '../../daemon/fence/redaction.c',
       '../../daemon/enforce/ledger.c',
       '../../daemon/http/tag.c',
+      '../../daemon/base/json.c',
       '../../daemon/base/utc.c',
       '../../daemon/observe/journal/cause.c',
       '../../daemon/observe/journal/entry.c',

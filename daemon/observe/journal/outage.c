@@ -30,7 +30,8 @@ const char *entry_owner(const struct journal_entry *entry)
 	return entry_is(entry, "owner-seen") ? entry->peer : entry->member;
 }
 
-int64_t entry_last_heard_ms(const struct journal_entry *entry)
+/* When its writer last heard the member, or had a vote or a successful check. */
+static int64_t entry_last_heard_ms(const struct journal_entry *entry)
 {
 	return entry->time_ms - journal_number(entry, "silent_ms");
 }
@@ -40,7 +41,8 @@ bool entry_is_failure(const struct journal_entry *entry)
 	return entry_is(entry, "resource-failed") && journal_number(entry, "optional") == 0;
 }
 
-bool entry_is_fresh_start(const struct journal_entry *entry)
+/* Whether it shows that its writer has started without the roles of its previous daemon. */
+static bool entry_is_fresh_start(const struct journal_entry *entry)
 {
 	if (entry_is(entry, "daemon-started"))
 		return strcmp(entry->reason, "power-lost") == 0 ||
@@ -127,8 +129,10 @@ static bool is_first_failure(const struct incident *incident, size_t index)
 	return true;
 }
 
-const struct journal_entry *incident_start_of(const struct incident *incident,
-                                              const struct journal_entry *failure)
+/* Where the resource that `failure` names last came up on its writer, since the outage began; NULL:
+ * it has not. */
+static const struct journal_entry *incident_start_of(const struct incident *incident,
+                                                     const struct journal_entry *failure)
 {
 	const struct wanted_entry up = {"resource-up", failure->member, NULL};
 	const struct journal_entry *start = failure;

@@ -61,12 +61,8 @@ bool entry_is(const struct journal_entry *entry, const char *event);
 bool entry_is_any(const struct journal_entry *entry, const char *const *events);
 /* The owner that `acquired`, `owner-seen` or an owner's own entry refers to. */
 const char *entry_owner(const struct journal_entry *entry);
-/* When its writer last heard the member, or had a vote or a successful check. */
-int64_t entry_last_heard_ms(const struct journal_entry *entry);
 /* Whether it is the failure of a critical resource or a hook. */
 bool entry_is_failure(const struct journal_entry *entry);
-/* Whether it shows that its writer has started without the roles of its previous daemon. */
-bool entry_is_fresh_start(const struct journal_entry *entry);
 
 size_t incident_index(const struct incident *incident, const struct journal_entry *entry);
 /* The last such entry from `first` on and before `end`; NULL: there is none. */
@@ -75,10 +71,6 @@ const struct journal_entry *incident_last(const struct incident *incident, size_
 /* The first one from `from` on, up to the end of the journals. */
 const struct journal_entry *incident_next(const struct incident *incident, size_t from,
                                           struct wanted_entry wanted);
-/* Where the resource that `failure` names last came up on its writer, since the outage began; NULL:
- * it has not. */
-const struct journal_entry *incident_start_of(const struct incident *incident,
-                                              const struct journal_entry *failure);
 /* Whether that entry is a failed start, of this role or of a resource that it shares. */
 bool incident_is_attempt(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);
