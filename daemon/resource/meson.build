@@ -24,7 +24,6 @@ resource_sources = files(
   'kinds/vip_interface.c',
   'leftover.c',
   'resource.c',
-  'run_file.c',
   'run_record.c',
   'stop_time.c',
   'task.c',

@@ -41,6 +41,8 @@ struct resource_site {
 	const char *node;        /* this member's name */
 	const struct user *self; /* whose rights the daemon has; NULL: not known */
 	struct boot boot;
+	/* resource_kind, for kinds that clean up after others; the table is above them. */
+	const struct resource_ops *(*kind_of)(enum resource_type type);
 	struct shared_memory *memory;      /* its ledger; NULL: nobody watches over this process */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */

@@ -15,232 +15,68 @@
 #include "config/needs.h"
 #include "config/type.h"
 #include "config/value.h"
+#include "daemon/base/keyvalue.h"
 #include "daemon/io/file.h"
-#include "daemon/resource/run_file.h"
+#include "daemon/io/run_file.h"
 
-static const char FIRST_LINE[] = "failoverd-leftover 1";
-static const char LAST_LINE[] = "end";
-static const char DIGITS[] = "0123456789abcdef";
-enum form { FORM_TEXT, FORM_BYTES, FORM_U8, FORM_U16, FORM_U32, FORM_U64 };
+#define FIELD(key, type, member) KEYVALUE_FIELD(struct leftover, key, type, member)
 
-static const struct line {
-	const char *key;
-	enum form form;
-	size_t offset, size;
-} fields[] = {
-    /* clang-format off */
-    {"kind",      FORM_U64,   offsetof(struct leftover, kind), 8},
-    {"resource",  FORM_TEXT,  offsetof(struct leftover, resource), NAME_BYTES},
-    {"role",      FORM_TEXT,  offsetof(struct leftover, role), NAME_BYTES},
-    {"epoch",     FORM_U64,   offsetof(struct leftover, epoch), 8},
-    {"boot",      FORM_BYTES, offsetof(struct leftover, boot.bytes), sizeof(struct boot)},
-    {"pid",       FORM_U64,   offsetof(struct leftover, child.pid), 8},
-    {"started",   FORM_U64,   offsetof(struct leftover, child.started), 8},
-    {"group",     FORM_TEXT,  offsetof(struct leftover, child.group), CHILD_GROUP_BYTES},
-    {"family",    FORM_U8,    offsetof(struct leftover, address.address.family), 1},
-    {"address",   FORM_BYTES, offsetof(struct leftover, address.address.bytes), 16},
-    {"prefix",    FORM_U8,    offsetof(struct leftover, address.prefix), 1},
-    {"interface", FORM_TEXT,  offsetof(struct leftover, address.interface), CONFIG_INTERFACE_BYTES},
-    {"words",     FORM_U8,    offsetof(struct leftover, stop.word_count), 1},
-    {"length",    FORM_U16,   offsetof(struct leftover, stop.length), 2},
-    {"stop",      FORM_BYTES, offsetof(struct leftover, stop.words), CONFIG_COMMAND_BYTES},
-    {"timeout",   FORM_U64,   offsetof(struct leftover, stop_timeout.ns), 8},
-    {"user",      FORM_TEXT,  offsetof(struct leftover, user), NAME_BYTES},
-    {"directory", FORM_TEXT,  offsetof(struct leftover, directory), CONFIG_PATH_BYTES},
-    {"digest",    FORM_U64,   offsetof(struct leftover, digest), 8},
-    {"up",        FORM_U64,   offsetof(struct leftover, is_up), 8},
-    {"index",     FORM_U32,   offsetof(struct leftover, address.index), 4},
-    {"variables", FORM_U8,    offsetof(struct leftover, environment.word_count), 1},
-    {"bytes",     FORM_U16,   offsetof(struct leftover, environment.length), 2},
-    {"variable",  FORM_BYTES, offsetof(struct leftover, environment.words), CONFIG_COMMAND_BYTES},
-    {"type",      FORM_TEXT,  offsetof(struct leftover, type), TYPE_WORD_BYTES},
-    {"asks",      FORM_U8,    offsetof(struct leftover, status.word_count), 1},
-    {"extent",    FORM_U16,   offsetof(struct leftover, status.length), 2},
-    {"status",    FORM_BYTES, offsetof(struct leftover, status.words), CONFIG_COMMAND_BYTES},
-    {"patience",  FORM_U64,   offsetof(struct leftover, status_timeout.ns), 8},
-    {"size",      FORM_U16,   offsetof(struct leftover, parameters.length), 2},
-    {"parameter", FORM_BYTES, offsetof(struct leftover, parameters.bytes), CONFIG_OPTIONS_BYTES},
-    {"vlan",      FORM_U16,   offsetof(struct leftover, address.vlan), 2},
-    {"station",   FORM_BYTES, offsetof(struct leftover, address.station), STATION_BYTES},
-    {"final",     FORM_U64,   offsetof(struct leftover, is_stop_final), 8},
-    {"signal",    FORM_TEXT,  offsetof(struct leftover, stop_signal), CONFIG_SIGNAL_BYTES},
-    {"stopping",  FORM_U64,   offsetof(struct leftover, is_stopping), 8},
-    {"unprobed",  FORM_U64,   offsetof(struct leftover, awaits_probe), 8},
-    {"identity",  FORM_U64,   offsetof(struct leftover, place.identity), 8},
-    {"shared",    FORM_U64,   offsetof(struct leftover, place.is_shared), 8},
-    {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), NEEDS_BYTES},
-    {"advised",   FORM_U64,   offsetof(struct leftover, is_timeout_advised), 8},
-    {"optional",  FORM_U64,   offsetof(struct leftover, place.is_optional), 8},
-    {"stopped",   FORM_U64,   offsetof(struct leftover, stopped_at.ns), 8},
-    {"grace",     FORM_U64,   offsetof(struct leftover, grace_end.ns), 8},
-    {"by",        FORM_TEXT,  offsetof(struct leftover, stopped_by), NAME_BYTES},
-    {"node",      FORM_TEXT,  offsetof(struct leftover, node), NAME_BYTES},
-    {"failed",    FORM_U64,   offsetof(struct leftover, failed_at.ns), 8},
-    {"unproven",  FORM_U64,   offsetof(struct leftover, unproven_at.ns), 8},
-    {"failure",   FORM_TEXT,  offsetof(struct leftover, failure), FAILURE_BYTES},
-    /* clang-format on */
+static const struct keyvalue_field fields[] = {
+    FIELD("kind", NUMBER, kind),
+    FIELD("resource", TEXT, resource),
+    FIELD("role", TEXT, role),
+    FIELD("epoch", NUMBER, epoch),
+    FIELD("boot", BYTES, boot.bytes),
+    FIELD("pid", NUMBER, child.pid),
+    FIELD("started", NUMBER, child.started),
+    FIELD("group", TEXT, child.group),
+    FIELD("family", NUMBER, address.address.family),
+    FIELD("address", BYTES, address.address.bytes),
+    FIELD("prefix", NUMBER, address.prefix),
+    FIELD("interface", TEXT, address.interface),
+    FIELD("words", NUMBER, stop.word_count),
+    FIELD("length", NUMBER, stop.length),
+    FIELD("stop", BYTES, stop.words),
+    FIELD("timeout", NUMBER, stop_timeout.ns),
+    FIELD("user", TEXT, user),
+    FIELD("directory", TEXT, directory),
+    FIELD("digest", NUMBER, digest),
+    FIELD("up", NUMBER, is_up),
+    FIELD("index", NUMBER, address.index),
+    FIELD("variables", NUMBER, environment.word_count),
+    FIELD("bytes", NUMBER, environment.length),
+    FIELD("variable", BYTES, environment.words),
+    FIELD("type", TEXT, type),
+    FIELD("asks", NUMBER, status.word_count),
+    FIELD("extent", NUMBER, status.length),
+    FIELD("status", BYTES, status.words),
+    FIELD("patience", NUMBER, status_timeout.ns),
+    FIELD("size", NUMBER, parameters.length),
+    FIELD("parameter", BYTES, parameters.bytes),
+    FIELD("vlan", NUMBER, address.vlan),
+    FIELD("station", BYTES, address.station),
+    FIELD("final", NUMBER, is_stop_final),
+    FIELD("signal", TEXT, stop_signal),
+    FIELD("stopping", NUMBER, is_stopping),
+    FIELD("unprobed", NUMBER, awaits_probe),
+    FIELD("identity", NUMBER, place.identity),
+    FIELD("shared", NUMBER, place.is_shared),
+    FIELD("needs", TEXT, place.needs),
+    FIELD("advised", NUMBER, is_timeout_advised),
+    FIELD("optional", NUMBER, place.is_optional),
+    FIELD("stopped", NUMBER, stopped_at.ns),
+    FIELD("grace", NUMBER, grace_end.ns),
+    FIELD("by", TEXT, stopped_by),
+    FIELD("node", TEXT, node),
+    FIELD("failed", NUMBER, failed_at.ns),
+    FIELD("unproven", NUMBER, unproven_at.ns),
+    FIELD("failure", TEXT, failure),
 };
 
-enum {
-	FIELDS = sizeof fields / sizeof fields[0],
-	FIELDS_FIRST = 18, /* of the first version of this format */
-};
-
-struct output {
-	char *bytes; /* RECORD_BYTES */
-	size_t length;
-};
-
-static void put(struct output *text, const char *bytes, size_t length)
-{
-	if (text->length + length < RECORD_BYTES)
-		memcpy(text->bytes + text->length, bytes, length);
-	text->length += length; /* beyond the end: seen by the caller */
-}
-
-/* Avoids printf, which would take longer than the kernel takes to add an address. */
-static void put_escaped(struct output *text, const uint8_t *bytes, size_t length)
-{
-	for (size_t i = 0; i < length; i++) {
-		const char escaped[] = {'%', DIGITS[bytes[i] >> 4], DIGITS[bytes[i] & 0xf]};
-		if (bytes[i] > ' ' && bytes[i] < 0x7f && bytes[i] != '%')
-			put(text, (const char *)&bytes[i], 1);
-		else
-			put(text, escaped, sizeof escaped);
-	}
-}
-
-static void put_number(struct output *text, uint64_t number)
-{
-	char digits[sizeof "18446744073709551615"];
-	size_t first = sizeof digits;
-	do {
-		digits[--first] = DIGITS[number % 10];
-		number /= 10;
-	} while (number > 0);
-	put(text, digits + first, sizeof digits - first);
-}
-
-static uint64_t get_number(const struct line *field, const void *place)
-{
-	uint8_t u8;
-	uint16_t u16;
-	uint32_t u32;
-	uint64_t u64 = 0;
-	switch (field->form) {
-	case FORM_U8:
-		memcpy(&u8, place, sizeof u8);
-		return u8;
-	case FORM_U16:
-		memcpy(&u16, place, sizeof u16);
-		return u16;
-	case FORM_U32:
-		memcpy(&u32, place, sizeof u32);
-		return u32;
-	case FORM_U64:
-		memcpy(&u64, place, sizeof u64);
-		return u64;
-	case FORM_TEXT:
-	case FORM_BYTES:
-		break;
-	}
-	return u64;
-}
-
-/* Zeroes at the end of bytes are not written. */
-static size_t used_bytes(const uint8_t *bytes, size_t size)
-{
-	while (size > 0 && bytes[size - 1] == 0)
-		size--;
-	return size;
-}
-
-static void put_field(struct output *text, const struct line *field,
-                      const struct leftover *leftover)
-{
-	const uint8_t *place = (const uint8_t *)leftover + field->offset;
-	put(text, field->key, strlen(field->key));
-	put(text, " ", 1);
-	if (field->form == FORM_TEXT)
-		put_escaped(text, place, strnlen((const char *)place, field->size));
-	else if (field->form == FORM_BYTES)
-		put_escaped(text, place, used_bytes(place, field->size));
-	else
-		put_number(text, get_number(field, place));
-	put(text, "\n", 1);
-}
-
-size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES])
-{
-	struct output text = {.bytes = out};
-	put(&text, FIRST_LINE, strlen(FIRST_LINE));
-	put(&text, "\n", 1);
-	for (size_t i = 0; i < FIELDS; i++)
-		put_field(&text, &fields[i], leftover);
-	put(&text, LAST_LINE, strlen(LAST_LINE));
-	put(&text, "\n", 1);
-	return text.length;
-}
-
-static int hex_value(char c)
-{
-	const char *found = c == '\0' ? NULL : strchr(DIGITS, c);
-	return found == NULL ? -1 : (int)(found - DIGITS);
-}
-
-/* Writes at most `size` bytes, zeroes behind. */
-static bool read_escaped(const char *text, uint8_t *out, size_t size)
-{
-	size_t length = 0;
-	memset(out, 0, size);
-	for (; *text != '\0'; text++) {
-		int value = (unsigned char)*text;
-		if (*text == '%') {
-			int high = hex_value(text[1]);
-			int low = high < 0 ? -1 : hex_value(text[2]);
-			if (low < 0)
-				return false;
-			value = high * 16 + low;
-			text += 2;
-		}
-		if (length == size)
-			return false;
-		out[length++] = (uint8_t)value;
-	}
-	return true;
-}
-
-static bool read_number(const char *text, uint64_t most, uint64_t *number)
-{
-	char *end = NULL;
-	if (*text < '0' || *text > '9')
-		return false;
-	*number = strtoull(text, &end, 10);
-	return *end == '\0' && *number <= most;
-}
-
-static bool read_field(const struct line *field, const char *value, struct leftover *leftover)
-{
-	static const uint64_t most[] = {[FORM_U8] = UINT8_MAX,
-	                                [FORM_U16] = UINT16_MAX,
-	                                [FORM_U32] = UINT32_MAX,
-	                                [FORM_U64] = INT64_MAX};
-	uint8_t *place = (uint8_t *)leftover + field->offset;
-	uint64_t number = 0;
-	if (field->form == FORM_TEXT || field->form == FORM_BYTES)
-		return read_escaped(value, place, field->size - (field->form == FORM_TEXT));
-	if (!read_number(value, most[field->form], &number))
-		return false;
-	if (field->form == FORM_U8)
-		memcpy(place, &(uint8_t){(uint8_t)number}, sizeof(uint8_t));
-	else if (field->form == FORM_U16)
-		memcpy(place, &(uint16_t){(uint16_t)number}, sizeof(uint16_t));
-	else if (field->form == FORM_U32)
-		memcpy(place, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
-	else
-		memcpy(place, &number, sizeof number);
-	return true;
-}
+static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
+                                              .fields = fields,
+                                              .count = sizeof fields / sizeof fields[0],
+                                              .required = 18};
 
 /* Texts in `bytes`, each with its zero. */
 static unsigned count_texts(const char *bytes, size_t length)
@@ -290,38 +126,15 @@ static bool is_sound(const struct leftover *leftover)
 	       (leftover->address.interface[0] != '\0' && leftover->address.address.family != 0);
 }
 
-/* The next line without its end; NULL: there is none. */
-static char *cut_line(char **rest)
+size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES])
 {
-	char *line = *rest, *end = line == NULL ? NULL : strchr(line, '\n');
-	if (end != NULL)
-		*end++ = '\0';
-	*rest = end;
-	return line;
+	return keyvalue_write(&format, leftover, out, RECORD_BYTES);
 }
 
-/* The lines stand in the order of the table, each once. Another version of this program may know
- * fewer of them or more behind: an upgrade must not have anybody look for processes by hand. */
 bool record_text_read(char *text, struct leftover *leftover)
 {
-	char *rest = text;
 	memset(leftover, 0, sizeof *leftover);
-	char *line = cut_line(&rest);
-	if (strcmp(line, FIRST_LINE) != 0)
-		return false;
-	line = cut_line(&rest);
-	for (size_t i = 0; i < FIELDS; i++) {
-		size_t length = strlen(fields[i].key);
-		if (i >= FIELDS_FIRST && line != NULL && strcmp(line, LAST_LINE) == 0)
-			break;
-		if (line == NULL || strncmp(line, fields[i].key, length) != 0 ||
-		    line[length] != ' ' || !read_field(&fields[i], line + length + 1, leftover))
-			return false;
-		line = cut_line(&rest);
-	}
-	while (line != NULL && strcmp(line, LAST_LINE) != 0)
-		line = cut_line(&rest);
-	return line != NULL && is_sound(leftover);
+	return keyvalue_read(&format, &text, leftover) && is_sound(leftover);
 }
 
 /*

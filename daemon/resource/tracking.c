@@ -235,3 +235,10 @@ bool run_tracking_was_struck(const struct resource *resource)
 	const struct shared_memory *memory = resource->site->memory;
 	return memory != NULL && ledger_was_released(memory, resource->role_id);
 }
+
+bool tracking_same_program(const struct resource_site *site, const struct config_resource *config,
+                           const struct leftover *record)
+{
+	(void)site;
+	return record->digest == digest_program(config);
+}

@@ -54,3 +54,6 @@ bool run_tracking_was_struck(const struct resource *resource);
 void run_tracking_observe(struct resource *resource, bool runs);
 /* For the `adopt` of a kind that will report that failure again, or see the resource run. */
 void run_tracking_recall_failure(struct resource *resource, const struct leftover *record);
+/* `matches` of struct resource_part, for kinds that run programs. */
+bool tracking_same_program(const struct resource_site *site, const struct config_resource *config,
+                           const struct leftover *record);

@@ -13,10 +13,10 @@
 #include "config/value.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
+#include "daemon/io/run_file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/kinds/table.h"
-#include "daemon/resource/run_file.h"
 #include "daemon/resource/run_record.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/tracking.h"
@@ -419,6 +419,7 @@ enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *a
 	    .asked = asked,
 	    .config = asked->config,
 	    .site = {.config = asked->config,
+	             .kind_of = resource_kind,
 	             .run_dir = asked->run_dir,
 	             .memory = asked->memory,
 	             .node = setup->members[setup->self].name},

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "daemon/resource/engine/slot.h"
+#include "proto/base/backoff.h"
 
 /* Delay of the first restart; it doubles, so that a crash loop does not eat the host. */
 static const struct span RESTART_DELAY = {200 * 1000000LL};
@@ -218,7 +219,6 @@ static void come_up(struct group *group, struct group_slot *slot)
 
 static void wait_again(struct group *group, struct group_slot *slot)
 {
-	struct span delay = RESTART_DELAY;
 	if (slot->given_up) {
 		slot->is_restarting = false;
 		/* Never is what `restart = none` asks for. */
@@ -226,11 +226,9 @@ static void wait_again(struct group *group, struct group_slot *slot)
 		                                          : after(group, slot->options.window);
 		return;
 	}
-	for (uint8_t i = group_slot_restarts(slot, group->now); slot->is_failed && i > 1; i--)
-		delay = span_times(delay, delay.ns < RESTART_DELAY_MAX.ns ? 2 : 1);
-	if (delay.ns > RESTART_DELAY_MAX.ns)
-		delay = RESTART_DELAY_MAX;
-	slot->until = after(group, delay);
+	const unsigned restarts = slot->is_failed ? group_slot_restarts(slot, group->now) : 0;
+	slot->until = after(
+	    group, backoff(RESTART_DELAY, RESTART_DELAY_MAX, restarts > 0 ? restarts - 1 : 0));
 }
 
 static void ask_later(struct group *group, struct group_slot *slot)

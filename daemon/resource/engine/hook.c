@@ -17,9 +17,9 @@
 #include "daemon/base/timer.h"
 #include "daemon/io/file.h"
 #include "daemon/io/writer.h"
+#include "daemon/io/run_file.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/leftover.h"
-#include "daemon/resource/run_file.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
@@ -109,6 +109,12 @@ static enum code read_file(struct hook_debts *debts, struct error *error)
 
 /* The run directory. */
 
+static const struct keyvalue_field debt_fields[] = {
+    KEYVALUE_FIELD(struct hook_debt, "epoch", NUMBER, epoch),
+    KEYVALUE_FIELD(struct hook_debt, "prepared", FLAG, is_prepared),
+};
+static const struct keyvalue_format debt_format = {"failoverd-hook 1", debt_fields, 2, 2};
+
 static void name_of(const struct entry *entry, char name[FILE_NAME_BYTES])
 {
 	(void)snprintf(name, FILE_NAME_BYTES, "hook.%s", entry->name);
@@ -116,26 +122,21 @@ static void name_of(const struct entry *entry, char name[FILE_NAME_BYTES])
 
 struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 {
-	char name[FILE_NAME_BYTES], path[FILE_PATH_BYTES], line[LINE_BYTES] = "", digit;
-	uint64_t epoch;
-	size_t length;
+	char name[FILE_NAME_BYTES];
+	struct hook_debt debt = {0};
 	name_of(&debts->entries[role], name);
-	if (file_path(path, debts->run_dir, name, NULL) != CODE_OK ||
-	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
-	    sscanf(line, "failoverd-hook 1 %" SCNu64 " %c", &epoch, &digit) != 2)
+	if (!run_file_load(debts->run_dir, name, &debt_format, &debt))
 		return (struct hook_debt){.epoch = debts->entries[role].epoch};
-	store(debts, role, epoch); /* the last incarnation may have ended before its write */
-	return (struct hook_debt){epoch, digit == '1'};
+	store(debts, role, debt.epoch); /* the last worker may have exited before its write */
+	return debt;
 }
 
 void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
 {
-	char name[FILE_NAME_BYTES], line[LINE_BYTES];
+	char name[FILE_NAME_BYTES];
 	struct error error;
-	const int length = snprintf(line, sizeof line, "failoverd-hook 1 %" PRIu64 " %d\n",
-	                            debt.epoch, debt.is_prepared);
 	name_of(&debts->entries[role], name);
-	if (run_file_replace(debts->run_dir, name, line, (size_t)length, &error) != CODE_OK)
+	if (run_file_save(debts->run_dir, name, &debt_format, &debt, &error) != CODE_OK)
 		log_write(debts->log, LEVEL_WARNING, "%s", error.text);
 	store(debts, role, debt.epoch);
 }

@@ -242,9 +242,8 @@ static void explain_late(struct resource *resource)
 	plain_make(resource->detail); /* it may end within a character */
 }
 
-static void on_alarm(void *context)
+void role_wake(struct local_role *role)
 {
-	struct local_role *role = context;
 	struct instant now = platform_now();
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		if (role_is_maintained(role, scope) &&
@@ -266,9 +265,9 @@ static void on_alarm(void *context)
 	role_carry_out(role);
 }
 
-void role_wake(struct local_role *role)
+static void on_alarm(void *role)
 {
-	on_alarm(role);
+	role_wake(role);
 }
 
 unsigned role_announce(struct local_role *role)
@@ -450,7 +449,7 @@ void role_resume(struct local_role *role)
 		              platform_now());
 	} else if (role->group.is_held || role->group.pinned != 0 || omits_any(role)) {
 		role_hold(role);
-		on_alarm(role);
+		role_wake(role);
 	}
 	role_carry_out(role);
 }
@@ -539,7 +538,7 @@ static enum code open_resource(struct local_role *role, uint8_t slot, struct err
 	const struct config *config = role->site->config;
 	resource->config = &config->resources[config->roles[role->index].resources[slot]];
 	resource->site = &role->site->resources;
-	const bool is_shared = shared_is(config, resource->config);
+	const bool is_shared = place_is_shared(config, resource->config);
 	resource->ops = is_shared ? &shared_ops : resource_kind(resource->config->type);
 	resource->role = role_name(role);
 	resource->role_id = config->setup.roles[role->index].id;

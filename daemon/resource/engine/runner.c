@@ -682,6 +682,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.is_blocked = is_blocked;
 	made->site.retired = resume_all;
 	made->site.resources.loop = loop;
+	made->site.resources.kind_of = resource_kind;
 	made->site.resources.config = settings->config;
 	made->site.resources.log = settings->log;
 	made->site.resources.run_dir = settings->run_dir;

@@ -421,11 +421,6 @@ bool shared_runs(const struct resource *resource)
 	return resource->ops == &shared_ops && is_here(((struct face *)resource->kind)->shared);
 }
 
-bool shared_is(const struct config *config, const struct config_resource *resource)
-{
-	return place_is_shared(config, resource);
-}
-
 static void shared_reload(struct resource *resource, struct reload_answer answer)
 {
 	struct resource *behind = &((struct face *)resource->kind)->shared->behind;

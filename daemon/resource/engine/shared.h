@@ -18,9 +18,6 @@
 /* The kind of each face. */
 extern const struct resource_ops shared_ops;
 
-/* Whether more than one role lists the resource, or shared it before it was retired.
- * An address is never shared. */
-bool shared_is(const struct config *config, const struct config_resource *resource);
 /* The role of this face has begun to restart it on request, so the others have to as well. Does
  * nothing for any other resource. */
 void shared_restart(struct resource *resource);

@@ -219,13 +219,6 @@ static void process_start(struct resource *resource)
 	}
 }
 
-static bool matches(const struct resource_site *site, const struct config_resource *config,
-                    const struct leftover *record)
-{
-	(void)site;
-	return record->digest == digest_program(config);
-}
-
 /* One that is up and whose messages cannot be heard has no status to show, and nothing else. One
  * that sent READY=1 while no worker ran is restarted after its start_timeout. */
 static void listen_again(struct process *process)
@@ -243,7 +236,7 @@ static enum group_found resume(struct process *process, const struct leftover *r
 	const struct config_resource *config = process->resource->config;
 	process->was_asked = record->is_stopping;
 	process->is_leaving =
-	    record->is_stopping || !matches(process->resource->site, config, record);
+	    record->is_stopping || !tracking_same_program(process->resource->site, config, record);
 	if (process->is_leaving)
 		return FOUND_REMAINS;
 	process->is_ready = record->is_up || !config->tells_ready;
@@ -365,7 +358,7 @@ static enum code define(const struct resource_site *site, const struct leftover 
 
 static const struct resource_part parts[] = {
     {"process", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
-     .matches = matches, .define = define, .end = clean_child},
+     .matches = tracking_same_program, .define = define, .end = clean_child},
     {.what = NULL},
 };
 

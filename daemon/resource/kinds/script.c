@@ -23,11 +23,6 @@ static enum code run(struct script *script, enum which which, struct error *erro
 	return script_task_run(&script->commands[which], error);
 }
 
-static bool kill_command(struct script *script, enum which which)
-{
-	return script_task_kill(&script->commands[which]);
-}
-
 /* Again and again: a service that somebody has restarted has other processes. Before a start, too:
  * what is left of the last one may have been silenced. */
 static void put_behind_gate(struct script *script)
@@ -70,11 +65,6 @@ void script_retime(struct resource *resource)
 		return;
 	resource->first_status_at = due;
 	watch_on(script);
-}
-
-static const struct dialect *dialect_of(const struct script *script)
-{
-	return script->resource->ops->dialect;
 }
 
 static bool says_not_installed(const struct script *script, const struct task_end *end)
@@ -170,7 +160,7 @@ static void status_ended(struct script *script, const char *problem)
 			? STATUS_SAYS_NOT_UP
 			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
 	}
-	kill_command(script, COMMAND_STATUS); /* and what it left */
+	script_task_kill(&script->commands[COMMAND_STATUS]); /* and what it left */
 	if (problem == NULL)
 		script->resource->first_status_at = (struct instant){0};
 	if (script->phase == SCRIPT_STARTING && script->is_start_adopted) {
@@ -295,7 +285,7 @@ static void on_limit(void *context)
 		script_down_stop_late(script);
 		return;
 	}
-	if (kill_command(script, COMMAND_STATUS) || script->phase != SCRIPT_HERE)
+	if (script_task_kill(&script->commands[COMMAND_STATUS]) || script->phase != SCRIPT_HERE)
 		return;
 	script->is_status_late = true;
 	count_late(script);
@@ -305,9 +295,9 @@ static void on_limit(void *context)
 static void on_sweep(void *context)
 {
 	struct script *script = context;
-	kill_command(script, COMMAND_START);
+	script_task_kill(&script->commands[COMMAND_START]);
 	if (script->phase != SCRIPT_ASKING)
-		kill_command(script, COMMAND_STATUS);
+		script_task_kill(&script->commands[COMMAND_STATUS]);
 	if (script_task_strike(script->resource))
 		timer_set(script->sweep, STRIKE_AGAIN);
 }
@@ -340,13 +330,6 @@ void script_start(struct resource *resource)
 	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
 
-static bool matches(const struct resource_site *site, const struct config_resource *config,
-                    const struct leftover *record)
-{
-	(void)site;
-	return record->digest == digest_program(config);
-}
-
 /* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge
  * it. */
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
@@ -360,7 +343,8 @@ bool script_continues(const struct resource_site *site, const struct config_reso
 
 static enum group_found find_state(const struct resource *resource, const struct leftover *record)
 {
-	if (record->is_stopping || !matches(resource->site, resource->config, record) ||
+	if (record->is_stopping ||
+	    !tracking_same_program(resource->site, resource->config, record) ||
 	    !script_continues(resource->site, resource->config, record))
 		return FOUND_REMAINS;
 	return record->is_up ? FOUND_UP : FOUND_STARTING;
@@ -437,7 +421,7 @@ void script_look(struct resource *resource)
 	/* The end of the observer is no answer. */
 	if (script->is_observed) {
 		script->is_status_late = true;
-		kill_command(script, COMMAND_STATUS);
+		script_task_kill(&script->commands[COMMAND_STATUS]);
 	}
 	script->is_observed = false;
 	on_next(script);
@@ -542,8 +526,9 @@ enum code script_open(struct resource *resource, struct error *error)
  * is not in the ledger: the guard would end it, at the very moment when it is all that brings down
  * what a script set up. Nor is the `status` behind it, its probe, which is all that proves it. */
 const struct resource_part script_parts[] = {
-    {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true, .matches = matches,
-     .define = script_define, .end = script_clean, .end_all = script_clean_all},
+    {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true,
+     .matches = tracking_same_program, .define = script_define, .end = script_clean,
+     .end_all = script_clean_all},
     {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
      .end = clean_child},
     {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,

@@ -79,6 +79,11 @@ struct script {
 	struct advice *advice;        /* owned by the kind `ocf`; else NULL */
 };
 
+static inline const struct dialect *dialect_of(const struct script *script)
+{
+	return script->resource->ops->dialect;
+}
+
 /* Of one that is all zero but for what script.c opened. */
 void script_down_init(struct script *script);
 /* Begins, from any phase: what is under way is ended, for `stop` to run alone. Answers REPORT_DOWN

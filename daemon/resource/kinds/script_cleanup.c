@@ -14,7 +14,6 @@
 #include "config/type.h"
 #include "daemon/base/timer.h"
 #include "daemon/enforce/validate.h"
-#include "daemon/resource/kinds/table.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/task.h"
 
@@ -158,7 +157,7 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 	if (read_record(site, leftover, config, &why) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", why.text);
 	/* A unit reports its own time-out while it stops, and may extend it. */
-	if (leftover->is_timeout_advised && resource_kind(config->type)->basis == BASIS_UNIT)
+	if (leftover->is_timeout_advised && site->kind_of(config->type)->basis == BASIS_UNIT)
 		config->stop_timeout = (struct span){0};
 	const enum code code = find_writer(site, config, &writer, error);
 	if (code != CODE_OK)
@@ -252,7 +251,7 @@ static void begin(struct stopping *stopping, const struct cleaning *cleaning,
 	fill_stopping(stopping, cleaning, leftover, loop);
 	if (read_record(&stopping->site, leftover, &stopping->config, &why) != CODE_OK)
 		cleaning->asked->report(cleaning->asked->context, why.text);
-	stopping->resource.ops = resource_kind(stopping->config.type);
+	stopping->resource.ops = cleaning->site.kind_of(stopping->config.type);
 	stopping->give_up_at = instant_plus(platform_now(), cleaning->asked->force_for);
 	const enum code code = find_user(stopping, &stopping->user, &why);
 	stopping->has_user = code == CODE_OK;

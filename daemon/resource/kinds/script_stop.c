@@ -22,12 +22,6 @@ enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
 /* What does not die of so many hangs in the kernel. */
 enum { STRIKES_MAX = 250 };
 
-/* True when nothing of it is left; otherwise comes back through script_down_proceed. */
-static bool kill_command(struct script *script, enum which which)
-{
-	return script_task_kill(&script->commands[which]);
-}
-
 static bool has_processes(const struct script *script)
 {
 	const struct task *start = script->commands[COMMAND_START].task;
@@ -43,11 +37,6 @@ static bool may_spare(const struct script *script)
 void script_down_init(struct script *script)
 {
 	script->rest = REST_FIRST;
-}
-
-static const struct dialect *dialect_of(const struct script *script)
-{
-	return script->resource->ops->dialect;
 }
 
 void script_down_retime(struct script *script)
@@ -283,9 +272,9 @@ void script_down_proceed(struct script *script)
 		break;
 	case SCRIPT_ENDING:
 		/* A start that ended well may have left the very thing `stop` is there for. */
-		start_gone =
-		    (script->start_ended && needs_stop) || kill_command(script, COMMAND_START);
-		status_gone = kill_command(script, COMMAND_STATUS);
+		start_gone = (script->start_ended && needs_stop) ||
+		             script_task_kill(&script->commands[COMMAND_START]);
+		status_gone = script_task_kill(&script->commands[COMMAND_STATUS]);
 		if (start_gone && status_gone && !needs_stop)
 			finish(script);
 		else if (start_gone && status_gone && has_failed_before(script))
@@ -294,9 +283,10 @@ void script_down_proceed(struct script *script)
 			enter_stop(script);
 		break;
 	case SCRIPT_CLEANING:
-		start_gone = script->is_sparing || kill_command(script, COMMAND_START);
-		status_gone = kill_command(script, COMMAND_STATUS);
-		stop_gone = kill_command(script, COMMAND_STOP);
+		start_gone =
+		    script->is_sparing || script_task_kill(&script->commands[COMMAND_START]);
+		status_gone = script_task_kill(&script->commands[COMMAND_STATUS]);
+		stop_gone = script_task_kill(&script->commands[COMMAND_STOP]);
 		if (start_gone && status_gone && stop_gone)
 			leave_cleaning(script);
 		break;

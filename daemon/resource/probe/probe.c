@@ -18,6 +18,7 @@
 #include "daemon/resource/task.h"
 #include "daemon/resource/tracking.h"
 #include "daemon/run/account.h"
+#include "proto/base/backoff.h"
 
 /*
  * A counter with two thresholds.
@@ -79,8 +80,7 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 	if (has_succeeded || run->pause.ns > interval.ns)
 		run->pause = interval;
 	timer_set(run->timer, instant_since(instant_plus(run->began, run->pause), platform_now()));
-	if (run->pause.ns < interval.ns)
-		run->pause = span_times(run->pause, 2);
+	run->pause = backoff(run->pause, interval, 1);
 }
 
 static void on_ended(void *context, const char *problem)
