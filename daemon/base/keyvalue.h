@@ -24,11 +24,6 @@ struct keyvalue_field {
 	size_t offset, size;
 };
 
-#define KEYVALUE_FIELD(of, key, type, member)                                                      \
-	{                                                                                          \
-		key, KEYVALUE_##type, offsetof(of, member), sizeof(((of *)0)->member)              \
-	}
-
 struct keyvalue_format {
 	const char *header; /* names the format and its version */
 	const struct keyvalue_field *fields;

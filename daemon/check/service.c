@@ -438,8 +438,8 @@ static bool find_defect(const struct unit *unit, const struct service *service, 
 		return error_set(error, CODE_DENIED, "nothing can start %s: %s", name, remedy) !=
 		       CODE_OK;
 	if (strcmp(service->name, name) != 0)
-		return error_set(error, CODE_INVALID, "%s is another name of %s: set unit = %s",
-		                 name, service->name, service->name) != CODE_OK;
+		return error_set(error, CODE_INVALID, "%s is an alias of %s: set unit = %s", name,
+		                 service->name, service->name) != CODE_OK;
 	if (service->is_hollow)
 		return error_set(error, CODE_INVALID,
 		                 "%s starts nothing itself; set unit to the instance that does, %s",

@@ -189,7 +189,7 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	if (none == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	read_config(cleanup);
-	const struct runner_cleaning cleaning = {
+	const struct cleanup_options cleaning = {
 	    .config = cleanup->host != NULL ? &cleanup->host->config : none,
 	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
@@ -197,7 +197,7 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	    .report = say,
 	    .context = cleanup,
 	};
-	const enum code code = runner_clean(&cleaning, error);
+	const enum code code = cleanup_run(&cleaning, error);
 	free(none);
 	return code;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Written beside its place and renamed, so that a reader finds the old file or the new one.
+ * Each file is written under another name and renamed, so a reader finds either the old file or the
+ * new one.
  */
 #include "daemon/io/run_file.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Small files of the run directory. Knows nothing of what stands in them.
+ * Small files in the run directory, replaced atomically.
  */
 #pragma once
 
@@ -14,8 +14,8 @@
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
                            struct error *error);
 
-/* The same in two steps, of which the second is short. Nobody reads a draft. False: it failed, and
- * the file is as it was. Only a draft that succeeded may be committed. */
+/* The same in two steps, of which the second is quick. Drafts are never read. False: it failed, and
+ * the file is unchanged. Only a successful draft may be committed. */
 bool run_file_draft(const char *run_dir, const char *name, const char *bytes, size_t length);
 bool run_file_commit(const char *run_dir, const char *name);
 void run_file_discard(const char *run_dir, const char *name);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the resources of this node report, and the one thing that they ask.
+ * The callbacks through which the runner reports to the worker, and asks whether a lease is valid.
  */
 #pragma once
 
@@ -35,12 +35,12 @@ struct resource_change {
 	uint32_t failure;   /* the number of a failure of a shared resource; else 0 */
 	bool is_optional;   /* the role is up without the resource */
 	const char *reason; /* one word; may be NULL */
-	const char *text;   /* for people */
+	const char *text;   /* human-readable */
 };
 
 /* Called from the loop, never from inside a runner_ function. `why` is a sentence part for the log
  * ("interface eth0 has no carrier"). Roles are indexes of config->roles. */
-struct runner_hooks {
+struct runner_callbacks {
 	void *context; /* borrowed until runner_close's `closed` */
 	void (*started)(void *context, uint8_t role, uint64_t epoch);
 	/* After runner_adopt: nothing of the role is up that the file does not have in it. */
@@ -55,10 +55,10 @@ struct runner_hooks {
 	void (*failed)(void *context, uint8_t role, uint64_t epoch, const char *why);
 	/* Answers runner_restart. `problem` NULL: all is up again. May be NULL. */
 	void (*restarted)(void *context, uint8_t role, const char *problem);
-	/* Told once for each role after open, and on each change. */
+	/* Called once for each role after open, and on each change. */
 	void (*fitness)(void *context, uint8_t role, bool fit, const char *why);
-	/* The resources of the role last proved at `at` that they work, and its lease depends on
-	 * that from the first time on. INSTANT_NEVER: not any more. May be NULL. */
+	/* The role's resources last proved at `at` that they work; from the first such call on, its
+	 * lease depends on that. INSTANT_NEVER: it no longer does. May be NULL. */
 	void (*proven)(void *context, uint8_t role, uint64_t epoch, struct instant at);
 	/* Answers runner_command, except for a restart that began. May be NULL. */
 	void (*answered)(void *context, uint8_t role, enum verdict verdict);
@@ -67,7 +67,7 @@ struct runner_hooks {
 	/* An orderly release does not end, although what holds it up was killed long ago. Repeated
 	 * every few seconds. Called from anywhere. May be NULL. */
 	void (*stuck)(void *context, uint8_t role);
-	/* Whether the lease of role is valid right now; read before every act of a start. */
+	/* Whether the role's lease is valid right now; called before every step of a start. */
 	bool (*may_act)(void *context, uint8_t role);
 	/* For the record: to be written down, and nothing else. Called from anywhere, also from
 	 * inside a runner_ function. May be NULL. */
@@ -77,6 +77,6 @@ struct runner_hooks {
 	 * anywhere. May be NULL. */
 	bool (*silence)(void *context, const char *resource, uint8_t role,
 	                const struct gate_processes *processes);
-	/* News of the network as it comes, before the resources hear it. May be NULL. */
+	/* Each network event, before the resources see it. May be NULL. */
 	void (*network)(void *context, const struct network_change *change);
 };

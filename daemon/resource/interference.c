@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Counts in seconds of the clock; looks at whether repairs help in windows of about a second.
+ * Counts repairs by the second and judges them in windows of about a second. Answers address
+ * conflicts with exponential back-off, which resets after a quiet period.
  */
 #include "daemon/resource/interference.h"
 
@@ -82,7 +83,7 @@ bool repairs_end(struct repairs *repairs, struct instant now)
 	repairs->total++;
 	repairs->in_window++;
 	repairs->away = span_plus(repairs->away, instant_since(now, repairs->gone_at));
-	return instant_reached(now, repairs_tell_at(repairs));
+	return instant_reached(now, repairs_log_at(repairs));
 }
 
 void repairs_give_up(struct repairs *repairs)
@@ -90,19 +91,19 @@ void repairs_give_up(struct repairs *repairs)
 	repairs->is_open = false;
 }
 
-struct instant repairs_tell_at(const struct repairs *repairs)
+struct instant repairs_log_at(const struct repairs *repairs)
 {
 	if (repairs->total == repairs->told)
 		return INSTANT_NEVER;
-	return repairs->pause.ns == 0 ? INSTANT_PAST : repairs->tell_at;
+	return repairs->pause.ns == 0 ? INSTANT_PAST : repairs->log_at;
 }
 
-bool repairs_tell(struct repairs *repairs, struct instant now)
+bool repairs_mark_logged(struct repairs *repairs, struct instant now)
 {
 	const bool is_first = repairs->pause.ns == 0;
 	repairs->told = repairs->total;
 	repairs->pause = is_first ? PAUSE_FIRST : backoff(repairs->pause, PAUSE_LIMIT, 1);
-	repairs->tell_at = instant_plus(now, repairs->pause);
+	repairs->log_at = instant_plus(now, repairs->pause);
 	return is_first;
 }
 
@@ -126,12 +127,10 @@ void repairs_text(const struct repairs *repairs, struct instant now, char text[R
 		               repairs->by[0] != '\0' ? "; last by " : "", repairs->by);
 }
 
-/*
- * Answers with a pause that doubles, and is forgotten when it was quiet for long enough.
- */
+/* --- address conflicts */
 
-bool address_conflict_hear(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
-                           struct instant now)
+bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
+                            struct instant now)
 {
 	const bool is_new =
 	    conflict->signs == 0 || instant_since(now, conflict->heard_at).ns >= QUIET.ns;

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How often something of ours that somebody else removes is put back, when, and whether that still
- * helps. Pure: knows neither what it is nor who removes it.
+ * Interference with a virtual address: other programs that remove it, and other hosts that claim
+ * it. Pure.
  *
- * A repair is not a failure: the thing is back before anybody misses it, however often that
- * happens, and to move the role would cost more than all of them. Three limits keep somebody who
- * removes it for ever from doing harm. The log gets the first repair and then counts, more and more
- * rarely. Beyond REPAIRS_AT_ONCE in a second repairs are REPAIRS_PAUSE_MS apart, which bounds what
- * they cost. And what is gone for more than half of a second although it is put back all the time
- * is not usable here: that is a failure like any other, and another node may do better.
+ * Restoring a removed address is a repair, not a failure: it is back before clients notice, however
+ * often that happens, and moving the role would cost more. Three limits contain a program that
+ * keeps removing it. The log gets the first repair, and then counts with back-off. Beyond
+ * REPAIRS_AT_ONCE in a second, repairs are REPAIRS_PAUSE_MS apart, which bounds their cost. An
+ * address that is gone for more than half of a second despite repairs is unusable here: that is a
+ * failure, and another node may do better.
  */
 #pragma once
 
@@ -32,50 +32,45 @@ enum {
 
 /* All zero: there was none. */
 struct repairs {
-	bool is_open;              /* it is gone, and not put back yet */
+	bool is_open;              /* removed and not yet restored */
 	unsigned misses;           /* of this repair */
 	struct instant gone_at;    /* of the last */
-	struct instant back_at;    /* likewise, when it was put back */
-	char by[REPAIRS_BY_BYTES]; /* likewise, who removed it; "": not known */
+	struct instant back_at;    /* when it was last restored */
+	char by[REPAIRS_BY_BYTES]; /* the last remover; "": unknown */
 	uint32_t total, told;      /* of all; of those the log has */
 	int64_t second;            /* of the clock; the newest that `counts` holds */
 	uint16_t counts[REPAIRS_MINUTE_S];
-	struct instant window; /* the second in which is looked at whether they help */
+	struct instant window; /* the second over which repairs are judged */
 	uint32_t in_window;
-	struct span away;       /* in that window */
-	struct instant tell_at; /* not before */
-	struct span pause;      /* between the last line and that */
+	struct span away;      /* in that window */
+	struct instant log_at; /* not before */
+	struct span pause;     /* between the last line and that */
 };
 
-/* It is gone, though it should be here; nothing while it is known to be. `by` may be "". True: the
- * repairs do not help, which is to be treated as a failure. */
+/* The address is unexpectedly gone; ignored while a repair is open. `by` may be "". True: repairs
+ * do not help, which counts as a failure. */
 bool repairs_begin(struct repairs *repairs, const char *by, struct instant now);
-/* When it may be put back; in the past or not after `now`: at once. */
+/* The earliest time at which it may be restored. */
 struct instant repairs_due(const struct repairs *repairs);
-/* It could not be put back. True: to be tried again, as it may have been removed in the middle of
- * that; false: that was tried often enough. */
+/* Restoring it failed. True: retry, as it may have been removed midway; false: give up. */
 bool repairs_miss(struct repairs *repairs);
-/* It is back. True: repairs_tell is due. */
+/* It is restored. True: a log line is due. */
 bool repairs_end(struct repairs *repairs, struct instant now);
-/* It is not to be put back any more. */
+/* Abandons the open repair. */
 void repairs_give_up(struct repairs *repairs);
 
-/* When the log is to be told of repairs that it has not been told of; INSTANT_NEVER: it knows all.
- */
-struct instant repairs_tell_at(const struct repairs *repairs);
-/* Told now. True: as the first of its kind; false: as a count. */
-bool repairs_tell(struct repairs *repairs, struct instant now);
+/* When the next log line is due; INSTANT_NEVER: all repairs are logged. */
+struct instant repairs_log_at(const struct repairs *repairs);
+/* A line is being logged. True: it is the first; false: it is a count. */
+bool repairs_mark_logged(struct repairs *repairs, struct instant now);
 
 unsigned repairs_last_minute(const struct repairs *repairs, struct instant now);
 /* "removed 40 times in the last minute; last by process 7 (ip)", "" when there was none. */
 void repairs_text(const struct repairs *repairs, struct instant now, char text[REPAIRS_TEXT_BYTES]);
 
-/* --- address_conflict:
- * Other stations that say an address of ours is theirs: how many signs there were, and which of
- * them are answered. Two that answered each other's every word would flood the link and help
- * nobody; one that never answered would leave its neighbours with a stale entry after a single
- * wrong frame. So the first sign is answered at once, those that go on more and more rarely. Pure.
- */
+/* Address conflicts. Two hosts that answered each other's every claim would flood the link; one
+ * that never answered would leave its neighbours with a stale entry after one wrong frame. So the
+ * first claim is answered at once, and later ones with back-off. */
 
 enum { STATION_TEXT_BYTES = 18 };
 
@@ -88,8 +83,8 @@ struct address_conflict {
 	struct span pause;              /* between the last answer and that */
 };
 
-/* True: to be answered, and told. */
-bool address_conflict_hear(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
-                           struct instant now);
+/* Counts a claim. True: answer and log it. */
+bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
+                            struct instant now);
 /* "02:00:5e:00:53:01" */
 void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES]);

@@ -34,7 +34,7 @@ enum code clean_child(const struct cleaning *cleaning, const struct leftover *le
 	return CODE_OK;
 }
 
-/* One that hangs in a dead disk must neither hold up nor end the daemon. */
+/* A process that hangs on a dead disk must neither delay nor stop the daemon. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
                         struct error *error)
 {

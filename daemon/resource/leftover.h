@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What kinds need in order to end what an earlier worker left on this host. That happens before
- * the loop runs, in the order of engine/cleanup.c.
+ * What kinds need in order to stop the leftovers of an earlier worker. engine/cleanup.c does that
+ * before the loop runs.
  */
 #pragma once
 
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_record.h"
 
-struct runner_cleaning {
+struct cleanup_options {
 	const struct config *config;
 	const char *run_dir;
 	struct shared_memory *memory; /* as in struct runner_settings */
@@ -23,10 +23,10 @@ struct runner_cleaning {
 };
 
 struct cleaning {
-	const struct runner_cleaning *asked;
+	const struct cleanup_options *asked;
 	const struct config *config;
 	struct resource_site site; /* without a loop and a log */
-	enum leftover_kind kind;   /* of the records that are looked at now */
+	enum leftover_kind kind;   /* of the records in the current pass */
 	unsigned kinds;            /* of those that were seen, a bit each */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
 	struct leftover *scripts;  /* with force_for: those to stop at once; owned */
@@ -36,9 +36,9 @@ struct cleaning {
 	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
 };
 
-/* Of probes, which resources of every kind can have. */
+/* The parts of probes, which any resource can have. */
 extern const struct resource_part probe_parts[];
-/* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
+/* The parts of a role's hook (hook.h): `before-start` and `after-stop`, in this order. */
 extern const struct resource_part hook_parts[];
 
 /* Something was ended: "process 17: ended". */
@@ -47,6 +47,6 @@ void clean_report(const struct cleaning *cleaning, const char *resource, const c
 /* For parts that are processes: kills them and what they started. */
 enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
                       struct error *error);
-/* The same without a report, for commands that only look: nearly always one is under way. */
+/* The same without a report, for monitoring commands: one is nearly always running. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
                         struct error *error);

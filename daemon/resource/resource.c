@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a kind says, on its way to those who listen.
+ * Passes the reports of a kind to the resource's listener.
  */
 #include "daemon/resource/resource.h"
 
@@ -74,7 +74,7 @@ bool resource_may_act(const struct resource *resource)
 
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes)
 {
-	const struct runner_hooks *hooks = resource->site->hooks;
+	const struct runner_callbacks *hooks = resource->site->hooks;
 	resource->is_gated =
 	    hooks != NULL && hooks->silence != NULL &&
 	    hooks->silence(hooks->context, resource->config->name,

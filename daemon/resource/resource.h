@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The contract of a resource kind. A kind knows one resource: how to start, stop and kill it and
- * how to notice that it broke. It knows neither roles' order nor time-outs nor restarts (group.h),
- * and never decides on its own to start anything.
+ * The contract of a resource kind. A kind starts, stops, kills and monitors one resource, and never
+ * starts anything on its own. Order, time-outs and restarts belong to the engine (engine/group.h).
  */
 #pragma once
 
@@ -27,79 +26,77 @@ enum { DETAIL_BYTES = 160 };
 
 struct gate_processes;
 struct leftover;
-struct runner_hooks;
+struct runner_callbacks;
 struct shared;
 
-/* What all resources of one runner share. Borrowed by each of them. */
+/* Shared by all resources of one runner, which borrow it. */
 struct resource_site {
 	const struct config *config;
 	uv_loop_t *loop;
 	struct log *log;
 	struct network *network;
-	const struct runner_hooks *hooks; /* NULL: there is no runner */
+	const struct runner_callbacks *hooks; /* NULL: there is no runner */
 	const char *run_dir;
 	const char *node;        /* this member's name */
-	const struct user *self; /* whose rights the daemon has; NULL: not known */
+	const struct user *self; /* whose rights the daemon has; NULL: unknown */
 	struct boot boot;
 	/* resource_kind, for kinds that clean up after others; the table is above them. */
 	const struct resource_ops *(*kind_of)(enum resource_type type);
-	struct shared_memory *memory;      /* its ledger; NULL: nobody watches over this process */
+	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */
 };
 
-/* What a resource says of itself. */
+/* What a resource reports. */
 enum group_report {
-	REPORT_UP, /* answers ACT_START */
-	/* The start failed, or what was up broke; remains may be left. What the resource has put
-	 * right itself is no news (interference.h). */
+	REPORT_UP, /* answers ACTION_START */
+	/* The start failed, or the running resource broke; remains may be left. Repairs are not
+	 * reported (interference.h). */
 	REPORT_FAILED,
-	REPORT_REFUSED, /* ACT_START was not done: the right to act was not there; nothing is left
-	                 */
-	REPORT_DOWN,    /* answers ACT_STOP and ACT_KILL: nothing is left */
+	REPORT_REFUSED, /* not started, as the lease is not valid; nothing is left */
+	REPORT_DOWN,    /* answers ACTION_STOP and ACTION_KILL: nothing is left */
 };
 
-/* What is there of a resource when the group takes over from an earlier incarnation of the
- * daemon. */
+/* The state in which a resource is adopted from an earlier worker. */
 enum group_found {
 	FOUND_NOTHING,
 	FOUND_UP,
-	FOUND_STARTING, /* it reports as after ACT_START */
+	FOUND_STARTING, /* it reports as after ACTION_START */
 	FOUND_REMAINS,  /* something that is not as it should be: restarted, with its dependents */
 };
 
 struct resource;
 
-/* Who starts and stops a resource, and hears what it reports: its role (role.c), or all roles that
- * share it (shared.c). */
+/* Starts and stops a resource, and receives its reports: its role (role.c), or all roles that share
+ * it (shared.c). */
 struct resource_listener {
 	void (*report)(struct resource *resource, enum group_report report);
-	void (*fitness)(struct resource *resource); /* is_fit or unfit_why is another */
+	void (*fitness)(struct resource *resource); /* is_fit or unfit_why has changed */
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
-	void (*proven)(struct resource *resource);  /* proven_at is another */
-	void (*retimed)(struct resource *resource); /* `advised` may be another */
+	void (*proven)(struct resource *resource);  /* proven_at has changed */
+	void (*retimed)(struct resource *resource); /* `advised` may have changed */
 	/* Without a report, it was seen to stop or to run again: see role_is_left_alone. */
 	void (*observed)(struct resource *resource);
-	/* A probe failed or `status` was late, as `detail` says; it takes `fall` in a row. */
+	/* A probe failed or `status` was late; see `detail`. `fall` in a row are a failure. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 	/* A stop has failed, perhaps not for the first time; `may_run` is set. */
 	void (*stop_failed)(struct resource *resource);
-	/* Only of a face (shared.h): another role restarts it, and waits for this one. */
+	/* Only for a proxy (shared.h): another role is restarting it, and waits for this one. */
 	void (*interrupted)(struct resource *resource);
 };
 
 /* Why the commands of a resource run, for their environment. */
 struct occasion {
 	const char *reason;         /* of its last start or stop: one word, borrowed */
-	const char *previous_owner; /* of its role: a node, "": not known; borrowed */
+	const char *previous_owner; /* of its role: a node, "": unknown; borrowed */
 };
 
 /* A service that the daemon did not stop, and that has until `until` to return. */
 struct manual_stop {
 	struct instant since; /* 0: there is none */
 	struct instant until;
-	char by[NAME_BYTES]; /* a user; "": not known */
+	char by[NAME_BYTES]; /* a user; "": unknown */
 };
 
 struct resource {
@@ -115,11 +112,11 @@ struct resource {
 	bool is_gated;                    /* while it is up: see resource_has_processes */
 	char detail[DETAIL_BYTES];        /* last error, "" for none */
 	char last_failure[DETAIL_BYTES];  /* `detail` when it last failed; outlasts the restart */
-	char says[DETAIL_BYTES];          /* of itself; "" for nothing */
-	struct address_conflict conflict; /* signs that it is up on another station, too */
+	char says[DETAIL_BYTES];          /* its own status text; "" for none */
+	struct address_conflict conflict; /* claims to its address by other hosts */
 	struct stop_time stop_time;       /* of a script */
-	struct repairs repairs;           /* of what others removed */
-	struct log_throttle failures;     /* of one in the background, as the log has them */
+	struct repairs repairs;           /* of an address that other programs remove */
+	struct log_throttle failures;     /* throttles the log lines of a background resource */
 
 	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
 	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
@@ -162,18 +159,16 @@ struct cleaning;
 struct dialect;
 struct probing;
 
-/*
- * Something of a resource that can outlive the daemon: it has a record in the run directory, and
- * where the guard is to know of it an entry in the ledger. What an earlier incarnation left is
- * taken over by `adopt` or ended before the loop runs, see cleanup.h.
- */
+/* A part of a resource that can outlive the daemon. It has a record in the run directory and, if
+ * the guard must know of it, an entry in the ledger. Parts left by an earlier worker are adopted,
+ * or stopped before the loop runs; see leftover.h. */
 struct resource_part {
 	const char *what; /* of the record; no other part has the same. NULL: the list ends */
 	bool is_in_ledger;
 	enum ledger_kind kind;
 	bool has_output;
 	bool is_adopted; /* if its role is; else it is ended before the loop runs */
-	/* Of the first part only, like the next: whether `config` describes the recorded thing. */
+	/* First part only, like the next: whether `config` describes the recorded part. */
 	bool (*matches)(const struct resource_site *site, const struct config_resource *config,
 	                const struct leftover *leftover);
 	/* Fills in the type and as much of *config as it takes to adopt and stop the recorded
@@ -195,7 +190,7 @@ struct reload_answer {
 	void *context; /* borrowed until then */
 };
 
-/* What has to be installed on a node for a resource, and can be looked for while it is down. */
+/* What must be installed on a node for a resource, and can be checked while it is down. */
 enum resource_basis {
 	BASIS_NONE,
 	BASIS_AGENT, /* the file that is the first word of `start` */
@@ -209,14 +204,13 @@ enum resource_basis {
 struct resource_ops {
 	/* Allocates what the resource needs and watches what it depends on; starts nothing. */
 	enum code (*open)(struct resource *resource, struct error *error);
-	/* Forgets the resource as it is: what runs goes on. */
+	/* Frees the resource and leaves it running. */
 	void (*close)(struct resource *resource);
 	/*
-	 * Instead of a first start: takes over what an earlier incarnation of the daemon left up
-	 * under resource->epoch, without a change that anybody outside notices, and without asking
-	 * for the right to act. What is up is reported like anything that is; that it ended or went
-	 * while nobody watched is reported from the loop, as what broke. Answers by *found, not by
-	 * a report. On failure it is not known what is up, and nothing may be started.
+	 * Replaces the first start: takes over what an earlier worker left up under
+	 * resource->epoch, without any externally visible change and without checking the lease. If
+	 * it died unobserved, that is reported from the loop as a failure. Answers through *found,
+	 * not by a report. On failure its state is unknown, and nothing may be started.
 	 */
 	enum code (*adopt)(struct resource *resource, enum group_found *found, struct error *error);
 	/* Whether `adopt` can continue from the state in this record of the first part, which
@@ -226,50 +220,46 @@ struct resource_ops {
 	/* Answers up, failed or refused. Only called when nothing of the resource is left from
 	 * before. */
 	void (*start)(struct resource *resource);
-	/* `start` is likely to be called within `limit`: prepares what nobody outside notices, and
-	 * what takes no lease. NULL: there is no such thing. */
+	/* `start` is likely within `limit`: makes preparations that are invisible from outside and
+	 * need no lease. May be NULL. */
 	void (*expect)(struct resource *resource, struct span limit);
 	/* This node has requested votes for the role at `epoch`. Does slow parts of `start` early;
 	 * that must be harmless if `start` never follows. NULL: there are none. */
 	void (*prepare)(struct resource *resource, uint64_t epoch);
-	/* An orderly end, also of a start under way, of what is broken, and of what it never
-	 * started or has stopped before. Answers down. */
+	/* An orderly stop, in any state: starting, broken, never started or already stopped.
+	 * Answers down. */
 	void (*stop)(struct resource *resource);
-	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.
-	 * Tries until nothing is left and answers down only then. May be called again. */
+	/* An immediate stop, even during `stop`. `limit` is the time left for an orderly end; 0:
+	 * none. Answers down only when nothing is left. May be called again. */
 	void (*kill)(struct resource *resource, struct span limit);
 	/* An operator confirms that it is down. If `may_run` is set, answers down unless it is seen
 	 * to run. NULL: whether it is down can always be seen. */
 	void (*clear)(struct resource *resource);
-	/* It has failed without consequences (maintenance.h), and that time is over: asks how it
-	 * is, and reports if it has still failed; after a failed start, also if it is up.
-	 * NULL: what has failed does not recover. */
+	/* Rechecks a resource whose failure a maintenance has deferred. Reports if it is still
+	 * failed; after a failed start, also if it is up. NULL: it never recovers. */
 	void (*look)(struct resource *resource);
-	/* Tells the neighbours again where it is; false: it is not up. NULL: nobody has to know. */
+	/* Announces it to the neighbours again; false: it is not up. May be NULL. */
 	bool (*announce)(struct resource *resource);
 	/* Has it reread its files; only while it is up. `answer` is called once, perhaps from
 	 * inside, unless the resource is closed first. NULL: it has no way to. */
 	void (*reload)(struct resource *resource, struct reload_answer answer);
-	/* News about the network; NULL: does not care. */
+	/* A network event. May be NULL. */
 	void (*network)(struct resource *resource, const struct network_change *change);
 
 	enum resource_basis basis;
 	/* Its start may install, unmask or mount the basis of the resources that follow it. */
 	bool may_provide;
-	/* Of a kind whose resources are scripts (script.h). NULL: of any other. */
+	/* For script kinds (script.h); otherwise NULL. */
 	const struct dialect *dialect;
 	/* The first is the resource itself. */
 	const struct resource_part *parts;
-	/* Ends what is here of it without a record, before the loop runs. NULL: there is no such
-	 * thing. */
+	/* Ends what is here of it without a record, before the loop runs. NULL: none. */
 	enum code (*sweep)(const struct cleaning *cleaning, const struct config_resource *config,
 	                   struct error *error);
 };
 
-/*
- * What a kind calls, from inside its ops or from the loop. The answer counts for the act that was
- * asked for last; one that comes too late is ignored.
- */
+/* Called by a kind, from its ops or from the loop. A report answers the most recent action; a late
+ * one is ignored. */
 void resource_report(struct resource *resource, enum group_report report);
 /* Sets `detail` as well: a sentence part such as "exited with status 1". */
 void resource_report_problem(struct resource *resource, enum group_report report,
@@ -278,13 +268,13 @@ void resource_report_problem(struct resource *resource, enum group_report report
 void resource_observe(struct resource *resource, bool runs);
 /* When it failed, until both its kind and its probes have seen it work again; else 0. */
 struct instant resource_failed_at(const struct resource *resource);
-/* Whether this host has what the resource needs. Told at open and on each change. */
+/* Whether this host has what the resource needs. Called at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
-/* Its processes run, or may be others than before: puts them behind the packet gate. */
+/* Puts its new or changed processes behind the packet gate. */
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes);
 /* Its time-outs as they are now. */
 struct action_times resource_times(const struct resource *resource);
 /* Index of its role in the configuration; of one that is shared, of that it runs for. */
 uint8_t resource_role(const struct resource *resource);
-/* The lease of its role, right now. Asked before each act of a start. */
+/* Whether its role's lease is valid right now. Checked before each step of a start. */
 bool resource_may_act(const struct resource *resource);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Lines of "key value". The kind of each value stands in one table that writes and reads it. Bytes
- * that would break a line or a word are written as %xx.
+ * Encodes, validates, writes and reads run records.
  */
 #include "daemon/resource/run_record.h"
 
@@ -19,58 +18,59 @@
 #include "daemon/io/file.h"
 #include "daemon/io/run_file.h"
 
-#define FIELD(key, type, member) KEYVALUE_FIELD(struct leftover, key, type, member)
-
 static const struct keyvalue_field fields[] = {
-    FIELD("kind", NUMBER, kind),
-    FIELD("resource", TEXT, resource),
-    FIELD("role", TEXT, role),
-    FIELD("epoch", NUMBER, epoch),
-    FIELD("boot", BYTES, boot.bytes),
-    FIELD("pid", NUMBER, child.pid),
-    FIELD("started", NUMBER, child.started),
-    FIELD("group", TEXT, child.group),
-    FIELD("family", NUMBER, address.address.family),
-    FIELD("address", BYTES, address.address.bytes),
-    FIELD("prefix", NUMBER, address.prefix),
-    FIELD("interface", TEXT, address.interface),
-    FIELD("words", NUMBER, stop.word_count),
-    FIELD("length", NUMBER, stop.length),
-    FIELD("stop", BYTES, stop.words),
-    FIELD("timeout", NUMBER, stop_timeout.ns),
-    FIELD("user", TEXT, user),
-    FIELD("directory", TEXT, directory),
-    FIELD("digest", NUMBER, digest),
-    FIELD("up", NUMBER, is_up),
-    FIELD("index", NUMBER, address.index),
-    FIELD("variables", NUMBER, environment.word_count),
-    FIELD("bytes", NUMBER, environment.length),
-    FIELD("variable", BYTES, environment.words),
-    FIELD("type", TEXT, type),
-    FIELD("asks", NUMBER, status.word_count),
-    FIELD("extent", NUMBER, status.length),
-    FIELD("status", BYTES, status.words),
-    FIELD("patience", NUMBER, status_timeout.ns),
-    FIELD("size", NUMBER, parameters.length),
-    FIELD("parameter", BYTES, parameters.bytes),
-    FIELD("vlan", NUMBER, address.vlan),
-    FIELD("station", BYTES, address.station),
-    FIELD("final", NUMBER, is_stop_final),
-    FIELD("signal", TEXT, stop_signal),
-    FIELD("stopping", NUMBER, is_stopping),
-    FIELD("unprobed", NUMBER, awaits_probe),
-    FIELD("identity", NUMBER, place.identity),
-    FIELD("shared", NUMBER, place.is_shared),
-    FIELD("needs", TEXT, place.needs),
-    FIELD("advised", NUMBER, is_timeout_advised),
-    FIELD("optional", NUMBER, place.is_optional),
-    FIELD("stopped", NUMBER, stopped_at.ns),
-    FIELD("grace", NUMBER, grace_end.ns),
-    FIELD("by", TEXT, stopped_by),
-    FIELD("node", TEXT, node),
-    FIELD("failed", NUMBER, failed_at.ns),
-    FIELD("unproven", NUMBER, unproven_at.ns),
-    FIELD("failure", TEXT, failure),
+    {"kind", KEYVALUE_NUMBER, offsetof(struct leftover, kind), 8},
+    {"resource", KEYVALUE_TEXT, offsetof(struct leftover, resource), NAME_BYTES},
+    {"role", KEYVALUE_TEXT, offsetof(struct leftover, role), NAME_BYTES},
+    {"epoch", KEYVALUE_NUMBER, offsetof(struct leftover, epoch), 8},
+    {"boot", KEYVALUE_BYTES, offsetof(struct leftover, boot.bytes), sizeof(struct boot)},
+    {"pid", KEYVALUE_NUMBER, offsetof(struct leftover, child.pid), 8},
+    {"started", KEYVALUE_NUMBER, offsetof(struct leftover, child.started), 8},
+    {"group", KEYVALUE_TEXT, offsetof(struct leftover, child.group), CHILD_GROUP_BYTES},
+    {"family", KEYVALUE_NUMBER, offsetof(struct leftover, address.address.family), 1},
+    {"address", KEYVALUE_BYTES, offsetof(struct leftover, address.address.bytes), 16},
+    {"prefix", KEYVALUE_NUMBER, offsetof(struct leftover, address.prefix), 1},
+    {"interface", KEYVALUE_TEXT, offsetof(struct leftover, address.interface),
+     CONFIG_INTERFACE_BYTES},
+    {"words", KEYVALUE_NUMBER, offsetof(struct leftover, stop.word_count), 1},
+    {"length", KEYVALUE_NUMBER, offsetof(struct leftover, stop.length), 2},
+    {"stop", KEYVALUE_BYTES, offsetof(struct leftover, stop.words), CONFIG_COMMAND_BYTES},
+    {"timeout", KEYVALUE_NUMBER, offsetof(struct leftover, stop_timeout.ns), 8},
+    {"user", KEYVALUE_TEXT, offsetof(struct leftover, user), NAME_BYTES},
+    {"directory", KEYVALUE_TEXT, offsetof(struct leftover, directory), CONFIG_PATH_BYTES},
+    {"digest", KEYVALUE_NUMBER, offsetof(struct leftover, digest), 8},
+    {"up", KEYVALUE_NUMBER, offsetof(struct leftover, is_up), 8},
+    {"index", KEYVALUE_NUMBER, offsetof(struct leftover, address.index), 4},
+    {"variables", KEYVALUE_NUMBER, offsetof(struct leftover, environment.word_count), 1},
+    {"bytes", KEYVALUE_NUMBER, offsetof(struct leftover, environment.length), 2},
+    {"variable", KEYVALUE_BYTES, offsetof(struct leftover, environment.words),
+     CONFIG_COMMAND_BYTES},
+    {"type", KEYVALUE_TEXT, offsetof(struct leftover, type), TYPE_WORD_BYTES},
+    {"asks", KEYVALUE_NUMBER, offsetof(struct leftover, status.word_count), 1},
+    {"extent", KEYVALUE_NUMBER, offsetof(struct leftover, status.length), 2},
+    {"status", KEYVALUE_BYTES, offsetof(struct leftover, status.words), CONFIG_COMMAND_BYTES},
+    {"patience", KEYVALUE_NUMBER, offsetof(struct leftover, status_timeout.ns), 8},
+    {"size", KEYVALUE_NUMBER, offsetof(struct leftover, parameters.length), 2},
+    {"parameter", KEYVALUE_BYTES, offsetof(struct leftover, parameters.bytes),
+     CONFIG_OPTIONS_BYTES},
+    {"vlan", KEYVALUE_NUMBER, offsetof(struct leftover, address.vlan), 2},
+    {"station", KEYVALUE_BYTES, offsetof(struct leftover, address.station), STATION_BYTES},
+    {"final", KEYVALUE_NUMBER, offsetof(struct leftover, is_stop_final), 8},
+    {"signal", KEYVALUE_TEXT, offsetof(struct leftover, stop_signal), CONFIG_SIGNAL_BYTES},
+    {"stopping", KEYVALUE_NUMBER, offsetof(struct leftover, is_stopping), 8},
+    {"unprobed", KEYVALUE_NUMBER, offsetof(struct leftover, awaits_probe), 8},
+    {"identity", KEYVALUE_NUMBER, offsetof(struct leftover, place.identity), 8},
+    {"shared", KEYVALUE_NUMBER, offsetof(struct leftover, place.is_shared), 8},
+    {"needs", KEYVALUE_TEXT, offsetof(struct leftover, place.needs), NEEDS_BYTES},
+    {"advised", KEYVALUE_NUMBER, offsetof(struct leftover, is_timeout_advised), 8},
+    {"optional", KEYVALUE_NUMBER, offsetof(struct leftover, place.is_optional), 8},
+    {"stopped", KEYVALUE_NUMBER, offsetof(struct leftover, stopped_at.ns), 8},
+    {"grace", KEYVALUE_NUMBER, offsetof(struct leftover, grace_end.ns), 8},
+    {"by", KEYVALUE_TEXT, offsetof(struct leftover, stopped_by), NAME_BYTES},
+    {"node", KEYVALUE_TEXT, offsetof(struct leftover, node), NAME_BYTES},
+    {"failed", KEYVALUE_NUMBER, offsetof(struct leftover, failed_at.ns), 8},
+    {"unproven", KEYVALUE_NUMBER, offsetof(struct leftover, unproven_at.ns), 8},
+    {"failure", KEYVALUE_TEXT, offsetof(struct leftover, failure), FAILURE_BYTES},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
@@ -110,7 +110,7 @@ static bool is_name(const char *text)
 	return value_name(text, name, NULL) == CODE_OK;
 }
 
-/* What must hold before anything of a record is believed. */
+/* Checked before anything in a record is trusted. */
 static bool is_sound(const struct leftover *leftover)
 {
 	if (leftover->kind >= LEFTOVER_KINDS || !is_name(leftover->resource) ||
@@ -126,20 +126,18 @@ static bool is_sound(const struct leftover *leftover)
 	       (leftover->address.interface[0] != '\0' && leftover->address.address.family != 0);
 }
 
-size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES])
+size_t run_record_encode(const struct leftover *leftover, char out[RECORD_BYTES])
 {
 	return keyvalue_write(&format, leftover, out, RECORD_BYTES);
 }
 
-bool record_text_read(char *text, struct leftover *leftover)
+bool run_record_decode(char *text, struct leftover *leftover)
 {
 	memset(leftover, 0, sizeof *leftover);
 	return keyvalue_read(&format, &text, leftover) && is_sound(leftover);
 }
 
-/*
- * The files of the records.
- */
+/* --- files */
 
 static const char PREFIX[] = "left.";
 
@@ -148,11 +146,11 @@ static void record_name(char name[LEFTOVER_NAME_BYTES], const char *what, const 
 	snprintf(name, LEFTOVER_NAME_BYTES, "%s%s.%s", PREFIX, what, resource);
 }
 
-enum code leftover_write(const char *run_dir, const char *what, const struct leftover *leftover,
-                         struct error *error)
+enum code run_record_write(const char *run_dir, const char *what, const struct leftover *leftover,
+                           struct error *error)
 {
 	char name[LEFTOVER_NAME_BYTES], text[RECORD_BYTES];
-	const size_t length = record_text_write(leftover, text);
+	const size_t length = run_record_encode(leftover, text);
 	record_name(name, what, leftover->resource);
 	if (length >= sizeof text)
 		return error_set(error, CODE_TOO_LARGE, "the record of resource %s needs %zu bytes",
@@ -160,47 +158,47 @@ enum code leftover_write(const char *run_dir, const char *what, const struct lef
 	return run_file_replace(run_dir, name, text, length, error);
 }
 
-bool leftover_draft(const char *run_dir, const char *what, const struct leftover *leftover)
+bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover)
 {
 	char name[LEFTOVER_NAME_BYTES], text[RECORD_BYTES];
-	const size_t length = record_text_write(leftover, text);
+	const size_t length = run_record_encode(leftover, text);
 	record_name(name, what, leftover->resource);
 	return length < sizeof text && run_file_draft(run_dir, name, text, length);
 }
 
-bool leftover_commit(const char *run_dir, const char *what, const char *resource)
+bool run_record_commit(const char *run_dir, const char *what, const char *resource)
 {
 	char name[LEFTOVER_NAME_BYTES];
 	record_name(name, what, resource);
 	return run_file_commit(run_dir, name);
 }
 
-void leftover_discard(const char *run_dir, const char *what, const char *resource)
+void run_record_discard(const char *run_dir, const char *what, const char *resource)
 {
 	char name[LEFTOVER_NAME_BYTES];
 	record_name(name, what, resource);
 	run_file_discard(run_dir, name);
 }
 
-void leftover_forget_file(const char *run_dir, const char *name)
+void run_record_remove_file(const char *run_dir, const char *name)
 {
 	char path[FILE_PATH_BYTES];
 	if (file_path(path, run_dir, name, NULL) == CODE_OK)
 		file_remove(path);
 }
 
-bool leftover_is(const char *name, const char *what, const char *resource)
+bool run_record_has_name(const char *name, const char *what, const char *resource)
 {
 	char expected[LEFTOVER_NAME_BYTES];
 	record_name(expected, what, resource);
 	return strcmp(name, expected) == 0;
 }
 
-void leftover_forget(const char *run_dir, const char *what, const char *resource)
+void run_record_remove(const char *run_dir, const char *what, const char *resource)
 {
 	char name[LEFTOVER_NAME_BYTES];
 	record_name(name, what, resource);
-	leftover_forget_file(run_dir, name);
+	run_record_remove_file(run_dir, name);
 }
 
 /* "left.process.db" is of resource db. */
@@ -221,7 +219,7 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 	if (code != CODE_OK)
 		return code;
 	text[length] = '\0';
-	if (strlen(text) != length || !record_text_read(text, leftover))
+	if (strlen(text) != length || !run_record_decode(text, leftover))
 		return error_set(error, CODE_DAMAGED,
 		                 "%s is not valid: stop by hand what resource %s has running on "
 		                 "this host, then delete the file",
@@ -229,8 +227,8 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 	return CODE_OK;
 }
 
-enum code leftover_find(const char *run_dir, const char *what, const char *resource,
-                        struct leftover *leftover, struct error *error)
+enum code run_record_find(const char *run_dir, const char *what, const char *resource,
+                          struct leftover *leftover, struct error *error)
 {
 	char name[LEFTOVER_NAME_BYTES];
 	record_name(name, what, resource);
@@ -248,10 +246,10 @@ enum code run_records_read(const char *run_dir,
                                              const struct leftover *leftover, struct error *error),
                            void *context, struct error *error)
 {
-	return run_records_sift(run_dir, each, NULL, context, error);
+	return run_records_scan(run_dir, each, NULL, context, error);
 }
 
-enum code run_records_sift(const char *run_dir,
+enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            enum code (*damaged)(void *context, const char *name,
@@ -279,11 +277,9 @@ enum code run_records_sift(const char *run_dir,
 	return code;
 }
 
-/*
- * Needs are kept as names: indexes mean nothing in another configuration.
- */
+/* Dependencies are recorded by name: indexes mean nothing in another configuration. */
 
-/* The position of the sign behind that name; 0: it is not there. */
+/* The position of the mark after that name; 0: it is not listed. */
 static size_t find(const struct leftover_place *place, const char *resource)
 {
 	const size_t length = strlen(resource);
@@ -325,7 +321,7 @@ static void add_of_role(struct leftover_place *place, const struct config *confi
 			         (needs_dependents(config, role, i) >> own & 1) != 0);
 }
 
-/* What it shares with that role has its place in its own. */
+/* Resources that it shares with the leader are ordered by its own role. */
 static void add_of_leader(struct leftover_place *place, const struct config *config, uint8_t role,
                           uint8_t leader)
 {
@@ -384,7 +380,7 @@ void place_find(const struct config *config, const struct config_resource *resou
 			is_critical = is_critical || config_is_critical(config, r, i);
 			place->is_optional = !is_critical;
 			add_of_role(place, config, r, i);
-			/* Else it would need what needs it there. */
+			/* Otherwise it would need its own dependents in that role. */
 			if (belongs_to_leader(config, r, config->roles[r].resources[i]))
 				continue;
 			for (uint8_t leader = 0; leader < config->setup.role_count; leader++)

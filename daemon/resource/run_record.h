@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A record of something that runs, as text and back. Pure. Root believes what it reads here when
- * it cleans up, and the user of the daemon wrote it: nothing comes out that cannot be used.
+ * Run records: one small file in the run directory for each thing that a resource has running, so
+ * that a later worker can adopt or stop it before its first heartbeat.
+ *
+ * The daemon's user writes them and root reads them during a cleanup, so decoding returns only
+ * records that are safe to use.
  */
 #pragma once
 
@@ -26,7 +29,7 @@ enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
 enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
 enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
-/* What the configuration said about the place of a resource among the others. */
+/* The dependencies of a resource, as configured when it was recorded. */
 struct leftover_place {
 	uint64_t identity;    /* digest_identity */
 	uint64_t is_shared;   /* by several roles */
@@ -54,7 +57,7 @@ struct leftover {
 	                               `stop` was begun */
 	uint64_t is_stop_final;     /* script: as in struct resource */
 	char type[TYPE_WORD_BYTES]; /* script: the word of its type; "": that of RESOURCE_SCRIPT */
-	struct command status;      /* script: what tells whether it is up, if anything does */
+	struct command status;      /* script: its status command, if any */
 	struct span status_timeout;
 	struct agent_options parameters; /* script: of its agent, if it has one */
 	char stop_signal[CONFIG_SIGNAL_BYTES];
@@ -71,53 +74,47 @@ struct leftover {
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */
-size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES]);
+size_t run_record_encode(const struct leftover *leftover, char out[RECORD_BYTES]);
 /* `text` ends with a zero, and is used up. False: it is no record, or one that cannot be right. */
-bool record_text_read(char *text, struct leftover *leftover);
+bool run_record_decode(char *text, struct leftover *leftover);
 
-/* --- run_records:
- * Records, in the run directory, of what the resources of this host have running, so that a later
- * incarnation of the daemon can end it before it says anything. One small text file each, replaced
- * as a whole. Knows neither how to end a process nor what a resource is.
- */
+/* --- files */
 
 enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
 
 /* The record of `what` ("process", "start", ...) of a resource; replaces the one before. */
-enum code leftover_write(const char *run_dir, const char *what, const struct leftover *leftover,
-                         struct error *error);
+enum code run_record_write(const char *run_dir, const char *what, const struct leftover *leftover,
+                           struct error *error);
 /* The same in two steps: see run_file_draft. */
-bool leftover_draft(const char *run_dir, const char *what, const struct leftover *leftover);
-bool leftover_commit(const char *run_dir, const char *what, const char *resource);
-void leftover_discard(const char *run_dir, const char *what, const char *resource);
-void leftover_forget(const char *run_dir, const char *what, const char *resource);
+bool run_record_draft(const char *run_dir, const char *what, const struct leftover *leftover);
+bool run_record_commit(const char *run_dir, const char *what, const char *resource);
+void run_record_discard(const char *run_dir, const char *what, const char *resource);
+void run_record_remove(const char *run_dir, const char *what, const char *resource);
 /* CODE_NOT_FOUND: there is none. */
-enum code leftover_find(const char *run_dir, const char *what, const char *resource,
-                        struct leftover *leftover, struct error *error);
+enum code run_record_find(const char *run_dir, const char *what, const char *resource,
+                          struct leftover *leftover, struct error *error);
 
-/* Calls `each` for every record until it fails; `name` is the file's, for leftover_forget_file.
+/* Calls `each` for every record until it fails; `name` is the file's, for run_record_remove_file.
  * CODE_OK also when the directory does not exist. CODE_DAMAGED: a record cannot be understood; the
  * sentence names the file. */
 enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            void *context, struct error *error);
-/* The same, but a file that is no valid record is passed to `damaged` with the name of its
- * resource, which may be no valid name, and with the reason in *error. */
-enum code run_records_sift(const char *run_dir,
+/* The same, but an invalid file is passed to `damaged`, with the reason in *error and the name of
+ * its resource, which may itself be invalid. */
+enum code run_records_scan(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            enum code (*damaged)(void *context, const char *name,
                                                 const char *resource, struct error *error),
                            void *context, struct error *error);
-void leftover_forget_file(const char *run_dir, const char *name);
+void run_record_remove_file(const char *run_dir, const char *name);
 /* Whether this is the name of the record of that task. */
-bool leftover_is(const char *name, const char *what, const char *resource);
+bool run_record_has_name(const char *name, const char *what, const char *resource);
 
-/* --- place:
- * The place of a resource among the others, as its record keeps it: a later configuration may not
- * have the resource, or may have it in another order. Pure.
- */
+/* A record keeps the resource's place among the others, because a later configuration may lack the
+ * resource or order it differently. */
 
 /* `resource` is one of config->resources. It needs what any of its roles says, and all resources of
  * the roles that those are `with`. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line: a version, which command was measured, and both times in nanoseconds.
+ * Saves stop times in the run directory, and loads them.
  */
 #include "daemon/resource/stop_time.h"
 
@@ -18,9 +18,9 @@ struct saved {
 };
 
 static const struct keyvalue_field fields[] = {
-    KEYVALUE_FIELD(struct saved, "digest", BYTES, digest),
-    KEYVALUE_FIELD(struct saved, "last", NUMBER, time.last.ns),
-    KEYVALUE_FIELD(struct saved, "longest", NUMBER, time.longest.ns),
+    {"digest", KEYVALUE_BYTES, offsetof(struct saved, digest), 8},
+    {"last", KEYVALUE_NUMBER, offsetof(struct saved, time.last.ns), 8},
+    {"longest", KEYVALUE_NUMBER, offsetof(struct saved, time.longest.ns), 8},
 };
 static const struct keyvalue_format format = {"failoverd-stop 1", fields, 3, 3};
 

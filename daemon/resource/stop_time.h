@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How long the `stop` of a script takes, as measured on this host since it booted, in a small file
- * of the run directory: the command line reads what the daemon wrote. Knows neither what is stopped
- * nor when.
+ * How long a script's `stop` has taken on this host since it booted. The daemon saves it in the run
+ * directory, where `check` reads it.
  */
 #pragma once
 
@@ -12,13 +11,13 @@
 #include "proto/base/clock.h"
 
 struct stop_time {
-	bool is_known; /* false: it was not measured, or another command is the stop now */
+	bool is_known; /* false: not measured, or the stop command has changed */
 	struct span last, longest;
 };
 
 /* Blocks for a read of a file system in memory. */
 struct stop_time stop_time_find(const char *run_dir, const struct config_resource *resource);
-/* It took so long once more. What cannot be written is measured again after the next start. */
+/* Adds a measurement. If it cannot be saved, a later worker measures again. */
 void stop_time_add(struct stop_time *time, const char *run_dir,
                    const struct config_resource *resource, struct span took);
 /* Whether it may not fit into `release`, of which a host that was busy or frozen has used some

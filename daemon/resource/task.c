@@ -160,7 +160,7 @@ static void forget(struct task *task)
 {
 	task->is_gone = true;
 	if (!task->is_waiting)
-		run_tracking_forget(task->resource, task->what);
+		tracking_remove(task->resource, task->what);
 }
 
 static void forget_if_gone(struct task *task)
@@ -238,7 +238,7 @@ static void describe_end(struct task *task, struct child_end end)
 	if (task->problem[0] != '\0')
 		return; /* it was never started */
 	bool was_killed = !end.known || end.was_killed;
-	if (was_killed && run_tracking_was_struck(task->resource))
+	if (was_killed && tracking_guard_killed(task->resource))
 		snprintf(task->problem, sizeof task->problem,
 		         "was killed by the guard when the lease expired");
 	else if (!end.known)
@@ -282,7 +282,7 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	if (options->add_variables != NULL)
 		options->add_variables(options->context, &environment);
 	const enum code code =
-	    task->is_waiting ? CODE_OK : run_tracking_output(resource, task->what, output, error);
+	    task->is_waiting ? CODE_OK : tracking_output_path(resource, task->what, output, error);
 	if (code != CODE_OK)
 		return code;
 	const struct child_options child = {
@@ -305,9 +305,9 @@ static bool record_child(struct task *task)
 {
 	struct leftover leftover;
 	struct error error;
-	run_tracking_begin(task->resource, LEFTOVER_CHILD, &leftover);
+	tracking_init_record(task->resource, LEFTOVER_CHILD, &leftover);
 	leftover.child = *platform_child_id(task->child);
-	if (run_tracking_leave(task->resource, task->what, &leftover, &error) == CODE_OK)
+	if (tracking_add(task->resource, task->what, &leftover, &error) == CODE_OK)
 		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
 	platform_child_kill(task->child); /* its end tells the problem */
@@ -361,7 +361,7 @@ bool task_begin(struct task *task, const struct task_events *events)
 		return false;
 	if (record_child(task) && !platform_child_write(task->child, "\n", 1)) {
 		/* It has not got the one byte, so it does nothing: another may take its name. */
-		run_tracking_forget(task->resource, task->what);
+		tracking_remove(task->resource, task->what);
 		task_kill(task);
 		return false;
 	}
@@ -375,7 +375,7 @@ static enum code take_over(struct task *task, const struct leftover *record, str
 	const struct resource *resource = task->resource;
 	char mark[LEDGER_MARK_BYTES], output[FILE_PATH_BYTES];
 	ledger_mark(mark, resource->config->name);
-	enum code code = run_tracking_output(resource, task->what, output, error);
+	enum code code = tracking_output_path(resource, task->what, output, error);
 	if (code != CODE_OK)
 		return code;
 	const struct child_before before = {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Records and ledger, in one order: nothing is in the ledger that has no record.
+ * Keeps run records and the ledger in step: nothing is in the ledger without a record.
  */
 #include "daemon/resource/tracking.h"
 
@@ -31,7 +31,7 @@ static const struct resource_part *part_of(const struct resource *resource, cons
 	return part;
 }
 
-/* What may change while it runs. */
+/* Fills in what may change while it runs. */
 static void describe(const struct resource *resource, struct leftover *leftover)
 {
 	leftover->stop_timeout = resource_times(resource).stop;
@@ -48,8 +48,8 @@ static void describe(const struct resource *resource, struct leftover *leftover)
 		place_find(resource->site->config, resource->config, &leftover->place);
 }
 
-void run_tracking_begin(const struct resource *resource, enum leftover_kind kind,
-                        struct leftover *leftover)
+void tracking_init_record(const struct resource *resource, enum leftover_kind kind,
+                          struct leftover *leftover)
 {
 	memset(leftover, 0, sizeof *leftover);
 	leftover->kind = kind;
@@ -92,37 +92,37 @@ static enum code enter_or_forget(const struct resource *resource, const char *wh
 {
 	const enum code code = enter(resource, what, leftover, error);
 	if (code != CODE_OK)
-		leftover_forget(resource->site->run_dir, what, resource->config->name);
+		run_record_remove(resource->site->run_dir, what, resource->config->name);
 	return code;
 }
 
-enum code run_tracking_leave(const struct resource *resource, const char *what,
-                             const struct leftover *leftover, struct error *error)
+enum code tracking_add(const struct resource *resource, const char *what,
+                       const struct leftover *leftover, struct error *error)
 {
-	const enum code code = leftover_write(resource->site->run_dir, what, leftover, error);
+	const enum code code = run_record_write(resource->site->run_dir, what, leftover, error);
 	return code == CODE_OK ? enter_or_forget(resource, what, leftover, error) : code;
 }
 
-enum code run_tracking_commit(const struct resource *resource, const char *what,
-                              const struct leftover *leftover, struct error *error)
+enum code tracking_commit(const struct resource *resource, const char *what,
+                          const struct leftover *leftover, struct error *error)
 {
-	return leftover_commit(resource->site->run_dir, what, resource->config->name)
+	return run_record_commit(resource->site->run_dir, what, resource->config->name)
 	           ? enter_or_forget(resource, what, leftover, error)
-	           : run_tracking_leave(resource, what, leftover, error);
+	           : tracking_add(resource, what, leftover, error);
 }
 
-void run_tracking_mark(const struct resource *resource, enum run_mark mark)
+void tracking_update(const struct resource *resource, enum run_mark mark)
 {
 	struct leftover before, leftover;
 	const char *what = resource->ops->parts->what;
-	if (what == NULL || run_tracking_find(resource, what, &before, NULL) != CODE_OK)
+	if (what == NULL || tracking_find(resource, what, &before, NULL) != CODE_OK)
 		return;
 	memcpy(&leftover, &before, sizeof leftover);
 	leftover.is_up |= mark == MARK_UP;
 	leftover.is_stopping |= mark == MARK_STOPPING;
 	describe(resource, &leftover);
 	if (memcmp(&leftover, &before, sizeof leftover) != 0)
-		(void)leftover_write(resource->site->run_dir, what, &leftover, NULL);
+		(void)run_record_write(resource->site->run_dir, what, &leftover, NULL);
 }
 
 static enum code output_path(const char *run_dir, const char *what, const char *resource,
@@ -133,8 +133,8 @@ static enum code output_path(const char *run_dir, const char *what, const char *
 	return file_path(path, run_dir, name, error);
 }
 
-enum code run_tracking_output(const struct resource *resource, const char *what,
-                              char path[FILE_PATH_BYTES], struct error *error)
+enum code tracking_output_path(const struct resource *resource, const char *what,
+                               char path[FILE_PATH_BYTES], struct error *error)
 {
 	const char *run_dir = resource->site->run_dir;
 	enum code code = file_path(path, run_dir, OUTPUT, error);
@@ -145,9 +145,9 @@ enum code run_tracking_output(const struct resource *resource, const char *what,
 	return code == CODE_OK ? CODE_OK : error_wrap(error, "cannot record what runs");
 }
 
-/* What the guard knows goes first, the record last: nothing is in the ledger without a record. */
-void run_tracking_forget_part(const struct resource_site *site, const struct resource_part *part,
-                              const char *resource)
+/* The ledger entry goes first and the record last: nothing is in the ledger without a record. */
+void tracking_remove_part(const struct resource_site *site, const struct resource_part *part,
+                          const char *resource)
 {
 	char path[FILE_PATH_BYTES];
 	if (site->memory != NULL && part->is_in_ledger)
@@ -155,20 +155,20 @@ void run_tracking_forget_part(const struct resource_site *site, const struct res
 	if (part->has_output &&
 	    output_path(site->run_dir, part->what, resource, path, NULL) == CODE_OK)
 		file_remove(path);
-	leftover_forget(site->run_dir, part->what, resource);
+	run_record_remove(site->run_dir, part->what, resource);
 }
 
-void run_tracking_forget(const struct resource *resource, const char *what)
+void tracking_remove(const struct resource *resource, const char *what)
 {
-	run_tracking_forget_part(resource->site, part_of(resource, what), resource->config->name);
+	tracking_remove_part(resource->site, part_of(resource, what), resource->config->name);
 }
 
-enum code run_tracking_find(const struct resource *resource, const char *what,
-                            struct leftover *leftover, struct error *error)
+enum code tracking_find(const struct resource *resource, const char *what,
+                        struct leftover *leftover, struct error *error)
 {
 	const struct resource_site *site = resource->site;
 	enum code code =
-	    leftover_find(site->run_dir, what, resource->config->name, leftover, error);
+	    run_record_find(site->run_dir, what, resource->config->name, leftover, error);
 	if (code != CODE_OK)
 		return code;
 	bool is_same = leftover->epoch == resource->epoch &&
@@ -180,15 +180,15 @@ enum code run_tracking_find(const struct resource *resource, const char *what,
 	                       resource->config->name, (unsigned long long)resource->epoch);
 }
 
-void run_tracking_observe(struct resource *resource, bool runs)
+void tracking_observe(struct resource *resource, bool runs)
 {
 	const bool is_news = runs != (resource->failed_at.ns == 0);
 	resource_observe(resource, runs);
 	if (is_news)
-		run_tracking_mark(resource, MARK_UNCHANGED);
+		tracking_update(resource, MARK_UNCHANGED);
 }
 
-void run_tracking_recall_failure(struct resource *resource, const struct leftover *record)
+void tracking_restore_failure(struct resource *resource, const struct leftover *record)
 {
 	if (record->failed_at.ns == 0 && resource->unproven_at.ns == 0)
 		return;
@@ -201,11 +201,11 @@ static bool find_part(const struct resource *resource, const struct resource_par
                       struct leftover *leftover)
 {
 	struct error error;
-	return leftover_find(resource->site->run_dir, part->what, resource->config->name, leftover,
-	                     &error) == CODE_OK;
+	return run_record_find(resource->site->run_dir, part->what, resource->config->name,
+	                       leftover, &error) == CODE_OK;
 }
 
-bool run_tracking_last(const struct resource *resource, struct leftover *leftover)
+bool tracking_find_any(const struct resource *resource, struct leftover *leftover)
 {
 	const struct resource_part *part = resource->ops->parts;
 	while (part->what != NULL && !find_part(resource, part, leftover))
@@ -214,7 +214,7 @@ bool run_tracking_last(const struct resource *resource, struct leftover *leftove
 }
 
 /* The ledger first: the guard ends what is up for a role that has no lease. */
-void run_tracking_hand_over(const struct resource *resource)
+void tracking_hand_over(const struct resource *resource)
 {
 	struct error error;
 	struct leftover leftover;
@@ -224,13 +224,13 @@ void run_tracking_hand_over(const struct resource *resource)
 		snprintf(leftover.role, sizeof leftover.role, "%s", resource->role);
 		leftover.epoch = resource->epoch;
 		if (enter(resource, part->what, &leftover, &error) != CODE_OK ||
-		    leftover_write(resource->site->run_dir, part->what, &leftover, &error) !=
+		    run_record_write(resource->site->run_dir, part->what, &leftover, &error) !=
 		        CODE_OK)
 			log_write(resource->site->log, LEVEL_WARNING, "%s", error.text);
 	}
 }
 
-bool run_tracking_was_struck(const struct resource *resource)
+bool tracking_guard_killed(const struct resource *resource)
 {
 	const struct shared_memory *memory = resource->site->memory;
 	return memory != NULL && ledger_was_released(memory, resource->role_id);

@@ -94,9 +94,9 @@ static void conclude(struct monitor *monitor, enum finding finding)
 
 static void on_ended(void *context, const struct program_end *end)
 {
-	static const enum finding findings[] = {[STATUS_PROVES_NOTHING] = FINDING_UNKNOWN,
-	                                        [STATUS_SAYS_UP] = FINDING_UP,
-	                                        [STATUS_SAYS_NOT_UP] = FINDING_DOWN};
+	static const enum finding findings[] = {[STATUS_INCONCLUSIVE] = FINDING_UNKNOWN,
+	                                        [STATUS_RUNNING] = FINDING_UP,
+	                                        [STATUS_NOT_RUNNING] = FINDING_DOWN};
 	struct monitor *monitor = context;
 	const bool exited = end->problem[0] == '\0' && end->child.exited && !has_unit(monitor);
 	const int status = end->child.status;
@@ -448,7 +448,7 @@ static void note_problem(struct stray_stop *stop, const char *problem)
 		               problem);
 }
 
-static void on_stop_ended(void *context, enum which which, const char *problem)
+static void on_stop_ended(void *context, enum script_action which, const char *problem)
 {
 	struct stray_stop *stop = context;
 
@@ -492,7 +492,7 @@ static void on_late(void *context)
 	const struct resource *resource = stop->command.resource;
 	char limit[SPAN_TEXT_BYTES];
 
-	if (stop->strikes++ < STRAY_STRIKES_MAX && script_task_strike(resource)) {
+	if (stop->strikes++ < STRAY_STRIKES_MAX && script_kill_unit(resource)) {
 		timer_set(stop->limit, STRIKE_AGAIN);
 		return;
 	}
@@ -556,7 +556,7 @@ void stray_stop_record_failure(const struct resource *unit, bool has_failed)
 	if (has_failed)
 		(void)run_file_replace(unit->site->run_dir, name, text, strlen(text), NULL);
 	else
-		leftover_forget_file(unit->site->run_dir, name);
+		run_record_remove_file(unit->site->run_dir, name);
 }
 
 bool stray_stop_has_failed(const struct resource *unit)

@@ -125,8 +125,8 @@ static void open_episode(struct subject *subject, struct instant now)
 	struct leftover record;
 
 	/* What this daemon started has a record, and is stopped by the runner. */
-	if (leftover_find(standby->site.run_dir, "script", subject->resource.config->name, &record,
-	                  NULL) == CODE_OK ||
+	if (run_record_find(standby->site.run_dir, "script", subject->resource.config->name,
+	                    &record, NULL) == CODE_OK ||
 	    (standby->settings.runner != NULL &&
 	     runner_is_outgoing(standby->settings.runner, subject->resource.config)))
 		return;

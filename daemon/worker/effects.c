@@ -289,7 +289,7 @@ void effects_send(struct daemon *daemon)
  * saves a heartbeat, which the other members would have to verify. */
 static bool is_about_to_change(const struct daemon *daemon)
 {
-	return !is_closing(daemon) && runner_has_news(daemon->runner);
+	return !is_closing(daemon) && runner_has_pending(daemon->runner);
 }
 
 /* Whether resources start or stop; their log lines belong after those of the decision. */

@@ -605,9 +605,9 @@ static void network_changed(void *context, const struct network_change *change)
 	strays_hear(&daemon->strays, change);
 }
 
-struct runner_hooks events_runner_hooks(struct daemon *daemon)
+struct runner_callbacks events_runner_hooks(struct daemon *daemon)
 {
-	return (struct runner_hooks){
+	return (struct runner_callbacks){
 	    .context = daemon,
 	    .started = started,
 	    .dropped = dropped,

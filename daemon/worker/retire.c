@@ -124,8 +124,8 @@ static bool add_by_name(const struct retire_settings *settings, struct work *wor
 {
 	const struct setup *setup = &settings->config->setup;
 	struct setup *before = &work->config.setup;
-	struct runner_remains remains;
-	runner_find_remains(settings->run_dir, &remains);
+	struct cleanup_remains remains;
+	cleanup_find_remains(settings->run_dir, &remains);
 	memset(&work->config, 0, sizeof work->config);
 	for (uint8_t i = 0; setup->members[setup->self].is_node && i < remains.count; i++) {
 		if (remains.roles[i].role != role)
@@ -181,7 +181,7 @@ static void retire_if_unlisted(struct retire *retire, uint64_t role)
 
 void retire_load(struct retire *retire, const struct kept *kept)
 {
-	const struct runner_remains *remains = retire->settings.remains;
+	const struct cleanup_remains *remains = retire->settings.remains;
 	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++)
 		if (has_claim(&kept->roles[i]))
 			retire_if_unlisted(retire, kept->roles[i].role);

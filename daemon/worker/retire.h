@@ -14,13 +14,13 @@
 
 struct log;
 struct member;
-struct runner_remains;
+struct cleanup_remains;
 
 struct retire_settings {
 	struct config *config; /* borrowed, as are the rest; see retire_open */
 	const char *run_dir;
-	const struct member *member;          /* not asked before retire_follow */
-	const struct runner_remains *remains; /* of roles without a claim; they are retired, too */
+	const struct member *member;           /* not asked before retire_follow */
+	const struct cleanup_remains *remains; /* of roles without a claim; they are retired, too */
 	struct log *log;
 	bool is_kept; /* what is up here outlives this process: the configuration must, too */
 };

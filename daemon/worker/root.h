@@ -145,7 +145,7 @@ struct daemon {
 	struct control *control;           /* owned */
 	struct control *readers;           /* owned; NULL: this host has no group for them */
 	struct dispatcher dispatcher;
-	struct runner_remains remains; /* found at the start, of roles without a kept claim */
+	struct cleanup_remains remains; /* found at the start, of roles without a kept claim */
 	struct retire retire;
 };
 
@@ -183,7 +183,7 @@ void events_gates(void *context);
 void events_writes(void *context);
 
 struct store_hooks events_store_hooks(struct daemon *daemon);
-struct runner_hooks events_runner_hooks(struct daemon *daemon);
+struct runner_callbacks events_runner_hooks(struct daemon *daemon);
 /* Starts the timer for the member's deadlines. */
 enum code events_open(struct daemon *daemon, struct error *error);
 void events_close(struct daemon *daemon);

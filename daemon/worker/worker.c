@@ -103,9 +103,9 @@ static bool has_claim(const struct kept *kept, uint64_t role)
  * its stop may be slow or fail, and the other roles must not wait for it. */
 static void find_remains(struct daemon *daemon, const struct kept *kept)
 {
-	struct runner_remains found;
+	struct cleanup_remains found;
 
-	runner_find_remains(daemon->run_dir, &found);
+	cleanup_find_remains(daemon->run_dir, &found);
 	daemon->remains.count = 0;
 	for (uint8_t i = 0; i < found.count; i++)
 		if (!has_claim(kept, found.roles[i].role))
@@ -143,9 +143,9 @@ static void release_remains(struct daemon *daemon)
 	}
 }
 
-static struct runner_cleaning cleaning_of(struct daemon *daemon, const uint64_t *adopted)
+static struct cleanup_options cleaning_of(struct daemon *daemon, const uint64_t *adopted)
 {
-	return (struct runner_cleaning){
+	return (struct cleanup_options){
 	    .config = &daemon->config,
 	    .run_dir = daemon->run_dir,
 	    .memory = daemon->self_fencing.memory,
@@ -158,11 +158,11 @@ static struct runner_cleaning cleaning_of(struct daemon *daemon, const uint64_t 
 static enum code clean_once(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	uint64_t adopted[ROLES_MAX] = {0};
-	const struct runner_cleaning cleaning = cleaning_of(daemon, adopted);
+	const struct cleanup_options cleaning = cleaning_of(daemon, adopted);
 
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		adopted[r] = adopted_epoch(daemon, kept, r);
-	return runner_clean(&cleaning, error);
+	return cleanup_run(&cleaning, error);
 }
 
 /* Nothing else may be up here when the first heartbeat says `none`. What cannot be ended is
@@ -182,7 +182,7 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 static enum code open_runner(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
-	const struct runner_hooks hooks = events_runner_hooks(daemon);
+	const struct runner_callbacks hooks = events_runner_hooks(daemon);
 	const struct runner_settings settings = {
 	    .config = &daemon->config,
 	    .run_dir = daemon->run_dir,
@@ -269,8 +269,8 @@ static void open_retire(struct daemon *daemon, const struct daemon_settings *set
 
 static enum code open_remains(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
-	const struct runner_cleaning cleaning = cleaning_of(daemon, NULL);
-	const enum code code = runner_sift(&cleaning, error);
+	const struct cleanup_options cleaning = cleaning_of(daemon, NULL);
+	const enum code code = cleanup_invalid_records(&cleaning, error);
 
 	if (code != CODE_OK)
 		return code;

@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		return 0;
 	memcpy(text, bytes, length);
 	text[length] = '\0';
-	if (!record_text_read(text, &leftover))
+	if (!run_record_decode(text, &leftover))
 		return 0;
 	assert(walk(&leftover.stop) <= sizeof leftover.stop.words);
 	assert(walk(&leftover.status) <= sizeof leftover.status.words);

@@ -14,10 +14,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
 	char message[READINESS_BYTES + 1] = "", text[DETAIL_BYTES], again[DETAIL_BYTES];
-	struct says says = {.phase = SAYS_NOTHING};
+	struct sd_notify_state says = {.phase = SD_NOTIFY_NOTHING};
 	memcpy(message, bytes, length < READINESS_BYTES ? length : READINESS_BYTES);
-	says_hear(&says, message);
-	says_text(&says, text);
+	sd_notify_parse(&says, message);
+	sd_notify_describe(&says, text);
 	memcpy(again, text, sizeof again);
 	plain_make(again);
 	assert(strcmp(again, text) == 0);

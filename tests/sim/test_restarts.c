@@ -17,7 +17,7 @@ static const struct preset {
 } presets[] = {{20, 200, 50}, {200, 2000, 500}, {1000, 10000, 2000}};
 enum { PRESETS = sizeof presets / sizeof presets[0] };
 
-enum which { OWNER, OTHERS, ALL };
+enum script_action { OWNER, OTHERS, ALL };
 
 static struct world *owned_world(struct timing timing)
 {
@@ -68,7 +68,7 @@ static int64_t least_left(struct world *world, uint8_t owner, int64_t span)
 }
 
 /* The daemons of the hosts in `which` die at once, over and over. */
-static void expect_unnoticed(struct timing timing, enum which which, int64_t *worst)
+static void expect_unnoticed(struct timing timing, enum script_action which, int64_t *worst)
 {
 	struct world *world = owned_world(timing);
 	uint8_t owner = world_owner(world, 0);
@@ -98,7 +98,7 @@ static void expect_unnoticed(struct timing timing, enum which which, int64_t *wo
  * of when the next confirmation is due; then come the restart and the first write; then an answer
  * that had to be asked for again, and, where both sides are new, the page which that answer echoes.
  */
-static void expect_all(enum which which, int heartbeats)
+static void expect_all(enum script_action which, int heartbeats)
 {
 	for (unsigned i = 0; i < PRESETS; i++) {
 		int64_t worst = 0;

@@ -451,7 +451,7 @@ def test_check_finds_a_unit_by_another_name_or_masked(unit):
     shell.must("ln", "-s", "/etc/systemd/system/other.service", place)
     unit.systemctl("beta", "daemon-reload")
     try:
-        assert ("MISSING  other unit: alias.service is another name of other.service: set unit = "
+        assert ("MISSING  other unit: alias.service is an alias of other.service: set unit = "
                 "other.service") in rows(unit, "type = service\nunit = alias\n")
     finally:
         shell.must("ln", "-sf", "/dev/null", place)

@@ -151,7 +151,7 @@ def test_check_refuses_a_unit_that_mounts_the_file_system_of_another_role(edited
 
 @pytest.mark.parametrize("keys, text", [
     ({"type": "service", "unit": "db.service"}, "have the same unit db.service"),
-    ({"type": "service", "unit": "database"}, "database.service is another name of db.service"),
+    ({"type": "service", "unit": "database"}, "database.service is an alias of db.service"),
     ({"type": "script", "start": "/bin/systemctl start database", "stop": "/bin/true"},
      "resource db of role db starts db.service, too")])
 def test_check_refuses_one_unit_under_two_names(cluster, keys, text):
@@ -202,7 +202,7 @@ def test_a_resource_with_an_alias_leaves_the_unit_of_another_role_alone(cluster)
         cluster.configure(cluster.configuration + Role("again", nodes=["alpha"],
                           resources=services("database")).text(cluster.nodes))
         cluster.wait_for(lambda: "again: released" in cluster.log("alpha"), "it fails", PATIENCE)
-        assert "database.service is another name of db.service" in cluster.log("alpha")
+        assert "database.service is an alias of db.service" in cluster.log("alpha")
         assert cluster.events("alpha") == before
     finally:
         cluster.configure(cluster.configuration)

@@ -193,17 +193,17 @@ static uint8_t role_of(const struct plan *plan, const char *name)
 	return setup_role_of(&plan->after->setup, name_id(name));
 }
 
-static void note_act(void *context, uint8_t role, const char *resource, enum foreseen what)
+static void note_act(void *context, uint8_t role, const char *resource, enum preview_change what)
 {
 	static const char *const verbs[] = {
-	    [FORESEEN_RESTARTED] = "restarts",
-	    [FORESEEN_STARTED] = "starts",
-	    [FORESEEN_STOPPED] = "stops",
+	    [PREVIEW_RESTARTED] = "restarts",
+	    [PREVIEW_STARTED] = "starts",
+	    [PREVIEW_STOPPED] = "stops",
 	};
 	struct plan *plan = context;
 	struct buffer *acts = &plan->acts[role];
 
-	if (what != FORESEEN_KEPT)
+	if (what != PREVIEW_KEPT)
 		buffer_add(acts, "%s%s %s", acts->length > 0 ? ", " : "", verbs[what], resource);
 }
 
@@ -217,7 +217,7 @@ static void foresee(struct plan *plan, const char *run_dir)
 {
 	uint64_t epochs[ROLES_MAX] = {0};
 	struct config *config = calloc(1, sizeof *config);
-	const struct runner_cleaning asked = {
+	const struct cleanup_options asked = {
 	    .config = config, .run_dir = run_dir, .adopted = epochs};
 	struct error error;
 	const cJSON *role;
@@ -241,7 +241,7 @@ static void foresee(struct plan *plan, const char *run_dir)
 			epochs[index] =
 			    strtoull(json_string(role, "epoch_text", "0"), NULL, NUMBER_BASE);
 	}
-	if (runner_foresee(&asked, note_act, plan, &error) != CODE_OK)
+	if (reload_preview(&asked, note_act, plan, &error) != CODE_OK)
 		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
 	free(config);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Releases what an earlier incarnation of this daemon left on this host, before the loop runs.
- * Addresses first, as in every release. How anything ends is its kind's.
+ * Startup cleanup: stops what an earlier worker left on this host, before the loop runs. Addresses
+ * go first, as in every release. Each kind stops its own leftovers.
  */
 #include "daemon/resource/engine/cleanup.h"
 
@@ -21,9 +21,8 @@
 #include "daemon/resource/task.h"
 #include "daemon/resource/tracking.h"
 
-/*
- * The new record is written before the old one is renamed, so a crash in between loses nothing.
- */
+/* Unknown leftovers. The new record is written before the old one is renamed, so a crash in between
+ * loses nothing. */
 
 static bool matches(const struct resource_site *site, const struct config_resource *config,
                     const struct leftover *record)
@@ -88,7 +87,7 @@ static void unknown_clear(struct resource *resource)
 	          name);
 	for (enum ledger_kind kind = 0; site->memory != NULL && kind <= LEDGER_SCRIPT; kind++)
 		ledger_drop(site->memory, kind, name);
-	leftover_forget(site->run_dir, unknown_parts->what, name);
+	run_record_remove(site->run_dir, unknown_parts->what, name);
 	resource->may_run = resource->is_stop_final = false;
 	resource_report(resource, REPORT_DOWN);
 }
@@ -131,9 +130,15 @@ static enum code set_aside(const char *run_dir, const char *name, struct error *
 	return code;
 }
 
-enum code unknown_record(const struct runner_cleaning *asked, const struct resource_site *site,
-                         const char *name, const char *resource, const char *role, const char *why,
-                         struct error *error)
+/*
+ * Records `resource` as unknown and reports `why`. `role` NULL: the one that lists the resource, or
+ * else one of the same name. The file `name` in the run directory, unless NULL, is renamed for
+ * inspection. Blocks.
+ */
+static enum code unknown_record(const struct cleanup_options *asked,
+                                const struct resource_site *site, const char *name,
+                                const char *resource, const char *role, const char *why,
+                                struct error *error)
 {
 	const char *run_dir = site->run_dir;
 	struct leftover record = {.kind = LEFTOVER_UNKNOWN, .boot = site->boot};
@@ -146,9 +151,9 @@ enum code unknown_record(const struct runner_cleaning *asked, const struct resou
 	               "%s; stop resource %s by hand, then run `failoverd clear %s %s`", why,
 	               record.resource, record.role, site->node);
 	asked->report(asked->context, line);
-	const enum code code = leftover_write(run_dir, unknown_parts->what, &record, error);
+	const enum code code = run_record_write(run_dir, unknown_parts->what, &record, error);
 	if (code != CODE_OK || name == NULL ||
-	    leftover_is(name, unknown_parts->what, record.resource))
+	    run_record_has_name(name, unknown_parts->what, record.resource))
 		return code;
 	return set_aside(run_dir, name, error);
 }
@@ -183,7 +188,7 @@ static bool is_adopted(const struct cleaning *cleaning, const struct resource_pa
 	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
 }
 
-/* Without it nobody can tell what the commands of a script say. */
+/* The type is needed to interpret the results of a script's commands. */
 static bool is_of_known_type(const struct leftover *leftover)
 {
 	enum resource_type type;
@@ -195,7 +200,7 @@ static const struct resource_part *part_among(const struct resource_part *part, 
                                               const struct leftover *leftover)
 {
 	for (; part->what != NULL; part++)
-		if (leftover_is(name, part->what, leftover->resource))
+		if (run_record_has_name(name, part->what, leftover->resource))
 			return part;
 	return NULL;
 }
@@ -224,7 +229,7 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 		    "%s/%s: this version does not know such a record; end by hand what "
 		    "resource %s has running on this host, then delete the file",
 		    cleaning->site.run_dir, name, leftover->resource);
-	leftover_forget_file(cleaning->site.run_dir, name);
+	run_record_remove_file(cleaning->site.run_dir, name);
 	return CODE_OK;
 }
 
@@ -253,7 +258,7 @@ static bool is_in_doubt(struct cleaning *cleaning, const char *name,
 	return true;
 }
 
-/* *error says why the thing was not ended. The cleaning fails once it has ended the rest. */
+/* *error is why it could not be stopped. The cleanup fails after stopping the rest. */
 static enum code give_up(struct cleaning *cleaning, const char *name, const char *resource,
                          const char *role, struct error *error)
 {
@@ -287,7 +292,7 @@ static enum code clean_record(void *context, const char *name, const struct left
 	if (is_of_this_boot(cleaning, leftover))
 		code = part->end(cleaning, leftover, error);
 	if (code == CODE_OK)
-		run_tracking_forget_part(&cleaning->site, part, leftover->resource);
+		tracking_remove_part(&cleaning->site, part, leftover->resource);
 	else if (cleaning->asked->adopted != NULL)
 		return give_up(cleaning, name, leftover->resource, leftover->role, error);
 	return code;
@@ -301,8 +306,7 @@ static enum code stop_scripts(struct cleaning *cleaning, struct error *error)
 	const enum code code = part->end_all(cleaning, cleaning->scripts, count, are_down, error);
 	for (size_t i = 0; i < count; i++)
 		if (are_down[i])
-			run_tracking_forget_part(&cleaning->site, part,
-			                         cleaning->scripts[i].resource);
+			tracking_remove_part(&cleaning->site, part, cleaning->scripts[i].resource);
 	cleaning->script_count = 0;
 	return code;
 }
@@ -320,7 +324,7 @@ static enum code note_address(void *context, const char *name, const struct left
 	return CODE_OK;
 }
 
-/* Also what has no record. */
+/* Removes leftovers that have no record. */
 static enum code sweep(struct cleaning *cleaning, struct error *error)
 {
 	const struct config *config = cleaning->config;
@@ -333,8 +337,8 @@ static enum code sweep(struct cleaning *cleaning, struct error *error)
 		const enum code code = error_wrap(error, "resource %s", resource->name);
 		if (cleaning->asked->adopted == NULL)
 			return code;
-		if (leftover_find(cleaning->site.run_dir, unknown_parts->what, resource->name,
-		                  &known, NULL) != CODE_OK &&
+		if (run_record_find(cleaning->site.run_dir, unknown_parts->what, resource->name,
+		                    &known, NULL) != CODE_OK &&
 		    give_up(cleaning, NULL, resource->name, NULL, error) != CODE_OK)
 			return error->code;
 	}
@@ -343,14 +347,14 @@ static enum code sweep(struct cleaning *cleaning, struct error *error)
 
 struct search {
 	struct cleaning cleaning;
-	struct runner_remains *remains;
+	struct cleanup_remains *remains;
 };
 
 static enum code note_role(void *context, const char *name, const struct leftover *leftover,
                            struct error *error)
 {
 	const struct search *search = context;
-	struct runner_remains *remains = search->remains;
+	struct cleanup_remains *remains = search->remains;
 	const struct resource_part *part = clean_part_of(name, leftover);
 	const uint64_t role = name_id(leftover->role);
 	uint8_t at = 0;
@@ -391,18 +395,18 @@ static enum code sift_damaged(void *context, const char *name, const char *resou
 	return unknown_record(cleaning->asked, &cleaning->site, name, resource, NULL, why, error);
 }
 
-enum code runner_sift(const struct runner_cleaning *asked, struct error *error)
+enum code cleanup_invalid_records(const struct cleanup_options *asked, struct error *error)
 {
 	struct cleaning cleaning;
 	enum code code = clean_begin(&cleaning, asked, error);
 	if (code == CODE_OK)
 		code =
-		    run_records_sift(asked->run_dir, sift_record, sift_damaged, &cleaning, error);
+		    run_records_scan(asked->run_dir, sift_record, sift_damaged, &cleaning, error);
 	clean_end(&cleaning);
 	return code;
 }
 
-void runner_find_remains(const char *run_dir, struct runner_remains *remains)
+void cleanup_find_remains(const char *run_dir, struct cleanup_remains *remains)
 {
 	struct search search = {.cleaning.site.run_dir = run_dir, .remains = remains};
 	struct error error;
@@ -411,7 +415,7 @@ void runner_find_remains(const char *run_dir, struct runner_remains *remains)
 		(void)run_records_read(run_dir, note_role, &search, &error);
 }
 
-enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *asked,
+enum code clean_begin(struct cleaning *cleaning, const struct cleanup_options *asked,
                       struct error *error)
 {
 	const struct setup *setup = &asked->config->setup;
@@ -433,7 +437,7 @@ void clean_end(struct cleaning *cleaning)
 	network_close(cleaning->site.network);
 }
 
-enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
+enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 {
 	struct cleaning cleaning;
 	/* Processes of a script before its stop command: as in a release, commands under way are

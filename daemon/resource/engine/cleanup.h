@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an earlier incarnation of the daemon left on this host, before there is a runner. Carried
- * out in cleanup.c.
+ * Startup cleanup: finds and stops what an earlier worker left on this host, before there is a
+ * runner.
  */
 #pragma once
 
@@ -14,7 +14,7 @@
 struct shared_memory;
 
 /* The roles of which a process or a script may run on this host. */
-struct runner_remains {
+struct cleanup_remains {
 	uint8_t count;
 	struct {
 		uint64_t role;  /* its id */
@@ -22,29 +22,29 @@ struct runner_remains {
 		char name[NAME_BYTES];
 	} roles[ROLES_MAX];
 };
-/* By the records in the run directory, after runner_sift. Blocks. */
-void runner_find_remains(const char *run_dir, struct runner_remains *remains);
+/* By the records in the run directory, after cleanup_invalid_records. Blocks. */
+void cleanup_find_remains(const char *run_dir, struct cleanup_remains *remains);
 
 /* Replaces each record that is damaged, of another version or possibly forged by one that the
  * daemon can adopt; see cleanup.h. Ignores `adopted`. Blocks. */
-enum code runner_sift(const struct runner_cleaning *cleaning, struct error *error);
+enum code cleanup_invalid_records(const struct cleanup_options *cleaning, struct error *error);
 
 /*
- * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
- * configuration on its interface, every process or script resource recorded in the run directory.
- * Left alone is what runs for a role that is to be adopted, whatever the configuration says of it
- * now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the
- * loop runs and before the first heartbeat. Not getting rid of something is an error: the caller
- * must not go on, for its first heartbeat would free promises. With `adopted`, the thing is
- * then recorded as unknown, and a second call succeeds if its role is adopted.
+ * Stops what an earlier worker left on this host: every configured virtual address on its
+ * interface, and every process or script recorded in the run directory. What runs for a role that
+ * will be adopted is left alone, whatever the configuration says now: see runner_review. Blocks for
+ * as long as a script's `stop` takes; called before the loop runs and before the first heartbeat.
+ * Failure to stop something is an error, and the caller must not continue, because its first
+ * heartbeat would free promises. With `adopted`, that leftover is recorded as unknown, and a second
+ * call succeeds if its role is adopted.
  */
-enum code runner_clean(const struct runner_cleaning *cleaning, struct error *error);
+enum code cleanup_run(const struct cleanup_options *cleaning, struct error *error);
 
-/* --- unknown:
- * What may run on this host and cannot be stopped from here: its record is damaged, of another
- * version or possibly forged, or the attempt to end it has failed. It gets a record without
- * commands or process ids, and is adopted as an outgoing resource whose stop fails until an
- * operator clears it.
+/*
+ * An unknown leftover may be running and cannot be stopped from here: its record is damaged, of
+ * another version or possibly forged, or stopping it has failed. It gets a record without commands
+ * or process ids, and is adopted as an outgoing resource whose stop fails until an operator clears
+ * it.
  */
 
 /* Has no `end`. */
@@ -52,27 +52,11 @@ extern const struct resource_part unknown_parts[];
 /* Only for outgoing.h: it cannot start. */
 extern const struct resource_ops unknown_ops;
 
-/*
- * Records `resource` as unknown and reports `why`. `role` NULL: the one that lists the resource, or
- * else one of the same name. The file `name` in the run directory, unless NULL, is renamed for
- * inspection. Blocks.
- */
-enum code unknown_record(const struct runner_cleaning *asked, const struct resource_site *site,
-                         const char *name, const char *resource, const char *role, const char *why,
-                         struct error *error);
-
-/* --- clean:
- * What the kinds are given to end what an earlier incarnation of this daemon left on this host,
- * before the loop runs. The order is that of cleanup.c; runner.h says when it happens and what is
- * left alone.
- */
-
 /* Fills in what is known of this host. clean_end follows in either case. */
-enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *asked,
+enum code clean_begin(struct cleaning *cleaning, const struct cleanup_options *asked,
                       struct error *error);
 void clean_end(struct cleaning *cleaning);
 /* The role of the record, if it is adopted; ROLES_MAX: none. */
 uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover);
-/* What the record of that file name is about, whatever the configuration says now; NULL:
- * unknown. */
+/* The part that this record file describes, regardless of the configuration; NULL: unknown. */
 const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sequencer of one role: a table for one resource, and the rule whose turn it is. The only
- * assignment to a slot's state is in `step`.
+ * The state machine of a resource group: a transition table for one resource, and the rules for
+ * whose turn it is. Only `step` assigns a slot's state.
  */
 #include "daemon/resource/engine/group.h"
 
@@ -15,9 +15,9 @@
 /* Delay of the first restart; it doubles, so that a crash loop does not eat the host. */
 static const struct span RESTART_DELAY = {200 * 1000000LL};
 static const struct span RESTART_DELAY_MAX = {5 * 1000000000LL};
-/* Without the right to act: it comes back within a round trip, or a release comes instead. */
+/* Retry delay without a valid lease: a renewal arrives within a round trip, or a release does. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
-/* How often to tell that something does not die. */
+/* How often to report a resource that does not die. */
 static const struct span STUCK_INTERVAL = {5 * 1000000000LL};
 /* How long a release relies on having seen a resource down, so that a quick one checks nothing. */
 static const struct span SEEN_DOWN_FOR = {100 * 1000000LL};
@@ -29,7 +29,7 @@ enum slot_event {
 	EVENT_REFUSED = 1 << 3,
 	EVENT_GONE = 1 << 4,
 	EVENT_LATE = 1 << 5, /* the state lasted too long */
-	EVENT_END = 1 << 6,  /* the role comes down, and it is this one's turn */
+	EVENT_END = 1 << 6,  /* the role is stopping, and it is this slot's turn */
 	EVENT_FORCE = 1 << 7,
 	EVENT_FOUND = 1 << 8,    /* by group_adopt: it is up */
 	EVENT_REMAINS = 1 << 9,  /* by group_adopt: something is left of it */
@@ -51,12 +51,12 @@ static uint16_t bit_of(const struct group *group, const struct group_slot *slot)
 	return (uint16_t)(1U << index_of(group, slot));
 }
 
-static void emit(struct group *group, enum group_act_kind kind, const struct group_slot *slot)
+static void emit(struct group *group, enum group_action_kind kind, const struct group_slot *slot)
 {
-	assert(group->act_count < GROUP_ACTS_MAX);
-	struct group_act *act = &group->acts[group->act_count++];
-	*act = (struct group_act){.kind = kind, .epoch = group->epoch};
-	act->slot = slot != NULL ? index_of(group, slot) : GROUP_NO_SLOT;
+	assert(group->action_count < GROUP_ACTIONS_MAX);
+	struct group_action *action = &group->actions[group->action_count++];
+	*action = (struct group_action){.kind = kind, .epoch = group->epoch};
+	action->slot = slot != NULL ? index_of(group, slot) : GROUP_NO_SLOT;
 }
 
 static struct instant after(const struct group *group, struct span limit)
@@ -64,12 +64,12 @@ static struct instant after(const struct group *group, struct span limit)
 	return limit.ns > 0 ? instant_plus(group->now, limit) : INSTANT_NEVER;
 }
 
-static bool delay_is_over(const struct group *group, const struct group_slot *slot)
+static bool is_due(const struct group *group, const struct group_slot *slot)
 {
 	return instant_reached(group->now, slot->until);
 }
 
-/* What a maintenance defers is not reported to the group. */
+/* Failures that a maintenance defers are not reported to the group. */
 static enum consequence of_failure(const struct group *group, const struct group_slot *slot)
 {
 	return consequence_of(TROUBLE_FAILED, slot, (struct circumstances){.now = group->now});
@@ -84,13 +84,13 @@ static void begin_start(struct group *group, struct group_slot *slot)
 {
 	slot->until = after(group, slot->options.start_timeout);
 	slot->is_failed = false;
-	emit(group, ACT_START, slot);
+	emit(group, ACTION_START, slot);
 }
 
 static void begin_stop(struct group *group, struct group_slot *slot)
 {
 	slot->until = after(group, slot->options.stop_timeout);
-	emit(group, ACT_STOP, slot);
+	emit(group, ACTION_STOP, slot);
 }
 
 static void begin_kill(struct group *group, struct group_slot *slot)
@@ -99,8 +99,8 @@ static void begin_kill(struct group *group, struct group_slot *slot)
 	struct span limit = is_forced ? group->limit : (struct span){0};
 	slot->until = after(group, limit.ns > 0 ? limit : STUCK_INTERVAL);
 	slot->times_stuck = 0;
-	emit(group, ACT_KILL, slot);
-	group->acts[group->act_count - 1].limit = limit;
+	emit(group, ACTION_KILL, slot);
+	group->actions[group->action_count - 1].limit = limit;
 }
 
 static bool is_running(const struct group *group)
@@ -112,7 +112,7 @@ static bool is_running(const struct group *group)
 static void abandon_restart(struct group *group, const struct group_slot *slot)
 {
 	if (group->awaited != 0)
-		emit(group, ACT_NOT_RESTARTED, slot);
+		emit(group, ACTION_NOT_RESTARTED, slot);
 	group->awaited = 0;
 }
 
@@ -152,7 +152,7 @@ static void try_again(struct group *group, struct group_slot *slot)
 		group_slot_count_restart(slot, group->now);
 }
 
-static void mend(struct group *group, struct group_slot *slot)
+static void restart_failed(struct group *group, struct group_slot *slot)
 {
 	try_again(group, slot);
 	schedule(group, slot);
@@ -164,7 +164,7 @@ static void report_failure(struct group *group, const struct group_slot *slot)
 		return;
 	group->phase = GROUP_FAILED;
 	abandon_restart(group, slot);
-	emit(group, ACT_FAILED, slot);
+	emit(group, ACTION_FAILED, slot);
 }
 
 static void fail_role(struct group *group, struct group_slot *slot)
@@ -182,22 +182,23 @@ static bool delays_critical(const struct group *group, const struct group_slot *
 	return false;
 }
 
-static void tell_stuck(struct group *group, struct group_slot *slot)
+static void report_stuck(struct group *group, struct group_slot *slot)
 {
 	slot->until = after(group, STUCK_INTERVAL);
 	if (slot->times_stuck < UINT16_MAX)
 		slot->times_stuck++;
-	emit(group, ACT_STUCK, slot);
+	emit(group, ACTION_STUCK, slot);
 	if (!group_slot_is_hopeless(slot, STUCK_INTERVAL))
 		return;
-	/* Else the role would count as up for as long as its restart hangs. */
+	/* Otherwise the role would count as up while its restart hangs. */
 	if (slot->options.critical || group->is_suspended || delays_critical(group, slot))
 		report_failure(group, slot);
 	if ((group->awaited & bit_of(group, slot)) != 0)
 		abandon_restart(group, slot);
-	/* What never came up may be misconfigured, and would take down one host after the other. */
+	/* A resource that never came up may be misconfigured, and would take down one host after
+	 * another. */
 	if (group->phase == GROUP_STOPPING && slot->was_up)
-		emit(group, ACT_ESCALATE, slot);
+		emit(group, ACTION_ESCALATE, slot);
 }
 
 /* A new worker may have missed its success, so a failure is no verdict on this node. */
@@ -213,7 +214,7 @@ static void come_up(struct group *group, struct group_slot *slot)
 	slot->was_up = true;
 	slot->given_up = slot->is_restarting = false;
 	if (group->awaited == bit_of(group, slot))
-		emit(group, ACT_RESTARTED, NULL);
+		emit(group, ACTION_RESTARTED, NULL);
 	group->awaited &= (uint16_t)~bit_of(group, slot);
 }
 
@@ -242,7 +243,7 @@ static void rest(struct group *group, struct group_slot *slot)
 	slot->until = INSTANT_NEVER;
 }
 
-/* What was stopped a while ago may have been started again. */
+/* A resource that was stopped a while ago may have been started again. */
 static void doubt_stopped(struct group *group)
 {
 	for (uint8_t i = 0; i < group->count && group->phase == GROUP_STOPPING; i++)
@@ -265,13 +266,13 @@ enum {
 	STARTING = 1 << SLOT_STARTING,
 	UP = 1 << SLOT_UP,
 	PENDING = 1 << SLOT_PENDING,
-	MENDING = 1 << SLOT_MENDING,
+	RESTARTING = 1 << SLOT_RESTARTING,
 	CLEARING = 1 << SLOT_CLEARING,
 	BROKEN = 1 << SLOT_BROKEN,
 	STOPPING = 1 << SLOT_STOPPING,
 	KILLING = 1 << SLOT_KILLING,
 	NOT_CLEAN =
-	    WAITING | STARTING | UP | PENDING | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
+	    WAITING | STARTING | UP | PENDING | RESTARTING | CLEARING | BROKEN | STOPPING | KILLING,
 };
 
 static const struct transition {
@@ -282,36 +283,37 @@ static const struct transition {
 	void (*then)(struct group *group, struct group_slot *slot); /* NULL: nothing */
 } transitions[] = {
     /* clang-format off */
-    /* from                  on                        when           to             then */
-    {DOWN,                    EVENT_TURN,               NULL,          SLOT_STARTING, begin_start},
-    {DOWN,                    EVENT_FOUND,              NULL,          SLOT_UP,       come_up},
-    {DOWN,                    EVENT_BEGUN,              NULL,          SLOT_STARTING, resume_start},
-    {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_PENDING,  schedule},
-    {WAITING,                 EVENT_TURN,               delay_is_over, SLOT_STARTING, begin_start},
-    {DOWN | WAITING,          EVENT_DOUBT,              NULL,          SLOT_WAITING,  rest},
-    {WAITING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
-    {STARTING,                EVENT_UP,                 NULL,          SLOT_UP,       come_up},
-    {STARTING | PENDING,      EVENT_REFUSED,            NULL,          SLOT_WAITING,  ask_later},
-    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, is_fatal,      SLOT_BROKEN,   fail_role},
-    {STARTING,                EVENT_BROKE | EVENT_LATE, NULL,          SLOT_PENDING,  try_again},
-    {UP,                      EVENT_BROKE,              NULL,          SLOT_PENDING,  mend},
-    {STARTING | UP | BROKEN,  EVENT_RESTART,            NULL,          SLOT_PENDING,  schedule},
-    {PENDING,                 EVENT_FREE,               NULL,          SLOT_MENDING,  begin_stop},
-    {PENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
-    {MENDING | CLEARING,      EVENT_GONE,               NULL,          SLOT_WAITING,  wait_again},
-    {MENDING,                 EVENT_LATE,               NULL,          SLOT_CLEARING, begin_kill},
-    {MENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, NULL},
-    {CLEARING,                EVENT_END,                NULL,          SLOT_KILLING,  NULL},
-    {STARTING | UP | BROKEN,  EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
-    {STOPPING,                EVENT_LATE,               NULL,          SLOT_KILLING,  begin_kill},
-    {STOPPING | KILLING,      EVENT_GONE,               NULL,          SLOT_DOWN,     go_down},
-    {KILLING,                 EVENT_LATE,               NULL,          SLOT_KILLING,  tell_stuck},
-    {CLEARING,                EVENT_LATE,               NULL,          SLOT_CLEARING, tell_stuck},
-    {NOT_CLEAN,               EVENT_FORCE,              NULL,          SLOT_KILLING,  begin_kill},
+    /* from                   on                       when      to               then */
+    {DOWN,                   EVENT_TURN,               NULL,     SLOT_STARTING,   begin_start},
+    {DOWN,                   EVENT_FOUND,              NULL,     SLOT_UP,         come_up},
+    {DOWN,                   EVENT_BEGUN,              NULL,     SLOT_STARTING,   resume_start},
+    {DOWN,                   EVENT_REMAINS,            NULL,     SLOT_PENDING,    schedule},
+    {WAITING,                EVENT_TURN,               is_due,   SLOT_STARTING,   begin_start},
+    {DOWN | WAITING,         EVENT_DOUBT,              NULL,     SLOT_WAITING,    rest},
+    {WAITING,                EVENT_END,                NULL,     SLOT_STOPPING,   begin_stop},
+    {STARTING,               EVENT_UP,                 NULL,     SLOT_UP,         come_up},
+    {STARTING | PENDING,     EVENT_REFUSED,            NULL,     SLOT_WAITING,    ask_later},
+    {STARTING | UP,          EVENT_BROKE | EVENT_LATE, is_fatal, SLOT_BROKEN,     fail_role},
+    {STARTING,               EVENT_BROKE | EVENT_LATE, NULL,     SLOT_PENDING,    try_again},
+    {UP,                     EVENT_BROKE,              NULL,     SLOT_PENDING,    restart_failed},
+    {STARTING | UP | BROKEN, EVENT_RESTART,            NULL,     SLOT_PENDING,    schedule},
+    {PENDING,                EVENT_FREE,               NULL,     SLOT_RESTARTING, begin_stop},
+    {PENDING,                EVENT_END,                NULL,     SLOT_STOPPING,   begin_stop},
+    {RESTARTING | CLEARING,  EVENT_GONE,               NULL,     SLOT_WAITING,    wait_again},
+    {RESTARTING,             EVENT_LATE,               NULL,     SLOT_CLEARING,   begin_kill},
+    {RESTARTING,             EVENT_END,                NULL,     SLOT_STOPPING,   NULL},
+    {CLEARING,               EVENT_END,                NULL,     SLOT_KILLING,    NULL},
+    {STARTING | UP | BROKEN, EVENT_END,                NULL,     SLOT_STOPPING,   begin_stop},
+    {STOPPING,               EVENT_LATE,               NULL,     SLOT_KILLING,    begin_kill},
+    {STOPPING | KILLING,     EVENT_GONE,               NULL,     SLOT_DOWN,       go_down},
+    {KILLING,                EVENT_LATE,               NULL,     SLOT_KILLING,    report_stuck},
+    {CLEARING,               EVENT_LATE,               NULL,     SLOT_CLEARING,   report_stuck},
+    {NOT_CLEAN,              EVENT_FORCE,              NULL,     SLOT_KILLING,    begin_kill},
     /* clang-format on */
 };
 
-/* What no row names is news that came too late: a resource that dies while it is being stopped. */
+/* Events without a row are late and ignored, such as the death of a resource that is being
+ * stopped. */
 static void step(struct group *group, struct group_slot *slot, enum slot_event event)
 {
 	for (size_t i = 0; i < sizeof transitions / sizeof transitions[0]; i++) {
@@ -373,7 +375,7 @@ static void settle_up(struct group *group)
 	give_up_on_omitted(group);
 	if (all_critical && group->phase == GROUP_STARTING) {
 		group->phase = GROUP_UP;
-		emit(group, ACT_STARTED, NULL);
+		emit(group, ACTION_STARTED, NULL);
 	}
 }
 
@@ -393,8 +395,8 @@ static void settle_down(struct group *group)
 	if (!is_down)
 		return;
 	group->phase = GROUP_DOWN;
-	emit(group, ACT_RELEASED, NULL);
-	group->acts[group->act_count - 1].epoch = group->release_epoch;
+	emit(group, ACTION_RELEASED, NULL);
+	group->actions[group->action_count - 1].epoch = group->release_epoch;
 }
 
 static void settle(struct group *group)
@@ -455,7 +457,7 @@ static void forgive(struct group *group, struct group_slot *slot)
 		slot->until = group->now;
 }
 
-/* What failed while the group waited for its release has left its dependents alone. */
+/* Resources that failed while the group awaited its release have not restarted their dependents. */
 static void resume_restarts(struct group *group)
 {
 	for (uint8_t i = 0; i < group->count; i++)
@@ -520,8 +522,8 @@ uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
 	return retried;
 }
 
-/* What the group believes to be down may have been started by hand, so a release stops it, too.
- * While the group is held, what it has not started is not its own yet. */
+/* A resource believed to be down may have been started by hand, so a release stops it too. While
+ * the group is held, it does not yet own what it has not started. */
 static void distrust_down(struct group *group)
 {
 	for (uint8_t i = 0; i < group->count; i++) {
@@ -660,7 +662,7 @@ struct instant group_deadline(const struct group *group)
 	struct instant deadline = INSTANT_NEVER;
 	for (uint8_t i = 0; i < group->count; i++) {
 		const struct group_slot *slot = &group->slots[i];
-		/* One that waited long enough and was not started waits for others now. */
+		/* Its delay is over, so it is waiting for other slots. */
 		if (slot->state == SLOT_WAITING && instant_reached(group->now, slot->until))
 			continue;
 		deadline = instant_earlier(deadline, slot->until);
@@ -668,12 +670,12 @@ struct instant group_deadline(const struct group *group)
 	return deadline;
 }
 
-bool group_next(struct group *group, struct group_act *act)
+bool group_next(struct group *group, struct group_action *action)
 {
-	if (group->act_count == 0)
+	if (group->action_count == 0)
 		return false;
-	*act = group->acts[0];
-	group->act_count--;
-	memmove(group->acts, group->acts + 1, group->act_count * sizeof group->acts[0]);
+	*action = group->actions[0];
+	group->action_count--;
+	memmove(group->actions, group->actions + 1, group->action_count * sizeof group->actions[0]);
 	return true;
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The order in which the resources of one role start and stop, what happens when one fails, and how
- * long each act may take. Pure: knows neither what a resource is nor a clock nor the loop; time
- * comes in with each call, acts come out.
+ * A resource group: the order in which the resources of one role start and stop, their time-outs,
+ * and restarts after failures. Pure: each call takes the time, and actions come out.
  */
 #pragma once
 
@@ -13,32 +12,32 @@
 #include "daemon/resource/resource.h"
 #include "proto/base/clock.h"
 
-enum { GROUP_ACTS_MAX = GROUP_SLOTS_MAX * 4 + 4, GROUP_NO_SLOT = GROUP_SLOTS_MAX };
+enum { GROUP_ACTIONS_MAX = GROUP_SLOTS_MAX * 4 + 4, GROUP_NO_SLOT = GROUP_SLOTS_MAX };
 
 enum group_phase {
 	GROUP_DOWN,
 	GROUP_STARTING,
 	GROUP_UP,
-	GROUP_FAILED, /* said so; waits for the release */
+	GROUP_FAILED, /* reported; waits for the release */
 	GROUP_STOPPING,
 	GROUP_FORCING,
 };
 
-enum group_act_kind {
-	ACT_START,         /* slot */
-	ACT_STOP,          /* slot */
-	ACT_KILL,          /* slot; limit: what an orderly end may still take, 0 for none */
-	ACT_STUCK,         /* slot does not die; only to be told */
-	ACT_ESCALATE,      /* after ACT_STUCK: slot has held up an orderly release for too long */
-	ACT_STARTED,       /* all critical resources are up */
-	ACT_FAILED,        /* slot is why the role cannot run here */
-	ACT_RELEASED,      /* everything is down */
-	ACT_RESTARTED,     /* answers group_restart: all that it stopped is up again */
-	ACT_NOT_RESTARTED, /* answers group_restart: slot has failed; GROUP_NO_SLOT: released */
+enum group_action_kind {
+	ACTION_START,     /* slot */
+	ACTION_STOP,      /* slot */
+	ACTION_KILL,      /* slot; limit: what an orderly end may still take, 0 for none */
+	ACTION_STUCK,     /* slot does not die; for the log only */
+	ACTION_ESCALATE,  /* after ACTION_STUCK: slot has held up an orderly release for too long */
+	ACTION_STARTED,   /* all critical resources are up */
+	ACTION_FAILED,    /* slot is why the role cannot run here */
+	ACTION_RELEASED,  /* everything is down */
+	ACTION_RESTARTED, /* answers group_restart: all that it stopped is up again */
+	ACTION_NOT_RESTARTED, /* answers group_restart: slot has failed; GROUP_NO_SLOT: released */
 };
 
-struct group_act {
-	enum group_act_kind kind;
+struct group_action {
+	enum group_action_kind kind;
 	uint8_t slot;
 	uint64_t epoch;
 	struct span limit;
@@ -64,19 +63,17 @@ struct group {
 	uint16_t unconfirmed;
 	uint8_t count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
-	uint8_t act_count;
-	struct group_act acts[GROUP_ACTS_MAX];
+	uint8_t action_count;
+	struct group_action actions[GROUP_ACTIONS_MAX];
 };
 
 void group_init(struct group *group, const struct group_slot_options *options, uint8_t count);
 
 /* The group must be down. */
 void group_start(struct group *group, uint64_t epoch, struct instant now);
-/*
- * Instead of group_start, with `found` for each slot: the role goes on. What is up counts as having
- * come up here, so that its end while nobody watched is mended in place like any other, and does
- * not make the role fail; what is not is started in its turn by the rules of a start.
- */
+/* Replaces group_start when a role is adopted; `found` has an entry for each slot. A resource that
+ * is up counts as having come up here, so if it died unobserved it is restarted in place and does
+ * not fail the role. The others are started in order. */
 void group_adopt(struct group *group, uint64_t epoch, const enum group_found *found,
                  struct instant now);
 /* At any time. Stops every resource of an active group, also those that are believed to be down. A
@@ -92,12 +89,12 @@ void group_confirm(struct group *group, uint8_t slot, bool is_down, struct insta
 /*
  * Restarts these slots (bits, at least one) and their dependents in order; that counts as no
  * failure. One that is down is started, even if it was given up. The group must be active, and
- * `awaited` 0; one that has failed is starting again. Answered by ACT_RESTARTED or
- * ACT_NOT_RESTARTED.
+ * `awaited` 0; one that has failed is starting again. Answered by ACTION_RESTARTED or
+ * ACTION_NOT_RESTARTED.
  */
 void group_restart(struct group *group, uint16_t slots, struct instant now);
-/* The start of this slot has failed, and the consequences are put off: it stays starting without a
- * time-out, and a restart that waits for it has failed. */
+/* Defers the consequences of a failed start: the slot stays starting without a time-out, and a
+ * restart that waits for it fails. */
 void group_defer(struct group *group, uint8_t slot, struct instant now);
 /* Ends that: it has its time-out again for a report. */
 void group_resume(struct group *group, uint8_t slot, struct instant now);
@@ -114,7 +111,7 @@ void group_tick(struct group *group, struct instant now);
 
 /* Started, and not released since. */
 bool group_is_active(const struct group *group);
-/* It is up, and none of its critical resources is being restarted. */
+/* The group is up, and no critical resource is being restarted. */
 bool group_is_up(const struct group *group);
 /* Nothing of it runs, and nothing is about to start. */
 bool group_is_idle(const struct group *group);
@@ -123,5 +120,5 @@ bool group_is_idle(const struct group *group);
 bool group_interrupts_followers(const struct group *group);
 /* INSTANT_NEVER: nothing to wait for. */
 struct instant group_deadline(const struct group *group);
-/* Takes the next act; the caller does them in this order. Reports may come between two. */
-bool group_next(struct group *group, struct group_act *act);
+/* Takes the next action; the caller performs them in order, and may report between two. */
+bool group_next(struct group *group, struct group_action *action);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The role says what it wants, and `proceed` runs what is due whenever nothing runs. The command is
- * a task of a resource that exists only here, and so is recorded, logged and killed like any other.
+ * Runs a role's hook. The role states what it wants, and `proceed` runs what is due whenever
+ * nothing is running. The command is a task of a pseudo-resource, so it is recorded, logged and
+ * killed like any other.
  */
 #include "daemon/resource/engine/hook.h"
 
@@ -16,19 +17,16 @@
 #include "config/print.h"
 #include "daemon/base/timer.h"
 #include "daemon/io/file.h"
-#include "daemon/io/writer.h"
 #include "daemon/io/run_file.h"
+#include "daemon/io/writer.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
 
-/*
- * In the run directory a file for each role, with one line: a version, the epoch, and 0 or 1. In
- * the state directory one file, with a line for each debt: the role and the epoch. So the state
- * file, which has the same thread, never waits for more than one write.
- */
+/* Debts. The run directory has a file for each role. The state directory has one file for all, so
+ * that the state file, which shares its thread, never waits for more than one write. */
 
 enum { LINE_BYTES = 64, FILE_NAME_BYTES = NAME_BYTES + 8 };
 
@@ -39,7 +37,7 @@ struct entry {
 	uint64_t epoch;
 	bool is_changed;     /* since the last write began */
 	bool is_in_write;    /* the write under way has a change of it */
-	struct timer *timer; /* borrowed; NULL: nobody watches */
+	struct timer *timer; /* borrowed; may be NULL */
 };
 
 struct hook_debts {
@@ -110,8 +108,8 @@ static enum code read_file(struct hook_debts *debts, struct error *error)
 /* The run directory. */
 
 static const struct keyvalue_field debt_fields[] = {
-    KEYVALUE_FIELD(struct hook_debt, "epoch", NUMBER, epoch),
-    KEYVALUE_FIELD(struct hook_debt, "prepared", FLAG, is_prepared),
+    {"epoch", KEYVALUE_NUMBER, offsetof(struct hook_debt, epoch), 8},
+    {"prepared", KEYVALUE_FLAG, offsetof(struct hook_debt, is_prepared), sizeof(bool)},
 };
 static const struct keyvalue_format debt_format = {"failoverd-hook 1", debt_fields, 2, 2};
 
@@ -120,7 +118,8 @@ static void name_of(const struct entry *entry, char name[FILE_NAME_BYTES])
 	(void)snprintf(name, FILE_NAME_BYTES, "hook.%s", entry->name);
 }
 
-struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
+/* Nothing is owed if there is no valid record. */
+static struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 {
 	char name[FILE_NAME_BYTES];
 	struct hook_debt debt = {0};
@@ -131,7 +130,8 @@ struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 	return debt;
 }
 
-void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
+/* Does not block; a failure is logged. */
+static void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
 {
 	char name[FILE_NAME_BYTES];
 	struct error error;
@@ -141,12 +141,15 @@ void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt d
 	store(debts, role, debt.epoch);
 }
 
-bool hook_debt_is_pending(const struct hook_debts *debts, uint8_t role)
+/* Whether the last record is still on its way to the disk. */
+static bool hook_debt_is_pending(const struct hook_debts *debts, uint8_t role)
 {
 	return debts->entries[role].is_changed || debts->entries[role].is_in_write;
 }
 
-void hook_debt_watch(struct hook_debts *debts, uint8_t role, struct timer *timer)
+/* `timer` rings whenever a record of the role has been written, or could not be. Borrowed until it
+ * is replaced by NULL. */
+static void hook_debt_watch(struct hook_debts *debts, uint8_t role, struct timer *timer)
 {
 	debts->entries[role].timer = timer;
 }
@@ -200,12 +203,12 @@ void hook_debts_close(struct hook_debts *debts)
 	free(debts);
 }
 
-/* Without the right to act: it comes back within a round trip, or a release comes instead. */
+/* Retry delay without a valid lease: a renewal arrives within a round trip, or a release does. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
 /* How long a start waits until its debt is on the disk: a role matters more than its hook. */
 static const struct span DISK_LIMIT = {1000 * 1000000LL};
-/* Before a failed `after-stop` is repeated. The node is not ready meanwhile, so the pause stays
- * short enough for a person who mends the cause and waits. */
+/* Back-off for a failed `after-stop`. The node is not ready meanwhile, so the limit is short enough
+ * for an operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000 * 1000000LL}, REST_LIMIT = {30000 * 1000000LL};
 
 enum hook_event { BEFORE_START, AFTER_STOP }; /* index of hook_parts */
@@ -291,8 +294,8 @@ static void after_stop_succeeded(struct hook *hook)
 	hook->options.fitness(hook->options.context);
 }
 
-/* It stays due. Not in the queue of notifications: from there it could run after the next
- * `before-start`, and undo that. */
+/* It remains due. It is not queued as a notification, because it could then run after the next
+ * `before-start` and undo it. */
 static void after_stop_failed(struct hook *hook, const char *problem)
 {
 	char failure[DETAIL_BYTES], refusal[DETAIL_BYTES + 16];
@@ -423,7 +426,7 @@ static void begin(struct hook *hook)
 static void proceed(void *context)
 {
 	struct hook *hook = context;
-	const struct runner_hooks *daemon = hook->options.site->hooks;
+	const struct runner_callbacks *daemon = hook->options.site->hooks;
 	if (hook->task != NULL || (!hook->is_due && hook->wanted == 0))
 		return;
 	if (hook->is_due) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line: a version, the boot, the epoch, the end in nanoseconds of its clock, and the note.
+ * Saves a maintenance in the run directory, and loads it.
  */
 #include "daemon/resource/engine/maintenance.h"
 
@@ -18,10 +18,10 @@ struct saved {
 };
 
 static const struct keyvalue_field fields[] = {
-    KEYVALUE_FIELD(struct saved, "boot", BYTES, boot.bytes),
-    KEYVALUE_FIELD(struct saved, "epoch", NUMBER, maintenance.epoch),
-    KEYVALUE_FIELD(struct saved, "until", NUMBER, maintenance.until.ns),
-    KEYVALUE_FIELD(struct saved, "note", TEXT, maintenance.note),
+    {"boot", KEYVALUE_BYTES, offsetof(struct saved, boot.bytes), sizeof(struct boot)},
+    {"epoch", KEYVALUE_NUMBER, offsetof(struct saved, maintenance.epoch), 8},
+    {"until", KEYVALUE_NUMBER, offsetof(struct saved, maintenance.until.ns), 8},
+    {"note", KEYVALUE_TEXT, offsetof(struct saved, maintenance.note), MAINTENANCE_NOTE_BYTES},
 };
 static const struct keyvalue_format format = {"failoverd-maintenance 1", fields, 4, 4};
 

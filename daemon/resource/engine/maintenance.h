@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A time in which failures of a role's resources have no consequences, because somebody works on
- * them. It belongs to one epoch of the role, and is recorded in the run directory so that it
- * survives the worker. Knows no resource.
+ * Maintenance mode: a period in which failures of a role's resources have no consequences. It
+ * belongs to one epoch of the role, and is saved in the run directory so that it survives the
+ * worker.
  */
 #pragma once
 
@@ -25,8 +25,8 @@ struct maintenance {
 	char note[MAINTENANCE_NOTE_BYTES];
 };
 
-/* What an earlier incarnation of the daemon left on this boot. Blocks for a read of a file system
- * in memory. `subject` names the record, as ROLE or ROLE.RESOURCE. */
+/* Loads what an earlier worker saved during this boot. Blocks for a read from a memory file system.
+ * `subject` is ROLE or ROLE.RESOURCE. */
 struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
                                     const char *subject);
 /* Without the record it ends when the daemon is replaced. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each has a group of its own with one slot, for time-outs and killing. The order among them is
- * taken from the records, and may cross roles.
+ * Stops outgoing resources. Each has a one-slot group of its own, for time-outs and killing. Their
+ * order comes from the run records, and may cross roles.
  */
 #include "daemon/resource/engine/outgoing.h"
 
@@ -128,20 +128,20 @@ static void carry_out(struct entry *entry)
 {
 	struct outgoing *outgoing = entry->outgoing;
 	struct resource *resource = &entry->resource;
-	struct group_act act;
+	struct group_action action;
 	if (entry->is_busy)
 		return;
 	entry->is_busy = true;
-	while (group_next(&entry->group, &act)) {
-		if (act.kind == ACT_STOP)
+	while (group_next(&entry->group, &action)) {
+		if (action.kind == ACTION_STOP)
 			resource->ops->stop(resource);
-		else if (act.kind == ACT_KILL)
-			kill_entry(entry, act.limit);
-		else if (act.kind == ACT_RELEASED)
+		else if (action.kind == ACTION_KILL)
+			kill_entry(entry, action.limit);
+		else if (action.kind == ACTION_RELEASED)
 			note_down(entry);
-		else if (act.kind == ACT_ESCALATE)
+		else if (action.kind == ACTION_ESCALATE)
 			outgoing->events.stuck(outgoing->events.context, entry->role);
-		else if (act.kind == ACT_STUCK)
+		else if (action.kind == ACTION_STUCK)
 			note_stuck(entry);
 	}
 	entry->is_busy = false;
@@ -154,7 +154,7 @@ static void release(struct entry *entry, bool forced, struct span limit)
 }
 
 /* A failure changes nothing: it is to stop in any case. */
-static void hear_report(struct resource *resource, enum group_report report)
+static void on_report(struct resource *resource, enum group_report report)
 {
 	struct entry *entry = resource->owner;
 	if (report != REPORT_DOWN)
@@ -164,12 +164,12 @@ static void hear_report(struct resource *resource, enum group_report report)
 	proceed_soon(entry->outgoing);
 }
 
-static void hear_stop_failed(struct resource *resource)
+static void on_stop_failed(struct resource *resource)
 {
 	note_failure(resource->owner, false);
 }
 
-static void hear_times(struct resource *resource)
+static void on_times(struct resource *resource)
 {
 	struct entry *entry = resource->owner;
 	const struct action_times times = resource_times(resource);
@@ -194,13 +194,13 @@ static uint8_t index_of_role(const struct resource *resource)
 	return entry->role;
 }
 
-static const struct resource_listener listener = {.report = hear_report,
+static const struct resource_listener listener = {.report = on_report,
                                                   .fitness = ignore,
                                                   .observed = ignore,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
-                                                  .retimed = hear_times,
-                                                  .stop_failed = hear_stop_failed,
+                                                  .retimed = on_times,
+                                                  .stop_failed = on_stop_failed,
                                                   .proven = ignore};
 
 static void on_earlier_ended(void *context, const char *problem)
@@ -313,7 +313,7 @@ void outgoing_release(struct outgoing *outgoing, uint8_t role, struct occasion o
 	}
 }
 
-/* --- questions */
+/* --- queries */
 
 struct resource *outgoing_next(struct outgoing *outgoing, size_t *at)
 {
@@ -446,7 +446,7 @@ static enum code adopt_earlier_stop(struct entry *entry, struct error *error)
 	    .context = entry, .ended = on_earlier_ended, .gone = on_earlier_gone};
 	struct leftover record;
 	if (entry->resource.ops->dialect == NULL ||
-	    run_tracking_find(&entry->resource, options.what, &record, error) != CODE_OK)
+	    tracking_find(&entry->resource, options.what, &record, error) != CODE_OK)
 		return CODE_OK;
 	entry->earlier_until = instant_plus(platform_now(), resource_times(&entry->resource).stop);
 	/* This one only waits for an operator, and its success would be lost. */

@@ -19,7 +19,7 @@ enum {
 	PAUSE_LEAST_MS = 10,
 	/* Interval between log lines about pauses. */
 	LOG_EVERY_MS = 10000,
-	/* A member that comes and goes is no reason to flood the link. */
+	/* A flapping member must not cause a flood of announcements. */
 	ANNOUNCED_EVERY_MS = 5000,
 };
 

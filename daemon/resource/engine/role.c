@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The resources of one role on this node: what they report, on its way to the group and to people.
- * What the group then asks for is carried out in role_actions.c.
+ * The resources of one role on this node: passes their reports to the group, and handles starts,
+ * releases, restarts and maintenance. role_actions.c performs what the group decides.
  */
 #include "daemon/resource/engine/role.h"
 
@@ -18,7 +18,7 @@
 #include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
 
-/* What resources say. */
+/* --- reports from resources */
 
 static bool is_covered(const struct local_role *role, uint8_t slot)
 {
@@ -78,14 +78,14 @@ static bool spare(struct local_role *role, const struct resource *resource)
 	          "resource %s: %s; ignored until the maintenance of %s %s ends",
 	          resource->config->name, resource->detail, scope_kind(scope),
 	          scope_name(role, scope));
-	role_set_spared(role, resource->slot, true);
-	run_tracking_mark(shared_behind(resource), MARK_UNCHANGED); /* for the next worker */
+	role_set_ignored(role, resource->slot, true);
+	tracking_update(shared_instance(resource), MARK_UNCHANGED); /* for the next worker */
 	if (is_restart)
 		group_defer(&role->group, resource->slot, platform_now());
 	return true;
 }
 
-static void hear_report(struct resource *resource, enum group_report report)
+static void on_report(struct resource *resource, enum group_report report)
 {
 	struct local_role *role = resource->owner;
 	const struct group_slot before = role->group.slots[resource->slot];
@@ -96,25 +96,25 @@ static void hear_report(struct resource *resource, enum group_report report)
 		return;
 	}
 	if (report == REPORT_UP && before.state == SLOT_STARTING)
-		role_set_spared(role, resource->slot, false);
+		role_set_ignored(role, resource->slot, false);
 	if (report == REPORT_DOWN)
 		resource->proven_at = INSTANT_NEVER;
 	group_report(&role->group, resource->slot, report, platform_now());
 	if (role->group.slots[resource->slot].state != before.state)
-		role_narrate(role, resource, &before);
-	role_carry_out(role);
+		role_log_change(role, resource, &before);
+	role_run_actions(role);
 }
 
-static void hear_fitness(struct resource *resource)
+static void on_fitness(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
 	struct group_slot *slot = &role->group.slots[resource->slot];
 	const bool was_omitted = slot->is_omitted;
 	slot->is_omitted = role_omits(role, resource->slot);
 	if (slot->is_omitted != was_omitted)
-		role_narrate_omission(role, resource);
-	role->untold.fitness = true;
-	role->site->tell_soon(role->site);
+		role_log_omission(role, resource);
+	role->pending.fitness = true;
+	role->site->schedule_callbacks(role->site);
 }
 
 static uint8_t index_of_role(const struct resource *resource)
@@ -126,23 +126,23 @@ static uint8_t index_of_role(const struct resource *resource)
 static bool may_act(const struct resource *resource)
 {
 	const struct local_role *role = resource->owner;
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	return hooks->may_act(hooks->context, role->index);
 }
 
-static void hear_observation(struct resource *resource)
+static void on_observation(struct resource *resource)
 {
-	role_record_service(resource->owner);
+	role_track_outage(resource->owner);
 }
 
-static void hear_proven(struct resource *resource)
+static void on_proven(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
-	role->untold.proven = true;
-	role->site->tell_soon(role->site);
+	role->pending.proven = true;
+	role->site->schedule_callbacks(role->site);
 }
 
-static void hear_times(struct resource *resource)
+static void on_times(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
 	const struct action_times times = resource_times(resource);
@@ -150,40 +150,40 @@ static void hear_times(struct resource *resource)
 	role_set_alarm(role);
 }
 
-static void hear_probe(struct resource *resource, unsigned fall)
+static void on_probe_failed(struct resource *resource, unsigned fall)
 {
-	role_narrate_probe(resource->owner, resource, fall);
+	role_log_probe(resource->owner, resource, fall);
 }
 
-static void hear_stop_failed(struct resource *resource)
+static void on_stop_failed(struct resource *resource)
 {
-	role_narrate_failed_stop(resource->owner, resource);
-	role_hear_stop_failed(resource);
+	role_log_failed_stop(resource->owner, resource);
+	role_on_stop_failed(resource);
 }
 
-static void hear_interruption(struct resource *resource)
+static void on_interruption(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
 	group_interrupt(&role->group, resource->slot, platform_now());
-	role_carry_out(role);
+	role_run_actions(role);
 }
 
-static const struct resource_listener listener = {.report = hear_report,
-                                                  .interrupted = hear_interruption,
-                                                  .probe_failed = hear_probe,
-                                                  .fitness = hear_fitness,
-                                                  .observed = hear_observation,
+static const struct resource_listener listener = {.report = on_report,
+                                                  .interrupted = on_interruption,
+                                                  .probe_failed = on_probe_failed,
+                                                  .fitness = on_fitness,
+                                                  .observed = on_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
-                                                  .retimed = hear_times,
-                                                  .stop_failed = hear_stop_failed,
-                                                  .proven = hear_proven};
+                                                  .retimed = on_times,
+                                                  .stop_failed = on_stop_failed,
+                                                  .proven = on_proven};
 
 static void end_maintenance(struct local_role *role, uint8_t scope)
 {
 	role->maintenance[scope].until = INSTANT_PAST;
-	role->untold.proven = role->untold.maintenance = true;
-	role->site->tell_soon(role->site);
+	role->pending.proven = role->pending.maintenance = true;
+	role->site->schedule_callbacks(role->site);
 	log_write(role_log(role), LEVEL_INFO, "%s %s: the maintenance is over", scope_kind(scope),
 	          scope_name(role, scope));
 	for (uint8_t i = 0; i < role->group.count; i++) {
@@ -193,15 +193,15 @@ static void end_maintenance(struct local_role *role, uint8_t scope)
 		if (resource->proven_at.ns != INSTANT_NEVER.ns)
 			resource->proven_at = platform_now(); /* it has a lease to prove itself */
 		const enum slot_state state = role->group.slots[i].state;
-		const bool was_spared =
-		    role->is_spared[i] && (state == SLOT_UP || state == SLOT_STARTING);
-		role_set_spared(role, i, false);
-		if (was_spared && state == SLOT_STARTING)
+		const bool was_ignored =
+		    role->is_ignored[i] && (state == SLOT_UP || state == SLOT_STARTING);
+		role_set_ignored(role, i, false);
+		if (was_ignored && state == SLOT_STARTING)
 			group_resume(&role->group, i, platform_now());
-		if (was_spared && resource->ops->look != NULL)
+		if (was_ignored && resource->ops->look != NULL)
 			resource->ops->look(resource);
-		else if (was_spared)
-			hear_report(resource, REPORT_FAILED);
+		else if (was_ignored)
+			on_report(resource, REPORT_FAILED);
 	}
 }
 
@@ -226,15 +226,15 @@ void role_maintain(struct local_role *role, uint8_t scope, const struct maintena
 		          maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
 	role->maintenance[scope] = *maintenance;
 	role->maintenance[scope].epoch = role->group.epoch;
-	role->untold.proven = role->untold.maintenance = true;
-	role->site->tell_soon(role->site);
+	role->pending.proven = role->pending.maintenance = true;
+	role->site->schedule_callbacks(role->site);
 	record(role, scope);
 	role_set_alarm(role);
 }
 
 static void explain_late(struct resource *resource)
 {
-	const char *says = shared_behind(resource)->says, *problem = probing_give_up(resource);
+	const char *says = shared_instance(resource)->says, *problem = probing_give_up(resource);
 	char limit[SPAN_TEXT_BYTES];
 	span_text(resource_times(resource).start, limit);
 	(void)snprintf(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%.*s", limit,
@@ -261,8 +261,8 @@ void role_wake(struct local_role *role)
 	group_tick(&role->group, now);
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (before[i].state == SLOT_STARTING && role->group.slots[i].state != SLOT_STARTING)
-			role_narrate(role, &role->resources[i], &before[i]);
-	role_carry_out(role);
+			role_log_change(role, &role->resources[i], &before[i]);
+	role_run_actions(role);
 }
 
 static void on_alarm(void *role)
@@ -279,15 +279,15 @@ unsigned role_announce(struct local_role *role)
 	return count;
 }
 
-void role_hear(struct local_role *role, const struct network_change *change)
+void role_network_changed(struct local_role *role, const struct network_change *change)
 {
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (role->resources[i].ops->network != NULL)
 			role->resources[i].ops->network(&role->resources[i], change);
 }
 
-/* Forgotten before it is told: a hook may call back into the role, and what it takes back then is
- * not told any more. */
+/* A flag is cleared before its callback runs, because the callback may call into the role and
+ * cancel later ones. */
 static bool take(bool *flag)
 {
 	bool was_set = *flag;
@@ -296,9 +296,9 @@ static bool take(bool *flag)
 }
 
 /* In a maintenance the node is unfit nevertheless, and the member defers the move. */
-static void tell_fitness(struct local_role *role)
+static void report_fitness(struct local_role *role)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	const char *unfit = hook_obstacle(role->hook);
 	if (group_is_active(&role->group))
 		role_wake(role); /* for what is omitted now, or no longer */
@@ -308,49 +308,50 @@ static void tell_fitness(struct local_role *role)
 	hooks->fitness(hooks->context, role->index, unfit == NULL, unfit == NULL ? "" : unfit);
 }
 
-static void tell_proven(struct local_role *role)
+static void report_proven(struct local_role *role)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	role->proven_at = role_proven_at(role);
 	if (hooks->proven != NULL)
 		hooks->proven(hooks->context, role->index, role->group.epoch, role->proven_at);
 }
 
-void role_tell(struct local_role *role)
+void role_run_callbacks(struct local_role *role)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
-	if (take(&role->untold.maintenance) && hooks->maintenance != NULL)
+	const struct runner_callbacks *hooks = &role->site->hooks;
+	if (take(&role->pending.maintenance) && hooks->maintenance != NULL)
 		hooks->maintenance(hooks->context, role->index);
-	if (take(&role->untold.answered) && hooks->answered != NULL)
-		hooks->answered(hooks->context, role->index, role->untold.verdict);
-	if (take(&role->untold.proven))
-		tell_proven(role);
-	if (take(&role->untold.fitness))
-		tell_fitness(role);
-	if (take(&role->untold.dropped))
+	if (take(&role->pending.answered) && hooks->answered != NULL)
+		hooks->answered(hooks->context, role->index, role->pending.verdict);
+	if (take(&role->pending.proven))
+		report_proven(role);
+	if (take(&role->pending.fitness))
+		report_fitness(role);
+	if (take(&role->pending.dropped))
 		hooks->dropped(hooks->context, role->index, role->group.epoch);
-	if (take(&role->untold.started))
+	if (take(&role->pending.started))
 		hooks->started(hooks->context, role->index, role->group.epoch);
-	if (take(&role->untold.restarted) && hooks->restarted != NULL)
-		hooks->restarted(
-		    hooks->context, role->index,
-		    role->untold.restart_problem[0] != '\0' ? role->untold.restart_problem : NULL);
-	if (take(&role->untold.failed))
-		hooks->failed(hooks->context, role->index, role->group.epoch, role->untold.why);
-	if (take(&role->untold.stop_failed) && hooks->stop_failed != NULL)
+	if (take(&role->pending.restarted) && hooks->restarted != NULL)
+		hooks->restarted(hooks->context, role->index,
+		                 role->pending.restart_problem[0] != '\0'
+		                     ? role->pending.restart_problem
+		                     : NULL);
+	if (take(&role->pending.failed))
+		hooks->failed(hooks->context, role->index, role->group.epoch, role->pending.why);
+	if (take(&role->pending.stop_failed) && hooks->stop_failed != NULL)
 		hooks->stop_failed(hooks->context, role->index, role->group.release_epoch);
-	if (take(&role->untold.released))
-		hooks->released(hooks->context, role->index, role->untold.epoch);
+	if (take(&role->pending.released))
+		hooks->released(hooks->context, role->index, role->pending.epoch);
 }
 
 void role_start(struct local_role *role, uint64_t epoch)
 {
 	assert(role->is_listed);
-	role->untold.released = role->is_releasing = false;
+	role->pending.released = role->is_releasing = false;
 	role->service = SERVICE_STARTING;
 	role_note_stopped(role);
 	role->proven_at = INSTANT_NEVER;
-	memset(role->is_spared, 0, sizeof role->is_spared);
+	memset(role->is_ignored, 0, sizeof role->is_ignored);
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
 	role->awaits_hook = role->hook != NULL;
@@ -359,7 +360,7 @@ void role_start(struct local_role *role, uint64_t epoch)
 	if (role->hook != NULL)
 		hook_start(role->hook, epoch, role->occasion);
 	group_start(&role->group, epoch, platform_now());
-	role_carry_out(role);
+	role_run_actions(role);
 }
 
 static bool lacks_any(const enum group_found *found, uint8_t count)
@@ -370,12 +371,12 @@ static bool lacks_any(const enum group_found *found, uint8_t count)
 	return false;
 }
 
-/* A role that is not this node's any more has nothing to adopt, and is up until it is released. */
+/* A role that no longer lists this node has nothing to adopt, and is up until it is released. */
 enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *error)
 {
 	enum group_found found[GROUP_SLOTS_MAX] = {FOUND_NOTHING};
 	bool has_begun = outgoing_has_role(role->site->outgoing, role->index);
-	/* What is missing is started again; who owned the role before is not known any more. */
+	/* Missing resources are restarted; the previous owner is no longer known. */
 	role->occasion = (struct occasion){"restart", ""};
 	role->service = SERVICE_ADOPTED;
 	find_maintenance(role, MAINTENANCE_ROLE, epoch);
@@ -391,8 +392,8 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 		if (code != CODE_OK)
 			return error_wrap(error, "continuing with resource %s",
 			                  resource->config->name);
-		run_tracking_mark(shared_behind(resource), MARK_UNCHANGED);
-		/* What it shares or follows has no parts, and may be up without it. */
+		tracking_update(shared_instance(resource), MARK_UNCHANGED);
+		/* Shared and `follow` resources have no parts, and may be up without the role. */
 		has_begun |= found[i] != FOUND_NOTHING && resource->ops->parts->what != NULL;
 	}
 	role->awaits_hook =
@@ -405,7 +406,7 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	role_hold(role);
 	group_tick(&role->group, platform_now());
 	role->is_dropping = true;
-	role_carry_out(role);
+	role_run_actions(role);
 	return CODE_OK;
 }
 
@@ -419,18 +420,18 @@ static bool awaits_outgoing(const struct local_role *role)
 
 void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit)
 {
-	role->untold.started = role->untold.failed = role->untold.dropped = false;
+	role->pending.started = role->pending.failed = role->pending.dropped = false;
 	role->is_dropping = false;
 	role->is_releasing = true;
 	if (role->hook != NULL)
 		hook_release(role->hook, role->occasion, forced);
-	/* What is kept needs nothing that is outgoing, so those stop first. */
+	/* Kept resources never need outgoing ones, so the outgoing ones stop first. */
 	outgoing_release(role->site->outgoing, role->index, role->occasion, forced, limit);
 	role->is_release_due = awaits_outgoing(role);
 	role->group.release_epoch = epoch;
 	if (forced || !role->is_release_due)
 		group_release(&role->group, epoch, forced, limit, platform_now());
-	role_carry_out(role);
+	role_run_actions(role);
 }
 
 static bool omits_any(const struct local_role *role)
@@ -451,7 +452,7 @@ void role_resume(struct local_role *role)
 		role_hold(role);
 		role_wake(role);
 	}
-	role_carry_out(role);
+	role_run_actions(role);
 }
 
 /* A list of addresses has a slot for each. */
@@ -474,22 +475,22 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 	if (!group_is_active(&role->group) || slots == 0)
 		return error_set(error, CODE_NOT_FOUND, "role %s does not run on this node",
 		                 role_name(role));
-	if (role->group.awaited != 0 || role->awaits_followers || role->untold.restarted)
+	if (role->group.awaited != 0 || role->awaits_followers || role->pending.restarted)
 		return error_set(error, CODE_EXISTS,
 		                 "a restart in role %s is under way; wait for its end",
 		                 role_name(role));
 	log_write(role_log(role), LEVEL_INFO, "%s %s: restarting on request", scope_kind(scope),
 	          scope_name(role, scope));
-	role->untold.failed = false;
+	role->pending.failed = false;
 	/* The others might wait for a start that has failed. */
 	for (uint8_t i = 0; i < role->group.count; i++)
-		if (role->is_spared[i] && role->group.slots[i].state == SLOT_STARTING &&
+		if (role->is_ignored[i] && role->group.slots[i].state == SLOT_STARTING &&
 		    role->group.slots[i].options.critical)
 			slots |= (uint16_t)(1U << i);
 	group_restart(&role->group, slots, platform_now());
 	if (scope != MAINTENANCE_ROLE) /* the restart of one role does not disturb another */
 		shared_restart(&role->resources[scope]);
-	role_carry_out(role);
+	role_run_actions(role);
 	return CODE_OK;
 }
 
@@ -504,7 +505,7 @@ unsigned role_retry(struct local_role *role, uint8_t scope)
 		          scope_name(role, i));
 		count++;
 	}
-	role_carry_out(role);
+	role_run_actions(role);
 	return count;
 }
 
@@ -567,7 +568,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	if (!role->is_listed)
 		return CODE_OK;
-	role->untold.fitness = true;
+	role->pending.fitness = true;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);
@@ -594,17 +595,14 @@ void role_close(struct local_role *role)
 	timer_close(role->alarm);
 }
 
-/*
- * Refuses what cannot be done, before anything stops. A restart is up to the group, a reload to the
- * kind of the resource.
- */
+/* --- An operator's restart or reload. What cannot be done is refused before anything stops. */
 
 static void answer(void *context, enum verdict verdict)
 {
 	struct local_role *role = context;
-	role->untold.verdict = verdict;
-	role->untold.answered = true;
-	role->site->tell_soon(role->site);
+	role->pending.verdict = verdict;
+	role->pending.answered = true;
+	role->site->schedule_callbacks(role->site);
 }
 
 /* group.count: the role has no such resource. */

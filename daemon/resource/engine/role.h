@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What is known of one role on this node. Private to role.c, role_actions.c and the runner.
+ * One role on this node: its resources, its group, and the callbacks that are pending. Private to
+ * the runner and role*.c.
  */
 #pragma once
 
@@ -19,8 +20,8 @@
 
 enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 
-/* Hooks to be told in the next turn of the loop. */
-struct untold {
+/* Callbacks to run in the next turn of the loop. */
+struct pending {
 	bool fitness, dropped, started, failed, released, proven, maintenance, restarted;
 	bool answered, stop_failed;
 	enum verdict verdict; /* of runner_command */
@@ -29,19 +30,20 @@ struct untold {
 	char restart_problem[WHY_BYTES]; /* "": none */
 };
 
-/* What all roles of a runner share. */
+/* Shared by all roles of a runner. */
 struct role_site {
 	const struct config *config;
 	struct resource_site resources;
-	struct runner_hooks hooks;
+	struct runner_callbacks hooks;
 	struct hook_debts *debts;  /* owned by the runner; NULL: no role has a hook */
-	bool followers_are_due;    /* role_followers_update is, with the next role_tell */
+	bool followers_are_due;    /* role_followers_update is, with the next role_run_callbacks */
 	struct outgoing *outgoing; /* owned by the runner; NULL: there are none */
 	/* Whether the role must not start anything yet. role_resume follows when that may be
 	 * over. */
 	bool (*is_blocked)(struct role_site *site, uint8_t role);
-	void (*retired)(struct role_site *site);   /* a role that was retiring is down */
-	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
+	void (*retired)(struct role_site *site); /* a role that was retiring is down */
+	void (*schedule_callbacks)(
+	    struct role_site *site); /* has role_run_callbacks called from the loop */
 };
 
 /* Whether clients are served, as the journal last had it. */
@@ -51,25 +53,25 @@ struct local_role {
 	struct role_site *site; /* borrowed */
 	uint8_t index;          /* in config->roles */
 	bool is_listed;         /* this node may own it; if not, there are no resources */
-	bool is_busy;           /* acts are being carried out further up the stack */
+	bool is_busy;           /* actions are being performed further up the stack */
 	struct group group;
 	struct resource resources[CONFIG_ROLE_RESOURCES_MAX];
 	struct timer *alarm; /* owned */
 	struct hook *hook;   /* owned; NULL: it has none */
-	struct untold untold;
+	struct pending pending;
 	enum service service;
 	struct instant interrupted_at; /* while SERVICE_INTERRUPTED */
 	struct occasion occasion;      /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
-	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
-	bool awaits_followers; /* its restart on request is not answered before they are up */
-	bool is_dropping;      /* what it adopted and does not want is not known to be down yet */
-	struct instant proven_at;      /* as the hook `proven` last had it */
-	bool awaits_hook;              /* its start does */
-	bool awaits_leader;            /* its start does, until that is up; see role.h */
-	bool is_retiring;              /* adopted only to be given up, and not down yet */
-	bool is_releasing;             /* from the request of a release until its answer */
-	bool is_release_due;           /* its release waits for outgoing resources */
+	bool is_ignored[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
+	bool awaits_followers;    /* its restart on request is not answered before they are up */
+	bool is_dropping;         /* unwanted adopted resources may still be up */
+	struct instant proven_at; /* as the callback `proven` last had it */
+	bool awaits_hook;         /* its start does */
+	bool awaits_leader;       /* its start does, until that is up; see role.h */
+	bool is_retiring;         /* adopted only to be given up, and not down yet */
+	bool is_releasing;        /* from the request of a release until its answer */
+	bool is_release_due;      /* its release waits for outgoing resources */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };
 
@@ -83,43 +85,33 @@ static inline struct log *role_log(const struct local_role *role)
 	return role->site->resources.log;
 }
 
-/* --- role_record:
- * What the journal learns of a role on this node, above all when it stops serving its clients and
- * when it serves them again. Decides nothing.
- */
+/* --- role_events.c: the journal and the log */
 
-/* It does not run, but the group takes it for up until its grace period or maintenance is over. */
+/* The resource is not running, but the group treats it as up until its grace period or maintenance
+ * ends. */
 bool role_is_left_alone(const struct local_role *role, uint8_t slot);
 /* Fills in the role and its epoch. */
-void role_record(const struct local_role *role, struct resource_change change);
+void role_journal(const struct local_role *role, struct resource_change change);
 /* After any change: records where an outage begins, and where one ends without a new owner. */
-void role_record_service(struct local_role *role);
+void role_track_outage(struct local_role *role);
 
-/* --- role_narrate:
- * What happens to the resources of a role, for people. Decides nothing.
- */
-
-/* Its slot is in another state than `before`. */
-void role_narrate(const struct local_role *role, struct resource *resource,
-                  const struct group_slot *before);
+/* Logs the change of the resource's slot from `before`. */
+void role_log_change(const struct local_role *role, struct resource *resource,
+                     const struct group_slot *before);
 /* A probe of it failed; `fall` in a row are a failure of the resource. */
-void role_narrate_probe(const struct local_role *role, const struct resource *resource,
-                        unsigned fall);
-/* One that is not critical has become unfit, or fit again. */
-void role_narrate_omission(const struct local_role *role, const struct resource *resource);
+void role_log_probe(const struct local_role *role, const struct resource *resource, unsigned fall);
+/* Logs that a non-critical resource has become unfit, or fit again. */
+void role_log_omission(const struct local_role *role, const struct resource *resource);
 /* Only to the journal: the resource has logged it. */
-void role_narrate_failed_stop(const struct local_role *role, const struct resource *resource);
+void role_log_failed_stop(const struct local_role *role, const struct resource *resource);
 
-/* --- role_acts:
- * Carrying out what the group of a role asks for, and what role.c needs of that. Private to these
- * two files.
- */
+/* --- role_actions.c */
 
 /* Whether failures of its resources have no consequences now. */
 bool role_is_maintained(const struct local_role *role, uint8_t scope);
 /* Whether a maintenance ignores a failure of this slot. */
-void role_set_spared(struct local_role *role, uint8_t slot, bool is_spared);
-/* What this trouble with the resource in `slot` would lead to now. */
+void role_set_ignored(struct local_role *role, uint8_t slot, bool is_ignored);
+/* The consequence that this trouble with the resource in `slot` would have now. */
 enum consequence role_consequence(const struct local_role *role, uint8_t slot,
                                   enum trouble trouble);
 /* When the resources last proved that they work, of those whose stale probes would end the lease.
@@ -127,13 +119,14 @@ enum consequence role_consequence(const struct local_role *role, uint8_t slot,
 struct instant role_proven_at(const struct local_role *role);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
-void role_carry_out(struct local_role *role);
-/* Calls the hook `stopped`. */
+void role_run_actions(struct local_role *role);
+/* Calls the callback `stopped`. */
 void role_note_stopped(const struct local_role *role);
 /* See struct resource_listener. */
-void role_hear_stop_failed(struct resource *resource);
+void role_on_stop_failed(struct resource *resource);
 /* The same for an outgoing resource; see struct outgoing_events. */
-void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_fatal);
+void role_on_outgoing_failed(struct local_role *role, const struct resource *outgoing,
+                             bool is_fatal);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
 /* Slots, as bits, that have outgoing dependents in any role. */
@@ -143,15 +136,12 @@ void role_hold(struct local_role *role);
 /* Whether it is not critical and cannot start now: it is unfit, or its earlier version may still
  * run. */
 bool role_omits(const struct local_role *role, uint8_t slot);
-/* Its hook, if it has one, which holds up starts and releases. */
+/* Opens the role's hook, if it has one. It delays starts and releases. */
 enum code role_open_hook(struct local_role *role, struct error *error);
-/* Whether role_tell has something to tell. */
-bool role_has_news(const struct local_role *role);
+/* Whether any callback is pending. */
+bool role_has_pending(const struct local_role *role);
 
-/* --- role:
- * The resources of one role on this node: carries the acts of the group to them and their reports
- * back, with one timer, and remembers what the hooks are still to be told. Knows no other role.
- */
+/* --- role.c */
 
 /* *role is all zero before. On failure what was opened is closed again. */
 enum code role_open(struct local_role *role, struct role_site *site, uint8_t index,
@@ -165,27 +155,19 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 unsigned role_retry(struct local_role *role, uint8_t scope);
 /* After a change of what its group waits for. */
 void role_wake(struct local_role *role);
-/* What it may have waited for is down: an outgoing resource, or a retired role. */
+/* Continues after an outgoing resource or a retired role has gone down. */
 void role_resume(struct local_role *role);
 unsigned role_announce(struct local_role *role);
 /* Replaces the one before; one whose end has passed ends it now. */
 void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance);
-void role_hear(struct local_role *role, const struct network_change *change);
-/* Calls the hooks with what there is to tell. */
-void role_tell(struct local_role *role);
-
-/* --- role_command:
- * An operator's restart or reload, from the name of a resource to a verdict. Private to the runner.
- */
+void role_network_changed(struct local_role *role, const struct network_change *change);
+/* Runs the pending callbacks. */
+void role_run_callbacks(struct local_role *role);
 
 /* As runner_command. */
 void role_command(struct local_role *role, uint64_t resource, bool reloads);
 
-/* --- role_followers:
- * A restart in place across `with`: the roles that follow another one on this node are dependents
- * of all its resources. The order of their starts and releases is the member's
- * (proto/policy/placement.c).
- */
+/* --- role_colocation.c */
 
 /* Suspends the followers of roles that restart, lets those stop whose followers are down, and
  * resumes the followers of those that are up again. Called from the loop after each change of a

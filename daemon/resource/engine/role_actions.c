@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each thing that a group can ask for. When something is started or stopped is
- * decided in group.c, how in the kinds.
+ * Performs the actions of a role's group, one function for each. group.c decides when to start or
+ * stop a resource; its kind knows how.
  */
 #include "daemon/resource/engine/role.h"
 
@@ -15,13 +15,13 @@ bool role_is_maintained(const struct local_role *role, uint8_t scope)
 	return role->maintenance[scope].until.ns != INSTANT_PAST.ns;
 }
 
-void role_set_spared(struct local_role *role, uint8_t slot, bool is_spared)
+void role_set_ignored(struct local_role *role, uint8_t slot, bool is_ignored)
 {
-	if (role->is_spared[slot] == is_spared)
+	if (role->is_ignored[slot] == is_ignored)
 		return;
-	role->is_spared[slot] = is_spared;
-	role->untold.maintenance = true; /* that of a failed resource covers its role */
-	role->site->tell_soon(role->site);
+	role->is_ignored[slot] = is_ignored;
+	role->pending.maintenance = true; /* that of a failed resource covers its role */
+	role->site->schedule_callbacks(role->site);
 }
 
 enum consequence role_consequence(const struct local_role *role, uint8_t slot, enum trouble trouble)
@@ -49,8 +49,8 @@ static void note_proven(struct local_role *role)
 {
 	if (role->group.phase == GROUP_DOWN || role_proven_at(role).ns == role->proven_at.ns)
 		return;
-	role->untold.proven = true;
-	role->site->tell_soon(role->site);
+	role->pending.proven = true;
+	role->site->schedule_callbacks(role->site);
 }
 
 static void note_followers(struct local_role *role)
@@ -58,7 +58,7 @@ static void note_followers(struct local_role *role)
 	if (!role->group.has_followers && role->site->config->setup.roles[role->index].with == 0)
 		return;
 	role->site->followers_are_due = true;
-	role->site->tell_soon(role->site);
+	role->site->schedule_callbacks(role->site);
 }
 
 /* The word of those that start or stop although their role does not. */
@@ -78,30 +78,31 @@ static void explain_end(const struct local_role *role, struct resource *resource
 	explain(role, resource, is_released ? NULL : is_failed ? "failed" : "restart");
 }
 
-static void act_start(struct local_role *role, const struct group_act *act)
+static void do_start(struct local_role *role, const struct group_action *action)
 {
-	struct resource *resource = &role->resources[act->slot];
-	const struct group_slot *slot = &role->group.slots[act->slot];
-	resource->epoch = act->epoch;
-	role_set_spared(role, act->slot, false);
+	struct resource *resource = &role->resources[action->slot];
+	const struct group_slot *slot = &role->group.slots[action->slot];
+	resource->epoch = action->epoch;
+	role_set_ignored(role, action->slot, false);
 	explain(role, resource, slot->has_failed || slot->was_up ? "restart" : NULL);
 	resource->ops->start(resource);
 }
 
-static void act_stop(struct local_role *role, const struct group_act *act)
+static void do_stop(struct local_role *role, const struct group_action *action)
 {
-	struct resource *resource = &role->resources[act->slot];
-	const struct group_slot *slot = &role->group.slots[act->slot];
-	if (slot->state == SLOT_MENDING && slot->cause != act->slot && slot->cause != GROUP_NO_SLOT)
+	struct resource *resource = &role->resources[action->slot];
+	const struct group_slot *slot = &role->group.slots[action->slot];
+	if (slot->state == SLOT_RESTARTING && slot->cause != action->slot &&
+	    slot->cause != GROUP_NO_SLOT)
 		log_write(role_log(role), LEVEL_INFO, "resource %s: stopping it while %s restarts",
 		          resource->config->name, role->resources[slot->cause].config->name);
 	explain_end(role, resource);
 	resource->ops->stop(resource);
 }
 
-static void act_kill(struct local_role *role, const struct group_act *act)
+static void do_kill(struct local_role *role, const struct group_action *action)
 {
-	struct resource *resource = &role->resources[act->slot];
+	struct resource *resource = &role->resources[action->slot];
 	if (role->group.phase != GROUP_FORCING) {
 		char limit[SPAN_TEXT_BYTES];
 		span_text(resource_times(resource).stop, limit);
@@ -110,73 +111,74 @@ static void act_kill(struct local_role *role, const struct group_act *act)
 		          limit);
 	}
 	explain_end(role, resource);
-	resource->ops->kill(resource, act->limit);
+	resource->ops->kill(resource, action->limit);
 }
 
-static void act_stuck(struct local_role *role, const struct group_act *act)
+static void do_stuck(struct local_role *role, const struct group_action *action)
 {
-	const struct resource *resource = &role->resources[act->slot];
+	const struct resource *resource = &role->resources[action->slot];
 	log_write(role_log(role), LEVEL_ERROR,
 	          "resource %s: cannot be stopped, so role %s is not released%s%s",
 	          resource->config->name, role_name(role), resource->detail[0] == '\0' ? "" : ": ",
 	          resource->detail);
 }
 
-/* In a time of maintenance somebody is at work on it. */
-static void act_escalate(struct local_role *role, const struct group_act *act)
+/* Not during a maintenance: an operator is working on it. */
+static void do_escalate(struct local_role *role, const struct group_action *action)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	if (hooks->stuck != NULL && !role_is_maintained(role, MAINTENANCE_ROLE) &&
-	    !role_is_maintained(role, act->slot))
+	    !role_is_maintained(role, action->slot))
 		hooks->stuck(hooks->context, role->index);
 }
 
-static void act_started(struct local_role *role, const struct group_act *act)
+static void do_started(struct local_role *role, const struct group_action *action)
 {
-	(void)act;
-	role->untold.started = true;
-	role->site->tell_soon(role->site);
+	(void)action;
+	role->pending.started = true;
+	role->site->schedule_callbacks(role->site);
 }
 
-static void act_failed(struct local_role *role, const struct group_act *act)
+static void do_failed(struct local_role *role, const struct group_action *action)
 {
-	const struct resource *resource = &role->resources[act->slot];
-	snprintf(role->untold.why, sizeof role->untold.why, "resource %s: %s",
+	const struct resource *resource = &role->resources[action->slot];
+	snprintf(role->pending.why, sizeof role->pending.why, "resource %s: %s",
 	         resource->config->name, resource->detail);
-	role->untold.failed = true;
-	role->site->tell_soon(role->site);
+	role->pending.failed = true;
+	role->site->schedule_callbacks(role->site);
 }
 
-static void act_restarted(struct local_role *role, const struct group_act *act)
+static void do_restarted(struct local_role *role, const struct group_action *action)
 {
-	char *problem = role->untold.restart_problem;
-	if (act->kind == ACT_RESTARTED)
+	char *problem = role->pending.restart_problem;
+	if (action->kind == ACTION_RESTARTED)
 		problem[0] = '\0';
-	else if (act->slot == GROUP_NO_SLOT)
+	else if (action->slot == GROUP_NO_SLOT)
 		snprintf(problem, WHY_BYTES, "role %s is being released", role_name(role));
 	else
-		snprintf(
-		    problem, WHY_BYTES, "resource %s: %s", role->resources[act->slot].config->name,
-		    role->group.slots[act->slot].is_omitted ? role->resources[act->slot].unfit_why
-							    : role->resources[act->slot].detail);
-	role->awaits_followers = act->kind == ACT_RESTARTED && role->group.has_followers;
-	role->untold.restarted = !role->awaits_followers;
-	role->site->tell_soon(role->site);
+		snprintf(problem, WHY_BYTES, "resource %s: %s",
+		         role->resources[action->slot].config->name,
+		         role->group.slots[action->slot].is_omitted
+		             ? role->resources[action->slot].unfit_why
+		             : role->resources[action->slot].detail);
+	role->awaits_followers = action->kind == ACTION_RESTARTED && role->group.has_followers;
+	role->pending.restarted = !role->awaits_followers;
+	role->site->schedule_callbacks(role->site);
 }
 
 static void on_released(void *context)
 {
 	struct local_role *role = context;
-	role->untold.released = true;
+	role->pending.released = true;
 	role->is_releasing = false;
-	role->site->tell_soon(role->site);
+	role->site->schedule_callbacks(role->site);
 	if (role->is_retiring) {
 		role->is_retiring = false;
 		role->site->retired(role->site);
 	}
 }
 
-/* It belongs to the ownership, which ends here. */
+/* A maintenance ends with the ownership. */
 static void drop_maintenance(struct local_role *role)
 {
 	bool had_any = false;
@@ -189,11 +191,11 @@ static void drop_maintenance(struct local_role *role)
 		          "role %s: its maintenance ends, as it leaves this node", role_name(role));
 }
 
-static void act_released(struct local_role *role, const struct group_act *act)
+static void do_released(struct local_role *role, const struct group_action *action)
 {
 	if (role->is_release_due)
 		return; /* role_resume asks again */
-	role->untold.epoch = act->epoch;
+	role->pending.epoch = action->epoch;
 	drop_maintenance(role);
 	if (role->hook != NULL)
 		hook_down(role->hook);
@@ -229,7 +231,7 @@ void role_hold(struct local_role *role)
 	/* Nothing may start on top of it. */
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->group.is_held |= role->group.slots[i].state == SLOT_UP &&
-		                       shared_behind(&role->resources[i])->is_found_dead;
+		                       shared_instance(&role->resources[i])->is_found_dead;
 	role->group.pinned = role_pinned(role);
 }
 
@@ -237,26 +239,26 @@ static void on_prepared(void *context, const char *problem)
 {
 	struct local_role *role = context;
 	if (problem != NULL) {
-		snprintf(role->untold.why, sizeof role->untold.why, "hook before-start: %s",
+		snprintf(role->pending.why, sizeof role->pending.why, "hook before-start: %s",
 		         problem);
-		role_record(role, (struct resource_change){.kind = CHANGE_FAILED,
-		                                           .resource = "",
-		                                           .text = role->untold.why});
-		role->untold.failed = true;
-		role->site->tell_soon(role->site);
+		role_journal(role, (struct resource_change){.kind = CHANGE_FAILED,
+		                                            .resource = "",
+		                                            .text = role->pending.why});
+		role->pending.failed = true;
+		role->site->schedule_callbacks(role->site);
 		return;
 	}
 	role->awaits_hook = false;
 	role_hold(role);
 	group_tick(&role->group, platform_now());
-	role_carry_out(role);
+	role_run_actions(role);
 }
 
 static void on_hook_fitness(void *context)
 {
 	struct local_role *role = context;
-	role->untold.fitness = true;
-	role->site->tell_soon(role->site);
+	role->pending.fitness = true;
+	role->site->schedule_callbacks(role->site);
 }
 
 enum code role_open_hook(struct local_role *role, struct error *error)
@@ -271,12 +273,12 @@ enum code role_open_hook(struct local_role *role, struct error *error)
 	return hook_open(&role->hook, &options, error);
 }
 
-bool role_has_news(const struct local_role *role)
+bool role_has_pending(const struct local_role *role)
 {
-	return role->untold.maintenance || role->untold.answered || role->untold.proven ||
-	       role->untold.fitness || role->untold.dropped || role->untold.started ||
-	       role->untold.failed || role->untold.released || role->untold.restarted ||
-	       role->untold.stop_failed;
+	return role->pending.maintenance || role->pending.answered || role->pending.proven ||
+	       role->pending.fitness || role->pending.dropped || role->pending.started ||
+	       role->pending.failed || role->pending.released || role->pending.restarted ||
+	       role->pending.stop_failed;
 }
 
 void role_set_alarm(struct local_role *role)
@@ -291,7 +293,7 @@ void role_set_alarm(struct local_role *role)
 		timer_stop(role->alarm);
 }
 
-/* Nothing runs for it any more that the file describes otherwise, or not at all. */
+/* Detects that nothing runs any more which the configuration has changed or dropped. */
 static void note_dropped(struct local_role *role)
 {
 	if (outgoing_has_role(role->site->outgoing, role->index))
@@ -304,8 +306,8 @@ static void note_dropped(struct local_role *role)
 	if (!role->is_dropping)
 		return;
 	role->is_dropping = false;
-	role->untold.dropped = true;
-	role->site->tell_soon(role->site);
+	role->pending.dropped = true;
+	role->site->schedule_callbacks(role->site);
 }
 
 static void note_stop_failed(struct local_role *role)
@@ -315,48 +317,50 @@ static void note_stop_failed(struct local_role *role)
 	                    (outgoing = outgoing_next(role->site->outgoing, &at)) != NULL;) {
 		if (resource_role(outgoing) != role->index || !outgoing->may_run)
 			continue;
-		role->untold.stop_failed = true;
-		role->site->tell_soon(role->site);
+		role->pending.stop_failed = true;
+		role->site->schedule_callbacks(role->site);
 	}
 	for (uint8_t i = 0; role->group.phase == GROUP_STOPPING && i < role->group.count; i++) {
 		const struct group_slot *slot = &role->group.slots[i];
-		const bool may_run = shared_behind(&role->resources[i])->may_run ||
+		const bool may_run = shared_instance(&role->resources[i])->may_run ||
 		                     (slot->state == SLOT_KILLING && slot->times_stuck > 0);
 		if (slot->state == SLOT_DOWN || !may_run)
 			continue;
-		role->untold.stop_failed = true;
-		role->site->tell_soon(role->site);
+		role->pending.stop_failed = true;
+		role->site->schedule_callbacks(role->site);
 	}
 }
 
 /* A restart in place cannot get past a stop that cannot be repeated. */
-void role_hear_stop_failed(struct resource *resource)
+void role_on_stop_failed(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
-	const struct resource *behind = shared_behind(resource);
+	const struct resource *instance = shared_instance(resource);
 	const bool is_wanted = role->group.phase == GROUP_STARTING || role->group.phase == GROUP_UP;
-	if (is_wanted && behind->is_stop_final &&
+	if (is_wanted && instance->is_stop_final &&
 	    role->group.slots[resource->slot].options.critical)
-		act_failed(role, &(struct group_act){.kind = ACT_FAILED, .slot = resource->slot});
+		do_failed(role,
+		          &(struct group_action){.kind = ACTION_FAILED, .slot = resource->slot});
 	note_stop_failed(role);
 }
 
 /* The role can start nothing, so it fails; its release then shows every member what may still
  * run. */
-void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_fatal)
+void role_on_outgoing_failed(struct local_role *role, const struct resource *outgoing,
+                             bool is_fatal)
 {
 	if (!role->is_release_due && is_fatal) {
-		snprintf(role->untold.why, sizeof role->untold.why, "resource %s cannot be stopped",
-		         outgoing->config->name);
-		role->untold.failed = true;
-		role->site->tell_soon(role->site);
+		snprintf(role->pending.why, sizeof role->pending.why,
+		         "resource %s cannot be stopped", outgoing->config->name);
+		role->pending.failed = true;
+		role->site->schedule_callbacks(role->site);
 	}
 	note_stop_failed(role);
 }
 
 void role_note_stopped(const struct local_role *role)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	uint16_t slots = 0;
 	for (uint8_t i = 0; role->is_releasing && i < role->group.count; i++)
 		slots |= (uint16_t)((role->group.slots[i].state == SLOT_DOWN) << i);
@@ -365,23 +369,23 @@ void role_note_stopped(const struct local_role *role)
 }
 
 /* Carries out what the group asks for. Resources may answer from inside, which adds to the list. */
-void role_carry_out(struct local_role *role)
+void role_run_actions(struct local_role *role)
 {
-	static void (*const acts[])(struct local_role *, const struct group_act *) = {
-	    [ACT_START] = act_start,         [ACT_STOP] = act_stop,
-	    [ACT_KILL] = act_kill,           [ACT_STUCK] = act_stuck,
-	    [ACT_STARTED] = act_started,     [ACT_FAILED] = act_failed,
-	    [ACT_RELEASED] = act_released,   [ACT_ESCALATE] = act_escalate,
-	    [ACT_RESTARTED] = act_restarted, [ACT_NOT_RESTARTED] = act_restarted,
+	static void (*const actions[])(struct local_role *, const struct group_action *) = {
+	    [ACTION_START] = do_start,         [ACTION_STOP] = do_stop,
+	    [ACTION_KILL] = do_kill,           [ACTION_STUCK] = do_stuck,
+	    [ACTION_STARTED] = do_started,     [ACTION_FAILED] = do_failed,
+	    [ACTION_RELEASED] = do_released,   [ACTION_ESCALATE] = do_escalate,
+	    [ACTION_RESTARTED] = do_restarted, [ACTION_NOT_RESTARTED] = do_restarted,
 	};
-	struct group_act act;
+	struct group_action action;
 	if (role->is_busy)
 		return;
 	role->is_busy = true;
-	while (group_next(&role->group, &act))
-		acts[act.kind](role, &act);
+	while (group_next(&role->group, &action))
+		actions[action.kind](role, &action);
 	role->is_busy = false;
-	role_record_service(role);
+	role_track_outage(role);
 	if (role->is_releasing)
 		role_note_stopped(role);
 	note_dropped(role);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Looks only at how the groups are now, so it may be called at any time. A chain of roles takes one
- * turn of the loop for each link.
+ * Restarts in place across colocated roles (`with`): a role that follows another on this node is a
+ * dependent of all its resources. The member orders their starts and releases
+ * (proto/policy/placement.c).
+ *
+ * Depends only on the current state of the groups, so it may be called at any time. A chain of
+ * roles takes one turn of the loop for each link.
  */
 #include "daemon/resource/engine/role.h"
 
@@ -19,7 +23,8 @@ static void follow(struct local_role *follower, const struct local_role *leader)
 	struct group *group = &follower->group;
 	const bool suspends = group_interrupts_followers(&leader->group) ||
 	                      (group->is_suspended && !group_is_up(&leader->group));
-	/* The member orders a start after that of the leader, but knows nothing of an edit. */
+	/* The member starts a follower after its leader, but is unaware of configuration
+	 * changes. */
 	if (follower->awaits_leader && group_is_up(&leader->group)) {
 		follower->awaits_leader = false;
 		role_resume(follower);
@@ -31,10 +36,10 @@ static void follow(struct local_role *follower, const struct local_role *leader)
 		          "role %s: stopping its resources while role %s restarts",
 		          role_name(follower), role_name(leader));
 	group_suspend(group, suspends, platform_now());
-	role_carry_out(follower);
+	role_run_actions(follower);
 }
 
-/* What the followers of one role are doing, and theirs. */
+/* The state of a role's direct and indirect followers. */
 struct followers {
 	bool are_down, are_restarting;
 	const struct local_role *failed; /* NULL: none has */
@@ -60,7 +65,7 @@ static void survey(const struct local_role *roles, uint8_t count, uint8_t leader
 /* A restart on request is over when the followers are up again as well. */
 static void answer_restart(struct local_role *role, const struct followers *followers)
 {
-	char *problem = role->untold.restart_problem;
+	char *problem = role->pending.restart_problem;
 	if (followers->failed != NULL)
 		snprintf(problem, WHY_BYTES, "role %s, which follows it, has failed",
 		         role_name(followers->failed));
@@ -70,7 +75,7 @@ static void answer_restart(struct local_role *role, const struct followers *foll
 	else if (followers->are_restarting)
 		return;
 	role->awaits_followers = false;
-	role->untold.restarted = true;
+	role->pending.restarted = true;
 }
 
 static void lead(struct local_role *roles, uint8_t count, struct local_role *leader)

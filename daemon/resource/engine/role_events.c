@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A role serves its clients while all its critical resources do. That ends later than its release
- * begins, and also without a release.
+ * Reports changes of a role's resources to the log and the journal, and records outages. Makes no
+ * decisions.
+ *
+ * A role serves its clients while all its critical resources do. That may continue after a release
+ * begins, and may end without one.
  */
 #include <stdio.h>
 #include <string.h>
@@ -10,11 +13,11 @@
 #include "daemon/resource/engine/shared.h"
 
 /* A reason with the names around it. */
-enum { NARRATED_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
+enum { MESSAGE_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
 
-void role_record(const struct local_role *role, struct resource_change change)
+void role_journal(const struct local_role *role, struct resource_change change)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = &role->site->hooks;
 	change.role = role->index;
 	change.epoch = role->group.epoch;
 	if (hooks->changed != NULL)
@@ -23,7 +26,7 @@ void role_record(const struct local_role *role, struct resource_change change)
 
 bool role_is_left_alone(const struct local_role *role, uint8_t slot)
 {
-	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const struct resource *resource = shared_instance(&role->resources[slot]);
 	return role->group.slots[slot].state == SLOT_UP &&
 	       (resource->manual_stop.since.ns != 0 || resource_failed_at(resource).ns != 0);
 }
@@ -32,10 +35,10 @@ static bool has_failed(const struct local_role *role, uint8_t slot)
 {
 	const struct group_slot *in = &role->group.slots[slot];
 	return in->is_failed || role_is_left_alone(role, slot) ||
-	       (role->is_spared[slot] && in->state != SLOT_UP);
+	       (role->is_ignored[slot] && in->state != SLOT_UP);
 }
 
-/* One that waits for its turn to stop still serves. One that a reload adds has never served, so
+/* A resource that awaits its turn to stop still serves. One that a reload adds has never served, so
  * nothing is lost until one that it replaces begins to stop. */
 static bool is_lost(const struct local_role *role, uint8_t index)
 {
@@ -46,7 +49,7 @@ static bool is_lost(const struct local_role *role, uint8_t index)
 	                     slot->state == SLOT_STARTING);
 	if (!slot->options.critical || has_failed(role, index))
 		return slot->options.critical;
-	/* It runs on for another role. */
+	/* It keeps running for another role. */
 	if (role->resources[index].ops == &shared_ops && slot->state == SLOT_DOWN &&
 	    role->group.phase == GROUP_STOPPING)
 		return false;
@@ -117,8 +120,8 @@ static void record_interruption(const struct local_role *role, uint8_t slot)
 		slot = cause;
 	const struct resource *resource = &role->resources[slot];
 	const char *name = resource->config->name, *why = resource->detail, *other = "";
-	const struct manual_stop *stop = &shared_behind(resource)->manual_stop;
-	char text[NARRATED_BYTES];
+	const struct manual_stop *stop = &shared_instance(resource)->manual_stop;
+	char text[MESSAGE_BYTES];
 	struct resource_change change = {
 	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
 	if (role_is_left_alone(role, slot) && stop->since.ns != 0) {
@@ -126,15 +129,15 @@ static void record_interruption(const struct local_role *role, uint8_t slot)
 		why = "stopped by ";
 		other = stop->by[0] != '\0' ? stop->by : "hand";
 	} else if (has_failed(role, slot)) {
-		why = why[0] != '\0' ? why : shared_behind(resource)->detail;
-		change.took = shared_behind(resource)->silent_for;
-		change.unchecked = shared_behind(resource)->unchecked_for;
+		why = why[0] != '\0' ? why : shared_instance(resource)->detail;
+		change.took = shared_instance(resource)->silent_for;
+		change.unchecked = shared_instance(resource)->unchecked_for;
 	} else {
 		why = explain_stop(role, slot, &change.reason, &other);
 	}
 	snprintf(text, sizeof text, "%s: interrupted: resource %s%s%s%s", role_name(role), name,
 	         has_failed(role, slot) ? ": " : " is stopped for ", why, other);
-	role_record(role, change);
+	role_journal(role, change);
 }
 
 static bool serves(const struct local_role *role)
@@ -142,14 +145,14 @@ static bool serves(const struct local_role *role)
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (role->group.slots[i].options.critical &&
 		    (role_is_left_alone(role, i) ||
-		     shared_behind(&role->resources[i])->is_found_dead))
+		     shared_instance(&role->resources[i])->is_found_dead))
 			return false;
 	return group_is_up(&role->group);
 }
 
-void role_record_service(struct local_role *role)
+void role_track_outage(struct local_role *role)
 {
-	char text[NARRATED_BYTES];
+	char text[MESSAGE_BYTES];
 	const enum service before = role->service;
 	uint8_t lost = GROUP_NO_SLOT;
 	if (before != SERVICE_UP && serves(role)) {
@@ -157,44 +160,43 @@ void role_record_service(struct local_role *role)
 		snprintf(text, sizeof text, "%s: %s", role_name(role),
 		         before == SERVICE_ADOPTED ? "all its resources are up" : "up again");
 		if (before != SERVICE_STARTING)
-			role_record(role,
-			            (struct resource_change){
-					.kind = CHANGE_RESTORED,
-					.resource = "",
-					.reason = before == SERVICE_ADOPTED ? "adopted" : NULL,
-					.text = text});
+			role_journal(role,
+			             (struct resource_change){
+					 .kind = CHANGE_RESTORED,
+					 .resource = "",
+					 .reason = before == SERVICE_ADOPTED ? "adopted" : NULL,
+					 .text = text});
 	}
 	if (role->service != SERVICE_UP && role->service != SERVICE_ADOPTED)
 		return;
-	/* One that has failed, else the one that stops first. */
+	/* Blame a failed resource, or else the first to stop. */
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (is_lost(role, i) && (lost == GROUP_NO_SLOT || !has_failed(role, lost)))
 			lost = i;
 	if (lost == GROUP_NO_SLOT)
 		return;
-	const struct instant failed_at = resource_failed_at(shared_behind(&role->resources[lost]));
+	const struct instant failed_at =
+	    resource_failed_at(shared_instance(&role->resources[lost]));
 	role->service = SERVICE_INTERRUPTED;
 	role->interrupted_at = failed_at.ns != 0 ? failed_at : platform_now();
 	record_interruption(role, lost);
 }
 
-/*
- * One sentence for each change, for the log and for the journal.
- */
+/* --- one message for each change */
 
-/* One in the background is restarted for as long as it takes, and others not for long. */
+/* Background resources are restarted indefinitely, so their failures are throttled. */
 static bool is_news(const struct group_slot *slot, struct resource *resource)
 {
 	return !slot->options.is_in_background ||
 	       log_throttle_is_due(&resource->failures, resource->detail);
 }
 
-static void tell_change(const struct local_role *role, const struct resource *resource,
-                        enum resource_change_kind kind, struct span took, const char *reason,
-                        const char *text)
+static void journal_change(const struct local_role *role, const struct resource *resource,
+                           enum resource_change_kind kind, struct span took, const char *reason,
+                           const char *text)
 {
 	const struct group_slot *slot = &role->group.slots[resource->slot];
-	const struct instant unready_at = shared_behind(resource)->unready_at;
+	const struct instant unready_at = shared_instance(resource)->unready_at;
 	struct resource_change change = {.kind = kind,
 	                                 .resource = resource->config->name,
 	                                 .took = took,
@@ -202,20 +204,20 @@ static void tell_change(const struct local_role *role, const struct resource *re
 	                                 .reason = reason,
 	                                 .text = text};
 	if (kind == CHANGE_FAILED)
-		change.failure = shared_behind(resource)->shared_failures;
+		change.failure = shared_instance(resource)->shared_failures;
 	if (kind == CHANGE_UP && unready_at.ns != 0)
 		change.unchecked = instant_since(platform_now(), unready_at);
 	if (change.unchecked.ns > took.ns) /* a shared one was up before */
 		change.unchecked = took;
-	role_record(role, change);
+	role_journal(role, change);
 }
 
-static void narrate_failure(const struct local_role *role, struct resource *resource,
-                            const char *name, bool was_up)
+static void log_failure(const struct local_role *role, struct resource *resource, const char *name,
+                        bool was_up)
 {
 	const struct group_slot *slot = &role->group.slots[resource->slot];
 	const char *why = resource->detail;
-	char text[NARRATED_BYTES];
+	char text[MESSAGE_BYTES];
 	enum note_level level = LEVEL_ERROR;
 	snprintf(resource->last_failure, sizeof resource->last_failure, "%s", why);
 	if (slot->state == SLOT_BROKEN) {
@@ -232,18 +234,18 @@ static void narrate_failure(const struct local_role *role, struct resource *reso
 	}
 	log_event(role_log(role), EVENT_ID_RESOURCE_FAILED, level, "%s", text);
 	if (level != LEVEL_DEBUG)
-		tell_change(role, resource, CHANGE_FAILED, shared_behind(resource)->silent_for,
-		            was_up ? "running" : NULL, text);
+		journal_change(role, resource, CHANGE_FAILED, shared_instance(resource)->silent_for,
+		               was_up ? "running" : NULL, text);
 }
 
-void role_narrate(const struct local_role *role, struct resource *resource,
-                  const struct group_slot *before)
+void role_log_change(const struct local_role *role, struct resource *resource,
+                     const struct group_slot *before)
 {
 	const enum slot_state state = role->group.slots[resource->slot].state;
 	const bool is_start = state == SLOT_UP && before->state == SLOT_STARTING;
 	const struct span took = instant_since(platform_now(), before->since);
-	char name[2 * NAME_BYTES + 8], text[NARRATED_BYTES];
-	/* Else the same sentence would be there for each of its roles. */
+	char name[2 * NAME_BYTES + 8], text[MESSAGE_BYTES];
+	/* Otherwise each role of a shared resource would log the same line. */
 	snprintf(name, sizeof name, "%s%s%s", resource->config->name,
 	         resource->ops == &shared_ops ? " for role " : "",
 	         resource->ops == &shared_ops ? resource->role : "");
@@ -251,36 +253,35 @@ void role_narrate(const struct local_role *role, struct resource *resource,
 	if (state == SLOT_UP)
 		resource->failures = (struct log_throttle){0};
 	if (role->group.slots[resource->slot].is_failed && !before->is_failed)
-		narrate_failure(role, resource, name, before->state == SLOT_UP);
+		log_failure(role, resource, name, before->state == SLOT_UP);
 	else if (state == SLOT_DOWN)
-		tell_change(role, resource, CHANGE_DOWN, took, NULL, text);
+		journal_change(role, resource, CHANGE_DOWN, took, NULL, text);
 	if (!is_start)
 		return;
 	log_write(role_log(role), LEVEL_INFO, "%s", text);
-	tell_change(role, resource, CHANGE_UP, took, NULL, text);
+	journal_change(role, resource, CHANGE_UP, took, NULL, text);
 }
 
-void role_narrate_probe(const struct local_role *role, const struct resource *resource,
-                        unsigned fall)
+void role_log_probe(const struct local_role *role, const struct resource *resource, unsigned fall)
 {
-	char text[NARRATED_BYTES];
+	char text[MESSAGE_BYTES];
 	snprintf(text, sizeof text, "resource %s: %s; %u are a failure", resource->config->name,
 	         resource->detail, fall);
 	log_write(role_log(role), LEVEL_WARNING, "%s", text);
-	tell_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, NULL, text);
+	journal_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, NULL, text);
 }
 
-void role_narrate_failed_stop(const struct local_role *role, const struct resource *resource)
+void role_log_failed_stop(const struct local_role *role, const struct resource *resource)
 {
-	char text[NARRATED_BYTES];
+	char text[MESSAGE_BYTES];
 	snprintf(text, sizeof text, "resource %s: %s", resource->config->name,
 	         resource->detail[0] != '\0' ? resource->detail : "may still run");
-	tell_change(role, resource, CHANGE_STOP_FAILED, (struct span){0}, NULL, text);
+	journal_change(role, resource, CHANGE_STOP_FAILED, (struct span){0}, NULL, text);
 }
 
-void role_narrate_omission(const struct local_role *role, const struct resource *resource)
+void role_log_omission(const struct local_role *role, const struct resource *resource)
 {
-	char text[NARRATED_BYTES];
+	char text[MESSAGE_BYTES];
 	if (resource->is_fit) {
 		log_write(role_log(role), LEVEL_INFO, "resource %s: possible here again",
 		          resource->config->name);
@@ -290,5 +291,5 @@ void role_narrate_omission(const struct local_role *role, const struct resource 
 	         resource->config->name, resource->unfit_why, role_name(role));
 	log_write(role_log(role), LEVEL_WARNING, "%s", text);
 	if (group_is_active(&role->group))
-		tell_change(role, resource, CHANGE_FAILED, (struct span){0}, NULL, text);
+		journal_change(role, resource, CHANGE_FAILED, (struct span){0}, NULL, text);
 }

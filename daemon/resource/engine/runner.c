@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * All roles of this node that need resources: opens them, hands them news of the network, and has
- * their hooks called from the loop.
+ * The runner: opens the roles of this node, passes requests and network events to them, runs their
+ * callbacks from the loop, and describes their state.
  */
 #include "daemon/resource/engine/runner.h"
 
@@ -24,57 +24,57 @@
 #include "daemon/resource/tracking.h"
 
 struct runner {
-	struct role_site site; /* first: tell_soon finds the runner by it */
+	struct role_site site; /* first: schedule_callbacks finds the runner by it */
 	struct user self;
 	struct shared *shared;             /* the list of shared.c */
 	struct network_listener *listener; /* owned */
-	uv_idle_t teller;
+	uv_idle_t idle;
 	bool is_open;     /* the handle */
 	bool has_remains; /* of an earlier configuration, or has had some */
-	bool tells_more;  /* after the role whose hooks are being called */
+	bool has_more;    /* callbacks of later roles are pending */
 	void (*closed)(void *context);
 	void *closed_context;
 	uint8_t role_count;
 	struct local_role roles[]; /* those of config, in its order */
 };
 
-static void on_tell(uv_idle_t *teller)
+static void on_idle(uv_idle_t *idle)
 {
-	struct runner *runner = teller->data;
+	struct runner *runner = idle->data;
 	uint8_t last = 0;
-	uv_idle_stop(teller); /* a hook may start it again */
+	uv_idle_stop(idle); /* a hook may start it again */
 	if (runner->site.followers_are_due) {
 		runner->site.followers_are_due = false;
 		role_followers_update(runner->roles, runner->role_count);
 	}
 	for (uint8_t i = 0; i < runner->role_count; i++)
-		last = role_has_news(&runner->roles[i]) ? i : last;
+		last = role_has_pending(&runner->roles[i]) ? i : last;
 	for (uint8_t i = 0; i < runner->role_count; i++) {
-		runner->tells_more = i < last;
-		role_tell(&runner->roles[i]);
+		runner->has_more = i < last;
+		role_run_callbacks(&runner->roles[i]);
 	}
 }
 
-static void tell_soon(struct role_site *site)
+static void schedule_callbacks(struct role_site *site)
 {
 	struct runner *runner = (struct runner *)site;
-	/* An idle handle runs before the loop sleeps again: no delay anybody could measure. */
-	uv_idle_start(&runner->teller, on_tell);
+	/* An idle handle runs before the loop sleeps again, so this adds no measurable delay. */
+	uv_idle_start(&runner->idle, on_idle);
 }
 
-bool runner_has_news(const struct runner *runner)
+bool runner_has_pending(const struct runner *runner)
 {
-	return runner->tells_more || uv_is_active((const uv_handle_t *)&runner->teller) != 0;
+	return runner->has_more || uv_is_active((const uv_handle_t *)&runner->idle) != 0;
 }
 
-static void hear(void *context, const struct network_change *change)
+static void on_network(void *context, const struct network_change *change)
 {
 	struct runner *runner = context;
-	const struct runner_hooks *hooks = &runner->site.hooks;
+	const struct runner_callbacks *hooks = &runner->site.hooks;
 	if (hooks->network != NULL)
 		hooks->network(hooks->context, change);
 	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_hear(&runner->roles[i], change);
+		role_network_changed(&runner->roles[i], change);
 }
 
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
@@ -133,14 +133,14 @@ static bool is_name_retiring(const struct runner *runner, const struct resource 
 		for (uint8_t i = 0;
 		     runner->roles[r].is_retiring && i < runner->roles[r].group.count; i++) {
 			const struct resource *other = &runner->roles[r].resources[i];
-			if (shared_behind(other) != shared_behind(resource) &&
+			if (shared_instance(other) != shared_instance(resource) &&
 			    strcmp(other->config->name, resource->config->name) == 0)
 				return true;
 		}
 	return false;
 }
 
-/* It would start beneath them, unless it runs for another role already. */
+/* The resource would start beneath them, unless it already runs for another role. */
 static bool has_outgoing_dependents(const struct role_site *site, const struct resource *resource)
 {
 	return !shared_runs(resource) &&
@@ -153,7 +153,7 @@ static bool is_blocked(struct role_site *site, uint8_t index)
 	const struct local_role *role = &runner->roles[index];
 	if (role->is_retiring || outgoing_holds_role(site->outgoing, index))
 		return true;
-	/* What it has adopted in place of its own outgoing ones is not down, but waiting. */
+	/* Resources that replace the role's own outgoing ones are waiting, not down. */
 	for (uint8_t i = 0; outgoing_has_role(site->outgoing, index) && i < role->group.count; i++)
 		if (role->group.slots[i].state == SLOT_WAITING &&
 		    !role->group.slots[i].is_omitted &&
@@ -186,20 +186,20 @@ static void on_outgoing_stopping(void *context)
 {
 	struct runner *runner = context;
 	for (uint8_t i = 0; i < runner->role_count; i++)
-		role_record_service(&runner->roles[i]);
+		role_track_outage(&runner->roles[i]);
 }
 
 static void on_outgoing_failed(void *context, const struct resource *resource, bool is_fatal)
 {
 	struct runner *runner = context;
-	role_hear_outgoing(&runner->roles[resource_role(resource)], resource, is_fatal);
+	role_on_outgoing_failed(&runner->roles[resource_role(resource)], resource, is_fatal);
 }
 
 /* As for other resources, only a release that hangs is escalated. */
 static void on_outgoing_stuck(void *context, uint8_t role)
 {
 	const struct runner *runner = context;
-	const struct runner_hooks *hooks = &runner->site.hooks;
+	const struct runner_callbacks *hooks = &runner->site.hooks;
 	if (hooks->stuck != NULL && runner->roles[role].is_release_due &&
 	    !role_is_maintained(&runner->roles[role], MAINTENANCE_ROLE))
 		hooks->stuck(hooks->context, role);
@@ -211,12 +211,12 @@ static void hand_over(struct runner *runner, struct transition_step *step, uint6
 	const struct setup_role *role = &runner->site.config->setup.roles[step->role];
 	if (strcmp(step->record.role, role->name) == 0)
 		return;
-	run_tracking_hand_over(&(struct resource){.config = step->config,
-	                                          .site = &runner->site.resources,
-	                                          .ops = resource_kind(step->config->type),
-	                                          .role = role->name,
-	                                          .role_id = role->id,
-	                                          .epoch = epoch});
+	tracking_hand_over(&(struct resource){.config = step->config,
+	                                      .site = &runner->site.resources,
+	                                      .ops = resource_kind(step->config->type),
+	                                      .role = role->name,
+	                                      .role_id = role->id,
+	                                      .epoch = epoch});
 	memcpy(step->record.role, role->name, sizeof step->record.role);
 	step->record.epoch = epoch;
 }
@@ -224,7 +224,7 @@ static void hand_over(struct runner *runner, struct transition_step *step, uint6
 enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error)
 {
 	struct role_site *site = &runner->site;
-	const struct runner_cleaning asked = {.adopted = adopted};
+	const struct cleanup_options asked = {.adopted = adopted};
 	const struct cleaning cleaning = {
 	    .asked = &asked, .config = site->config, .site = site->resources};
 	const struct outgoing_events events = {runner, on_outgoing_gone, on_outgoing_failed,
@@ -311,7 +311,7 @@ void runner_confirm(struct runner *runner, uint8_t resource, bool is_down)
 		if (slot == GROUP_NO_SLOT || role->group.phase != GROUP_STOPPING)
 			continue;
 		group_confirm(&role->group, slot, is_down, platform_now());
-		role_carry_out(role);
+		role_run_actions(role);
 	}
 }
 
@@ -383,7 +383,7 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 		             runner->roles[role].resources[i].advised);
 		all.start = span_plus(all.start, times.start);
 		all.stop = span_plus(all.stop, times.stop);
-		all.is_blocked |= shared_behind(&runner->roles[role].resources[i])->is_stop_final;
+		all.is_blocked |= shared_instance(&runner->roles[role].resources[i])->is_stop_final;
 	}
 	const struct resource *outgoing;
 	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
@@ -456,7 +456,7 @@ static void view_action(const struct local_role *role, uint8_t slot, struct reso
 	static const char *const actions[CONSEQUENCE_FAILOVER + 1] = {
 	    [CONSEQUENCE_RESTART] = "restart", [CONSEQUENCE_FAILOVER] = "failover"};
 	const struct group_slot *in = &role->group.slots[slot];
-	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const struct resource *resource = shared_instance(&role->resources[slot]);
 	const struct instant now = platform_now();
 	struct instant at = INSTANT_NEVER;
 	if (view->is_left_alone) {
@@ -498,21 +498,21 @@ void resource_view_text(const struct resource_view *view, char *out, size_t size
 static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {
-	    [SLOT_DOWN] = RESOURCE_DOWN,         [SLOT_WAITING] = RESOURCE_STARTING,
-	    [SLOT_STARTING] = RESOURCE_STARTING, [SLOT_UP] = RESOURCE_UP,
-	    [SLOT_MENDING] = RESOURCE_STARTING,  [SLOT_CLEARING] = RESOURCE_STARTING,
-	    [SLOT_BROKEN] = RESOURCE_FAILED,     [SLOT_STOPPING] = RESOURCE_STOPPING,
-	    [SLOT_KILLING] = RESOURCE_STOPPING,  [SLOT_PENDING] = RESOURCE_STARTING,
+	    [SLOT_DOWN] = RESOURCE_DOWN,           [SLOT_WAITING] = RESOURCE_STARTING,
+	    [SLOT_STARTING] = RESOURCE_STARTING,   [SLOT_UP] = RESOURCE_UP,
+	    [SLOT_RESTARTING] = RESOURCE_STARTING, [SLOT_CLEARING] = RESOURCE_STARTING,
+	    [SLOT_BROKEN] = RESOURCE_FAILED,       [SLOT_STOPPING] = RESOURCE_STOPPING,
+	    [SLOT_KILLING] = RESOURCE_STOPPING,    [SLOT_PENDING] = RESOURCE_STARTING,
 	};
 	const struct group_slot *in = &role->group.slots[slot];
-	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const struct resource *resource = shared_instance(&role->resources[slot]);
 	const bool cannot_restart = resource->may_run && states[in->state] == RESOURCE_STARTING;
 	view->state = in->given_up || cannot_restart ? RESOURCE_FAILED : states[in->state];
 	if (in->state == SLOT_WAITING && !group_is_active(&role->group))
 		view->state = RESOURCE_DOWN;
 	if (in->is_omitted && group_is_active(&role->group))
 		view->state = RESOURCE_FAILED;
-	if (in->state == SLOT_STARTING && role->is_spared[slot])
+	if (in->state == SLOT_STARTING && role->is_ignored[slot])
 		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
 	const bool is_outage = view->state == RESOURCE_STARTING && in->options.critical &&
@@ -526,7 +526,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->is_unfit = !role->resources[slot].is_fit;
 	view->pid = resource->pid;
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
-	view->is_failure_ignored = role->is_spared[slot] && group_is_active(&role->group);
+	view->is_failure_ignored = role->is_ignored[slot] && group_is_active(&role->group);
 	view_verification(resource, view);
 	view->conflict = resource->conflict;
 	view->stop_time = resource->stop_time;
@@ -541,14 +541,14 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->is_left_alone = false;
 	if (role_is_left_alone(role, slot))
 		view_left_alone(resource, view);
-	else if (view->state == RESOURCE_UP && role->is_spared[slot])
+	else if (view->state == RESOURCE_UP && role->is_ignored[slot])
 		view->detail[0] = '\0'; /* it has recovered */
 	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
 		repairs_text(&resource->repairs, platform_now(), view->detail);
 	view_action(role, slot, view);
 }
 
-/* Of one that several roles have: as it is for one that has it here. */
+/* A shared resource is shown as seen by a role that is here. */
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view)
 {
 	const struct config_resource *wanted = &runner->site.config->resources[resource];
@@ -576,7 +576,7 @@ bool runner_only_follows(const struct runner *runner, uint8_t index)
 	const struct local_role *role = &runner->roles[index];
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted &&
-		    !shared_behind(&role->resources[i])->is_elsewhere)
+		    !shared_instance(&role->resources[i])->is_elsewhere)
 			return false;
 	return hook_obstacle(role->hook) == NULL;
 }
@@ -619,7 +619,7 @@ void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_
 			list_one(out, size, outgoing->config->name, outgoing->detail);
 }
 
-/* Also of a role that is never here: its address may be here by mistake. */
+/* Includes roles that never run here: their addresses may be here by mistake. */
 static bool follows_network(const struct config *config)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++)
@@ -631,11 +631,11 @@ static bool follows_network(const struct config *config)
 static enum code open_handles(struct runner *runner, struct error *error)
 {
 	uv_loop_t *loop = runner->site.resources.loop;
-	uv_idle_init(loop, &runner->teller); /* cannot fail */
-	runner->teller.data = runner;
+	uv_idle_init(loop, &runner->idle); /* cannot fail */
+	runner->idle.data = runner;
 	runner->is_open = true;
 	const enum code code = network_listen(&runner->listener, runner->site.resources.network,
-	                                      loop, hear, runner, error);
+	                                      loop, on_network, runner, error);
 	if (code == CODE_OK && !follows_network(runner->site.config))
 		network_listener_rest(runner->listener);
 	return code;
@@ -663,12 +663,12 @@ static enum code open_all(struct runner *runner, struct guard_channel *guard, st
 		runner->role_count = (uint8_t)(code == CODE_OK ? i + 1 : i);
 	}
 	if (code == CODE_OK)
-		tell_soon(&runner->site);
+		schedule_callbacks(&runner->site);
 	return code;
 }
 
 enum code runner_open(struct runner **runner, uv_loop_t *loop,
-                      const struct runner_settings *settings, const struct runner_hooks *hooks,
+                      const struct runner_settings *settings, const struct runner_callbacks *hooks,
                       struct error *error)
 {
 	const struct setup *setup = &settings->config->setup;
@@ -678,7 +678,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->site.config = settings->config;
 	made->site.hooks = *hooks;
-	made->site.tell_soon = tell_soon;
+	made->site.schedule_callbacks = schedule_callbacks;
 	made->site.is_blocked = is_blocked;
 	made->site.retired = resume_all;
 	made->site.resources.loop = loop;
@@ -728,7 +728,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	hook_debts_close(runner->site.debts);
 	network_listener_close(runner->listener);
 	if (runner->is_open)
-		uv_close((uv_handle_t *)&runner->teller, on_handle_closed);
+		uv_close((uv_handle_t *)&runner->idle, on_handle_closed);
 	else
 		finish_close(runner); /* it was never open */
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * All resources of this node: starts those of a role in order, stops them in reverse, watches them,
- * restarts what fails in place, and says when a role is up, down, failed or unfit. Knows nothing of
- * votes or leases beyond asking may_act before each act.
+ * The runner manages all resources of this node: it starts those of a role in order, stops them in
+ * reverse, monitors them, restarts them in place, and reports when a role is up, down, failed or
+ * unfit. Its only link to leases is the `may_act` callback.
  */
 #pragma once
 
@@ -65,13 +65,13 @@ struct resource_view {
 
 /* Watches what the resources of roles owned by setup.self need; starts nothing. */
 enum code runner_open(struct runner **runner, uv_loop_t *loop,
-                      const struct runner_settings *settings, const struct runner_hooks *hooks,
+                      const struct runner_settings *settings, const struct runner_callbacks *hooks,
                       struct error *error);
 /* Stops watching and frees in the loop; resources that run stay as they are. */
 void runner_close(struct runner *runner, void (*closed)(void *context), void *context);
 
-/* Why the role is started or released next, and who owned it before, "" if that is not known; for
- * the environment of its commands (task.h). Both are borrowed until runner_close. */
+/* Why the role is started or released next, and who owned it before, "" if that is unknown; for the
+ * environment of its commands (task.h). Both are borrowed until runner_close. */
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
                     const char *previous_owner);
 /* Each costs a process, and no lease is renewed while one is made: tens of milliseconds on Windows,
@@ -84,7 +84,7 @@ void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch);
 /* Answered by one of started, failed; never if a release comes first. */
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
 /*
- * Once, between runner_open and runner_adopt; `adopted` as in struct runner_cleaning. Adopts what
+ * Once, between runner_open and runner_adopt; `adopted` as in struct cleanup_options. Adopts what
  * runs for these roles and cannot be kept (transition.h), and stops it in order (outgoing.h). Until
  * that is down, its role starts nothing and is not released. Fails like runner_adopt.
  */
@@ -92,11 +92,10 @@ enum code runner_review(struct runner *runner, const uint64_t *adopted, struct e
 /* Whether the resource still runs here under an earlier configuration, by whatever name. */
 bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource);
 /*
- * Instead of runner_start, right after runner_review and before anything is asked of the role: goes
- * on with what an earlier incarnation left up of it under this epoch, unchanged: no address is
- * touched, no process started or stopped that is as it should be. What is missing is started.
- * Answered like runner_start. On failure something may be up that nobody looks after: the caller
- * must end, and leave the rest to the guard.
+ * Replaces runner_start; call it right after runner_review, before any other request for the role.
+ * Continues with what an earlier worker left up under this epoch: no address is touched, and no
+ * correct process is started or stopped. Missing resources are started. Answered like runner_start.
+ * On failure something may be up unmanaged: the caller must exit and leave the rest to the guard.
  */
 enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error);
 /* Answered by released. forced: addresses are removed before this returns, processes killed at
@@ -126,7 +125,7 @@ enum { RUNNER_WHOLE_ROLE = MAINTENANCE_ROLE };
  * as no failure; a resource that is down is started. Does not block. CODE_OK: answered once by the
  * hook `restarted`. CODE_NOT_FOUND: the role does not run here. CODE_EXISTS: an earlier restart in
  * this role has not been answered yet. A role that has failed and is not released yet starts again
- * with what made it fail, and the hook `started` or `failed` is called once more.
+ * with what made it fail, and the callback `started` or `failed` is called once more.
  */
 enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error);
 /* Starts again what was given up of a resource or the whole role, with all its restarts. Returns
@@ -139,9 +138,9 @@ void runner_clear(struct runner *runner, uint8_t role);
 /* Whether the role is unfit here only because a system that it follows is active elsewhere. */
 bool runner_only_follows(const struct runner *runner, uint8_t role);
 
-/* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
+/* Whether a callback is about to run: for another role in this turn of the loop, or in the next
  * turn. */
-bool runner_has_news(const struct runner *runner);
+bool runner_has_pending(const struct runner *runner);
 
 /* The name of the first critical resource of the role that is not up here, borrowed from the
  * configuration; NULL: there is none, or the role does not run here. */
@@ -153,15 +152,15 @@ void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
 const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
                                              uint8_t scope);
 
-/* Until when the role may be up here as far as is confirmed. Told before the start and after each
+/* Until when the role may be up here as far as is confirmed. Called before the start and after each
  * change. Does not block. */
 void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease);
-/* Tells the neighbours again where the addresses of the role are, as after a pause or a partition
- * in which they may have learned otherwise. The number of addresses that are here. */
+/* Announces the role's addresses again, as neighbours may have learned otherwise during a pause or
+ * a partition. Returns the number of addresses that are here. */
 unsigned runner_announce(struct runner *runner, uint8_t role);
 
 /* Carries out an operator's restart or reload of the resource with that name_id; 0: restarts the
- * whole role. Does not block. Answered once, by the hook `restarted` or `answered`. */
+ * whole role. Does not block. Answered once, by the callback `restarted` or `answered`. */
 void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads);
 
 /* How long the role may take to start and to stop, if nothing of it runs in parallel. */
@@ -181,5 +180,5 @@ const struct action_times *runner_advice(const struct runner *runner, uint8_t re
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view);
 /* Its detail and its next action: "stopped by root, restart in 41 s". Only the detail is cut. */
 void resource_view_text(const struct resource_view *view, char *out, size_t size);
-/* What is not down of the role, for people: "db: does not go away, app". */
+/* Lists the role's resources that are not down: "db: does not go away, app". */
 void runner_list_up(const struct runner *runner, uint8_t role, char *out, size_t size);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Where the resource is and what each face waits for. A failure is told to every face; each role
- * then stops and starts its own as it would any resource. The last stop and the first start are
- * those of the one behind, so that the dependents in all roles are down in between.
+ * Tracks the state of a shared instance and what each proxy waits for. A failure is reported to
+ * every proxy, and each role then restarts its proxy like any other resource. The last stop and the
+ * first start reach the instance, so the dependents in all roles are down in between.
  */
 #include "daemon/resource/engine/shared.h"
 
@@ -16,77 +16,77 @@
 #include "daemon/resource/run_record.h"
 #include "daemon/resource/tracking.h"
 
-/* What the role of a face wants. */
+/* What the role of a proxy wants. */
 enum want {
 	WANT_NOTHING,
 	WANT_START,   /* it waits for the answer */
-	WANT_UP,      /* it was told that the resource is up */
+	WANT_UP,      /* the resource was reported up */
 	WANT_REMAINS, /* it was up and is to restart; the role still stops what needs it */
 	WANT_DOWN,    /* it waits for the end */
 };
 
-struct face {
+struct proxy {
 	struct shared *shared;
-	struct resource *resource; /* borrowed: what the role knows */
+	struct resource *resource; /* borrowed: the role's view of it */
 	enum want want;
-	struct face *next;
+	struct proxy *next;
 };
 
 enum state { IS_DOWN, IS_STARTING, IS_UP, IS_BROKEN, IS_STOPPING };
 
 struct shared {
-	struct resource behind;
+	struct resource instance;
 	enum state state;
-	bool is_adopted; /* it was looked for what an earlier incarnation left */
-	struct face *faces;
+	bool is_adopted; /* adoption has been attempted */
+	struct proxy *proxies;
 	struct shared *next;
 };
 
-static const struct face *find_want(const struct shared *shared, enum want want)
+static const struct proxy *find_want(const struct shared *shared, enum want want)
 {
-	const struct face *face = shared->faces;
-	while (face != NULL && face->want != want)
-		face = face->next;
-	return face;
+	const struct proxy *proxy = shared->proxies;
+	while (proxy != NULL && proxy->want != want)
+		proxy = proxy->next;
+	return proxy;
 }
 
-static void run_for(struct shared *shared, const struct resource *face)
+static void run_for(struct shared *shared, const struct resource *proxy)
 {
-	shared->behind.role = face->role;
-	shared->behind.role_id = face->role_id;
-	shared->behind.epoch = face->epoch;
-	shared->behind.occasion = face->occasion;
+	shared->instance.role = proxy->role;
+	shared->instance.role_id = proxy->role_id;
+	shared->instance.epoch = proxy->epoch;
+	shared->instance.occasion = proxy->occasion;
 }
 
-/* Answers every face that waits for it. An answer may lead to the next act of the same role, or of
- * another one, so each time the list is looked at anew. */
+/* Answers every waiting proxy. An answer may trigger the next action of any role, so the list is
+ * searched again each time. */
 static void answer(struct shared *shared, enum want waiting, enum want then,
                    enum group_report report)
 {
-	struct face *face;
-	while ((face = (struct face *)find_want(shared, waiting)) != NULL) {
-		face->want = then;
-		memcpy(face->resource->detail, shared->behind.detail, DETAIL_BYTES);
-		resource_report(face->resource, report);
+	struct proxy *proxy;
+	while ((proxy = (struct proxy *)find_want(shared, waiting)) != NULL) {
+		proxy->want = then;
+		memcpy(proxy->resource->detail, shared->instance.detail, DETAIL_BYTES);
+		resource_report(proxy->resource, report);
 	}
 }
 
 /* Does what is due: an answer, or a start. */
 static void proceed(struct shared *shared)
 {
-	const struct face *first = find_want(shared, WANT_START);
+	const struct proxy *first = find_want(shared, WANT_START);
 	if (shared->state == IS_UP) {
 		answer(shared, WANT_START, WANT_UP, REPORT_UP);
 	} else if (shared->state == IS_DOWN && first != NULL) {
 		shared->state = IS_STARTING;
 		run_for(shared, first->resource);
-		shared->behind.ops->start(&shared->behind);
+		shared->instance.ops->start(&shared->instance);
 	}
 }
 
-static void hear_report(struct resource *behind, enum group_report report)
+static void on_report(struct resource *instance, enum group_report report)
 {
-	struct shared *shared = behind->owner;
+	struct shared *shared = instance->owner;
 	switch (report) {
 	case REPORT_UP:
 		if (shared->state != IS_STARTING)
@@ -103,7 +103,7 @@ static void hear_report(struct resource *behind, enum group_report report)
 		if (shared->state != IS_STARTING && shared->state != IS_UP)
 			return;
 		shared->state = IS_BROKEN;
-		behind->shared_failures++;
+		instance->shared_failures++;
 		answer(shared, WANT_START, WANT_NOTHING, report);
 		answer(shared, WANT_UP, WANT_REMAINS, report);
 		return;
@@ -117,191 +117,191 @@ static void hear_report(struct resource *behind, enum group_report report)
 	proceed(shared);
 }
 
-static void hear_fitness(struct resource *behind)
+static void on_fitness(struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (struct face *face = shared->faces; face != NULL; face = face->next)
-		resource_set_fit(face->resource, behind->is_fit, behind->unfit_why);
+	const struct shared *shared = instance->owner;
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		resource_set_fit(proxy->resource, instance->is_fit, instance->unfit_why);
 }
 
-static void hear_observation(struct resource *behind)
+static void on_observation(struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (const struct face *face = shared->faces; face != NULL; face = face->next)
-		face->resource->listener->observed(face->resource);
+	const struct shared *shared = instance->owner;
+	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		proxy->resource->listener->observed(proxy->resource);
 }
 
-static void hear_proven(struct resource *behind)
+static void on_proven(struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (struct face *face = shared->faces; face != NULL; face = face->next) {
-		if (face->want == WANT_NOTHING || face->want == WANT_DOWN)
+	const struct shared *shared = instance->owner;
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next) {
+		if (proxy->want == WANT_NOTHING || proxy->want == WANT_DOWN)
 			continue;
-		face->resource->proven_at = behind->proven_at;
-		face->resource->listener->proven(face->resource);
+		proxy->resource->proven_at = instance->proven_at;
+		proxy->resource->listener->proven(proxy->resource);
 	}
 }
 
-static void hear_times(struct resource *behind)
+static void on_times(struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (struct face *face = shared->faces; face != NULL; face = face->next) {
-		face->resource->advised = behind->advised;
-		face->resource->listener->retimed(face->resource);
+	const struct shared *shared = instance->owner;
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next) {
+		proxy->resource->advised = instance->advised;
+		proxy->resource->listener->retimed(proxy->resource);
 	}
 }
 
-static void hear_stop_failed(struct resource *behind)
+static void on_stop_failed(struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (struct face *face = shared->faces; face != NULL; face = face->next) {
-		if (face->want != WANT_DOWN)
+	const struct shared *shared = instance->owner;
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next) {
+		if (proxy->want != WANT_DOWN)
 			continue;
-		memcpy(face->resource->detail, behind->detail, DETAIL_BYTES);
-		face->resource->listener->stop_failed(face->resource);
+		memcpy(proxy->resource->detail, instance->detail, DETAIL_BYTES);
+		proxy->resource->listener->stop_failed(proxy->resource);
 	}
 }
 
 /* Each role has a lease of its own; it takes one of those that want it here. */
-static bool may_act(const struct resource *behind)
+static bool may_act(const struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	for (const struct face *face = shared->faces; face != NULL; face = face->next)
-		if ((face->want == WANT_START || face->want == WANT_UP) &&
-		    resource_may_act(face->resource))
+	const struct shared *shared = instance->owner;
+	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		if ((proxy->want == WANT_START || proxy->want == WANT_UP) &&
+		    resource_may_act(proxy->resource))
 			return true;
 	return false;
 }
 
-static uint8_t index_of_role(const struct resource *behind)
+static uint8_t index_of_role(const struct resource *instance)
 {
-	const struct shared *shared = behind->owner;
-	const struct face *face = shared->faces;
-	while (face->next != NULL && face->resource->role_id != behind->role_id)
-		face = face->next;
-	return resource_role(face->resource);
+	const struct shared *shared = instance->owner;
+	const struct proxy *proxy = shared->proxies;
+	while (proxy->next != NULL && proxy->resource->role_id != instance->role_id)
+		proxy = proxy->next;
+	return resource_role(proxy->resource);
 }
 
-/* One role is enough to tell of it. */
-static void hear_probe(struct resource *behind, unsigned fall)
+/* Reported through one role only. */
+static void on_probe_failed(struct resource *instance, unsigned fall)
 {
-	const struct shared *shared = behind->owner;
-	const struct face *face = shared->faces;
-	while (face != NULL && face->want != WANT_UP)
-		face = face->next;
-	if (face == NULL)
+	const struct shared *shared = instance->owner;
+	const struct proxy *proxy = shared->proxies;
+	while (proxy != NULL && proxy->want != WANT_UP)
+		proxy = proxy->next;
+	if (proxy == NULL)
 		return;
-	memcpy(face->resource->detail, behind->detail, DETAIL_BYTES);
-	face->resource->listener->probe_failed(face->resource, fall);
+	memcpy(proxy->resource->detail, instance->detail, DETAIL_BYTES);
+	proxy->resource->listener->probe_failed(proxy->resource, fall);
 }
 
-static const struct resource_listener listener = {.report = hear_report,
-                                                  .probe_failed = hear_probe,
-                                                  .fitness = hear_fitness,
-                                                  .observed = hear_observation,
+static const struct resource_listener listener = {.report = on_report,
+                                                  .probe_failed = on_probe_failed,
+                                                  .fitness = on_fitness,
+                                                  .observed = on_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
-                                                  .retimed = hear_times,
-                                                  .stop_failed = hear_stop_failed,
-                                                  .proven = hear_proven};
+                                                  .retimed = on_times,
+                                                  .stop_failed = on_stop_failed,
+                                                  .proven = on_proven};
 
 static bool is_here(const struct shared *shared)
 {
 	return shared->state == IS_STARTING || shared->state == IS_UP;
 }
 
-static bool is_user(const struct face *face)
+static bool is_user(const struct proxy *proxy)
 {
-	if (face->want == WANT_START)
-		return is_here(face->shared);
-	return face->want == WANT_UP || face->want == WANT_REMAINS;
+	if (proxy->want == WANT_START)
+		return is_here(proxy->shared);
+	return proxy->want == WANT_UP || proxy->want == WANT_REMAINS;
 }
 
 /* Another role that has it here; NULL: there is none. */
-static const struct face *other_user(const struct face *leaving)
+static const struct proxy *other_user(const struct proxy *leaving)
 {
-	const struct face *face = leaving->shared->faces;
-	while (face != NULL && (face == leaving || !is_user(face)))
-		face = face->next;
-	return face;
+	const struct proxy *proxy = leaving->shared->proxies;
+	while (proxy != NULL && (proxy == leaving || !is_user(proxy)))
+		proxy = proxy->next;
+	return proxy;
 }
 
-/* True: nothing is left of it for this role, and the rest is another's. */
-static bool leave(struct face *face)
+/* True: the role is done with the resource, which keeps running for another. */
+static bool leave(struct proxy *proxy)
 {
-	struct shared *shared = face->shared;
-	const struct face *other = other_user(face);
+	struct shared *shared = proxy->shared;
+	const struct proxy *other = other_user(proxy);
 	if (shared->state == IS_DOWN) /* it may have been started by hand */
-		run_for(shared, face->resource);
+		run_for(shared, proxy->resource);
 	if (other == NULL)
 		return false;
-	face->want = WANT_NOTHING;
-	if (shared->behind.role_id == face->resource->role_id) {
+	proxy->want = WANT_NOTHING;
+	if (shared->instance.role_id == proxy->resource->role_id) {
 		run_for(shared, other->resource);
-		run_tracking_hand_over(&shared->behind);
+		tracking_hand_over(&shared->instance);
 	}
-	resource_report(face->resource, REPORT_DOWN);
+	resource_report(proxy->resource, REPORT_DOWN);
 	return true;
 }
 
-/* Also a role in maintenance, which has ignored the failure. */
+/* Includes roles in maintenance, which have ignored the failure. */
 static void interrupt_all(const struct shared *shared)
 {
-	for (const struct face *face = shared->faces; face != NULL; face = face->next)
-		if (face->want == WANT_REMAINS)
-			face->resource->listener->interrupted(face->resource);
+	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		if (proxy->want == WANT_REMAINS)
+			proxy->resource->listener->interrupted(proxy->resource);
 }
 
 void shared_restart(struct resource *resource)
 {
 	if (resource->ops != &shared_ops)
 		return;
-	struct shared *shared = ((struct face *)resource->kind)->shared;
+	struct shared *shared = ((struct proxy *)resource->kind)->shared;
 	if (shared->state == IS_UP)
 		shared->state = IS_BROKEN;
-	for (struct face *face = shared->faces; face != NULL; face = face->next)
-		if (face->want == WANT_UP)
-			face->want = WANT_REMAINS;
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		if (proxy->want == WANT_UP)
+			proxy->want = WANT_REMAINS;
 	interrupt_all(shared);
 }
 
 static void shared_start(struct resource *resource)
 {
-	struct face *face = resource->kind;
-	face->want = WANT_START;
-	interrupt_all(face->shared);
-	proceed(face->shared);
+	struct proxy *proxy = resource->kind;
+	proxy->want = WANT_START;
+	interrupt_all(proxy->shared);
+	proceed(proxy->shared);
 }
 
 static void shared_stop(struct resource *resource)
 {
-	struct face *face = resource->kind;
-	struct shared *shared = face->shared;
-	if (leave(face))
+	struct proxy *proxy = resource->kind;
+	struct shared *shared = proxy->shared;
+	if (leave(proxy))
 		return;
-	face->want = WANT_DOWN;
+	proxy->want = WANT_DOWN;
 	if (shared->state == IS_STOPPING)
 		return;
 	shared->state = IS_STOPPING;
-	shared->behind.occasion = resource->occasion;
-	shared->behind.ops->stop(&shared->behind);
+	shared->instance.occasion = resource->occasion;
+	shared->instance.ops->stop(&shared->instance);
 }
 
 static void shared_kill(struct resource *resource, struct span limit)
 {
-	struct face *face = resource->kind;
-	struct shared *shared = face->shared;
-	if (leave(face))
+	struct proxy *proxy = resource->kind;
+	struct shared *shared = proxy->shared;
+	if (leave(proxy))
 		return;
-	face->want = WANT_DOWN;
+	proxy->want = WANT_DOWN;
 	shared->state = IS_STOPPING;
-	shared->behind.occasion = resource->occasion;
-	shared->behind.ops->kill(&shared->behind, limit);
+	shared->instance.occasion = resource->occasion;
+	shared->instance.ops->kill(&shared->instance, limit);
 }
 
-/* What an earlier incarnation left up was up for one of the roles, and is that one's still; if that
- * role had not gone on here, cleanup.c would have ended it. */
-static enum code adopt_behind(struct shared *shared, struct error *error)
+/* What an earlier worker left up still belongs to the recorded role; had that role not been
+ * adopted, cleanup.c would have stopped it. */
+static enum code adopt_instance(struct shared *shared, struct error *error)
 {
 	static const enum state states[] = {[FOUND_NOTHING] = IS_DOWN,
 	                                    [FOUND_UP] = IS_UP,
@@ -309,13 +309,13 @@ static enum code adopt_behind(struct shared *shared, struct error *error)
 	                                    [FOUND_REMAINS] = IS_BROKEN};
 	enum group_found found = FOUND_NOTHING;
 	struct leftover record;
-	if (!run_tracking_last(&shared->behind, &record))
+	if (!tracking_find_any(&shared->instance, &record))
 		return CODE_OK;
-	for (const struct face *face = shared->faces; face != NULL; face = face->next)
-		if (strcmp(face->resource->role, record.role) == 0)
-			run_for(shared, face->resource);
-	shared->behind.epoch = record.epoch;
-	enum code code = shared->behind.ops->adopt(&shared->behind, &found, error);
+	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		if (strcmp(proxy->resource->role, record.role) == 0)
+			run_for(shared, proxy->resource);
+	shared->instance.epoch = record.epoch;
+	enum code code = shared->instance.ops->adopt(&shared->instance, &found, error);
 	shared->state = states[found];
 	return code;
 }
@@ -323,48 +323,48 @@ static enum code adopt_behind(struct shared *shared, struct error *error)
 static enum code shared_adopt(struct resource *resource, enum group_found *found,
                               struct error *error)
 {
-	struct face *face = resource->kind;
-	struct shared *shared = face->shared;
-	enum code code = shared->is_adopted ? CODE_OK : adopt_behind(shared, error);
+	struct proxy *proxy = resource->kind;
+	struct shared *shared = proxy->shared;
+	enum code code = shared->is_adopted ? CODE_OK : adopt_instance(shared, error);
 	shared->is_adopted = true;
 	*found = shared->state == IS_DOWN       ? FOUND_NOTHING
 	         : shared->state == IS_UP       ? FOUND_UP
 	         : shared->state == IS_STARTING ? FOUND_STARTING
 	                                        : FOUND_REMAINS;
-	face->want = *found == FOUND_UP         ? WANT_UP
-	             : *found == FOUND_STARTING ? WANT_START
-	                                        : WANT_NOTHING;
+	proxy->want = *found == FOUND_UP         ? WANT_UP
+	              : *found == FOUND_STARTING ? WANT_START
+	                                         : WANT_NOTHING;
 	return code;
 }
 
-static struct shared *find(const struct resource *face)
+static struct shared *find(const struct resource *proxy)
 {
-	struct shared *shared = *face->site->shared;
-	while (shared != NULL && !place_is_same(shared->behind.config, face->config))
+	struct shared *shared = *proxy->site->shared;
+	while (shared != NULL && !place_is_same(shared->instance.config, proxy->config))
 		shared = shared->next;
 	return shared;
 }
 
-static enum code open_behind(const struct resource *face, struct shared **shared,
-                             struct error *error)
+static enum code open_instance(const struct resource *proxy, struct shared **shared,
+                               struct error *error)
 {
 	struct shared *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->behind = (struct resource){.config = face->config,
-	                                 .site = face->site,
-	                                 .ops = resource_kind(face->config->type),
-	                                 .listener = &listener,
-	                                 .owner = made,
-	                                 .is_fit = true};
-	run_for(made, face);
-	enum code code = probing_open(&made->behind, error);
+	made->instance = (struct resource){.config = proxy->config,
+	                                   .site = proxy->site,
+	                                   .ops = resource_kind(proxy->config->type),
+	                                   .listener = &listener,
+	                                   .owner = made,
+	                                   .is_fit = true};
+	run_for(made, proxy);
+	enum code code = probing_open(&made->instance, error);
 	if (code != CODE_OK) {
 		free(made);
 		return code;
 	}
-	made->next = *face->site->shared;
-	*face->site->shared = made;
+	made->next = *proxy->site->shared;
+	*proxy->site->shared = made;
 	*shared = made;
 	return CODE_OK;
 }
@@ -372,43 +372,43 @@ static enum code open_behind(const struct resource *face, struct shared **shared
 static enum code shared_open(struct resource *resource, struct error *error)
 {
 	struct shared *shared = find(resource);
-	struct face *face = calloc(1, sizeof *face);
-	enum code code = face != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
+	struct proxy *proxy = calloc(1, sizeof *proxy);
+	enum code code = proxy != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
 	if (code == CODE_OK && shared == NULL)
-		code = open_behind(resource, &shared, error);
+		code = open_instance(resource, &shared, error);
 	if (code != CODE_OK) {
-		free(face);
+		free(proxy);
 		return code;
 	}
-	*face = (struct face){.shared = shared, .resource = resource, .next = shared->faces};
-	shared->faces = face;
-	resource->kind = face;
-	resource_set_fit(resource, shared->behind.is_fit, shared->behind.unfit_why);
+	*proxy = (struct proxy){.shared = shared, .resource = resource, .next = shared->proxies};
+	shared->proxies = proxy;
+	resource->kind = proxy;
+	resource_set_fit(resource, shared->instance.is_fit, shared->instance.unfit_why);
 	return CODE_OK;
 }
 
-/* With the last face goes what is behind. */
+/* Closing the last proxy closes the instance. */
 static void shared_close(struct resource *resource)
 {
-	struct face *face = resource->kind, **at = &face->shared->faces;
-	struct shared *shared = face->shared, **link = resource->site->shared;
-	while (*at != face)
+	struct proxy *proxy = resource->kind, **at = &proxy->shared->proxies;
+	struct shared *shared = proxy->shared, **link = resource->site->shared;
+	while (*at != proxy)
 		at = &(*at)->next;
-	*at = face->next;
-	free(face);
-	if (shared->faces != NULL)
+	*at = proxy->next;
+	free(proxy);
+	if (shared->proxies != NULL)
 		return;
 	while (*link != shared)
 		link = &(*link)->next;
 	*link = shared->next;
-	shared->behind.ops->close(&shared->behind);
+	shared->instance.ops->close(&shared->instance);
 	free(shared);
 }
 
-const struct resource *shared_behind(const struct resource *resource)
+const struct resource *shared_instance(const struct resource *resource)
 {
-	const struct face *face = resource->ops == &shared_ops ? resource->kind : NULL;
-	return face != NULL ? &face->shared->behind : resource;
+	const struct proxy *proxy = resource->ops == &shared_ops ? resource->kind : NULL;
+	return proxy != NULL ? &proxy->shared->instance : resource;
 }
 
 bool shared_is_held(const struct resource *resource)
@@ -418,26 +418,26 @@ bool shared_is_held(const struct resource *resource)
 
 bool shared_runs(const struct resource *resource)
 {
-	return resource->ops == &shared_ops && is_here(((struct face *)resource->kind)->shared);
+	return resource->ops == &shared_ops && is_here(((struct proxy *)resource->kind)->shared);
 }
 
 static void shared_reload(struct resource *resource, struct reload_answer answer)
 {
-	struct resource *behind = &((struct face *)resource->kind)->shared->behind;
-	if (behind->ops->reload != NULL)
-		behind->ops->reload(behind, answer);
+	struct resource *instance = &((struct proxy *)resource->kind)->shared->instance;
+	if (instance->ops->reload != NULL)
+		instance->ops->reload(instance, answer);
 	else
 		answer.give(answer.context, VERDICT_UNSUPPORTED);
 }
 
 static void shared_clear(struct resource *resource)
 {
-	struct resource *behind = &((struct face *)resource->kind)->shared->behind;
-	if (behind->ops->clear != NULL)
-		behind->ops->clear(behind);
+	struct resource *instance = &((struct proxy *)resource->kind)->shared->instance;
+	if (instance->ops->clear != NULL)
+		instance->ops->clear(instance);
 }
 
-/* What outlives the daemon has the records of the one behind. */
+/* Only the instance has run records. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
 const struct resource_ops shared_ops = {

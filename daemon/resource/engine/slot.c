@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nothing starts before what it needs is up, and nothing stops before what needs it is down.
+ * Ordering constraints and restart policy. Nothing starts before what it needs is up, and nothing
+ * stops before what needs it is down.
  */
 #include "daemon/resource/engine/slot.h"
 
@@ -30,9 +31,10 @@ uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count)
 	return blocked;
 }
 
-bool group_slot_is_leaving(const struct group_slot *slot)
+/* Whether it is pending, or is being stopped in order to start again. */
+static bool group_slot_is_leaving(const struct group_slot *slot)
 {
-	return slot->state == SLOT_PENDING || slot->state == SLOT_MENDING ||
+	return slot->state == SLOT_PENDING || slot->state == SLOT_RESTARTING ||
 	       slot->state == SLOT_CLEARING;
 }
 
@@ -91,13 +93,11 @@ void group_slot_retime(struct group_slot *slot, struct span start, struct span s
 	slot->options.stop_timeout = stop;
 	if (slot->state == SLOT_STARTING)
 		slot->until = instant_plus(slot->since, start);
-	else if (slot->state == SLOT_STOPPING || slot->state == SLOT_MENDING)
+	else if (slot->state == SLOT_STOPPING || slot->state == SLOT_RESTARTING)
 		slot->until = instant_plus(slot->since, stop);
 }
 
-/*
- * The same questions in the same order for every kind of trouble.
- */
+/* --- consequences */
 
 /* Probes end with the beginning of a stop, and may depend on what stops earlier. */
 static bool is_expected(enum trouble trouble, const struct group_slot *slot, bool is_released)
@@ -133,7 +133,7 @@ enum consequence consequence_of(enum trouble trouble, const struct group_slot *s
 	                                         ? CONSEQUENCE_RESTART
 	                                     : slot->options.critical ? CONSEQUENCE_FAILOVER
 	                                                              : CONSEQUENCE_OMISSION;
-	/* An unfit resource cannot be started, whether or not someone is at work on it. */
+	/* An unfit resource cannot be started, even during a maintenance. */
 	if (trouble == TROUBLE_UNFIT && consequence == CONSEQUENCE_OMISSION)
 		return consequence;
 	return circumstances.is_maintained ? CONSEQUENCE_DEFERRED : consequence;

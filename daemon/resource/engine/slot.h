@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a group knows of each of its resources, and which of them wait for which. Pure. Knows no act
- * and no clock. For group.h.
+ * A slot is one resource in a group: its state, its dependencies, and its restart policy. Pure.
  */
 #pragma once
 
@@ -16,13 +15,13 @@ enum { GROUP_SLOTS_MAX = CONFIG_ROLE_RESOURCES_MAX };
 /* One resource in the group. Each state reads as "the resource is ...". */
 enum slot_state {
 	SLOT_DOWN,
-	SLOT_WAITING, /* down, and to be started when its time has come; a release stops it */
+	SLOT_WAITING, /* down, and due to start after a delay; a release stops it */
 	SLOT_STARTING,
 	SLOT_UP,
-	SLOT_PENDING,  /* to be restarted: it is stopped as soon as its dependents are down */
-	SLOT_MENDING,  /* being stopped in order to start again */
-	SLOT_CLEARING, /* the same, and the stop took too long: being killed */
-	SLOT_BROKEN,   /* it failed, and that is why the role fails; not cleaned up yet */
+	SLOT_PENDING,    /* to be restarted: it is stopped as soon as its dependents are down */
+	SLOT_RESTARTING, /* being stopped in order to start again */
+	SLOT_CLEARING,   /* the same, and the stop took too long: being killed */
+	SLOT_BROKEN,     /* it failed, and that is why the role fails; not cleaned up yet */
 	SLOT_STOPPING,
 	SLOT_KILLING,
 };
@@ -58,7 +57,7 @@ struct group_slot {
 	uint8_t cause;      /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
 	uint32_t restarts;  /* since the role was started */
 	uint8_t recent_count;
-	uint16_t times_stuck;                    /* told to be, since it was last killed */
+	uint16_t times_stuck; /* reports that it is stuck since it was last killed */
 	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */
 };
 
@@ -66,8 +65,6 @@ struct group_slot {
 uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count);
 /* Whether the pending slot `index` has to wait for another one to stop. */
 bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t index);
-/* Whether it is pending, or is being stopped in order to start again. */
-bool group_slot_is_leaving(const struct group_slot *slot);
 /* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
 uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
 /* Within the window that ends now. */
@@ -78,10 +75,8 @@ bool group_slot_is_hopeless(const struct group_slot *slot, struct span interval)
 /* Other time-outs, also for a start or stop under way. */
 void group_slot_retime(struct group_slot *slot, struct span start, struct span stop);
 
-/* --- consequence:
- * What follows from bad news about one resource, as `critical`, `restart` and a maintenance say.
- * Pure. The group carries out the consequence of a failure, and the role that of the others.
- */
+/* The consequence of trouble with a resource depends on `critical`, `restart` and any maintenance.
+ * The group acts on failures, and the role on the other kinds of trouble. */
 
 enum trouble {
 	TROUBLE_FAILED, /* its start failed, or it broke */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each record is compared with the configuration; then what needs an outgoing resource becomes
+ * Compares each run record with the configuration; then resources that need an outgoing one become
  * outgoing too, until nothing changes. Both the recorded order and the new one count.
  */
 #include "daemon/resource/engine/transition.h"
@@ -46,7 +46,8 @@ static bool matches(const struct cleaning *cleaning, const struct transition_ste
 	       step->part->matches(&cleaning->site, config, &step->record);
 }
 
-/* A shared resource stays while any role here has it, and goes if any of them has another. */
+/* A shared resource stays while any role here lists it, and goes if any of them defines it
+ * differently. */
 static bool consult_sharers(const struct cleaning *cleaning, struct transition_step *step)
 {
 	bool is_same = true;
@@ -107,8 +108,9 @@ static enum code add_step(void *context, const char *name, const struct leftover
 	return CODE_OK;
 }
 
-const struct transition_step *transition_find(const struct transition *transition,
-                                              const char *resource)
+/* NULL: nothing of that name runs. */
+static const struct transition_step *transition_find(const struct transition *transition,
+                                                     const char *resource)
 {
 	for (size_t i = 0; i < transition->count; i++)
 		if (strcmp(transition->steps[i].record.resource, resource) == 0)
@@ -198,8 +200,8 @@ static bool awaits_leader(const struct transition *transition, const struct tran
 	       interrupts_followers(transition, config, role);
 }
 
-/* What has failed and was cleaned up has no record, and the previous worker may not have stopped
- * all its dependents yet. */
+/* A resource that failed and was cleaned up has no record, and the previous worker may not have
+ * stopped all its dependents. */
 static bool awaits_crashed(const struct transition *transition, const struct transition_step *step,
                            const struct cleaning *cleaning, uint8_t role)
 {
@@ -253,25 +255,23 @@ void transition_clear(struct transition *transition)
 	*transition = (struct transition){0};
 }
 
-/*
- * A transition, role by role.
- */
+/* --- the preview of a reload */
 
-static enum foreseen foresee(const struct transition *transition, uint8_t role,
-                             const struct config_resource *resource)
+static enum preview_change preview(const struct transition *transition, uint8_t role,
+                                   const struct config_resource *resource)
 {
 	const struct transition_step *step = transition_find(transition, resource->name);
 	if (resource_kind(resource->type)->parts->what == NULL && step == NULL)
-		return FORESEEN_KEPT; /* nothing of it outlives the daemon */
+		return PREVIEW_KEPT; /* nothing of it outlives the daemon */
 	if (step == NULL || step->fate == FATE_DROPPED ||
 	    (step->role != role && !step->record.place.is_shared))
-		return FORESEEN_STARTED;
-	return step->fate == FATE_KEPT ? FORESEEN_KEPT : FORESEEN_RESTARTED;
+		return PREVIEW_STARTED;
+	return step->fate == FATE_KEPT ? PREVIEW_KEPT : PREVIEW_RESTARTED;
 }
 
-enum code runner_foresee(const struct runner_cleaning *asked,
+enum code reload_preview(const struct cleanup_options *asked,
                          void (*each)(void *context, uint8_t role, const char *resource,
-                                      enum foreseen what),
+                                      enum preview_change what),
                          void *context, struct error *error)
 {
 	const struct config *config = asked->config;
@@ -285,12 +285,12 @@ enum code runner_foresee(const struct runner_cleaning *asked,
 		     i++) {
 			const struct config_resource *resource =
 			    &config->resources[config->roles[r].resources[i]];
-			each(context, r, resource->name, foresee(&transition, r, resource));
+			each(context, r, resource->name, preview(&transition, r, resource));
 		}
 	for (size_t i = 0; code == CODE_OK && i < transition.count; i++)
 		if (transition.steps[i].config == NULL)
 			each(context, transition.steps[i].role, transition.steps[i].record.resource,
-			     FORESEEN_STOPPED);
+			     PREVIEW_STOPPED);
 	transition_clear(&transition);
 	clean_end(&cleaning);
 	return code;

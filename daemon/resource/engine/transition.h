@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What becomes of each resource that an earlier worker has left running for a role that continues
- * here: it is kept as it is, or it is outgoing. The one decision behind both a reload and
- * `reload --dry-run`. Changes nothing.
+ * The transition to a new configuration: decides for each resource that an earlier worker left
+ * running whether it is kept or outgoing. Both a reload and `reload --dry-run` use this decision.
+ * Changes nothing.
  */
 #pragma once
 
@@ -39,20 +39,14 @@ enum code transition_make(struct transition *transition, const struct cleaning *
 void transition_clear(struct transition *transition);
 /* Whether one role is `with` the other, directly or through further roles. */
 bool transition_follows(const struct setup *setup, uint8_t follower, uint8_t leader);
-/* NULL: nothing of that name runs. */
-const struct transition_step *transition_find(const struct transition *transition,
-                                              const char *resource);
 
-/* --- foresee:
- * What a reload does to the resources that are up here, by the decision that the next worker
- * takes (transition.h). Changes nothing. Knows neither the daemon nor votes.
- */
+/* --- the preview of a reload */
 
-enum foreseen {
-	FORESEEN_KEPT,
-	FORESEEN_RESTARTED,
-	FORESEEN_STARTED, /* it is not up now */
-	FORESEEN_STOPPED, /* its role does not have it any more */
+enum preview_change {
+	PREVIEW_KEPT,
+	PREVIEW_RESTARTED,
+	PREVIEW_STARTED, /* it is not up now */
+	PREVIEW_STOPPED, /* its role does not have it any more */
 };
 
 /*
@@ -61,7 +55,7 @@ enum foreseen {
  * `report` is not used. Blocks on the disk. CODE_SYSTEM, CODE_DENIED: the run directory cannot be
  * read.
  */
-enum code runner_foresee(const struct runner_cleaning *asked,
+enum code reload_preview(const struct cleanup_options *asked,
                          void (*each)(void *context, uint8_t role, const char *resource,
-                                      enum foreseen what),
+                                      enum preview_change what),
                          void *context, struct error *error);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * dig(1) asks, nsupdate(1) tells; or the client of the system does both, where it can.
+ * Kind `dns`: a DNS name that points to the owner. It is a script whose commands are actions of
+ * this program. They query with dig(1) and update with nsupdate(1), or use the system's client
+ * where it can do both.
  */
 #include "daemon/resource/kinds/dns.h"
 
@@ -98,7 +100,7 @@ enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct
 	return error_wrap(error, "name server %s", server);
 }
 
-/* Without the file nsupdate would go on and not sign. */
+/* Without the file, nsupdate would send the update unsigned. */
 static enum code find_key(const char *what, const char *path, struct error *error)
 {
 	if (path == NULL || platform_may_use(NULL, path, USE_READ, error) == CODE_OK)
@@ -116,7 +118,7 @@ static void hand_over_keytab(const char *path)
 static enum code run_nsupdate(const struct dns_name *name, const struct dns_records *wanted,
                               char why[DNS_WHY_BYTES], struct error *error)
 {
-	/* One attempt: one that is repeated may arrive when there is another owner. */
+	/* No retries: one could arrive when the role has another owner. */
 	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", NULL, NULL, NULL};
 	char text[DNS_UPDATE_BYTES];
 	char output[TOOL_OUTPUT_BYTES];
@@ -139,7 +141,7 @@ static enum code run_nsupdate(const struct dns_name *name, const struct dns_reco
 	return code;
 }
 
-/* What the server did with it only its answer tells; `why` if that is nothing. */
+/* Only a later query shows whether the update took effect; `why` explains it if not. */
 static enum code update(const struct dns_name *name, const struct dns_records *wanted,
                         const struct dns_records *before, char why[DNS_WHY_BYTES],
                         struct error *error)
@@ -177,7 +179,7 @@ static enum code replace(const struct dns_name *name, const struct dns_records *
 	return error_set(error, CODE_OK, "%s leads to %s", name->record, is);
 }
 
-/* Also where it leads there already: its TTL may be another. */
+/* Updates even a correct name, as its TTL may differ. */
 bool dns_start(const struct dns_name *name)
 {
 	struct dns_records wanted, found;
@@ -222,22 +224,19 @@ bool dns_watch(const struct dns_name *name)
 }
 
 /*
- * Kind `dns`: a name in the DNS that leads to the owner. A script whose commands are acts of this
- * program (dns/acts.h).
- *
- * When the role stops, the name stays as it is: the next owner replaces it, and a removal that
- * arrives late would take it from that one. The commands under way are killed, so that of the old
- * owner at most one datagram is left that is on its way already. If the server takes it after the
- * update of the new owner, the name leads to the old one until the `watch` of the new one notices.
+ * The kind. When the role stops, the name is left as it is: the next owner replaces it, and a late
+ * removal would undo that. Running commands are killed, so at most one datagram of the old owner is
+ * in flight. If the server applies it after the new owner's update, the name points to the old
+ * owner until the new one's `watch` notices.
  */
 
 /* Nothing of it runs, whatever the name leads to. */
-static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)exited;
 	(void)number;
 	(void)last_line;
-	return STATUS_SAYS_NOT_UP;
+	return STATUS_NOT_RUNNING;
 }
 
 static const struct dialect dialect = {

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What is done with a name in the DNS: one act each, in a process of its own, so that a server that
- * does not answer holds up nobody. Success is what the server answers afterwards, never that a
- * program ended well. Each act says in one line of standard output what went wrong or was changed.
- * Knows no role.
+ * Actions on a DNS name. Each runs in its own process, so an unresponsive server delays nothing
+ * else. Success is judged by the server's answer afterwards, never by an exit status. Each action
+ * prints one line about what failed or changed.
  */
 #pragma once
 
@@ -33,5 +32,5 @@ enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct
 bool dns_start(const struct dns_name *name);
 bool dns_stop(const struct dns_name *name);
 bool dns_status(const struct dns_name *name);
-/* Puts right what is wrong. */
+/* Corrects the name if it is wrong. */
 bool dns_watch(const struct dns_name *name);

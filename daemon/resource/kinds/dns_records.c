@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Lines of dig that begin with a semicolon are comments: among them the head of each answer, which
- * says how it went. The others are records as in RFC 1035, section 5.1.
+ * Parses the output of dig(1), and writes the input of nsupdate(1). In dig's output, lines that
+ * begin with a semicolon are comments, including the header with each answer's status. The others
+ * are records as in RFC 1035, section 5.1.
  */
 #include "daemon/resource/kinds/dns_records.h"
 
@@ -14,7 +15,7 @@
 
 enum { LINE_BYTES = 1024, FIELDS = 5 };
 
-/* What stands behind `label` in the line, up to one of `ends`. False: the label is not there. */
+/* Copies the text after `label`, up to one of `ends`. False: the line lacks the label. */
 static bool find_value(const char *line, const char *label, const char *ends,
                        char out[DNS_REASON_BYTES])
 {
@@ -153,9 +154,7 @@ void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES
 	}
 }
 
-/*
- * An update deletes the types of records that decide where the name leads and adds the wanted ones.
- */
+/* An update (RFC 2136) deletes the name's address and alias records, and adds the wanted ones. */
 
 static_assert((3 + DNS_TARGETS_MAX) * (CONFIG_HOST_BYTES + 32) + 2 * CONFIG_HOST_BYTES <
                   DNS_UPDATE_BYTES,
@@ -179,7 +178,7 @@ void dns_update_write(const char *name, const struct dns_records *wanted, struct
 	(void)snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used, "send\n");
 }
 
-/* The last line says it: "update failed: REFUSED". */
+/* The last line has the reason: "update failed: REFUSED". */
 static const char *last_line(const char *text, size_t *length)
 {
 	const char *last = "";

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What dig(1) prints about a name, as the set of records that decide where the name leads; and that
- * set compared with the one that is wanted. Pure; runs nothing.
+ * Sets of DNS records, and their text forms for dig(1) and nsupdate(1). Pure.
  */
 #pragma once
 
@@ -20,7 +19,7 @@ struct dns_answer {
 	unsigned answers;               /* that came, to how many questions ever */
 	bool is_authoritative;          /* all of them */
 	char refusal[DNS_REASON_BYTES]; /* "REFUSED", "SERVFAIL"; "": none */
-	char silence[DNS_REASON_BYTES]; /* why no answer came: "timed out"; "": not known */
+	char silence[DNS_REASON_BYTES]; /* why no answer came: "timed out"; "": unknown */
 	struct dns_records records;
 };
 
@@ -33,10 +32,7 @@ bool dns_records_equal(const struct dns_records *one, const struct dns_records *
 /* "A 10.0.0.100, AAAA 2001:db8::100", or "nothing". What does not fit is left out. */
 void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES]);
 
-/* --- update:
- * What nsupdate(1) reads and what it prints: one update (RFC 2136), and why it failed. Pure; runs
- * nothing.
- */
+/* --- nsupdate */
 
 enum { DNS_UPDATE_BYTES = 3072, DNS_WHY_BYTES = DNS_REASON_BYTES + 64 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `follow`: makes its role follow something that another system moves between the nodes. It
- * starts nothing; it looks on every node, all the time, whether that thing is there, and only then
- * is the node fit for the role.
+ * Kind `follow`: ties a role to something that another system moves between the nodes. It starts
+ * nothing. Every node checks continuously whether that thing is present, and is fit for the role
+ * only while it is.
  */
 #include "daemon/resource/kinds/table.h"
 
@@ -39,7 +39,7 @@ static void answer_start(struct follow *follow)
 		                        follow->resource->unfit_why);
 }
 
-/* `is_answer`: it could be looked for. */
+/* `is_answer`: the check itself worked. */
 static void conclude(struct follow *follow, bool is_here, bool is_answer, const char *why)
 {
 	follow->resource->is_elsewhere = !is_here && is_answer;
@@ -127,7 +127,7 @@ static void on_next(void *context)
 		run_command(follow);
 }
 
-/* What is asked of the kind. */
+/* --- resource_ops */
 
 static void follow_start(struct resource *resource)
 {
@@ -149,7 +149,7 @@ static void follow_kill(struct resource *resource, struct span limit)
 	follow_stop(resource);
 }
 
-/* Whether it is still there, the next look tells. */
+/* The next check shows whether it is still here. */
 static enum code follow_adopt(struct resource *resource, enum group_found *found,
                               struct error *error)
 {

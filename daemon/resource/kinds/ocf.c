@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `ocf`: a script whose commands are the actions of a resource agent (config/ocf.h). Knows
- * what agents find in their environment and what their exit statuses mean, as "Open Clustering
- * Framework Resource Agent API" 1.1 has it; and nothing of any one agent.
+ * Kind `ocf`: a script whose commands are the actions of a resource agent (config/ocf.h).
+ * Environment and exit statuses follow the "Open Clustering Framework Resource Agent API" 1.1.
+ * Nothing here is specific to one agent.
  */
 #include "daemon/resource/kinds/ocf.h"
 
@@ -18,9 +18,13 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/task.h"
 
-/*
- * One action, in the environment of any other action.
- */
+/* --- queries */
+
+struct ocf_question {
+	const struct config_resource *config;
+	const char *action;
+	const struct user *user;
+};
 
 /* `options` points into the rest. */
 struct call {
@@ -69,9 +73,7 @@ enum code ocf_ask(const struct config_resource *config, const char *action, cons
 	return code;
 }
 
-/*
- * The timer first says when to ask, and then when the answer is late.
- */
+/* --- The agent is asked once, without blocking, for times that are not configured. */
 
 /* From one resource to the next: many processes made in one turn would delay heartbeats. */
 static const struct span STAGGER = {20 * 1000000LL};
@@ -120,7 +122,9 @@ static void on_ended(void *context, const struct program_end *end)
 	advice->done(advice->resource, problem[0] == '\0' ? NULL : problem);
 }
 
-bool advice_ask(struct advice *advice)
+/* Asks now unless the agent has answered or timed out. True: `done` follows within OCF_ASK_S.
+ * Accepts NULL. */
+static bool advice_ask(struct advice *advice)
 {
 	if (advice == NULL || advice->resource->advised != NULL)
 		return false;
@@ -147,13 +151,16 @@ static void on_timer(void *context)
 		(void)advice_ask(advice);
 		return;
 	}
-	/* It advises nothing, then: no takeover is to wait for it again. */
+	/* Treat it as advising nothing, so that no takeover waits for it again. */
 	advice->resource->advised = &advice->times;
 	program_kill(advice->program);
 }
 
-struct advice *advice_open(struct resource *resource, const struct user *user,
-                           void (*done)(struct resource *resource, const char *problem))
+/* Asks soon, so that a takeover need not wait for it. `done` is called from the loop after each
+ * attempt; resource->advised is set if there was an answer, and `problem` is NULL unless the agent
+ * could not be executed. `user` is borrowed; NULL: as the daemon. Returns NULL without memory. */
+static struct advice *advice_open(struct resource *resource, const struct user *user,
+                                  void (*done)(struct resource *resource, const char *problem))
 {
 	struct advice *advice = malloc(sizeof *advice);
 	if (advice == NULL)
@@ -169,7 +176,8 @@ struct advice *advice_open(struct resource *resource, const struct user *user,
 	return advice;
 }
 
-void advice_close(struct advice *advice)
+/* accepts NULL */
+static void advice_close(struct advice *advice)
 {
 	if (advice == NULL)
 		return;
@@ -214,7 +222,7 @@ static const char *meaning(int status)
 	return status > 0 && status < (int)(sizeof words / sizeof *words) ? words[status] : "";
 }
 
-/* Some agents report that a database is a primary, although nobody promotes anything here. */
+/* Some agents report that a database is a primary, although failoverd never promotes one. */
 static bool is_running(int status)
 {
 	return status == OCF_SUCCESS || status == OCF_RUNNING_PROMOTED || status == OCF_DEGRADED ||
@@ -227,14 +235,14 @@ static const char *meaning_of_monitor(int status)
 }
 
 /* A monitor that failed has not seen that it is down. */
-static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)last_line;
 	if (exited && number == OCF_NOT_RUNNING)
-		return STATUS_SAYS_NOT_UP;
+		return STATUS_NOT_RUNNING;
 	return exited && (is_running(number) || number == OCF_FAILED_PROMOTED)
-	           ? STATUS_SAYS_UP
-	           : STATUS_PROVES_NOTHING;
+	           ? STATUS_RUNNING
+	           : STATUS_INCONCLUSIVE;
 }
 
 static void add_agent(struct task_environment *environment, const char *path)
@@ -275,7 +283,7 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, "OCF_RA_VERSION_MAJOR=1");
 	task_environment_add(environment, "OCF_RA_VERSION_MINOR=1");
 	task_environment_add(environment, "OCF_RESOURCE_INSTANCE=%s", config->name);
-	/* Of a record there is only the command. */
+	/* A run record has only the command. */
 	add_agent(environment, config->stop.words);
 	add_times(environment, task);
 	while (option_next(&config->parameters, &name, &value))
@@ -310,7 +318,7 @@ static void on_advice(struct resource *resource, const char *problem)
 		fail_unstarted(script, problem);
 	else if (script->phase == SCRIPT_PREPARING)
 		script_start(resource);
-	else if (script->phase == SCRIPT_HERE) /* adopted; `cleanup` finds the times there */
+	else if (script->phase == SCRIPT_RUNNING) /* adopted; `cleanup` finds the times there */
 		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 }
 

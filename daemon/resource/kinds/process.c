@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `process`: a program that runs in the foreground for as long as the role is here. It is up
- * once its program runs, or where the configuration wants that once it says so; its end, for
- * whatever reason, is a failure unless it was asked for.
+ * Kind `process`: a foreground program that runs while the role is here. It is up once it runs or,
+ * if so configured, once it reports readiness. Any exit that was not requested is a failure.
  */
 #include "daemon/resource/kinds/table.h"
 
@@ -29,18 +28,18 @@ struct process {
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
 	bool was_asked;                     /* to end, by an earlier worker */
-	struct readiness_socket *readiness; /* owned; NULL: nobody listens to it */
-	struct says says;
+	struct readiness_socket *readiness; /* owned; NULL: not listening */
+	struct sd_notify_state says;
 };
 
-/* --- whether it is up */
+/* --- readiness */
 
 static void come_up(void *context)
 {
 	struct process *process = context;
 	if (process->is_leaving)
 		return;
-	run_tracking_mark(process->resource, MARK_UP);
+	tracking_update(process->resource, MARK_UP);
 	resource_report(process->resource, REPORT_UP);
 }
 
@@ -61,8 +60,7 @@ static void put_behind_gate(struct process *process)
 	resource_has_processes(process->resource, &processes);
 }
 
-/* The gate comes only now: while the process joins its group, the kernel would let the loop
- * wait. */
+/* Not earlier: while the process joins its control group, the kernel would block the loop. */
 static void on_began(void *context)
 {
 	struct process *process = context;
@@ -87,9 +85,9 @@ static void on_heard(void *context, int64_t pid, const char *text)
 		refuse_message(process, pid);
 		return;
 	}
-	says_hear(&process->says, text);
-	says_text(&process->says, process->resource->says);
-	if (process->says.phase == SAYS_READY)
+	sd_notify_parse(&process->says, text);
+	sd_notify_describe(&process->says, process->resource->says);
+	if (process->says.phase == SD_NOTIFY_READY)
 		become_ready(process);
 }
 
@@ -97,7 +95,7 @@ static enum code listen_to(struct process *process, struct error *error)
 {
 	const struct resource *resource = process->resource;
 	char name[NAME_BYTES + 8], path[FILE_PATH_BYTES];
-	process->says = (struct says){.phase = SAYS_NOTHING};
+	process->says = (struct sd_notify_state){.phase = SD_NOTIFY_NOTHING};
 	if (!resource->config->tells_ready)
 		return CODE_OK;
 	(void)snprintf(name, sizeof name, "notify.%s", resource->config->name);
@@ -121,7 +119,7 @@ static void add_variables(void *context, struct task_environment *environment)
 		task_environment_add(environment, "%s", readiness_variable(process->readiness));
 }
 
-/* --- its incarnation */
+/* --- starting and stopping */
 
 static void on_ended(void *context, const char *problem)
 {
@@ -215,12 +213,12 @@ static void process_start(struct resource *resource)
 	} else {
 		resource->pid = task_pid(process->task);
 		if (process->readiness != NULL)
-			says_text(&process->says, resource->says);
+			sd_notify_describe(&process->says, resource->says);
 	}
 }
 
-/* One that is up and whose messages cannot be heard has no status to show, and nothing else. One
- * that sent READY=1 while no worker ran is restarted after its start_timeout. */
+/* If the socket cannot be opened, a process that is up only loses its status text. One that sent
+ * READY=1 while no worker ran is restarted after its start_timeout. */
 static void listen_again(struct process *process)
 {
 	struct error error;
@@ -228,7 +226,7 @@ static void listen_again(struct process *process)
 		log_write(process->resource->site->log, LEVEL_WARNING, "resource %s: %s",
 		          process->resource->config->name, error.text);
 	if (process->is_ready)
-		process->says.phase = SAYS_READY;
+		process->says.phase = SD_NOTIFY_READY;
 }
 
 static enum group_found resume(struct process *process, const struct leftover *record)
@@ -248,8 +246,8 @@ static enum group_found resume(struct process *process, const struct leftover *r
 	return FOUND_STARTING;
 }
 
-/* One that ended while nobody watched is taken over like one that runs: its end is told at once,
- * and then it is a failure as any other. */
+/* A process that died unobserved is adopted like a live one; its exit is then reported at once, as
+ * an ordinary failure. */
 static enum code process_adopt(struct resource *resource, enum group_found *found,
                                struct error *error)
 {
@@ -257,7 +255,7 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	const struct task_options options = options_of(process);
 	const struct task_events events = events_of(process);
 	struct leftover record;
-	enum code code = run_tracking_find(resource, "process", &record, error);
+	enum code code = tracking_find(resource, "process", &record, error);
 	*found = FOUND_NOTHING;
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
@@ -269,7 +267,7 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	put_behind_gate(process);
 	*found = resume(process, &record);
 	if (*found == FOUND_UP)
-		run_tracking_recall_failure(resource, &record);
+		tracking_restore_failure(resource, &record);
 	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
 	if (*found != FOUND_REMAINS && !resource->is_found_dead)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
@@ -288,11 +286,11 @@ static void process_stop(struct resource *resource)
 		/* Many programs take a second signal as an order to end at once. */
 		task_await(process->task);
 	} else if (task_has_ended(process->task)) {
-		/* What a crashed program leaves of itself has nobody to tell it to end. */
+		/* Nothing is left to stop the children of a crashed program in an orderly way. */
 		task_kill(process->task);
 	} else {
 		task_ask(process->task);
-		run_tracking_mark(resource, MARK_STOPPING);
+		tracking_update(resource, MARK_STOPPING);
 	}
 }
 
@@ -307,7 +305,7 @@ static void process_kill(struct resource *resource, struct span limit)
 		task_kill(process->task);
 }
 
-/* Nothing says what the program makes of the signal. */
+/* The program's response to the signal is unknown. */
 static void process_reload(struct resource *resource, struct reload_answer answer)
 {
 	struct process *process = resource->kind;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `script`: three commands of the operator's; and what it shares with kinds that bring their
- * own. `start` must have ended with 0 before the resource is up; `status`, if there is one, is
- * asked while it is up; `stop` must end with 0.
+ * Kind `script`: three commands from the operator, and the base of the kinds that bring their own.
+ * The resource is up once `start` has exited with 0; `status`, if set, monitors it; `stop` must
+ * exit with 0.
  */
 #include "daemon/resource/kinds/script.h"
 
@@ -18,13 +18,13 @@
 
 static const struct span OBSERVE_AGAIN = {1000000000LL};
 
-static enum code run(struct script *script, enum which which, struct error *error)
+static enum code run(struct script *script, enum script_action which, struct error *error)
 {
 	return script_task_run(&script->commands[which], error);
 }
 
-/* Again and again: a service that somebody has restarted has other processes. Before a start, too:
- * what is left of the last one may have been silenced. */
+/* Repeated, because a service that was restarted by hand has new processes. Also called before a
+ * start: remains of the last run may have been silenced. */
 static void put_behind_gate(struct script *script)
 {
 	const struct gate_processes processes = {.service = script->resource->config->unit};
@@ -39,12 +39,12 @@ static void watch_on(struct script *script)
 		timer_set(script->next, resource_times(script->resource).interval);
 }
 
-/* What commands say. */
+/* --- results of commands */
 
-static void come_here(struct script *script)
+static void enter_running(struct script *script)
 {
 	struct resource *resource = script->resource;
-	script->phase = SCRIPT_HERE;
+	script->phase = SCRIPT_RUNNING;
 	script->start_ended = true;
 	/* A watch does not end while all is well. */
 	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
@@ -60,7 +60,7 @@ void script_retime(struct resource *resource)
 {
 	struct script *script = resource->kind;
 	const struct instant due = instant_plus(platform_now(), resource_times(resource).interval);
-	if (script->phase != SCRIPT_HERE || script->is_observed ||
+	if (script->phase != SCRIPT_RUNNING || script->is_observed ||
 	    resource->first_status_at.ns == 0 || !instant_before(due, resource->first_status_at))
 		return;
 	resource->first_status_at = due;
@@ -72,16 +72,16 @@ static bool says_not_installed(const struct script *script, const struct task_en
 	return end->exited && end->number != 0 && end->number == dialect_of(script)->not_installed;
 }
 
-/* When it failed between two runs of `status` is not known. A watch ends at once. */
+/* When it failed between two runs of `status` is unknown. A watch ends at once. */
 static void date_failure(const struct script *script)
 {
 	struct resource *resource = script->resource;
-	if (script->phase == SCRIPT_HERE && resource->config->watch.word_count == 0)
+	if (script->phase == SCRIPT_RUNNING && resource->config->watch.word_count == 0)
 		resource->silent_for = resource->unchecked_for =
 		    instant_since(platform_now(), script->seen_up_at);
 }
 
-static void report_failure(struct script *script, enum which which, const char *problem)
+static void report_failure(struct script *script, enum script_action which, const char *problem)
 {
 	static const char *const names[] = {[COMMAND_START] = "start", [COMMAND_STATUS] = "status"};
 	const struct task *task = script->commands[which].task;
@@ -98,9 +98,9 @@ static void finish_start(struct script *script)
 {
 	script->never_started = script->not_installed = false;
 	script->resource->failed_at = (struct instant){0};
-	/* Without it a later incarnation does not know how the start ended. */
+	/* Without this record a later worker would not know how the start ended. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
-	come_here(script);
+	enter_running(script);
 	resource_report(script->resource, REPORT_UP);
 }
 
@@ -117,12 +117,12 @@ static void ask_after_start(struct script *script)
 static void start_ended(struct script *script, const char *problem)
 {
 	const struct task_end end = task_end(script->commands[COMMAND_START].task);
-	/* Also of a start that was cut short: the way down depends on it. */
+	/* Even for an interrupted start: the stop depends on it. */
 	script->never_started = end.never_began;
 	script->not_installed = says_not_installed(script, &end);
-	/* A later incarnation would insist on a `stop`, whose program may be just as missing. */
+	/* A later worker would insist on a `stop`, whose program may be just as missing. */
 	if (script->never_started)
-		run_tracking_forget(script->resource, "script");
+		tracking_remove(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
 		return;
 	if (script->is_start_adopted)
@@ -137,7 +137,7 @@ static void start_ended(struct script *script, const char *problem)
  * with a mark may fail at any moment. */
 static void observe(struct script *script)
 {
-	if (script->phase != SCRIPT_HERE)
+	if (script->phase != SCRIPT_RUNNING)
 		return;
 	const bool is_urgent = !script->is_observed && script->resource->mark.up_at.ns != 0;
 	if (dialect_of(script)->observer == NULL)
@@ -150,14 +150,14 @@ static void observe(struct script *script)
 static void status_ended(struct script *script, const char *problem)
 {
 	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if ((script->phase == SCRIPT_HERE && !script->is_status_late) ||
-	    script->phase == SCRIPT_ASKING)
+	if ((script->phase == SCRIPT_RUNNING && !script->is_status_late) ||
+	    script->phase == SCRIPT_VERIFYING)
 		timer_stop(script->limit);
-	if (script->phase == SCRIPT_ASKING && task != NULL) {
+	if (script->phase == SCRIPT_VERIFYING && task != NULL) {
 		const struct task_end end = task_end(task);
 		script->verdict =
 		    script->not_installed && says_not_installed(script, &end)
-			? STATUS_SAYS_NOT_UP
+			? STATUS_NOT_RUNNING
 			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
 	}
 	script_task_kill(&script->commands[COMMAND_STATUS]); /* and what it left */
@@ -170,13 +170,13 @@ static void status_ended(struct script *script, const char *problem)
 			report_failure(script, COMMAND_STATUS, problem);
 		return;
 	}
-	if (script->phase != SCRIPT_HERE || script->is_status_late)
+	if (script->phase != SCRIPT_RUNNING || script->is_status_late)
 		return;
 	script->late = 0;
 	if (problem == NULL) {
 		script->seen_up_at = script->asked_at;
 		script->is_observed = false;
-		run_tracking_observe(script->resource, true);
+		tracking_observe(script->resource, true);
 		watch_on(script);
 		return;
 	}
@@ -185,19 +185,19 @@ static void status_ended(struct script *script, const char *problem)
 	observe(script);
 }
 
-static void on_command_ended(void *context, enum which which, const char *problem)
+static void on_command_ended(void *context, enum script_action which, const char *problem)
 {
 	static void (*const ended[COMMANDS])(struct script *, const char *) = {
 	    [COMMAND_START] = start_ended,
 	    [COMMAND_STATUS] = status_ended,
-	    [COMMAND_STOP] = script_down_stop_ended,
+	    [COMMAND_STOP] = script_stop_ended,
 	};
 	ended[which](context, problem);
 }
 
 static void on_command_gone(void *context)
 {
-	script_down_proceed(context);
+	script_stop_proceed(context);
 }
 
 static struct span status_limit(const struct script *script)
@@ -211,13 +211,13 @@ static void on_watch_heard(void *context)
 {
 	struct script *script = context;
 	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if (script->phase != SCRIPT_HERE || task_has_ended(task) || script->is_status_late)
+	if (script->phase != SCRIPT_RUNNING || task_has_ended(task) || script->is_status_late)
 		return;
 	script->late = 0;
 	timer_set(script->limit, status_limit(script));
 }
 
-/* A late `status` says nothing about the resource: the host may only be busy. */
+/* A late `status` proves nothing about the resource: the host may only be busy. */
 static void count_late(struct script *script)
 {
 	struct resource *resource = script->resource;
@@ -238,7 +238,7 @@ static void count_late(struct script *script)
 	resource->listener->probe_failed(resource, fall);
 	resource->detail[0] = '\0';
 	watch_on(script);
-	/* It is late once more if it cannot be killed, as on a disk that hangs. */
+	/* It counts as late again if it cannot be killed, as on a hung disk. */
 	timer_set(script->limit, status_limit(script));
 }
 
@@ -265,13 +265,13 @@ static void on_next(void *context)
 {
 	struct script *script = context;
 	if (script->phase == SCRIPT_RESTING) {
-		script_down_again(script);
+		script_stop_retry(script);
 		return;
 	}
-	if (script->phase != SCRIPT_HERE)
+	if (script->phase != SCRIPT_RUNNING)
 		return;
 	script->commands[COMMAND_STATUS].is_probe = false;
-	/* What the last one left dies hard; it is not asked again before. */
+	/* Do not run it again while processes of the last run remain. */
 	if (script->commands[COMMAND_STATUS].task != NULL)
 		watch_on(script);
 	else
@@ -282,27 +282,27 @@ static void on_limit(void *context)
 {
 	struct script *script = context;
 	if (script->phase == SCRIPT_STOPPING) {
-		script_down_stop_late(script);
+		script_stop_timed_out(script);
 		return;
 	}
-	if (script_task_kill(&script->commands[COMMAND_STATUS]) || script->phase != SCRIPT_HERE)
+	if (script_task_kill(&script->commands[COMMAND_STATUS]) || script->phase != SCRIPT_RUNNING)
 		return;
 	script->is_status_late = true;
 	count_late(script);
 }
 
-/* Not `stop`, and not the `status` that tells what it did. */
+/* Spares `stop` and the `status` that verifies it. */
 static void on_sweep(void *context)
 {
 	struct script *script = context;
 	script_task_kill(&script->commands[COMMAND_START]);
-	if (script->phase != SCRIPT_ASKING)
+	if (script->phase != SCRIPT_VERIFYING)
 		script_task_kill(&script->commands[COMMAND_STATUS]);
-	if (script_task_strike(script->resource))
+	if (script_kill_unit(script->resource))
 		timer_set(script->sweep, STRIKE_AGAIN);
 }
 
-/* What is asked of the kind. */
+/* --- resource_ops */
 
 void script_start(struct resource *resource)
 {
@@ -314,8 +314,8 @@ void script_start(struct resource *resource)
 	resource->silent_for = resource->unchecked_for = (struct span){0};
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
 	if (code == CODE_OK && !resource_may_act(resource)) {
-		script->phase = SCRIPT_AWAY;
-		run_tracking_forget(resource, "script");
+		script->phase = SCRIPT_STOPPED;
+		tracking_remove(resource, "script");
 		resource_report(resource, REPORT_REFUSED);
 		return;
 	}
@@ -326,7 +326,7 @@ void script_start(struct resource *resource)
 	script->never_started = code != CODE_OK;
 	if (code == CODE_OK)
 		return;
-	run_tracking_forget(resource, "script");
+	tracking_remove(resource, "script");
 	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
 
@@ -338,7 +338,7 @@ bool script_continues(const struct resource_site *site, const struct config_reso
 	struct leftover start;
 	return record->is_up ||
 	       (config->status.word_count > 0 &&
-	        leftover_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
+	        run_record_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
 }
 
 static enum group_found find_state(const struct resource *resource, const struct leftover *record)
@@ -350,13 +350,13 @@ static enum group_found find_state(const struct resource *resource, const struct
 	return record->is_up ? FOUND_UP : FOUND_STARTING;
 }
 
-/* What `start` left running is killed after `stop`, as ever. */
+/* Processes left by `start` are killed after `stop`, as usual. */
 enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct script *script = resource->kind;
 	struct leftover record;
 	*found = FOUND_NOTHING;
-	enum code code = run_tracking_find(resource, "script", &record, error);
+	enum code code = tracking_find(resource, "script", &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code == CODE_OK)
@@ -383,11 +383,11 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	resource->manual_stop = (struct manual_stop){record.stopped_at, record.grace_end, ""};
 	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
 	if (resource->config->status.word_count > 0)
-		run_tracking_recall_failure(resource, &record);
-	come_here(script);
+		tracking_restore_failure(resource, &record);
+	enter_running(script);
 	/* The last worker may have been about to ask. */
 	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);
-	/* Its stop may be another now. */
+	/* Its stop command may have changed. */
 	return script_task_record(resource, SCRIPT_IS_UP, error);
 }
 
@@ -411,10 +411,10 @@ static void look_after_start(struct script *script)
 	ask_after_start(script);
 }
 
-void script_look(struct resource *resource)
+void script_recheck(struct resource *resource)
 {
 	struct script *script = resource->kind;
-	if (script->phase != SCRIPT_HERE) {
+	if (script->phase != SCRIPT_RUNNING) {
 		look_after_start(script);
 		return;
 	}
@@ -430,7 +430,7 @@ void script_look(struct resource *resource)
 /* One that is believed to be down may have been started by hand. */
 static void note_precaution(struct script *script)
 {
-	if (script->phase != SCRIPT_AWAY || script->is_left_over)
+	if (script->phase != SCRIPT_STOPPED || script->is_left_over)
 		return;
 	script->was_down = true;
 	script->never_started = !script->has_account;
@@ -440,12 +440,12 @@ static void note_precaution(struct script *script)
 void script_stop(struct resource *resource)
 {
 	note_precaution(resource->kind);
-	script_down_begin(resource->kind);
+	script_stop_begin(resource->kind);
 }
 
 void script_clear(struct resource *resource)
 {
-	script_down_clear(resource->kind);
+	script_stop_clear(resource->kind);
 }
 
 void script_kill(struct resource *resource, struct span limit)
@@ -458,23 +458,23 @@ void script_kill(struct resource *resource, struct span limit)
 	if (limit.ns > 0)
 		timer_set(script->sweep, span_divided(span_times(limit, 3), 4));
 	switch (script->phase) {
-	case SCRIPT_AWAY:
+	case SCRIPT_STOPPED:
 	case SCRIPT_PREPARING:
 	case SCRIPT_STARTING:
-	case SCRIPT_HERE:
-		script_down_begin(script);
+	case SCRIPT_RUNNING:
+		script_stop_begin(script);
 		break;
 	case SCRIPT_RESTING:
 		if (is_first && script->is_forced)
-			script_down_begin(script);
+			script_stop_begin(script);
 		break;
 	case SCRIPT_STOPPING:
 		if (limit.ns == 0 && !resource->is_stop_final) /* it has had its time */
-			script_down_stop_late(script);
+			script_stop_timed_out(script);
 		break;
 	case SCRIPT_ENDING:
 	case SCRIPT_CLEANING:
-	case SCRIPT_ASKING:
+	case SCRIPT_VERIFYING:
 		break;
 	}
 }
@@ -502,7 +502,7 @@ enum code script_open(struct resource *resource, struct error *error)
 	script->next = timer_open(resource->site->loop, on_next, script);
 	script->limit = timer_open(resource->site->loop, on_limit, script);
 	script->sweep = timer_open(resource->site->loop, on_sweep, script);
-	script_down_init(script);
+	script_stop_init(script);
 	if (script->next == NULL || script->limit == NULL || script->sweep == NULL) {
 		script_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -512,7 +512,7 @@ enum code script_open(struct resource *resource, struct error *error)
 	script->has_account = resource->is_fit;
 	for (int i = 0; i < COMMANDS; i++)
 		script->commands[i] = (struct script_task){.resource = resource,
-		                                           .which = (enum which)i,
+		                                           .which = (enum script_action)i,
 		                                           .user = has_user ? &script->user : NULL,
 		                                           .ended = on_command_ended,
 		                                           .gone = on_command_gone,
@@ -522,9 +522,9 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* A `status` under way is not taken over: it is asked again. For `stop`, see outgoing.c. A `stop`
- * is not in the ledger: the guard would end it, at the very moment when it is all that brings down
- * what a script set up. Nor is the `status` behind it, its probe, which is all that proves it. */
+/* A running `status` is not adopted but run again. For `stop`, see outgoing.c. `stop` is not in the
+ * ledger: the guard would kill it just when nothing else can undo what the script set up. Nor is
+ * `probe`, the `status` after it, which is the only proof of that. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true,
      .matches = tracking_same_program, .define = script_define, .end = script_clean,
@@ -540,7 +540,7 @@ const struct resource_part script_parts[] = {
     {.what = NULL},
 };
 
-static const struct dialect dialect = {.verdict = verdict_of_status};
+static const struct dialect dialect = {.verdict = script_verdict};
 
 const struct resource_ops script_ops = {
     SCRIPT_OPS,

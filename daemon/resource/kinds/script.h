@@ -1,18 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How a script is brought down, and what proves that it is. Knows neither how it came up nor why it
- * is to end.
- *
- * `stop` is run also when the role is released by force, and then, too, until it has ended: what a
- * script sets up is seldom only a process (a mounted file system, a unit of systemd), and what two
- * nodes must not have at once is gone only when somebody says so who can know. The resource is down
- * when `stop` ended with 0 (in dialects that take its word for it), or `status` says that it is not
- * up, or, where the script has no `status`, when all processes are gone that `start` left running.
- * A command that was killed proves nothing. Until then, or until an operator clears it, `stop` is
- * tried again without limit of time; in an orderly release the lease is kept meanwhile. In a forced
- * one, what it takes beyond `release` others do not wait for: the claim stays `releasing`, and
- * everybody is told (proto/policy/election.c). Whatever processes the commands left behind are
- * killed after `stop`, and in a forced release within it.
+ * The base of all kinds whose resources are scripts: three commands, from the operator or from the
+ * type (add_commands in config/type.h), and one way to start and stop. Only those kinds include it.
  */
 #pragma once
 
@@ -24,20 +13,20 @@
 #include "daemon/resource/resource.h"
 
 enum script_phase {
-	SCRIPT_AWAY,
+	SCRIPT_STOPPED,
 	SCRIPT_PREPARING, /* its kind calls script_start in a moment */
 	SCRIPT_STARTING,
-	SCRIPT_HERE,
+	SCRIPT_RUNNING,
 	SCRIPT_ENDING, /* commands that were under way are being killed, for `stop` to run alone */
-	SCRIPT_STOPPING, /* `stop` runs */
-	SCRIPT_CLEANING, /* what the commands left is being killed */
-	SCRIPT_ASKING,   /* `stop` alone proves nothing; `status` runs */
-	SCRIPT_RESTING,  /* nothing proves that it is down; `stop` comes again */
+	SCRIPT_STOPPING,  /* `stop` runs */
+	SCRIPT_CLEANING,  /* what the commands left is being killed */
+	SCRIPT_VERIFYING, /* `stop` alone proves nothing; `status` runs */
+	SCRIPT_RESTING,   /* not proven to be down; `stop` will be repeated */
 };
 
 enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
 
-/* What is killed dies within a moment, and may have started more. */
+/* A killed process dies quickly, but may have started others. */
 static const struct span STRIKE_AGAIN = {20 * 1000000LL};
 
 struct script {
@@ -47,7 +36,7 @@ struct script {
 	enum script_phase phase;
 	bool start_ended;      /* by itself, with 0 */
 	bool never_started;    /* the program of `start` has not run: there is nothing to stop */
-	bool not_installed;    /* said `start`, see struct dialect */
+	bool not_installed;    /* according to `start`; see struct dialect */
 	bool left_processes;   /* `start` did, and they ran until now: their end proves something */
 	bool has_account;      /* the user of its commands exists */
 	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
@@ -64,15 +53,15 @@ struct script {
 	bool stop_was_killed;
 	enum clearance clearance; /* by an operator, after a failed stop */
 	bool is_sparing; /* `status` is asked while what `start` left may still end by itself */
-	struct instant grace_end;       /* not beyond this */
-	enum verdict_of_status verdict; /* after a stop */
-	unsigned not_up;                /* how often in a row `status` said so after a kill */
-	unsigned attempts;              /* to stop it, since it was up */
-	unsigned strikes;               /* at a service, since the last of them began */
-	struct instant stop_began;      /* the last of them */
-	struct span rest;               /* before the next one */
-	struct timer *next;             /* owned: the next status, or the next stop */
-	struct timer *limit;            /* owned: for the status or the stop under way */
+	struct instant grace_end;    /* not beyond this */
+	enum script_verdict verdict; /* after a stop */
+	unsigned not_up;             /* consecutive "not running" answers after a kill */
+	unsigned attempts;           /* to stop it, since it was up */
+	unsigned strikes;            /* at a service, since the last of them began */
+	struct instant stop_began;   /* the last of them */
+	struct span rest;            /* before the next one */
+	struct timer *next;          /* owned: the next status, or the next stop */
+	struct timer *limit;         /* owned: for the status or the stop under way */
 	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
 	struct user user;
 	struct action_times reported; /* of the kind `service`: the time-outs of its unit */
@@ -84,28 +73,25 @@ static inline const struct dialect *dialect_of(const struct script *script)
 	return script->resource->ops->dialect;
 }
 
-/* Of one that is all zero but for what script.c opened. */
-void script_down_init(struct script *script);
+/* Initialises the stop state of a zeroed script. */
+void script_stop_init(struct script *script);
 /* Begins, from any phase: what is under way is ended, for `stop` to run alone. Answers REPORT_DOWN
  * when it is proven, however long that takes. */
-void script_down_begin(struct script *script);
+void script_stop_begin(struct script *script);
 /* The next attempt, when SCRIPT_RESTING is over. */
-void script_down_again(struct script *script);
+void script_stop_retry(struct script *script);
 /* Something of a command is gone. */
-void script_down_proceed(struct script *script);
+void script_stop_proceed(struct script *script);
 /* `problem` as in struct task_events. */
-void script_down_stop_ended(struct script *script, const char *problem);
+void script_stop_ended(struct script *script, const char *problem);
 /* Kills a `stop` that has had its time. */
-void script_down_stop_late(struct script *script);
+void script_stop_timed_out(struct script *script);
 /* The stop time-out has changed: applies it to a `stop` under way. */
-void script_down_retime(struct script *script);
+void script_stop_retime(struct script *script);
 /* See `clear` in struct resource_ops. */
-void script_down_clear(struct script *script);
+void script_stop_clear(struct script *script);
 
-/* --- script:
- * What kinds share whose resources are scripts: three commands, of the operator or of the type
- * (add_commands in config/type.h), and one way up and down. Only those kinds include it.
- */
+/* --- script.c and script_cleanup.c */
 
 enum code script_open(struct resource *resource, struct error *error);
 void script_close(struct resource *resource);
@@ -118,16 +104,16 @@ void script_retime(struct resource *resource);
 void script_stop(struct resource *resource);
 void script_kill(struct resource *resource, struct span limit);
 void script_clear(struct resource *resource);
-void script_look(struct resource *resource);
+void script_recheck(struct resource *resource);
 void script_reload(struct resource *resource, struct reload_answer answer);
-/* The same records for all of them: a resource may change its type while it is up. */
+/* Shared by all script kinds, because a resource may change its type while it is up. */
 extern const struct resource_part script_parts[];
 
-/* Of struct resource_ops; a kind adds its dialect and its check. */
+/* Initialisers for struct resource_ops; a kind adds its own members. */
 #define SCRIPT_OPS_ONCE_STARTED                                                                    \
 	.adopt = script_adopt, .continues = script_continues, .stop = script_stop,                 \
-	.kill = script_kill, .clear = script_clear, .look = script_look, .reload = script_reload,  \
-	.parts = script_parts
+	.kill = script_kill, .clear = script_clear, .look = script_recheck,                        \
+	.reload = script_reload, .parts = script_parts
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
@@ -139,7 +125,7 @@ enum code script_define(const struct resource_site *site, const struct leftover 
  * error is that of the first that may still be up; those of the others are reported. */
 enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
                            size_t count, bool *are_down, struct error *error);
-/* Stops a script resource left by an earlier incarnation. Blocks for up to its stop_timeout, and
+/* Stops a script resource left by an earlier worker. Blocks for up to its stop_timeout, and
  * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error);

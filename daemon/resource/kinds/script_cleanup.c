@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the `stop` of a script that an earlier incarnation of the daemon started, as its record says
- * it. What its commands say is read as their type has it, whatever the configuration says now.
+ * Stops scripts that an earlier worker started, using the commands in their run records. Results
+ * are interpreted in the recorded dialect, whatever the configuration says now.
  */
 #include "daemon/resource/kinds/script.h"
 
@@ -36,14 +36,14 @@ struct stopping {
 	struct span limit; /* of the command under way */
 	struct timer *timer;
 	enum stage stage;
-	struct instant due;             /* of that command */
-	struct instant give_up_at;      /* no attempt begins later */
-	struct error error;             /* a command could not be run; CODE_OK: no */
-	enum verdict_of_status verdict; /* of the command that ended last, if it was `status` */
-	char problem[LINE_BYTES];       /* with the command that ended last, "" for none */
+	struct instant due;          /* of that command */
+	struct instant give_up_at;   /* no attempt begins later */
+	struct error error;          /* a command could not be run; CODE_OK: no */
+	enum script_verdict verdict; /* of the command that ended last, if it was `status` */
+	char problem[LINE_BYTES];    /* with the command that ended last, "" for none */
 };
 
-static void on_ended(void *context, enum which which, const char *problem)
+static void on_ended(void *context, enum script_action which, const char *problem)
 {
 	struct stopping *stopping = context;
 	const struct task_end end = task_end(stopping->command.task);
@@ -68,7 +68,7 @@ static void watch_limit(struct stopping *stopping)
 {
 	char limit[SPAN_TEXT_BYTES];
 	const struct instant now = platform_now();
-	const bool is_struck = script_task_strike(&stopping->resource);
+	const bool is_struck = script_kill_unit(&stopping->resource);
 	if (instant_before(now, stopping->due)) {
 		timer_set(stopping->timer,
 		          is_struck ? STRIKE_AGAIN : instant_since(stopping->due, now));
@@ -87,7 +87,7 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	stopping->site.loop = loop;
 	if (stopping->site.node[0] == '\0')
 		stopping->site.node = leftover->node;
-	/* Its lease is over, but the guard is not to strike a stop command. */
+	/* Its lease is over, but the guard must not kill a stop command. */
 	stopping->site.memory = NULL;
 	if (platform_self(&stopping->self, NULL) == CODE_OK)
 		stopping->site.self = &stopping->self;
@@ -116,9 +116,9 @@ static bool is_configured(const struct config *config, const struct config_resou
 	return false;
 }
 
-/* A record is written by the daemon's user, and must not let that one run commands as root when
- * root cleans up: what the configuration does not confirm runs with the rights of who could write
- * the record. CODE_NOT_FOUND: as the recorded user. */
+/* The daemon's user writes the records, and must not be able to run commands as root when root
+ * cleans up. Commands that the configuration does not confirm run as the user who could write the
+ * record. CODE_NOT_FOUND: run as the recorded user. */
 static enum code find_writer(const struct resource_site *site,
                              const struct config_resource *recorded, struct user *user,
                              struct error *error)
@@ -162,7 +162,7 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 	const enum code code = find_writer(site, config, &writer, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;
-	/* An empty name would stand for this process. */
+	/* An empty name would mean this process's user. */
 	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
 		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
 		                 site->run_dir);
@@ -186,7 +186,7 @@ static void finish(struct stopping *stopping)
 	stopping->timer = NULL;
 }
 
-static void run(struct stopping *stopping, enum which which, struct span limit)
+static void run(struct stopping *stopping, enum script_action which, struct span limit)
 {
 	stopping->problem[0] = '\0';
 	stopping->limit = limit;
@@ -207,11 +207,11 @@ static void run(struct stopping *stopping, enum which which, struct span limit)
 		finish(stopping);
 }
 
-static const char *problem_of(enum verdict_of_status verdict)
+static const char *problem_of(enum script_verdict verdict)
 {
-	if (verdict == STATUS_SAYS_NOT_UP)
+	if (verdict == STATUS_NOT_RUNNING)
 		return "";
-	return verdict == STATUS_SAYS_UP ? "succeeded, but it still runs"
+	return verdict == STATUS_RUNNING ? "succeeded, but it still runs"
 	                                 : "succeeded, but its status is unknown";
 }
 

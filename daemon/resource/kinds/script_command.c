@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The commands of one script as tasks.
+ * Runs the commands of a script as tasks, and interprets the result of `status`.
  */
 #include "daemon/resource/kinds/script_command.h"
 
@@ -15,11 +15,9 @@
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 
-/*
- * The exit statuses of a shell that could not run what it was to run are no answer. Nor is the one
- * that `systemctl is-active` gives for a unit on its way down: it ends with 3, as for a unit that
- * is down, and only its word tells the two apart.
- */
+/* The exit statuses of a shell that could not run its command prove nothing. Nor does that of
+ * `systemctl is-active` for a stopping unit: it is 3, as for a stopped one, and only the output
+ * differs. */
 
 /* sh(1): found but not executable, not found. And what the LSB has for "unknown". */
 enum { SHELL_CANNOT_RUN = 126, SHELL_NOT_FOUND = 127, LSB_UNKNOWN = 4 };
@@ -37,16 +35,16 @@ static bool is_on_its_way(const char *line)
 	return false;
 }
 
-enum verdict_of_status verdict_of_status(bool exited, int number, const char *last_line)
+enum script_verdict script_verdict(bool exited, int number, const char *last_line)
 {
 	if (!exited || number == SHELL_CANNOT_RUN || number == SHELL_NOT_FOUND ||
 	    number == LSB_UNKNOWN)
-		return STATUS_PROVES_NOTHING;
+		return STATUS_INCONCLUSIVE;
 	if (number != 0 && strncmp(last_line, COULD_NOT_ASK, sizeof COULD_NOT_ASK - 1) == 0)
-		return STATUS_PROVES_NOTHING;
+		return STATUS_INCONCLUSIVE;
 	if (number == 0 || is_on_its_way(last_line))
-		return STATUS_SAYS_UP;
-	return STATUS_SAYS_NOT_UP;
+		return STATUS_RUNNING;
+	return STATUS_NOT_RUNNING;
 }
 
 static_assert((int)CONFIG_UNIT_BYTES == (int)CHILD_GROUP_BYTES, "a record has room for a unit");
@@ -57,7 +55,7 @@ static const char *const names[COMMANDS] = {
     [COMMAND_STOP] = "stop",
 };
 
-/* Of its record and its place in the ledger: script_parts. */
+/* The name of its record and ledger entry; see script_parts. */
 static const char *name_of(const struct script_task *task)
 {
 	return task->is_probe ? "probe" : names[task->which];
@@ -200,7 +198,7 @@ enum code script_task_adopt(struct script_task *task, struct error *error)
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
 	struct leftover record;
-	enum code code = run_tracking_find(task->resource, options.what, &record, error);
+	enum code code = tracking_find(task->resource, options.what, &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	return code == CODE_OK ? task_adopt(&task->task, &options, &record, &events, error) : code;
@@ -224,8 +222,8 @@ void script_task_close(struct script_task *task)
 	task->task = NULL;
 }
 
-/* What the guard may kill of it. A service without processes is something in the kernel, such as a
- * server for NFS: killing would prove nothing, and only its `stop` ends it. */
+/* Whether the guard may kill it. A service without processes lives in the kernel, like an NFS
+ * server: killing would prove nothing, and only its `stop` ends it. */
 static bool can_be_killed(const struct config_resource *config, enum script_moment moment)
 {
 	return (moment == SCRIPT_BEGINS && config->unit[0] != '\0') ||
@@ -237,7 +235,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 {
 	struct leftover leftover;
 	const struct config_resource *config = resource->config;
-	run_tracking_begin(resource, LEFTOVER_SCRIPT, &leftover);
+	tracking_init_record(resource, LEFTOVER_SCRIPT, &leftover);
 	leftover.is_up = moment == SCRIPT_IS_UP;
 	leftover.is_stopping = moment == SCRIPT_ENDS;
 	if (can_be_killed(config, moment))
@@ -256,7 +254,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.environment = config->environment;
 	leftover.parameters = config->parameters;
 	memcpy(leftover.directory, config->directory, sizeof leftover.directory);
-	return run_tracking_leave(resource, "script", &leftover, error);
+	return tracking_add(resource, "script", &leftover, error);
 }
 
 bool script_task_has_processes(const struct config_resource *config)
@@ -264,16 +262,14 @@ bool script_task_has_processes(const struct config_resource *config)
 	return config->unit[0] != '\0' && !service_is_empty(config->unit);
 }
 
-bool script_task_strike(const struct resource *resource)
+bool script_kill_unit(const struct resource *resource)
 {
 	const char *unit = resource->config->unit;
 	return unit[0] != '\0' && !service_strike(unit, resource->mark);
 }
 
-/*
- * A reload that fails is no failure of the resource: `status` decides that. What it leaves
- * running when it exits is not killed, as that may be the new instance of the service.
- */
+/* A failed reload is not a failure of the resource: `status` decides that. Processes that it leaves
+ * behind are not killed, as they may be the new instance of the service. */
 
 #define PREFIX "reload "
 
@@ -308,7 +304,7 @@ static void on_reload_gone(void *context)
 static void forget(struct script_reload *reload)
 {
 	on_reload_gone(reload);
-	run_tracking_forget(reload->resource, "reload");
+	tracking_remove(reload->resource, "reload");
 }
 
 static void on_reload_ended(void *context, const char *problem)

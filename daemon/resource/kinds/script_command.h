@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The commands of one script, each as a task of which there is one at a time, the dialect in which
- * they speak, and the script's own record. When which of them runs is script.c's.
+ * The commands of one script, each run as one task at a time; the dialects in which their results
+ * are read; and the script's run record. script.c decides when each runs.
  */
 #pragma once
 
@@ -10,15 +10,12 @@
 #include "daemon/base/timer.h"
 #include "daemon/resource/task.h"
 
-/* --- verdict:
- * What the end of a `status` command proves about a resource that is to be down. Pure; knows
- * neither who asked nor what follows from it.
- */
+/* What the result of `status` proves about a resource that should be down. */
 
-enum verdict_of_status {
-	STATUS_PROVES_NOTHING, /* it was killed, could not be run, or says that it cannot tell */
-	STATUS_SAYS_UP,
-	STATUS_SAYS_NOT_UP,
+enum script_verdict {
+	STATUS_INCONCLUSIVE, /* it was killed, could not be run, or reported an unknown state */
+	STATUS_RUNNING,
+	STATUS_NOT_RUNNING,
 };
 
 /*
@@ -26,14 +23,14 @@ enum verdict_of_status {
  *   number     its exit status
  *   last_line  the last line of what it wrote, "" for none
  */
-enum verdict_of_status verdict_of_status(bool exited, int number, const char *last_line);
+enum script_verdict script_verdict(bool exited, int number, const char *last_line);
 
-enum which { COMMAND_START, COMMAND_STATUS, COMMAND_STOP };
+enum script_action { COMMAND_START, COMMAND_STATUS, COMMAND_STOP };
 enum { COMMANDS = COMMAND_STOP + 1 };
 
 struct script_task {
 	struct resource *resource; /* borrowed */
-	enum which which;
+	enum script_action which;
 	bool is_probe;                /* a `status` after `stop`, when it should be down */
 	struct task *task;            /* owned; NULL: nothing is left of it */
 	struct task *spare;           /* owned: waits to be the next `task`; NULL: none does */
@@ -43,7 +40,7 @@ struct script_task {
 	/* Runs instead of the configured command; borrowed for script_task_run. NULL: none does. */
 	const struct command *instead;
 	/* From the loop. `problem` as in struct task_events. */
-	void (*ended)(void *context, enum which which, const char *problem);
+	void (*ended)(void *context, enum script_action which, const char *problem);
 	void (*gone)(void *context);
 	void (*heard)(void *context);                  /* as in struct task_events */
 	bool (*take)(void *context, const char *line); /* likewise; NULL: that of the dialect */
@@ -54,29 +51,29 @@ struct script_task {
 struct dialect {
 	/* Adds what they get besides what all commands get; NULL: nothing. */
 	void (*add_variables)(struct task_environment *environment, const struct script_task *task);
-	/* The last line of what they write says all that there is to say of a failure. */
+	/* Their last line of output fully describes a failure. */
 	bool is_plain;
 	/* `watch` need not end: its time-out counts from what it wrote last. */
 	bool watch_goes_on;
 	/* What their exit statuses mean: see struct task_options. */
 	const char *(*meanings[COMMANDS])(int status);
-	/* The status by which `start` says that what it needs is not on this host. When `status`
-	 * agrees then, nothing is up. 0: there is none. */
+	/* The status by which `start` reports that its software is not installed. If `status`
+	 * agrees, nothing is up. 0: none. */
 	int not_installed;
-	/* The status by which `reload` says that there is no such action. 0: there is none. */
+	/* The status by which `reload` reports that it is not implemented. 0: none. */
 	int not_implemented;
-	/* What the end of `status` proves; the arguments are those of verdict_of_status. */
-	enum verdict_of_status (*verdict)(bool exited, int number, const char *last_line);
+	/* What the end of `status` proves; the arguments are those of script_verdict. */
+	enum script_verdict (*verdict)(bool exited, int number, const char *last_line);
 	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a
 	 * `status` then. */
 	bool is_stop_confirmed;
 	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
 	bool ends_with_commands;
-	/* The status by which `stop` says that it failed and that running it again would only seem
-	 * to succeed. 0: there is none. */
+	/* The status by which `stop` reports that it failed and that a repetition would only appear
+	 * to succeed. 0: none. */
 	int stop_is_final;
-	/* What replaces `stop` from then on. It ends with 0 when a stop has really succeeded, and
-	 * waits up to `final_wait` for one; or, if `is_cleared`, when nothing is seen to run. */
+	/* Replaces `stop` from then on. It exits with 0 when a stop has really succeeded, and waits
+	 * up to `final_wait` for one; or, if `is_cleared`, when nothing is seen to run. */
 	void (*final_stop)(const struct config_resource *config, bool is_cleared,
 	                   struct command *command);
 	struct span final_wait;
@@ -84,7 +81,7 @@ struct dialect {
 	 * stop by hand fail. NULL: `status` does. */
 	void (*observer)(const struct resource *resource, struct command *command);
 	/* As `take` in struct task_events. May be NULL. */
-	bool (*take)(struct resource *resource, enum which which, const char *line);
+	bool (*take)(struct resource *resource, enum script_action which, const char *line);
 };
 
 enum code script_task_run(struct script_task *task, struct error *error);
@@ -92,7 +89,7 @@ enum code script_task_run(struct script_task *task, struct error *error);
  * script_task_run within `limit`. Only saves time: a failure is not reported. */
 void script_task_prepare(struct script_task *task, const struct command *command,
                          struct span limit);
-/* What an earlier incarnation of the daemon ran and what is left of it, if there is something. */
+/* Adopts the command if an earlier worker left it running. */
 enum code script_task_adopt(struct script_task *task, struct error *error);
 /* True when nothing of it is left; otherwise `gone` is called. */
 bool script_task_kill(struct script_task *task);
@@ -105,19 +102,17 @@ void script_task_probe_environment(struct task_environment *environment, struct 
 
 enum script_moment { SCRIPT_BEGINS, SCRIPT_IS_UP, SCRIPT_ENDS };
 
-/* What a later incarnation of the daemon must know of a script: how to stop it, and whether it is
- * as `start` left it. Replaces what was written before. */
+/* Records for a later worker how to stop the script, and whether its start has completed. Replaces
+ * the previous record. */
 enum code script_task_record(const struct resource *resource, enum script_moment moment,
                              struct error *error);
 
-/* Processes of a service; of other types nobody knows what `start` left in the care of others. */
+/* Whether a service has processes. For other types, what `start` left to others is unknown. */
 bool script_task_has_processes(const struct config_resource *config);
 /* Kills them, except for the stop commands of its unit. True: something was there. */
-bool script_task_strike(const struct resource *resource);
+bool script_kill_unit(const struct resource *resource);
 
-/* --- reload:
- * The `reload` command of a script, beside its way up and down.
- */
+/* --- the `reload` command */
 
 /* All zero before the first use. */
 struct script_reload {

@@ -1,6 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The way down, one phase after the other.
+ * Stops a script, and proves that it is down.
+ *
+ * `stop` runs to completion even in a forced release: a script seldom sets up only a process (think
+ * of a mounted file system or a systemd unit), and only its own commands can confirm that such a
+ * thing is gone. The resource is down when `stop` has exited with 0 (in dialects that trust it), or
+ * `status` reports that it is not running, or, without a `status`, when all processes left by
+ * `start` are gone. A killed command proves nothing. Until then, or until an operator clears it,
+ * `stop` is repeated indefinitely; an orderly release keeps the lease meanwhile. In a forced
+ * release, other members do not wait beyond `release`: the claim stays `releasing`, which all of
+ * them see. Processes that the commands leave behind are killed after `stop`, and in a forced
+ * release during it.
  */
 #include "daemon/resource/kinds/script.h"
 
@@ -10,16 +20,16 @@
 #include "daemon/resource/tracking.h"
 #include "proto/base/backoff.h"
 
-/* Before `stop` is tried again; the pause doubles, so that a stop that fails does not eat the host,
- * and stays short enough for a person who mends the cause and waits. */
+/* Back-off for a failed `stop`: it must not load the host, and the limit is short enough for an
+ * operator who fixes the cause and waits. */
 static const struct span REST_FIRST = {1000000000LL};
 static const struct span REST_LIMIT = {30 * 1000000000LL};
 /* Some agents only signal their program, which then needs a moment to undo what it has set up. */
 static const struct span GRACE = {5 * 1000000000LL};
-/* After a stop that was killed, what it had begun may go on behind it, and a `status` that looks in
- * between may miss it: only when it says so after this many attempts it is believed. */
+/* The work of a killed stop may continue, and a `status` in between may miss it. "Not running" is
+ * believed only after this many attempts. */
 enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
-/* What does not die of so many hangs in the kernel. */
+/* A process that survives this many kills is stuck in the kernel. */
 enum { STRIKES_MAX = 250 };
 
 static bool has_processes(const struct script *script)
@@ -34,12 +44,12 @@ static bool may_spare(const struct script *script)
 	       has_processes(script);
 }
 
-void script_down_init(struct script *script)
+void script_stop_init(struct script *script)
 {
 	script->rest = REST_FIRST;
 }
 
-void script_down_retime(struct script *script)
+void script_stop_retime(struct script *script)
 {
 	struct span limit = resource_times(script->resource).stop;
 	if (script->phase != SCRIPT_STOPPING || script->strikes > 0)
@@ -68,8 +78,8 @@ static void enter_stop(struct script *script)
 {
 	const struct config_resource *config = script->resource->config;
 	struct error error;
-	/* Half stopped it is not up for anybody. If that cannot be written, it stands there that it
-	 * is; then the next to look is `status`. */
+	/* A half-stopped resource does not count as up. If this write fails, the record still shows
+	 * it up, and the next `status` finds out. */
 	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
 	script->phase = SCRIPT_STOPPING;
 	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
@@ -77,9 +87,9 @@ static void enter_stop(struct script *script)
 	script->strikes = 0;
 	script->ends_in_time = script_task_has_processes(config);
 	script->stop_began = platform_now();
-	script_down_retime(script);
+	script_stop_retime(script);
 	if (run_stop(script, &error) != CODE_OK)
-		script_down_stop_ended(script, error.text);
+		script_stop_ended(script, error.text);
 }
 
 /* Even when it was killed: it would have taken longer still. */
@@ -92,18 +102,18 @@ static void measure(struct script *script)
 	              instant_since(platform_now(), script->stop_began));
 }
 
-static void enter_asking(struct script *script)
+static void enter_verifying(struct script *script)
 {
 	struct error error;
-	script->phase = SCRIPT_ASKING;
-	script->verdict = STATUS_PROVES_NOTHING;
+	script->phase = SCRIPT_VERIFYING;
+	script->verdict = STATUS_INCONCLUSIVE;
 	script->commands[COMMAND_STATUS].is_probe = true;
 	if (script_task_run(&script->commands[COMMAND_STATUS], &error) == CODE_OK) {
 		timer_set(script->limit, resource_times(script->resource).status);
 		return;
 	}
 	script->grace_end = INSTANT_PAST;
-	script_down_proceed(script);
+	script_stop_proceed(script);
 }
 
 static void finish(struct script *script)
@@ -116,7 +126,7 @@ static void finish(struct script *script)
 	else if (script->attempts > 1)
 		log_write(resource->site->log, LEVEL_WARNING, "resource %s: down after %u attempts",
 		          resource->config->name, script->attempts);
-	script->phase = SCRIPT_AWAY;
+	script->phase = SCRIPT_STOPPED;
 	script->clearance = NOT_CLEARED;
 	resource->may_run = resource->is_stop_final = false;
 	resource->mark = (struct service_mark){0};
@@ -126,7 +136,7 @@ static void finish(struct script *script)
 	timer_stop(script->next);
 	timer_stop(script->limit);
 	timer_stop(script->sweep);
-	run_tracking_forget(resource, "script");
+	tracking_remove(resource, "script");
 	resource_report(resource, REPORT_DOWN);
 }
 
@@ -155,8 +165,8 @@ static void enter_resting(struct script *script, const char *why)
 	rest_for(script, rest);
 }
 
-/* What replaces `stop` does the waiting. It would miss a stop by hand during a pause, so there is
- * one only if it ends at once. */
+/* The replacement for `stop` does the waiting. It would miss a manual stop during a pause, so pause
+ * only if it exits at once. */
 static void await_operator(struct script *script)
 {
 	const struct resource *resource = script->resource;
@@ -172,13 +182,13 @@ static void await_operator(struct script *script)
 	rest_for(script, instant_since(again, platform_now()));
 }
 
-/* Its stop was not the daemon's, and was seen to fail while it should have been up. */
+/* A stop that was not the daemon's was seen to fail while the resource should have been up. */
 static bool has_failed_before(const struct script *script)
 {
 	return script->resource->is_stop_final && !script->resource->may_run;
 }
 
-/* Continues in script_down_again: the listener must not hear of it from within its own call. */
+/* Continues in script_stop_retry: the listener must not be called back from within its own call. */
 static void skip_stop(struct script *script)
 {
 	script->phase = SCRIPT_RESTING;
@@ -190,7 +200,7 @@ static void enter_cleaning(struct script *script)
 {
 	script->phase = SCRIPT_CLEANING;
 	timer_stop(script->limit);
-	script_down_proceed(script);
+	script_stop_proceed(script);
 }
 
 /* An operator's word replaces a missing proof, but does not overrule what is seen to run: `clear`
@@ -201,7 +211,7 @@ static void check_clearance(struct script *script)
 	if (script->resource->is_stop_final)
 		enter_stop(script);
 	else if (script->resource->config->status.word_count > 0)
-		enter_asking(script);
+		enter_verifying(script);
 	else
 		finish(script);
 }
@@ -216,7 +226,7 @@ static void leave_cleaning(struct script *script)
 	else if (script->resource->is_stop_final)
 		await_operator(script);
 	else if (script->resource->config->status.word_count > 0)
-		enter_asking(script);
+		enter_verifying(script);
 	else if (script->left_processes || script->was_down)
 		finish(script);
 	else
@@ -224,17 +234,17 @@ static void leave_cleaning(struct script *script)
 		                      "confirms that it is down");
 }
 
-static void leave_asking(struct script *script)
+static void leave_verifying(struct script *script)
 {
 	struct resource *resource = script->resource;
-	bool is_not_up = script->verdict == STATUS_SAYS_NOT_UP;
-	/* Only an answer counts that comes when nothing is left. */
+	bool is_not_up = script->verdict == STATUS_NOT_RUNNING;
+	/* An answer counts only once no process is left. */
 	if (script->is_sparing) {
 		script->is_sparing = !is_not_up && may_spare(script);
 		enter_cleaning(script);
 		return;
 	}
-	if (script->clearance == CLEAR_CHECKING && script->verdict != STATUS_SAYS_UP) {
+	if (script->clearance == CLEAR_CHECKING && script->verdict != STATUS_RUNNING) {
 		finish(script);
 		return;
 	}
@@ -243,7 +253,7 @@ static void leave_asking(struct script *script)
 		measure(script); /* others wait until `status` has agreed */
 	}
 	script->not_up = is_not_up ? script->not_up + 1 : 0;
-	script->was_down = script->was_down && script->verdict != STATUS_SAYS_UP;
+	script->was_down = script->was_down && script->verdict != STATUS_RUNNING;
 	if (script->was_down ||
 	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
 		finish(script);
@@ -252,21 +262,21 @@ static void leave_asking(struct script *script)
 		    script,
 		    "status reports that it is not up, but what a killed stop began may continue");
 	else
-		enter_resting(script, script->verdict == STATUS_SAYS_UP
+		enter_resting(script, script->verdict == STATUS_RUNNING
 		                          ? "status reports that it still runs"
 		                          : "the result of status is unknown");
 }
 
-void script_down_proceed(struct script *script)
+void script_stop_proceed(struct script *script)
 {
 	const bool needs_stop =
 	    !script->never_started && !script->resource->ops->dialect->ends_with_commands;
 	bool start_gone, status_gone, stop_gone;
 	switch (script->phase) {
-	case SCRIPT_AWAY:
+	case SCRIPT_STOPPED:
 	case SCRIPT_PREPARING:
 	case SCRIPT_STARTING:
-	case SCRIPT_HERE:
+	case SCRIPT_RUNNING:
 	case SCRIPT_STOPPING:
 	case SCRIPT_RESTING:
 		break;
@@ -290,9 +300,9 @@ void script_down_proceed(struct script *script)
 		if (start_gone && status_gone && stop_gone)
 			leave_cleaning(script);
 		break;
-	case SCRIPT_ASKING:
+	case SCRIPT_VERIFYING:
 		if (script->commands[COMMAND_STATUS].task == NULL)
-			leave_asking(script);
+			leave_verifying(script);
 		break;
 	}
 }
@@ -315,7 +325,7 @@ static void note_stop_failure(struct script *script, const char *problem)
 	(void)script_task_record(resource, SCRIPT_ENDS, NULL);
 }
 
-void script_down_stop_ended(struct script *script, const char *problem)
+void script_stop_ended(struct script *script, const char *problem)
 {
 	if (script->phase != SCRIPT_STOPPING)
 		return;
@@ -330,12 +340,12 @@ void script_down_stop_ended(struct script *script, const char *problem)
 	enter_cleaning(script);
 }
 
-void script_down_stop_late(struct script *script)
+void script_stop_timed_out(struct script *script)
 {
 	struct resource *resource = script->resource;
 	char limit[SPAN_TEXT_BYTES];
 	/* `stop` sees it, and ends by itself. */
-	if (script->strikes < STRIKES_MAX && script_task_strike(resource)) {
+	if (script->strikes < STRIKES_MAX && script_kill_unit(resource)) {
 		if (script->strikes++ == 0)
 			log_write(resource->site->log, LEVEL_WARNING,
 			          "resource %s: its processes did not end in time: killing them",
@@ -351,20 +361,20 @@ void script_down_stop_late(struct script *script)
 	enter_cleaning(script);
 }
 
-void script_down_begin(struct script *script)
+void script_stop_begin(struct script *script)
 {
 	script_reload_cancel(&script->reload);
-	/* A start that is cut short may go on elsewhere, as a job of systemd does; and what ended
-	 * by now was not what the script is for. */
+	/* An interrupted start may continue elsewhere, as a systemd job does; and processes that
+	 * have already exited were not the resource. */
 	if (has_processes(script))
 		script->left_processes = true;
 	script->phase = SCRIPT_ENDING;
 	timer_stop(script->next);
 	timer_stop(script->limit);
-	script_down_proceed(script);
+	script_stop_proceed(script);
 }
 
-void script_down_again(struct script *script)
+void script_stop_retry(struct script *script)
 {
 	if (has_failed_before(script))
 		await_operator(script);
@@ -372,9 +382,9 @@ void script_down_again(struct script *script)
 		enter_stop(script);
 }
 
-void script_down_clear(struct script *script)
+void script_stop_clear(struct script *script)
 {
-	if (!script->resource->may_run || script->phase == SCRIPT_HERE)
+	if (!script->resource->may_run || script->phase == SCRIPT_RUNNING)
 		return;
 	script->clearance = CLEAR_ASKED;
 	script->is_sparing = false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Of the lines only those count here that say how the program is. A longer time for a start
- * (EXTEND_TIMEOUT_USEC) is not given: nobody could tell then how long a failover takes.
+ * Parses the sd_notify(3) lines that describe a program's state. EXTEND_TIMEOUT_USEC is ignored: it
+ * would make the time of a failover unbounded.
  */
 #include "daemon/resource/kinds/sd_notify.h"
 
@@ -13,14 +13,14 @@
 static const char STATUS[] = "STATUS=";
 enum { STATUS_LENGTH = sizeof STATUS - 1 };
 
-static void hear_line(struct says *says, const char *line, size_t length)
+static void parse_line(struct sd_notify_state *says, const char *line, size_t length)
 {
 	static const char *const phases[] = {
-	    [SAYS_READY] = "READY=1",
-	    [SAYS_RELOADING] = "RELOADING=1",
-	    [SAYS_STOPPING] = "STOPPING=1",
+	    [SD_NOTIFY_READY] = "READY=1",
+	    [SD_NOTIFY_RELOADING] = "RELOADING=1",
+	    [SD_NOTIFY_STOPPING] = "STOPPING=1",
 	};
-	for (enum says_phase i = SAYS_READY; i <= SAYS_STOPPING; i++)
+	for (enum sd_notify_phase i = SD_NOTIFY_READY; i <= SD_NOTIFY_STOPPING; i++)
 		if (length == strlen(phases[i]) && memcmp(line, phases[i], length) == 0)
 			says->phase = i;
 	if (length < STATUS_LENGTH || memcmp(line, STATUS, STATUS_LENGTH) != 0)
@@ -30,22 +30,22 @@ static void hear_line(struct says *says, const char *line, size_t length)
 	plain_make(says->status);
 }
 
-void says_hear(struct says *says, const char *message)
+void sd_notify_parse(struct sd_notify_state *says, const char *message)
 {
 	while (*message != '\0') {
 		const size_t length = strcspn(message, "\n");
-		hear_line(says, message, length);
+		parse_line(says, message, length);
 		message += length + (message[length] == '\n');
 	}
 }
 
-void says_text(const struct says *says, char out[DETAIL_BYTES])
+void sd_notify_describe(const struct sd_notify_state *says, char out[DETAIL_BYTES])
 {
 	static const char *const words[] = {
-	    [SAYS_NOTHING] = "waiting for READY=1",
-	    [SAYS_READY] = "",
-	    [SAYS_RELOADING] = "reloading",
-	    [SAYS_STOPPING] = "stopping",
+	    [SD_NOTIFY_NOTHING] = "waiting for READY=1",
+	    [SD_NOTIFY_READY] = "",
+	    [SD_NOTIFY_RELOADING] = "reloading",
+	    [SD_NOTIFY_STOPPING] = "stopping",
 	};
 	const char *word = words[says->phase];
 	const bool has_both = word[0] != '\0' && says->status[0] != '\0';

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a program says of itself by sd_notify(3). Pure. Knows neither who sent a message nor what
- * follows from it.
+ * The state that a program reports through sd_notify(3). Pure.
  */
 #pragma once
 
 #include "daemon/resource/resource.h"
 
-enum says_phase { SAYS_NOTHING, SAYS_READY, SAYS_RELOADING, SAYS_STOPPING };
+enum sd_notify_phase {
+	SD_NOTIFY_NOTHING,
+	SD_NOTIFY_READY,
+	SD_NOTIFY_RELOADING,
+	SD_NOTIFY_STOPPING
+};
 
-/* All zero: it has said nothing yet. */
-struct says {
-	enum says_phase phase;
+/* All zero: no message yet. */
+struct sd_notify_state {
+	enum sd_notify_phase phase;
 	char status[DETAIL_BYTES - 24]; /* in its words, "" for none */
 };
 
-/* Lines of "NAME=value". What is not known here is skipped, as the manual of systemd wants it. */
-void says_hear(struct says *says, const char *message);
-/* For people, "" where there is nothing to tell: "reloading: 3 of 7 files". */
-void says_text(const struct says *says, char out[DETAIL_BYTES]);
+/* Lines of "NAME=value". What is unknown here is skipped, as the manual of systemd wants it. */
+void sd_notify_parse(struct sd_notify_state *says, const char *message);
+/* A description such as "reloading: 3 of 7 files", or "". */
+void sd_notify_describe(const struct sd_notify_state *says, char out[DETAIL_BYTES]);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `service`: a unit of the host's own manager of services. A script whose commands are acts of
- * this program (service/acts.h); and since its processes can be found without asking anybody, what
- * does not end in time is killed. The stop commands of its unit are not: what they end may be
+ * Kind `service`: a unit of the host's service manager. It is a script whose commands are actions
+ * of this program (service_action.h). Its processes can be found without the manager, so those that
+ * do not end in time are killed. The unit's stop commands are not killed: what they stop may be
  * anywhere.
  */
 #include <inttypes.h>
@@ -15,21 +15,21 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/tracking.h"
 
-static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+static enum script_verdict verdict(bool exited, int number, const char *last_line)
 {
 	(void)last_line;
 	if (exited && number == SERVICE_IS_DOWN)
-		return STATUS_SAYS_NOT_UP;
+		return STATUS_NOT_RUNNING;
 	return exited && (number == SERVICE_IS_FINE || number == SERVICE_IS_NOT)
-	           ? STATUS_SAYS_UP
-	           : STATUS_PROVES_NOTHING;
+	           ? STATUS_RUNNING
+	           : STATUS_INCONCLUSIVE;
 }
 
 static void expect(struct resource *resource, struct span limit)
 {
 	struct script *script = resource->kind;
 	struct command command;
-	if (script->phase != SCRIPT_AWAY || resource->config->unit[0] == '\0')
+	if (script->phase != SCRIPT_STOPPED || resource->config->unit[0] == '\0')
 		return;
 	act_begin(&command, "unit", "await");
 	act_add(&command, resource->config->unit);
@@ -78,7 +78,8 @@ static void observer(const struct resource *resource, struct command *command)
 	act_add(command, resource->config->unit);
 }
 
-static void take_times(struct script *script, enum which which, const struct service_report *report)
+static void take_times(struct script *script, enum script_action which,
+                       const struct service_report *report)
 {
 	struct resource *resource = script->resource;
 	struct action_times *times = &script->reported;
@@ -88,14 +89,14 @@ static void take_times(struct script *script, enum which which, const struct ser
 	times->stop = report->stop;
 	resource->advised = times;
 	resource->listener->retimed(resource);
-	script_down_retime(script);
+	script_stop_retime(script);
 }
 
 /* A stop by hand that failed must outlast a reset of the unit. A new start makes up for it. */
 static void take_doubt(struct resource *resource, bool is_up, bool may_run)
 {
 	const struct script *script = resource->kind;
-	if (script->phase != SCRIPT_HERE || (!is_up && !may_run) ||
+	if (script->phase != SCRIPT_RUNNING || (!is_up && !may_run) ||
 	    resource->is_stop_final == may_run)
 		return;
 	resource->is_stop_final = may_run;
@@ -111,7 +112,7 @@ static void take_absence(struct resource *resource, const struct service_absence
 	memcpy(stop->by, absence->by, sizeof stop->by);
 }
 
-static bool take(struct resource *resource, enum which which, const char *line)
+static bool take(struct resource *resource, enum script_action which, const char *line)
 {
 	struct script *script = resource->kind;
 	struct service_report report;
@@ -121,13 +122,13 @@ static bool take(struct resource *resource, enum which which, const char *line)
 		const enum service_sight sight = service_sight_read(line);
 		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
 		if (sight != SIGHT_UNKNOWN)
-			run_tracking_observe(resource, sight == SIGHT_UP);
+			tracking_observe(resource, sight == SIGHT_UP);
 		return true;
 	}
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
 		take_absence(resource, &absence);
 		/* For a reload, and for the next worker. */
-		if (script != NULL && script->phase == SCRIPT_HERE)
+		if (script != NULL && script->phase == SCRIPT_RUNNING)
 			(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 		if (script != NULL && absence.grace.ns > 0)
 			resource->listener->observed(resource);
@@ -140,18 +141,18 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
-	/* Perhaps from another watch than that which saw it stop. */
+	/* A different watch may have seen it stop. */
 	if (report.is_up)
 		resource->manual_stop.since = (struct instant){0};
 	if (report.is_up && which == COMMAND_STATUS)
-		run_tracking_observe(resource, true);
+		tracking_observe(resource, true);
 	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
 		return true;
 	resource->mark = report.mark;
 	/* For the guard. The end of a start writes the record anyway. */
-	if (script->phase == SCRIPT_HERE || script->phase == SCRIPT_STOPPING)
+	if (script->phase == SCRIPT_RUNNING || script->phase == SCRIPT_STOPPING)
 		(void)script_task_record(
-		    resource, script->phase == SCRIPT_HERE ? SCRIPT_IS_UP : SCRIPT_ENDS, NULL);
+		    resource, script->phase == SCRIPT_RUNNING ? SCRIPT_IS_UP : SCRIPT_ENDS, NULL);
 	return true;
 }
 

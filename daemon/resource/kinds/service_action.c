@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Order, look, wait, look again.
+ * The actions on a service: each gives the manager an order, and then queries and waits until it
+ * has taken effect.
  */
 #include "daemon/resource/kinds/service_action.h"
 
@@ -19,16 +20,16 @@
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/kinds/service_dependencies.h"
 
-/*
- * A word and numbers; times are nanoseconds.
- */
+/* --- reports to the daemon: a word and numbers, with times in nanoseconds */
 
 #define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64
 #define LINE_SCAN   "failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64
 
 enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN };
 
-void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES])
+/* Without the end of the line. */
+static void service_report_write(const struct service_report *report,
+                                 char line[SERVICE_REPORT_BYTES])
 {
 	const int state = report->is_up ? STATE_UP : report->may_run ? STATE_MAY_RUN : STATE_OTHER;
 	(void)snprintf(line, SERVICE_REPORT_BYTES, LINE_FORMAT, report->start.ns, report->stop.ns,
@@ -45,7 +46,9 @@ bool service_report_read(const char *line, struct service_report *report)
 	return count == 5 && report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
 }
 
-void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES])
+/* As the two above. */
+static void service_absence_write(const struct service_absence *absence,
+                                  char line[SERVICE_REPORT_BYTES])
 {
 	(void)snprintf(line, SERVICE_REPORT_BYTES, "failoverd-absent %" PRId64 " %s",
 	               absence->grace.ns, absence->by);
@@ -61,16 +64,14 @@ bool service_absence_read(const char *line, struct service_absence *absence)
 	return absence->grace.ns >= 0;
 }
 
-/*
- * One table, a column for each question.
- */
+/* --- judging a state */
 
 struct verdicts {
 	enum service_judgement start, up, ordered, stop;
 };
 
-/* `ordered`: somebody had it stopped or restarted while it was to be up. A service that its manager
- * would start again by itself has failed: how often and where it is started is the role's. */
+/* `ordered`: it was stopped or restarted from outside while it should be up. A service that its
+ * manager would restart has failed: the role decides how often and where it starts. */
 static const struct verdicts table[] = {
     [SERVICE_ABSENT] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED, JUDGED_FINE},
     [SERVICE_DOWN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FINE},
@@ -108,9 +109,10 @@ enum service_judgement service_judge_stop(const struct service_view *view)
 /* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
  * prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
-/* For what the manager does not tell: that a program begins, or that what it left alone ends. */
+/* Polls for what the manager does not signal: the start of a program, and the exit of processes
+ * that it left alone. */
 static const struct span LOOK_AGAIN = {10 * 1000000LL};
-/* At one that somebody else stopped: only for the end of its grace. */
+/* Polls a service that was stopped from outside, only to notice the end of its grace period. */
 static const struct span LOOK_AWAY = {1000000000LL};
 
 static const char LOST_COMMANDS[] = "its unit file is gone or masked: restore it";
@@ -130,7 +132,7 @@ static bool has_right_name(const char *name, const struct service_view *view)
 {
 	if (strcmp(name, view->name) == 0)
 		return true;
-	(void)printf("%s is another name of %s: set unit = %s\n", name, view->name, view->name);
+	(void)printf("%s is an alias of %s: set unit = %s\n", name, view->name, view->name);
 	return false;
 }
 
@@ -169,7 +171,7 @@ static struct span at_least(struct span timeout, struct span taken)
 	return timeout.ns > least.ns ? timeout : least;
 }
 
-/* `start` and `stop`: how long this act has been at it. `up_at`: when `view` was taken;
+/* `start` and `stop`: how long this action has been at it. `up_at`: when `view` was taken;
  * INSTANT_NEVER: it may be out of date. */
 static void report(const struct service_view *view, struct span start, struct span stop,
                    struct instant up_at)
@@ -214,7 +216,7 @@ static void on_busy(void *context)
 	report_progress(context, INSTANT_NEVER);
 }
 
-/* Gives the order and waits until it has had its effect, or cannot have it any more. */
+/* Gives the order, and waits until it has taken effect or failed. */
 static enum service_result carry_out(struct service_manager *manager, enum service_order order,
                                      enum service_judgement (*judge)(const struct service_view *),
                                      struct service_view *view)
@@ -269,7 +271,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 	}
 	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
 	service_follow_orders(manager, on_busy, &progress);
-	/* Else it would be started when its manager meant to, which may be long from now. */
+	/* Otherwise it would start at the manager's next retry, which may be far off. */
 	if (view.state == SERVICE_RETURNING)
 		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
 	if (result == SERVICE_IS_FINE)
@@ -284,7 +286,7 @@ enum service_result service_start(const char *name)
 	return start(NULL, name);
 }
 
-/* What is wrong now may be mended by then: only a connection that works is kept. */
+/* A present fault may be fixed by then, so keep only a connection that works. */
 enum service_result service_await(const char *name)
 {
 	struct service_manager *manager = NULL;
@@ -329,7 +331,7 @@ static enum service_result stop(struct service_manager *manager, struct service_
 	/* Left active, it is stopped properly once its file is back. */
 	if (result == SERVICE_IS_FINE && view->has_lost_commands)
 		return end(manager, say(SERVICE_MAY_RUN, LOST_COMMANDS));
-	/* What nobody knows cannot be told to stop. */
+	/* A unit that the manager does not know cannot be stopped. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
@@ -362,8 +364,8 @@ static const char *doubt_of(const struct service_view *view)
 	return view->may_still_run ? view->text : "its last stop failed";
 }
 
-/* Only a unit that was up has run its stop command. That it is merely not failed any more may be
- * the work of a `systemctl reset-failed` for all units. */
+/* Only a unit that was up has run its stop command. That it is merely no longer failed may be the
+ * work of a `systemctl reset-failed` for all units. */
 enum service_result service_confirm(const char *name)
 {
 	struct service_manager *manager = NULL;
@@ -433,7 +435,7 @@ enum service_result service_find(const char *name)
 	return end(manager, result);
 }
 
-/* While somebody is at work on it. */
+/* A period in which the service is stopped from outside. */
 struct absence {
 	struct instant since; /* INSTANT_NEVER: it is there */
 	struct span grace;
@@ -529,16 +531,15 @@ enum service_result service_watch(const char *name, struct span grace)
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, now)))
 			return end(manager, say(SERVICE_IS_NOT, view.text));
 		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : LOOK_AWAY);
-		/* It ends the connection when it starts anew, for an upgrade. */
+		/* The manager drops the connection when it restarts for an upgrade. */
 		if (service_look(manager, &view, &error) != CODE_OK)
 			return watch_alone(name, end(manager, say(SERVICE_IS_UNKNOWN, error.text)));
 	}
 }
 
-/*
- * The connection is renewed every few seconds: on Windows a service that is installed later is
- * not announced, and nowhere is the end of processes that the manager has left behind.
- */
+/* Monitoring on a standby. The connection is renewed every few seconds: Windows does not announce a
+ * service that is installed later, and no manager announces the exit of processes that it left
+ * behind. */
 
 enum {
 	PRESENT_FOR_MS = 10 * 1000,
@@ -604,7 +605,7 @@ static enum code follow(struct service_manager *manager, const char *name, struc
 	while (service_look(manager, &view, error) == CODE_OK) {
 		/* By its real name it may be another resource, whose role is here. */
 		if (strcmp(name, view.name) != 0)
-			return error_set(error, CODE_INVALID, "%s is another name of %s", name,
+			return error_set(error, CODE_INVALID, "%s is an alias of %s", name,
 			                 view.name);
 		const enum service_sight sight = sight_of(&view);
 		const struct instant until = instant_plus(

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What is done with a service of the host's own manager: one act each, in a process of its own. So
- * a manager that hangs holds up nobody else, and an order that did not begin is taken back when the
- * process is killed. Each says in one line of standard output what went wrong. Knows no role; how
- * long an act may take is up to the caller, except as said. Run by the daemon, acts also
- * report the unit's own time-outs to it (service_action.h).
+ * Actions on a service of the host's manager. Each runs in its own process, so a hung manager
+ * delays nothing else, and an order that has not begun is cancelled when the process is killed.
+ * Each prints one line about what went wrong. The caller limits their time, except where noted.
+ * When run by the daemon, they also report the unit's time-outs.
  */
 #pragma once
 
@@ -15,9 +14,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/limits.h"
 
-/* --- report:
- * What an act reports to the daemon about its unit, as one line among those for people. Pure.
- */
+/* An action reports to the daemon in special lines among its ordinary output. */
 
 enum { SERVICE_REPORT_BYTES = 128 };
 
@@ -27,37 +24,30 @@ static const struct span SERVICE_TIME_AHEAD = {30 * 1000000000LL};
 
 struct service_report {
 	struct span start, stop; /* how long each may take in all */
-	bool is_up;              /* else the mark is not known */
+	bool is_up;              /* else the mark is unknown */
 	bool may_run;            /* it is not up, and its stop command has not succeeded */
 	struct service_mark mark;
 };
 
-/* Without the end of the line. */
-void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES]);
 /* False: it is another line. */
 bool service_report_read(const char *line, struct service_report *report);
 
-/* Tells a new watch how many milliseconds of grace a unit has left that is away already. */
+/* Passes the remaining grace period of a stopped unit to a new watch, in milliseconds. */
 #define SERVICE_GRACE_VARIABLE "FAILOVERD_GRACE_MS"
 
 /* The daemon did not stop the unit, and waits for it to return. */
 struct service_absence {
 	struct span grace;   /* 0: it is back */
-	char by[NAME_BYTES]; /* the user who stopped it; "": not known */
+	char by[NAME_BYTES]; /* the user who stopped it; "": unknown */
 };
 
-/* As the two above. */
-void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES]);
 bool service_absence_read(const char *line, struct service_absence *absence);
 
-/* --- judge:
- * What the state of a service means for who wants it up, and for who wants it down. Pure: knows
- * neither the manager nor time.
- */
+/* What the state of a service means when it should be up, or down. */
 
 enum service_judgement {
 	JUDGED_FINE,   /* as it should be */
-	JUDGED_WAIT,   /* it is getting there, or somebody is at work on it */
+	JUDGED_WAIT,   /* in transition, or stopped from outside */
 	JUDGED_FAILED, /* it will not get there by itself */
 };
 
@@ -74,7 +64,7 @@ enum service_result {
 	SERVICE_IS_NOT = 1,        /* not done; it is on its way up or down, or some of it runs */
 	SERVICE_IS_DOWN = 3,       /* nothing of it runs */
 	SERVICE_CANNOT_RELOAD = 3, /* of service_reload only */
-	SERVICE_IS_UNKNOWN = 4,    /* the manager does not tell */
+	SERVICE_IS_UNKNOWN = 4,    /* the manager does not answer */
 	/* Its stop command failed or was killed, and its manager will not run it again. */
 	SERVICE_MAY_RUN = 5,
 };
@@ -82,7 +72,7 @@ enum service_result {
 /* How long service_confirm waits. */
 enum { SERVICE_CONFIRM_S = 30 };
 
-/* Returns when it is up, or not on its way there any more. */
+/* Returns when it is up, or its start has failed. */
 enum service_result service_start(const char *name);
 /* The same, once an empty line has come on standard input. After anything else, or at the end of
  * the input, it orders nothing. */
@@ -101,16 +91,15 @@ enum service_result service_status(const char *name);
  * refuse it because of its name or its dependencies: see service_dependencies.h. */
 enum service_result service_find(const char *name);
 /*
- * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.
- * Where starting a program is slow (child.h), it prints an empty line instead and keeps watching.
- * If somebody stops or restarts it, that is no failure as long as it is up again within `grace`.
+ * Returns as soon as the service has failed; otherwise SERVICE_IS_FINE after half a minute, to be
+ * called again. Where starting a program is slow (child.h), it prints an empty line instead and
+ * keeps watching. A stop or restart from outside is no failure if the service is up again within
+ * `grace`.
  */
 enum service_result service_watch(const char *name, struct span grace);
 
-/* --- standby:
- * Follows a service on a host where it should not run, in a process of its own as the acts of
- * service_action.h; and reads the lines that this prints. Gives no orders, and so needs no rights.
- */
+/* Monitors a service on a host where it should not run. Gives no orders, and so needs no
+ * privileges. */
 
 enum service_sight {
 	SIGHT_UNKNOWN, /* the manager does not answer */

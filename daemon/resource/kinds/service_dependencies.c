@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A graph of units, loaded from the manager as it is searched. The first is the one in question.
+ * Searches the dependency graph of a unit, loading it from the manager on demand. The first unit is
+ * the one in question.
  */
 #include "daemon/resource/kinds/service_dependencies.h"
 
@@ -15,10 +16,8 @@
 #include "config/unit.h"
 #include "daemon/platform/service_check.h"
 
-/*
- * A unit is on the node of a resource if each role of that resource lists it, or is `with` a role
- * that does.
- */
+/* A unit is on the node of a resource if each role of that resource lists it, or is `with` a role
+ * that does. */
 
 /* FNV-1a. Windows ignores case, and systemctl does not need the suffix. */
 static uint32_t digest_of(const char *unit)

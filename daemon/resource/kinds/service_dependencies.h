@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the service manager starts together with a unit, directly or through other units, and what
- * starts it. Asks the manager and blocks: for acts and for `check`, never for the daemon.
+ * The units that the service manager starts together with a unit, directly or not, and those that
+ * start it. Queries the manager and blocks: for actions and `check`, never for the daemon.
  */
 #pragma once
 
@@ -11,11 +11,9 @@
 #include "config/config.h"
 #include "daemon/platform/service_manager.h"
 
-/* --- managed:
- * The units that the roles of a configuration start, seen from one resource: which of them are
- * certain to be on its node. Acts run in processes of their own and get the list in their
- * environment, as digests, because the names might not fit. Does no I/O.
- */
+/* The units that the configured roles start, and which of them are certain to be on the node of a
+ * given resource. Actions get this list in their environment as digests, because the names might
+ * not fit. */
 
 #define MANAGED_VARIABLE "FAILOVERD_UNITS"
 
@@ -29,7 +27,7 @@ struct managed {
 	struct managed_unit {
 		uint32_t digest;
 		bool is_foreign;  /* its role may be on another node, or stopped */
-		uint8_t resource; /* an index; not known after managed_parse */
+		uint8_t resource; /* an index; unknown after managed_parse */
 	} units[MANAGED_MAX];
 };
 

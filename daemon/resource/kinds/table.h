@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The kinds there are; each is one file and one row in table.c.
+ * The resource kinds. To add one, write its struct resource_ops and give it a row in table.c.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `vip`: an address on an interface, announced to the neighbours for as long as it is here.
- * Every act is done and answered at once. Knows no other resource of the role.
+ * Kind `vip`: a virtual IP address on an interface, announced to the neighbours while it is here.
+ * Every action completes and is answered at once.
  */
 #include "daemon/resource/kinds/vip.h"
 
@@ -16,56 +16,55 @@
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/tracking.h"
 
-/*
- * The record of an address. Writing it takes longer than adding the address, so it is drafted while
- * this node waits for votes. Nothing reads a draft. One that is not needed stays until the next one
- * replaces it, the resource is closed, or the next worker cleans up.
- */
+/* The run record. Writing it takes longer than adding the address, so it is drafted while this node
+ * waits for votes. Drafts are never read. An unused one stays until the next replaces it, the
+ * resource is closed, or the next worker cleans up. */
+
+static void vip_discard_draft(struct vip *vip)
+{
+	const struct resource *resource = vip->resource;
+	if (vip->draft.epoch != 0)
+		run_record_discard(resource->site->run_dir, vip_parts->what,
+		                   resource->config->name);
+	vip->draft.epoch = 0;
+}
 
 static void describe(const struct vip *vip, uint64_t epoch, struct leftover *leftover)
 {
-	run_tracking_begin(vip->resource, LEFTOVER_ADDRESS, leftover);
+	tracking_init_record(vip->resource, LEFTOVER_ADDRESS, leftover);
 	leftover->epoch = epoch;
 	leftover->address = vip->address;
 }
 
-void vip_draft_record(struct vip *vip, uint64_t epoch)
+/* For a start at this epoch. A draft that fails only makes that start slower. */
+static void vip_draft_record(struct vip *vip, uint64_t epoch)
 {
 	const struct resource *resource = vip->resource;
 	struct leftover leftover;
 	describe(vip, epoch, &leftover);
 	vip->draft = (struct vip_draft){.epoch = epoch, .index = vip->address.index};
-	if (!leftover_draft(resource->site->run_dir, vip_parts->what, &leftover))
+	if (!run_record_draft(resource->site->run_dir, vip_parts->what, &leftover))
 		vip_discard_draft(vip);
 }
 
-void vip_discard_draft(struct vip *vip)
-{
-	const struct resource *resource = vip->resource;
-	if (vip->draft.epoch != 0)
-		leftover_discard(resource->site->run_dir, vip_parts->what, resource->config->name);
-	vip->draft.epoch = 0;
-}
-
-enum code vip_leave_trail(struct vip *vip, struct error *error)
+/* As tracking_add. */
+static enum code vip_write_record(struct vip *vip, struct error *error)
 {
 	const struct resource *resource = vip->resource;
 	struct leftover leftover;
 	describe(vip, resource->epoch, &leftover);
 	if (vip->draft.epoch != resource->epoch || vip->draft.index != vip->address.index) {
 		vip_discard_draft(vip);
-		return run_tracking_leave(resource, vip_parts->what, &leftover, error);
+		return tracking_add(resource, vip_parts->what, &leftover, error);
 	}
 	vip->draft.epoch = 0;
-	return run_tracking_commit(resource, vip_parts->what, &leftover, error);
+	return tracking_commit(resource, vip_parts->what, &leftover, error);
 }
 
-/*
- * A virtual address that somebody else removes: when it may be put back, and what is reported,
- * also of addresses that go with it. The limits are in interference.h.
- */
+/* --- repairs after a removal by another program; interference.h has the limits */
 
-bool vip_pauses(struct vip *vip)
+/* Whether the next repair must wait; if so, schedules it. */
+static bool vip_pauses(struct vip *vip)
 {
 	const struct repairs *repairs = &vip->resource->repairs;
 	const struct instant due = repairs_due(repairs), now = platform_now();
@@ -75,7 +74,7 @@ bool vip_pauses(struct vip *vip)
 	return true;
 }
 
-void vip_tell_repairs(void *context)
+static void vip_log_repairs(void *context)
 {
 	struct vip *vip = context;
 	struct repairs *repairs = &vip->resource->repairs;
@@ -83,9 +82,9 @@ void vip_tell_repairs(void *context)
 	const struct instant now = platform_now();
 	char text[REPAIRS_TEXT_BYTES];
 	repairs_text(repairs, now, text);
-	if (!instant_reached(now, repairs_tell_at(repairs)))
+	if (!instant_reached(now, repairs_log_at(repairs)))
 		return;
-	if (repairs_tell(repairs, now))
+	if (repairs_mark_logged(repairs, now))
 		log_write(vip->resource->site->log, LEVEL_WARNING,
 		          "resource %s: another program removed %s; restored%s%s", name, vip->text,
 		          repairs->by[0] != '\0' ? "; it was " : "", repairs->by);
@@ -95,7 +94,8 @@ void vip_tell_repairs(void *context)
 		          name, vip->text, text);
 }
 
-void vip_put_back(struct vip *vip, bool ran_out)
+/* The address has been restored; `ran_out`: it had expired. */
+static void vip_restored(struct vip *vip, bool ran_out)
 {
 	struct repairs *repairs = &vip->resource->repairs;
 	const struct resource *resource = vip->resource;
@@ -108,13 +108,14 @@ void vip_put_back(struct vip *vip, bool ran_out)
 		return;
 	}
 	if (repairs_end(repairs, now))
-		vip_tell_repairs(vip);
-	else if (instant_before(now, repairs_tell_at(repairs)) &&
-	         instant_before(repairs_tell_at(repairs), INSTANT_NEVER))
-		timer_set(vip->counter, instant_since(repairs_tell_at(repairs), now));
+		vip_log_repairs(vip);
+	else if (instant_before(now, repairs_log_at(repairs)) &&
+	         instant_before(repairs_log_at(repairs), INSTANT_NEVER))
+		timer_set(vip->counter, instant_since(repairs_log_at(repairs), now));
 }
 
-enum code vip_remove(struct vip *vip, struct error *error)
+/* Removes the address; logs it if others of the host went along. `error` is not NULL. */
+static enum code vip_remove(struct vip *vip, struct error *error)
 {
 	const struct resource_site *site = vip->resource->site;
 	enum code code =
@@ -126,11 +127,9 @@ enum code vip_remove(struct vip *vip, struct error *error)
 	return CODE_OK;
 }
 
-/*
- * Removes the interface that an address had for itself. The kernel takes tens of milliseconds for
- * that, so it is done beside the loop, after the address is down. Meanwhile the address does not
- * come back: its new interface could be taken for the old one.
- */
+/* Removing the address's own subinterface takes the kernel tens of milliseconds, so a thread does
+ * it once the address is down. The address is not added meanwhile: its new interface could be
+ * mistaken for the old one. */
 
 struct clearing {
 	uv_work_t work;
@@ -143,7 +142,7 @@ static void clear(uv_work_t *work)
 {
 	const struct clearing *clearing = work->data;
 	struct network *network = NULL;
-	/* What stays is switched off, and removed by the next incarnation of the daemon. */
+	/* If this fails, the interface stays switched off and the next worker removes it. */
 	if (network_open_unsubscribed(&network, NULL) == CODE_OK)
 		(void)network_clear(network, &clearing->address, NULL);
 	network_close(network);
@@ -161,7 +160,9 @@ static void cleared(uv_work_t *work, int status)
 	free(clearing);
 }
 
-void vip_clear(struct vip *vip, void (*done)(void *vip))
+/* Has an interface of its own removed, in a thread; `done` is called in the loop, unless
+ * vip_forget_clearing comes first. */
+static void vip_clear(struct vip *vip, void (*done)(void *vip))
 {
 	if (!network_has_subinterface(&vip->address) || vip->clearing != NULL)
 		return;
@@ -176,18 +177,16 @@ void vip_clear(struct vip *vip, void (*done)(void *vip))
 		free(clearing);
 }
 
-void vip_forget_clearing(struct vip *vip)
+static void vip_forget_clearing(struct vip *vip)
 {
 	if (vip->clearing != NULL)
 		vip->clearing->vip = NULL;
 	vip->clearing = NULL;
 }
 
-/*
- * An address that an earlier incarnation of the daemon left: taken over or removed. There need not
- * be a record of it: what is here of the configuration before the daemon has added anything is
- * nobody else's.
- */
+/* Adopting or removing an address that an earlier worker left. It need not have a record: a
+ * configured address that is present before the daemon has added anything can have no other
+ * owner. */
 
 enum { LINE_BYTES = 256 };
 
@@ -200,7 +199,7 @@ struct network_address vip_address(const struct config_resource *resource)
 	return address;
 }
 
-/* On the same interface, if not by its name then by what the name stands for now. */
+/* The interface matches by name, or by the index that the name has now. */
 static bool matches(const struct resource_site *site, const struct config_resource *config,
                     const struct leftover *leftover)
 {
@@ -228,8 +227,8 @@ static enum code define(const struct resource_site *site, const struct leftover 
 	return CODE_OK;
 }
 
-static enum code remove_and_tell(const struct cleaning *cleaning, const char *resource,
-                                 const struct network_address *address, struct error *error)
+static enum code remove_and_report(const struct cleaning *cleaning, const char *resource,
+                                   const struct network_address *address, struct error *error)
 {
 	struct error why;
 	enum code code = network_remove(cleaning->site.network, address, &why);
@@ -240,7 +239,7 @@ static enum code remove_and_tell(const struct cleaning *cleaning, const char *re
 	return CODE_OK;
 }
 
-/* Wherever it is: its interface may have another name by now, or be another one. */
+/* Removes it from any interface: its own may have been renamed or replaced. */
 static enum code remove_address(const struct cleaning *cleaning, const char *resource,
                                 const struct network_address *address, struct error *error)
 {
@@ -256,7 +255,7 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		snprintf(place.interface, sizeof place.interface, "that is gone");
 	address_format(&address->address, text);
 	snprintf(detail, sizeof detail, "%s on interface %s: removed", text, place.interface);
-	code = remove_and_tell(cleaning, resource, address, error);
+	code = remove_and_report(cleaning, resource, address, error);
 	if (code == CODE_OK)
 		code = network_present(cleaning->site.network, address, &is_here, error);
 	if (code == CODE_OK && is_here)
@@ -277,45 +276,46 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 }
 
 /* Each question lists all addresses, and the leases wait: usually one is enough. */
-static enum code find_address(struct vip *vip, bool *stands, bool *is_here, struct error *error)
+static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, struct error *error)
 {
 	struct network *network = vip->resource->site->network;
 	vip_confirm_link(vip);
-	(void)network_is_in_place(network, &vip->address, stands, NULL);
-	*is_here = *stands;
-	return *stands ? CODE_OK : network_present(network, &vip->address, is_here, error);
+	(void)network_is_in_place(network, &vip->address, is_present, NULL);
+	*is_here = *is_present;
+	return *is_present ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
 
-/* One that is not there although it was recorded was removed by the guard, or never added: it comes
- * back by a start. */
-enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
+/* A recorded address that is absent was removed by the guard, or never added; a start brings it
+ * back. */
+static enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
 	const struct resource_site *site = resource->site;
 	struct leftover record;
-	bool stands = false, is_here = false;
+	bool is_present = false, is_here = false;
 	*found = FOUND_NOTHING;
-	enum code code = run_tracking_find(resource, "address", &record, error);
+	enum code code = tracking_find(resource, "address", &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code == CODE_OK)
-		code = find_address(vip, &stands, &is_here, error);
-	/* It has the end that the incarnation before gave it, which nobody puts off any more. */
+		code = find_address(vip, &is_present, &is_here, error);
+	/* It still has the lifetime that the previous worker gave it, which must be extended from
+	 * now on. */
 	if (code == CODE_OK && is_here)
 		code = address_lifetime_adopt(site->lifetime, site->network,
 		                              resource_role(resource), &vip->address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
-	vip->stands = stands;
-	vip->state = VIP_HERE;
-	/* The name may stand for another interface by now. */
-	if (!vip->stands)
+	vip->is_present = is_present;
+	vip->state = VIP_PRESENT;
+	/* The name may refer to another interface by now. */
+	if (!vip->is_present)
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	log_write(site->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
 	          resource->config->name, vip->text, vip->address.interface);
-	/* Once: those who asked in the meantime got no worse answer than before. */
-	vip_say_once(vip);
-	vip_open_ear(vip);
+	/* Once is enough: the address was answered for all along. */
+	vip_announce_once(vip);
+	vip_watch_conflicts(vip);
 	*found = FOUND_UP;
 	return CODE_OK;
 }
@@ -336,8 +336,8 @@ static bool is_kept(const struct cleaning *cleaning, const struct config_resourc
 	return false;
 }
 
-enum code vip_sweep(const struct cleaning *cleaning, const struct config_resource *config,
-                    struct error *error)
+static enum code vip_sweep(const struct cleaning *cleaning, const struct config_resource *config,
+                           struct error *error)
 {
 	const struct network_address address = vip_address(config);
 	if (is_kept(cleaning, config))
@@ -345,20 +345,20 @@ enum code vip_sweep(const struct cleaning *cleaning, const struct config_resourc
 	return remove_address(cleaning, config->name, &address, error);
 }
 
-/* --- coming, staying, leaving */
+/* --- adding, keeping, removing */
 
-static void fall_silent(struct vip *vip, enum vip_state state)
+static void stop_announcing(struct vip *vip, enum vip_state state)
 {
 	vip->state = state;
 	repairs_give_up(&vip->resource->repairs);
 	timer_stop(vip->counter);
-	vip->stands = vip->is_waiting = false;
+	vip->is_present = vip->is_waiting = false;
 	timer_stop(vip->announcer);
 	timer_stop(vip->retry);
 }
 
-/* Also asks again for the right to act after the act: between asking and adding, the process may
- * have been stopped for any length of time. */
+/* Checks the lease again afterwards: between the check and the addition, the process may have been
+ * paused for any length of time. */
 static enum code add(struct vip *vip, bool *had_right, struct error *error)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -366,15 +366,15 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	if (!*had_right)
 		return CODE_OK;
 	/* Each time: what the guard removed is in its ledger as such. */
-	enum code code = vip_leave_trail(vip, error);
+	enum code code = vip_write_record(vip, error);
 	if (code != CODE_OK)
 		return code;
 	code = address_lifetime_add(site->lifetime, site->network, resource_role(vip->resource),
 	                            &vip->address, error);
 	*had_right = resource_may_act(vip->resource);
-	vip->stands = code == CODE_OK && *had_right;
-	if (vip->stands)
-		vip_rouse(vip);
+	vip->is_present = code == CODE_OK && *had_right;
+	if (vip->is_present)
+		vip_announce_soon(vip);
 	else if (vip_remove(vip, &(struct error){0}) != CODE_OK)
 		code = error_set(error, CODE_SYSTEM, "%s may be partly added", vip->text);
 	return code;
@@ -382,10 +382,10 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 
 static void resume(void *context);
 
-/* Of an interface of its own, unless it is needed again already. */
+/* Removes its subinterface, unless that is needed again. */
 static void clear_up(struct vip *vip)
 {
-	if (vip->state == VIP_AWAY)
+	if (vip->state == VIP_ABSENT)
 		vip_clear(vip, resume);
 }
 
@@ -395,20 +395,20 @@ static void come(struct vip *vip)
 	struct error error;
 	bool had_right = false;
 	if (vip->clearing != NULL || vip_waits(vip)) {
-		vip->state = VIP_COMING;
+		vip->state = VIP_ADDING;
 		return;
 	}
 	enum code code = add(vip, &had_right, &error);
-	vip->state = VIP_AWAY;
+	vip->state = VIP_ABSENT;
 	if (code != CODE_OK) {
 		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 	} else if (!had_right) {
-		run_tracking_forget(resource, "address");
+		tracking_remove(resource, "address");
 		resource_report(resource, REPORT_REFUSED);
 		clear_up(vip);
 	} else {
-		vip->state = VIP_HERE;
-		vip_open_ear(vip);
+		vip->state = VIP_PRESENT;
+		vip_watch_conflicts(vip);
 		vip->is_doubted = true;
 		resource_report(resource, REPORT_UP);
 	}
@@ -417,16 +417,16 @@ static void come(struct vip *vip)
 static void vip_prepare(struct resource *resource, uint64_t epoch)
 {
 	vip_draft_record(resource->kind, epoch);
-	vip_open_ear(resource->kind); /* also opens the socket for announcements */
+	vip_watch_conflicts(resource->kind); /* also opens the socket for announcements */
 }
 
 static void vip_start(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
 	vip_confirm_link(vip);
-	vip->said_at = INSTANT_PAST; /* somebody else may have had it meanwhile */
+	vip->announced_at = INSTANT_PAST; /* another node may have had it meanwhile */
 	come(vip);
-	vip_tell_fitness(vip);
+	vip_report_fitness(vip);
 }
 
 /* Removed and seen to be on no interface of this host, or tried again for as long as it takes:
@@ -448,8 +448,8 @@ static void leave(struct vip *vip)
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 		return;
 	}
-	vip->state = VIP_AWAY;
-	run_tracking_forget(resource, "address");
+	vip->state = VIP_ABSENT;
+	tracking_remove(resource, "address");
 	resource_report(resource, REPORT_DOWN);
 	clear_up(vip);
 }
@@ -457,7 +457,7 @@ static void leave(struct vip *vip)
 static void vip_stop(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
-	fall_silent(vip, VIP_LEAVING);
+	stop_announcing(vip, VIP_REMOVING);
 	leave(vip);
 }
 
@@ -467,14 +467,14 @@ static void vip_kill(struct resource *resource, struct span limit)
 	vip_stop(resource);
 }
 
-/* To its interface, and to no other: the name may have become another one's. */
+/* Restores the address on its own interface only: the name may now refer to another. */
 static void put_back(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
 	struct error error;
 	enum code code = CODE_OK;
 	bool had_right = false, ran_out = address_lifetime_ran_out(site->lifetime, &vip->address);
-	vip->stands = false;
+	vip->is_present = false;
 	if (vip_waits(vip) || vip_pauses(vip))
 		return;
 	if (resource_may_act(vip->resource))
@@ -487,26 +487,26 @@ static void put_back(struct vip *vip)
 	else if (code != CODE_OK)
 		resource_report_problem(vip->resource, REPORT_FAILED, "%s", error.text);
 	else
-		vip_put_back(vip, ran_out);
+		vip_restored(vip, ran_out);
 }
 
 static bool looks_fine(struct vip *vip)
 {
-	bool stands = false;
+	bool is_present = false;
 	enum code code =
-	    network_is_in_place(vip->resource->site->network, &vip->address, &stands, NULL);
-	vip->stands = code == CODE_OK && stands;
-	return vip->stands;
+	    network_is_in_place(vip->resource->site->network, &vip->address, &is_present, NULL);
+	vip->is_present = code == CODE_OK && is_present;
+	return vip->is_present;
 }
 
-/* It may have gone with the link: nobody took it away. */
+/* It may have vanished with the link, which is not a removal. */
 static void look_for_address(struct vip *vip)
 {
 	if (!looks_fine(vip))
 		put_back(vip);
 }
 
-/* Somebody may have taken it away. */
+/* Another program may have removed it. */
 static void look_for_removal(struct vip *vip, const char *by)
 {
 	if (looks_fine(vip))
@@ -521,7 +521,7 @@ static void look_for_removal(struct vip *vip, const char *by)
 
 static bool is_on_link(const struct vip *vip)
 {
-	return vip->state == VIP_HERE && vip->footing.link.state == LINK_UP;
+	return vip->state == VIP_PRESENT && vip->interface_state.link.state == LINK_UP;
 }
 
 /* Whatever the state waits for may be there now. */
@@ -529,51 +529,51 @@ static void resume(void *context)
 {
 	struct vip *vip = context;
 	switch (vip->state) {
-	case VIP_AWAY:
+	case VIP_ABSENT:
 		break;
-	case VIP_COMING:
-		if (vip->footing.link.state == LINK_UP)
+	case VIP_ADDING:
+		if (vip->interface_state.link.state == LINK_UP)
 			come(vip);
 		break;
-	case VIP_HERE:
+	case VIP_PRESENT:
 		if (is_on_link(vip))
 			look_for_address(vip);
 		break;
-	case VIP_LEAVING:
+	case VIP_REMOVING:
 		leave(vip);
 		break;
 	}
-	vip_tell_fitness(vip);
+	vip_report_fitness(vip);
 }
 
-/* --- news */
+/* --- network events */
 
 /* Added once more, for what belongs to it and went with the carrier or has to follow the host's own
  * addresses: the way to its network. */
 static void complete(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
-	if (vip->stands && resource_may_act(vip->resource))
+	if (vip->is_present && resource_may_act(vip->resource))
 		(void)address_lifetime_add(site->lifetime, site->network,
 		                           resource_role(vip->resource), &vip->address, NULL);
 }
 
-/* The interface may have changed, and the old one may have had no way to hear rivals. */
+/* The interface may have changed, and the old one may not have supported conflict detection. */
 static void restore(struct vip *vip)
 {
-	vip_open_ear(vip);
+	vip_watch_conflicts(vip);
 	look_for_address(vip);
 	complete(vip);
 }
 
 static void link_changed(struct vip *vip, unsigned change)
 {
-	if (vip->state == VIP_COMING && vip->footing.link.state == LINK_UP)
+	if (vip->state == VIP_ADDING && vip->interface_state.link.state == LINK_UP)
 		come(vip);
-	if (is_on_link(vip) && (change & FOOTING_RESTORE) != 0)
+	if (is_on_link(vip) && (change & INTERFACE_RESTORE) != 0)
 		restore(vip);
-	vip_tell_fitness(vip);
-	if (!is_on_link(vip) || (change & FOOTING_ANNOUNCE) == 0 || !vip->stands)
+	vip_report_fitness(vip);
+	if (!is_on_link(vip) || (change & INTERFACE_ANNOUNCE) == 0 || !vip->is_present)
 		return;
 	log_write(vip->resource->site->log, LEVEL_INFO,
 	          "resource %s: interface %s has changed; announcing %s again",
@@ -590,18 +590,18 @@ static bool is_of_own_link(const struct vip *vip, const struct network_link *lin
 	       memcmp(link->station, vip->address.station, sizeof none) == 0;
 }
 
-static void hear_link(struct vip *vip, const struct network_change *change)
+static void on_link_event(struct vip *vip, const struct network_change *change)
 {
 	unsigned index = network_index(vip->resource->site->network, vip->address.interface);
 	if (is_of_own_link(vip, &change->link) && is_on_link(vip))
 		look_for_removal(vip, "");
-	/* The name stands for another interface than before, or for none. */
+	/* The name now refers to another interface, or to none. */
 	if (index != vip->address.index)
-		link_changed(vip, vip_look_at_link(vip));
-	/* As it was told, so that a carrier that was lost for a moment is noticed. */
+		link_changed(vip, vip_query_link(vip));
+	/* Use the state in the event, so that a brief loss of carrier is noticed. */
 	else if (index != 0 && change->index == index)
-		link_changed(vip, vip_follow_link(vip, &change->link) |
-		                      (change->is_failover ? FOOTING_ANNOUNCE : 0));
+		link_changed(vip, vip_update_link(vip, &change->link) |
+		                      (change->is_failover ? INTERFACE_ANNOUNCE : 0));
 }
 
 static bool is_same(const struct address *a, const struct address *b)
@@ -613,34 +613,34 @@ static bool is_same(const struct address *a, const struct address *b)
 static bool vip_announce(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
-	if (vip->state != VIP_HERE)
+	if (vip->state != VIP_PRESENT)
 		return false;
 	vip_begin_burst(vip);
 	return true;
 }
 
-static void hear_own(struct vip *vip)
+static void on_own_address(struct vip *vip)
 {
-	(void)footing_own(&vip->footing, vip_has_own(vip), platform_now());
+	(void)interface_state_set_own(&vip->interface_state, vip_has_own(vip), platform_now());
 	resume(vip);
 	if (is_on_link(vip))
 		complete(vip);
 }
 
-static void hear_address(struct vip *vip, const struct network_change *change)
+static void on_address_event(struct vip *vip, const struct network_change *change)
 {
 	const bool is_its_link = change->index == vip->address.index;
 	if (!is_same(&change->address, &vip->address.address)) {
 		if (is_its_link && change->is_own &&
 		    change->address.family == vip->address.address.family)
-			hear_own(vip);
+			on_own_address(vip);
 	} else if (!is_its_link && !network_has_subinterface(&vip->address)) {
 		return;
 	} else if (change->news == NEWS_ADDRESS_GONE && is_on_link(vip)) {
-		/* Its own removal, heard late, is recognised by looking. Without a link it comes
-		 * back with the carrier. */
+		/* A late event for our own removal is recognised by checking. Without a link, the
+		 * address returns with the carrier. */
 		look_for_removal(vip, change->by);
-		vip_tell_fitness(vip);
+		vip_report_fitness(vip);
 	}
 }
 
@@ -649,14 +649,14 @@ static void vip_network(struct resource *resource, const struct network_change *
 	struct vip *vip = resource->kind;
 	switch (change->news) {
 	case NEWS_LINK:
-		hear_link(vip, change);
+		on_link_event(vip, change);
 		break;
 	case NEWS_ADDRESS_GONE:
 	case NEWS_ADDRESS_HERE:
-		hear_address(vip, change);
+		on_address_event(vip, change);
 		break;
 	case NEWS_MISSED:
-		link_changed(vip, vip_look_at_link(vip));
+		link_changed(vip, vip_query_link(vip));
 		if (is_on_link(vip))
 			look_for_removal(vip, "");
 		break;
@@ -670,7 +670,7 @@ static void vip_close(struct resource *resource)
 	timer_close(vip->waiter);
 	timer_close(vip->counter);
 	timer_close(vip->retry);
-	network_conflicts_close(vip->ear);
+	network_conflicts_close(vip->conflicts);
 	vip_forget_clearing(vip);
 	vip_discard_draft(vip);
 	free(vip);
@@ -686,10 +686,10 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	vip->address = vip_address(resource->config);
 	address_format(&vip->address.address, vip->text);
 	resource->kind = vip;
-	vip->announcer = timer_open(resource->site->loop, vip_say, vip);
+	vip->announcer = timer_open(resource->site->loop, vip_send_announcement, vip);
 	vip->waiter = timer_open(resource->site->loop, resume, vip);
 	vip->retry = timer_open(resource->site->loop, resume, vip);
-	vip->counter = timer_open(resource->site->loop, vip_tell_repairs, vip);
+	vip->counter = timer_open(resource->site->loop, vip_log_repairs, vip);
 	if (vip->announcer == NULL || vip->waiter == NULL || vip->retry == NULL ||
 	    vip->counter == NULL) {
 		vip_close(resource);
@@ -697,8 +697,8 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	}
 	(void)network_link(resource->site->network, vip->address.interface, &link);
 	vip->address.index = link.index;
-	footing_begin(&vip->footing, &link, vip_has_own(vip));
-	vip_tell_fitness(vip);
+	interface_state_init(&vip->interface_state, &link, vip_has_own(vip));
+	vip_report_fitness(vip);
 	return CODE_OK;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a virtual address says to its neighbours, and what it hears of others who claim it. Knows
- * not when it comes and goes.
+ * Gratuitous ARP and unsolicited neighbour advertisements for a virtual address, and detection of
+ * address conflicts.
  */
 #include "daemon/resource/kinds/vip.h"
 
@@ -15,26 +15,26 @@ enum { BURST_PAUSES = sizeof BURST / sizeof BURST[0] };
 /* After the burst: some routers forget, some switches restart. */
 static const struct span REFRESH = {60 * 1000000000LL};
 
-static void hear_rival(void *context, const uint8_t who[STATION_BYTES]);
+static void on_conflict(void *context, const uint8_t who[STATION_BYTES]);
 
 static bool is_here(const void *context)
 {
-	return ((const struct vip *)context)->state == VIP_HERE;
+	return ((const struct vip *)context)->state == VIP_PRESENT;
 }
 
-/* It stays open, off the path of the next start; while the address is not here, what it hears is
- * read and forgotten. */
-void vip_open_ear(struct vip *vip)
+/* The socket stays open, to keep it off the path of the next start; while the address is absent,
+ * its input is discarded. */
+void vip_watch_conflicts(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
-	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = hear_rival};
-	if (vip->ear == NULL)
-		(void)network_conflicts_open(&vip->ear, site->network, site->loop, &vip->address,
-		                             &hooks, NULL);
+	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = on_conflict};
+	if (vip->conflicts == NULL)
+		(void)network_conflicts_open(&vip->conflicts, site->network, site->loop,
+		                             &vip->address, &hooks, NULL);
 }
 
-/* Tells it when the system would not answer who asks for the address. With the second announcement,
- * as clients do not wait for this. */
+/* Logs it if the host would not answer ARP for the address. Runs with the second announcement, so
+ * that clients do not wait for it. */
 static void doubt_answers(struct vip *vip)
 {
 	char why[NETWORK_WHY_BYTES];
@@ -47,13 +47,13 @@ static void doubt_answers(struct vip *vip)
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
 }
 
-void vip_say(void *context)
+void vip_send_announcement(void *context)
 {
 	struct vip *vip = context;
 	struct error error;
 	const struct resource_site *site = vip->resource->site;
-	/* After a pause of this process the lease may be over, and this runs before anybody
-	 * noticed. */
+	/* After a pause of this process the lease may have expired without having been noticed
+	 * yet. */
 	if (!resource_may_act(vip->resource)) {
 		timer_set(vip->announcer, span_ms(VIP_RETRY_MS));
 		return;
@@ -63,30 +63,30 @@ void vip_say(void *context)
 		log_write(site->log, LEVEL_WARNING, "resource %s: %s", vip->resource->config->name,
 		          error.text);
 	vip->is_losing = is_lost;
-	vip_open_ear(vip); /* where that was not possible so far */
+	vip_watch_conflicts(vip); /* where that was not possible so far */
 	if (vip->is_doubted && vip->pause > 0)
 		doubt_answers(vip);
 	timer_set(vip->announcer, vip->pause < BURST_PAUSES ? BURST[vip->pause] : REFRESH);
 	vip->pause++;
-	vip->said_at = platform_now();
+	vip->announced_at = platform_now();
 }
 
-void vip_say_once(struct vip *vip)
+void vip_announce_once(struct vip *vip)
 {
 	vip->pause = BURST_PAUSES;
-	vip_say(vip);
+	vip_send_announcement(vip);
 }
 
 void vip_begin_burst(struct vip *vip)
 {
 	vip->pause = 0;
-	vip_say(vip);
+	vip_send_announcement(vip);
 }
 
-/* One who removes the address a hundred times a second is no reason to flood the link. */
-void vip_rouse(struct vip *vip)
+/* An address that is removed a hundred times a second must not flood the link. */
+void vip_announce_soon(struct vip *vip)
 {
-	struct instant due = instant_plus(vip->said_at, BURST[0]), now = platform_now();
+	struct instant due = instant_plus(vip->announced_at, BURST[0]), now = platform_now();
 	if (instant_reached(now, due)) {
 		vip_begin_burst(vip);
 		return;
@@ -95,13 +95,13 @@ void vip_rouse(struct vip *vip)
 	timer_set(vip->announcer, instant_since(due, now));
 }
 
-static void hear_rival(void *context, const uint8_t who[STATION_BYTES])
+static void on_conflict(void *context, const uint8_t who[STATION_BYTES])
 {
 	struct vip *vip = context;
 	char station[STATION_TEXT_BYTES];
 	struct resource *resource = vip->resource;
 	const struct resource_site *site = resource->site;
-	if (!address_conflict_hear(&resource->conflict, who, platform_now()))
+	if (!address_conflict_count(&resource->conflict, who, platform_now()))
 		return;
 	station_format(resource->conflict.station, station);
 	log_write(site->log, LEVEL_WARNING,

@@ -1,31 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Comparison of what an interface was with what it is.
+ * Tracks the interface under a virtual address, and decides whether it is usable. Never touches the
+ * address.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "daemon/resource/kinds/vip.h"
 
-static bool lacks_own(const struct footing *footing)
+static bool lacks_own(const struct interface_state *state)
 {
-	return footing->link.state == LINK_UP && footing->had_own && !footing->has_own;
+	return state->link.state == LINK_UP && state->had_own && !state->has_own;
 }
 
 /* The wait begins once, when the interface could be used but for its own address. */
-static void keep_wait(struct footing *footing, struct span grace, struct instant now)
+static void keep_wait(struct interface_state *state, struct span grace, struct instant now)
 {
-	if (!lacks_own(footing))
-		footing->waits_for = INSTANT_PAST;
-	else if (footing->waits_for.ns == INSTANT_PAST.ns) {
-		footing->waits_for = instant_plus(now, span_ms(FOOTING_WAIT_S * 1000));
-		footing->grace = instant_plus(now, grace);
+	if (!lacks_own(state))
+		state->waits_for = INSTANT_PAST;
+	else if (state->waits_for.ns == INSTANT_PAST.ns) {
+		state->waits_for = instant_plus(now, span_ms(INTERFACE_WAIT_S * 1000));
+		state->grace = instant_plus(now, grace);
 	}
 }
 
-void footing_begin(struct footing *footing, const struct network_link *link, bool has_own)
+void interface_state_init(struct interface_state *state, const struct network_link *link,
+                          bool has_own)
 {
-	*footing = (struct footing){
+	*state = (struct interface_state){
 	    .link = *link, .had_own = has_own, .has_own = has_own, .waits_for = INSTANT_PAST};
 }
 
@@ -35,49 +37,49 @@ static bool is_other(const struct network_link *a, const struct network_link *b)
 	       a->master != b->master || memcmp(a->station, b->station, sizeof a->station) != 0;
 }
 
-unsigned footing_follow(struct footing *footing, const struct network_link *link,
-                        struct instant now)
+unsigned interface_state_update(struct interface_state *state, const struct network_link *link,
+                                struct instant now)
 {
-	const struct network_link before = footing->link;
-	footing->link = *link;
+	const struct network_link before = state->link;
+	state->link = *link;
 	/* Another interface owes nothing to what this one had. */
 	if (link->index != 0 && before.index != 0 && link->index != before.index)
-		footing->had_own = footing->has_own = false;
-	keep_wait(footing, span_ms(0), now);
+		state->had_own = state->has_own = false;
+	keep_wait(state, span_ms(0), now);
 	if (link->state != LINK_UP)
 		return 0;
 	if (before.state != LINK_UP || before.index != link->index ||
 	    before.is_part != link->is_part)
-		return FOOTING_ANNOUNCE | FOOTING_RESTORE;
-	return is_other(&before, link) ? FOOTING_ANNOUNCE : 0;
+		return INTERFACE_ANNOUNCE | INTERFACE_RESTORE;
+	return is_other(&before, link) ? INTERFACE_ANNOUNCE : 0;
 }
 
-bool footing_own(struct footing *footing, bool has_own, struct instant now)
+bool interface_state_set_own(struct interface_state *state, bool has_own, struct instant now)
 {
-	bool is_news = footing->has_own != has_own;
-	footing->has_own = has_own;
-	footing->had_own = footing->had_own || has_own;
-	keep_wait(footing, span_ms(FOOTING_GRACE_MS), now);
+	bool is_news = state->has_own != has_own;
+	state->has_own = has_own;
+	state->had_own = state->had_own || has_own;
+	keep_wait(state, span_ms(INTERFACE_GRACE_MS), now);
 	return is_news;
 }
 
-bool footing_waits(const struct footing *footing, struct instant now)
+bool interface_state_waits(const struct interface_state *state, struct instant now)
 {
-	return instant_before(now, footing->waits_for);
+	return instant_before(now, state->waits_for);
 }
 
-struct instant footing_deadline(const struct footing *footing, struct instant now)
+struct instant interface_state_deadline(const struct interface_state *state, struct instant now)
 {
-	if (!footing_waits(footing, now))
+	if (!interface_state_waits(state, now))
 		return INSTANT_NEVER;
-	return instant_before(now, footing->grace) ? footing->grace : footing->waits_for;
+	return instant_before(now, state->grace) ? state->grace : state->waits_for;
 }
 
-bool footing_is_fit(const struct footing *footing, bool is_owner, bool stands, struct instant now,
-                    char *why, size_t size)
+bool interface_state_is_fit(const struct interface_state *state, bool is_owner, bool is_present,
+                            struct instant now, char *why, size_t size)
 {
-	const struct network_link *link = &footing->link;
-	bool has_grace = is_owner && instant_before(now, footing->grace);
+	const struct network_link *link = &state->link;
+	bool has_grace = is_owner && instant_before(now, state->grace);
 	const char *problem = NULL;
 	if (link->state == LINK_ABSENT)
 		problem = "does not exist";
@@ -85,24 +87,21 @@ bool footing_is_fit(const struct footing *footing, bool is_owner, bool stands, s
 		problem = "is a part of another one, which takes what arrives there";
 	else if (link->state == LINK_DOWN)
 		problem = "is down or has no carrier";
-	else if (!stands && !has_grace && footing_waits(footing, now))
+	else if (!is_present && !has_grace && interface_state_waits(state, now))
 		problem = "has no address of its own yet";
 	(void)snprintf(why, size, "%s", problem == NULL ? "is up" : problem);
 	return problem == NULL;
 }
 
-/*
- * The interface under a virtual address: looked at, followed, and judged by vip.h. Never
- * touches the address.
- */
+/* --- queries of the kernel */
 
-void vip_tell_fitness(struct vip *vip)
+void vip_report_fitness(struct vip *vip)
 {
 	char problem[DETAIL_BYTES / 2], why[DETAIL_BYTES];
 	struct instant now = platform_now();
-	struct instant due = footing_deadline(&vip->footing, now);
-	bool is_fit = footing_is_fit(&vip->footing, vip->state == VIP_HERE, vip->stands, now,
-	                             problem, sizeof problem);
+	struct instant due = interface_state_deadline(&vip->interface_state, now);
+	bool is_fit = interface_state_is_fit(&vip->interface_state, vip->state == VIP_PRESENT,
+	                                     vip->is_present, now, problem, sizeof problem);
 	snprintf(why, sizeof why, "interface %s %s", vip->address.interface, problem);
 	if (instant_before(due, INSTANT_NEVER))
 		timer_set(vip->waiter, instant_since(due, now));
@@ -118,41 +117,41 @@ bool vip_has_own(const struct vip *vip)
 	        has);
 }
 
-unsigned vip_follow_link(struct vip *vip, const struct network_link *link)
+unsigned vip_update_link(struct vip *vip, const struct network_link *link)
 {
-	unsigned change = footing_follow(&vip->footing, link, platform_now());
+	unsigned change = interface_state_update(&vip->interface_state, link, platform_now());
 	vip->address.index = link->index;
-	(void)footing_own(&vip->footing, vip_has_own(vip), platform_now());
+	(void)interface_state_set_own(&vip->interface_state, vip_has_own(vip), platform_now());
 	return change;
 }
 
-unsigned vip_look_at_link(struct vip *vip)
+unsigned vip_query_link(struct vip *vip)
 {
 	struct network_link link;
 	(void)network_link(vip->resource->site->network, vip->address.interface, &link);
-	return vip_follow_link(vip, &link);
+	return vip_update_link(vip, &link);
 }
 
-/* News keep what is known of its interface true, unless the name is another one's now. */
+/* Events keep the state current, unless the name has moved to another interface. */
 void vip_confirm_link(struct vip *vip)
 {
-	if (vip->footing.link.state != LINK_UP ||
+	if (vip->interface_state.link.state != LINK_UP ||
 	    network_index(vip->resource->site->network, vip->address.interface) !=
 	        vip->address.index)
-		(void)vip_look_at_link(vip);
+		(void)vip_query_link(vip);
 }
 
-/* True: not yet, because the manager of the host is to come first. */
+/* True: the host's network manager has to go first. */
 bool vip_waits(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
-	if (!footing_waits(&vip->footing, platform_now())) {
-		if (vip->is_waiting && !vip->footing.has_own)
+	if (!interface_state_waits(&vip->interface_state, platform_now())) {
+		if (vip->is_waiting && !vip->interface_state.has_own)
 			log_write(site->log, LEVEL_WARNING,
 			          "resource %s: interface %s has had no address of its own for %d "
 			          "s; %s no longer waits",
 			          vip->resource->config->name, vip->address.interface,
-			          FOOTING_WAIT_S, vip->text);
+			          INTERFACE_WAIT_S, vip->text);
 		vip->is_waiting = false;
 		return false;
 	}
@@ -160,7 +159,7 @@ bool vip_waits(struct vip *vip)
 		log_write(site->log, LEVEL_INFO,
 		          "resource %s: %s waits up to %d s until interface %s has an address of "
 		          "its own again",
-		          vip->resource->config->name, vip->text, FOOTING_WAIT_S,
+		          vip->resource->config->name, vip->text, INTERFACE_WAIT_S,
 		          vip->address.interface);
 	vip->is_waiting = true;
 	return true;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of kinds, and those that need nothing but libuv.
+ * The built-in probes that need only libuv, and the table of all of them.
  */
 #include "daemon/resource/probe/builtin.h"
 
@@ -42,7 +42,8 @@ static int connect_to(const struct sockaddr *address)
 }
 
 /* A name can have several addresses, and a server listen on one of them. */
-enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
+/* One function for each kind, with the same contract. */
+static enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
 {
 	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
 	char port[8];
@@ -63,7 +64,7 @@ enum code probe_ask_tcp(const struct probe_question *question, struct error *err
 
 /* --- file */
 
-enum code probe_ask_file(const struct probe_question *question, struct error *error)
+static enum code probe_ask_file(const struct probe_question *question, struct error *error)
 {
 	char age[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 	uv_timeval64_t now;
@@ -85,7 +86,7 @@ enum code probe_ask_file(const struct probe_question *question, struct error *er
 
 /* --- key */
 
-enum code probe_ask_key(const struct probe_question *question, struct error *error)
+static enum code probe_ask_key(const struct probe_question *question, struct error *error)
 {
 	platform_no_core_dumps();
 	return certificate_check_key(question->certificate != NULL ? question->certificate

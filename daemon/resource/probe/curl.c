@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Probes that need libcurl: answers of web servers, and certificates.
+ * The built-in probes that need libcurl: HTTP and TLS.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,7 +22,7 @@ enum code probe_ask_is_possible(struct error *error)
 	return libcurl_load(&api, error);
 }
 
-/* --- the answer of a web server */
+/* --- http */
 
 struct reply {
 	const char *match;
@@ -68,8 +68,8 @@ static enum code judge(const struct probe_question *question, const struct reply
 	return CODE_OK;
 }
 
-/* What both kinds of probes set. Nobody's certificate is checked unless a probe is about it: the
- * server is on this host, as a rule, where no certificate has its name. */
+/* Options common to both probes. Certificates are not verified unless the probe is about them: the
+ * server is usually local, under a name that no certificate has. */
 static void prepare(const struct libcurl *api, CURL *curl, const char *url, char *details)
 {
 	*details = '\0';
@@ -107,9 +107,9 @@ enum code probe_ask_http(const struct probe_question *question, struct error *er
 	return code;
 }
 
-/* --- the certificate of a server */
+/* --- tls */
 
-/* -1: it does not say. */
+/* -1: the certificate has no such field. */
 static time_t date_of(const struct libcurl *api, const struct curl_certinfo *chain,
                       const char *name)
 {
@@ -127,11 +127,11 @@ static enum code judge_dates(const struct libcurl *api, const struct probe_quest
 	const struct curl_certinfo *chain = NULL;
 	const time_t now = time(NULL);
 	if (api->get(curl, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == NULL)
-		return error_set(error, CODE_UNSUPPORTED, "libcurl does not tell the certificate");
+		return error_set(error, CODE_UNSUPPORTED, "libcurl returned no certificate");
 	const time_t begin = date_of(api, chain, "Start date:");
 	const time_t end = date_of(api, chain, "Expire date:");
 	if (begin == -1 || end == -1)
-		return error_set(error, CODE_UNSUPPORTED, "libcurl does not tell the certificate");
+		return error_set(error, CODE_UNSUPPORTED, "libcurl returned no certificate");
 	if (begin > now)
 		return error_set(error, CODE_INVALID, "the certificate is not valid yet");
 	if (end <= now)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * In the place of curl.c where the headers of libcurl were missing when this program was built.
+ * Replaces curl.c in builds without the headers of libcurl.
  */
 #include "daemon/resource/probe/builtin.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Steps between a resource and its listener: copies the ops of its kind, with its own functions
- * where probes matter, and hears the reports first.
+ * Health checks. Probes are inserted between a resource and its listener: they wrap some operations
+ * of its kind, and see its reports first.
  */
 #include "daemon/resource/probe/probe.h"
 
@@ -20,9 +20,7 @@
 #include "daemon/run/account.h"
 #include "proto/base/backoff.h"
 
-/*
- * A counter with two thresholds.
- */
+/* --- rise and fall */
 
 enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
 {
@@ -38,14 +36,38 @@ enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
 	return has_succeeded ? PROBE_ROSE : PROBE_FELL;
 }
 
-/*
- * The timer means one thing at a time. No run is there: the next is due. A run has not answered: it
- * takes too long. It was killed and is still there, as on a disk that hangs: one more failure.
- */
+/* Running one probe. Its timer has one meaning at a time. Without a run: the next is due. Before a
+ * run has answered: it is late. After a killed run has failed to die, as on a hung disk: one more
+ * failure. */
 
 static const struct span FIRST_PAUSE = {100 * 1000000LL};
 
 enum { REASON_BYTES = 128 };
+
+/* Whose rights a run gets. */
+struct probe_rights {
+	struct user user;
+	bool is_other;    /* false: those of this process */
+	struct error why; /* CODE_OK, or why no run is possible */
+};
+
+struct probe_users {
+	struct probe_rights own, common; /* of the resource's commands, and of those without user */
+	struct probe_rights local;       /* of `exec` and `file` */
+};
+
+struct probe_run_options {
+	struct resource *resource; /* this and the others: borrowed until probe_run_close */
+	const struct config_probe *probe;
+	const struct probe_rights *rights;
+	const char *what; /* of its record: one of probe_parts */
+	/* From the loop: a run has ended, `reason` NULL: with success. Both may call
+	 * probe_run_begin and probe_run_end. */
+	void (*answered)(void *context, const char *reason);
+	/* After probe_run_end: nothing is left of the last run. */
+	void (*gone)(void *context);
+	void *context;
+};
 
 struct probe_run {
 	struct probe_run_options options;
@@ -68,7 +90,7 @@ static struct span limit_of(const struct probe_run *run)
 	return probe_time_limit(run->options.resource->config);
 }
 
-/* The last thing that is done about a run: who hears it may end or begin all. */
+/* Call this last: the callback may stop or start all probes. */
 static void answer(const struct probe_run *run, const char *reason)
 {
 	run->options.answered(run->options.context, reason);
@@ -91,7 +113,7 @@ static void on_ended(void *context, const char *problem)
 	if (run->has_answered)
 		return; /* by being too late */
 	run->has_answered = true;
-	/* What this program says of its own probes is all there is to say. */
+	/* The output of a built-in probe is the complete reason. */
 	const bool is_plain =
 	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
 	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
@@ -167,7 +189,10 @@ static void on_timer(void *context)
 	answer(run, reason);
 }
 
-void probe_run_begin(struct probe_run *run, bool is_up)
+/* Starts probing. `is_up`: the resource has answered until now. Otherwise the first run waits for
+ * probe_delay, and early failures are expected: retries come soon, with a delay that doubles up to
+ * the interval. */
+static void probe_run_begin(struct probe_run *run, bool is_up)
 {
 	const struct span delay =
 	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
@@ -179,12 +204,14 @@ void probe_run_begin(struct probe_run *run, bool is_up)
 	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
 }
 
-struct instant probe_run_began(const struct probe_run *run)
+/* When the last run began. */
+static struct instant probe_run_began(const struct probe_run *run)
 {
 	return run->began;
 }
 
-bool probe_run_end(struct probe_run *run)
+/* Stops probing, and kills a run. False: nothing is left, and `gone` is not called. */
+static bool probe_run_end(struct probe_run *run)
 {
 	run->is_on = false;
 	run->has_answered = true;
@@ -194,7 +221,8 @@ bool probe_run_end(struct probe_run *run)
 	return run->task != NULL;
 }
 
-struct probe_run *probe_run_open(const struct probe_run_options *options)
+/* NULL: out of memory. */
+static struct probe_run *probe_run_open(const struct probe_run_options *options)
 {
 	struct probe_run *run = calloc(1, sizeof *run);
 	if (run == NULL)
@@ -207,7 +235,8 @@ struct probe_run *probe_run_open(const struct probe_run_options *options)
 	return NULL;
 }
 
-void probe_run_close(struct probe_run *run)
+/* A running process is left for the next worker to kill. Accepts NULL. */
+static void probe_run_close(struct probe_run *run)
 {
 	if (run == NULL)
 		return;
@@ -216,9 +245,10 @@ void probe_run_close(struct probe_run *run)
 	free(run);
 }
 
-/* Who asks over the network needs no rights, and gets answers from anybody. A private key has to be
- * usable by the resource itself. */
-const struct probe_rights *probe_rights_of(const struct probe_users *users, enum probe_kind kind)
+/* Network probes need no privileges, and read untrusted input. A private key must be usable by the
+ * resource itself. */
+static const struct probe_rights *probe_rights_of(const struct probe_users *users,
+                                                  enum probe_kind kind)
 {
 	if (kind == PROBE_EXEC || kind == PROBE_FILE)
 		return &users->local;
@@ -234,7 +264,8 @@ static void find_rights(struct probe_rights *rights, const char *name, const str
 		    account_become(name, self, &rights->user, &rights->is_other, &rights->why);
 }
 
-void probe_rights_find(struct probe_users *users, const struct resource *resource)
+/* Looks up the accounts; may block on a name service. */
+static void probe_rights_find(struct probe_users *users, const struct resource *resource)
 {
 	const struct user *self = resource->site->self;
 	/* Without the right to run programs as other users all run as this process. */
@@ -261,16 +292,16 @@ struct entry {
 struct probing {
 	struct resource *resource;
 	struct resource_ops ops;                  /* those of its kind, but for some */
-	const struct resource_ops *kind;          /* what they were */
-	const struct resource_listener *listener; /* who hears it */
-	struct resource_listener between;         /* the same, but for what is heard here first */
+	const struct resource_ops *kind;          /* the original ones */
+	const struct resource_listener *listener; /* the real listener */
+	struct resource_listener between;         /* a copy that intercepts some calls */
 	struct probe_users rights;
 	bool is_on;
 	bool is_confirmed;              /* the listener knows that it is up */
 	bool is_standby;                /* it is down here, and could it be up? */
 	bool is_unfit;                  /* no */
 	bool is_observing;              /* a probe has failed, and nothing has stopped it yet */
-	bool kind_is_unfit;             /* its kind says so */
+	bool kind_is_unfit;             /* according to its kind */
 	char kind_why[DETAIL_BYTES];    /* and why */
 	bool kind_failed;               /* and not only a probe */
 	bool kind_is_starting;          /* it has not come up since `start` */
@@ -323,7 +354,7 @@ static bool all_are_up(const struct probing *probing)
 	return true;
 }
 
-/* Of its kind or of a probe: it is not up any more. */
+/* Passes on a report that the resource is no longer up. */
 static void report_end(struct probing *probing, enum group_report report)
 {
 	end_all(probing);
@@ -332,7 +363,7 @@ static void report_end(struct probing *probing, enum group_report report)
 
 /* --- while it is down */
 
-static void tell_fitness(struct probing *probing)
+static void report_fitness(struct probing *probing)
 {
 	struct resource *resource = probing->resource;
 	const char *why = probing->kind_is_unfit ? probing->kind_why
@@ -348,7 +379,7 @@ static void set_unfit(struct probing *probing, bool is_unfit)
 	if (probing->is_unfit == is_unfit)
 		return;
 	probing->is_unfit = is_unfit;
-	tell_fitness(probing);
+	report_fitness(probing);
 }
 
 /* Not while the role is here, and the resource is down to be started again. */
@@ -373,7 +404,7 @@ static struct excerpt name_of(const struct entry *entry)
 	return excerpt_of(text.bytes);
 }
 
-/* Into `detail`, where people look also while it is neither up nor failed. */
+/* Into `detail`, which the status also shows while the resource is neither up nor failed. */
 static void note_problem(const struct entry *entry, unsigned failures, const char *reason)
 {
 	struct probing *probing = entry->probing;
@@ -399,7 +430,7 @@ static void set_unproven(const struct probing *probing, bool is_unproven)
 		return;
 	probing->resource->unproven_at = is_unproven ? platform_now() : (struct instant){0};
 	probing->listener->observed(probing->resource);
-	run_tracking_mark(probing->resource, MARK_UNCHANGED);
+	tracking_update(probing->resource, MARK_UNCHANGED);
 }
 
 /* If the failure has no consequences, as in a maintenance, the probes continue for the status. */
@@ -446,7 +477,7 @@ static void note_recovery(const struct entry *entry, unsigned failures)
 	          resource->detail);
 }
 
-/* What the lease of the role depends on: the probe that has not succeeded for longest. */
+/* The role's lease depends on the probe whose last success is oldest. */
 static void prove(const struct probing *probing)
 {
 	struct resource *resource = probing->resource;
@@ -482,7 +513,7 @@ static void take_success(struct entry *entry)
 	probing->resource->detail[0] = '\0';
 	probing->resource->awaits_probe = false;
 	probing->listener->report(probing->resource, REPORT_UP);
-	run_tracking_mark(probing->resource, MARK_UNCHANGED);
+	tracking_update(probing->resource, MARK_UNCHANGED);
 }
 
 static void on_answered(void *context, const char *reason)
@@ -513,7 +544,7 @@ static void on_gone(void *context)
 
 /* --- between the resource and its listener */
 
-/* It has ended in a way that its kind noticed: probes that have stopped are no sign of a hang. */
+/* Its kind has noticed the failure, so stopped probes do not indicate a hang. */
 static void withdraw_proof(const struct probing *probing)
 {
 	struct resource *resource = probing->resource;
@@ -523,7 +554,7 @@ static void withdraw_proof(const struct probing *probing)
 	probing->listener->proven(resource);
 }
 
-static void hear_report(struct resource *resource, enum group_report report)
+static void on_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_FAILED && resource->probing->is_confirmed)
 		withdraw_proof(resource->probing);
@@ -540,8 +571,8 @@ static void hear_report(struct resource *resource, enum group_report report)
 		begin_all(resource->probing, false);
 }
 
-/* What runs again after a failure without consequences has to pass its probes, too. */
-static void hear_observation(struct resource *resource)
+/* A resource that runs again after an ignored failure must pass its probes too. */
+static void on_observation(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
 	if (probing->kind_failed && resource->failed_at.ns == 0 && resource->unproven_at.ns != 0 &&
@@ -553,12 +584,12 @@ static void hear_observation(struct resource *resource)
 	probing->listener->observed(resource);
 }
 
-static void hear_fitness(struct resource *resource)
+static void on_fitness(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
 	probing->kind_is_unfit = !resource->is_fit;
 	memcpy(probing->kind_why, resource->unfit_why, sizeof probing->kind_why);
-	tell_fitness(probing);
+	report_fitness(probing);
 }
 
 static enum code probed_adopt(struct resource *resource, enum group_found *found,
@@ -566,7 +597,7 @@ static enum code probed_adopt(struct resource *resource, enum group_found *found
 {
 	struct probing *probing = resource->probing;
 	struct leftover record;
-	const bool is_recorded = run_tracking_last(resource, &record);
+	const bool is_recorded = tracking_find_any(resource, &record);
 	resource->awaits_probe = is_recorded && record.awaits_probe;
 	resource->unproven_at = is_recorded ? record.unproven_at : (struct instant){0};
 	enum code code = probing->kind->adopt(resource, found, error);
@@ -594,7 +625,7 @@ static void probed_start(struct resource *resource)
 	resource->probing->kind->start(resource);
 }
 
-/* What a probe runs may use what is stopped, so it has to be gone first. */
+/* A probe may use what is being stopped, so it must be gone first. */
 static void probed_stop(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
@@ -682,9 +713,9 @@ static void step_between(struct probing *probing)
 	probing->ops.close = probed_close;
 	resource->ops = &probing->ops;
 	probing->between = *resource->listener;
-	probing->between.report = hear_report;
-	probing->between.observed = hear_observation;
-	probing->between.fitness = hear_fitness;
+	probing->between.report = on_report;
+	probing->between.observed = on_observation;
+	probing->between.fitness = on_fitness;
 	resource->listener = &probing->between;
 	resource->probing = probing;
 }

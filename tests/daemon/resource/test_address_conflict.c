@@ -19,7 +19,7 @@ START_TEST(the_first_sign_is_answered_at_once)
 {
 	struct address_conflict conflict = {0};
 	char text[STATION_TEXT_BYTES];
-	ck_assert(address_conflict_hear(&conflict, OTHER, at_s(7)));
+	ck_assert(address_conflict_count(&conflict, OTHER, at_s(7)));
 	ck_assert_uint_eq(conflict.signs, 1);
 	station_format(conflict.station, text);
 	ck_assert_str_eq(text, "02:00:5e:00:53:01");
@@ -32,7 +32,7 @@ START_TEST(a_rival_that_goes_on_is_answered_more_and_more_rarely)
 	unsigned answers = 0, late_answers = 0;
 	for (int64_t tenths = 0; tenths < 36000; tenths++) {
 		struct instant now = {tenths * 100000000};
-		bool answered = address_conflict_hear(&conflict, OTHER, now);
+		bool answered = address_conflict_count(&conflict, OTHER, now);
 		answers += answered;
 		late_answers += answered && tenths >= 30000;
 	}
@@ -46,10 +46,10 @@ START_TEST(after_a_quiet_time_a_sign_is_the_first_again)
 {
 	struct address_conflict conflict = {0};
 	for (int64_t second = 0; second < 1000; second++)
-		(void)address_conflict_hear(&conflict, OTHER, at_s(second));
-	ck_assert(address_conflict_hear(&conflict, OTHER, at_s(999 + 300)));
-	ck_assert(!address_conflict_hear(&conflict, OTHER, at_s(999 + 300)));
-	ck_assert(address_conflict_hear(&conflict, OTHER, at_s(999 + 301)));
+		(void)address_conflict_count(&conflict, OTHER, at_s(second));
+	ck_assert(address_conflict_count(&conflict, OTHER, at_s(999 + 300)));
+	ck_assert(!address_conflict_count(&conflict, OTHER, at_s(999 + 300)));
+	ck_assert(address_conflict_count(&conflict, OTHER, at_s(999 + 301)));
 }
 END_TEST
 

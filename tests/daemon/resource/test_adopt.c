@@ -296,10 +296,10 @@ static enum code age(void *context, const char *name, const struct leftover *lef
                      struct error *error)
 {
 	struct leftover older = *leftover;
-	if (!leftover_is(name, "process", "old"))
+	if (!run_record_has_name(name, "process", "old"))
 		return CODE_OK;
 	older.epoch += 5;
-	return leftover_write(context, "process", &older, error);
+	return run_record_write(context, "process", &older, error);
 }
 
 START_TEST(what_is_another_now_or_of_another_epoch_is_ended)

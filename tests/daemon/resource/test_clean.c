@@ -177,7 +177,7 @@ static enum code age(void *context, const char *name, const struct leftover *lef
 	struct leftover older = *leftover;
 	(void)name;
 	older.boot.bytes[0] ^= 1;
-	return leftover_write(context, "script", &older, error);
+	return run_record_write(context, "script", &older, error);
 }
 
 START_TEST(records_of_another_boot_are_forgotten)
@@ -229,7 +229,7 @@ static enum code change_type(void *context, const char *name, const struct lefto
 	struct leftover newer = *leftover;
 	(void)name;
 	snprintf(newer.type, sizeof newer.type, "vip");
-	return leftover_write(context, "script", &newer, error);
+	return run_record_write(context, "script", &newer, error);
 }
 
 /* Nobody can tell what its commands say. */
@@ -253,8 +253,8 @@ END_TEST
 static enum code rename_record(void *context, const char *name, const struct leftover *leftover,
                                struct error *error)
 {
-	leftover_forget_file(context, name);
-	return leftover_write(context, "unheard-of", leftover, error);
+	run_record_remove_file(context, name);
+	return run_record_write(context, "unheard-of", leftover, error);
 }
 
 /* After a downgrade: a newer version may have kinds of resources that this one has not. */
@@ -267,16 +267,18 @@ START_TEST(a_record_that_no_kind_knows_is_an_error_until_the_next_boot)
 	char report[STAGE_REPORT_BYTES];
 	stage_script(stage, 0, "fs", "/bin/true", "/bin/false");
 	leave_behind(stage);
-	ck_assert_int_eq(leftover_find(stage->directory, "script", "fs", &leftover, NULL), CODE_OK);
+	ck_assert_int_eq(run_record_find(stage->directory, "script", "fs", &leftover, NULL),
+	                 CODE_OK);
 	ck_assert_int_eq(
 	    run_records_read(stage->directory, rename_record, stage->directory, &error), CODE_OK);
 	ck_assert_int_eq(stage_clean(stage, NULL, report, &error), CODE_DAMAGED);
 	ck_assert_ptr_nonnull(strstr(error.text, "left.unheard-of.fs"));
 	ck_assert_ptr_nonnull(strstr(error.text, "end by hand what resource fs has running"));
 	leftover.boot.bytes[0] ^= 1;
-	ck_assert_int_eq(leftover_write(stage->directory, "unheard-of", &leftover, NULL), CODE_OK);
+	ck_assert_int_eq(run_record_write(stage->directory, "unheard-of", &leftover, NULL),
+	                 CODE_OK);
 	ck_assert_msg(stage_clean(stage, NULL, report, &error) == CODE_OK, "%s", error.text);
-	ck_assert_int_eq(leftover_find(stage->directory, "unheard-of", "fs", &leftover, NULL),
+	ck_assert_int_eq(run_record_find(stage->directory, "unheard-of", "fs", &leftover, NULL),
 	                 CODE_NOT_FOUND);
 	finish(stage);
 }

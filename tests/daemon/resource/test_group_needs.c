@@ -143,13 +143,13 @@ static void check_stop(const struct world *world, uint8_t slot)
 
 static void carry_out(struct world *world)
 {
-	struct group_act act;
+	struct group_action act;
 	while (group_next(&world->group, &act)) {
-		if (act.kind == ACT_START) {
+		if (act.kind == ACTION_START) {
 			check_start(world, act.slot);
 			world->starting[act.slot] = true;
 			world->came_up[act.slot] = false;
-		} else if (act.kind == ACT_STOP || act.kind == ACT_KILL) {
+		} else if (act.kind == ACTION_STOP || act.kind == ACTION_KILL) {
 			if (world->group.phase != GROUP_FORCING)
 				check_stop(world, act.slot);
 			world->starting[act.slot] = world->up[act.slot] = false;

@@ -34,7 +34,7 @@ static struct sum play(int64_t stands, int64_t us)
 			now += instant_since(due, at_us(now)).ns / 1000;
 		now += 200;
 		if (repairs_end(&repairs, at_us(now))) {
-			(void)repairs_tell(&repairs, at_us(now));
+			(void)repairs_mark_logged(&repairs, at_us(now));
 			sum.lines++;
 		}
 		sum.repairs++;
@@ -111,16 +111,16 @@ START_TEST(the_log_gets_the_first_and_then_counts_that_leave_none_out)
 	struct repairs repairs = {0};
 	ck_assert(!repairs_begin(&repairs, "", at_us(0)));
 	ck_assert(repairs_end(&repairs, at_us(1)));
-	ck_assert(repairs_tell(&repairs, at_us(1)));
-	ck_assert_int_eq(repairs_tell_at(&repairs).ns, INSTANT_NEVER.ns);
+	ck_assert(repairs_mark_logged(&repairs, at_us(1)));
+	ck_assert_int_eq(repairs_log_at(&repairs).ns, INSTANT_NEVER.ns);
 	ck_assert(!repairs_begin(&repairs, "", at_us(10)));
 	ck_assert(!repairs_end(&repairs, at_us(11)));
-	ck_assert_int_eq(repairs_tell_at(&repairs).ns, at_us(SECOND + 1).ns);
-	ck_assert(!repairs_tell(&repairs, at_us(SECOND + 1)));
+	ck_assert_int_eq(repairs_log_at(&repairs).ns, at_us(SECOND + 1).ns);
+	ck_assert(!repairs_mark_logged(&repairs, at_us(SECOND + 1)));
 	/* Long after the last it is the first again. */
 	ck_assert(!repairs_begin(&repairs, "", at_us(400LL * SECOND)));
 	ck_assert(repairs_end(&repairs, at_us(400LL * SECOND)));
-	ck_assert(repairs_tell(&repairs, at_us(400LL * SECOND)));
+	ck_assert(repairs_mark_logged(&repairs, at_us(400LL * SECOND)));
 }
 END_TEST
 

@@ -34,7 +34,7 @@ static enum code collect(void *context, const char *name, const struct leftover 
 	snprintf(found->names[found->count], LEFTOVER_NAME_BYTES, "%s", name);
 	found->items[found->count++] = *leftover;
 	if (found->forgets)
-		leftover_forget_file(found->directory, name);
+		run_record_remove_file(found->directory, name);
 	return CODE_OK;
 }
 
@@ -75,7 +75,7 @@ static struct leftover sample(void)
 static void write_sample(const char *directory, const char *what, const struct leftover *leftover)
 {
 	struct error error;
-	enum code code = leftover_write(directory, what, leftover, &error);
+	enum code code = run_record_write(directory, what, leftover, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 }
 
@@ -99,7 +99,7 @@ START_TEST(what_was_written_comes_back_whole)
 	ck_assert_uint_eq(found.count, 1);
 	ck_assert_str_eq(found.names[0], "left.script.db.main@1");
 	ck_assert_mem_eq(&found.items[0], &written, sizeof written);
-	leftover_forget(directory, "script", "db.main@1");
+	run_record_remove(directory, "script", "db.main@1");
 	ck_assert_int_eq(rmdir(directory), 0); /* and nothing else was left beside it */
 }
 END_TEST
@@ -114,7 +114,7 @@ START_TEST(what_stands_behind_the_end_of_a_text_is_not_written)
 	write_sample(directory, "script", &written);
 	read_all(directory, &found);
 	ck_assert_mem_eq(&found.items[0], &expected, sizeof expected);
-	leftover_forget(directory, "script", "db.main@1");
+	run_record_remove(directory, "script", "db.main@1");
 	rmdir(directory);
 }
 END_TEST
@@ -151,7 +151,7 @@ START_TEST(a_record_that_cannot_be_written_is_an_error_that_says_what_to_do)
 	struct error error;
 	struct leftover written = sample();
 	ck_assert_int_eq(
-	    leftover_write("/tmp/failoverd-no-such-directory", "start", &written, &error),
+	    run_record_write("/tmp/failoverd-no-such-directory", "start", &written, &error),
 	    CODE_SYSTEM);
 	ck_assert_ptr_nonnull(strstr(error.text, "--run-dir"));
 }
@@ -247,8 +247,8 @@ START_TEST(a_record_that_cannot_be_used_as_it_is_is_refused)
 	snprintf(records[2].role, sizeof records[2].role, "a/b");
 	records[3].environment.word_count++;
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
-		ck_assert_uint_lt(record_text_write(&records[i], text), sizeof text);
-		ck_assert_int_eq(record_text_read(text, &read), i == 0);
+		ck_assert_uint_lt(run_record_encode(&records[i], text), sizeof text);
+		ck_assert_int_eq(run_record_decode(text, &read), i == 0);
 	}
 }
 END_TEST

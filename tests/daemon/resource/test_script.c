@@ -325,18 +325,18 @@ END_TEST
 
 START_TEST(only_an_answer_is_an_answer)
 {
-	ck_assert_int_eq(verdict_of_status(true, 0, ""), STATUS_SAYS_UP);
-	ck_assert_int_eq(verdict_of_status(true, 1, ""), STATUS_SAYS_NOT_UP);
-	ck_assert_int_eq(verdict_of_status(true, 3, "inactive"), STATUS_SAYS_NOT_UP);
-	ck_assert_int_eq(verdict_of_status(true, 3, "failed"), STATUS_SAYS_NOT_UP);
-	ck_assert_int_eq(verdict_of_status(true, 3, "deactivating"), STATUS_SAYS_UP);
-	ck_assert_int_eq(verdict_of_status(true, 3, "activating"), STATUS_SAYS_UP);
-	ck_assert_int_eq(verdict_of_status(true, 127, ""), STATUS_PROVES_NOTHING);
-	ck_assert_int_eq(verdict_of_status(true, 126, ""), STATUS_PROVES_NOTHING);
-	ck_assert_int_eq(verdict_of_status(false, 9, ""), STATUS_PROVES_NOTHING);
-	ck_assert_int_eq(verdict_of_status(true, 4, ""), STATUS_PROVES_NOTHING);
-	ck_assert_int_eq(verdict_of_status(true, 1, "Failed to connect to bus: No such file"),
-	                 STATUS_PROVES_NOTHING);
+	ck_assert_int_eq(script_verdict(true, 0, ""), STATUS_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 1, ""), STATUS_NOT_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 3, "inactive"), STATUS_NOT_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 3, "failed"), STATUS_NOT_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 3, "deactivating"), STATUS_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 3, "activating"), STATUS_RUNNING);
+	ck_assert_int_eq(script_verdict(true, 127, ""), STATUS_INCONCLUSIVE);
+	ck_assert_int_eq(script_verdict(true, 126, ""), STATUS_INCONCLUSIVE);
+	ck_assert_int_eq(script_verdict(false, 9, ""), STATUS_INCONCLUSIVE);
+	ck_assert_int_eq(script_verdict(true, 4, ""), STATUS_INCONCLUSIVE);
+	ck_assert_int_eq(script_verdict(true, 1, "Failed to connect to bus: No such file"),
+	                 STATUS_INCONCLUSIVE);
 }
 END_TEST
 

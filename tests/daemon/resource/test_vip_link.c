@@ -288,34 +288,36 @@ END_TEST
 START_TEST(a_wait_ends_after_half_a_minute)
 {
 	char why[80];
-	struct footing footing;
+	struct interface_state interface_state;
 	const struct network_link down = {.index = 7, .state = LINK_DOWN, .interface = "eth0"};
 	struct network_link up = down;
 	struct instant now = {.ns = 1000000000000};
-	const struct instant end = instant_plus(now, span_ms(FOOTING_WAIT_S * 1000));
+	const struct instant end = instant_plus(now, span_ms(INTERFACE_WAIT_S * 1000));
 	up.state = LINK_UP;
-	footing_begin(&footing, &up, true);
-	ck_assert_uint_eq(footing_follow(&footing, &down, now), 0);
-	ck_assert(footing_own(&footing, false, now) && !footing_waits(&footing, now));
-	ck_assert_uint_eq(footing_follow(&footing, &up, now), FOOTING_ANNOUNCE | FOOTING_RESTORE);
-	ck_assert(footing_waits(&footing, now));
-	ck_assert(!footing_is_fit(&footing, true, false, now, why, sizeof why));
-	ck_assert(footing_is_fit(&footing, true, true, now, why, sizeof why));
+	interface_state_init(&interface_state, &up, true);
+	ck_assert_uint_eq(interface_state_update(&interface_state, &down, now), 0);
+	ck_assert(interface_state_set_own(&interface_state, false, now) &&
+	          !interface_state_waits(&interface_state, now));
+	ck_assert_uint_eq(interface_state_update(&interface_state, &up, now),
+	                  INTERFACE_ANNOUNCE | INTERFACE_RESTORE);
+	ck_assert(interface_state_waits(&interface_state, now));
+	ck_assert(!interface_state_is_fit(&interface_state, true, false, now, why, sizeof why));
+	ck_assert(interface_state_is_fit(&interface_state, true, true, now, why, sizeof why));
 	/* More news do not make it longer. */
-	(void)footing_follow(&footing, &up, instant_minus(end, span_ms(1)));
-	ck_assert(footing_waits(&footing, instant_minus(end, span_ms(1))));
-	ck_assert(!footing_waits(&footing, end));
-	ck_assert(footing_is_fit(&footing, true, false, end, why, sizeof why));
+	(void)interface_state_update(&interface_state, &up, instant_minus(end, span_ms(1)));
+	ck_assert(interface_state_waits(&interface_state, instant_minus(end, span_ms(1))));
+	ck_assert(!interface_state_waits(&interface_state, end));
+	ck_assert(interface_state_is_fit(&interface_state, true, false, end, why, sizeof why));
 	/* Another loss begins another wait. */
-	(void)footing_own(&footing, true, end);
-	(void)footing_own(&footing, false, end);
-	ck_assert(footing_waits(&footing, end));
+	(void)interface_state_set_own(&interface_state, true, end);
+	(void)interface_state_set_own(&interface_state, false, end);
+	ck_assert(interface_state_waits(&interface_state, end));
 	/* With carrier all the time the owner stays the owner for a moment. */
-	const struct instant after = instant_plus(end, span_ms(FOOTING_GRACE_MS));
-	ck_assert(footing_is_fit(&footing, true, false, end, why, sizeof why));
-	ck_assert(!footing_is_fit(&footing, false, false, end, why, sizeof why));
-	ck_assert_int_eq(footing_deadline(&footing, end).ns, after.ns);
-	ck_assert(!footing_is_fit(&footing, true, false, after, why, sizeof why));
+	const struct instant after = instant_plus(end, span_ms(INTERFACE_GRACE_MS));
+	ck_assert(interface_state_is_fit(&interface_state, true, false, end, why, sizeof why));
+	ck_assert(!interface_state_is_fit(&interface_state, false, false, end, why, sizeof why));
+	ck_assert_int_eq(interface_state_deadline(&interface_state, end).ns, after.ns);
+	ck_assert(!interface_state_is_fit(&interface_state, true, false, after, why, sizeof why));
 }
 END_TEST
 
