@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Files on Linux: safe path resolution, default places, secrets, shared memory, and the search for
- * programs.
+ * Files on Linux: safe path resolution, default places, secrets and shared memory.
  */
 #include "daemon/platform/linux/files.h"
 
@@ -19,7 +18,6 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/linux/users.h"
 
@@ -486,23 +484,4 @@ void platform_shared_close(void *memory, size_t size)
 {
 	if (memory != NULL)
 		munmap(memory, size);
-}
-
-/* Programs are sought in fixed directories, as a daemon's PATH depends on what started it. */
-
-bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
-{
-	static const char *const places[] = {"/usr/sbin", "/usr/local/sbin", "/sbin",
-	                                     "/usr/bin",  "/usr/local/bin",  "/bin"};
-	for (size_t i = 0; i < sizeof places / sizeof *places; i++)
-		if (snprintf(path, CONFIG_PATH_BYTES, "%s/%s", places[i], name) <
-		        CONFIG_PATH_BYTES &&
-		    platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK)
-			return true;
-	return false;
-}
-
-bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
-{
-	return platform_find_program(NULL, name, path);
 }

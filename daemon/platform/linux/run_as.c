@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Running as another user, with the mounts of another process, and in the daemon's sandbox.
+ * Running as another user, with the mounts of another process, and in the daemon's sandbox; and
+ * finding a program that a user may run.
  *
  * The sandbox is a transient systemd unit with those properties of failoverd.service that limit
  * what its processes may see and do. Its directories and kill settings are left out, so nothing is
@@ -24,6 +25,7 @@
 #include <unistd.h>
 
 #include "config/text.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/linux/users.h"
@@ -623,4 +625,23 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 	}
 	free(question);
 	return code == CODE_UNSUPPORTED ? judge(-1, text) : code;
+}
+
+/* Programs are sought in fixed directories, as a daemon's PATH depends on what started it. */
+
+bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
+{
+	static const char *const places[] = {"/usr/sbin", "/usr/local/sbin", "/sbin",
+	                                     "/usr/bin",  "/usr/local/bin",  "/bin"};
+	for (size_t i = 0; i < sizeof places / sizeof *places; i++)
+		if (snprintf(path, CONFIG_PATH_BYTES, "%s/%s", places[i], name) <
+		        CONFIG_PATH_BYTES &&
+		    platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK)
+			return true;
+	return false;
+}
+
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
+{
+	return platform_find_program(NULL, name, path);
 }

@@ -13,6 +13,7 @@
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_group.h"
 #include "daemon/platform/windows/system.h"
+#include "proto/base/backoff.h"
 
 /* Changes that the manager does not report are seen this soon. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};
@@ -156,8 +157,7 @@ static void follow_process(struct service_manager *manager, const SERVICE_STATUS
 	                                      : service_group_take(manager->unit, manager->process);
 	manager->take_at =
 	    instant_plus(now, manager->is_taken ? TAKE_AGAIN_LAST : manager->take_again);
-	if (manager->take_again.ns < TAKE_AGAIN_LAST.ns)
-		manager->take_again = span_times(manager->take_again, 2);
+	manager->take_again = backoff(manager->take_again, TAKE_AGAIN_LAST, 1);
 }
 
 /*
