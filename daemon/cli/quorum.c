@@ -292,13 +292,12 @@ static enum exit_code run_what_if(const struct options *options)
 	const struct control_request request = {.verb = "what-if", .members = members};
 	cJSON *answer = NULL;
 	enum exit_code result;
-	size_t used = 0;
 
 	if (options->operand_count == 0)
 		return print_survey(options, false);
-	for (int i = 0; i < options->operand_count && used < sizeof members; i++)
-		used += (size_t)snprintf(members + used, sizeof members - used, "%s%s",
-		                         i > 0 ? "," : "", options->operands[i]);
+	for (int i = 0; i < options->operand_count; i++)
+		text_append(members, sizeof members, "%s%s", i > 0 ? "," : "",
+		            options->operands[i]);
 	result = client_fetch(options, &request, &answer);
 	if (result == EXIT_DONE)
 		result = json_is(answer, "ok") ? print_forecast(answer)

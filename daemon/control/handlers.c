@@ -12,6 +12,7 @@
 
 #include "config/config.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/base/control_request.h"
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
@@ -49,16 +50,14 @@ uint8_t call_role(const struct call *call)
 	const struct setup *setup = call->setup;
 	const char *name = call->request->role;
 	char text[ERROR_TEXT_BYTES];
-	size_t used;
 
 	for (uint8_t i = 0; i < setup->role_count; i++) {
 		if (strcmp(setup->roles[i].name, name) == 0)
 			return i;
 	}
-	used = (size_t)snprintf(text, sizeof text, "unknown role %s; the roles are", name);
-	for (uint8_t i = 0; i < setup->role_count && used < sizeof text; i++)
-		used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
-		                         i == 0 ? "" : ",", setup->roles[i].name);
+	(void)snprintf(text, sizeof text, "unknown role %s; the roles are", name);
+	for (uint8_t i = 0; i < setup->role_count; i++)
+		text_append(text, sizeof text, "%s %s", i == 0 ? "" : ",", setup->roles[i].name);
 	control_refuse(call->client, setup->role_count == 0 ? "this cluster has no roles" : text);
 	return ROLES_MAX;
 }
@@ -68,7 +67,6 @@ uint8_t call_node(const struct call *call)
 	const struct setup *setup = call->setup;
 	const char *name = call->request->node;
 	char text[ERROR_TEXT_BYTES];
-	size_t used;
 
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (strcmp(setup->members[i].name, name) != 0)
@@ -78,11 +76,11 @@ uint8_t call_node(const struct call *call)
 		call_refuse(call, "%s is a witness, which only votes", name);
 		return NO_MEMBER;
 	}
-	used = (size_t)snprintf(text, sizeof text, "unknown node %s; the nodes are", name);
-	for (uint8_t i = 0, shown = 0; i < setup->member_count && used < sizeof text; i++) {
+	(void)snprintf(text, sizeof text, "unknown node %s; the nodes are", name);
+	for (uint8_t i = 0, shown = 0; i < setup->member_count; i++) {
 		if (setup->members[i].is_node)
-			used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
-			                         shown++ == 0 ? "" : ",", setup->members[i].name);
+			text_append(text, sizeof text, "%s %s", shown++ == 0 ? "" : ",",
+			            setup->members[i].name);
 	}
 	control_refuse(call->client, text);
 	return NO_MEMBER;
