@@ -32,7 +32,7 @@ UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
 ROOT_HEADER = "daemon/worker/root.h"
 MAY_INCLUDE_ROOT = {f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects")}
 #: Violations that begin like this are printed but do not fail. The list only shrinks.
-KNOWN = ("proto: ", "config: ", "daemon: ")
+KNOWN = ("config: ",)
 
 
 def objects(root, build):
