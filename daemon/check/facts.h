@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The facts that only a member itself knows, and that `failoverd check --all` compares. The fields
- * are documented in failoverd-status(5).
+ * The facts that each member reports about itself for `failoverd check --all`. The fields are
+ * documented in failoverd-status(5).
  */
 #pragma once
 

@@ -17,7 +17,6 @@
 #include "config/option.h"
 #include "config/print.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/base/gather.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"

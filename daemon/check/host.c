@@ -14,7 +14,6 @@
 #include "config/type.h"
 #include "daemon/check/checks.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"

@@ -11,11 +11,8 @@
 #include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
-#include "daemon/platform/child.h"
-#include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/vip.h"
 

@@ -13,7 +13,6 @@
 
 #include "config/interpreter.h"
 #include "config/option.h"
-#include "config/times.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/run_as.h"
@@ -118,15 +117,15 @@ static const char HIDDEN[] =
 static bool subject_is_new(struct check_subject *on, const char *what, const char *path)
 {
 	char fact[FILE_PATH_BYTES + ROW_BYTES];
-	const size_t room = sizeof on->told - on->told_length;
+	const size_t room = sizeof on->reported - on->reported_length;
 
 	(void)snprintf(fact, sizeof fact, "%s %s", what, path);
-	for (size_t at = 0; at < on->told_length; at += strlen(on->told + at) + 1)
-		if (strcmp(on->told + at, fact) == 0)
+	for (size_t at = 0; at < on->reported_length; at += strlen(on->reported + at) + 1)
+		if (strcmp(on->reported + at, fact) == 0)
 			return false;
 	if (strlen(fact) < room) {
-		memcpy(on->told + on->told_length, fact, strlen(fact) + 1);
-		on->told_length += strlen(fact) + 1;
+		memcpy(on->reported + on->reported_length, fact, strlen(fact) + 1);
+		on->reported_length += strlen(fact) + 1;
 	}
 	return true;
 }

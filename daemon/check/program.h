@@ -8,14 +8,14 @@
 #include "daemon/check/report.h"
 #include "daemon/platform/run_as.h"
 
-enum { TOLD_BYTES = 4096 };
+enum { REPORTED_BYTES = 4096 };
 
 struct check_subject {
 	struct check *check;
 	const char *resource;
-	const struct user *user; /* NULL: that of the daemon */
-	char told[TOLD_BYTES];   /* the facts, each terminated by NUL */
-	size_t told_length;
+	const struct user *user;       /* NULL: that of the daemon */
+	char reported[REPORTED_BYTES]; /* the facts, each terminated by NUL */
+	size_t reported_length;
 	bool is_wanting;     /* something that its commands need is missing, or unknown */
 	bool has_privileged; /* one of them runs a program whose privilege the sandbox denies */
 };

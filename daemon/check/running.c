@@ -248,7 +248,7 @@ static bool has_lost_votes(const struct check *check, uint8_t witness, struct er
 		(void)error_set(
 		    text, CODE_OK,
 		    "no vote: it has no votes yet, or has lost them; `failoverd status` "
-		    "tells what brings them back");
+		    "shows how to restore them");
 	return has_lost;
 }
 

@@ -20,7 +20,6 @@
 #include "daemon/platform/run_as.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/service_manager.h"
-#include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/service_dependencies.h"
 #include "daemon/resource/stop_time.h"
 

@@ -16,7 +16,6 @@
 #include "daemon/check/checks.h"
 #include "daemon/check/cluster.h"
 #include "daemon/cli/base/client.h"
-#include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"

@@ -14,7 +14,6 @@
 #include "config/load.h"
 #include "config/openly.h"
 #include "daemon/base/version.h"
-#include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/host.h"

@@ -153,8 +153,8 @@ static const struct metric metrics[] = {
      .member = "pauses.longest_ms", .unit = MS},
     {OF_THIS, "failoverd_state_error",
      "The state cannot be stored, so this member grants no votes.", .value = cannot_store},
-    {OF_THIS, "failoverd_log_lines_lost_total", "Log lines that nobody read in time.",
-     .member = "log_lines_lost"},
+    {OF_THIS, "failoverd_log_lines_lost_total",
+     "Log lines that were dropped because the reader was too slow.", .member = "log_lines_lost"},
     {OF_THIS, "failoverd_watchdog_armed", "A device resets this host if the daemon hangs.",
      .member = "watchdog.armed"},
 
@@ -409,7 +409,7 @@ void metrics_write(struct buffer *buffer, const cJSON *status)
 	buffer_add(buffer, "failoverd_up %d\n", status != NULL);
 	if (status == NULL)
 		return;
-	add_head(buffer, "failoverd_info", "Always 1; the labels tell who answers.");
+	add_head(buffer, "failoverd_info", "Always 1; the labels identify the member.");
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		buffer_add(buffer, "%s", i == 0 ? "failoverd_info{" : ",");
 		add_label(buffer, labels[i], json_string(status, names[i], ""));

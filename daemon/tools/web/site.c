@@ -36,9 +36,9 @@ struct news {
 struct stream {
 	struct events *events;             /* borrowed, as is the next */
 	struct MHD_Connection *connection; /* NULL: the slot is free */
-	struct news *sending;              /* NULL: everything until `told` is sent */
+	struct news *sending;              /* NULL: everything until `taken` is sent */
 	size_t sent;
-	uint64_t told;
+	uint64_t taken;
 	bool is_suspended;
 };
 
@@ -103,11 +103,11 @@ static ssize_t read_stream(void *context, uint64_t position, char *out, size_t s
 
 	(void)position;
 	uv_mutex_lock(&events->lock);
-	if (stream->sending == NULL && stream->told != events->count) {
+	if (stream->sending == NULL && stream->taken != events->count) {
 		stream->sending = events->latest;
 		stream->sending->users++;
 		stream->sent = 0;
-		stream->told = events->count;
+		stream->taken = events->count;
 	}
 	if (stream->sending == NULL) {
 		stream->is_suspended = true;

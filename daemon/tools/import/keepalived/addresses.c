@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The addresses and routes of a keepalived instance, as resources of a role.
+ * Translates the addresses and routes of a keepalived instance into resources. The addresses of one
+ * interface become one resource.
  */
 #include <stdio.h>
 #include <string.h>
@@ -14,7 +15,7 @@ struct part *role_add(struct keepalived *import, struct keepalived_role *role, c
                       const char *ending, const char *what)
 {
 	char name[NAME_BYTES];
-	/* Room for numbers: of this name, and of further addresses in a list. */
+	/* Leaves room for the numbers of this name and of further addresses. */
 	const size_t room = NAME_BYTES - sizeof "-128" - sizeof ".8" - strlen(ending);
 	(void)snprintf(name, sizeof name, "%.*s-%s", (int)room, source, ending);
 	const char *made = NULL;
@@ -38,7 +39,7 @@ enum { NETWORK_BYTES = ADDRESS_TEXT_BYTES + 4 };
 static const char *const blocks[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
 enum { BLOCKS = sizeof blocks / sizeof *blocks };
 
-/* The word behind an option such as "dev"; "": there is none. */
+/* The argument of an option such as "dev", or "". */
 static const char *option_of(const struct block *line, const char *option)
 {
 	for (unsigned i = 0; i < line->word_count; i++)
@@ -47,7 +48,7 @@ static const char *option_of(const struct block *line, const char *option)
 	return "";
 }
 
-/* Without a length keepalived adds an address as a network of its own. */
+/* Without a prefix length, keepalived adds a host address. */
 static enum code read_network(const char *word, char out[NETWORK_BYTES], struct address *address,
                               struct error *error)
 {
@@ -107,7 +108,7 @@ static struct part *part_for(struct keepalived *import, struct keepalived_role *
 	return part;
 }
 
-/* An address is in one place. */
+/* An address belongs to one role only. */
 static bool is_taken(struct keepalived *import, const struct address *address)
 {
 	for (unsigned i = 0; i < import->address_count; i++)
@@ -153,7 +154,7 @@ static const char *name_of(const struct keepalived_instance *instance)
 	return block_word(instance->on[host], 1);
 }
 
-/* What stands in the file of another host only. */
+/* Addresses that only another host's file has. */
 static const struct block *line_of(const struct block *lines, const char *address)
 {
 	for (size_t i = 0; i < BLOCKS; i++) {
@@ -199,7 +200,7 @@ void role_find_addresses(struct keepalived *import, struct keepalived_role *role
 	}
 }
 
-/* A host may call its interface otherwise. */
+/* The interface may have another name on each host. */
 static void remark_route(struct keepalived *import, const struct keepalived_instance *instance,
                          const struct part *part)
 {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Translates a vrrp_sync_group or a lone instance into a role: its nodes, failback, addresses and
- * routes. The addresses of one interface become one resource.
+ * Translates a vrrp_sync_group or a lone instance into a role: its nodes, failback and resources.
  */
 #include "daemon/tools/import/keepalived/role.h"
 

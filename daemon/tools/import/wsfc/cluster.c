@@ -295,12 +295,12 @@ static struct wsfc_object *objects_of(struct reader *reader, const cJSON *sectio
 
 /* --- details from other cmdlets */
 
-typedef void tell_fact(struct reader *reader, struct wsfc_object *object, const cJSON *item);
+typedef void detail_reader(struct reader *reader, struct wsfc_object *object, const cJSON *item);
 
 /* Each detail names its object. Those of one object are consecutive, so the previous object is
  * tried first. */
-static void tell_all(struct reader *reader, const cJSON *section, struct wsfc_object *objects,
-                     tell_fact *tells)
+static void read_details(struct reader *reader, const cJSON *section, struct wsfc_object *objects,
+                         detail_reader *apply)
 {
 	static const char *const keys[] = {"ClusterObject", "Object", "Resource", "ResourceName"};
 	struct wsfc_object *last = NULL;
@@ -314,18 +314,18 @@ static void tell_all(struct reader *reader, const cJSON *section, struct wsfc_ob
 			last = (struct wsfc_object *)(uintptr_t)wsfc_find(objects, name);
 		reader->at = before;
 		if (last != NULL)
-			tells(reader, last, item);
+			apply(reader, last, item);
 	}
 }
 
-static void tell_owners(struct reader *reader, struct wsfc_object *object, const cJSON *item)
+static void take_owners(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
 	const unsigned lost = reader->wsfc->lost;
 	const char *owners = text_of(reader, cJSON_GetObjectItem(item, "OwnerNodes"));
 	object->owners = reader->wsfc->lost == lost ? owners : NULL;
 }
 
-static void tell_needs(struct reader *reader, struct wsfc_object *object, const cJSON *item)
+static void take_needs(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
 	object->needs = text_of(reader, cJSON_GetObjectItem(item, "DependencyExpression"));
 }
@@ -341,12 +341,12 @@ static void add_setting(struct reader *reader, struct wsfc_setting **list, const
 	*list = setting;
 }
 
-static void tell_parameter(struct reader *reader, struct wsfc_object *object, const cJSON *item)
+static void take_parameter(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
 	add_setting(reader, &object->parameters, item);
 }
 
-static void tell_checkpoint(struct reader *reader, struct wsfc_object *object, const cJSON *item)
+static void take_checkpoint(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
 	add_setting(reader, &object->checkpoints, item);
 }
@@ -379,18 +379,18 @@ static void read_all(struct reader *reader, const cJSON *json)
 	    objects_of(reader, cJSON_GetObjectItem(json, "Get-ClusterNetworkInterface"));
 	wsfc->groups = objects_of(reader, cJSON_GetObjectItem(json, "Get-ClusterGroup"));
 	wsfc->resources = objects_of(reader, cJSON_GetObjectItem(json, "Get-ClusterResource"));
-	tell_all(reader, cJSON_GetObjectItem(json, "Get-ClusterOwnerNode -Group"), wsfc->groups,
-	         tell_owners);
+	read_details(reader, cJSON_GetObjectItem(json, "Get-ClusterOwnerNode -Group"), wsfc->groups,
+	             take_owners);
 	const struct {
 		const char *cmdlet;
-		tell_fact *tells;
-	} told[] = {{"Get-ClusterOwnerNode -Resource", tell_owners},
-	            {"Get-ClusterResourceDependency", tell_needs},
-	            {"Get-ClusterParameter", tell_parameter},
-	            {"Get-ClusterCheckpoint", tell_checkpoint}};
-	for (size_t i = 0; i < sizeof told / sizeof *told; i++)
-		tell_all(reader, cJSON_GetObjectItem(json, told[i].cmdlet), wsfc->resources,
-		         told[i].tells);
+		detail_reader *apply;
+	} details[] = {{"Get-ClusterOwnerNode -Resource", take_owners},
+	               {"Get-ClusterResourceDependency", take_needs},
+	               {"Get-ClusterParameter", take_parameter},
+	               {"Get-ClusterCheckpoint", take_checkpoint}};
+	for (size_t i = 0; i < sizeof details / sizeof *details; i++)
+		read_details(reader, cJSON_GetObjectItem(json, details[i].cmdlet), wsfc->resources,
+		             details[i].apply);
 	for (struct wsfc_object *resource = wsfc->resources; resource != NULL;
 	     resource = resource->next) {
 		reverse(&resource->parameters);
