@@ -10,10 +10,73 @@
 #include <stdint.h>
 
 #include "config/address.h"
-#include "config/limits.h"
-#include "config/store.h"
+#include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/wire/auth.h"
+
+/* --- limits:
+ * How much of everything a configuration may have, and how long its texts may be.
+ */
+
+enum {
+	CONFIG_RESOURCES_MAX = 128,     /* two for each role, all together */
+	CONFIG_ROLE_RESOURCES_MAX = 16, /* of one role */
+	CONFIG_ADDRESSES_MAX = 8,       /* of one resource; each counts as one of its role */
+	CONFIG_COMMAND_BYTES = 512,     /* a command line with its words */
+	CONFIG_WORDS_MAX = 32,          /* words of one command */
+	DSCP_MAX = 63,
+	DSCP_DEFAULT = 48,           /* CS6: what keeps a network itself alive */
+	CONFIG_SIGNAL_BYTES = 8,     /* of a name of value_signal */
+	CONFIG_INTERFACE_BYTES = 48, /* a GUID of Windows in braces; Linux has 15 characters */
+	CONFIG_PATH_BYTES = 256,
+	CONFIG_AGENT_BYTES = 96,        /* "ocf:PROVIDER:NAME" */
+	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
+	CONFIG_HOST_BYTES = 254,        /* of a full host name, without the final dot: RFC 1035 */
+	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused unread */
+	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
+	CONFIG_LINE_BYTES = 2048,       /* the longest command, every character of it quoted */
+	CONFIG_PORT_DEFAULT = 7360,
+	CONFIG_FENCES_MAX = 32,       /* fence agents of all nodes together */
+	CONFIG_NODE_FENCES_MAX = 4,   /* of one node, tried one after the other */
+	CONFIG_OPTIONS_BYTES = 1024,  /* names and values for one agent, with their zeros */
+	CONFIG_FENCE_SECRETS_MAX = 4, /* of them: what is read from a file */
+	FENCE_NAME_BYTES = NAME_BYTES + 2,
+	CONFIG_LOCALS_MAX = 128,        /* values for single nodes: one for each resource */
+	CONFIG_LOCAL_BYTES = 8 * 1024,  /* of their texts, all together */
+	CONFIG_PROBES_MAX = 128,        /* one for each resource, all together */
+	CONFIG_RESOURCE_PROBES_MAX = 8, /* of one resource */
+	CONFIG_MATCHES_MAX = 32,        /* of all roles together */
+	CONFIG_WITNESS_ID_BYTES = 33,   /* 32 hexadecimal digits */
+	CONFIG_URLS_MAX = 3, /* each gets half a lease, and nobody waits for more than two */
+	CONFIG_URL_BYTES = 256,
+	CONFIG_LOGIN_BYTES = 129, /* the longest access key ID */
+};
+
+enum { CONFIG_CPUS = 64 }; /* the size of a processor group on Windows */
+
+/* --- store:
+ * The part of config.h that says where a witness keeps its vote. Knows no protocol.
+ */
+
+/* What keeps the vote of a witness: a host with a daemon, or a store that all nodes reach; see
+ * witness.c. Nodes are hosts. */
+enum witness_type { WITNESS_HOST, WITNESS_DIRECTORY, WITNESS_ETCD, WITNESS_S3 };
+enum { WITNESS_TYPES = WITNESS_S3 + 1 };
+
+/* Where a witness without a host keeps its vote. Texts are "" where they are not set; files are
+ * those of each node. */
+struct config_store {
+	char path[CONFIG_PATH_BYTES]; /* of a directory */
+	uint8_t url_count;            /* of the others, as the rest */
+	char urls[CONFIG_URLS_MAX][CONFIG_URL_BYTES];
+	char region[NAME_BYTES];
+	char login[CONFIG_LOGIN_BYTES];
+	char password_file[CONFIG_PATH_BYTES];
+	char ca[CONFIG_PATH_BYTES];
+	char certificate[CONFIG_PATH_BYTES];
+	char private_key[CONFIG_PATH_BYTES];
+	char id[CONFIG_WITNESS_ID_BYTES]; /* in small letters */
+};
 
 /* A command: its words stand one behind the other, each with its zero. The first is an absolute
  * path, or COMMAND_SELF: this very program. */
@@ -43,7 +106,7 @@ struct config_member {
 	char user[NAME_BYTES]; /* as whom it is read and written; "": as the daemon */
 };
 
-/* Each has a row in type.c and one in daemon/resource/kinds/table.c; nothing else tells them
+/* Each has a row in resource_type.c and one in daemon/resource/kinds.c; nothing else tells them
  * apart. */
 enum resource_type {
 	RESOURCE_VIP,
@@ -69,7 +132,7 @@ struct config_resource {
 	enum resource_type type;
 	bool critical;
 	bool was_alone; /* of a retired role that did not share it; see retire.h */
-	struct span start_timeout, stop_timeout; /* 0: as advised, see times.h */
+	struct span start_timeout, stop_timeout; /* 0: as advised, see resource_type.h */
 	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
 	struct span restart_window;              /* ... within 15 minutes, then the role moves */
 	struct span probe_delay;                 /* from its start to the first run */
@@ -79,15 +142,15 @@ struct config_resource {
 	uint16_t probe_rise, probe_fall; /* in a row: it has started, it has failed */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role needs their success to keep its lease */
-	bool restart_dependents;         /* what needs it restarts with it; see needs.h */
-	bool has_needs;                  /* else it needs all before it; see needs.h */
+	bool restart_dependents;         /* what needs it restarts with it; see role.h */
+	bool has_needs;                  /* else it needs all before it; see role.h */
 	uint8_t need_count;
 	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */
 
 	/* vip */
 	struct address address;
 	uint8_t prefix;
-	/* The others of a list; see address_list.h. */
+	/* The others of a list; see vip.h. */
 	uint8_t more_count;
 	struct config_network more[CONFIG_ADDRESSES_MAX - 1];
 	uint8_t turn;  /* 0: from the file; else it is for more[turn - 1] of resources[whole] */
@@ -98,7 +161,7 @@ struct config_resource {
 	uint8_t station[STATION_BYTES]; /* that one, the same on each node; zeroes: none */
 
 	/* process: `start` is its command; script: all three, and likewise types that know them:
-	 * type.h */
+	 * resource_type.h */
 	struct command start, stop, status;
 	struct span status_interval, status_timeout; /* 0: likewise */
 	uint16_t status_fall;                        /* so many late in a row are a failure */
@@ -250,3 +313,13 @@ static inline bool config_is_critical(const struct config *config, uint8_t role,
 /* Into memory that is all zero. What is not in use is not touched: of a configuration that has room
  * for everything, memory is spent on what is there. */
 void config_copy(struct config *to, const struct config *from);
+
+/* --- hook:
+ * The hook of a role: the command of `notify`, where `notify_wait` has the role wait for it. Knows
+ * neither when nor how it runs.
+ */
+
+/* That of the role, else that of the cluster; it has no words if neither is set. */
+const struct command *hook_command(const struct config *config, uint8_t role);
+/* How long one run may take. 0: the role has no hook. */
+struct span hook_limit(const struct config *config, uint8_t role);

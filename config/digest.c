@@ -9,29 +9,24 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 
-struct hash {
-	crypto_generichash_state state;
-};
-
-static void hash_write(void *context, const char *text, size_t length)
+void digest_write(void *context, const char *text, size_t length)
 {
-	struct hash *hash = context;
+	struct digest *hash = context;
 	int failed = crypto_generichash_update(&hash->state, (const uint8_t *)text, length);
 	assert(failed == 0);
 	(void)failed;
 }
 
-static void hash_begin(struct hash *hash)
+void digest_begin(struct digest *hash)
 {
 	int failed = crypto_generichash_init(&hash->state, NULL, 0, crypto_generichash_BYTES);
 	assert(failed == 0);
 	(void)failed;
 }
 
-static uint64_t hash_end(struct hash *hash)
+uint64_t digest_end(struct digest *hash)
 {
 	uint8_t bytes[crypto_generichash_BYTES];
 	uint64_t digest = 0;
@@ -43,37 +38,19 @@ static uint64_t hash_end(struct hash *hash)
 	return digest;
 }
 
-uint64_t digest_config(const struct config *config)
-{
-	struct hash hash;
-	hash_begin(&hash);
-	config_write(config,
-	             &(struct sink){.write = hash_write, .context = &hash, .is_digest = true});
-	return hash_end(&hash);
-}
-
-uint32_t digest_role(const struct config *config, uint8_t role)
-{
-	struct hash hash;
-	hash_begin(&hash);
-	config_write_role(config, role,
-	                  &(struct sink){.write = hash_write, .context = &hash, .is_digest = true});
-	return (uint32_t)(hash_end(&hash) >> 32);
-}
-
 static uint64_t digest_command(const struct config_resource *resource,
                                const struct command *command)
 {
-	struct hash hash;
-	hash_begin(&hash);
-	hash_write(&hash, command->words, command->length);
+	struct digest hash;
+	digest_begin(&hash);
+	digest_write(&hash, command->words, command->length);
 	/* With its zero: where one ends and the next begins counts. */
-	hash_write(&hash, resource->user, strlen(resource->user) + 1);
-	hash_write(&hash, resource->directory, strlen(resource->directory) + 1);
+	digest_write(&hash, resource->user, strlen(resource->user) + 1);
+	digest_write(&hash, resource->directory, strlen(resource->directory) + 1);
 	/* Nothing for none: as it was before there were any. */
-	hash_write(&hash, resource->environment.words, resource->environment.length);
-	hash_write(&hash, resource->parameters.bytes, resource->parameters.length);
-	return hash_end(&hash) >> 1; /* fits a signed number */
+	digest_write(&hash, resource->environment.words, resource->environment.length);
+	digest_write(&hash, resource->parameters.bytes, resource->parameters.length);
+	return digest_end(&hash) >> 1; /* fits a signed number */
 }
 
 uint64_t digest_program(const struct config_resource *resource)
@@ -93,10 +70,10 @@ uint64_t digest_status(const struct config_resource *resource)
 
 uint64_t digest_bytes(const char *text, size_t length)
 {
-	struct hash hash;
-	hash_begin(&hash);
-	hash_write(&hash, text, length);
-	return hash_end(&hash);
+	struct digest hash;
+	digest_begin(&hash);
+	digest_write(&hash, text, length);
+	return digest_end(&hash);
 }
 
 static uint64_t digest_text(const char *text)
@@ -116,25 +93,26 @@ uint64_t digest_record(const struct config_resource *resource)
 
 uint64_t digest_address(const struct config_resource *resource)
 {
-	struct hash hash;
-	hash_begin(&hash);
-	hash_write(&hash, (const char *)&resource->address.family, sizeof resource->address.family);
-	hash_write(&hash, (const char *)resource->address.bytes, sizeof resource->address.bytes);
-	return hash_end(&hash);
+	struct digest hash;
+	digest_begin(&hash);
+	digest_write(&hash, (const char *)&resource->address.family,
+	             sizeof resource->address.family);
+	digest_write(&hash, (const char *)resource->address.bytes, sizeof resource->address.bytes);
+	return digest_end(&hash);
 }
 
 void digest_station(uint64_t cluster, const struct config_resource *resource,
                     uint8_t station[STATION_BYTES])
 {
 	enum { OF_GROUP = 1, LOCAL = 2 };
-	struct hash hash;
+	struct digest hash;
 	const uint64_t of[] = {cluster, digest_address(resource)};
 	uint8_t bytes[sizeof of];
 	for (size_t i = 0; i < sizeof bytes; i++)
 		bytes[i] = (uint8_t)(of[i / 8] >> 8 * (i % 8));
-	hash_begin(&hash);
-	hash_write(&hash, (const char *)bytes, sizeof bytes);
-	const uint64_t digest = hash_end(&hash);
+	digest_begin(&hash);
+	digest_write(&hash, (const char *)bytes, sizeof bytes);
+	const uint64_t digest = digest_end(&hash);
 	for (size_t i = 0; i < STATION_BYTES; i++)
 		station[i] = (uint8_t)(digest >> 8 * i);
 	station[0] = (uint8_t)((station[0] & ~OF_GROUP) | LOCAL);

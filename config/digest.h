@@ -6,16 +6,22 @@
  */
 #pragma once
 
+#include <sodium.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "config/config.h"
 
-uint64_t digest_config(const struct config *config);
+/* A digest in the making. digest_write takes it as `context`, to serve as a sink. */
+struct digest {
+	crypto_generichash_state state;
+};
+void digest_begin(struct digest *hash);
+void digest_write(void *context, const char *text, size_t length);
+uint64_t digest_end(struct digest *hash);
+
 /* Of a text as it stands, comments and all. */
 uint64_t digest_bytes(const char *text, size_t length);
-/* Of one role and its resources. */
-uint32_t digest_role(const struct config *config, uint8_t role);
 /* What the resource is, whatever it is called and whatever else is set of it: the identity of its
  * type, one of those below. */
 uint32_t digest_identity(const struct config_resource *resource);

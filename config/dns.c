@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/print.h"
 #include "config/rules.h"
 #include "config/text.h"
@@ -299,30 +299,49 @@ static bool moves_role(const struct subject *on, struct evidence *evidence)
 	return resource_of(on, on->a)->critical;
 }
 
-enum { RESOURCE = 1 << SECTION_RESOURCE };
-
 const struct rule dns_rules[] = {
-    {RULE_ERROR, records_are_the_same, .a = RESOURCE, .b = RESOURCE,
+    {RULE_ERROR, records_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} and {b} have the same record {x}"},
-    {RULE_ERROR, is_in_several_roles, .a = RESOURCE,
+    {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} is in the roles {x}; a name can lead to the owner of only one role"},
-    {RULE_ERROR, leads_to_itself, .a = RESOURCE,
+    {RULE_ERROR, leads_to_itself, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "target"}, {SECTION_RESOURCE, "record"}},
      .sentence = "{a}: {x} would lead to itself"},
-    {RULE_ERROR, is_too_long, .a = RESOURCE,
+    {RULE_ERROR, is_too_long, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"},
               {SECTION_RESOURCE, "target"},
               {SECTION_RESOURCE, "tsig_key"},
               {SECTION_RESOURCE, "keytab"}},
      .sentence = "{a}: record, target and key file have {x} characters together; at most {y} are "
                  "possible"},
-    {RULE_ERROR, has_two_keys, .a = RESOURCE,
+    {RULE_ERROR, has_two_keys, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "keytab"}, {SECTION_RESOURCE, "tsig_key"}},
      .sentence = "{a}: an update is signed with tsig_key or with keytab, not with both"},
-    {RULE_WARNING, moves_role, .a = RESOURCE,
+    {RULE_WARNING, moves_role, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "critical"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: with critical = yes a name server that does not answer can stop the role"},
     {.sentence = NULL},
 };
+
+/*
+ * What dns.h reads and writes, at its place in a resource.
+ */
+
+enum code take_server(const struct field *field, void *at, const char *text, struct error *error)
+{
+	struct config_resource *resource = at;
+	(void)field;
+	return dns_server(text, &resource->server, &resource->server_port, error);
+}
+
+bool format_server(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_resource *resource = at;
+	char text[DNS_SERVER_BYTES];
+	(void)config;
+	dns_server_text(&resource->server, resource->server_port, text);
+	text_add(out, text);
+	return true;
+}

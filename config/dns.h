@@ -6,6 +6,7 @@
 #pragma once
 
 #include "config/config.h"
+#include "config/field.h"
 #include "config/rules.h"
 #include "proto/base/error.h"
 
@@ -28,3 +29,11 @@ void dns_server_text(const struct address *address, uint16_t port, char out[DNS_
 void dns_add_commands(struct config_resource *resource, const struct config_member *self);
 
 extern const struct rule dns_rules[];
+
+/* --- field_dns:
+ * Values of resources of type `dns`, for the table of field.c, whose functions have this form.
+ */
+
+/* `at` is a struct config_resource. */
+enum code take_server(const struct field *field, void *at, const char *text, struct error *error);
+bool format_server(const void *at, const struct config *config, struct text *out);

@@ -20,9 +20,9 @@ struct section {
 	uint8_t variant;
 	bool has_variant;
 	bool stray; /* its header was refused: its keys are looked at, what it lacks is not */
-	bool refused[ROWS];
+	bool refused[ROWS_MAX];
 	unsigned line;
-	unsigned key_lines[ROWS]; /* 0: not set */
+	unsigned key_lines[ROWS_MAX]; /* 0: not set */
 };
 
 struct draft {
@@ -47,3 +47,15 @@ const char *draft_name(const struct draft *draft, const struct section *section)
 enum { SECTION_TITLE_BYTES = FENCE_NAME_BYTES + 12 };
 void draft_title(const struct draft *draft, const struct section *section,
                  char out[SECTION_TITLE_BYTES]);
+
+/* --- outline:
+ * The first reading of a file: which sections there are, and what their names are, so that the
+ * second can resolve references in any order. Knows no keys.
+ */
+
+/* One section header, with the text between its brackets. A header with a slip in it is told and
+ * read as what was probably meant, so that what stands below is looked at all the same. */
+void outline_section(struct draft *draft, unsigned line, const char *inside);
+
+/* When all headers were seen: what they refer to. */
+void outline_finish(struct draft *draft);

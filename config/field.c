@@ -1,85 +1,157 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A table of value kinds: how a value, or one item of a list, gets in, and how it gets out. Values
- * of one word are here, choices among words in field_choice.c, numbers in field_number.c, lists in
- * field_list.c.
+ * The table of value kinds, with the parsers and printers of the general ones. Those that belong to
+ * one section are in that section's file.
  */
 #include "config/field.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "config/constraints.h"
-#include "config/field_choice.h"
-#include "config/field_dns.h"
-#include "config/field_failback.h"
-#include "config/field_list.h"
-#include "config/field_number.h"
-#include "config/field_probe.h"
+#include "config/command.h"
+#include "config/dns.h"
 #include "config/match.h"
-#include "config/needs.h"
+#include "config/member.h"
 #include "config/ocf.h"
-#include "config/print.h"
-#include "config/unit.h"
+#include "config/probe.h"
+#include "config/resource_type.h"
+#include "config/role.h"
+#include "config/service.h"
+#include "config/suggest.h"
 #include "config/value.h"
+#include "config/vip.h"
 #include "config/witness.h"
 
-static enum code take_name(const struct field *field, void *at, const char *text,
-                           struct error *error)
+/* Choices. */
+
+/* Finds `text` among `words`, which end in NULL. */
+static enum code choose(const char *text, const char *const words[], uint8_t *choice,
+                        struct error *error)
 {
-	(void)field;
-	return value_name(text, at, error);
+	for (uint8_t i = 0; words[i] != NULL; i++) {
+		if (strcmp(text, words[i]) == 0) {
+			*choice = i;
+			return CODE_OK;
+		}
+	}
+	struct guess guess = guess_of(text);
+	char sentence[GUESS_SENTENCE_BYTES];
+	for (size_t i = 0; words[i] != NULL; i++)
+		guess_offer(&guess, words[i]);
+	guess_sentence(&guess, sentence);
+	return error_set(error, CODE_INVALID, "'%s' is unknown; %s", excerpt_of(text).text,
+	                 sentence);
 }
 
-static enum code take_account(const struct field *field, void *at, const char *text,
+static_assert(sizeof(enum config_use) == sizeof(unsigned), "a choice is stored as unsigned");
+
+static enum code take_choice(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	uint8_t choice = 0;
+	const enum code code = choose(text, field->row->words, &choice, error);
+	if (code == CODE_OK)
+		*(unsigned *)at = choice;
+	return code;
+}
+
+static enum code take_switch(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	uint8_t choice = 0;
+	const enum code code = choose(text, field->row->words, &choice, error);
+	if (code == CODE_OK)
+		*(bool *)at = choice == 1;
+	return code;
+}
+
+/* Only sets the variant. The three values that follow from it are printed instead. */
+static enum code take_timing(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	(void)at;
+	return choose(text, field->row->words, field->variant, error);
+}
+
+static void list_types(const char *words[RESOURCE_TYPES + 1])
+{
+	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++)
+		words[i] = type_word(i);
+	words[RESOURCE_TYPES] = NULL;
+}
+
+/* The type of a resource or a witness is the variant of its section. */
+static enum code take_type(const struct field *field, void *at, const char *text,
+                           struct error *error)
+{
+	const char *types[RESOURCE_TYPES + 1];
+	list_types(types);
+	const char *const *words = field->row->value == VALUE_TYPE ? types : field->row->words;
+	const enum code code = choose(text, words, field->variant, error);
+	if (code == CODE_OK)
+		*(unsigned *)at = *field->variant;
+	return code;
+}
+
+enum { FENCE_NEVER, FENCE_ON_PROOF, FENCE_BEFORE_TAKEOVER };
+
+static enum code take_fences(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	struct setup_role *role = at;
+	uint8_t choice = FENCE_NEVER;
+	const enum code code = choose(text, field->row->words, &choice, error);
+	if (code != CODE_OK)
+		return code;
+	role->fences = choice == FENCE_BEFORE_TAKEOVER;
+	role->on_proof = choice == FENCE_ON_PROOF;
+	return CODE_OK;
+}
+
+static enum code take_compare(const struct field *field, void *at, const char *text,
                               struct error *error)
 {
-	(void)field;
-	return value_account(text, at, error);
+	uint8_t choice = 0, *set = at;
+	const enum code code = choose(text, field->row->words, &choice, error);
+	if (code == CODE_OK && (*set >> choice & 1) != 0)
+		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (code == CODE_OK)
+		*set |= (uint8_t)(1U << choice);
+	return code;
 }
 
-static enum code take_interface(const struct field *field, void *at, const char *text,
-                                struct error *error)
+static unsigned get_choice(const void *at)
 {
-	(void)field;
-	return value_interface(text, at, error);
+	return *(const unsigned *)at;
 }
 
-static enum code take_path(const struct field *field, void *at, const char *text,
-                           struct error *error)
+static unsigned get_switch(const void *at)
 {
-	(void)field;
-	return value_path(text, at, error);
+	return *(const bool *)at;
 }
 
-static enum code take_agent(const struct field *field, void *at, const char *text,
-                            struct error *error)
+static unsigned get_fences(const void *at)
 {
-	(void)field;
-	return value_agent(text, at, error);
+	const struct setup_role *role = at;
+	return role->fences ? FENCE_BEFORE_TAKEOVER : role->on_proof ? FENCE_ON_PROOF : FENCE_NEVER;
 }
 
-static enum code take_ocf_agent(const struct field *field, void *at, const char *text,
-                                struct error *error)
-{
-	(void)field;
-	return ocf_agent(text, at, error);
-}
-
-static enum code take_unit(const struct field *field, void *at, const char *text,
-                           struct error *error)
-{
-	(void)field;
-	return unit_parse(text, at, error);
-}
-
-/* Those above: the empty text is "not set". */
-static bool format_word(const void *at, const struct config *config, struct text *out)
+static bool format_type(const void *at, const struct config *config, struct text *out)
 {
 	(void)config;
-	text_add(out, at);
-	return *(const char *)at != '\0';
+	text_add(out, type_word(*(const enum resource_type *)at));
+	return true;
+}
+
+static void format_set(const char *const words[], uint8_t set, struct text *out)
+{
+	const size_t start = out->length;
+	for (unsigned i = 0; words[i] != NULL; i++)
+		if (set_has(set, (uint8_t)i))
+			text_add_item(out, start, words[i]);
 }
 
 static enum code take_bool(const struct field *field, void *at, const char *text,
@@ -96,26 +168,50 @@ static bool format_bool(const void *at, const struct config *config, struct text
 	return true;
 }
 
-static enum code take_command(const struct field *field, void *at, const char *text,
-                              struct error *error)
+/* Numbers and durations. */
+
+static enum code take_number(const struct field *field, void *at, const char *text,
+                             struct error *error)
 {
-	struct error doubt;
-	enum code code = value_command_doubted(text, at, &doubt, error);
-	if (code == CODE_OK && doubt.code != CODE_OK)
-		findings_warning(field->findings, field->line, "%s: %s", field->row->key,
-		                 doubt.text);
+	uint32_t number, low = 0, high = 0;
+	enum code code = value_number(field->row->low, 0, UINT16_MAX, &low, NULL);
+	if (code == CODE_OK)
+		code = value_number(field->row->high, 0, UINT16_MAX, &high, NULL);
+	assert(code == CODE_OK);
+	code = value_number(text, low, high, &number, error);
+	if (code == CODE_OK)
+		*(uint16_t *)at = (uint16_t)number;
 	return code;
 }
 
-static enum code take_environment(const struct field *field, void *at, const char *text,
-                                  struct error *error)
+/* 0 is "not set". */
+static bool format_number(const void *at, const struct config *config, struct text *out)
 {
-	struct error doubt;
-	enum code code = value_environment(text, at, &doubt, error);
-	if (code == CODE_OK && doubt.code != CODE_OK)
-		findings_warning(field->findings, field->line, "%s: %s", field->row->key,
-		                 doubt.text);
+	char text[8];
+	(void)config;
+	if (*(const uint16_t *)at == 0)
+		return false;
+	snprintf(text, sizeof text, "%u", *(const uint16_t *)at);
+	text_add(out, text);
+	return true;
+}
+
+static enum code take_votes(const struct field *field, void *at, const char *text,
+                            struct error *error)
+{
+	uint32_t votes;
+	(void)field;
+	enum code code = value_number(text, 0, 1, &votes, error);
+	if (code == CODE_OK)
+		*(bool *)at = votes == 1;
 	return code;
+}
+
+static bool format_votes(const void *at, const struct config *config, struct text *out)
+{
+	(void)config;
+	text_add(out, *(const bool *)at ? "1" : "0");
+	return true;
 }
 
 static enum code take_dscp(const struct field *field, void *at, const char *text,
@@ -125,30 +221,111 @@ static enum code take_dscp(const struct field *field, void *at, const char *text
 	return value_dscp(text, at, error);
 }
 
-/* The default is left out: members of before there was a choice write the same. */
 static bool format_dscp(const void *at, const struct config *config, struct text *out)
 {
 	const uint8_t *dscp = at;
 	char word[DSCP_WORD_BYTES];
 	(void)config;
-	if (*dscp == DSCP_DEFAULT)
-		return false;
 	dscp_text(*dscp, word);
 	text_add(out, word);
 	return true;
 }
 
-static enum code take_signal(const struct field *field, void *at, const char *text,
-                             struct error *error)
+static struct span bound(const char *text)
 {
-	(void)field;
-	return value_signal(text, at, error);
+	struct span span = {0};
+	enum code code = value_span(text, &span, NULL);
+	assert(code == CODE_OK);
+	(void)code;
+	return span;
 }
 
-static bool format_command(const void *at, const struct config *config, struct text *out)
+static enum code take_span(const struct field *field, void *at, const char *text,
+                           struct error *error)
 {
+	struct span span;
+	enum code code = value_span(text, &span, error);
+	if (code != CODE_OK)
+		return code;
+	if (span.ns < bound(field->row->low).ns)
+		return error_set(error, CODE_INVALID, "'%s' is too short; at least %s is needed",
+		                 excerpt_of(text).text, field->row->low);
+	if (span.ns > bound(field->row->high).ns)
+		return error_set(error, CODE_INVALID, "'%s' is too long; at most %s is allowed",
+		                 excerpt_of(text).text, field->row->high);
+	memcpy(at, &span, sizeof span);
+	return CODE_OK;
+}
+
+static bool format_span(const void *at, const struct config *config, struct text *out)
+{
+	char text[SPAN_TEXT_BYTES];
+	const struct span *span = at;
 	(void)config;
-	return command_format(at, out);
+	span_text(*span, text);
+	text_add(out, text);
+	return true;
+}
+
+static enum code take_seconds(const struct field *field, void *at, const char *text,
+                              struct error *error)
+{
+	struct span span = {0};
+	enum code code = take_span(field, &span, text, error);
+	if (code != CODE_OK)
+		return code;
+	if (span.ns % span_ms(1000).ns != 0)
+		return error_set(error, CODE_INVALID, "'%s' is not a whole number of seconds",
+		                 excerpt_of(text).text);
+	memcpy(at, &span, sizeof span);
+	return CODE_OK;
+}
+
+/* 0 is "not set". */
+static bool format_span_if_set(const void *at, const struct config *config, struct text *out)
+{
+	const struct span *span = at;
+	return span->ns != 0 && format_span(at, config, out);
+}
+
+static const char size_units[] = "KMG";
+enum { SIZE_DIGITS_MAX = 9 };
+
+/* "512M"; 0: it is none. */
+static uint64_t size_of(const char *text)
+{
+	const size_t digits = strspn(text, "0123456789");
+	const char *unit = text[digits] == '\0' ? NULL : strchr(size_units, text[digits]);
+	if (digits == 0 || digits > SIZE_DIGITS_MAX || unit == NULL || text[digits + 1] != '\0')
+		return 0;
+	return strtoull(text, NULL, 10) << (10 * (unit - size_units + 1));
+}
+
+static enum code take_size(const struct field *field, void *at, const char *text,
+                           struct error *error)
+{
+	const uint64_t size = size_of(text);
+	if (size < size_of(field->row->low) || size > size_of(field->row->high))
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not a size from %s to %s, such as 512M or 2G",
+		                 excerpt_of(text).text, field->row->low, field->row->high);
+	*(uint64_t *)at = size;
+	return CODE_OK;
+}
+
+static bool format_size(const void *at, const struct config *config, struct text *out)
+{
+	uint64_t size = *(const uint64_t *)at >> 10;
+	unsigned unit = 0;
+	char text[24];
+	(void)config;
+	if (size == 0)
+		return false;
+	for (; size % 1024 == 0 && size_units[unit + 1] != '\0'; unit++)
+		size /= 1024;
+	(void)snprintf(text, sizeof text, "%" PRIu64 "%c", size, size_units[unit]);
+	text_add(out, text);
+	return true;
 }
 
 static enum code take_restart(const struct field *field, void *at, const char *text,
@@ -192,78 +369,187 @@ static bool format_failovers(const void *at, const struct config *config, struct
 	return role->failovers > 0;
 }
 
-/* `at` is the place of the row in struct config, of the type that the kind of value implies. */
-static const struct form {
-	bool is_list; /* `take` is called once for each item */
+static enum code take_failback(const struct field *field, void *at, const char *text,
+                               struct error *error)
+{
+	struct setup_role *role = at;
+	role->fails_back = strcmp(text, "never") != 0;
+	if (!role->fails_back)
+		return CODE_OK;
+	if (strchr("0123456789", *text) == NULL)
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is neither never nor a duration, such as 10m",
+		                 excerpt_of(text).text);
+	return take_span(field, &role->failback, text, error);
+}
+
+static bool format_failback(const void *at, const struct config *config, struct text *out)
+{
+	const struct setup_role *role = at;
+	if (role->fails_back)
+		return format_span(&role->failback, config, out);
+	text_add(out, "never");
+	return true;
+}
+
+/* "HH:MM" in minutes since midnight; *text goes behind it. */
+static bool take_clock(const char **text, uint16_t *minute)
+{
+	static const char form[] = "00:00";
+	unsigned digits[4], count = 0;
+	for (const char *at = form; *at != '\0'; at++, (*text)++) {
+		if (*at == ':' ? **text != ':' : **text < '0' || **text > '9')
+			return false;
+		if (*at != ':')
+			digits[count++] = (unsigned)(**text - '0');
+	}
+	unsigned hours = digits[0] * 10 + digits[1], minutes = digits[2] * 10 + digits[3];
+	*minute = (uint16_t)(hours * 60 + minutes);
+	return hours < 24 && minutes < 60;
+}
+
+static enum code take_hours(const struct field *field, void *at, const char *text,
+                            struct error *error)
+{
+	struct setup_role *role = at;
+	const char *rest = text;
+	bool is_right = take_clock(&rest, &role->failback_from) && *rest++ == '-' &&
+	                take_clock(&rest, &role->failback_to) && *rest == '\0' &&
+	                role->failback_from != role->failback_to;
+	(void)field;
+	if (is_right)
+		return CODE_OK;
+	role->failback_from = role->failback_to = 0;
+	return error_set(error, CODE_INVALID, "'%s' is no time of the day, such as 22:00-04:30",
+	                 excerpt_of(text).text);
+}
+
+static bool format_hours(const void *at, const struct config *config, struct text *out)
+{
+	const struct setup_role *role = at;
+	const unsigned from = role->failback_from, to = role->failback_to;
+	char text[32];
+	(void)config;
+	snprintf(text, sizeof text, "%02u:%02u-%02u:%02u", from / 60, from % 60, to / 60, to % 60);
+	text_add(out, text);
+	return from != to;
+}
+
+/* Commands. */
+
+static enum code take_command(const struct field *field, void *at, const char *text,
+                              struct error *error)
+{
+	struct error doubt;
+	enum code code = value_command_doubted(text, at, &doubt, error);
+	if (code == CODE_OK && doubt.code != CODE_OK)
+		findings_warning(field->findings, field->line, "%s: %s", field->row->key,
+		                 doubt.text);
+	return code;
+}
+
+static enum code take_environment(const struct field *field, void *at, const char *text,
+                                  struct error *error)
+{
+	struct error doubt;
+	enum code code = value_environment(text, at, &doubt, error);
+	if (code == CODE_OK && doubt.code != CODE_OK)
+		findings_warning(field->findings, field->line, "%s: %s", field->row->key,
+		                 doubt.text);
+	return code;
+}
+
+static bool format_command(const void *at, const struct config *config, struct text *out)
+{
+	(void)config;
+	return command_format(at, out);
+}
+
+/* `at` is the field of the row in struct config. Parameters and probes have several lines for one
+ * row; load.c and print.c handle them. */
+static const struct kind {
+	const char *what; /* for the manual and for messages; NULL: the words of the choice */
 	enum code (*take)(const struct field *field, void *at, const char *text,
 	                  struct error *error);
 	bool (*format)(const void *at, const struct config *config, struct text *out);
-} forms[VALUES] = {
-    [VALUE_NAME] = {false, take_name, format_word},
-    [VALUE_ACCOUNT] = {false, take_account, format_word},
-    [VALUE_INTERFACE] = {false, take_interface, format_word},
-    [VALUE_PATH] = {false, take_path, format_word},
-    [VALUE_SPAN] = {false, take_span, format_span_if_set},
-    [VALUE_PORT] = {false, take_port, format_port},
-    [VALUE_VOTES] = {false, take_votes, format_votes},
-    [VALUE_BOOL] = {false, take_bool, format_bool},
-    [VALUE_COMMAND] = {false, take_command, format_command},
-    [VALUE_ADDRESSES] = {true, take_member_address, format_member_addresses},
-    [VALUE_KEYS] = {true, take_member_key, format_member_keys},
-    [VALUE_NETWORKS] = {true, take_network, format_networks},
-    [VALUE_RESTART] = {false, take_restart, format_restart},
-    [VALUE_FAILOVERS] = {false, take_failovers, format_failovers},
-    [VALUE_FAILBACK] = {false, take_failback, format_failback},
-    [VALUE_HOLDS] = {false, take_holds, format_holds},
-    [VALUE_GATED] = {false, take_gated, format_gated},
-    [VALUE_HOURS] = {false, take_hours, format_hours},
-    [VALUE_NODES] = {true, take_role_node, format_role_nodes},
-    [VALUE_RESOURCES] = {true, take_role_resource, format_role_resources},
-    [VALUE_TIMING] = {false, take_timing, format_timing},
-    [VALUE_TYPE] = {false, take_type, format_type},
-    [VALUE_USE] = {false, take_use, format_use},
-    [VALUE_SECONDS] = {false, take_seconds, format_span_if_set},
-    [VALUE_ESCALATE] = {false, take_escalate, format_escalate},
-    [VALUE_EARLY] = {false, take_early, format_early},
-    [VALUE_FENCES] = {false, take_fences, format_fences},
-    [VALUE_AGENT] = {false, take_agent, format_word},
-    [VALUE_ENVIRONMENT] = {false, take_environment, format_command},
-    [VALUE_SIGNAL] = {false, take_signal, format_word},
-    [VALUE_DSCP] = {false, take_dscp, format_dscp},
-    [VALUE_OCF_AGENT] = {false, take_ocf_agent, format_word},
-    /* Many under one row: load.c, print.c. */
-    [VALUE_PARAMETER] = {false, NULL, NULL},
-    [VALUE_PROBE] = {false, take_probe, NULL},
-    [VALUE_UNIT] = {false, take_unit, format_word},
-    [VALUE_NUMBER] = {false, take_number, format_number},
-    [VALUE_ROLE] = {false, take_other_role, format_other_roles},
-    [VALUE_ROLES] = {true, take_other_role, format_other_roles},
-    [VALUE_HOST] = {false, take_host, format_word},
-    [VALUE_TARGET] = {false, take_target, format_word},
-    [VALUE_SERVER] = {false, take_server, format_server},
-    [VALUE_READY] = {false, take_ready, format_ready},
-    [VALUE_SIZE] = {false, take_size, format_size},
-    [VALUE_NEEDS] = {true, take_need, format_needs},
-    [VALUE_MAC] = {false, take_mac, format_mac},
-    [VALUE_OWNED_ROLE] = {false, take_match_role, format_match_role},
-    [VALUE_STRAY] = {false, take_stray, format_stray},
-    [VALUE_MISMATCH] = {false, take_mismatch, format_mismatch},
-    [VALUE_COMPARE] = {true, take_compare, format_compare},
-    [VALUE_REGISTRY] = {false, take_registry, format_word},
-    [VALUE_WINDOWS_SERVICE] = {false, take_windows_service, format_word},
-    [VALUE_WITNESS_TYPE] = {false, take_witness_type, format_witness_type},
-    [VALUE_WITNESS_ID] = {false, take_witness_id, format_word},
-    [VALUE_URLS] = {true, take_witness_url, format_witness_urls},
-    [VALUE_LOGIN] = {false, take_login, format_word},
-    [VALUE_CPUS] = {true, take_cpus, format_cpus},
+	bool is_list; /* `take` is called once for each item */
+	/* Of a choice, instead of `format`: the index of its word. */
+	unsigned (*get)(const void *at);
+	/* Of a string, instead of `take` and `format`. The empty string is "not set". */
+	enum code (*parse)(const char *text, char *at, struct error *error);
+} kinds[VALUES] = {
+    [VALUE_BOOL] = {"yes or no", take_bool, format_bool, .is_list = false},
+    [VALUE_SWITCH] = {NULL, take_switch, .get = get_switch},
+    [VALUE_CHOICE] = {NULL, take_choice, .get = get_choice},
+    [VALUE_NUMBER] = {"number", take_number, format_number, .is_list = false},
+    [VALUE_SIZE] = {"size", take_size, format_size, .is_list = false},
+    [VALUE_SPAN] = {"duration", take_span, format_span_if_set, .is_list = false},
+    [VALUE_SECONDS] = {"duration in whole seconds", take_seconds, format_span_if_set,
+                       .is_list = false},
+    [VALUE_NAME] = {"name", .parse = value_identifier},
+    [VALUE_ACCOUNT] = {"account name", .parse = value_account},
+    [VALUE_PATH] = {"absolute path", .parse = value_path},
+    [VALUE_COMMAND] = {"command", take_command, format_command, .is_list = false},
+    [VALUE_ROLE] = {"name of another role", take_other_role, format_other_roles, .is_list = false},
+    [VALUE_ROLES] = {"list of other roles", take_other_role, format_other_roles, .is_list = true},
+    [VALUE_TIMING] = {.take = take_timing},
+    [VALUE_DSCP] = {"code point or number from 0 to 63", take_dscp, format_dscp, .is_list = false},
+    [VALUE_ADDRESSES] = {"list of 1 to 4 addresses", take_member_address, format_member_addresses,
+                         .is_list = true},
+    [VALUE_KEYS] = {"list of 1 or 2 public keys", take_member_key, format_member_keys,
+                    .is_list = true},
+    [VALUE_VOTES] = {"0 or 1", take_votes, format_votes, .is_list = false},
+    [VALUE_CPUS] = {"list of numbers from 0 to 63, or of ranges", take_cpus, format_cpus,
+                    .is_list = true},
+    [VALUE_WITNESS_TYPE] = {NULL, take_type, .get = get_choice},
+    [VALUE_WITNESS_ID] = {"32 hexadecimal digits", .parse = parse_witness_id},
+    [VALUE_URLS] = {"list of 1 to 3 URLs", take_witness_url, format_witness_urls, .is_list = true},
+    [VALUE_LOGIN] = {"name", .parse = parse_login},
+    [VALUE_NODES] = {"list of 1 to 16 nodes", take_role_node, format_role_nodes, .is_list = true},
+    [VALUE_RESOURCES] = {"list of 1 to 16 resources", take_role_resource, format_role_resources,
+                         .is_list = true},
+    [VALUE_FAILBACK] = {"never or a duration", take_failback, format_failback, .is_list = false},
+    [VALUE_HOURS] = {"time of the day", take_hours, format_hours, .is_list = false},
+    [VALUE_FAILOVERS] = {"number/duration or none", take_failovers, format_failovers,
+                         .is_list = false},
+    [VALUE_FENCES] = {NULL, take_fences, .get = get_fences},
+    [VALUE_TYPE] = {NULL, take_type, format_type},
+    [VALUE_RESTART] = {"number/duration or none", take_restart, format_restart, .is_list = false},
+    [VALUE_NEEDS] = {"none, or list of resources", take_need, format_needs, .is_list = true},
+    [VALUE_PROBE] = {"tcp, http, tls, exec or file, and what to ask", .take = take_probe},
+    [VALUE_NETWORKS] = {"list of 1 to 8 address/length", take_network, format_networks,
+                        .is_list = true},
+    [VALUE_INTERFACE] = {"interface name", .parse = value_interface},
+    [VALUE_ENVIRONMENT] = {"list of NAME=value", take_environment, format_command,
+                           .is_list = false},
+    [VALUE_SIGNAL] = {"name of a signal", .parse = value_signal},
+    [VALUE_OCF_AGENT] = {"ocf:PROVIDER:NAME", .parse = ocf_agent},
+    [VALUE_PARAMETER] = {.what = "text"},
+    [VALUE_UNIT] = {"name of a unit", .parse = unit_parse},
+    [VALUE_HOST] = {"full host name", .parse = dns_host},
+    [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
+    [VALUE_SERVER] = {"address, or address:port", take_server, format_server, .is_list = false},
+    [VALUE_AGENT] = {"program name or absolute path", .parse = value_agent},
+    [VALUE_OWNED_ROLE] = {"name of a role", take_match_role, format_match_role, .is_list = false},
+    [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,
+                       .is_list = true},
+    [VALUE_REGISTRY] = {"value of the registry", .parse = parse_registry},
+    [VALUE_WINDOWS_SERVICE] = {"name of a service", .parse = parse_windows_service},
 };
+
+static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 8 &&
+                  CONFIG_CPUS == 64 && CONFIG_URLS_MAX == 3 && MEMBERS_MAX == 16 &&
+                  CONFIG_ROLE_RESOURCES_MAX == 16,
+              "the descriptions name these limits");
 
 static bool take(const struct field *field, const char *text)
 {
 	struct error error;
 	const struct row *row = field->row;
 	char *at = (char *)field->config + row->offset + field->index * row->stride;
-	if (forms[row->value].take(field, at, text, &error) == CODE_OK)
+	const struct kind *kind = &kinds[row->value];
+	if ((kind->parse != NULL ? kind->parse(text, at, &error)
+	                         : kind->take(field, at, text, &error)) == CODE_OK)
 		return true;
 	findings_error(field->findings, field->line, "%s: %s", row->key, error.text);
 	return false;
@@ -299,7 +585,7 @@ static bool take_items(const struct field *field, const char *text)
 
 bool field_parse(const struct field *field, const char *text)
 {
-	if (forms[field->row->value].is_list)
+	if (kinds[field->row->value].is_list)
 		return take_items(field, text);
 	return take(field, text);
 }
@@ -308,5 +594,31 @@ bool field_format(const struct row *row, const struct config *config, uint8_t in
                   struct text *out)
 {
 	const char *at = (const char *)config + row->offset + index * row->stride;
-	return forms[row->value].format(at, config, out);
+	const struct kind *kind = &kinds[row->value];
+	const size_t start = out->length;
+	if (kind->format != NULL)
+		return kind->format(at, config, out);
+	if (kind->parse != NULL)
+		text_add(out, at);
+	else if (kind->get != NULL)
+		text_add(out, row->words[kind->get(at)]);
+	else if (row->value == VALUE_COMPARE)
+		format_set(row->words, *(const uint8_t *)at, out);
+	return out->length > start;
+}
+
+void row_add_value(const struct row *row, struct text *out)
+{
+	const char *types[RESOURCE_TYPES + 1];
+	list_types(types);
+	const char *const *words = row->value == VALUE_TYPE ? types : row->words;
+	if (kinds[row->value].what != NULL) {
+		text_add(out, kinds[row->value].what);
+		return;
+	}
+	for (size_t i = 0; words[i] != NULL; i++) {
+		if (i > 0)
+			text_add(out, words[i + 1] != NULL ? ", " : " or ");
+		text_add(out, words[i]);
+	}
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The value of one key into its place in struct config, and back to text. Knows how each kind of
- * value of schema.h is read and written, and nothing of which keys there are.
+ * Parses the value of one key into its field of struct config, and prints it again.
  */
 #pragma once
 
@@ -9,7 +8,7 @@
 #include "config/schema.h"
 #include "config/text.h"
 
-/* A key that was found, or is given its default. */
+/* A key that the file sets, or that gets its default. */
 struct field {
 	const struct row *row;
 	struct config *config;
@@ -19,10 +18,13 @@ struct field {
 	struct findings *findings;
 };
 
-/* False: it was refused, and every reason is among the findings. Names of members and resources
- * must be in place, for the lists that refer to them. */
+/* False if the value was refused; the reasons are then among the findings. The names of members,
+ * roles and resources must be in place, because lists refer to them. */
 bool field_parse(const struct field *field, const char *text);
 
-/* Adds the value as the file would have it; false: it is not set, nothing was added. */
+/* Appends the value as the file would have it. False if it is not set. */
 bool field_format(const struct row *row, const struct config *config, uint8_t index,
                   struct text *out);
+
+/* Appends a description of the values of a key: "duration", "yes or no". */
+void row_add_value(const struct row *row, struct text *out);

@@ -10,26 +10,62 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/address_list.h"
-#include "config/check.h"
-#include "config/comment.h"
-#include "config/constraints.h"
+#include "config/cluster.h"
+#include "config/command.h"
 #include "config/digest.h"
 #include "config/draft.h"
-#include "config/fences.h"
+#include "config/fence.h"
 #include "config/field.h"
-#include "config/lines.h"
+#include "config/ini_lines.h"
 #include "config/local.h"
-#include "config/nearest.h"
+#include "config/match.h"
+#include "config/member.h"
 #include "config/ocf.h"
 #include "config/option.h"
-#include "config/outline.h"
-#include "config/paths.h"
-#include "config/secret.h"
-#include "config/spread.h"
-#include "config/type.h"
+#include "config/print.h"
+#include "config/probe.h"
+#include "config/redact.h"
+#include "config/resource_type.h"
+#include "config/role.h"
+#include "config/rules.h"
+#include "config/suggest.h"
 #include "config/value.h"
+#include "config/vip.h"
+#include "config/watchdog.h"
 #include "config/witness.h"
+
+/*
+ * Guesses by the first word.
+ */
+
+/* Whether a comment begins with a word that begins many commands and few sentences. */
+static bool sounds_like_command(const char *comment)
+{
+	static const char *const words[] = {"cd",    "chmod", "chown", "echo",      "exec",
+	                                    "mkdir", "rm",    "sh",    "systemctl", "sudo"};
+	const size_t length = strcspn(comment, " \t");
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+		if (length == strlen(words[i]) && strncmp(comment, words[i], length) == 0)
+			return true;
+	return false;
+}
+
+bool comment_hides_command(const struct row *row, unsigned line, const struct excerpt *comment,
+                           struct findings *findings)
+{
+	if (row->value != VALUE_COMMAND && row->value != VALUE_PROBE)
+		return false;
+	if (sounds_like_command(comment->text))
+		findings_warning(findings, line, "%s: the ; begins a comment, so '%s' is not run",
+		                 row->key, comment->text);
+	if (*comment->text != '/')
+		return false;
+	findings_error(findings, line,
+	               "%s: the ; begins a comment, so '%s' would never run; write /bin/sh -c "
+	               "\"...\" with \\; in it, or begin the comment with another word",
+	               row->key, comment->text);
+	return true;
+}
 
 /* What the second reading knows between two lines. */
 struct pass {
@@ -297,6 +333,18 @@ static void complete_config(struct config *config)
 	fences_complete(config);
 }
 
+static void check_rules(const struct draft *draft)
+{
+	static const struct rule *const tables[] = {cluster_rules, member_rules,  witness_rules,
+	                                            role_rules,    fence_rules,   probe_rules,
+	                                            match_rules,   watchdog_rules};
+
+	for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++)
+		rules_apply(draft, tables[i], NULL);
+	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++)
+		rules_apply(draft, type_at(i)->rules, &i);
+}
+
 static void find_self(struct config *config, const struct public_key *self)
 {
 	for (uint8_t i = 0; self != NULL && i < config->setup.member_count; i++)
@@ -322,7 +370,7 @@ static void read_text(const char *text, size_t length, struct draft *draft)
 }
 
 /* Not on the stack, whose pages a daemon would keep for as long as it runs. There are no more
- * sections than brackets, and outline.c keeps no more than DRAFT_SECTIONS_MAX. */
+ * sections than brackets, and draft.c keeps no more than DRAFT_SECTIONS_MAX. */
 static struct draft *new_draft(const char *text, size_t length)
 {
 	size_t room = 0;

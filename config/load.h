@@ -8,22 +8,19 @@
 #include <stddef.h>
 
 #include "config/config.h"
+#include "config/findings.h"
+#include "config/schema.h"
+#include "config/value.h"
 #include "proto/base/error.h"
 
-enum { FINDINGS_MAX = 64, FINDING_BYTES = 320 };
+/* --- comment:
+ * A comment that was meant as a part of the value before it. Knows no section.
+ */
 
-struct finding {
-	bool is_error;            /* false: a warning, the configuration is usable */
-	unsigned line;            /* 0: of the whole file */
-	char text[FINDING_BYTES]; /* what was found, what was expected, the nearest valid name */
-};
-
-struct findings {
-	unsigned errors;
-	unsigned warnings;
-	unsigned count; /* entries below; more than FINDINGS_MAX are counted, not kept */
-	struct finding items[FINDINGS_MAX];
-};
+/* A shell ends a command at a `;`. Here it begins a comment, which would hide the second of two
+ * commands. True: the value cannot be used; a finding says why. */
+bool comment_hides_command(const struct row *row, unsigned line, const struct excerpt *comment,
+                           struct findings *findings);
 
 /*
  * Parses and checks `text`. `self` is the public key of this host's secret key, by which it finds
@@ -42,6 +39,3 @@ enum code config_load_into_zeroes(const char *text, size_t length, const struct 
  * it one. */
 enum code config_load_without_id(const char *text, size_t length, const struct public_key *self,
                                  struct config *config, struct findings *findings);
-
-/* "file:line: error: text" without newline. */
-void finding_format(const struct finding *finding, const char *file, char *out, size_t size);

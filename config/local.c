@@ -8,9 +8,9 @@
 #include <assert.h>
 #include <string.h>
 
-#include "config/address_list.h"
-#include "config/nearest.h"
-#include "config/type.h"
+#include "config/resource_type.h"
+#include "config/suggest.h"
+#include "config/vip.h"
 
 static const struct row *row_before_dot(const char *key, size_t *length)
 {
@@ -46,7 +46,7 @@ static bool may_differ(const struct row *row)
 {
 	return row->value != VALUE_TYPE && row->value != VALUE_NETWORKS &&
 	       row->value != VALUE_PROBE && row->value != VALUE_HOST && row->value != VALUE_NEEDS &&
-	       row->value != VALUE_MAC;
+	       strcmp(row->key, "mac") != 0;
 }
 
 static bool parse(struct config *config, const struct config_local *local, unsigned line,

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "config/nearest.h"
+#include "config/suggest.h"
 #include "config/value.h"
 
 enum { KEY_PATHS_MAX = CONFIG_COMMAND_BYTES - 64 /* for the other words */ };
@@ -17,7 +17,6 @@ enum code take_match_role(const struct field *field, void *at, const char *text,
 {
 	const struct setup *setup = &field->config->setup;
 	struct guess guess = guess_of(text);
-	char sentence[GUESS_SENTENCE_BYTES];
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		guess_offer(&guess, setup->roles[r].name);
 		if (strcmp(setup->roles[r].name, text) != 0)
@@ -25,9 +24,7 @@ enum code take_match_role(const struct field *field, void *at, const char *text,
 		*(uint8_t *)at = r;
 		return CODE_OK;
 	}
-	guess_sentence(&guess, sentence);
-	return error_set(error, CODE_INVALID, "there is no [role %s]; %s", excerpt_of(text).text,
-	                 sentence);
+	return guess_refuse_section(&guess, "role", error);
 }
 
 bool format_match_role(const void *at, const struct config *config, struct text *out)
@@ -37,10 +34,9 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 }
 
 /* The other hives belong to a user, or are parts of this one. */
-enum code take_registry(const struct field *field, void *at, const char *text, struct error *error)
+enum code parse_registry(const char *text, char *at, struct error *error)
 {
 	static const char hive[] = "HKLM\\";
-	(void)field;
 	if (strncmp(text, hive, sizeof hive - 1) != 0 ||
 	    strchr(text + sizeof hive - 1, '\\') == NULL)
 		return error_set(error, CODE_INVALID,
@@ -53,10 +49,8 @@ enum code take_registry(const struct field *field, void *at, const char *text, s
 	return CODE_OK;
 }
 
-enum code take_windows_service(const struct field *field, void *at, const char *text,
-                               struct error *error)
+enum code parse_windows_service(const char *text, char *at, struct error *error)
 {
-	(void)field;
 	if (*text == '\0' || strpbrk(text, "/\\") != NULL || strlen(text) >= CONFIG_PATH_BYTES)
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is not the name of a service, such as Spooler",
@@ -99,17 +93,17 @@ static unsigned list_subjects(const struct config_match *match, struct evidence 
 	return count;
 }
 
-bool match_has_no_subject(const struct subject *on, struct evidence *evidence)
+static bool match_has_no_subject(const struct subject *on, struct evidence *evidence)
 {
 	return list_subjects(match_of(on), evidence) == 0;
 }
 
-bool match_has_many_subjects(const struct subject *on, struct evidence *evidence)
+static bool match_has_many_subjects(const struct subject *on, struct evidence *evidence)
 {
 	return list_subjects(match_of(on), evidence) > 1;
 }
 
-bool match_lacks_certificate(const struct subject *on, struct evidence *evidence)
+static bool match_lacks_certificate(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_match *match = match_of(on);
 	note(evidence, 'x', match->compare != 0 ? "compare" : "private_key");
@@ -117,7 +111,7 @@ bool match_lacks_certificate(const struct subject *on, struct evidence *evidence
 	       (match->compare != 0 || match->private_key[0] != '\0');
 }
 
-bool match_paths_are_long(const struct subject *on, struct evidence *evidence)
+static bool match_paths_are_long(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_match *match = match_of(on);
 	note_number(evidence, 'x', KEY_PATHS_MAX);
@@ -125,10 +119,37 @@ bool match_paths_are_long(const struct subject *on, struct evidence *evidence)
 	       strlen(match->private_key) + strlen(match->certificate) > KEY_PATHS_MAX;
 }
 
-bool glob_is_in_directory(const struct subject *on, struct evidence *evidence)
+static bool glob_is_in_directory(const struct subject *on, struct evidence *evidence)
 {
 	const char *glob = match_of(on)->glob;
 	const size_t sign = strcspn(glob, "*?");
 	(void)evidence;
 	return strpbrk(glob + sign, "/\\") != NULL;
 }
+
+/* Keys of a rule. */
+#define MATCH_SUBJECTS                                                                             \
+	{                                                                                          \
+		{SECTION_MATCH, "file"}, {SECTION_MATCH, "glob"}, {SECTION_MATCH, "command"},      \
+		    {SECTION_MATCH, "version"}, {SECTION_MATCH, "certificate"},                    \
+		    {SECTION_MATCH, "registry"}, {SECTION_MATCH, "service_account"},               \
+	}
+
+const struct rule match_rules[] = {
+    {RULE_ERROR, match_has_no_subject, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
+     .sentence = "{a} compares nothing; expected one of file, glob, command, version, certificate, "
+                 "registry and service_account"},
+    {RULE_ERROR, match_has_many_subjects, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
+     .sentence = "{a} has {x}; only one of these is possible in a section"},
+    {RULE_ERROR, match_lacks_certificate, .a = IN_MATCH,
+     .keys = {{SECTION_MATCH, "compare"},
+              {SECTION_MATCH, "private_key"},
+              {SECTION_MATCH, "certificate"}},
+     .sentence = "{a} has {x}, which needs a certificate"},
+    {RULE_ERROR, match_paths_are_long, .a = IN_MATCH,
+     .keys = {{SECTION_MATCH, "private_key"}, {SECTION_MATCH, "certificate"}},
+     .sentence = "{a} has a certificate and a private_key of more than {x} characters together"},
+    {RULE_ERROR, glob_is_in_directory, .a = IN_MATCH, .keys = {{SECTION_MATCH, "glob"}},
+     .sentence = "the glob of {a} has * or ? in a directory; only the last part of the path may"},
+    {.sentence = NULL},
+};

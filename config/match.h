@@ -20,26 +20,10 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 enum match_part { COMPARE_FINGERPRINT, COMPARE_SUBJECT, COMPARE_ISSUER, COMPARE_PUBLIC_KEY };
 enum { COMPARES = COMPARE_PUBLIC_KEY + 1 };
 
-enum code take_registry(const struct field *field, void *at, const char *text, struct error *error);
-enum code take_windows_service(const struct field *field, void *at, const char *text,
-                               struct error *error);
+enum code parse_registry(const char *text, char *at, struct error *error);
+enum code parse_windows_service(const char *text, char *at, struct error *error);
 
 /* Only nodes with Windows have what it compares. */
 bool match_is_of_windows(const struct config_match *match);
 
-/* Keys of a rule. */
-#define MATCH_SUBJECTS                                                                             \
-	{                                                                                          \
-		{SECTION_MATCH, "file"}, {SECTION_MATCH, "glob"}, {SECTION_MATCH, "command"},      \
-		    {SECTION_MATCH, "version"}, {SECTION_MATCH, "certificate"},                    \
-		    {SECTION_MATCH, "registry"}, {SECTION_MATCH, "service_account"},               \
-	}
-
-/* Of a match. */
-bool match_has_no_subject(const struct subject *on, struct evidence *evidence);
-/* The command that checks the private key has room for no more. */
-bool match_paths_are_long(const struct subject *on, struct evidence *evidence);
-/* What only a certificate has. */
-bool match_lacks_certificate(const struct subject *on, struct evidence *evidence);
-bool match_has_many_subjects(const struct subject *on, struct evidence *evidence);
-bool glob_is_in_directory(const struct subject *on, struct evidence *evidence);
+extern const struct rule match_rules[];

@@ -6,7 +6,11 @@
  */
 #pragma once
 
+#include <stdbool.h>
+#include <stddef.h>
+
 #include "config/option.h"
+#include "config/resource_type.h"
 #include "config/rules.h"
 
 /* Where agents are, and what they find each other by. */
@@ -22,6 +26,33 @@ enum code ocf_agent(const char *text, char agent[CONFIG_AGENT_BYTES], struct err
 enum code ocf_parameter(struct agent_options *parameters, const char *name, const char *value,
                         struct error *error);
 
-/* For type.h. */
+/* For resource_type.h. */
 void ocf_add_commands(struct config_resource *resource, const struct config_member *self);
 extern const struct rule ocf_rules[];
+
+/* --- ocf_metadata:
+ * What an OCF resource agent says of itself in XML (ra-api-1.dtd): which parameters and which
+ * time-outs it wants, and whether it can be promoted. A tolerant reader of these few attributes;
+ * knows no other XML.
+ */
+
+enum {
+	METADATA_BYTES = 64 * 1024,   /* five times what the longest of resource-agents has */
+	METADATA_PARAMETERS_MAX = 96, /* three times as many */
+};
+
+struct ocf_metadata {
+	unsigned parameter_count;
+	struct {
+		char name[OPTION_NAME_BYTES];
+		bool is_required; /* and has no default */
+	} parameters[METADATA_PARAMETERS_MAX];
+	struct action_times advised; /* 0: nothing */
+	unsigned depth;              /* of the monitor that this advice is for */
+	bool is_promotable;          /* it has an action `promote` */
+};
+
+/* Never fails: what cannot be understood is skipped, and of too much the first counts. Of several
+ * monitors the deepest counts that is not deeper than `depth`. */
+void ocf_metadata_read(const char *text, size_t length, unsigned depth,
+                       struct ocf_metadata *metadata);

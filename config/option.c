@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/secret.h"
+#include "config/redact.h"
 #include "config/value.h"
 
 static const char FILE_SUFFIX[] = "_file";

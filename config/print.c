@@ -5,15 +5,18 @@
  */
 #include "config/print.h"
 
+#include <stdbool.h>
 #include <string.h>
 
+#include "config/digest.h"
 #include "config/field.h"
 #include "config/local.h"
 #include "config/option.h"
 #include "config/probe.h"
+#include "config/redact.h"
+#include "config/resource_type.h"
 #include "config/schema.h"
 #include "config/text.h"
-#include "config/type.h"
 
 static void write_text(const struct sink *sink, const char *text)
 {
@@ -58,23 +61,11 @@ static void write_probes(const struct sink *sink, const struct config *config, u
 	}
 }
 
-/* How its probes are run is left out where there are none: members of before there were any write
- * the same. */
+/* The probe_* keys mean nothing for a resource without probes. */
 static bool is_idle(const struct config *config, const struct row *row, uint8_t resource)
 {
 	return strncmp(row->key, "probe_", strlen("probe_")) == 0 &&
 	       probe_next(config, resource, NULL) == NULL;
-}
-
-static bool format_advised(const struct row *row, const struct config_resource *resource,
-                           struct text *out)
-{
-	const char *text = row_default(row, resource->type);
-	if (text == TYPE_OF_UNIT)
-		text_add(out, row->defaults[0]);
-	else if (text == TYPE_ADVISED)
-		text_add(out, strcmp(row->key, "status_interval") == 0 ? "10s" : "1m");
-	return text == TYPE_OF_UNIT || text == TYPE_ADVISED;
 }
 
 static const char *default_of(const struct config *config, const struct row *row,
@@ -102,11 +93,10 @@ static void write_keys(const struct sink *sink, const struct config *config, enu
 			continue;
 		}
 		text_clear(&value);
-		if (!field_format(row, config, index, &value) &&
-		    !(sink->is_digest && kind == SECTION_RESOURCE &&
-		      format_advised(row, &config->resources[index], &value)))
+		if (!field_format(row, config, index, &value))
 			continue;
-		if (row->is_newer && strcmp(value.bytes, default_of(config, row, kind, index)) == 0)
+		const char *usual = default_of(config, row, kind, index);
+		if (sink->omits_defaults && usual != NULL && strcmp(value.bytes, usual) == 0)
 			continue;
 		write_text(sink, row->key);
 		write_text(sink, " = ");
@@ -148,7 +138,7 @@ static void write_resource(const struct sink *sink, const struct config *config,
 		write_section(sink, config, SECTION_RESOURCE, index, config->resources[index].name);
 }
 
-void config_write(const struct config *config, const struct sink *sink)
+static void config_write(const struct config *config, const struct sink *sink)
 {
 	const struct setup *setup = &config->setup;
 	write_section(sink, config, SECTION_CLUSTER, 0, "");
@@ -166,12 +156,24 @@ void config_write(const struct config *config, const struct sink *sink)
 		write_section(sink, config, SECTION_MATCH, i, config->matches[i].name);
 }
 
-void config_write_role(const struct config *config, uint8_t role, const struct sink *sink)
+uint64_t digest_config(const struct config *config)
+{
+	struct digest hash;
+	digest_begin(&hash);
+	config_write(config, &(struct sink){digest_write, &hash, .omits_defaults = true});
+	return digest_end(&hash);
+}
+
+uint32_t digest_role(const struct config *config, uint8_t role)
 {
 	const struct config_role *parts = &config->roles[role];
-	write_section(sink, config, SECTION_ROLE, role, config->setup.roles[role].name);
+	struct digest hash;
+	const struct sink sink = {digest_write, &hash, .omits_defaults = true};
+	digest_begin(&hash);
+	write_section(&sink, config, SECTION_ROLE, role, config->setup.roles[role].name);
 	for (uint8_t i = 0; i < parts->resource_count; i++)
-		write_resource(sink, config, parts->resources[i]);
+		write_resource(&sink, config, parts->resources[i]);
+	return (uint32_t)(digest_end(&hash) >> 32);
 }
 
 struct buffer {
@@ -199,4 +201,86 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	out[buffer.length] = '\0';
 	*length = buffer.length;
 	return CODE_OK;
+}
+
+/*
+ * Puts the pieces of config_write together to lines and looks at the words of each.
+ */
+
+/* A key of a parameter and its value. */
+enum { LINE_BYTES = 2 * CONFIG_LINE_BYTES };
+
+struct lister {
+	void (*take)(void *context, const char *line);
+	void *context;
+	size_t length;
+	char line[LINE_BYTES];
+};
+
+/* Takes the next word off *rest; quotes around it are no part of it. NULL: there is none. */
+static char *next_word(char **rest)
+{
+	char *word = *rest + strspn(*rest, " \"'");
+	const size_t length = strcspn(word, " \"'");
+
+	if (length == 0)
+		return NULL;
+	*rest = word + length + (word[length] != '\0');
+	word[length] = '\0';
+	return word;
+}
+
+static bool has_secret(const char *value)
+{
+	char words[LINE_BYTES], *rest = words, *word;
+	const char *before = NULL;
+
+	memcpy(words, value, strlen(value) + 1);
+	while ((word = next_word(&rest)) != NULL) {
+		if (secret_is_word(before, word))
+			return true;
+		before = word;
+	}
+	return false;
+}
+
+static void end_line(struct lister *lister)
+{
+	static const char separator[] = " = ", hidden[] = "(hidden: it has a secret)";
+	char *value;
+
+	lister->line[lister->length] = '\0';
+	value = strstr(lister->line, separator);
+	if (value != NULL) {
+		*value = '\0';
+		const bool is_named = secret_is_name(lister->line);
+
+		*value = separator[0];
+		value += strlen(separator);
+		if ((is_named || has_secret(value)) &&
+		    (size_t)(value - lister->line) + sizeof hidden <= sizeof lister->line)
+			memcpy(value, hidden, sizeof hidden);
+	}
+	lister->take(lister->context, lister->line);
+	lister->length = 0;
+}
+
+static void write_piece(void *context, const char *text, size_t length)
+{
+	struct lister *lister = context;
+
+	for (size_t i = 0; i < length; i++) {
+		if (text[i] == '\n')
+			end_line(lister);
+		else if (lister->length < sizeof lister->line - 1)
+			lister->line[lister->length++] = text[i];
+	}
+}
+
+void config_list_openly(const struct config *config, void (*take)(void *context, const char *line),
+                        void *context)
+{
+	struct lister lister = {.take = take, .context = context};
+
+	config_write(config, &(struct sink){.write = write_piece, .context = &lister});
 }

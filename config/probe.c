@@ -8,8 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/nearest.h"
+#include "config/command.h"
 #include "config/print.h"
+#include "config/suggest.h"
 #include "config/text.h"
 #include "config/value.h"
 
@@ -328,3 +329,118 @@ struct span probe_time_limit(const struct config_resource *resource)
 	const int64_t seconds = interval.ns * (fall - 1) / fall / second.ns;
 	return seconds > 1 ? span_times(second, seconds) : second;
 }
+
+enum { LEASE_PROBES = 4 };
+
+static bool lease_has_no_probe(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	return config->resources[on->a->index].probe_lease &&
+	       probe_next(config, on->a->index, NULL) == NULL;
+}
+
+/* Two runs may lie between two successes without a failure, and one may fail. */
+static bool probes_are_too_slow(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	const struct span lease = on->draft->config->setup.timing.lease;
+	note_span(evidence, 'x', resource->probe_interval);
+	note_span(evidence, 'y', lease);
+	note_span(evidence, 'z', span_divided(lease, LEASE_PROBES));
+	return resource->probe_lease &&
+	       span_times(resource->probe_interval, LEASE_PROBES).ns > lease.ns;
+}
+
+/* Else an answer that is in time for its probe comes too late for the lease. The default is no
+ * longer than the interval. */
+static bool probe_outlasts_lease(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	const struct span lease = on->draft->config->setup.timing.lease;
+	note_span(evidence, 'x', resource->probe_timeout);
+	note_span(evidence, 'y', resource->probe_interval);
+	note_span(evidence, 'z', lease);
+	return resource->probe_lease && resource->probe_timeout.ns > 0 &&
+	       span_plus(resource->probe_interval, resource->probe_timeout).ns >= lease.ns;
+}
+
+/* Between two successes lies an interval; the first may come right after the delays. */
+static bool start_is_too_slow(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_resource *resource = &config->resources[on->a->index];
+	struct span least = resource->ready_delay;
+	if (probe_next(config, on->a->index, NULL) != NULL)
+		least = span_plus(span_plus(least, resource->probe_delay),
+		                  span_times(resource->probe_interval, resource->probe_rise - 1));
+	note_span(evidence, 'x', least);
+	note_span(evidence, 'y', resource->start_timeout);
+	return resource->start_timeout.ns > 0 && least.ns >= resource->start_timeout.ns;
+}
+
+/*
+ * The probes of all resources stand in one list, each with its resource.
+ */
+
+static enum code add_probe(struct config *config, const struct config_probe *probe,
+                           struct error *error)
+{
+	const struct config_probe *other = NULL;
+	unsigned count = 0;
+	while ((other = probe_next(config, probe->resource, other)) != NULL) {
+		count++;
+		if (other->kind == probe->kind && other->words.length == probe->words.length &&
+		    memcmp(other->words.words, probe->words.words, probe->words.length) == 0)
+			return error_set(error, CODE_INVALID, "this probe is listed twice");
+	}
+	if (count == CONFIG_RESOURCE_PROBES_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "there are more than %d probes of one resource",
+		                 CONFIG_RESOURCE_PROBES_MAX);
+	if (config->probe_count == CONFIG_PROBES_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "there are more than %d probes in this file", CONFIG_PROBES_MAX);
+	memcpy(&config->probes[config->probe_count++], probe, sizeof *probe);
+	return CODE_OK;
+}
+
+enum code take_probe(const struct field *field, void *at, const char *text, struct error *error)
+{
+	struct config_probe probe;
+	struct error doubt;
+	(void)at;
+	memset(&probe, 0, sizeof probe);
+	probe.resource = field->index;
+	enum code code = probe_parse(text, &probe, &doubt, error);
+	if (code == CODE_OK && doubt.code != CODE_OK)
+		findings_warning(field->findings, field->line, "%s: %s", field->row->key,
+		                 doubt.text);
+	return code == CODE_OK ? add_probe(field->config, &probe, error) : code;
+}
+
+const struct rule probe_rules[] = {
+    {RULE_ERROR, lease_has_no_probe, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_lease"}, {SECTION_RESOURCE, "probe"}},
+     .sentence = "{a} has probe_lease = yes, but no probe"},
+    {RULE_ERROR, probes_are_too_slow, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_interval"},
+              {SECTION_RESOURCE, "probe_lease"},
+              {SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "with probe_lease = yes, a probe_interval of {x} is too long for a lease of {y}; "
+                 "at most {z} is possible"},
+    {RULE_WARNING, probe_outlasts_lease, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_timeout"},
+              {SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "with probe_lease = yes, probe_timeout ({x}) and probe_interval ({y}) together "
+                 "must be shorter than the lease ({z})"},
+    {RULE_ERROR, start_is_too_slow, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_rise"},
+              {SECTION_RESOURCE, "probe_interval"},
+              {SECTION_RESOURCE, "start_timeout"}},
+     .sentence = "{a} can never start: ready_delay, probe_delay and probe_rise add up to {x}, and "
+                 "the start_timeout is {y}"},
+    {.sentence = NULL},
+};

@@ -6,6 +6,8 @@
 #pragma once
 
 #include "config/config.h"
+#include "config/field.h"
+#include "config/rules.h"
 #include "proto/base/error.h"
 
 struct text;
@@ -54,3 +56,12 @@ const struct config_probe *probe_next(const struct config *config, uint8_t resou
 
 /* How long one run of a probe of this resource may take. */
 struct span probe_time_limit(const struct config_resource *resource);
+
+/* --- field_probe:
+ * The probes of a resource, as a form of field.c.
+ */
+
+/* Called once for each line that has the key. */
+enum code take_probe(const struct field *field, void *at, const char *text, struct error *error);
+
+extern const struct rule probe_rules[];

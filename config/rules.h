@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/draft.h"
-#include "config/evidence.h"
+#include "config/findings.h"
 
 enum {
 	RULE_WARNING = 0,
@@ -43,5 +43,7 @@ struct rule {
 	const char *sentence; /* {a} and {b} are the titles of the sections */
 };
 
-size_t rules_count(void);
-const struct rule *rules_at(size_t index);
+/* Adds a finding for each breach of `rules`, whose last row has no sentence. With `only`, resources
+ * of other types are left out. */
+void rules_apply(const struct draft *draft, const struct rule *rules,
+                 const enum resource_type *only);

@@ -1,23 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The table of keys. To add a key: a field in config.h, a row here, an item in failoverd.ini(5);
- * where only some resources have it, its name in the rows of type.c, too.
+ * where only some resources have it, its name in the rows of resource_type.c, too.
  */
 #include "config/schema.h"
 
 #include <assert.h>
+#include <string.h>
 
-#include "config/type.h"
+#include "config/resource_type.h"
 
 enum {
-	IN_CLUSTER = 1 << SECTION_CLUSTER,
-	IN_NODE = 1 << SECTION_NODE,
-	IN_WITNESS = 1 << SECTION_WITNESS,
-	IN_MEMBER = 1 << SECTION_NODE | 1 << SECTION_WITNESS,
-	IN_ROLE = 1 << SECTION_ROLE,
-	IN_RESOURCE = 1 << SECTION_RESOURCE,
-	IN_FENCE = 1 << SECTION_FENCE,
-	IN_MATCH = 1 << SECTION_MATCH,
 	/* Of every resource. A row that is only IN_RESOURCE is of the types that name it. */
 	IN_ANY_TYPE = IN_RESOURCE | 1 << SECTIONS,
 
@@ -32,11 +25,26 @@ enum {
 	MATCH = sizeof(struct config_match),
 };
 
+/* The words of choices, in the order of their enums; those of a switch are false and true. */
+static const char *const preset_words[] = {"lan", "fast", "ultra", "wan", NULL};
+static const char *const use_words[] = {"off", "auto", "required", NULL};
+static const char *const escalate_words[] = {"none", "reboot", NULL};
+static const char *const witness_words[] = {"host", "directory", "etcd", "s3", NULL};
+static const char *const fence_words[] = {"never", "on-proof", "before-takeover", NULL};
+static const char *const hold_words[] = {"release", "hold", NULL};
+static const char *const gated_words[] = {"cluster", "gate", NULL};
+static const char *const mac_words[] = {"interface", "virtual", NULL};
+static const char *const stray_words[] = {"stop", "report", "ignore", NULL};
+static const char *const ready_words[] = {"running", "notify", NULL};
+static const char *const early_words[] = {"auto", "yes", "no", NULL};
+static const char *const compare_words[] = {"fingerprint", "subject", "issuer", "public_key", NULL};
+static const char *const mismatch_words[] = {"warn", "not_ready", NULL};
+
 /* In the order of the kinds of sections; those of nodes and witnesses are mixed. */
-static const struct row rows[ROWS] = {
+static const struct row rows[] = {
     {"name", IN_CLUSTER, VALUE_NAME, true, offsetof(struct config, cluster), ONCE,
      .help = "the name of the cluster"},
-    {"timing", IN_CLUSTER, VALUE_TIMING, false, 0, ONCE, .defaults = {"lan"},
+    {"timing", IN_CLUSTER, VALUE_TIMING, false, 0, ONCE, .defaults = {"lan"}, .words = preset_words,
      .help = "the preset for heartbeat, lease and release"},
     {"heartbeat", IN_CLUSTER, VALUE_SPAN, false, offsetof(struct config, setup.timing.heartbeat),
      ONCE, .defaults = {"200ms", "20ms", "5ms", "1s"}, .low = "2ms", .high = "2m",
@@ -51,44 +59,45 @@ static const struct row rows[ROWS] = {
      .otherwise = "no time", .low = "1s", .high = "1h",
      .help = "how long a node that starts waits for preferred nodes that are not there yet"},
     {"two_node", IN_CLUSTER, VALUE_BOOL, false, offsetof(struct config, two_node), ONCE,
-     .defaults = {"no"}, .is_newer = true,
-     .help = "whether each of two nodes must be able to replace the other"},
+     .defaults = {"no"}, .help = "whether each of two nodes must be able to replace the other"},
     {"dynamic", IN_CLUSTER, VALUE_SECONDS, false, offsetof(struct config, setup.dynamic), ONCE,
      .otherwise = "never", .low = "1s", .high = "24h",
      .help = "after how long a silent voter loses its vote"},
     {"floor", IN_CLUSTER, VALUE_NUMBER, false, offsetof(struct config, floor), ONCE,
-     .defaults = {"3"}, .is_newer = true, .low = "1", .high = "16",
+     .defaults = {"3"}, .low = "1", .high = "16",
      .help = "how many voters keep their votes all the same"},
-    {"port", IN_CLUSTER, VALUE_PORT, false, offsetof(struct config, port), ONCE,
-     .defaults = {"7360"}, .help = "the UDP port of members that set none"},
+    {"port", IN_CLUSTER, VALUE_NUMBER, false, offsetof(struct config, port), ONCE,
+     .defaults = {"7360"}, .low = "1", .high = "65535",
+     .help = "the UDP port of members that set none"},
     {"dscp", IN_CLUSTER, VALUE_DSCP, false, offsetof(struct config, dscp), ONCE,
      .defaults = {"CS6"}, .help = "the priority of heartbeats in networks"},
     {"group", IN_CLUSTER, VALUE_ACCOUNT, false, offsetof(struct config, group), ONCE,
      .otherwise = "only root", .help = "the group whose users may change things"},
-    {"gate", IN_CLUSTER, VALUE_USE, false, offsetof(struct config, gate), ONCE,
-     .defaults = {"auto"}, .help = "whether the kernel silences addresses at the end of a lease"},
-    {"watchdog", IN_CLUSTER, VALUE_USE, false, offsetof(struct config, watchdog), ONCE,
-     .defaults = {"off"}, .help = "whether an owner that hangs is reset"},
+    {"gate", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, gate), ONCE,
+     .defaults = {"auto"}, .words = use_words,
+     .help = "whether the kernel silences addresses at the end of a lease"},
+    {"watchdog", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, watchdog), ONCE,
+     .defaults = {"off"}, .words = use_words, .help = "whether an owner that hangs is reset"},
     {"watchdog_device", IN_CLUSTER, VALUE_PATH, false, offsetof(struct config, watchdog_device),
      ONCE, .defaults = {"/dev/watchdog"}, .help = "the device that resets it"},
     {"watchdog_timeout", IN_CLUSTER, VALUE_SECONDS, false,
      offsetof(struct config, watchdog_timeout), ONCE, .otherwise = "the longest that fits",
      .low = "1s", .high = "20m",
      .help = "how long after it was last fed the device resets the host"},
-    {"escalate", IN_CLUSTER, VALUE_ESCALATE, false, offsetof(struct config, escalate), ONCE,
-     .defaults = {"none"}, .help = "what a node does when a release fails"},
+    {"escalate", IN_CLUSTER, VALUE_CHOICE, false, offsetof(struct config, escalate), ONCE,
+     .defaults = {"none"}, .words = escalate_words,
+     .help = "what a node does when a release fails"},
     {"notify", IN_CLUSTER, VALUE_COMMAND, false, offsetof(struct config, notify), ONCE,
      .otherwise = "none", .help = "the command to run for each event"},
     {"notify_user", IN_CLUSTER, VALUE_ACCOUNT, false, offsetof(struct config, notify_user), ONCE,
      .otherwise = "failoverd-services", .help = "the user that command runs as"},
     {"notify_timeout", IN_CLUSTER, VALUE_SPAN, false, offsetof(struct config, notify_timeout), ONCE,
-     .defaults = {"1m"}, .is_newer = true, .low = "1s", .high = "1h",
-     .help = "how long that command may take"},
+     .defaults = {"1m"}, .low = "1s", .high = "1h", .help = "how long that command may take"},
     {"notify_wait", IN_CLUSTER, VALUE_SPAN, false, offsetof(struct config, notify_wait), ONCE,
      .otherwise = "none", .low = "100ms", .high = "1h",
      .help = "how long a role waits for it before its start and after its stop"},
     {"recording", IN_CLUSTER, VALUE_BOOL, false, offsetof(struct config, recording), ONCE,
-     .defaults = {"yes"}, .is_newer = true, .help = "whether members record what they decide"},
+     .defaults = {"yes"}, .help = "whether members record what they decide"},
     {"clock_warn", IN_CLUSTER, VALUE_SECONDS, false, offsetof(struct config, clock_warn), ONCE,
      .otherwise = "5s", .low = "1s", .high = "24h",
      .help = "how far the wall clock of a member may be off before status warns"},
@@ -98,8 +107,8 @@ static const struct row rows[ROWS] = {
 
     {"address", IN_MEMBER, VALUE_ADDRESSES, true, offsetof(struct config, members[0]), MEMBER,
      .help = "where the others reach it, one address for each path"},
-    {"port", IN_MEMBER, VALUE_PORT, false, offsetof(struct config, members[0].port), MEMBER,
-     .otherwise = "that of [cluster]", .help = "its UDP port"},
+    {"port", IN_MEMBER, VALUE_NUMBER, false, offsetof(struct config, members[0].port), MEMBER,
+     .otherwise = "that of [cluster]", .low = "1", .high = "65535", .help = "its UDP port"},
     {"key", IN_MEMBER, VALUE_KEYS, true, offsetof(struct config, members[0]), MEMBER,
      .help = "its public key, as `failoverd keygen` prints it"},
     {"votes", IN_MEMBER, VALUE_VOTES, false, offsetof(struct config, setup.members[0].votes),
@@ -110,7 +119,7 @@ static const struct row rows[ROWS] = {
      SETUP_MEMBER, .otherwise = "no limit", .low = "1", .high = "10000",
      .help = "the sum of the loads of its roles at most"},
     {"type", IN_WITNESS, VALUE_WITNESS_TYPE, false, offsetof(struct config, members[0].type),
-     MEMBER, .defaults = {"host"}, .is_newer = true, .help = "what keeps its vote"},
+     MEMBER, .defaults = {"host"}, .words = witness_words, .help = "what keeps its vote"},
     {"path", IN_WITNESS, VALUE_PATH, false, offsetof(struct config, members[0].store.path), MEMBER,
      .otherwise = "none", .help = "the directory that keeps its vote"},
     {"url", IN_WITNESS, VALUE_URLS, false, offsetof(struct config, members[0].store), MEMBER,
@@ -149,11 +158,13 @@ static const struct row rows[ROWS] = {
      SETUP_ROLE, .otherwise = "none",
      .help = "how often it fails over before it does so more slowly"},
     {"fence", IN_ROLE, VALUE_FENCES, false, offsetof(struct config, setup.roles[0]), SETUP_ROLE,
-     .defaults = {"never"}, .help = "when its old owner is fenced"},
-    {"no_majority", IN_ROLE, VALUE_HOLDS, false, offsetof(struct config, setup.roles[0].holds),
-     SETUP_ROLE, .otherwise = "release", .help = "what its owner does without a majority"},
-    {"release", IN_ROLE, VALUE_GATED, false, offsetof(struct config, setup.roles[0].is_gated),
-     SETUP_ROLE, .otherwise = "cluster", .help = "what a takeover waits for after the lease"},
+     .defaults = {"never"}, .words = fence_words, .help = "when its old owner is fenced"},
+    {"no_majority", IN_ROLE, VALUE_SWITCH, false, offsetof(struct config, setup.roles[0].holds),
+     SETUP_ROLE, .defaults = {"release"}, .words = hold_words,
+     .help = "what its owner does without a majority"},
+    {"release", IN_ROLE, VALUE_SWITCH, false, offsetof(struct config, setup.roles[0].is_gated),
+     SETUP_ROLE, .defaults = {"cluster"}, .words = gated_words,
+     .help = "what a takeover waits for after the lease"},
     {"notify", IN_ROLE, VALUE_COMMAND, false, offsetof(struct config, roles[0].notify), ROLE,
      .otherwise = "that of [cluster]", .help = "the command to run for each of its events"},
     {"notify_wait", IN_ROLE, VALUE_SPAN, false, offsetof(struct config, roles[0].notify_wait), ROLE,
@@ -192,7 +203,7 @@ static const struct row rows[ROWS] = {
      .defaults = {"3/15m"}, .help = "how often it is restarted in place before the role moves"},
     {"restart_dependents", IN_ANY_TYPE, VALUE_BOOL, false,
      offsetof(struct config, resources[0].restart_dependents), RESOURCE, .defaults = {"yes"},
-     .is_newer = true, .help = "whether the resources that need it are restarted with it"},
+     .help = "whether the resources that need it are restarted with it"},
     {"needs", IN_ANY_TYPE, VALUE_NEEDS, false, offsetof(struct config, resources[0]), RESOURCE,
      .otherwise = "all that precede it in the role",
      .help = "the resources that are up before it starts"},
@@ -233,8 +244,8 @@ static const struct row rows[ROWS] = {
     {"vlan", IN_RESOURCE, VALUE_NUMBER, false, offsetof(struct config, resources[0].vlan), RESOURCE,
      .otherwise = "none", .low = "1", .high = "4094",
      .help = "the VLAN of the address on that interface"},
-    {"mac", IN_RESOURCE, VALUE_MAC, false, offsetof(struct config, resources[0].mac_is_virtual),
-     RESOURCE, .defaults = {"interface"},
+    {"mac", IN_RESOURCE, VALUE_SWITCH, false, offsetof(struct config, resources[0].mac_is_virtual),
+     RESOURCE, .defaults = {"interface"}, .words = mac_words,
      .help = "the MAC address by which neighbours know the address"},
 
     {"command", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].start),
@@ -257,9 +268,8 @@ static const struct row rows[ROWS] = {
      offsetof(struct config, resources[0].status_timeout), RESOURCE, .defaults = {"10s"},
      .low = "100ms", .high = "1h", .help = "how long a status command may take"},
     {"status_fall", IN_RESOURCE, VALUE_NUMBER, false,
-     offsetof(struct config, resources[0].status_fall), RESOURCE, .defaults = {"3"},
-     .is_newer = true, .low = "1", .high = "100",
-     .help = "how many status commands in a row take too long before it has failed"},
+     offsetof(struct config, resources[0].status_fall), RESOURCE, .defaults = {"3"}, .low = "1",
+     .high = "100", .help = "how many status commands in a row take too long before it has failed"},
     {"user", IN_RESOURCE, VALUE_ACCOUNT, false, offsetof(struct config, resources[0].user),
      RESOURCE, .otherwise = "failoverd-services", .help = "the user its commands run as"},
     {"directory", IN_RESOURCE, VALUE_PATH, false, offsetof(struct config, resources[0].directory),
@@ -267,16 +277,18 @@ static const struct row rows[ROWS] = {
     {"environment", IN_RESOURCE, VALUE_ENVIRONMENT, false,
      offsetof(struct config, resources[0].environment), RESOURCE, .otherwise = "nothing",
      .help = "additional environment variables for its commands"},
-    {"stray", IN_RESOURCE, VALUE_STRAY, false, offsetof(struct config, resources[0].stray),
-     RESOURCE, .otherwise = "stop", .help = "what a node does if it runs there without its role"},
+    {"stray", IN_RESOURCE, VALUE_CHOICE, false, offsetof(struct config, resources[0].stray),
+     RESOURCE, .defaults = {"stop"}, .words = stray_words,
+     .help = "what a node does if it runs there without its role"},
     {"stop_signal", IN_RESOURCE, VALUE_SIGNAL, false,
      offsetof(struct config, resources[0].stop_signal), RESOURCE, .otherwise = "TERM",
      .help = "the signal that asks it to exit"},
     {"reload_signal", IN_RESOURCE, VALUE_SIGNAL, false,
      offsetof(struct config, resources[0].reload_signal), RESOURCE, .otherwise = "HUP",
      .help = "the signal that has it reread its files"},
-    {"ready", IN_RESOURCE, VALUE_READY, false, offsetof(struct config, resources[0].tells_ready),
-     RESOURCE, .otherwise = "running", .help = "when it is up: when it runs, or when it says so"},
+    {"ready", IN_RESOURCE, VALUE_SWITCH, false, offsetof(struct config, resources[0].tells_ready),
+     RESOURCE, .defaults = {"running"}, .words = ready_words,
+     .help = "when it is up: when it runs, or when it says so"},
     {"ready_delay", IN_RESOURCE, VALUE_SPAN, false,
      offsetof(struct config, resources[0].ready_delay), RESOURCE, .otherwise = "none",
      .low = "100ms", .high = "1h", .help = "how much later than that it is up"},
@@ -297,7 +309,7 @@ static const struct row rows[ROWS] = {
     {"unit", IN_RESOURCE, VALUE_UNIT, false, offsetof(struct config, resources[0].unit), RESOURCE,
      .help = "the unit that systemd starts and stops for it"},
     {"restart_grace", IN_RESOURCE, VALUE_SPAN, false,
-     offsetof(struct config, resources[0].restart_grace), RESOURCE, .defaults = {"60s"},
+     offsetof(struct config, resources[0].restart_grace), RESOURCE, .defaults = {"1m"},
      .low = "100ms", .high = "24h",
      .help = "how long it may be down while somebody else restarts it"},
     {"record", IN_RESOURCE, VALUE_HOST, false, offsetof(struct config, resources[0].record),
@@ -319,11 +331,11 @@ static const struct row rows[ROWS] = {
     {"agent", IN_FENCE, VALUE_AGENT, true, offsetof(struct config, fences[0].agent), FENCE,
      .help = "the program that powers the node off"},
     {"timeout", IN_FENCE, VALUE_SPAN, false, offsetof(struct config, fences[0].timeout), FENCE,
-     .defaults = {"60s"}, .low = "1s", .high = "1h", .help = "how long the agent may take"},
+     .defaults = {"1m"}, .low = "1s", .high = "1h", .help = "how long the agent may take"},
     {"verify", IN_FENCE, VALUE_BOOL, false, offsetof(struct config, fences[0].verify), FENCE,
      .defaults = {"yes"}, .help = "whether the agent is then asked for the node's status"},
-    {"early_status", IN_FENCE, VALUE_EARLY, false, offsetof(struct config, fences[0].early_status),
-     FENCE, .defaults = {"auto"}, .is_newer = true,
+    {"early_status", IN_FENCE, VALUE_CHOICE, false, offsetof(struct config, fences[0].early_status),
+     FENCE, .defaults = {"auto"}, .words = early_words,
      .help = "whether it is asked as soon as the node is silent"},
     {"user", IN_FENCE, VALUE_ACCOUNT, false, offsetof(struct config, fences[0].user), FENCE,
      .otherwise = "that of the daemon", .help = "the user the agent runs as"},
@@ -341,7 +353,8 @@ static const struct row rows[ROWS] = {
     {"certificate", IN_MATCH, VALUE_PATH, false, offsetof(struct config, matches[0].certificate),
      MATCH, .otherwise = "none", .help = "the certificate to compare, in PEM form"},
     {"compare", IN_MATCH, VALUE_COMPARE, false, offsetof(struct config, matches[0].compare), MATCH,
-     .otherwise = "fingerprint", .help = "what must be the same of a certificate"},
+     .otherwise = "fingerprint", .words = compare_words,
+     .help = "what must be the same of a certificate"},
     {"private_key", IN_MATCH, VALUE_PATH, false, offsetof(struct config, matches[0].private_key),
      MATCH, .otherwise = "it is not checked",
      .help = "the private key that must belong to the certificate"},
@@ -360,9 +373,18 @@ static const struct row rows[ROWS] = {
      .help = "how many days before its end a certificate is reported"},
     {"differ", IN_MATCH, VALUE_BOOL, false, offsetof(struct config, matches[0].differs), MATCH,
      .defaults = {"no"}, .help = "whether it should be another on each node"},
-    {"on_mismatch", IN_MATCH, VALUE_MISMATCH, false, offsetof(struct config, matches[0].binds),
-     MATCH, .defaults = {"warn"}, .help = "whether a node that does not agree may own the role"},
+    {"on_mismatch", IN_MATCH, VALUE_SWITCH, false, offsetof(struct config, matches[0].binds), MATCH,
+     .defaults = {"warn"}, .words = mismatch_words,
+     .help = "whether a node that does not agree may own the role"},
 };
+
+enum { ROWS = sizeof rows / sizeof rows[0] };
+static_assert((int)ROWS <= (int)ROWS_MAX, "raise ROWS_MAX");
+
+size_t schema_count(void)
+{
+	return ROWS;
+}
 
 const struct row *schema_row(size_t index)
 {
@@ -400,4 +422,98 @@ const char *row_default(const struct row *row, unsigned variant)
 	                      ? type_default((enum resource_type)variant, row->key)
 	                      : row->defaults[variant];
 	return own == NULL ? row->defaults[0] : own;
+}
+
+/*
+ * Finds rows in the table of schema.c, by the order in which they stand there. Knows no key.
+ */
+
+enum { ALL_SECTIONS = (1 << SECTIONS) - 1 };
+
+/* The first row of a section of this kind, or of those whose rows are mixed with its own. */
+static const struct row *first_near(enum section_kind kind)
+{
+	const unsigned least = 1U << (kind == SECTION_WITNESS ? SECTION_NODE : kind);
+	size_t low = 0, high = ROWS;
+	while (low < high) {
+		const size_t middle = (low + high) / 2;
+		if ((rows[middle].sections & ALL_SECTIONS) < least)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return rows + low;
+}
+
+static unsigned sections_near(enum section_kind kind)
+{
+	return (IN_MEMBER >> kind & 1) != 0 ? IN_MEMBER : 1U << kind;
+}
+
+const struct row *row_next(enum section_kind kind, const struct row *row)
+{
+	const struct row *end = rows + ROWS;
+	const unsigned kinds = sections_near(kind);
+	for (row = row == NULL ? first_near(kind) : row + 1;
+	     row < end && (row->sections & kinds) != 0; row++)
+		if (row_is_in(row, kind))
+			return row;
+	return NULL;
+}
+
+const char *row_free_part(const struct row *row, const char *key)
+{
+	if (row->value != VALUE_PARAMETER)
+		return NULL;
+	const size_t length = strcspn(row->key, ".") + 1;
+	if (strncmp(row->key, key, length) != 0)
+		return NULL;
+	return key[length] == '\0' ? NULL : key + length;
+}
+
+const struct row *row_find(enum section_kind kind, const char *key)
+{
+	const struct row *row = first_near(kind), *end = rows + ROWS;
+	const unsigned kinds = sections_near(kind);
+	const char first = *key;
+	for (; row < end && (row->sections & kinds) != 0; row++)
+		if (*row->key == first && row_is_in(row, kind) &&
+		    (strcmp(row->key, key) == 0 || row_free_part(row, key) != NULL))
+			return row;
+	return NULL;
+}
+
+/*
+ * The words of sections and of choices, as schema.h promises them.
+ */
+
+static const char *const section_words[SECTIONS] = {
+    [SECTION_CLUSTER] = "cluster", [SECTION_NODE] = "node",         [SECTION_WITNESS] = "witness",
+    [SECTION_ROLE] = "role",       [SECTION_RESOURCE] = "resource", [SECTION_FENCE] = "fence",
+    [SECTION_MATCH] = "match",
+};
+
+const char *section_word(enum section_kind kind)
+{
+	return section_words[kind];
+}
+
+const char *preset_word(enum timing_preset preset)
+{
+	return preset_words[preset];
+}
+
+const char *use_word(enum config_use use)
+{
+	return use_words[use];
+}
+
+const char *escalate_word(enum config_escalate escalate)
+{
+	return escalate_words[escalate];
+}
+
+const char *witness_type_word(enum witness_type type)
+{
+	return witness_words[type];
 }

@@ -23,65 +23,72 @@ enum section_kind {
 };
 enum { SECTIONS = SECTION_MATCH + 1 };
 
+/* Sets of them. */
+enum {
+	IN_CLUSTER = 1 << SECTION_CLUSTER,
+	IN_NODE = 1 << SECTION_NODE,
+	IN_WITNESS = 1 << SECTION_WITNESS,
+	IN_MEMBER = 1 << SECTION_NODE | 1 << SECTION_WITNESS,
+	IN_ROLE = 1 << SECTION_ROLE,
+	IN_RESOURCE = 1 << SECTION_RESOURCE,
+	IN_FENCE = 1 << SECTION_FENCE,
+	IN_MATCH = 1 << SECTION_MATCH,
+};
+
+/* Each has a row in field.c, which parses and prints it. */
 enum value_kind {
+	/* For any key. */
+	VALUE_BOOL,
+	VALUE_SWITCH, /* one of two words, in a bool */
+	VALUE_CHOICE, /* one of the words, in an enum */
+	VALUE_NUMBER, /* uint16_t */
+	VALUE_SIZE,   /* uint64_t */
+	VALUE_SPAN,
+	VALUE_SECONDS, /* a span in whole seconds */
 	VALUE_NAME,
 	VALUE_ACCOUNT,
-	VALUE_INTERFACE,
 	VALUE_PATH,
-	VALUE_SPAN,
-	VALUE_PORT,
-	VALUE_VOTES,
-	VALUE_BOOL,
 	VALUE_COMMAND,
+	VALUE_ROLE, /* another role, in a set */
+	VALUE_ROLES,
+	/* For one key each. */
+	VALUE_TIMING,
+	VALUE_DSCP,
 	VALUE_ADDRESSES,
 	VALUE_KEYS,
-	VALUE_NETWORKS,
-	VALUE_RESTART,
-	VALUE_FAILOVERS,
-	VALUE_FAILBACK,
-	VALUE_HOURS,
-	VALUE_HOLDS,
-	VALUE_GATED,
-	VALUE_NODES,
-	VALUE_RESOURCES,
-	VALUE_TIMING,
-	VALUE_TYPE,
-	VALUE_USE,
-	VALUE_SECONDS,
-	VALUE_ESCALATE,
-	VALUE_EARLY,
-	VALUE_FENCES,
-	VALUE_AGENT,
-	VALUE_ENVIRONMENT,
-	VALUE_SIGNAL,
-	VALUE_DSCP,
-	VALUE_OCF_AGENT,
-	VALUE_PARAMETER,
-	VALUE_UNIT,
-	VALUE_NUMBER,
-	VALUE_ROLE,
-	VALUE_ROLES,
-	VALUE_PROBE,
-	VALUE_HOST,
-	VALUE_TARGET,
-	VALUE_SERVER,
-	VALUE_READY,
-	VALUE_NEEDS,
-	VALUE_SIZE,
-	VALUE_MAC,
-	VALUE_OWNED_ROLE,
-	VALUE_MISMATCH,
-	VALUE_STRAY,
-	VALUE_COMPARE,
-	VALUE_REGISTRY,
-	VALUE_WINDOWS_SERVICE,
+	VALUE_VOTES,
+	VALUE_CPUS,
 	VALUE_WITNESS_TYPE,
 	VALUE_WITNESS_ID,
 	VALUE_URLS,
 	VALUE_LOGIN,
-	VALUE_CPUS,
+	VALUE_NODES,
+	VALUE_RESOURCES,
+	VALUE_FAILBACK,
+	VALUE_HOURS,
+	VALUE_FAILOVERS,
+	VALUE_FENCES,
+	VALUE_TYPE,
+	VALUE_RESTART,
+	VALUE_NEEDS,
+	VALUE_PROBE,
+	VALUE_NETWORKS,
+	VALUE_INTERFACE,
+	VALUE_ENVIRONMENT,
+	VALUE_SIGNAL,
+	VALUE_OCF_AGENT,
+	VALUE_PARAMETER,
+	VALUE_UNIT,
+	VALUE_HOST,
+	VALUE_TARGET,
+	VALUE_SERVER,
+	VALUE_AGENT,
+	VALUE_OWNED_ROLE,
+	VALUE_COMPARE,
+	VALUE_REGISTRY,
+	VALUE_WINDOWS_SERVICE,
 };
-enum { VALUES = VALUE_CPUS + 1 };
+enum { VALUES = VALUE_WINDOWS_SERVICE + 1 };
 
 /* Presets of `timing`. A preset is to [cluster] what the type is to a resource or a witness: its
  * variant, which decides defaults. */
@@ -93,22 +100,22 @@ struct row {
 	const char *key;
 	unsigned sections; /* set of section_kind */
 	enum value_kind value;
-	/* Where no type of resource says it, see type.h; of a witness, if it is a host. */
+	/* Where no type of resource says it, see resource_type.h; of a witness, if it is a host. */
 	bool required;
 	size_t offset; /* in struct config, of the field of the first section of its kind */
 	size_t stride; /* from there to the field of the next */
-	/* By preset; NULL is the same as the first. The first NULL: no default. */
+	/* By preset; NULL is the same as the first. The first NULL: no default. Spell them as they
+	 * are printed: a digest omits a value that equals its default. */
 	const char *defaults[PRESETS];
-	/* An earlier version does not know the key. Its default is not printed: the digests of one
-	 * file have to agree, and an older daemon has to read what this one printed. */
-	bool is_newer;
-	const char *otherwise;  /* what its absence means, where no default says it */
-	const char *low, *high; /* bounds of a span or count, as it is written */
+	const char *const *words; /* of a choice, ending in NULL */
+	const char *otherwise;    /* what its absence means, where no default says it */
+	const char *low, *high;   /* bounds of a span or count, as it is written */
 	const char *help;
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 128 };
+enum { ROWS_MAX = 192 };
+size_t schema_count(void);
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 /* The rows of one kind of section, in that order: NULL before the first and after the last. */
@@ -137,8 +144,3 @@ const struct row *row_find(enum section_kind kind, const char *key);
 /* The part of `key` that the file chooses, as "device" in "param.device" of the row "param.NAME".
  * NULL: the row has none. */
 const char *row_free_part(const struct row *row, const char *key);
-/* Adds what its value is, in the words of the manual: "duration", "yes or no". */
-void row_add_value(const struct row *row, struct text *out);
-/* Adds what the manual says of a row behind its key: "duration from 100ms to 24h; default 30s, vip
- * 5s". `type` counts for a row that is typed. */
-void row_add_facts(const struct row *row, enum resource_type type, struct text *out);

@@ -5,8 +5,7 @@
 #include "config/text.h"
 
 #include <assert.h>
-#include <stdarg.h>
-#include <stdio.h>
+#include <stdbool.h>
 #include <string.h>
 
 void text_clear(struct text *text)
@@ -40,18 +39,76 @@ void text_add_item(struct text *text, size_t start, const char *item)
 	text_add(text, item);
 }
 
-void text_append(char *out, size_t size, const char *format, ...)
-{
-	const size_t used = strlen(out);
-	va_list arguments;
+/*
+ * A table of forms and a table of characters.
+ */
 
-	assert(used < size);
-	va_start(arguments, format);
-	(void)vsnprintf(out + used, size - used, format, arguments);
-	va_end(arguments);
+size_t plain_character(const uint8_t *at, const uint8_t *end)
+{
+	static const struct {
+		uint8_t first, last, low, high; /* lead bytes; bounds of the byte behind */
+		uint8_t length;
+	} forms[] = {
+	    {0x00, 0x7f, 0x00, 0x00, 1}, {0xc2, 0xdf, 0x80, 0xbf, 2}, {0xe0, 0xe0, 0xa0, 0xbf, 3},
+	    {0xe1, 0xec, 0x80, 0xbf, 3}, {0xed, 0xed, 0x80, 0x9f, 3}, {0xee, 0xef, 0x80, 0xbf, 3},
+	    {0xf0, 0xf0, 0x90, 0xbf, 4}, {0xf1, 0xf3, 0x80, 0xbf, 4}, {0xf4, 0xf4, 0x80, 0x8f, 4},
+	};
+	for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
+		if (*at < forms[i].first || *at > forms[i].last)
+			continue;
+		if (forms[i].length > end - at)
+			return 0;
+		if (forms[i].length > 1 && (at[1] < forms[i].low || at[1] > forms[i].high))
+			return 0;
+		for (size_t j = 2; j < forms[i].length; j++)
+			if ((at[j] & 0xc0) != 0x80)
+				return 0;
+		return forms[i].length;
+	}
+	return 0;
 }
 
-void text_append_item(char *out, size_t size, const char *separator, const char *item)
+/* The number of the character of `length` bytes. */
+static uint32_t number_of(const uint8_t *at, size_t length)
 {
-	text_append(out, size, "%s%s", out[0] != '\0' ? separator : "", item);
+	static const uint8_t of_lead[] = {0, 0x7f, 0x1f, 0x0f, 0x07};
+	uint32_t number = at[0] & of_lead[length];
+	for (size_t i = 1; i < length; i++)
+		number = number << 6 | (at[i] & 0x3f);
+	return number;
+}
+
+static bool only_stands_there(uint32_t character)
+{
+	static const struct {
+		uint32_t first, last;
+	} others[] = {
+	    {0x00, 0x08},     {0x0a, 0x1f},     {0x7f, 0x9f},     {0xad, 0xad},
+	    {0x61c, 0x61c},   {0x180e, 0x180e}, {0x200b, 0x200f}, {0x2028, 0x202e},
+	    {0x2060, 0x206f}, {0xfeff, 0xfeff}, {0xfff9, 0xfffb}, {0xe0000, 0xe0fff},
+	};
+	for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+		if (character >= others[i].first && character <= others[i].last)
+			return false;
+	return true;
+}
+
+void plain_make(char *text)
+{
+	uint8_t *at = (uint8_t *)text;
+	const uint8_t *end = at + strlen(text);
+	while (at < end) {
+		if (*at >= ' ' && *at <= '~') { /* nearly all */
+			at++;
+			continue;
+		}
+		size_t length = plain_character(at, end);
+		if (*at >= '\n' && *at <= '\r')
+			*at = ' ';
+		if (length == 0 || !only_stands_there(number_of(at, length))) {
+			length = length == 0 ? 1 : length;
+			memset(at, '?', length);
+		}
+		at += length;
+	}
 }

@@ -21,7 +21,7 @@ enum code value_address(const char *text, struct address *address, struct error 
 enum code value_network(const char *text, struct address *address, uint8_t *prefix,
                         struct error *error);
 /* Letters, digits, '-', '_', '.', '@'; starts with a letter or digit; shorter than NAME_BYTES. */
-enum code value_name(const char *text, char name[NAME_BYTES], struct error *error);
+enum code value_identifier(const char *text, char name[NAME_BYTES], struct error *error);
 /* A user or group of the system. */
 enum code value_account(const char *text, char name[NAME_BYTES], struct error *error);
 enum code value_interface(const char *text, char name[CONFIG_INTERFACE_BYTES], struct error *error);
@@ -37,20 +37,19 @@ enum code value_number(const char *text, uint32_t low, uint32_t high, uint32_t *
 enum code value_key(const char *text, struct public_key *key, struct error *error);
 /* "3/15m": three within 15 minutes; "0" or "none" */
 enum code value_times(const char *text, uint8_t *times, struct span *window, struct error *error);
-/* Words separated by blanks; '...' and "..." quote, a backslash quotes the next character. No
- * variables, no globbing: nothing here is a shell. The first word must be an absolute path. */
-enum code value_command(const char *text, struct command *command, struct error *error);
-/* The same. CODE_OK with doubt->code other than CODE_OK: it is probably not meant like this, and
- * doubt->text says why. */
-enum code value_command_doubted(const char *text, struct command *command, struct error *doubt,
-                                struct error *error);
-/* The same quoting, for words that nobody runs: no other sign means anything. There may be none. */
-enum code value_words(const char *text, struct command *words, struct error *doubt,
-                      struct error *error);
-/* The same words, each of the form NAME=value: no name twice, none that begins with FAILOVERD_. */
-enum code value_environment(const char *text, struct command *list, struct error *doubt,
-                            struct error *error);
 /* A code point of RFC 2474, 2597 or 3246 by its name, or as a number. */
 enum code value_dscp(const char *text, uint8_t *dscp, struct error *error);
 /* "INT" or "SIGINT": a signal that asks a program to end. Written without SIG. */
 enum code value_signal(const char *text, char name[CONFIG_SIGNAL_BYTES], struct error *error);
+
+/* CODE_TOO_LARGE: "there are more than 4 addresses". */
+enum code value_too_many(size_t limit, const char *what, struct error *error);
+
+/* Text forms, each with the zero in `size` bytes; sizes are fixed by the constants. */
+enum { SPAN_TEXT_BYTES = 32, KEY_TEXT_BYTES = 48, DSCP_WORD_BYTES = 8 };
+void span_text(struct span span, char out[SPAN_TEXT_BYTES]);             /* "200ms", "2s", "15m" */
+void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES]); /* base64 */
+void dscp_text(uint8_t dscp, char out[DSCP_WORD_BYTES]); /* "CS6", "EF", "AF41", "63" */
+/* The time until something happens, rounded up, for people only: "41 s", "10 min". */
+enum { WAIT_TEXT_BYTES = 28 };
+void wait_text(struct span wait, char out[WAIT_TEXT_BYTES]);

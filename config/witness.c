@@ -11,13 +11,6 @@
 
 static const char hex_digits[] = "0123456789abcdefABCDEF";
 
-static const char *const witness_words[WITNESS_TYPES] = {
-    [WITNESS_HOST] = "host",
-    [WITNESS_DIRECTORY] = "directory",
-    [WITNESS_ETCD] = "etcd",
-    [WITNESS_S3] = "s3",
-};
-
 enum {
 	HOST = 1 << WITNESS_HOST,
 	DIRECTORY = 1 << WITNESS_DIRECTORY,
@@ -48,11 +41,6 @@ static const struct witness_key {
     {"user", STORES, 0, NULL},
 };
 
-const char *witness_type_word(enum witness_type type)
-{
-	return witness_words[type];
-}
-
 /* Whether it is one without a host; notes its type as {y}. */
 static bool is_passive(const struct subject *on, const struct section *section,
                        struct evidence *evidence)
@@ -67,14 +55,14 @@ static bool is_set(const struct section *section, const char *key)
 	return section->key_lines[row_index(row_find(SECTION_WITNESS, key))] != 0;
 }
 
-bool witness_is_idle(const struct subject *on, struct evidence *evidence)
+static bool witness_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup_member *member = &on->draft->config->setup.members[on->a->index];
 	(void)evidence;
 	return !member->votes && !member->is_passive;
 }
 
-bool witness_lacks_key(const struct subject *on, struct evidence *evidence)
+static bool witness_lacks_key(const struct subject *on, struct evidence *evidence)
 {
 	const unsigned type = 1U << member_of(on->draft, on->a)->type;
 	(void)is_passive(on, on->a, evidence);
@@ -87,7 +75,7 @@ bool witness_lacks_key(const struct subject *on, struct evidence *evidence)
 	return *evidence->text[0] != '\0';
 }
 
-bool witness_has_foreign_key(const struct subject *on, struct evidence *evidence)
+static bool witness_has_foreign_key(const struct subject *on, struct evidence *evidence)
 {
 	const unsigned type = 1U << member_of(on->draft, on->a)->type;
 	(void)is_passive(on, on->a, evidence);
@@ -97,7 +85,7 @@ bool witness_has_foreign_key(const struct subject *on, struct evidence *evidence
 	return *evidence->text[0] != '\0';
 }
 
-bool witness_has_half_a_pair(const struct subject *on, struct evidence *evidence)
+static bool witness_has_half_a_pair(const struct subject *on, struct evidence *evidence)
 {
 	for (size_t i = 0; i < sizeof witness_keys / sizeof witness_keys[0]; i++) {
 		const struct witness_key *key = &witness_keys[i];
@@ -110,7 +98,7 @@ bool witness_has_half_a_pair(const struct subject *on, struct evidence *evidence
 	return false;
 }
 
-bool witness_has_spare_url(const struct subject *on, struct evidence *evidence)
+static bool witness_has_spare_url(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
 	note_number(evidence, 'x', member->store.url_count);
@@ -118,7 +106,7 @@ bool witness_has_spare_url(const struct subject *on, struct evidence *evidence)
 }
 
 /* Requests to an object store are signed, and their password stays here. */
-bool witness_password_is_open(const struct subject *on, struct evidence *evidence)
+static bool witness_password_is_open(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
 	const struct config_store *store = &member->store;
@@ -130,18 +118,18 @@ bool witness_password_is_open(const struct subject *on, struct evidence *evidenc
 	return *evidence->text[0] != '\0';
 }
 
-bool passive_witness_is_idle(const struct subject *on, struct evidence *evidence)
+static bool passive_witness_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	return is_passive(on, on->a, evidence) &&
 	       !on->draft->config->setup.members[on->a->index].votes;
 }
 
-bool passive_witnesses_are_many(const struct subject *on, struct evidence *evidence)
+static bool passive_witnesses_are_many(const struct subject *on, struct evidence *evidence)
 {
 	return is_passive(on, on->a, evidence) && is_passive(on, on->b, evidence);
 }
 
-bool promise_is_long_for_witness(const struct subject *on, struct evidence *evidence)
+static bool promise_is_long_for_witness(const struct subject *on, struct evidence *evidence)
 {
 	const struct timing timing = on->draft->config->setup.timing;
 	note_span(evidence, 'x', span_plus(timing.lease, timing.release));
@@ -160,11 +148,8 @@ uint64_t witness_member_id(const struct config *config, uint8_t member)
 	return name_id(name);
 }
 
-enum code take_witness_id(const struct field *field, void *at, const char *text,
-                          struct error *error)
+enum code parse_witness_id(const char *text, char *id, struct error *error)
 {
-	char *id = at;
-	(void)field;
 	if (strlen(text) != CONFIG_WITNESS_ID_BYTES - 1 ||
 	    strspn(text, hex_digits) != CONFIG_WITNESS_ID_BYTES - 1)
 		return error_set(error, CODE_INVALID,
@@ -216,9 +201,8 @@ bool format_witness_urls(const void *at, const struct config *config, struct tex
 	return store->url_count > 0;
 }
 
-enum code take_login(const struct field *field, void *at, const char *text, struct error *error)
+enum code parse_login(const char *text, char *at, struct error *error)
 {
-	(void)field;
 	if (strlen(text) >= CONFIG_LOGIN_BYTES || text[strcspn(text, " \t")] != '\0')
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is no name; expected at most %d characters without blanks",
@@ -231,3 +215,32 @@ const char *witness_place(const struct config_store *store)
 {
 	return store->url_count > 0 ? store->urls[0] : store->path;
 }
+
+const struct rule witness_rules[] = {
+    {RULE_ERROR, witness_lacks_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
+     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness-init` prints the id"},
+    {RULE_ERROR, witness_has_foreign_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
+     .sentence = "{a} has type = {y}, and such a witness has no {x}; remove that key"},
+    {RULE_ERROR, witness_has_half_a_pair, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
+     .sentence = "{a} has {x}, which needs {y}"},
+    {RULE_ERROR, witness_has_spare_url, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
+     .sentence = "{a} has {x} URLs; an object store has one"},
+    {RULE_ERROR, passive_witness_is_idle, .a = IN_WITNESS,
+     .keys = {{SECTION_WITNESS, "votes"}, {SECTION_WITNESS, "type"}},
+     .sentence = "{a} has type = {y} and no vote; remove the section, or votes = 0"},
+    {RULE_ERROR, passive_witnesses_are_many, .a = IN_WITNESS, .b = IN_WITNESS,
+     .keys = {{SECTION_WITNESS, "type"}},
+     .sentence = "{a} and {b} are both no hosts; only one such witness is possible"},
+    {RULE_ERROR, promise_is_long_for_witness, .a = IN_WITNESS,
+     .keys = {{SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "release"},
+              {SECTION_CLUSTER, "timing"},
+              {SECTION_WITNESS, "type"}},
+     .sentence = "lease and release have {x} together, which is too long for {a} with "
+                 "type = {y}; less than {z} is possible"},
+    {RULE_WARNING, witness_password_is_open, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
+     .sentence = "{a} sends its password to {x}, where others can read it on the way; use https"},
+    {RULE_WARNING, witness_is_idle, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "votes"}},
+     .sentence = "{a} has no vote, and a witness does nothing else"},
+    {.sentence = NULL},
+};

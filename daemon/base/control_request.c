@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 enum { TIMEOUT_DEFAULT_MS = 30000, TIMEOUT_MAX_MS = 24 * 3600 * 1000 };
 

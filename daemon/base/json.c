@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 enum { SENTENCE_BYTES = 512 };
 

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "config/openly.h"
+#include "config/print.h"
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
 #include "daemon/enforce/address_lifetime.h"

@@ -12,10 +12,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/fences.h"
-#include "config/fit.h"
+#include "config/fence.h"
 #include "config/option.h"
 #include "config/print.h"
+#include "config/watchdog.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/enforce/gatekeeper.h"

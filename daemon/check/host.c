@@ -10,8 +10,8 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "config/resource_type.h"
 #include "config/text.h"
-#include "config/type.h"
 #include "daemon/check/checks.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"

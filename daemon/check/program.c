@@ -11,8 +11,9 @@
 #include <sys/stat.h>
 #include <uv.h>
 
-#include "config/interpreter.h"
+#include "config/command.h"
 #include "config/option.h"
+#include "config/resource_type.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/run_as.h"

@@ -8,7 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 struct check_name check_name(const char *first, const char *second)
 {

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/nearest.h"
 #include "config/print.h"
 #include "daemon/check/checks.h"
+#include "config/suggest.h"
 #include "daemon/check/program.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/child.h"

@@ -9,12 +9,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/hook.h"
-#include "config/needs.h"
+#include "config/config.h"
 #include "config/print.h"
-#include "config/times.h"
-#include "config/type.h"
 #include "daemon/check/checks.h"
+#include "config/resource_type.h"
+#include "config/role.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
@@ -102,7 +101,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 	}
 }
 
-/* Two resources of type service cannot get this far: see config/unit.c. */
+/* Two resources of type service cannot get this far: see config/service.c. */
 static void check_duplicates(struct report *report, const struct managed *managed)
 {
 	const struct managed_unit *own = managed_find(managed, report->unit);

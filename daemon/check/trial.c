@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/match.h"
 #include "config/print.h"
 #include "config/probe.h"

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"

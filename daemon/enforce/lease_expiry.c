@@ -8,7 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/enforce/escalation.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/fit.h"
 #include "config/print.h"
+#include "config/watchdog.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/option.h"
 #include "config/print.h"
 #include "config/text.h"

@@ -19,8 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/plain.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"

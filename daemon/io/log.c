@@ -14,7 +14,7 @@
 #include <time.h>
 #include <uv.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 enum {
 	/* A decision with its evidence fits; an error text with its prefix, too. */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "config/config.h"
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/join/link.h"
 
 enum {

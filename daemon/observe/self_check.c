@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
 #include "daemon/run/program.h"

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "config/times.h"
+#include "config/resource_type.h"
 #include "daemon/base/log_throttle.h"
 #include "daemon/enforce/ledger.h"
 #include "daemon/io/log.h"

@@ -107,7 +107,7 @@ static bool are_options(const struct agent_options *options)
 static bool is_name(const char *text)
 {
 	char name[NAME_BYTES];
-	return value_name(text, name, NULL) == CODE_OK;
+	return value_identifier(text, name, NULL) == CODE_OK;
 }
 
 /* Checked before anything in a record is trusted. */

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/type.h"
+#include "config/resource_type.h"
 
 /* "root" means the daemon's own rights, and is the default for some types. */
 static void forget_root(char user[NAME_BYTES])

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 static const struct span SECOND = {1000000000};
 

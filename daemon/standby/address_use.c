@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"

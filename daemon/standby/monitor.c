@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/digest.h"
 #include "config/print.h"
 #include "daemon/io/file.h"

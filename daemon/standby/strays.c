@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "config/digest.h"
-#include "config/plain.h"
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
+#include "config/text.h"
 #include "daemon/platform/platform.h"
 
 enum {

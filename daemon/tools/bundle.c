@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "config/load.h"
-#include "config/openly.h"
+#include "config/print.h"
 #include "daemon/base/version.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "config/limits.h"
+#include "config/config.h"
 #include "daemon/witness/vote_store.h"
 
 enum { IDENTITY_BYTES = 512 };

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 static enum code refuse(struct error *error)
 {

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/witness.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"

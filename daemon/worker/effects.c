@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/notify/notice.h"
 #include "daemon/platform/child.h"

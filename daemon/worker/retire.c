@@ -11,11 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/cut_off.h"
 #include "config/load.h"
 #include "config/print.h"
-#include "config/retire.h"
 #include "daemon/enforce/validate.h"
+#include "config/reload.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"

@@ -14,9 +14,9 @@
 #include <string.h>
 
 #include "config/load.h"
-#include "config/paths.h"
 #include "config/print.h"
 #include "config/value.h"
+#include "config/vip.h"
 #include "tests/suite.h"
 
 enum { OUT_BYTES = 1024 * 1024, PATH_TEXT_BYTES = 512, NAME_TEXT_BYTES = 128, CASES_MAX = 1000 };

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "config/ocf_metadata.h"
+#include "config/ocf.h"
 
 int main(void)
 {

@@ -2,7 +2,7 @@
 /*
  * What of a member may not change at once, because the others would not hear it meanwhile.
  */
-#include "config/cut_off.h"
+#include "config/reload.h"
 
 #include <check.h>
 #include <stdio.h>

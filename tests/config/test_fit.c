@@ -2,7 +2,7 @@
 /*
  * Which watchdog goes with which timing.
  */
-#include "config/fit.h"
+#include "config/watchdog.h"
 
 #include <check.h>
 #include <string.h>

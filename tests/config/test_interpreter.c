@@ -4,7 +4,7 @@
  */
 #include <check.h>
 
-#include "config/interpreter.h"
+#include "config/command.h"
 #include "config/value.h"
 #include "tests/suite.h"
 

@@ -2,7 +2,7 @@
 /*
  * What is read of an agent's meta-data, also of some that nobody should write.
  */
-#include "config/ocf_metadata.h"
+#include "config/ocf.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /*
  * What other members may read of a configuration has no secret in it.
  */
-#include "config/openly.h"
+#include "config/print.h"
 
 #include <check.h>
 #include <stdlib.h>

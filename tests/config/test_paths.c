@@ -2,7 +2,7 @@
 /*
  * On which networks between the members the addresses of a role are.
  */
-#include "config/paths.h"
+#include "config/vip.h"
 
 #include <check.h>
 #include <stdlib.h>

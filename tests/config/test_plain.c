@@ -2,7 +2,7 @@
 /*
  * Text of others cannot steer a terminal.
  */
-#include "config/plain.h"
+#include "config/text.h"
 
 #include <check.h>
 #include <stdio.h>

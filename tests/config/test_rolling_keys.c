@@ -265,7 +265,7 @@ END_TEST
 
 START_TEST(every_key_has_a_row)
 {
-	for (size_t i = 0; i < ROWS; i++) {
+	for (size_t i = 0; i < schema_count(); i++) {
 		bool found = false;
 		for (size_t e = 0; e < EDITS; e++)
 			found = found || row_find(edits[e].section, edits[e].key) == schema_row(i);

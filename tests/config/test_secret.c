@@ -5,6 +5,7 @@
 #include <check.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/value.h"
 #include "tests/suite.h"
 

@@ -13,14 +13,15 @@ import re
 import sys
 
 LITERALS = re.compile(r"'(?:\\.|[^'\\])'|" r'"(?:[^"\\\n]|\\.)*"(?:\s*"(?:[^"\\\n]|\\.)*")*')
-OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);", re.S | re.M)
+OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};",
+                    re.S | re.M)
 PLACE = re.compile(r"%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
 # Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
 # The last two are for the manual, see test_manual.py.
 ELSEWHERE = ["the printed configuration has", "the INI library failed", "not enough memory",
              "as the agent advises", "as the unit allows"]
-SKIPPED = {"schema.c", "facts.c"}
+SKIPPED = {"schema.c"}
 LEAST_WORDS = 3
 
 

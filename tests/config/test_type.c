@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/resource_type.h"
 #include "config/schema.h"
-#include "config/type.h"
 #include "tests/suite.h"
 
 START_TEST(every_type_has_a_word_of_its_own)
@@ -61,7 +61,7 @@ START_TEST(every_row_of_a_section_is_found)
 {
 	const enum section_kind kind = (enum section_kind)_i;
 	const struct row *row = NULL;
-	for (size_t i = 0; i < ROWS; i++) {
+	for (size_t i = 0; i < schema_count(); i++) {
 		if (!row_is_in(schema_row(i), kind))
 			continue;
 		row = row_next(kind, row);
@@ -79,7 +79,7 @@ int main(void)
 	    .loops = {{every_type_has_a_word_of_its_own, RESOURCE_TYPES},
 	              {every_type_has_an_identity, RESOURCE_TYPES},
 	              {every_type_has_keys_and_defaults_of_rows_that_there_are, RESOURCE_TYPES},
-	              {a_row_is_typed_if_a_type_names_it, ROWS},
+	              {a_row_is_typed_if_a_type_names_it, (int)schema_count()},
 	              {every_row_of_a_section_is_found, SECTIONS}},
 	};
 	return suite_run(&suite, NULL);

@@ -6,6 +6,7 @@
 #include <check.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"
@@ -330,13 +331,14 @@ START_TEST(name_has_at_most_31_characters)
 {
 	struct error error;
 	char name[NAME_BYTES] = "before";
-	ck_assert_int_eq(value_name("a-B_3.x@15", name, &error), CODE_OK);
+	ck_assert_int_eq(value_identifier("a-B_3.x@15", name, &error), CODE_OK);
 	ck_assert_str_eq(name, "a-B_3.x@15");
-	ck_assert_int_eq(value_name("0123456789012345678901234567890", name, &error), CODE_OK);
-	ck_assert_int_eq(value_name("01234567890123456789012345678901", name, &error),
+	ck_assert_int_eq(value_identifier("0123456789012345678901234567890", name, &error),
+	                 CODE_OK);
+	ck_assert_int_eq(value_identifier("01234567890123456789012345678901", name, &error),
 	                 CODE_TOO_LARGE);
-	ck_assert_int_eq(value_name("Grüße", name, &error), CODE_INVALID);
-	ck_assert_int_eq(value_name("", name, &error), CODE_INVALID);
+	ck_assert_int_eq(value_identifier("Grüße", name, &error), CODE_INVALID);
+	ck_assert_int_eq(value_identifier("", name, &error), CODE_INVALID);
 	ck_assert_str_eq(name, "0123456789012345678901234567890");
 }
 END_TEST

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/ocf_metadata.h"
+#include "config/ocf.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -6,7 +6,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/fence/redaction.h"
 #include "daemon/run/output_lines.h"
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/load.h"
-#include "config/plain.h"
+#include "config/text.h"
 
 struct output {
 	size_t length;

@@ -28,7 +28,7 @@ NETWORKS = [
         "who was heard a lease ago is not heard",
         killers=("proto/hearing",)),
     Mutant(
-        "any-network-is-the-roles", "config/paths.c",
+        "any-network-is-the-roles", "config/vip.c",
         "for (unsigned bit = 0; bit < resource->prefix; bit++)",
         "for (unsigned bit = 0; bit < 1; bit++)",
         "only the network of the role's address counts",

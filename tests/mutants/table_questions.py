@@ -26,7 +26,7 @@ QUESTIONS = [
         "a piece has a number that its document has",
         killers=("proto/question",)),
     Mutant(
-        "secret-is-shown", "config/openly.c",
+        "secret-is-shown", "config/print.c",
         "(is_named || has_secret(value))", "is_named",
         "no other member reads a password of a command",
         killers=("config/openly",)),

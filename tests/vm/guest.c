@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "config/fit.h"
+#include "config/watchdog.h"
 #include "daemon/enforce/watchdog_rules.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"

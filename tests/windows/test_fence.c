@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/option.h"
 #include "config/value.h"
 #include "daemon/platform/windows/spawn.h"

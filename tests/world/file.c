@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What config/retire.c and daemon/worker/retire.c do for a whole configuration.
+ * What config/reload.c and daemon/worker/retire.c do for a whole configuration.
  */
 #include "tests/world/file.h"
 

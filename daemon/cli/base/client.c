@@ -10,7 +10,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/control/watch.h"
 #include "daemon/io/file.h"

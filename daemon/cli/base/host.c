@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "config/local.h"
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"

@@ -80,7 +80,7 @@ bool prompt_confirm(const char *question)
 enum code answer_is_name(const char *answer, struct error *error)
 {
 	char name[NAME_BYTES];
-	return value_name(answer, name, error);
+	return value_identifier(answer, name, error);
 }
 
 enum code answer_is_addresses(const char *answer, struct error *error)

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/cli/base/options.h"
 #include "daemon/run/foreground.h"
 

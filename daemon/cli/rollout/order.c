@@ -10,7 +10,7 @@
 
 #include "config/digest.h"
 #include "config/load.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/io/file.h"
 #include "proto/explain/reload_order.h"

@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #include "config/config.h"
-#include "config/cut_off.h"
+#include "config/reload.h"
 
 enum { RELOAD_WHY_BYTES = CUT_OFF_WHY_BYTES };
 

@@ -10,8 +10,8 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/plain.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"

@@ -13,6 +13,7 @@
 
 #include "config/digest.h"
 #include "config/load.h"
+#include "config/print.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"

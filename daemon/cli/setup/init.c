@@ -109,7 +109,7 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 		code = ensure_own_key(options->key, &file->self.key, error);
 	if (code != CODE_OK)
 		return code;
-	(void)value_name(answers->name, file->self.name, NULL);
+	(void)value_identifier(answers->name, file->self.name, NULL);
 	file->cluster = answers->cluster;
 	file->timing = answers->timing;
 	file->role = answers->role;

@@ -28,7 +28,7 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 		if (guest->addresses[i].family != ADDRESS_IPV4 &&
 		    guest->addresses[i].family != ADDRESS_IPV6)
 			return error_set(error, CODE_INVALID, "an address of no known kind");
-	return value_name(guest->name, name, error);
+	return value_identifier(guest->name, name, error);
 }
 
 static void add_address(struct buffer *out, const struct join_address *address)

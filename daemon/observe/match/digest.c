@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <uv.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/match.h"
 #include "config/probe.h"
 #include "config/text.h"

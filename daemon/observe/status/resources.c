@@ -6,7 +6,8 @@
 #include <stdio.h>
 
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
+#include "config/text.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"

@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/type.h"
 #include "config/value.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/run_file.h"
+#include "config/resource_type.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/kinds/table.h"

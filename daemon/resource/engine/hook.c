@@ -13,7 +13,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "config/hook.h"
+#include "config/config.h"
 #include "config/print.h"
 #include "daemon/base/timer.h"
 #include "daemon/io/file.h"

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "config/limits.h"
+#include "config/config.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"

@@ -9,14 +9,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/needs.h"
-#include "config/plain.h"
 #include "config/print.h"
-#include "config/type.h"
 #include "daemon/resource/engine/shared.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
+#include "config/resource_type.h"
+#include "config/role.h"
+#include "config/text.h"
 
 /* --- reports from resources */
 

@@ -10,11 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/hook.h"
-#include "config/plain.h"
+#include "config/config.h"
 #include "config/print.h"
 #include "config/text.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/resource/engine/hook.h"
 #include "daemon/resource/engine/role.h"

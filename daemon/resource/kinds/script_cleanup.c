@@ -11,7 +11,7 @@
 
 #include "config/digest.h"
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/base/timer.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/resource/leftover.h"

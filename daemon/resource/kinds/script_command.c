@@ -11,7 +11,7 @@
 
 #include "config/plain.h"
 #include "config/print.h"
-#include "config/type.h"
+#include "config/resource_type.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 static const char STATUS[] = "STATUS=";
 enum { STATUS_LENGTH = sizeof STATUS - 1 };

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/kinds/service_dependencies.h"

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 /* --- names, with the characters that value_name accepts */
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 #include "daemon/observe/recorder/format.h"
 #include "proto/record/image.h"
 

@@ -7,7 +7,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "config/fit.h"
+#include "config/watchdog.h"
 #include "tests/proto/random.h"
 #include "tests/suite.h"
 

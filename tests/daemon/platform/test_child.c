@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "config/command.h"
 #include "config/value.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/daemon/fixtures/process_fixture.h"

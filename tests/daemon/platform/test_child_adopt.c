@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "config/command.h"
 #include "config/value.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/process.h"

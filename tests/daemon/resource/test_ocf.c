@@ -9,10 +9,10 @@
 #include <unistd.h>
 #include <sys/stat.h>
 
-#include "config/act.h"
+#include "config/command.h"
 #include "config/option.h"
-#include "config/times.h"
 #include "tests/daemon/fixtures/stage.h"
+#include "config/resource_type.h"
 #include "tests/suite.h"
 
 /* Behaves; what is up is the file $d/up. */

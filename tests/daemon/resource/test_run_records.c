@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "config/command.h"
 #include "config/value.h"
 #include "tests/suite.h"
 

@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "config/command.h"
 #include "config/value.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"

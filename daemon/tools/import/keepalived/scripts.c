@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/print.h"
 #include "config/text.h"
 #include "config/value.h"

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/plain.h"
+#include "config/text.h"
 
 /* --- look-ups; names in Windows ignore case */
 

@@ -9,10 +9,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "config/command.h"
 #include "config/dns.h"
 #include "config/print.h"
+#include "config/service.h"
 #include "config/text.h"
-#include "config/unit.h"
 #include "config/value.h"
 #include "daemon/tools/import/wsfc/settings.h"
 

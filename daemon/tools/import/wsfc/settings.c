@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/secret.h"
+#include "config/redact.h"
 
 /* A state, an identity, or translated elsewhere. */
 static const char EVERY[] = "*";

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Rules about votes. Two nodes that are to replace each other need a third vote, or fence agents
+ * for both (proto/voters/two_node.c).
+ */
+#include "config/cluster.h"
+
+#include "config/value.h"
+#include "proto/base/quorum.h"
+
+enum {
+	USUAL_FLOOR = 3,
+	LEASE_HEARTBEATS = 4, /* so that three heartbeats in a row may be lost */
+	SHORT_LEASE_MS = 200,
+};
+
+static unsigned count_voters(const struct draft *draft)
+{
+	const struct setup *setup = &draft->config->setup;
+	unsigned count = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		count += setup->members[i].votes ? 1 : 0;
+	return count;
+}
+
+static unsigned count_nodes(const struct setup *setup)
+{
+	unsigned count = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		count += setup->members[i].is_node ? 1 : 0;
+	return count;
+}
+
+/* Whether one of two nodes that are to replace each other would take the majority with it. */
+static bool lacks_vote(const struct draft *draft)
+{
+	const struct setup *setup = &draft->config->setup;
+	const unsigned voters = count_voters(draft);
+	if (!draft->config->two_node || count_nodes(setup) != 2)
+		return false;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (setup->members[i].is_node && setup->members[i].votes &&
+		    voters - 1 < quorum_of((uint8_t)voters))
+			return true;
+	return false;
+}
+
+static bool has_no_voter(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return on->draft->config->setup.member_count > 0 && count_voters(on->draft) == 0;
+}
+
+static bool voters_are_even(const struct subject *on, struct evidence *evidence)
+{
+	unsigned voters = count_voters(on->draft);
+	note_number(evidence, 'x', voters);
+	note_number(evidence, 'y', voters / 2);
+	note(evidence, 'z',
+	     setup_passive(&on->draft->config->setup) != NO_MEMBER
+	         ? "remove the passive witness, or add a voter on another machine"
+	         : "add a [witness NAME] on another machine, or with type = directory, etcd or s3 "
+	           "where all nodes can write");
+	return voters > 0 && voters % 2 == 0 && !lacks_vote(on->draft);
+}
+
+static bool voter_is_single(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return count_voters(on->draft) == 1;
+}
+
+static bool nodes_are_not_two(const struct subject *on, struct evidence *evidence)
+{
+	const unsigned nodes = count_nodes(&on->draft->config->setup);
+	note_number(evidence, 'x', nodes);
+	return on->draft->config->two_node && nodes != 2;
+}
+
+static bool pair_lacks_vote(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return lacks_vote(on->draft) && on->draft->config->fence_count == 0;
+}
+
+static bool pair_lacks_fence(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return lacks_vote(on->draft) && on->draft->config->fence_count > 0 &&
+	       !on->draft->config->setup.is_pair;
+}
+
+/* Else a vote would change hands faster than a role. */
+static bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	note_span(evidence, 'x', setup->dynamic);
+	note_span(evidence, 'y', setup->timing.lease);
+	return setup->dynamic.ns > 0 && setup->dynamic.ns < setup->timing.lease.ns;
+}
+
+static bool dynamic_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	note_number(evidence, 'x', setup_floor(&config->setup));
+	note_number(evidence, 'y', count_voters(on->draft));
+	return config->setup.dynamic.ns > 0 &&
+	       count_voters(on->draft) <= setup_floor(&config->setup);
+}
+
+static bool floor_is_out_of_reach(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const uint8_t least = setup_floor(setup);
+	note_number(evidence, 'x', least);
+	note_number(evidence, 'y', setup->floor);
+	return setup->dynamic.ns > 0 && setup->floor < least && count_voters(on->draft) > least;
+}
+
+static bool floor_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return on->draft->config->setup.dynamic.ns == 0 && on->draft->config->floor != USUAL_FLOOR;
+}
+
+static bool floor_is_one(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	return config->setup.dynamic.ns > 0 && setup_floor(&config->setup) == 1 &&
+	       count_voters(on->draft) > 1;
+}
+
+static unsigned count_kind(const struct draft *draft, unsigned kinds)
+{
+	unsigned count = 0;
+	for (unsigned i = 0; i < draft->section_count; i++)
+		count += kinds >> draft->sections[i].kind & 1;
+	return count;
+}
+
+static bool has_no_cluster(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return count_kind(on->draft, IN_CLUSTER) == 0;
+}
+
+static bool has_no_node(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return count_kind(on->draft, IN_NODE) == 0;
+}
+
+static bool has_no_role(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return count_kind(on->draft, IN_ROLE) == 0;
+}
+
+static bool lease_is_too_short(const struct subject *on, struct evidence *evidence)
+{
+	const struct timing *timing = &on->draft->config->setup.timing;
+	struct span least = span_times(timing->heartbeat, LEASE_HEARTBEATS);
+	note_span(evidence, 'x', timing->lease);
+	note_span(evidence, 'y', timing->heartbeat);
+	note_span(evidence, 'z', least);
+	return timing->lease.ns < least.ns;
+}
+
+static bool lease_is_risky(const struct subject *on, struct evidence *evidence)
+{
+	struct span lease = on->draft->config->setup.timing.lease;
+	note_span(evidence, 'x', lease);
+	return lease.ns < span_ms(SHORT_LEASE_MS).ns;
+}
+
+static bool lease_is_long(const struct subject *on, struct evidence *evidence)
+{
+	struct span lease = on->draft->config->setup.timing.lease;
+	note_span(evidence, 'x', lease);
+	return lease.ns > span_ms(LONG_LEASE_MS).ns;
+}
+
+const struct rule cluster_rules[] = {
+    {RULE_ERROR | RULE_COUNTS, has_no_cluster,
+     .sentence = "there is no section [cluster]; expected one, with a key 'name'"},
+    {RULE_ERROR | RULE_COUNTS, has_no_node,
+     .sentence =
+         "there is no section [node NAME]; expected one for each machine that may own roles"},
+    {RULE_ERROR | RULE_COUNTS, has_no_voter, .keys = {{SECTION_NODE, "votes"}},
+     .sentence = "no member has a vote; expected votes = 1 for an odd number of members"},
+    {RULE_ERROR | RULE_COUNTS, nodes_are_not_two, .keys = {{SECTION_CLUSTER, "two_node"}},
+     .sentence = "two_node = yes is for two nodes, and the number of nodes is {x}"},
+    {RULE_ERROR | RULE_COUNTS, pair_lacks_vote,
+     .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
+     .sentence = "two_node = yes needs a third vote or fencing: a witness on any third machine, a "
+                 "file share, the USB share of a router, an etcd, an object store, or a [fence] "
+                 "section for each node; see TWO NODES ALONE in failoverd-cookbook(7)"},
+    {RULE_ERROR | RULE_COUNTS, pair_lacks_fence,
+     .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
+     .sentence = "two_node = yes without a third vote needs a vote and a [fence] section for each "
+                 "of the two nodes, and no other member; see TWO NODES ALONE in "
+                 "failoverd-cookbook(7)"},
+    {RULE_ERROR, lease_is_too_short,
+     .keys = {{SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "heartbeat"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "the lease of {x} is shorter than 4 heartbeats of {y}; expected at least {z}"},
+    {RULE_ERROR, dynamic_is_hasty,
+     .keys = {{SECTION_CLUSTER, "dynamic"},
+              {SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "dynamic = {x} is shorter than the lease; expected at least {y}"},
+    {RULE_WARNING | RULE_COUNTS, has_no_role,
+     .sentence = "there is no section [role NAME]; nothing will fail over"},
+    {RULE_WARNING | RULE_COUNTS, voter_is_single, .keys = {{SECTION_NODE, "votes"}},
+     .sentence = "there is only one voter; without it nothing can run or fail over"},
+    {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
+     .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
+                 "quorum: {z}"},
+    {RULE_WARNING | RULE_COUNTS, dynamic_is_idle,
+     .keys = {{SECTION_CLUSTER, "dynamic"}, {SECTION_CLUSTER, "floor"}, {SECTION_NODE, "votes"}},
+     .sentence = "dynamic has no effect: {x} voters always keep their votes, and there are {y}"},
+    {RULE_WARNING | RULE_COUNTS, floor_is_out_of_reach,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "a passive witness takes no part in changes of the voters, so dynamic leaves {x} "
+                 "of them, not {y}; set floor = {x}"},
+    {RULE_WARNING, floor_is_idle,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "floor has no effect without the key 'dynamic'"},
+    {RULE_WARNING | RULE_COUNTS, floor_is_one,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "with floor = 1 the last vote is that of one member; if that one fails, no other "
+                 "can take over"},
+    {RULE_WARNING, lease_is_risky,
+     .keys = {{SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"},
+              {SECTION_CLUSTER, "heartbeat"}},
+     .sentence =
+         "the lease of {x} is short; below 200ms a pause of a busy host can cause a failover: see "
+         "`failoverd check --timing`"},
+    {RULE_WARNING, lease_is_long,
+     .keys = {{SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"},
+              {SECTION_CLUSTER, "heartbeat"}},
+     .sentence = "the lease of {x} is longer than a minute; a takeover waits for it, and so does "
+                 "the vote of every member that reboots"},
+    {.sentence = NULL},
+};

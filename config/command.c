@@ -1,0 +1,489 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A command line to its words. The quoting is that of a shell, the rest is not: no variables, no
+ * patterns, no pipes. What only a shell would understand is refused wherever it stands, rather than
+ * passed on as part of a word, so that `start = /bin/a && /bin/b` does not run for months as a
+ * command with strange arguments. What may be meant as it stands, such as a `*`, is doubted.
+ */
+#include "config/command.h"
+
+#include <assert.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "config/redact.h"
+#include "config/text.h"
+#include "config/value.h"
+
+/*
+ * The first word stands for this program, wherever it is installed.
+ */
+
+const char COMMAND_SELF[] = "failoverd";
+
+void act_add(struct command *command, const char *word)
+{
+	const size_t size = strlen(word) + 1;
+	assert(command->length + size <= sizeof command->words);
+	memcpy(command->words + command->length, word, size);
+	command->length = (uint16_t)(command->length + size);
+	command->word_count++;
+}
+
+void act_begin(struct command *command, const char *verb, const char *act)
+{
+	memset(command, 0, sizeof *command);
+	act_add(command, COMMAND_SELF);
+	act_add(command, verb);
+	act_add(command, act);
+}
+
+struct scan {
+	const char *at;
+	struct command command; /* words so far, and the one under way at its end */
+	bool full;
+	bool is_list;          /* of variables: no word is a program */
+	bool is_data;          /* nor would anybody run it: a shell has nothing to do with it */
+	bool has_script;       /* a word -c went before: what is quoted behind it is for a shell */
+	const char *shell;     /* what only a shell understands; NULL: nothing */
+	const char *suspect;   /* what a shell would have replaced; NULL: nothing */
+	const char *lookalike; /* what looks like a sign of the syntax and is none; NULL: nothing */
+	const char *before;    /* the last whole word; NULL: none yet */
+};
+
+/* Of variables. */
+static const char name_signs[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789";
+
+static bool is_blank(char c)
+{
+	return c == ' ' || c == '\t';
+}
+
+static void put(struct scan *scan, char c)
+{
+	if (scan->command.length >= sizeof scan->command.words)
+		scan->full = true;
+	else
+		scan->command.words[scan->command.length++] = c;
+}
+
+/* What a shell acts on wherever it stands outside of quotes. */
+static const char *const shell_signs[] = {">", "<", "|", ";", "&", "`", "$("};
+
+/* What would be a quote, a dash, a blank or nothing if a text editor had not improved it. */
+static const struct lookalike {
+	const char *first, *last; /* of a range, in UTF-8 */
+	const char *name;
+} lookalikes[] = {
+    {"\xc2\xa0", "\xc2\xa0", "a blank"},         {"\xc2\xab", "\xc2\xab", "a quote"},
+    {"\xc2\xad", "\xc2\xad", "nothing"},         {"\xc2\xb4", "\xc2\xb4", "a quote"},
+    {"\xc2\xbb", "\xc2\xbb", "a quote"},         {"\xe2\x80\x80", "\xe2\x80\x8a", "a blank"},
+    {"\xe2\x80\x8b", "\xe2\x80\x8f", "nothing"}, {"\xe2\x80\x90", "\xe2\x80\x95", "a dash"},
+    {"\xe2\x80\x98", "\xe2\x80\x9f", "a quote"}, {"\xe2\x80\xaf", "\xe2\x80\xaf", "a blank"},
+    {"\xe2\x80\xb2", "\xe2\x80\xb6", "a quote"}, {"\xe2\x80\xb9", "\xe2\x80\xba", "a quote"},
+    {"\xe2\x81\xa0", "\xe2\x81\xa0", "nothing"}, {"\xe2\x88\x92", "\xe2\x88\x92", "a dash"},
+    {"\xe3\x80\x80", "\xe3\x80\x80", "a blank"}, {"\xef\xbb\xbf", "\xef\xbb\xbf", "nothing"},
+};
+
+static const char *sign_at(const char *at)
+{
+	for (size_t i = 0; i < sizeof shell_signs / sizeof *shell_signs; i++)
+		if (*at == *shell_signs[i] &&
+		    strncmp(at, shell_signs[i], strlen(shell_signs[i])) == 0)
+			return shell_signs[i];
+	return NULL;
+}
+
+static const char *lookalike_at(const char *at)
+{
+	if ((unsigned char)*at < 0x80)
+		return NULL;
+	for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
+		const size_t length = strlen(lookalikes[i].first);
+
+		if (strncmp(at, lookalikes[i].first, length) >= 0 &&
+		    strncmp(at, lookalikes[i].last, length) <= 0)
+			return lookalikes[i].name;
+	}
+	return NULL;
+}
+
+/* A variable of a shell begins here. */
+static bool is_variable(const char *at)
+{
+	return at[0] == '$' && at[1] != '\0' &&
+	       strchr("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789{@*#?$!-",
+	              at[1]) != NULL;
+}
+
+/* Looks at a character outside of quotes, before it is taken. */
+static void judge_plain(struct scan *scan, bool is_first)
+{
+	const char *at = scan->at;
+
+	if (scan->lookalike == NULL)
+		scan->lookalike = lookalike_at(at);
+	if (scan->is_data)
+		return;
+	if (scan->shell == NULL)
+		scan->shell = is_first && *at == '#' ? "#" : sign_at(at);
+	if (scan->suspect == NULL && is_variable(at))
+		scan->suspect = "$";
+	if (scan->suspect == NULL && strchr("*?[", *at) != NULL)
+		scan->suspect = *at == '*' ? "*" : *at == '?' ? "?" : "[";
+	if (scan->suspect == NULL && *at == '~' && (is_first || at[-1] == '='))
+		scan->suspect = "~";
+}
+
+/* The same within double quotes, where a shell would still replace some things. */
+static void judge_quoted(struct scan *scan)
+{
+	if (scan->suspect != NULL || scan->has_script || scan->is_data)
+		return;
+	if (is_variable(scan->at) || strncmp(scan->at, "$(", 2) == 0)
+		scan->suspect = "$";
+	else if (*scan->at == '`')
+		scan->suspect = "`";
+}
+
+/* From behind the opening quote to behind the closing one; false when there is none. */
+static bool quoted_part(struct scan *scan, char quote)
+{
+	for (; *scan->at != quote; scan->at++) {
+		if (quote == '"' && *scan->at == '\\')
+			scan->at++;
+		else if (quote == '"')
+			judge_quoted(scan);
+		if (*scan->at == '\0')
+			return false;
+		put(scan, *scan->at);
+	}
+	scan->at++;
+	return true;
+}
+
+static enum code next_word(struct scan *scan, struct error *error)
+{
+	const char *const begin = scan->at;
+	while (*scan->at != '\0' && !is_blank(*scan->at)) {
+		if (strchr("'\"\\", *scan->at) == NULL)
+			judge_plain(scan, scan->at == begin);
+		char c = *scan->at++;
+		if (c == '\'' || c == '"') {
+			if (!quoted_part(scan, c))
+				return error_set(
+				    error, CODE_INVALID,
+				    "a quote %c is opened but not closed; note that a ';' after a "
+				    "blank begins a comment, even in quotes",
+				    c);
+			continue;
+		}
+		if (c == '\\') {
+			if (*scan->at == '\0')
+				return error_set(error, CODE_INVALID,
+				                 "the line ends with a backslash; a command cannot "
+				                 "continue on the next line");
+			c = *scan->at++;
+		}
+		put(scan, c);
+	}
+	put(scan, '\0');
+	return CODE_OK;
+}
+
+/* "NAME=value", which a shell takes for a variable of the program behind it. */
+static bool is_assignment(const char *word)
+{
+	const size_t length = strspn(word, name_signs);
+	return length > 0 && word[length] == '=';
+}
+
+static enum code check_word(const struct scan *scan, const char *word, struct error *error)
+{
+	if (scan->shell != NULL)
+		return error_set(error, CODE_INVALID,
+		                 "the %s in '%s' has no meaning here, because no shell reads the "
+		                 "command; put it in quotes, or write /bin/sh -c \"...\"",
+		                 scan->shell, excerpt_of(word).text);
+	if (scan->command.word_count == 0 && !scan->is_list && is_assignment(word))
+		return error_set(error, CODE_INVALID,
+		                 "'%.*s' sets a variable, and no shell reads the command; use the "
+		                 "key 'environment'",
+		                 (int)strcspn(word, "=") + 1, word);
+	if (scan->command.word_count == 0 && !scan->is_list && !value_is_absolute(word))
+		return error_set(error, CODE_INVALID,
+		                 word[0] != '\0' && word[1] == ':'
+		                     ? "'%s' is not an absolute path; write C:/DIRECTORY/PROGRAM, "
+		                       "or put it in single quotes, which keep a backslash"
+		                     : "'%s' is not an absolute path; commands are not looked up",
+		                 excerpt_of(word).text);
+	return CODE_OK;
+}
+
+/* What may be meant as it stands: a warning. Only the first of a command is reported. */
+static void doubt_word(const struct scan *scan, const char *word, struct error *doubt)
+{
+	if (doubt->code != CODE_OK)
+		return;
+	if (secret_is_word(scan->before, word))
+		(void)error_set(doubt, CODE_INVALID,
+		                "this seems to contain a password or token, and this file is on "
+		                "every member; let the program read it from a file of its own");
+	else if (scan->lookalike != NULL)
+		(void)error_set(doubt, CODE_INVALID,
+		                "'%s' contains a character that looks like %s but is another; put "
+		                "the word in quotes if that is intended",
+		                excerpt_of(word).text, scan->lookalike);
+	else if (scan->suspect != NULL)
+		(void)error_set(doubt, CODE_INVALID,
+		                "the %s in '%s' is passed to the program unchanged, because no "
+		                "shell reads the command; put the word in single quotes if that is "
+		                "intended, or write /bin/sh -c '...'",
+		                scan->suspect, excerpt_of(word).text);
+}
+
+static enum code add_word(struct scan *scan, struct error *doubt, struct error *error)
+{
+	const char *word = scan->command.words + scan->command.length;
+	scan->shell = scan->suspect = scan->lookalike = NULL;
+	enum code code = next_word(scan, error);
+	if (code == CODE_OK && scan->full)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the command is longer than %d characters; put it into a script",
+		                 CONFIG_COMMAND_BYTES - 1);
+	if (code == CODE_OK)
+		code = check_word(scan, word, error);
+	if (code != CODE_OK)
+		return code;
+	if (scan->command.word_count == CONFIG_WORDS_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "the command has more than %d words; put it into a script",
+		                 CONFIG_WORDS_MAX);
+	doubt_word(scan, word, doubt);
+	scan->before = word;
+	scan->has_script = scan->has_script || strcmp(word, "-c") == 0;
+	scan->command.word_count++;
+	return CODE_OK;
+}
+
+enum code value_command(const char *text, struct command *command, struct error *error)
+{
+	struct error doubt;
+	return value_command_doubted(text, command, &doubt, error);
+}
+
+static enum code take_words(struct scan *scan, const char *text, struct error *doubt,
+                            struct error *error)
+{
+	doubt->code = CODE_OK;
+	scan->at = text + strspn(text, " \t");
+	while (*scan->at != '\0') {
+		enum code code = add_word(scan, doubt, error);
+		if (code != CODE_OK)
+			return code;
+		scan->at += strspn(scan->at, " \t");
+	}
+	return CODE_OK;
+}
+
+enum code value_command_doubted(const char *text, struct command *command, struct error *doubt,
+                                struct error *error)
+{
+	struct scan scan;
+	memset(&scan, 0, sizeof scan);
+	enum code code = take_words(&scan, text, doubt, error);
+	if (code != CODE_OK)
+		return code;
+	if (scan.command.word_count == 0)
+		return error_set(error, CODE_INVALID, "no command is given");
+	memcpy(command, &scan.command, sizeof *command);
+	return CODE_OK;
+}
+
+enum code value_words(const char *text, struct command *words, struct error *doubt,
+                      struct error *error)
+{
+	struct scan scan;
+	memset(&scan, 0, sizeof scan);
+	scan.is_list = scan.is_data = true;
+	enum code code = take_words(&scan, text, doubt, error);
+	if (code == CODE_OK)
+		memcpy(words, &scan.command, sizeof *words);
+	return code;
+}
+
+static enum code check_variable(const struct command *list, const char *word, struct error *error)
+{
+	const size_t length = strcspn(word, "=");
+	const char *other = list->words;
+	if (word[length] != '=' || strspn(word, name_signs) != length || length == 0 ||
+	    (word[0] >= '0' && word[0] <= '9'))
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not of the form NAME=value; a name has letters, digits "
+		                 "and '_'; put a value with blanks in quotes",
+		                 excerpt_of(word).text);
+	if (strncmp(word, "FAILOVERD_", strlen("FAILOVERD_")) == 0)
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is reserved: names that begin with FAILOVERD_ are set by "
+		                 "failoverd",
+		                 excerpt_of(word).text);
+	for (; other != word; other += strlen(other) + 1)
+		if (strncmp(other, word, length + 1) == 0)
+			return error_set(error, CODE_INVALID, "'%s' sets a name twice",
+			                 excerpt_of(word).text);
+	return CODE_OK;
+}
+
+enum code value_environment(const char *text, struct command *list, struct error *doubt,
+                            struct error *error)
+{
+	struct scan scan;
+	memset(&scan, 0, sizeof scan);
+	scan.is_list = true;
+	enum code code = take_words(&scan, text, doubt, error);
+	const char *word = scan.command.words;
+	for (uint8_t i = 0; code == CODE_OK && i < scan.command.word_count; i++) {
+		code = check_variable(&scan.command, word, error);
+		word += strlen(word) + 1;
+	}
+	if (code == CODE_OK && scan.command.word_count == 0)
+		return error_set(error, CODE_INVALID, "no variable is given");
+	if (code == CODE_OK)
+		memcpy(list, &scan.command, sizeof *list);
+	return code;
+}
+
+static bool is_bare(const char *word)
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				    "0123456789-_./:=,+@%^~";
+	return *word != '\0' && word[strspn(word, plain)] == '\0';
+}
+
+/* In single quotes nothing has a meaning, but a ';' behind a blank still begins a comment. */
+static bool fits_single_quotes(const char *word)
+{
+	return strchr(word, '\'') == NULL && strstr(word, " ;") == NULL &&
+	       strstr(word, "\t;") == NULL;
+}
+
+static void quote_word(struct text *out, const char *word)
+{
+	if (is_bare(word)) {
+		text_add(out, word);
+		return;
+	}
+	char quote = fits_single_quotes(word) ? '\'' : '"';
+	text_add_char(out, quote);
+	for (; *word != '\0'; word++) {
+		if (quote == '"' && strchr("\"\\;", *word) != NULL)
+			text_add_char(out, '\\');
+		text_add_char(out, *word);
+	}
+	text_add_char(out, quote);
+}
+
+bool command_format(const struct command *command, struct text *out)
+{
+	const char *word = command->words;
+	for (uint8_t i = 0; i < command->word_count; i++) {
+		if (i > 0)
+			text_add_char(out, ' ');
+		quote_word(out, word);
+		word += strlen(word) + 1;
+	}
+	return command->word_count > 0;
+}
+
+/*
+ * A table of names. Their options are not known one by one: an operand that cannot be found for
+ * sure is not told.
+ */
+
+static const struct {
+	const char *name;
+	enum interpreter kind;
+} table[] = {
+    {"bash", INTERPRETER_READS},     {"dash", INTERPRETER_READS},
+    {"java", INTERPRETER_READS},     {"node", INTERPRETER_READS},
+    {"perl", INTERPRETER_READS},     {"php", INTERPRETER_READS},
+    {"python", INTERPRETER_READS},   {"ruby", INTERPRETER_READS},
+    {"sh", INTERPRETER_READS},       {"chrt", INTERPRETER_STARTS},
+    {"env", INTERPRETER_STARTS},     {"ionice", INTERPRETER_STARTS},
+    {"nice", INTERPRETER_STARTS},    {"nohup", INTERPRETER_STARTS},
+    {"setsid", INTERPRETER_STARTS},  {"stdbuf", INTERPRETER_STARTS},
+    {"taskset", INTERPRETER_STARTS}, {"timeout", INTERPRETER_STARTS},
+};
+
+static const char *base_of(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	return slash == NULL ? path : slash + 1;
+}
+
+static bool is_letter(char c)
+{
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+enum interpreter interpreter_of(const char *program)
+{
+	const char *base = base_of(program);
+	for (size_t i = 0; i < sizeof table / sizeof *table; i++) {
+		const size_t length = strlen(table[i].name);
+		if (strncmp(base, table[i].name, length) == 0 && !is_letter(base[length]))
+			return table[i].kind;
+	}
+	return INTERPRETER_NONE;
+}
+
+/* -c, -lc, -e, -m: the script itself follows, or the name of a module. */
+static bool has_script(const char *option)
+{
+	const size_t length = strlen(option);
+	return option[1] != '-' && length > 1 && strchr("cem", option[length - 1]) != NULL;
+}
+
+/* The first word that is no option. */
+static const char *file_of(const struct command *command)
+{
+	const char *word = command->words;
+	for (uint8_t i = 1; i < command->word_count; i++) {
+		word += strlen(word) + 1;
+		if (*word != '-')
+			return *word == '/' && strchr(word, ':') == NULL ? word : NULL;
+		if (has_script(word))
+			return NULL;
+	}
+	return NULL;
+}
+
+/* The first path. Options of these have numbers or names behind them, and `env` has variables. */
+static const char *program_of(const struct command *command)
+{
+	const bool is_env = strcmp(base_of(command->words), "env") == 0;
+	const char *word = command->words;
+	for (uint8_t i = 1; i < command->word_count; i++) {
+		word += strlen(word) + 1;
+		if (*word == '/')
+			return word;
+		if (is_env && *word == '-')
+			return NULL;
+		if (is_env && strchr(word, '=') == NULL)
+			return word;
+	}
+	return NULL;
+}
+
+const char *interpreter_operand(const struct command *command)
+{
+	switch (interpreter_of(command->words)) {
+	case INTERPRETER_NONE:
+		break;
+	case INTERPRETER_READS:
+		return file_of(command);
+	case INTERPRETER_STARTS:
+		return program_of(command);
+	}
+	return NULL;
+}

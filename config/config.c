@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each of the two keys of a role falls back on that of the cluster.
+ */
+#include "config/config.h"
+
+#include <string.h>
+
+/*
+ * A configuration in a second place. Knows none of its fields: what is not in use is all zero.
+ */
+
+enum { PIECE_BYTES = 256 };
+
+void config_copy(struct config *to, const struct config *from)
+{
+	static const char zeroes[PIECE_BYTES];
+
+	for (size_t at = 0; at < sizeof *from; at += PIECE_BYTES) {
+		const size_t left = sizeof *from - at;
+		const size_t size = left < PIECE_BYTES ? left : PIECE_BYTES;
+
+		if (memcmp((const char *)from + at, zeroes, size) != 0)
+			memcpy((char *)to + at, (const char *)from + at, size);
+	}
+}
+
+const struct command *hook_command(const struct config *config, uint8_t role)
+{
+	const struct command *own = &config->roles[role].notify;
+	return own->word_count > 0 ? own : &config->notify;
+}
+
+struct span hook_limit(const struct config *config, uint8_t role)
+{
+	const struct span own = config->roles[role].notify_wait;
+	if (hook_command(config, role)->word_count == 0)
+		return (struct span){0};
+	return own.ns > 0 ? own : config->notify_wait;
+}

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only one agent of a node is asked for its status. The others are there for the case that it
+ * fails, and by the time that is known the lease is over; and of several answers the "off" of one
+ * outlet would have to be weighed against the "on" of another.
+ */
+#include "config/fence.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "config/option.h"
+#include "config/value.h"
+
+/* Such an agent says "off" of a machine that has just migrated to another host. */
+static bool calls_missing_off(const struct config_fence *fence)
+{
+	const char *name = NULL, *value = NULL;
+	while (option_next(&fence->options, &name, &value))
+		if (strcasecmp(name, "missing_as_off") == 0 ||
+		    strcasecmp(name, "missing-as-off") == 0)
+			return true;
+	return false;
+}
+
+/* These ask the management controller of a physical machine for the power of its chassis. Those of
+ * hypervisors may call a machine off that is only paused, those of outlets see one power supply,
+ * and for those of storage "off" is not about power at all. */
+static bool reads_chassis_power(const char *agent)
+{
+	static const char *const families[] = {"fence_ipmilan", "fence_redfish", "fence_ilo",
+	                                       "fence_idrac",   "fence_drac",    "fence_imm"};
+	const char *slash = strrchr(agent, '/');
+	const char *name = slash == NULL ? agent : slash + 1;
+	for (size_t i = 0; i < sizeof families / sizeof *families; i++)
+		if (strncmp(name, families[i], strlen(families[i])) == 0)
+			return true;
+	return false;
+}
+
+static bool may_be_asked(const struct config_fence *fence)
+{
+	/* Without `verify` it may not know the question, and act on it. */
+	if (!fence->verify || calls_missing_off(fence))
+		return false;
+	return fence->early_status == EARLY_YES ||
+	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence->agent));
+}
+
+const struct config_fence *fences_for_status(const struct config *config, uint8_t member)
+{
+	const struct config_fence *first = NULL;
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		if (fence->member == member && may_be_asked(fence) &&
+		    (first == NULL || fence->turn < first->turn))
+			first = fence;
+	}
+	return first;
+}
+
+/* Long enough for a management controller to cut the power, as a rule. */
+enum { DELAY_MS = 5000 };
+
+static bool is_pair(const struct config *config)
+{
+	const struct setup *setup = &config->setup;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (!setup->members[i].is_node || !setup->members[i].votes ||
+		    setup->members[i].fence_limit.ns == 0)
+			return false;
+	return config->two_node && setup->member_count == 2;
+}
+
+void fences_complete(struct config *config)
+{
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		if (fence->member == NO_MEMBER)
+			continue;
+		struct setup_member *member = &config->setup.members[fence->member];
+		member->fence_limit = span_plus(member->fence_limit, fence->timeout);
+		member->has_status = fences_for_status(config, fence->member) != NULL;
+		member->has_test |= fence->verify;
+	}
+	config->setup.is_pair = is_pair(config);
+	config->setup.fence_delay = span_ms(config->setup.is_pair ? DELAY_MS : 0);
+}
+
+static bool has_fence(const struct config *config, uint8_t member, unsigned turn)
+{
+	for (uint8_t i = 0; i < config->fence_count; i++)
+		if (config->fences[i].member == member && config->fences[i].turn == turn)
+			return true;
+	return false;
+}
+
+static bool fence_turn_is_missing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_fence *fence = &config->fences[on->a->index];
+	unsigned before = fence->turn - 1U;
+	char name[FENCE_NAME_BYTES + 8];
+	if (before == 0 || has_fence(config, fence->member, before))
+		return false;
+	const char *node = config->setup.members[fence->member].name;
+	if (before == 1)
+		note(evidence, 'x', node);
+	else {
+		snprintf(name, sizeof name, "%s %u", node, before);
+		note(evidence, 'x', name);
+	}
+	return true;
+}
+
+static bool fence_is_unused(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	uint8_t member = config->fences[on->a->index].member;
+	note(evidence, 'x', config->setup.members[member].name);
+	const bool is_asked = fences_for_status(config, member) == &config->fences[on->a->index];
+	for (uint8_t i = 0; i < config->setup.role_count; i++) {
+		const struct setup_role *role = &config->setup.roles[i];
+		if ((role->fences || (role->on_proof && is_asked)) &&
+		    setup_role_lists(role, member))
+			return false;
+	}
+	return !config->setup.is_pair;
+}
+
+static bool fence_is_missing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct setup_role *role = &config->setup.roles[on->a->index];
+	if (!role->fences)
+		return false;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		if (!has_fence(config, role->nodes[i], 1))
+			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+	return *evidence->text[0] != '\0';
+}
+
+static bool proof_is_missing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct setup_role *role = &config->setup.roles[on->a->index];
+	for (uint8_t i = 0; role->on_proof && i < role->node_count; i++)
+		if (fences_for_status(config, role->nodes[i]) == NULL)
+			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+	return *evidence->text[0] != '\0';
+}
+
+const struct rule fence_rules[] = {
+    {RULE_ERROR, fence_turn_is_missing, .a = IN_FENCE,
+     .sentence = "there is no section [fence {x}] before {a}; agents are counted without a gap"},
+    {RULE_ERROR | RULE_COUNTS, fence_is_missing, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "fence"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} has fence = before-takeover, but there is no section [fence NODE] for {x}"},
+    {RULE_WARNING | RULE_COUNTS, fence_is_unused, .a = IN_FENCE, .keys = {{SECTION_ROLE, "fence"}},
+     .sentence = "{a} is never used: no role that {x} may own has fence = before-takeover"},
+    {RULE_WARNING | RULE_COUNTS, proof_is_missing, .a = IN_ROLE, .keys = {{SECTION_ROLE, "fence"}},
+     .sentence = "{a} has fence = on-proof, but no agent may be asked for the status of {x}; "
+                 "see early_status"},
+    {.sentence = NULL},
+};

@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Between the text and inih. inih as distributions build it cuts lines at 199 bytes and section
+ * names at 49 without a word, does not say when a section begins, and knows line numbers only of
+ * the first error. So its reader function (fgets in disguise) is ours: it counts lines, takes out
+ * sections and comments, refuses what is not text, and hands over only lines with `key = value`, of
+ * which inih makes key and value. A line longer than inih's buffer goes through in pieces, as
+ * inih's continuation lines; each piece stands between guards, because inih strips blanks.
+ */
+#include "config/ini_lines.h"
+
+#include <assert.h>
+#include <ini.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/config.h"
+#include "config/text.h"
+#include "config/value.h"
+
+enum {
+	KEY_BYTES = 48,    /* longer than any key there is; inih remembers 49 characters of it */
+	BUFFER_BYTES = 64, /* inih's line buffer has room for a key and some of the value */
+	FAULT_BYTES = 200,
+};
+
+static const char guard = '|';
+
+struct reading {
+	const struct lines_user *user;
+	const char *text; /* what has not been read yet */
+	const char *end;
+	unsigned number;              /* of the line below */
+	char line[CONFIG_LINE_BYTES]; /* without blanks around it and without comment */
+	const char *rest;             /* of that line: what inih has not got yet; NULL: nothing */
+	bool in_pieces;
+	const char *comment; /* of that line; NULL: none */
+	char key[KEY_BYTES]; /* "": no entry under way */
+	char value[CONFIG_LINE_BYTES];
+};
+
+static bool is_blank(char c)
+{
+	return c == ' ' || c == '\t';
+}
+
+static void fault(const struct reading *reading, const char *format, ...)
+    __attribute__((format(__printf__, 2, 3)));
+
+static void fault(const struct reading *reading, const char *format, ...)
+{
+	char sentence[FAULT_BYTES];
+	va_list args;
+	if (reading->user->fault == NULL)
+		return;
+	va_start(args, format);
+	vsnprintf(sentence, sizeof sentence, format, args);
+	va_end(args);
+	reading->user->fault(reading->user->context, reading->number, sentence);
+}
+
+/* Eight bytes at a time, as long as each is from ' ' to '~': nearly all are. */
+static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
+{
+	const uint64_t each = UINT64_MAX / 0xff;
+	for (uint64_t word; end - at >= (ptrdiff_t)sizeof word; at += sizeof word) {
+		memcpy(&word, at, sizeof word);
+		/* The lowest byte of another kind gets its top bit set by one of the two. */
+		if ((((word + each) | (word - each * ' ')) & each * 0x80) != 0)
+			break;
+	}
+	while (at < end && *at >= ' ' && *at <= '~')
+		at++;
+	return at;
+}
+
+static bool is_text(const struct reading *reading, const char *line, size_t length)
+{
+	const uint8_t *at = (const uint8_t *)line, *end = at + length;
+	while ((at = skip_printable(at, end)) < end) {
+		size_t step = plain_character(at, end);
+		bool control = *at == 0x7f || (*at < ' ' && *at != '\t');
+		if (step > 0 && !control) {
+			at += step;
+			continue;
+		}
+		fault(reading,
+		      "the byte 0x%02x at column %zu is %s; the file must be plain text in UTF-8",
+		      *at, (size_t)(at - (const uint8_t *)line) + 1,
+		      control ? "a control character" : "not UTF-8");
+		return false;
+	}
+	return true;
+}
+
+/* The next line into reading->line, empty when it is refused; false at the end of the text. */
+static bool take_line(struct reading *reading)
+{
+	if (reading->text == reading->end)
+		return false;
+	const char *line = reading->text;
+	size_t left = (size_t)(reading->end - line);
+	const char *newline = memchr(line, '\n', left);
+	size_t length = newline == NULL ? left : (size_t)(newline - line);
+	reading->text = newline == NULL ? reading->end : newline + 1;
+	reading->number++;
+	*reading->line = '\0';
+	if (length > 0 && line[length - 1] == '\r')
+		length--;
+	if (length >= CONFIG_LINE_BYTES) {
+		fault(reading, "the line has %zu bytes; at most %d are allowed", length,
+		      CONFIG_LINE_BYTES - 1);
+		return true;
+	}
+	if (!is_text(reading, line, length))
+		return true;
+	for (; length > 0 && is_blank(*line); length--)
+		line++;
+	while (length > 0 && is_blank(line[length - 1]))
+		length--;
+	memcpy(reading->line, line, length);
+	reading->line[length] = '\0';
+	return true;
+}
+
+/* Returns the comment, without its sign; NULL: there is none. */
+static const char *cut_comment(char *line)
+{
+	char *at = strchr(line, ';');
+	while (at != NULL && at != line && !is_blank(at[-1]))
+		at = strchr(at + 1, ';');
+	const char *comment = at == NULL ? NULL : at + 1;
+	if (at == NULL)
+		at = line + strlen(line);
+	while (at > line && is_blank(at[-1]))
+		at--;
+	*at = '\0';
+	return comment;
+}
+
+/* A header without its end is read as if it had one, so that its keys are checked all the same. */
+static void take_header(struct reading *reading)
+{
+	char *inside = reading->line + 1;
+	char *end = strchr(inside, ']');
+	if (end == NULL) {
+		fault(reading, "the section has no ']'; expected something like [node alpha]");
+		(void)cut_comment(inside);
+	} else {
+		const char *behind = end + 1 + strspn(end + 1, " \t");
+		if (*behind != '\0' && *behind != ';' && *behind != '#')
+			fault(reading,
+			      "there is text after the ']'; a key needs a line of its own");
+		*end = '\0';
+	}
+	reading->user->section(reading->user->context, reading->number, inside);
+}
+
+/* True when the line is `key = value`, for inih; everything else is dealt with here. */
+static bool is_entry(struct reading *reading)
+{
+	char *line = reading->line;
+	if (*line == '\0' || *line == ';' || *line == '#')
+		return false;
+	if (*line == '[') {
+		take_header(reading);
+		return false;
+	}
+	reading->comment = cut_comment(line);
+	/* inih takes a colon for an equals sign. */
+	size_t length = strcspn(line, "=:");
+	if (line[length] != '=') {
+		fault(reading, "'%s' is neither a [section] nor `key = value`",
+		      excerpt_of(line).text);
+		return false;
+	}
+	if (length == 0) {
+		fault(reading, "there is no key before the '='");
+		return false;
+	}
+	if (length >= KEY_BYTES) {
+		fault(reading, "'%s' is too long for a key", excerpt_of(line).text);
+		return false;
+	}
+	return true;
+}
+
+/* What goes to inih next: at most `room` characters of the line, with guards when it is only a
+ * part. */
+static void hand_piece(struct reading *reading, char *out, size_t room)
+{
+	bool first = reading->rest == reading->line;
+	size_t length = strlen(reading->rest);
+	if (first)
+		reading->in_pieces = length > room;
+	if (!reading->in_pieces) {
+		memcpy(out, reading->rest, length);
+		memcpy(out + length, "\n", sizeof "\n");
+		reading->rest = NULL;
+		return;
+	}
+	char begin[] = {'\t', guard, '\0'};
+	if (first)
+		*begin = '\0';
+	size_t most = room - strlen(begin) - 1;
+	size_t taken = length < most ? length : most;
+	snprintf(out, room + 2, "%s%.*s%c\n", begin, (int)taken, reading->rest, guard);
+	reading->rest = length > taken ? reading->rest + taken : NULL;
+}
+
+static void end_entry(struct reading *reading)
+{
+	if (*reading->key == '\0')
+		return;
+	const char *value = reading->value + strspn(reading->value, " \t");
+	if (reading->comment != NULL)
+		reading->user->comment(reading->user->context, reading->number, reading->comment);
+	reading->user->entry(reading->user->context, reading->number, reading->key, value);
+	*reading->key = '\0';
+}
+
+/* inih's fgets. */
+static char *next_line(char *out, int size, void *stream)
+{
+	struct reading *reading = stream;
+	assert(size >= BUFFER_BYTES);
+	if (reading->rest == NULL) {
+		end_entry(reading);
+		do {
+			if (!take_line(reading))
+				return NULL;
+		} while (!is_entry(reading));
+		reading->rest = reading->line;
+	}
+	hand_piece(reading, out, (size_t)size - sizeof "\n");
+	return out;
+}
+
+/* inih's handler: once for each piece of a line. */
+static int take_piece(void *stream, const char *section, const char *key, const char *value)
+{
+	struct reading *reading = stream;
+	(void)section;
+	bool first = *reading->key == '\0';
+	if (!first && strcmp(key, reading->key) != 0)
+		return 0; /* built without continuation lines: it took a piece for a new key */
+	if (first) {
+		const size_t size = strlen(key) + 1;
+		assert(size <= sizeof reading->key); /* is_entry has seen to it */
+		memcpy(reading->key, key, size);
+		*reading->value = '\0';
+	}
+	size_t length = strlen(value), used = strlen(reading->value);
+	if (reading->in_pieces) {
+		assert(length > 0);
+		length--;
+		if (!first) {
+			assert(length > 0);
+			value++;
+			length--;
+		}
+	}
+	assert(used + length < sizeof reading->value);
+	memcpy(reading->value + used, value, length);
+	reading->value[used + length] = '\0';
+	return 1;
+}
+
+/* Every configuration begins with a character of ASCII, of which one byte is zero there. */
+bool lines_are_utf16(const char *text, size_t length)
+{
+	if (length < 2)
+		return false;
+	return memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0 ||
+	       (text[0] == '\0') != (text[1] == '\0');
+}
+
+bool lines_read(const char *text, size_t length, const struct lines_user *user)
+{
+	static const char mark[] = "\xef\xbb\xbf"; /* some editors put it before UTF-8 */
+	struct reading reading;
+	memset(&reading, 0, sizeof reading);
+	reading.user = user;
+	reading.text = text;
+	reading.end = text + length;
+	if (length >= strlen(mark) && memcmp(text, mark, strlen(mark)) == 0)
+		reading.text += strlen(mark);
+	if (user->entry == NULL) {
+		while (take_line(&reading))
+			(void)is_entry(&reading);
+		return true;
+	}
+	/* Each line that inih gets has a key and fits, so only the way it was built can fail. */
+	return ini_parse_stream(next_line, &reading, take_piece, &reading) == 0;
+}

@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keys are compared as bytes: what a key is worth, only its owner can show.
+ */
+#include "config/member.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/suggest.h"
+#include "config/value.h"
+#include "config/vip.h"
+
+/*
+ * Lists, item by item. An item twice in one list is refused here; what must not be in two sections
+ * is the business of check.c.
+ */
+
+enum code take_member_address(const struct field *field, void *at, const char *text,
+                              struct error *error)
+{
+	struct config_member *member = at;
+	struct address address;
+	(void)field;
+	enum code code = value_address(text, &address, error);
+	if (code != CODE_OK)
+		return code;
+	for (uint8_t i = 0; i < member->address_count; i++)
+		if (memcmp(&member->addresses[i], &address, sizeof address) == 0)
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (member->address_count == PATHS_MAX)
+		return value_too_many(PATHS_MAX, "addresses", error);
+	member->addresses[member->address_count++] = address;
+	return CODE_OK;
+}
+
+bool format_member_addresses(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_member *member = at;
+	const size_t start = out->length;
+	(void)config;
+	for (uint8_t i = 0; i < member->address_count; i++) {
+		char text[ADDRESS_TEXT_BYTES];
+		address_format(&member->addresses[i], text);
+		text_add_item(out, start, text);
+	}
+	return member->address_count > 0;
+}
+
+enum code take_member_key(const struct field *field, void *at, const char *text,
+                          struct error *error)
+{
+	struct config_member *member = at;
+	struct public_key key;
+	(void)field;
+	enum code code = value_key(text, &key, error);
+	if (code != CODE_OK)
+		return code;
+	for (uint8_t i = 0; i < member->key_count; i++)
+		if (memcmp(&member->keys[i], &key, sizeof key) == 0)
+			return error_set(error, CODE_INVALID, "the same key is listed twice");
+	if (member->key_count == SEAL_KEYS_MAX)
+		return value_too_many(SEAL_KEYS_MAX, "keys", error);
+	member->keys[member->key_count++] = key;
+	return CODE_OK;
+}
+
+bool format_member_keys(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_member *member = at;
+	const size_t start = out->length;
+	(void)config;
+	for (uint8_t i = 0; i < member->key_count; i++) {
+		char text[KEY_TEXT_BYTES];
+		key_format(&member->keys[i], text);
+		text_add_item(out, start, text);
+	}
+	return member->key_count > 0;
+}
+
+/* "2", or "4-7". False: it is neither. */
+static bool read_range(const char *text, uint32_t *first, uint32_t *last)
+{
+	char begin[4] = "";
+	const size_t length = strcspn(text, "-");
+	const char *end = text[length] == '-' ? text + length + 1 : text;
+	if (length >= sizeof begin)
+		return false;
+	memcpy(begin, text, length);
+	return value_number(begin, 0, CONFIG_CPUS - 1, first, NULL) == CODE_OK &&
+	       value_number(end, *first, CONFIG_CPUS - 1, last, NULL) == CODE_OK;
+}
+
+enum code take_cpus(const struct field *field, void *at, const char *text, struct error *error)
+{
+	uint64_t *cpus = at;
+	uint32_t first = 0, last = 0;
+	(void)field;
+	if (!read_range(text, &first, &last))
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is neither a processor from 0 to %d nor a range such as 4-7",
+		                 excerpt_of(text).text, CONFIG_CPUS - 1);
+	for (; first <= last; first++)
+		*cpus |= UINT64_C(1) << first;
+	return CODE_OK;
+}
+
+bool format_cpus(const void *at, const struct config *config, struct text *out)
+{
+	const uint64_t cpus = *(const uint64_t *)at;
+	const size_t start = out->length;
+	(void)config;
+	for (unsigned i = 0; i < CONFIG_CPUS; i++) {
+		unsigned last = i;
+		char text[16];
+		if ((cpus >> i & 1) == 0)
+			continue;
+		while (last + 1 < CONFIG_CPUS && (cpus >> (last + 1) & 1) != 0)
+			last++;
+		int length = snprintf(text, sizeof text, "%u", i);
+		if (last > i)
+			(void)snprintf(text + length, sizeof text - (size_t)length, "-%u", last);
+		text_add_item(out, start, text);
+		i = last;
+	}
+	return cpus != 0;
+}
+
+static bool keys_are_shared(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *one = member_of(on->draft, on->a),
+				   *other = member_of(on->draft, on->b);
+	(void)evidence;
+	for (uint8_t i = 0; i < one->key_count; i++)
+		for (uint8_t j = 0; j < other->key_count; j++)
+			if (memcmp(&one->keys[i], &other->keys[j], sizeof *one->keys) == 0)
+				return true;
+	return false;
+}
+
+/* A secret of this host or of another member of the file: as a seed, it makes that public key. */
+static bool key_is_secret(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *one = member_of(on->draft, on->a);
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	for (uint8_t i = 0; i < one->key_count; i++) {
+		struct public_key made;
+		uint8_t secret[crypto_sign_SECRETKEYBYTES];
+		(void)crypto_sign_seed_keypair(made.bytes, secret, one->keys[i].bytes);
+		sodium_memzero(secret, sizeof secret);
+		if (on->draft->self != NULL && memcmp(&made, on->draft->self, sizeof made) == 0)
+			return true;
+		for (uint8_t m = 0; m < config->setup.member_count; m++)
+			for (uint8_t k = 0; k < config->members[m].key_count; k++)
+				if (memcmp(&made, &config->members[m].keys[k], sizeof made) == 0)
+					return true;
+	}
+	return false;
+}
+
+static bool addresses_are_shared(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *one = member_of(on->draft, on->a),
+				   *other = member_of(on->draft, on->b);
+	for (uint8_t i = 0; i < one->address_count; i++)
+		for (uint8_t j = 0; j < other->address_count; j++)
+			if (memcmp(&one->addresses[i], &other->addresses[j],
+			           sizeof *one->addresses) == 0)
+				note_address(evidence, 'x', &one->addresses[i]);
+	return *evidence->text[0] != '\0';
+}
+
+static bool families_differ(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *one = member_of(on->draft, on->a),
+				   *other = member_of(on->draft, on->b);
+	for (uint8_t i = 0; i < one->address_count && i < other->address_count; i++) {
+		if (one->addresses[i].family == other->addresses[i].family)
+			continue;
+		note_number(evidence, 'x', i + 1U);
+		note_address(evidence, 'y', &one->addresses[i]);
+		note_address(evidence, 'z', &other->addresses[i]);
+		return true;
+	}
+	return false;
+}
+
+/* On the wire members and roles are known by their ids alone. */
+static bool member_ids_are_shared(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_member *members = on->draft->config->setup.members;
+	(void)evidence;
+	return members[on->a->index].id == members[on->b->index].id;
+}
+
+static bool self_is_unknown(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	unsigned keys = 0;
+	char text[KEY_TEXT_BYTES];
+	if (on->draft->self == NULL || config->setup.self != NO_MEMBER)
+		return false;
+	for (uint8_t i = 0; i < config->setup.member_count; i++)
+		keys += config->members[i].key_count;
+	key_format(on->draft->self, text);
+	note_number(evidence, 'x', keys);
+	note(evidence, 'y', text);
+	return true;
+}
+
+/* Compared with the member that has most, so that a node is named once. A witness on one network is
+ * how most clusters are built. */
+static bool has_fewer_addresses(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	uint8_t most = 0;
+	for (uint8_t i = 1; i < config->setup.member_count; i++)
+		if (config->members[i].address_count > config->members[most].address_count)
+			most = i;
+	note_number(evidence, 'x', config->members[on->a->index].address_count);
+	note_number(evidence, 'y', config->members[most].address_count);
+	note(evidence, 'z', config->setup.members[most].name);
+	return config->members[on->a->index].address_count < config->members[most].address_count;
+}
+
+const struct rule member_rules[] = {
+    {RULE_ERROR | RULE_COUNTS, self_is_unknown, .keys = {{SECTION_NODE, "key"}},
+     .sentence = "none of the {x} keys in this file is the key of this host, {y}; add it to the "
+                 "section of this host, or use the matching secret key"},
+    {RULE_ERROR, addresses_are_shared, .a = IN_MEMBER, .b = IN_MEMBER,
+     .keys = {{SECTION_NODE, "address"}}, .sentence = "{a} and {b} share the address {x}"},
+    {RULE_ERROR, families_differ, .a = IN_MEMBER, .b = IN_MEMBER,
+     .keys = {{SECTION_NODE, "address"}},
+     .sentence =
+         "path {x} between {a} and {b} would lead from {y} to {z}; expected two IPv4 or two IPv6 "
+         "addresses"},
+    {RULE_ERROR, keys_are_shared, .a = IN_MEMBER, .b = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
+     .sentence = "{a} and {b} share a key; expected a key pair of its own for each member"},
+    {RULE_ERROR, key_is_secret, .a = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
+     .sentence = "{a} has a secret key here, which is no longer secret: generate a new pair, and "
+                 "write here what `failoverd keygen` prints"},
+    {RULE_ERROR, member_ids_are_shared, .a = IN_MEMBER, .b = IN_MEMBER,
+     .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
+    {RULE_WARNING, has_fewer_addresses, .a = IN_NODE, .keys = {{SECTION_NODE, "address"}},
+     .sentence = "only {x} of the {y} paths of '{z}' lead to {a}, which has fewer addresses"},
+    {.sentence = NULL},
+};

@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A datagram goes to a port and an address that the sender has in its file, and is let in by a key
+ * that the receiver has in its own.
+ */
+#include "config/reload.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+static bool keeps_address(const struct config_member *before, const struct config_member *after)
+{
+	for (uint8_t i = 0; i < before->address_count; i++)
+		for (uint8_t k = 0; k < after->address_count; k++)
+			if (memcmp(&before->addresses[i], &after->addresses[k],
+			           sizeof before->addresses[i]) == 0)
+				return true;
+	return false;
+}
+
+static bool keeps_key(const struct config_member *before, const struct config_member *after)
+{
+	for (uint8_t i = 0; i < before->key_count; i++)
+		for (uint8_t k = 0; k < after->key_count; k++)
+			if (memcmp(&before->keys[i], &after->keys[k], sizeof before->keys[i]) == 0)
+				return true;
+	return false;
+}
+
+bool cut_off_is(const struct config *before, const struct config *after, uint8_t member,
+                char why[CUT_OFF_WHY_BYTES])
+{
+	static const char reason[] = "members with the new file and with the old one would not "
+				     "hear each other";
+	const char *name = after->setup.members[member].name;
+	const uint8_t was = setup_member_of(&before->setup, after->setup.members[member].id);
+	const struct config_member *now = &after->members[member];
+
+	/* A passive witness has neither address nor key. */
+	if (was == NO_MEMBER ||
+	    (before->setup.members[was].is_passive && after->setup.members[member].is_passive))
+		return false;
+	const struct config_member *then = &before->members[was];
+	if (then->port != now->port)
+		(void)snprintf(why, CUT_OFF_WHY_BYTES,
+		               "%s: its port changes from %u to %u, and %s: stop every member, "
+		               "copy the file to each, and start them",
+		               name, then->port, now->port, reason);
+	else if (!keeps_address(then, now))
+		(void)snprintf(why, CUT_OFF_WHY_BYTES,
+		               "%s: it keeps none of its addresses, and %s: see CHANGE AN ADDRESS "
+		               "in failoverd-cookbook(7)",
+		               name, reason);
+	else if (!keeps_key(then, now))
+		(void)snprintf(why, CUT_OFF_WHY_BYTES,
+		               "%s: it keeps none of its keys, and %s: `failoverd key rotate` "
+		               "replaces a key in steps",
+		               name, reason);
+	else
+		return false;
+	return true;
+}
+
+static bool tell_renamed(const char *then, const char *now, char why[CUT_OFF_WHY_BYTES])
+{
+	(void)snprintf(why, CUT_OFF_WHY_BYTES,
+	               "%s is renamed to %s, and a member cannot keep its state or its vote under "
+	               "another name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	               then, now);
+	return true;
+}
+
+bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
+                         char why[CUT_OFF_WHY_BYTES])
+{
+	const struct setup *setup = &after->setup;
+
+	if (before->setup.cluster_id != setup->cluster_id) {
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "the cluster is renamed from %s to %s, and its members cannot keep their state "
+		    "under another name: see RENAME THE CLUSTER OR A MEMBER in "
+		    "failoverd-cookbook(7)",
+		    before->cluster, after->cluster);
+		return true;
+	}
+	if (setup->self != NO_MEMBER)
+		return setup->members[setup->self].id != name_id(self) &&
+		       tell_renamed(self, setup->members[setup->self].name, why);
+	if (setup_member_of(setup, name_id(self)) != NO_MEMBER)
+		return false;
+	(void)snprintf(
+	    why, CUT_OFF_WHY_BYTES,
+	    "%s: the new file does not have this member: stop its daemon to remove it, or "
+	    "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	    self);
+	return true;
+}
+
+bool cut_off_is_dropped(const struct config *before, const struct config *after, uint8_t member,
+                        struct cut_off_stake stake, char why[CUT_OFF_WHY_BYTES])
+{
+	const char *name = before->setup.members[member].name;
+
+	if (setup_member_of(&after->setup, before->setup.members[member].id) != NO_MEMBER)
+		return false;
+	for (uint8_t i = 0; i < after->setup.member_count; i++)
+		if (keeps_key(&before->members[member], &after->members[i]))
+			return tell_renamed(name, after->setup.members[i].name, why);
+	if (stake.may_vote)
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "%s: the new file does not have this voter, whose vote is in use and "
+		    "would be lost: %s",
+		    name,
+		    before->setup.members[member].is_passive
+			? "remove it while a majority is reachable without it"
+			: "give it votes = 0 first, on every member");
+	else if (stake.owns)
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "%s: the new file does not have this node, whose leases would expire: "
+		    "`failoverd drain %s` first",
+		    name, name);
+	return stake.may_vote || stake.owns;
+}
+
+/*
+ * The resources are appended: what they are called may be a name that the present configuration
+ * uses for another.
+ */
+
+/* The nodes of before that are members still. */
+static void translate_nodes(const struct setup *setup, const struct setup *before,
+                            struct setup_role *role)
+{
+	struct setup_role as_it_was = *role;
+	role->node_count = 0;
+	for (uint8_t i = 0; i < as_it_was.node_count; i++) {
+		uint64_t id = before->members[as_it_was.nodes[i]].id;
+		uint8_t member = setup_member_of(setup, id);
+		if (member != NO_MEMBER && member != setup->self)
+			role->nodes[role->node_count++] = member;
+	}
+}
+
+/* They are resources of the same role, which stand together from `first` on. */
+static void translate_needs(struct config_resource *resource, const struct config_role *from,
+                            uint8_t first)
+{
+	for (uint8_t i = 0; i < resource->need_count; i++) {
+		uint8_t place = 0;
+		while (from->resources[place] != resource->needs[i])
+			place++;
+		assert(place < from->resource_count); /* role.c sees to that */
+		resource->needs[i] = (uint8_t)(first + place);
+	}
+}
+
+static unsigned count_roles(const struct config *config, uint8_t resource)
+{
+	unsigned count = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		count += memchr(config->roles[r].resources, resource,
+		                config->roles[r].resource_count) != NULL;
+	return count;
+}
+
+static void take_resources(struct config *config, const struct config *before,
+                           const struct config_role *from, struct config_role *to)
+{
+	const uint8_t first = config->resource_count;
+	to->resource_count = 0;
+	to->optional = from->optional;
+	to->notify = from->notify;
+	to->notify_wait = from->notify_wait;
+	if (first + from->resource_count > CONFIG_RESOURCES_MAX)
+		return;
+	for (uint8_t i = 0; i < from->resource_count; i++) {
+		struct config_resource *resource = &config->resources[config->resource_count];
+		*resource = before->resources[from->resources[i]];
+		resource->was_alone = count_roles(before, from->resources[i]) == 1;
+		translate_needs(resource, from, first);
+		to->resources[to->resource_count++] = config->resource_count++;
+	}
+}
+
+/* Whether `role` is `other`, or is with it, directly or not. */
+static bool leads_to(const struct setup *setup, uint8_t role, uint8_t other)
+{
+	for (uint8_t r = 0; role != other && r < setup->role_count; r++)
+		if ((setup->roles[role].with >> r & 1) != 0)
+			return leads_to(setup, r, other);
+	return role == other;
+}
+
+/* A role that the file has dropped still stops before the role that it was with. The two may come
+ * from different files, which must not result in a circle. */
+static void restore_leaders(struct setup *setup, const struct setup *before)
+{
+	for (uint8_t f = 0; f < before->role_count; f++)
+		for (uint8_t l = 0; l < before->role_count; l++) {
+			if ((before->roles[f].with >> l & 1) == 0)
+				continue;
+			const uint8_t follower = setup_role_of(setup, before->roles[f].id);
+			const uint8_t leader = setup_role_of(setup, before->roles[l].id);
+			if (follower < setup->role_count && leader < setup->role_count &&
+			    setup->roles[follower].forgotten && !leads_to(setup, leader, follower))
+				setup->roles[follower].with = UINT64_C(1) << leader;
+		}
+}
+
+bool config_retire(struct config *config, const struct config *before, uint8_t index)
+{
+	struct setup *setup = &config->setup;
+	const struct setup_role *was = &before->setup.roles[index];
+	uint8_t at = setup_role_of(setup, was->id);
+	bool is_known = at < setup->role_count;
+	if (is_known && setup_role_lists(&setup->roles[at], setup->self))
+		return true;
+	if (at == ROLES_MAX)
+		return false;
+	struct setup_role *role = &setup->roles[at];
+	struct setup_role present = *role;
+	*role = *was;
+	if (is_known) {
+		memcpy(role->nodes, present.nodes, sizeof role->nodes);
+		role->node_count = present.node_count;
+	} else {
+		translate_nodes(setup, &before->setup, role);
+		setup->role_count++;
+	}
+	/* Last, and each member once, so there is room. */
+	role->nodes[role->node_count++] = setup->self;
+	role->fails_back = false;
+	/* Indexes of another setup. What others have against it stands with them. */
+	role->never_with = present.never_with;
+	role->avoid = present.avoid;
+	role->with = present.with;
+	role->after = present.after;
+	role->retired = true;
+	role->forgotten = !is_known;
+	take_resources(config, before, &before->roles[index], &config->roles[at]);
+	restore_leaders(setup, &before->setup);
+	return true;
+}

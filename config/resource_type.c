@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The table of types, and look-ups in it.
+ */
+#include "config/resource_type.h"
+
+#include <assert.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/dns.h"
+#include "config/ocf.h"
+#include "config/service.h"
+#include "config/vip.h"
+
+enum { OPTIONAL = false, REQUIRED = true };
+
+const char TYPE_ADVISED[] = "as the agent advises";
+const char TYPE_OF_UNIT[] = "as the unit allows";
+
+static const struct type types[RESOURCE_TYPES] = {
+    [RESOURCE_VIP] = {.word = "vip",
+                      .is_address = true,
+                      .identity = digest_address,
+                      .rules = address_rules,
+                      .keys = {{"address", REQUIRED},
+                               {"interface", REQUIRED},
+                               {"vlan", OPTIONAL},
+                               {"mac", OPTIONAL}},
+                      .defaults = {{"start_timeout", "5s"},
+                                   {"stop_timeout", "5s"},
+                                   {"restart_dependents", "no"}}},
+    [RESOURCE_PROCESS] = {.word = "process",
+                          .identity = digest_program,
+                          .keys = {{"command", REQUIRED},
+                                   {"user", OPTIONAL},
+                                   {"directory", OPTIONAL},
+                                   {"environment", OPTIONAL},
+                                   {"stop_signal", OPTIONAL},
+                                   {"reload_signal", OPTIONAL},
+                                   {"ready", OPTIONAL},
+                                   {"ready_delay", OPTIONAL},
+                                   {"memory_max", OPTIONAL},
+                                   {"tasks_max", OPTIONAL}}},
+    [RESOURCE_SCRIPT] = {.word = "script",
+                         .identity = digest_program,
+                         .keys = {{"start", REQUIRED},
+                                  {"stop", REQUIRED},
+                                  {"reload", OPTIONAL},
+                                  {"status", OPTIONAL},
+                                  {"standby", OPTIONAL},
+                                  {"stray", OPTIONAL},
+                                  {"status_interval", OPTIONAL},
+                                  {"status_timeout", OPTIONAL},
+                                  {"status_fall", OPTIONAL},
+                                  {"user", OPTIONAL},
+                                  {"directory", OPTIONAL},
+                                  {"environment", OPTIONAL}}},
+    [RESOURCE_OCF] = {.word = "ocf",
+                      .identity = digest_program,
+                      .add_commands = ocf_add_commands,
+                      .rules = ocf_rules,
+                      .keys = {{"agent", REQUIRED},
+                               {"param.NAME", OPTIONAL},
+                               {"stray", OPTIONAL},
+                               {"status_depth", OPTIONAL},
+                               {"status_interval", OPTIONAL},
+                               {"status_timeout", OPTIONAL},
+                               {"status_fall", OPTIONAL},
+                               {"user", OPTIONAL},
+                               {"directory", OPTIONAL},
+                               {"environment", OPTIONAL}},
+                      .defaults = {{"start_timeout", TYPE_ADVISED},
+                                   {"stop_timeout", TYPE_ADVISED},
+                                   {"status_timeout", TYPE_ADVISED},
+                                   {"status_interval", TYPE_ADVISED},
+                                   {"user", "root"}}},
+    [RESOURCE_SERVICE] = {.word = "service",
+                          .identity = digest_unit,
+                          .add_commands = unit_add_commands,
+                          .rules = unit_rules,
+                          .keys = {{"unit", REQUIRED},
+                                   {"restart_grace", OPTIONAL},
+                                   {"status_fall", OPTIONAL},
+                                   {"stray", OPTIONAL},
+                                   {"user", OPTIONAL}},
+                          .defaults = {{"start_timeout", TYPE_OF_UNIT},
+                                       {"stop_timeout", TYPE_OF_UNIT},
+                                       {"user", "root"}}},
+    [RESOURCE_FOLLOW] = {.word = "follow",
+                         .identity = digest_follow,
+                         .rules = follow_rules,
+                         .keys = {{"address", OPTIONAL},
+                                  {"command", OPTIONAL},
+                                  {"status_interval", OPTIONAL},
+                                  {"status_timeout", OPTIONAL},
+                                  {"status_fall", OPTIONAL},
+                                  {"user", OPTIONAL},
+                                  {"directory", OPTIONAL},
+                                  {"environment", OPTIONAL}},
+                         .defaults = {{"status_interval", "1s"}}},
+    /* A name server that does not answer is no reason to move a role; and it is asked again every
+     * five seconds at the latest, which uses up no restarts, so that the name is never given up. */
+    [RESOURCE_DNS] = {.word = "dns",
+                      .is_in_background = true,
+                      .identity = digest_record,
+                      .add_commands = dns_add_commands,
+                      .rules = dns_rules,
+                      .keys = {{"record", REQUIRED},
+                               {"target", OPTIONAL},
+                               {"server", REQUIRED},
+                               {"ttl", OPTIONAL},
+                               {"tsig_key", OPTIONAL},
+                               {"keytab", OPTIONAL},
+                               {"status_interval", OPTIONAL},
+                               {"user", OPTIONAL}},
+                      .defaults = {{"critical", "no"},
+                                   {"restart", "32/1m"},
+                                   {"restart_dependents", "no"},
+                                   {"user", "root"}}},
+};
+
+const struct type *type_at(enum resource_type type)
+{
+	assert((unsigned)type < RESOURCE_TYPES);
+	return &types[type];
+}
+
+const char *type_word(enum resource_type type)
+{
+	return type_at(type)->word;
+}
+
+bool type_is_address(const struct config_resource *resource)
+{
+	return type_at(resource->type)->is_address;
+}
+
+bool type_find(const char *word, enum resource_type *type)
+{
+	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++) {
+		if (strcmp(types[i].word, word) != 0)
+			continue;
+		*type = i;
+		return true;
+	}
+	return false;
+}
+
+const struct type_key *type_key(enum resource_type type, const char *key)
+{
+	const struct type_key *keys = type_at(type)->keys;
+	for (size_t i = 0; i < TYPE_KEYS_MAX && keys[i].key != NULL; i++)
+		if (*keys[i].key == *key && strcmp(keys[i].key, key) == 0)
+			return &keys[i];
+	return NULL;
+}
+
+const char *type_default(enum resource_type type, const char *key)
+{
+	const struct type_default *defaults = type_at(type)->defaults;
+	for (size_t i = 0; i < TYPE_DEFAULTS_MAX && defaults[i].key != NULL; i++)
+		if (*defaults[i].key == *key && strcmp(defaults[i].key, key) == 0)
+			return defaults[i].text;
+	return NULL;
+}
+
+/*
+ * Advice is kept within bounds: it is the text of a foreign program.
+ */
+
+enum {
+	FALLBACK_TIMEOUT_MS = 60 * 1000,
+	FALLBACK_INTERVAL_MS = 10 * 1000,
+	/* The narrowest bounds that the keys have. */
+	ADVICE_MS_MIN = 100,
+	ADVICE_MS_MAX = 3600 * 1000,
+};
+
+/* A unit may extend its time-outs again and again. */
+static const struct span UNIT_MAX = {365 * 24 * 3600 * 1000000000LL};
+
+static struct span choose(struct span set, struct span advised, int64_t fallback_ms,
+                          struct span most)
+{
+	if (set.ns > 0)
+		return set;
+	if (advised.ns < span_ms(ADVICE_MS_MIN).ns)
+		return span_ms(fallback_ms);
+	return advised.ns < most.ns ? advised : most;
+}
+
+struct action_times times_of(const struct config_resource *resource,
+                             const struct action_times *advised)
+{
+	const struct action_times advice = advised != NULL ? *advised : (struct action_times){0};
+	const struct span most =
+	    resource->type == RESOURCE_SERVICE ? UNIT_MAX : span_ms(ADVICE_MS_MAX);
+	struct span start =
+	    choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS, most);
+	/* An agent knows nothing of the probes that complete its start. */
+	if (resource->start_timeout.ns == 0 && resource->probe_rise > 0)
+		start = span_plus(span_plus(start, resource->probe_delay),
+		                  span_times(resource->probe_interval, resource->probe_rise - 1));
+	return (struct action_times){
+	    .start = start,
+	    .stop = choose(resource->stop_timeout, advice.stop, FALLBACK_TIMEOUT_MS, most),
+	    .status = choose(resource->status_timeout, advice.status, FALLBACK_TIMEOUT_MS, most),
+	    .interval =
+		choose(resource->status_interval, advice.interval, FALLBACK_INTERVAL_MS, most),
+	};
+}
+
+bool times_are_set(const struct config_resource *resource)
+{
+	return resource->start_timeout.ns > 0 && resource->stop_timeout.ns > 0 &&
+	       resource->status_timeout.ns > 0 && resource->status_interval.ns > 0;
+}

@@ -1,0 +1,616 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Roles that refer to roles.
+ */
+#include "config/role.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/draft.h"
+#include "config/resource_type.h"
+#include "config/suggest.h"
+#include "config/value.h"
+
+enum { AFTER_TIMEOUT_MS = 10 * 60 * 1000 };
+
+enum code take_other_role(const struct field *field, void *at, const char *text,
+                          struct error *error)
+{
+	const struct setup *setup = &field->config->setup;
+	uint64_t *roles = at;
+	struct guess guess = guess_of(text);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if (r != field->index)
+			guess_offer(&guess, setup->roles[r].name);
+		if (strcmp(setup->roles[r].name, text) != 0)
+			continue;
+		if (r == field->index)
+			return error_set(error, CODE_INVALID,
+			                 "'%s' is this role itself; expected another role", text);
+		if (set_has(*roles, r))
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		*roles |= UINT64_C(1) << r;
+		return CODE_OK;
+	}
+	return guess_refuse_section(&guess, "role", error);
+}
+
+bool format_other_roles(const void *at, const struct config *config, struct text *out)
+{
+	const uint64_t *roles = at;
+	const size_t start = out->length;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (set_has(*roles, r))
+			text_add_item(out, start, config->setup.roles[r].name);
+	return *roles != 0;
+}
+
+void constraints_complete(struct setup *setup)
+{
+	const struct span patience = span_ms(AFTER_TIMEOUT_MS);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		/* Only here: other roles are printed as before there was this key. */
+		if (setup->roles[r].after != 0 && setup->roles[r].after_timeout.ns == 0)
+			setup->roles[r].after_timeout = patience;
+		for (uint8_t o = 0; o < setup->role_count; o++) {
+			if (set_has(setup->roles[r].never_with, o))
+				setup->roles[o].never_with |= UINT64_C(1) << r;
+			if (set_has(setup->roles[r].avoid, o))
+				setup->roles[o].avoid |= UINT64_C(1) << r;
+		}
+	}
+}
+
+static const struct setup_role *role_of(const struct subject *on)
+{
+	return &on->draft->config->setup.roles[on->a->index];
+}
+
+static uint64_t needed_by(const struct setup_role *role)
+{
+	return role->with | role->after;
+}
+
+/* Told of the last role of a circle alone, with the others on the way back to it. */
+static bool role_needs_itself(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const uint8_t last = on->a->index;
+	uint8_t from[ROLES_MAX], queue[ROLES_MAX], count = 0;
+	uint64_t seen = 0;
+	queue[count++] = last;
+	for (uint8_t i = 0; i < count && !set_has(seen, last); i++)
+		for (uint8_t r = 0; r <= last; r++)
+			if (set_has(needed_by(&setup->roles[queue[i]]), r) && !set_has(seen, r)) {
+				seen |= UINT64_C(1) << r;
+				from[r] = queue[i];
+				if (r != last)
+					queue[count++] = r;
+			}
+	if (!set_has(seen, last))
+		return false;
+	count = 0;
+	for (uint8_t r = from[last]; r != last; r = from[r])
+		queue[count++] = r;
+	while (count > 0)
+		note(evidence, 'x', setup->roles[queue[--count]].name);
+	return true;
+}
+
+static bool role_is_held(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return role_of(on)->holds;
+}
+
+static bool role_never_returns(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_role *role = role_of(on);
+	(void)evidence;
+	return !role->fails_back && role->failback_from != role->failback_to;
+}
+
+static bool role_waits_for_nobody(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return role_of(on)->after == 0 && role_of(on)->after_timeout.ns != 0;
+}
+
+/* The role that it is with; ROLES_MAX: none. */
+static uint8_t leader_of(const struct setup *setup, uint8_t role)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (set_has(setup->roles[role].with, r))
+			return r;
+	return ROLES_MAX;
+}
+
+/* Notes the leader, and its nodes that the role does not have; true if it has some of them. */
+static bool compare_nodes(const struct subject *on, struct evidence *evidence, bool *has_all)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *role = role_of(on);
+	const uint8_t leader = leader_of(setup, on->a->index);
+	uint8_t common = 0;
+	*has_all = true;
+	if (leader == ROLES_MAX)
+		return true;
+	note(evidence, 'x', setup->roles[leader].name);
+	for (uint8_t i = 0; i < setup->roles[leader].node_count; i++) {
+		const uint8_t node = setup->roles[leader].nodes[i];
+		if (setup_role_lists(role, node))
+			common++;
+		else
+			note(evidence, 'y', setup->members[node].name);
+	}
+	*has_all = common == setup->roles[leader].node_count;
+	return common > 0;
+}
+
+static bool role_cannot_follow(const struct subject *on, struct evidence *evidence)
+{
+	bool has_all;
+	return !compare_nodes(on, evidence, &has_all);
+}
+
+static bool role_cannot_follow_everywhere(const struct subject *on, struct evidence *evidence)
+{
+	bool has_all;
+	return compare_nodes(on, evidence, &has_all) && !has_all;
+}
+
+static bool role_outranks_leader(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const uint8_t leader = leader_of(setup, on->a->index);
+	if (leader == ROLES_MAX || role_of(on)->priority <= setup->roles[leader].priority)
+		return false;
+	note(evidence, 'x', setup->roles[leader].name);
+	note_number(evidence, 'y', setup->roles[leader].priority);
+	return true;
+}
+
+static bool role_fits_nowhere(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *role = role_of(on);
+	uint16_t most = 0;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint16_t capacity = setup->members[role->nodes[i]].capacity;
+		if (capacity == 0)
+			return false;
+		most = capacity > most ? capacity : most;
+	}
+	note_number(evidence, 'x', role->load);
+	note_number(evidence, 'y', most);
+	return role->load > most;
+}
+
+/* The role at the end of its chain of `with`. Another rule reports circles. */
+static uint8_t root_of(const struct setup *setup, uint8_t role)
+{
+	for (uint8_t i = 0; i < setup->role_count; i++) {
+		uint8_t leader = leader_of(setup, role);
+		if (leader == ROLES_MAX)
+			break;
+		role = leader;
+	}
+	return role;
+}
+
+static bool roles_follow_and_exclude(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const uint8_t root = root_of(setup, on->a->index);
+	if (!set_has(role_of(on)->never_with, on->b->index) || root != root_of(setup, on->b->index))
+		return false;
+	note(evidence, 'x', setup->roles[root].name);
+	return true;
+}
+
+/* With one node for both, one of them is always down. */
+static bool roles_exclude_each_other(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *a = &setup->roles[on->a->index], *b = &setup->roles[on->b->index];
+	if (!set_has(a->never_with, on->b->index) || a->node_count != 1 || b->node_count != 1 ||
+	    a->nodes[0] != b->nodes[0])
+		return false;
+	note(evidence, 'x', setup->members[a->nodes[0]].name);
+	return true;
+}
+
+static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	return config->roles[on->a->index].notify_wait.ns > 0 &&
+	       hook_command(config, on->a->index)->word_count == 0;
+}
+
+/* The gate drops what speaks for an address. A MAC address of its own also sends without one, and
+ * switches would learn the wrong port from that. */
+static void note_unsilenced(const struct config *config, uint8_t role, struct evidence *evidence)
+{
+	char text[NAME_BYTES + 64];
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[role].resources[i]];
+		if (type_is_address(resource) && !resource->mac_is_virtual)
+			continue;
+		snprintf(text, sizeof text, "the packet gate does not silence %s'%s'",
+		         type_is_address(resource) ? "the virtual MAC address of " : "",
+		         resource->name);
+		note(evidence, 'x', text);
+		return;
+	}
+}
+
+static bool gate_is_not_enough(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const uint8_t role = on->a->index;
+	if (!config->setup.roles[role].is_gated)
+		return false;
+	if (config->gate == USE_OFF)
+		note(evidence, 'x', "[cluster] has gate = off");
+	else if (config->setup.roles[role].fences)
+		note(evidence, 'x', "with fence = before-takeover a takeover waits for fencing");
+	else if (hook_limit(config, role).ns > 0)
+		note(evidence, 'x', "the packet gate does not stop the command of notify_wait");
+	else
+		note_unsilenced(config, role, evidence);
+	return *evidence->text[0] != '\0';
+}
+
+static bool resource_is_unlisted(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	for (uint8_t i = 0; i < config->setup.role_count; i++) {
+		const struct config_role *role = &config->roles[i];
+		if (memchr(role->resources, on->a->index, role->resource_count) != NULL)
+			return false;
+	}
+	return true;
+}
+
+static const char OPTIONAL = '?';
+
+/* True when it was in the list already; otherwise it is now. The caller has made sure of the room.
+ */
+static bool is_listed(const uint8_t *list, uint8_t count, uint8_t item)
+{
+	return memchr(list, item, count) != NULL;
+}
+
+enum code take_role_node(const struct field *field, void *at, const char *text, struct error *error)
+{
+	const struct setup *setup = &field->config->setup;
+	struct setup_role *role = at;
+	struct guess guess = guess_of(text);
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const struct setup_member *member = &setup->members[i];
+		if (member->is_node)
+			guess_offer(&guess, member->name);
+		if (strcmp(member->name, text) != 0)
+			continue;
+		if (!member->is_node)
+			return error_set(error, CODE_INVALID,
+			                 "'%s' is a witness, which only votes; expected a node",
+			                 text);
+		if (is_listed(role->nodes, role->node_count, i))
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		role->nodes[role->node_count++] = i;
+		return CODE_OK;
+	}
+	return guess_refuse_section(&guess, "node", error);
+}
+
+bool format_role_nodes(const void *at, const struct config *config, struct text *out)
+{
+	const struct setup_role *role = at;
+	const size_t start = out->length;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		text_add_item(out, start, config->setup.members[role->nodes[i]].name);
+	return role->node_count > 0;
+}
+
+enum code take_role_resource(const struct field *field, void *at, const char *text,
+                             struct error *error)
+{
+	const struct config *config = field->config;
+	struct config_role *role = at;
+	char name[NAME_BYTES + 1];
+	/* "NAME?": the resource is optional for this role. */
+	const size_t length = strlen(text);
+	const bool is_optional = length > 1 && text[length - 1] == OPTIONAL;
+	if (is_optional && length < sizeof name) {
+		memcpy(name, text, length - 1);
+		name[length - 1] = '\0';
+		text = name;
+	}
+	struct guess guess = guess_of(text);
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		guess_offer(&guess, config->resources[i].name);
+		if (strcmp(config->resources[i].name, text) != 0)
+			continue;
+		if (is_listed(role->resources, role->resource_count, i))
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+		if (role->resource_count == CONFIG_ROLE_RESOURCES_MAX)
+			return value_too_many(CONFIG_ROLE_RESOURCES_MAX, "resources in one role",
+			                      error);
+		role->optional |= (uint16_t)(is_optional << role->resource_count);
+		role->resources[role->resource_count++] = i;
+		return CODE_OK;
+	}
+	return guess_refuse_section(&guess, "resource", error);
+}
+
+bool format_role_resources(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_role *role = at;
+	const size_t start = out->length;
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		if (config->resources[role->resources[i]].turn != 0)
+			continue;
+		text_add_item(out, start, config->resources[role->resources[i]].name);
+		if ((role->optional >> i & 1) != 0)
+			text_add(out, "?");
+	}
+	return role->resource_count > 0;
+}
+
+static bool role_ids_are_shared(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_role *roles = on->draft->config->setup.roles;
+	(void)evidence;
+	return roles[on->a->index].id == roles[on->b->index].id;
+}
+
+static bool node_is_single(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const struct setup_role *role = &setup->roles[on->a->index];
+	if (role->node_count != 1)
+		return false;
+	note(evidence, 'x', setup->members[role->nodes[0]].name);
+	return true;
+}
+
+/*
+ * The roles are dealt to the nodes in the order of the file, so every member comes to the same
+ * result. A hash of the names would not depend on that order, but would put two roles on the same
+ * one of two nodes in every second cluster.
+ */
+
+/* Roles with the same first node get different second ones, so that they spread when it fails. */
+static void deal(struct setup_role *role, const uint8_t *nodes, uint8_t count, unsigned turn)
+{
+	role->node_count = count;
+	role->nodes[0] = nodes[turn % count];
+	for (unsigned i = 0, others = count - 1u; i < others; i++)
+		role->nodes[i + 1] = nodes[(turn + 1 + (turn / count + i) % others) % count];
+}
+
+void spread_roles(struct setup *setup)
+{
+	uint8_t nodes[MEMBERS_MAX], count = 0;
+	unsigned turn = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (setup->members[i].is_node)
+			nodes[count++] = i;
+	for (uint8_t r = 0; r < setup->role_count && count > 0; r++) {
+		struct setup_role *role = &setup->roles[r];
+		/* A role that is with another does not choose its node, and takes no turn. */
+		if (role->node_count == 0)
+			deal(role, nodes, count, role->with == 0 ? turn++ : 0);
+	}
+}
+
+/* It would move whenever a role above it is removed from the file. */
+static bool role_has_no_home(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return on->draft->config->setup.roles[on->a->index].fails_back &&
+	       on->a->key_lines[row_index(row_find(SECTION_ROLE, "nodes"))] == 0;
+}
+
+/*
+ * Resources that refer to resources.
+ */
+
+static const char NONE[] = "none";
+
+static enum code add(struct config_resource *resource, uint8_t index, const char *text,
+                     struct error *error)
+{
+	if (memchr(resource->needs, index, resource->need_count) != NULL)
+		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (resource->need_count == CONFIG_ROLE_RESOURCES_MAX)
+		return error_set(error, CODE_TOO_LARGE, "there are more than %d resources",
+		                 CONFIG_ROLE_RESOURCES_MAX);
+	resource->needs[resource->need_count++] = index;
+	return CODE_OK;
+}
+
+enum code take_need(const struct field *field, void *at, const char *text, struct error *error)
+{
+	const struct config *config = field->config;
+	struct config_resource *resource = at;
+	struct guess guess = guess_of(text);
+	const bool is_none = strcmp(text, NONE) == 0;
+	if (resource->has_needs && (is_none || resource->need_count == 0))
+		return error_set(error, CODE_INVALID, "none cannot be combined with others");
+	resource->has_needs = true;
+	if (is_none)
+		return CODE_OK;
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		if (i != field->index)
+			guess_offer(&guess, config->resources[i].name);
+		if (strcmp(config->resources[i].name, text) == 0)
+			return add(resource, i, text, error);
+	}
+	return guess_refuse_section(&guess, "resource", error);
+}
+
+bool format_needs(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_resource *resource = at;
+	const size_t start = out->length;
+	if (resource->has_needs && resource->need_count == 0)
+		text_add(out, NONE);
+	for (uint8_t i = 0; i < resource->need_count; i++)
+		if (config->resources[resource->needs[i]].turn == 0)
+			text_add_item(out, start, config->resources[resource->needs[i]].name);
+	return resource->has_needs;
+}
+
+/* What it says itself. */
+static uint16_t needs_directly(const struct config *config, const struct config_role *role,
+                               uint8_t place)
+{
+	const struct config_resource *resource = &config->resources[role->resources[place]];
+	uint16_t needs = 0;
+	if (!resource->has_needs)
+		return (uint16_t)((1U << place) - 1);
+	for (uint8_t i = 0; i < role->resource_count; i++)
+		if (memchr(resource->needs, role->resources[i], resource->need_count) != NULL)
+			needs |= (uint16_t)(1U << i);
+	return needs;
+}
+
+uint16_t needs_of(const struct config *config, uint8_t role, uint8_t place)
+{
+	const struct config_role *of = &config->roles[role];
+	uint16_t needs = needs_directly(config, of, place), before;
+	do {
+		before = needs;
+		for (uint8_t i = 0; i < of->resource_count; i++)
+			if (set_has(before, i))
+				needs |= needs_directly(config, of, i);
+	} while (needs != before);
+	return needs;
+}
+
+uint16_t needs_dependents(const struct config *config, uint8_t role, uint8_t place)
+{
+	const struct config_role *of = &config->roles[role];
+	uint16_t dependents = 0;
+	if (!config->resources[of->resources[place]].restart_dependents)
+		return 0;
+	for (uint8_t i = 0; i < of->resource_count; i++) {
+		const bool names_it = config->resources[of->resources[i]].has_needs &&
+		                      set_has(needs_directly(config, of, i), place);
+		if (set_has(needs_of(config, role, i), place) &&
+		    (names_it || config_is_critical(config, role, place) ||
+		     !config_is_critical(config, role, i)))
+			dependents |= (uint16_t)(1U << i);
+	}
+	return dependents;
+}
+
+static const char *name_at(const struct config *config, const struct config_role *role,
+                           uint8_t place)
+{
+	return config->resources[role->resources[place]].name;
+}
+
+/* The first of its needs that the role does not have; NULL: it has all. */
+static const char *find_foreign(const struct config *config, const struct config_role *role,
+                                uint8_t place)
+{
+	const struct config_resource *resource = &config->resources[role->resources[place]];
+	for (uint8_t i = 0; i < resource->need_count; i++)
+		if (memchr(role->resources, resource->needs[i], role->resource_count) == NULL)
+			return config->resources[resource->needs[i]].name;
+	return NULL;
+}
+
+/* Another that needs `place` and is needed by it; `place` itself: there is no other. */
+static uint8_t find_opposite(const struct config *config, uint8_t role, uint8_t place)
+{
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
+		if (i != place && set_has(needs_of(config, role, place), i) &&
+		    set_has(needs_of(config, role, i), place))
+			return i;
+	return place;
+}
+
+static bool needs_are_impossible(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		const char *foreign = find_foreign(config, role, i);
+		const bool is_ring = set_has(needs_of(config, on->a->index, i), i);
+		if (foreign == NULL && !is_ring)
+			continue;
+		note(evidence, 'x', name_at(config, role, i));
+		note(evidence, 'y',
+		     foreign != NULL
+		         ? foreign
+		         : name_at(config, role, find_opposite(config, on->a->index, i)));
+		note(evidence, 'z',
+		     foreign != NULL ? "which is none of its resources"
+		                     : "which needs it; one without a key 'needs' needs all "
+		                       "that precede it");
+		return true;
+	}
+	return false;
+}
+
+const struct rule role_rules[] = {
+    {RULE_ERROR, role_ids_are_shared, .a = IN_ROLE, .b = IN_ROLE,
+     .sentence = "the names of {a} and {b} have the same hash; rename one of them"},
+    {RULE_ERROR, role_needs_itself, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "after"}},
+     .sentence = "{a} needs itself, by way of {x}; remove one of these keys"},
+    {RULE_ERROR, roles_follow_and_exclude, .a = IN_ROLE, .b = IN_ROLE,
+     .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "with"}},
+     .sentence = "{a} and {b} never share a node, and both are on that of '{x}'; remove with or "
+                 "never_with"},
+    {RULE_ERROR, role_cannot_follow, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} is only with '{x}', and has none of its nodes; expected {y}"},
+    {RULE_ERROR, role_has_no_home, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} has failback, but prefers no node; add the key nodes, best first"},
+    {RULE_ERROR, role_outranks_leader, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "priority"}, {SECTION_ROLE, "with"}},
+     .sentence = "{a} is only with '{x}', and has a higher priority; expected at most {y}"},
+    {RULE_ERROR, role_fits_nowhere, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "load"}, {SECTION_ROLE, "nodes"}, {SECTION_NODE, "capacity"}},
+     .sentence = "{a} has a load of {x}, and none of its nodes a capacity above {y}"},
+    {RULE_ERROR, needs_are_impossible, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "needs"}},
+     .sentence = "in {a}, '{x}' needs '{y}', {z}"},
+    {RULE_ERROR, hook_is_missing, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "notify_wait"}, {SECTION_ROLE, "notify"}, {SECTION_CLUSTER, "notify"}},
+     .sentence = "{a} has notify_wait, but no command to wait for; set notify"},
+    {RULE_ERROR, gate_is_not_enough, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "release"}, {SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} cannot have release = gate: {x}"},
+    {RULE_WARNING, node_is_single, .a = IN_ROLE, .keys = {{SECTION_ROLE, "nodes"}},
+     .sentence = "{a} has the only node '{x}'; it cannot fail over"},
+    {RULE_WARNING, role_is_held, .a = IN_ROLE, .keys = {{SECTION_ROLE, "no_majority"}},
+     .sentence = "{a} has no_majority = hold: after a partition two nodes may run it at the same "
+                 "time"},
+    {RULE_WARNING, role_never_returns, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "failback_between"}, {SECTION_ROLE, "failback"}},
+     .sentence = "{a} has failback_between, but no key 'failback', so it never returns"},
+    {RULE_WARNING, role_waits_for_nobody, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "after_timeout"}, {SECTION_ROLE, "after"}},
+     .sentence = "{a} has after_timeout, but no key 'after', so it waits for nothing"},
+    {RULE_WARNING, role_cannot_follow_everywhere, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "with"}},
+     .sentence = "{a} is down while '{x}' is on {y}, which is not among its nodes"},
+    {RULE_WARNING, roles_exclude_each_other, .a = IN_ROLE, .b = IN_ROLE,
+     .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} and {b} never run at the same time: '{x}' is the only node of both, and they "
+                 "never share one"},
+    {RULE_WARNING | RULE_COUNTS, resource_is_unlisted, .a = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}}, .sentence = "{a} is in no role; nothing will start it"},
+    {.sentence = NULL},
+};

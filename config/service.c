@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What systemd.unit(5) allows in names, less what can be no resource.
+ */
+#include "config/service.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/command.h"
+#include "config/print.h"
+#include "config/value.h"
+
+/* The act watches for 30 s and, if the unit is being restarted, for the grace more; and systemd may
+ * be slow to answer. It follows itself at once. */
+static const struct span WATCH_TIME = {60 * 1000000000LL};
+static const struct span WATCH_INTERVAL = {100 * 1000000LL};
+/* For one question. */
+static const struct span STATUS_TIME = {30 * 1000000000LL};
+
+static const char SERVICE[] = ".service";
+
+static bool ends_in(const char *text, const char *end)
+{
+	size_t length = strlen(text), rest = strlen(end);
+	return length > rest && strcmp(text + length - rest, end) == 0;
+}
+
+/* Of those the guard could end no part, or what they start would go on after their stop. */
+static bool is_of_other_kind(const char *name)
+{
+	static const char *const kinds[] = {".mount", ".socket", ".timer",     ".target", ".path",
+	                                    ".swap",  ".device", ".automount", ".slice",  ".scope"};
+	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+		if (ends_in(name, kinds[i]))
+			return true;
+	return false;
+}
+
+enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error)
+{
+	static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				      "0123456789:-_.\\@";
+	char found[CONFIG_UNIT_BYTES];
+	const size_t length = strlen(text);
+	if (length == 0 || strspn(text, allowed) != length || text[0] == '-' || text[0] == '@')
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not a name of a unit, such as nginx.service",
+		                 excerpt_of(text).text);
+	if (is_of_other_kind(text))
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is not a service; for other units, use type = script and "
+		                 "systemctl",
+		                 excerpt_of(text).text);
+	const int written =
+	    snprintf(found, sizeof found, "%s%s", text, ends_in(text, SERVICE) ? "" : SERVICE);
+	if (written >= (int)sizeof found)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "'%s' has %zu characters; a name of a unit has at most %zu",
+		                 excerpt_of(text).text, length, sizeof found - sizeof SERVICE);
+	if (ends_in(found, "@.service"))
+		return error_set(error, CODE_INVALID,
+		                 "'%s' is a template; add the instance behind the @, as in "
+		                 "postgresql@15-main",
+		                 excerpt_of(text).text);
+	if (strcmp(found, "failoverd.service") == 0)
+		return error_set(error, CODE_INVALID, "'%s' is this daemon itself",
+		                 excerpt_of(text).text);
+	memcpy(unit, found, strlen(found) + 1);
+	return CODE_OK;
+}
+
+bool unit_of_service(const char *name, char unit[CONFIG_UNIT_BYTES])
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				    "0123456789:-_.@";
+	size_t used = 0;
+	for (const char *at = name; *at != '\0'; at++) {
+		if (used + 4 + sizeof SERVICE > CONFIG_UNIT_BYTES)
+			return false;
+		used += (size_t)snprintf(unit + used, CONFIG_UNIT_BYTES - used,
+		                         strchr(plain, *at) != NULL ? "%c" : "\\x%02x",
+		                         (unsigned char)*at);
+	}
+	memcpy(unit + used, SERVICE, sizeof SERVICE);
+	return true;
+}
+
+bool unit_of_mount(const char *directory, char unit[CONFIG_UNIT_BYTES])
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				    "0123456789:_.";
+	static const char suffix[] = ".mount";
+	size_t used = 0;
+	if (directory[0] != '/')
+		return false;
+	for (const char *at = directory; *at != '\0'; at++) {
+		const bool is_plain = strchr(plain, *at) != NULL && (used > 0 || *at != '.');
+		if (used + 4 + sizeof suffix > CONFIG_UNIT_BYTES)
+			return false;
+		if (*at != '/')
+			used += (size_t)snprintf(unit + used, CONFIG_UNIT_BYTES - used,
+			                         is_plain ? "%c" : "\\x%02x", (unsigned char)*at);
+		else if (used > 0 && at[1] != '/' && at[1] != '\0')
+			unit[used++] = '-';
+	}
+	memcpy(unit + used, suffix, sizeof suffix);
+	return used > 0;
+}
+
+static_assert(CONFIG_UNIT_BYTES + SPAN_TEXT_BYTES + 64 <= CONFIG_COMMAND_BYTES,
+              "the commands below fit");
+
+static void act_on(struct command *command, const char *unit, const char *act)
+{
+	act_begin(command, "unit", act);
+	act_add(command, unit);
+}
+
+void unit_add_commands(struct config_resource *resource, const struct config_member *self)
+{
+	char grace[SPAN_TEXT_BYTES];
+	(void)self;
+	if (resource->unit[0] == '\0')
+		return;
+	act_on(&resource->start, resource->unit, "start");
+	act_on(&resource->stop, resource->unit, "stop");
+	act_on(&resource->reload, resource->unit, "reload");
+	act_on(&resource->status, resource->unit, "status");
+	resource->status_timeout = STATUS_TIME;
+	act_on(&resource->watch, resource->unit, "watch");
+	span_text(resource->restart_grace, grace);
+	act_add(&resource->watch, "--timeout");
+	act_add(&resource->watch, grace);
+	resource->watch_timeout = span_plus(WATCH_TIME, resource->restart_grace);
+	resource->status_interval = WATCH_INTERVAL;
+}
+
+/* Each resource would stop the unit under the other. Windows ignores case. */
+static bool units_are_the_same(const struct subject *on, struct evidence *evidence)
+{
+	const char *one = on->draft->config->resources[on->a->index].unit;
+	const char *other = on->draft->config->resources[on->b->index].unit;
+	size_t at = 0;
+	while (one[at] != '\0' &&
+	       tolower((unsigned char)one[at]) == tolower((unsigned char)other[at]))
+		at++;
+	if (at == 0 || one[at] != other[at])
+		return false;
+	note(evidence, 'x', one);
+	return true;
+}
+
+const struct rule unit_rules[] = {
+    {RULE_ERROR, units_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "unit"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} and {b} have the same unit {x}; keep one of them, and list it in each role "
+                 "that needs it"},
+    {.sentence = NULL},
+};

@@ -1,0 +1,330 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An address is in one place: no member has it as its own, and no other resource is the same.
+ */
+#include "config/vip.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/resource_type.h"
+#include "config/value.h"
+
+/*
+ * The added resources stand behind those of the file, so indexes that others hold stay right.
+ */
+
+bool address_list_has(const struct config_resource *resource, const struct address *address)
+{
+	if (memcmp(&resource->address, address, sizeof *address) == 0)
+		return true;
+	for (uint8_t i = 0; i < resource->more_count; i++)
+		if (memcmp(&resource->more[i].address, address, sizeof *address) == 0)
+			return true;
+	return false;
+}
+
+void address_list_name(const struct config_resource *resource, uint8_t turn, char out[NAME_BYTES])
+{
+	static_assert(CONFIG_ADDRESSES_MAX < 10, "one digit is enough");
+	assert(strlen(resource->name) <= ADDRESS_LIST_NAME_MAX);
+	snprintf(out, NAME_BYTES, "%.*s.%c", ADDRESS_LIST_NAME_MAX, resource->name, '1' + turn);
+}
+
+static void give_station(struct config *config, uint8_t index)
+{
+	struct config_resource *resource = &config->resources[index];
+	if (resource->mac_is_virtual)
+		digest_station(config->setup.cluster_id, resource, resource->station);
+}
+
+/* Its probes ask whether the whole resource works: those of the first address do. */
+static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t turn)
+{
+	const struct config_resource *from = &config->resources[whole];
+	struct config_resource *resource = &config->resources[index];
+	*resource = *from;
+	address_list_name(from, turn, resource->name);
+	resource->address = from->more[turn - 1].address;
+	resource->prefix = from->more[turn - 1].prefix;
+	resource->more_count = 0;
+	memset(resource->more, 0, sizeof resource->more);
+	resource->turn = turn;
+	resource->whole = whole;
+	resource->probe_standby = resource->probe_lease = false;
+	give_station(config, index);
+}
+
+static void list(struct config_role *role, uint8_t resource, bool is_optional)
+{
+	assert(role->resource_count < CONFIG_ROLE_RESOURCES_MAX);
+	role->optional |= (uint16_t)(is_optional << role->resource_count);
+	role->resources[role->resource_count++] = resource;
+}
+
+static void expand_role(const struct config *config, struct config_role *role)
+{
+	const struct config_role before = *role;
+	role->resource_count = 0;
+	role->optional = 0;
+	for (uint8_t i = 0; i < before.resource_count; i++) {
+		const uint8_t whole = before.resources[i];
+		const bool is_optional = (before.optional >> i & 1) != 0;
+		list(role, whole, is_optional);
+		for (uint8_t r = 0; r < config->resource_count; r++)
+			if (config->resources[r].turn != 0 && config->resources[r].whole == whole)
+				list(role, r, is_optional);
+	}
+}
+
+/* What needs the resource needs all of its addresses. There is room for those of a role; a resource
+ * in no role, which nothing starts, may need more. */
+static void add_need(struct config *config, uint8_t whole, uint8_t index)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		struct config_resource *resource = &config->resources[i];
+		if (resource->need_count < CONFIG_ROLE_RESOURCES_MAX &&
+		    memchr(resource->needs, whole, resource->need_count) != NULL)
+			resource->needs[resource->need_count++] = index;
+	}
+}
+
+void address_list_expand(struct config *config)
+{
+	const uint8_t count = config->resource_count;
+	for (uint8_t whole = 0; whole < count; whole++) {
+		give_station(config, whole);
+		for (uint8_t turn = 1; turn <= config->resources[whole].more_count; turn++) {
+			const uint8_t index = config->resource_count++;
+			assert(index < CONFIG_RESOURCES_MAX);
+			fill(config, index, whole, turn);
+			add_need(config, whole, index);
+		}
+	}
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		expand_role(config, &config->roles[r]);
+}
+
+void address_list_follow(struct config *config)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (config->resources[i].turn != 0)
+			fill(config, i, config->resources[i].whole, config->resources[i].turn);
+}
+
+enum code take_network(const struct field *field, void *at, const char *text, struct error *error)
+{
+	struct config_resource *resource = at;
+	struct config_network network = {0};
+	(void)field;
+	enum code code = value_network(text, &network.address, &network.prefix, error);
+	if (code != CODE_OK)
+		return code;
+	if (address_list_has(resource, &network.address))
+		return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (resource->address.family == 0) {
+		resource->address = network.address;
+		resource->prefix = network.prefix;
+		return CODE_OK;
+	}
+	if (resource->more_count == CONFIG_ADDRESSES_MAX - 1)
+		return value_too_many(CONFIG_ADDRESSES_MAX, "addresses", error);
+	resource->more[resource->more_count++] = network;
+	return CODE_OK;
+}
+
+static void add_network(struct text *out, size_t start, const struct address *address,
+                        uint8_t prefix)
+{
+	char alone[ADDRESS_TEXT_BYTES], text[ADDRESS_TEXT_BYTES + 4];
+	address_format(address, alone);
+	snprintf(text, sizeof text, "%s/%u", alone, prefix);
+	text_add_item(out, start, text);
+}
+
+bool format_networks(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_resource *resource = at;
+	const size_t start = out->length;
+	(void)config;
+	if (resource->address.family == 0)
+		return false;
+	add_network(out, start, &resource->address, resource->prefix);
+	for (uint8_t i = 0; i < resource->more_count; i++)
+		add_network(out, start, &resource->more[i].address, resource->more[i].prefix);
+	return true;
+}
+
+static const struct config_resource *resource_of(const struct subject *on,
+                                                 const struct section *section)
+{
+	return &on->draft->config->resources[section->index];
+}
+
+static bool addresses_are_the_same(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *one = resource_of(on, on->a), *other = resource_of(on, on->b);
+	const struct address *same = NULL;
+	if (address_list_has(other, &one->address))
+		same = &one->address;
+	for (uint8_t i = 0; i < one->more_count && same == NULL; i++)
+		if (address_list_has(other, &one->more[i].address))
+			same = &one->more[i].address;
+	if (same != NULL)
+		note_address(evidence, 'x', same);
+	return same != NULL;
+}
+
+static bool address_is_of_member(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_member *member = &on->draft->config->members[on->a->index];
+	for (uint8_t i = 0; i < member->address_count; i++) {
+		if (!address_list_has(resource_of(on, on->b), &member->addresses[i]))
+			continue;
+		note_address(evidence, 'x', &member->addresses[i]);
+		return true;
+	}
+	return false;
+}
+
+static bool list_name_is_too_long(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = resource_of(on, on->a);
+	note_number(evidence, 'x', ADDRESS_LIST_NAME_MAX);
+	return resource->more_count > 0 && strlen(resource->name) > ADDRESS_LIST_NAME_MAX;
+}
+
+/* The name that a further address of the list gets: vip.h. */
+static bool list_name_is_taken(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_resource *resource = resource_of(on, on->a);
+	char name[NAME_BYTES];
+	if (strlen(resource->name) > ADDRESS_LIST_NAME_MAX)
+		return false;
+	for (uint8_t turn = 1; turn <= resource->more_count; turn++) {
+		address_list_name(resource, turn, name);
+		for (uint8_t i = 0; i < config->resource_count; i++)
+			if (strcmp(config->resources[i].name, name) == 0)
+				note(evidence, 'x', name);
+	}
+	return *evidence->text[0] != '\0';
+}
+
+static bool list_role_has_too_many(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	unsigned count = role->resource_count;
+	for (uint8_t i = 0; i < role->resource_count; i++)
+		count += config->resources[role->resources[i]].more_count;
+	note_number(evidence, 'x', count);
+	note_number(evidence, 'y', CONFIG_ROLE_RESOURCES_MAX);
+	return count > CONFIG_ROLE_RESOURCES_MAX;
+}
+
+/* Told of the first one for which there is no room. */
+static bool list_are_too_many(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const unsigned own = resource_of(on, on->a)->more_count;
+	unsigned count = config->resource_count;
+	for (uint8_t i = 0; i <= on->a->index; i++)
+		count += config->resources[i].more_count;
+	note_number(evidence, 'x', CONFIG_RESOURCES_MAX);
+	return count > CONFIG_RESOURCES_MAX && count - own <= CONFIG_RESOURCES_MAX;
+}
+
+static bool follows_nothing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	(void)evidence;
+	return (resource->address.family != 0) == (resource->start.word_count > 0);
+}
+
+const struct rule follow_rules[] = {
+    {RULE_ERROR, follows_nothing, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "command"}, {SECTION_RESOURCE, "address"}},
+     .sentence = "{a} follows an address or what a command finds; expected one of both keys"},
+    {.sentence = NULL},
+};
+
+static bool address_is_in_both(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_role *one = &on->draft->config->roles[on->a->index];
+	const struct config_role *other = &on->draft->config->roles[on->b->index];
+	for (uint8_t i = 0; i < one->resource_count; i++) {
+		const struct config_resource *resource =
+		    &on->draft->config->resources[one->resources[i]];
+		if (type_is_address(resource) &&
+		    memchr(other->resources, one->resources[i], other->resource_count) != NULL)
+			note(evidence, 'x', resource->name);
+	}
+	return *evidence->text[0] != '\0';
+}
+
+const struct rule address_rules[] = {
+    {RULE_ERROR, addresses_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} and {b} have the same address {x}"},
+    {RULE_ERROR, address_is_of_member, .a = IN_MEMBER, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "address"}, {SECTION_RESOURCE, "type"}, {SECTION_NODE, "address"}},
+     .sentence = "{b} has the address {x}, which belongs to {a}; expected one that no member has"},
+    {RULE_ERROR, address_is_in_both, .a = IN_ROLE, .b = IN_ROLE,
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{a} and {b} share the address {x}; expected each address in one role"},
+    {RULE_ERROR, list_name_is_too_long, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
+     .sentence = "the name of {a}, which has several addresses, is too long; at most {x} "
+                 "characters are possible"},
+    {RULE_ERROR, list_name_is_taken, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
+     .sentence = "{a} has several addresses, and one of them is called '{x}': rename the other "
+                 "resource of that name"},
+    {RULE_ERROR, list_role_has_too_many, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "address"}},
+     .sentence = "{a} has {x} resources, because each address counts as one; at most {y} are "
+                 "possible"},
+    {RULE_ERROR, list_are_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
+     .sentence = "there are too many resources, because each address counts as one; at most {x} "
+                 "are possible"},
+    {.sentence = NULL},
+};
+
+/*
+ * By the prefix of the role's address: what is in one network with an address of this member is on
+ * that path. An address with the prefix of a single host is on none.
+ */
+
+static bool is_in(const struct config_resource *resource, const struct address *address)
+{
+	if (address->family != resource->address.family)
+		return false;
+	for (unsigned bit = 0; bit < resource->prefix; bit++)
+		if (((address->bytes[bit / 8] ^ resource->address.bytes[bit / 8]) &
+		     0x80 >> bit % 8) != 0)
+			return false;
+	return true;
+}
+
+static uint8_t paths_of(const struct config *config, const struct config_resource *resource)
+{
+	const struct config_member *self = &config->members[config->setup.self];
+	uint8_t paths = 0;
+	for (uint8_t i = 0; i < self->address_count; i++)
+		if (type_is_address(resource) && is_in(resource, &self->addresses[i]))
+			paths |= (uint8_t)(1u << i);
+	return paths;
+}
+
+void paths_find(struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *role = &config->roles[r];
+		struct setup_role *out = &config->setup.roles[r];
+		bool is_member = config->setup.self < config->setup.member_count;
+		out->paths = 0;
+		for (uint8_t i = 0; is_member && i < role->resource_count; i++)
+			out->paths |= paths_of(config, &config->resources[role->resources[i]]);
+	}
+}
