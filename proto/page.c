@@ -21,9 +21,9 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
-#include "proto/wire/counted.h"
 #include "proto/wire/path.h"
 #include "proto/wire/sent.h"
+#include "proto/wire/heartbeat.h"
 #include "proto/wire/wire.h"
 
 /* Left on a page of brief reports for resources, matches and the host. */

@@ -19,7 +19,7 @@
 #include "daemon/platform/network.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
-#include "proto/wire/resource_report.h"
+#include "proto/wire/reports.h"
 
 static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");
 

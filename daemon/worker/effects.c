@@ -15,7 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "proto/explain/forecast.h"
 #include "proto/wire/auth.h"
-#include "proto/wire/receipt.h"
+#include "proto/wire/renewal.h"
 #include "proto/wire/wire.h"
 
 /* About the time that a handover takes. The journal waits that long, or until the role has started

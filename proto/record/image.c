@@ -15,8 +15,8 @@
 
 #include <string.h>
 
-#include "proto/record/packer.h"
 #include "proto/record/schema.h"
+#include "proto/record/varint.h"
 
 enum {
 	END = SCHEMA_TYPES,

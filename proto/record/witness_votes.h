@@ -12,7 +12,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/identities.h"
 #include "proto/base/limits.h"
-#include "proto/record/packer.h"
+#include "proto/record/varint.h"
 #include "proto/wire/heartbeat.h"
 
 /* Tells each write from every other. A member that only signs the same votes again changes nothing

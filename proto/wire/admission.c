@@ -9,7 +9,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "proto/wire/counted.h"
+#include "proto/wire/heartbeat.h"
 #include "proto/wire/wire.h"
 
 static_assert(PATHS_MAX <= 8, "admission_recent.seen_on has a bit for each path");
@@ -99,7 +99,7 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 
 	if (is_paired && admission->trusts_pairs && offer->is_known_incarnation)
 		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
-	/* Who leaves signatures out signs when the last one is about to run out: receipt.c. */
+	/* Who leaves signatures out signs when the last one is about to run out: renewal.c. */
 	if (is_decoded && (is_bare || !renewal->saw_bare) &&
 	    renewal_covers(renewal, page, offer->at)) {
 		renewal->saw_bare = is_bare;

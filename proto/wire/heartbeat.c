@@ -5,7 +5,9 @@
  */
 #include "proto/wire/heartbeat.h"
 
+#include <assert.h>
 #include <stddef.h>
+#include <string.h>
 
 bool record_newer(const struct record *a, const struct record *than)
 {
@@ -361,4 +363,26 @@ const char *verdict_word(enum verdict verdict)
 	    [VERDICT_UNSUPPORTED] = "unsupported",
 	};
 	return words[verdict];
+}
+
+/*
+ * What stands before the reports and what stands behind them, whatever fields those are.
+ */
+
+enum {
+	BEFORE = offsetof(struct heartbeat, roles),
+	BEHIND = BEFORE + PAGE_ROLES_MAX * sizeof(struct role_report),
+};
+
+void counted_clear(struct heartbeat *page)
+{
+	memset(page, 0, BEFORE);
+	memset((uint8_t *)page + BEHIND, 0, sizeof *page - BEHIND);
+}
+
+void counted_copy(struct heartbeat *to, const struct heartbeat *from)
+{
+	assert(from->role_count <= PAGE_ROLES_MAX);
+	memcpy(to, from, BEFORE + from->role_count * sizeof from->roles[0]);
+	memcpy((uint8_t *)to + BEHIND, (const uint8_t *)from + BEHIND, sizeof *to - BEHIND);
 }

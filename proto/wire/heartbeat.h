@@ -15,12 +15,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
-#include "proto/wire/disarm_report.h"
-#include "proto/wire/match_report.h"
-#include "proto/wire/node_report.h"
-#include "proto/wire/readiness_report.h"
-#include "proto/wire/receipt_report.h"
-#include "proto/wire/resource_report.h"
+#include "proto/wire/reports.h"
 
 enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };
 enum { CLAIM_STATES = CLAIM_RELEASING + 1 };
@@ -269,3 +264,13 @@ const char *resource_word(enum resource_state state);
 const char *wanted_word(enum wanted wanted);
 const char *request_word(enum request_kind kind);
 const char *verdict_word(enum verdict verdict);
+
+/* --- counted:
+ * Three quarters of a page are room for reports of roles, and most pages have one or two. These
+ * functions touch only the reports that are counted; the others keep what they had.
+ * Private to proto/.
+ */
+
+/* Whoever counts a report afterwards writes all of it. */
+void counted_clear(struct heartbeat *page);
+void counted_copy(struct heartbeat *to, const struct heartbeat *from);

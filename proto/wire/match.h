@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/wire/match_report.h"
+#include "proto/wire/reports.h"
 
 struct match_node {
 	uint64_t id;

@@ -1,15 +1,481 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The frame of a body: its head and the walk over its sections. What a section holds is in
- * wire_sections.c.
+ * wire.c.
  */
 #include "proto/wire/wire.h"
 
 #include <assert.h>
 
 #include "proto/base/bytes.h"
-#include "proto/wire/counted.h"
-#include "proto/wire/wire_sections.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/sections.h"
+
+/*
+ * The sections of a page in which its sender speaks of itself: its timing, and its membership.
+ */
+
+enum { MICROSECOND_NS = 1000 };
+
+/* Rounded up: a declared lease may only make a promise longer than it has to be. */
+static void put_span(struct writer *writer, struct span span)
+{
+	assert(span.ns >= 0 && span.ns <= (int64_t)UINT32_MAX * MICROSECOND_NS);
+	writer_put(writer, (uint64_t)(span.ns + MICROSECOND_NS - 1) / MICROSECOND_NS, 4);
+}
+
+static struct span get_span(struct reader *reader)
+{
+	return span_us((int64_t)reader_take(reader, 4));
+}
+
+static void put_timing(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	put_span(writer, heartbeat->timing.heartbeat);
+	put_span(writer, heartbeat->timing.lease);
+	put_span(writer, heartbeat->timing.release);
+	put_span(writer, heartbeat->longest_promise);
+}
+
+static enum code get_timing(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	(void)error;
+	heartbeat->timing.heartbeat = get_span(reader);
+	heartbeat->timing.lease = get_span(reader);
+	heartbeat->timing.release = get_span(reader);
+	heartbeat->longest_promise = get_span(reader);
+	return CODE_OK;
+}
+
+enum {
+	BIT_PAUSED = 1 << 0,
+	BIT_RELEARNING = 1 << 1,
+	BIT_ABSTAINING = 1 << 2,
+	BIT_LEAVING = 1 << 3,
+	BIT_STRAY = 1 << 4,
+	BIT_UNSURE = 1 << 5,
+	BIT_FOLLOWS = 1 << 6,
+	BIT_SPEAKS = 1 << 7,
+};
+
+enum {
+	BIT_DISK_FAILS = 1 << 0,
+	BIT_CANNOT_VOTE = 1 << 1,
+	BIT_WITNESS_REFUSES = 1 << 2,
+	BIT_MAY_GO_ALONE = 1 << 3,
+	BIT_LACKS_GUARD = 1 << 4,
+};
+
+/* Left out where it is all zero. */
+static void put_readiness(struct writer *writer, const struct readiness_report *report)
+{
+	const unsigned bits = (report->disk_fails ? BIT_DISK_FAILS : 0u) |
+	                      (report->cannot_vote ? BIT_CANNOT_VOTE : 0u) |
+	                      (report->witness_refuses ? BIT_WITNESS_REFUSES : 0u) |
+	                      (report->may_go_alone ? BIT_MAY_GO_ALONE : 0u) |
+	                      (report->lacks_guard ? BIT_LACKS_GUARD : 0u);
+
+	if (bits == 0 && report->lacks == 0)
+		return;
+	writer_put(writer, report->lacks, 2);
+	writer_put(writer, bits, 1);
+}
+
+static void get_readiness(struct reader *reader, struct readiness_report *report)
+{
+	if (reader->left == 0)
+		return;
+	report->lacks = (uint16_t)reader_take(reader, 2);
+	const uint64_t bits = reader_take(reader, 1);
+	report->disk_fails = (bits & BIT_DISK_FAILS) != 0;
+	report->cannot_vote = (bits & BIT_CANNOT_VOTE) != 0;
+	report->witness_refuses = (bits & BIT_WITNESS_REFUSES) != 0;
+	report->may_go_alone = (bits & BIT_MAY_GO_ALONE) != 0;
+	report->lacks_guard = (bits & BIT_LACKS_GUARD) != 0;
+}
+
+static void put_membership(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	unsigned bits =
+	    (heartbeat->paused ? BIT_PAUSED : 0u) | (heartbeat->relearning ? BIT_RELEARNING : 0u) |
+	    (heartbeat->abstaining ? BIT_ABSTAINING : 0u) | (heartbeat->leaving ? BIT_LEAVING : 0u);
+
+	bits |= heartbeat->stray ? BIT_STRAY : 0u;
+	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
+	bits |= heartbeat->chain != CHAIN_UNKNOWN ? BIT_FOLLOWS : 0u;
+	bits |= heartbeat->chain == CHAIN_SAID ? BIT_SPEAKS : 0u;
+	writer_put(writer, heartbeat->voters, 8);
+	writer_put(writer, heartbeat->config, 8);
+	writer_put(writer, bits, 1);
+	writer_put(writer, heartbeat->relearned_ms, 4);
+	writer_put(writer, heartbeat->pause_counter, 4);
+	if (heartbeat->unsure_epoch != 0)
+		writer_put(writer, heartbeat->unsure_epoch, 8);
+	put_readiness(writer, &heartbeat->readiness);
+}
+
+static enum code get_membership(struct reader *reader, struct heartbeat *heartbeat,
+                                struct error *error)
+{
+	(void)error;
+	heartbeat->voters = reader_take(reader, 8);
+	heartbeat->config = reader_take(reader, 8);
+	uint64_t bits = reader_take(reader, 1);
+	heartbeat->paused = (bits & BIT_PAUSED) != 0;
+	heartbeat->relearning = (bits & BIT_RELEARNING) != 0;
+	heartbeat->abstaining = (bits & BIT_ABSTAINING) != 0;
+	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
+	heartbeat->stray = (bits & BIT_STRAY) != 0;
+	if ((bits & BIT_FOLLOWS) != 0)
+		heartbeat->chain = (bits & BIT_SPEAKS) != 0 ? CHAIN_SAID : CHAIN_QUIET;
+	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
+	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
+	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;
+	get_readiness(reader, &heartbeat->readiness);
+	return CODE_OK;
+}
+
+/*
+ * Field by field, the layout that wire.h tables. A put and the get below it are mirror images; what
+ * the values mean and whether they make sense is decided elsewhere (heartbeat_check).
+ */
+
+enum {
+	PATH_FAR_BEHIND = 0xff,
+	PATH_LONG_AGO = 0xffffff,
+};
+
+/* Path details only show people a round trip, so one byte and three are enough for them. What does
+ * not fit comes out as UINT32_MAX: nothing can be measured with it. */
+static void put_path(struct writer *writer, const struct path_echo *path)
+{
+	bool far = path->seq_behind > PATH_FAR_BEHIND;
+	bool old = path->age_us > PATH_LONG_AGO;
+
+	writer_put(writer, far ? PATH_FAR_BEHIND : path->seq_behind, 1);
+	writer_put(writer, old ? PATH_LONG_AGO : path->age_us, 3);
+	writer_put(writer, path->loss_percent, 1);
+}
+
+static struct path_echo get_path(struct reader *reader)
+{
+	struct path_echo path;
+	path.seq_behind = (uint32_t)reader_take(reader, 1);
+	path.age_us = (uint32_t)reader_take(reader, 3);
+	path.loss_percent = (uint8_t)reader_take(reader, 1);
+	if (path.seq_behind == PATH_FAR_BEHIND)
+		path.seq_behind = UINT32_MAX;
+	if (path.age_us == PATH_LONG_AGO)
+		path.age_us = UINT32_MAX;
+	return path;
+}
+
+static void put_echoes(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->echo_count <= MEMBERS_MAX);
+	writer_put(writer, heartbeat->echo_count, 1);
+	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
+		const struct echo *echo = &heartbeat->echoes[i];
+		assert(echo->path_count <= PATHS_MAX);
+		writer_put(writer, echo->member, 8);
+		put_stamp(writer, echo->stamp);
+		writer_put(writer, echo->age_us, 4);
+		writer_put(writer, echo->path_count, 1);
+		for (uint8_t path = 0; path < echo->path_count; path++)
+			put_path(writer, &echo->paths[path]);
+	}
+}
+
+static enum code get_echo(struct reader *reader, struct echo *echo, struct error *error)
+{
+	echo->member = reader_take(reader, 8);
+	echo->stamp = get_stamp(reader);
+	echo->age_us = (uint32_t)reader_take(reader, 4);
+	echo->path_count = (uint8_t)reader_take(reader, 1);
+	if (echo->path_count > PATHS_MAX)
+		return error_set(error, CODE_INVALID, "%u paths, at most %d", echo->path_count,
+		                 PATHS_MAX);
+	for (uint8_t i = 0; i < echo->path_count; i++)
+		echo->paths[i] = get_path(reader);
+	return CODE_OK;
+}
+
+static enum code get_echoes(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	uint8_t count = (uint8_t)reader_take(reader, 1);
+
+	if (count > MEMBERS_MAX)
+		return error_set(error, CODE_INVALID, "%u of them, at most %d", count, MEMBERS_MAX);
+	for (uint8_t i = 0; i < count; i++) {
+		enum code code = get_echo(reader, &heartbeat->echoes[i], error);
+		if (code != CODE_OK)
+			return code;
+	}
+	heartbeat->echo_count = count;
+	return CODE_OK;
+}
+
+static void put_request(struct writer *writer, const struct request *request)
+{
+	writer_put(writer, request->id, 8);
+	writer_put(writer, request->kind, 1);
+	writer_put(writer, request->role, 8);
+	writer_put(writer, request->target, 8);
+	writer_put(writer, request->follows, 8);
+}
+
+static struct request get_request(struct reader *reader)
+{
+	struct request request;
+	request.id = reader_take(reader, 8);
+	request.kind = (enum request_kind)reader_take(reader, 1);
+	request.role = reader_take(reader, 8);
+	request.target = reader_take(reader, 8);
+	request.follows = reader_take(reader, 8);
+	return request;
+}
+
+static void put_answer(struct writer *writer, const struct answer *answer)
+{
+	writer_put(writer, answer->requester, 8);
+	writer_put(writer, answer->request, 8);
+	writer_put(writer, answer->verdict, 1);
+	writer_put(writer, answer->detail, 1);
+	writer_put(writer, answer->target, 8);
+}
+
+static struct answer get_answer(struct reader *reader)
+{
+	struct answer answer;
+	answer.requester = reader_take(reader, 8);
+	answer.request = reader_take(reader, 8);
+	answer.verdict = (enum verdict)reader_take(reader, 1);
+	answer.detail = (uint8_t)reader_take(reader, 1);
+	answer.target = reader_take(reader, 8);
+	return answer;
+}
+
+static void put_requests(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->request_count <= REQUESTS_MAX);
+	assert(heartbeat->answer_count <= ANSWERS_MAX);
+	writer_put(writer, heartbeat->request_count, 1);
+	writer_put(writer, heartbeat->answer_count, 1);
+	for (uint8_t i = 0; i < heartbeat->request_count; i++)
+		put_request(writer, &heartbeat->requests[i]);
+	for (uint8_t i = 0; i < heartbeat->answer_count; i++)
+		put_answer(writer, &heartbeat->answers[i]);
+}
+
+static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error)
+{
+	uint8_t requests = (uint8_t)reader_take(reader, 1);
+	uint8_t answers = (uint8_t)reader_take(reader, 1);
+
+	if (requests > REQUESTS_MAX || answers > ANSWERS_MAX)
+		return error_set(error, CODE_INVALID, "%u and %u answers, at most %d and %d",
+		                 requests, answers, REQUESTS_MAX, ANSWERS_MAX);
+	for (uint8_t i = 0; i < requests; i++) {
+		struct request request = get_request(reader);
+		/* A later version knows more kinds: this member is not who carries them out. */
+		if ((unsigned)request.kind < REQUEST_KINDS)
+			heartbeat->requests[heartbeat->request_count++] = request;
+	}
+	for (uint8_t i = 0; i < answers; i++)
+		heartbeat->answers[i] = get_answer(reader);
+	heartbeat->has_requests = true;
+	heartbeat->answer_count = answers;
+	return CODE_OK;
+}
+
+/*
+ * The sections of fenced nodes, of dropouts, and of the clock; see sections.h.
+ */
+
+static void put_fenced(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->fenced_count <= MEMBERS_MAX);
+	writer_put(writer, heartbeat->fenced_count, 1);
+	for (uint8_t i = 0; i < heartbeat->fenced_count; i++) {
+		writer_put(writer, heartbeat->fenced[i].member, 8);
+		writer_put(writer, heartbeat->fenced[i].incarnation, 4);
+		writer_put(writer, heartbeat->fenced[i].ago_ms, 4);
+	}
+}
+
+static enum code get_fenced(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	uint8_t count = (uint8_t)reader_take(reader, 1);
+
+	if (count > MEMBERS_MAX)
+		return error_set(error, CODE_INVALID, "%u of them, at most %d", count, MEMBERS_MAX);
+	for (uint8_t i = 0; i < count; i++) {
+		heartbeat->fenced[i].member = reader_take(reader, 8);
+		heartbeat->fenced[i].incarnation = (uint32_t)reader_take(reader, 4);
+		heartbeat->fenced[i].ago_ms = (uint32_t)reader_take(reader, 4);
+	}
+	heartbeat->fenced_count = count;
+	return CODE_OK;
+}
+
+static void put_dropouts(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->dropouts.member, 8);
+	writer_put(writer, heartbeat->dropouts.counter, 4);
+	writer_put(writer, heartbeat->dropouts.count, 1);
+	writer_put(writer, heartbeat->dropouts.ago_ms, 4);
+}
+
+static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error)
+{
+	heartbeat->dropouts.member = reader_take(reader, 8);
+	heartbeat->dropouts.counter = (uint32_t)reader_take(reader, 4);
+	heartbeat->dropouts.count = (uint8_t)reader_take(reader, 1);
+	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
+	if (heartbeat->dropouts.member == 0)
+		return error_set(error, CODE_INVALID, "of no member");
+	return CODE_OK;
+}
+
+static void put_clock(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, (uint64_t)(heartbeat->clock.ns / 1000), 8);
+}
+
+static enum code get_clock(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	uint64_t us = reader_take(reader, 8);
+
+	/* Far beyond what any clock counts to, so that sums with it stay in range. */
+	if (us > INT64_MAX / 1000 / 8)
+		return error_set(error, CODE_INVALID, "of %llu us", (unsigned long long)us);
+	heartbeat->has_clock = true;
+	heartbeat->clock = (struct instant){(int64_t)us * 1000};
+	return CODE_OK;
+}
+
+/*
+ * The section in which its sender speaks of its generation, and of the choice of the next one.
+ */
+
+enum { BIT_UNSETTLED = 1 << 0, BIT_JOINING = 1 << 1, BIT_OTHERS_OFF = 1 << 2 };
+
+static void put_id(struct writer *writer, struct generation_id id)
+{
+	writer_put(writer, id.force, 4);
+	writer_put(writer, id.tag, 4);
+	writer_put(writer, id.number, 4);
+}
+
+static struct generation_id get_id(struct reader *reader)
+{
+	struct generation_id id;
+	id.force = (uint32_t)reader_take(reader, 4);
+	id.tag = (uint32_t)reader_take(reader, 4);
+	id.number = (uint32_t)reader_take(reader, 4);
+	return id;
+}
+
+static void put_change(struct writer *writer, struct change change)
+{
+	writer_put(writer, change.kind, 1);
+	writer_put(writer, change.member, 8);
+}
+
+static struct change get_change(struct reader *reader)
+{
+	struct change change;
+	change.kind = (enum change_kind)reader_take(reader, 1);
+	change.member = reader_take(reader, 8);
+	return change;
+}
+
+static void put_generation(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	const struct generation_report *report = &heartbeat->generation;
+	const struct succession *succession = &report->succession;
+	const struct forcing *forcing = &succession->forcing;
+
+	put_id(writer, succession->id);
+	writer_put(writer,
+	           (succession->is_unsettled ? BIT_UNSETTLED : 0u) |
+	               (succession->is_joining ? BIT_JOINING : 0u) |
+	               (forcing->others_are_off ? BIT_OTHERS_OFF : 0u),
+	           1);
+	writer_put(writer, report->voters.count, 1);
+	for (uint8_t i = 0; i < report->voters.count; i++)
+		writer_put(writer, report->voters.ids[i], 8);
+	writer_put(writer, succession->promised, 8);
+	writer_put(writer, succession->accepted, 8);
+	put_change(writer, succession->change);
+	writer_put(writer, report->stance.file, 8);
+	put_change(writer, report->stance.wish);
+	writer_put(writer, report->stance.ballot, 8);
+	put_change(writer, report->stance.proposal);
+	writer_put(writer, forcing->maker, 8);
+	put_id(writer, forcing->basis);
+	wire_put_text(writer, forcing->note, sizeof forcing->note);
+}
+
+static enum code get_generation(struct reader *reader, struct heartbeat *heartbeat,
+                                struct error *error)
+{
+	struct generation_report *report = &heartbeat->generation;
+	struct succession *succession = &report->succession;
+	struct forcing *forcing = &succession->forcing;
+
+	succession->id = get_id(reader);
+	const uint64_t bits = reader_take(reader, 1);
+	succession->is_unsettled = (bits & BIT_UNSETTLED) != 0;
+	succession->is_joining = (bits & BIT_JOINING) != 0;
+	forcing->others_are_off = (bits & BIT_OTHERS_OFF) != 0;
+	const uint8_t count = (uint8_t)reader_take(reader, 1);
+	if (count == 0 || count > MEMBERS_MAX)
+		return error_set(error, CODE_INVALID, "%u voters, 1 to %d", count, MEMBERS_MAX);
+	for (report->voters.count = 0; report->voters.count < count;)
+		report->voters.ids[report->voters.count++] = reader_take(reader, 8);
+	succession->promised = reader_take(reader, 8);
+	succession->accepted = reader_take(reader, 8);
+	succession->change = get_change(reader);
+	report->stance.file = reader_take(reader, 8);
+	report->stance.wish = get_change(reader);
+	report->stance.ballot = reader_take(reader, 8);
+	report->stance.proposal = get_change(reader);
+	forcing->maker = reader_take(reader, 8);
+	forcing->basis = get_id(reader);
+	wire_get_text(reader, forcing->note, sizeof forcing->note);
+	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
+		return error_set(error, CODE_INVALID, "none that the sender can be in");
+	return CODE_OK;
+}
+
+/*
+ * The section that says which signature of a witness was checked. No value in it makes a page
+ * invalid: one that means nothing is the receipt for no page.
+ */
+
+static void put_receipt(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->receipt.member, 8);
+	writer_put(writer, heartbeat->receipt.incarnation, 4);
+	writer_put(writer, heartbeat->receipt.seq, 8);
+	writer_put(writer, heartbeat->receipt.covers_ms, 4);
+}
+
+static enum code get_receipt(struct reader *reader, struct heartbeat *heartbeat,
+                             struct error *error)
+{
+	struct receipt receipt = {.member = reader_take(reader, 8)};
+	(void)error;
+	receipt.incarnation = (uint32_t)reader_take(reader, 4);
+	receipt.seq = reader_take(reader, 8);
+	receipt.covers_ms = (uint32_t)reader_take(reader, 4);
+	if (receipt.member != 0)
+		heartbeat->receipt = receipt;
+	return CODE_OK;
+}
 
 enum {
 	MAGIC = 0x464f5644, /* "FOVD" */
@@ -117,22 +583,22 @@ static const struct section {
 	void (*put)(struct writer *writer, const struct heartbeat *heartbeat);
 	enum code (*get)(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 } sections[] = {
-    {1, true, "timing", NULL, wire_put_timing, wire_get_timing},
-    {2, true, "membership", NULL, wire_put_membership, wire_get_membership},
-    {3, false, "echoes", NULL, wire_put_echoes, wire_get_echoes},
-    {4, false, "requests", has_requests, wire_put_requests, wire_get_requests},
+    {1, true, "timing", NULL, put_timing, get_timing},
+    {2, true, "membership", NULL, put_membership, get_membership},
+    {3, false, "echoes", NULL, put_echoes, get_echoes},
+    {4, false, "requests", has_requests, put_requests, get_requests},
     {5, false, "roles", NULL, wire_put_roles, wire_get_roles},
-    {6, false, "fenced", has_fenced, wire_put_fenced, wire_get_fenced},
-    {7, false, "clock", has_clock, wire_put_clock, wire_get_clock},
+    {6, false, "fenced", has_fenced, put_fenced, get_fenced},
+    {7, false, "clock", has_clock, put_clock, get_clock},
     {8, false, "identities", has_identities, wire_put_identities, wire_get_identities},
     {9, false, "resources", has_resources, wire_put_resources, wire_get_resources},
     {10, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
     {11, false, "host", has_host, wire_put_host, wire_get_host},
     {12, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {13, false, "brief", has_list, wire_put_brief, wire_get_brief},
-    {14, false, "dropouts", has_dropouts, wire_put_dropouts, wire_get_dropouts},
-    {15, false, "generation", has_generation, wire_put_generation, wire_get_generation},
-    {16, false, "receipt", has_receipt, wire_put_receipt, wire_get_receipt},
+    {14, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
+    {15, false, "generation", has_generation, put_generation, get_generation},
+    {16, false, "receipt", has_receipt, put_receipt, get_receipt},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 

@@ -32,7 +32,7 @@ VOTES = [
         "renewals-far-ahead", "proto/wire/renewal.c", "<= RENEWAL_AHEAD_MAX", "<= 1 << 30",
         "a forged renewal makes few real pages look like replays", killers=("proto/renewal",)),
     Mutant(
-        "changes-without-signature", "proto/wire/receipt.c", "seq < receipts->since_seq ||", "",
+        "changes-without-signature", "proto/wire/renewal.c", "seq < receipts->since_seq ||", "",
         "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
     Mutant(
         "move-outlives-its-answer", "proto/policy/request.c", "answer_other(step->m, &answer);",
@@ -75,27 +75,27 @@ VOTES = [
         "instant_plus(m->heartbeat_at, pace_in_step(", "instant_plus(m->heartbeat_at, pace_of(",
         "who hears the leader sends at once", killers=("proto/pace",)),
     Mutant(
-        "receipts-for-ever", "proto/wire/receipt.c",
+        "receipts-for-ever", "proto/wire/renewal.c",
         "!instant_before(now, receipts->of[p].until)", "false",
         "a witness signs again before its last signature runs out", killers=("proto/receipt",)),
     Mutant(
-        "receipts-far-ahead", "proto/wire/receipt.c",
+        "receipts-far-ahead", "proto/wire/renewal.c",
         "page->stamp.seq - seq > RENEWAL_AHEAD_MAX ||", "",
         "a witness signs before its numbers are too far ahead", killers=("proto/receipt",)),
     Mutant(
-        "receipts-outlive-a-start", "proto/wire/receipt.c",
+        "receipts-outlive-a-start", "proto/wire/renewal.c",
         "receipts->of[sender].seq = 0;", "",
         "a page without a receipt ends the last one", killers=("proto/receipt",)),
     Mutant(
-        "receipts-leave-little", "proto/wire/receipt.c",
+        "receipts-leave-little", "proto/wire/renewal.c",
         "PARTS = 4", "PARTS = 5",
         "a quarter of a lease is left for the way of an unsigned page", killers=("proto/receipt",)),
     Mutant(
-        "receipts-leave-one-heartbeat", "proto/wire/receipt.c",
+        "receipts-leave-one-heartbeat", "proto/wire/renewal.c",
         "WAY_HEARTBEATS = 2", "WAY_HEARTBEATS = 1",
         "two heartbeats are left for the way of an unsigned page", killers=("proto/receipt",)),
     Mutant(
-        "unsigned-under-open-tags", "proto/wire/receipt.c",
+        "unsigned-under-open-tags", "proto/wire/renewal.c",
         "!pairing_is_heard(&pairs[p], now)", "pairs == NULL",
         "a witness signs while it may use an open tag", killers=("proto/receipt",)),
     Mutant(

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/record/packer.c: what was written is read, and nothing beyond it.
+ * proto/record/varint.c: what was written is read, and nothing beyond it.
  */
-#include "proto/record/packer.h"
+#include "proto/record/varint.h"
 
 #include <check.h>
 #include <string.h>

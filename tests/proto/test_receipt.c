@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/wire/receipt.c: a witness that signs only what it must, and the admission of two nodes.
+ * proto/wire/renewal.c: a witness that signs only what it must, and the admission of two nodes.
  */
-#include "proto/wire/receipt.h"
+#include "proto/wire/renewal.h"
 
 #include <check.h>
 #include <stdlib.h>

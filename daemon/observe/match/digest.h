@@ -14,7 +14,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/run/program.h"
 #include "proto/base/error.h"
-#include "proto/wire/match_report.h"
+#include "proto/wire/reports.h"
 
 enum {
 	CONTENT_BYTES = 32,

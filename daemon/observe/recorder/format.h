@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/record/packer.h"
+#include "proto/record/varint.h"
 #include "proto/state/effect.h"
 #include "proto/state/event.h"
 #include "proto/wire/wire.h"

@@ -13,27 +13,6 @@
  * above their limits before using them and leave truncation for the caller to see in the reader;
  * what follows the fields they know they leave unread. */
 
-void wire_put_timing(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_timing(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
-void wire_put_membership(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_membership(struct reader *reader, struct heartbeat *heartbeat,
-                              struct error *error);
-
-void wire_put_echoes(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_echoes(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
-void wire_put_requests(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_requests(struct reader *reader, struct heartbeat *heartbeat,
-                            struct error *error);
-
-void wire_put_fenced(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_fenced(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
-void wire_put_dropouts(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_dropouts(struct reader *reader, struct heartbeat *heartbeat,
-                            struct error *error);
-
 void wire_put_identities(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat,
                               struct error *error);
@@ -49,23 +28,12 @@ enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, stru
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
-void wire_put_receipt(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_receipt(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
-/* Behind the membership. */
-void wire_put_generation(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_generation(struct reader *reader, struct heartbeat *heartbeat,
-                              struct error *error);
 
 /* For people, in an array of `size` bytes. */
 void wire_put_text(struct writer *writer, const char *text, size_t size);
 void wire_get_text(struct reader *reader, char *text, size_t size);
-
-void wire_put_clock(struct writer *writer, const struct heartbeat *heartbeat);
-enum code wire_get_clock(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
 void wire_put_roles(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
@@ -79,3 +47,17 @@ void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
 /* Behind the echoes and the roles. */
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
+
+static inline void put_stamp(struct writer *writer, struct stamp stamp)
+{
+	writer_put(writer, stamp.incarnation, 4);
+	writer_put(writer, stamp.seq, 8);
+}
+
+static inline struct stamp get_stamp(struct reader *reader)
+{
+	struct stamp stamp;
+	stamp.incarnation = (uint32_t)reader_take(reader, 4);
+	stamp.seq = reader_take(reader, 8);
+	return stamp;
+}

@@ -2,7 +2,7 @@
 /*
  * Values to bytes and back.
  */
-#include "proto/record/packer.h"
+#include "proto/record/varint.h"
 
 #include <string.h>
 

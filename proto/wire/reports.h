@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a member reports about its ability to acquire and keep roles. readiness.c has the rules.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/limits.h"
+
+enum readiness {
+	READY,
+	/* A node reports these three for each role; see role_report.readiness. */
+	READINESS_DISK,    /* it would have to write its state first, and cannot */
+	READINESS_FENCE,   /* it would have to fence the owner, and its agent fails or is missing */
+	READINESS_LIMIT,   /* failover_limit */
+	READINESS_QUORUM,  /* it would not get the votes of a majority */
+	READINESS_WITNESS, /* it would, if it could write to the passive witness */
+	READINESS_MUTE,    /* it abstains, or is recovering its state */
+	READINESS_UNHEARD, /* it is down, or no recent heartbeat of it is known here */
+};
+enum { READINESS_REASONS = READINESS_UNHEARD + 1 };
+
+/* One word for JSON, and a clause about the node ("it cannot ..."); "" for READY. */
+const char *readiness_word(enum readiness readiness);
+const char *readiness_text(enum readiness readiness);
+
+/* All zero: nothing is wrong. */
+struct readiness_report {
+	/* The voters whose vote the sender cannot get now: bit i is voters.ids[i]. */
+	uint16_t lacks;
+	bool disk_fails;      /* its state cannot be written */
+	bool cannot_vote;     /* and a vote for a new owner would have to be stored first */
+	bool witness_refuses; /* it can read the passive witness, but not write to it */
+	bool may_go_alone;    /* see pair_may_go_on */
+	bool lacks_guard;     /* its guard has died; only reported, decides nothing */
+};
+
+/* --- node_report:
+ * What a member reports about other nodes. fence_news.c and quarantine.c have the rules.
+ */
+
+/* A member that was off at some moment after it was last heard in this incarnation or an earlier
+ * one. */
+struct fenced {
+	uint64_t member;
+	uint32_t incarnation;
+	/* Before this page was made, rounded up: the sender asked for it to be switched off, and
+	 * after that it was confirmed to be off. */
+	uint32_t ago_ms;
+};
+
+/* How often a node has dropped out of the cluster and returned. */
+struct dropout_report {
+	uint64_t member;  /* 0: there is no report */
+	uint32_t counter; /* orders the reports about that member */
+	uint8_t count;    /* 0: an operator has cleared them */
+	uint32_t ago_ms;  /* since `count` last changed, rounded down */
+};
+
+/* --- disarm_report:
+ * How members report a suspension of failover. disarm.c has the rules.
+ */
+
+enum { DISARM_NOTE_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };
+
+struct disarm_report {
+	uint64_t counter;             /* orders what was said; 0: nothing was */
+	uint64_t by;                  /* the member where it was typed */
+	uint32_t left_ms;             /* 0: it is over */
+	bool holds;                   /* owners keep their roles without a majority */
+	char note[DISARM_NOTE_BYTES]; /* why; see byte_of_text */
+};
+
+/* --- receipt_report:
+ * What a page says of the last page of a witness whose signature its sender has checked; see
+ * renewal.c.
+ */
+
+struct receipt {
+	uint64_t member; /* 0: there is none */
+	uint32_t incarnation;
+	uint64_t seq;
+	uint32_t covers_ms; /* for so long from the check, renewals need no signature */
+};
+
+/* --- resource_report:
+ * What members tell each other of the resources of their roles. For people: no rule reads it.
+ */
+
+enum resource_state {
+	RESOURCE_DOWN,
+	RESOURCE_STARTING,
+	RESOURCE_UP,
+	RESOURCE_STOPPING,
+	RESOURCE_FAILED,  /* not critical, restarts used up; or the one that made its role fail */
+	RESOURCE_STOPPED, /* by hand, and its grace period is not over */
+	/* Of a role that the sender does not own: */
+	RESOURCE_STRAY,     /* it runs there */
+	RESOURCE_WAS_STRAY, /* it did so recently */
+	RESOURCE_UNFIT,     /* the role cannot run there; `note` continues the reason in `detail` */
+};
+enum { RESOURCE_STATES = RESOURCE_UNFIT + 1 };
+
+/* One resource of a role that the sender owns, or a stray. */
+struct resource_report {
+	uint64_t role;
+	uint64_t resource; /* name_id of its name */
+	enum resource_state state;
+	uint32_t seconds;                   /* in that state; UINT32_MAX: not known */
+	char detail[RESOURCE_DETAIL_BYTES]; /* its last error, "" for none; see byte_of_text */
+	uint32_t maintenance_s;             /* left of its own maintenance; 0: there is none */
+	char note[RESOURCE_DETAIL_BYTES];   /* of that, or else of the maintenance of its role */
+};
+
+/* --- match_report:
+ * What nodes tell each other of things that should be the same on all of them: digests, never the
+ * things themselves; and what they say of their host.
+ */
+
+enum match_state {
+	MATCH_READ,
+	MATCH_MISSING,    /* there is nothing at that place */
+	MATCH_UNREADABLE, /* or the command failed; the node itself says why */
+};
+enum { MATCH_STATES = MATCH_UNREADABLE + 1 };
+
+/* Made with a key that only the sender and `member` have. The digest that `member` makes for the
+ * sender is the same if their contents are; so every member can compare the two, and none but
+ * these can try out what the contents are. */
+struct match_digest {
+	uint64_t member;
+	uint64_t digest;
+};
+
+enum {
+	MATCH_DAYS_NONE = UINT16_MAX, /* it does not end, or nobody knows when */
+	MATCH_DIGESTS_MAX = MEMBERS_MAX - 1,
+};
+
+struct match_report {
+	uint64_t match; /* name_id of its name */
+	enum match_state state;
+	uint16_t days; /* until the certificate ends, rounded up; 0: it has ended */
+	uint8_t digest_count;
+	struct match_digest digests[MATCH_DIGESTS_MAX];
+};
+
+struct host_report {
+	uint64_t wall_ms; /* since 1970, UTC, when the page was made; 0: it does not say */
+	char version[VERSION_BYTES]; /* of failoverd there; see byte_of_text */
+};

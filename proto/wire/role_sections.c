@@ -1,0 +1,426 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The section that says what the claims of a page cover. It stands behind the roles it is about; a
+ * role that is not on the page is skipped.
+ */
+#include <assert.h>
+
+#include "proto/record/varint.h"
+#include "proto/wire/sections.h"
+
+enum {
+	BIT_CANDIDATE = 1 << 0,
+	BIT_SUCCESSOR = 1 << 1,
+	BIT_GRANT = 1 << 2,
+	BIT_TOP = 1 << 3,
+	BIT_RECORD = 1 << 4,
+	BIT_FENCES = 1 << 5,
+	BIT_ENDLESS = 1 << 6,
+	BIT_MAY_RUN = 1 << 7,
+};
+/* A byte at the end, where one of its bits is set. */
+enum {
+	MORE_PLACED = 1 << 0,
+	MORE_EXPIRED = 1 << 1,
+	MORE_GATED = 1 << 2,
+	MORE_MAINTENANCE = 1 << 3,
+	MORE_READINESS = 1 << 4, /* a number of two bits */
+};
+
+/* An idle role on a witness is ten bytes because of these. */
+static unsigned role_bits(const struct role_report *report)
+{
+	const struct record *record = &report->record;
+	bool has_record =
+	    record->epoch != 0 || record->counter != 0 || record->wanted != WANTED_STARTED;
+
+	return (report->is_candidate ? BIT_CANDIDATE : 0u) |
+	       (report->is_candidate && report->successor != 0 ? BIT_SUCCESSOR : 0u) |
+	       (report->holder != 0 ? BIT_GRANT : 0u) | (report->top != 0 ? BIT_TOP : 0u) |
+	       (has_record ? BIT_RECORD : 0u) |
+	       (report->is_candidate && report->fences ? BIT_FENCES : 0u) |
+	       (report->holder != 0 && report->endless ? BIT_ENDLESS : 0u) |
+	       (report->is_candidate && report->may_run ? BIT_MAY_RUN : 0u);
+}
+
+static void put_candidate(struct writer *writer, const struct role_report *report)
+{
+	writer_put(writer, report->claim, 1);
+	writer_put(writer, report->phase, 1);
+	writer_put(writer, report->unfit, 1);
+	writer_put(writer, report->failures, 1);
+	writer_put(writer, report->definition, 4);
+	writer_put(writer, report->claim_epoch, 8);
+}
+
+static void get_candidate(struct reader *reader, struct role_report *report)
+{
+	report->is_candidate = true;
+	report->claim = (enum claim_state)reader_take(reader, 1);
+	report->phase = (enum role_phase)reader_take(reader, 1);
+	report->unfit = (enum unfit)reader_take(reader, 1);
+	report->failures = (uint8_t)reader_take(reader, 1);
+	report->definition = (uint32_t)reader_take(reader, 4);
+	report->claim_epoch = reader_take(reader, 8);
+}
+
+static void put_successor(struct writer *writer, const struct role_report *report)
+{
+	writer_put(writer, report->successor, 8);
+}
+
+static void get_successor(struct reader *reader, struct role_report *report)
+{
+	report->successor = reader_take(reader, 8);
+}
+
+static void put_grant(struct writer *writer, const struct role_report *report)
+{
+	writer_put(writer, report->holder, 8);
+	writer_put(writer, report->granted, 8);
+	put_stamp(writer, report->by);
+}
+
+static void get_grant(struct reader *reader, struct role_report *report)
+{
+	report->holder = reader_take(reader, 8);
+	report->granted = reader_take(reader, 8);
+	report->by = get_stamp(reader);
+}
+
+static void put_top(struct writer *writer, const struct role_report *report)
+{
+	writer_put(writer, report->top, 8);
+}
+
+static void get_top(struct reader *reader, struct role_report *report)
+{
+	report->top = reader_take(reader, 8);
+}
+
+static void put_record(struct writer *writer, const struct role_report *report)
+{
+	writer_put(writer, report->record.epoch, 8);
+	writer_put(writer, report->record.counter, 4);
+	writer_put(writer, report->record.wanted, 1);
+}
+
+static void get_record(struct reader *reader, struct role_report *report)
+{
+	report->record.epoch = reader_take(reader, 8);
+	report->record.counter = (uint32_t)reader_take(reader, 4);
+	report->record.wanted = (enum wanted)reader_take(reader, 1);
+}
+
+static const struct group {
+	unsigned bit;
+	void (*put)(struct writer *writer, const struct role_report *report);
+	void (*get)(struct reader *reader, struct role_report *report);
+} groups[] = {
+    {BIT_CANDIDATE, put_candidate, get_candidate},
+    {BIT_SUCCESSOR, put_successor, get_successor},
+    {BIT_GRANT, put_grant, get_grant},
+    {BIT_TOP, put_top, get_top},
+    {BIT_RECORD, put_record, get_record},
+};
+enum { GROUPS = sizeof groups / sizeof groups[0] };
+
+void wire_put_role(struct writer *writer, const struct role_report *report)
+{
+	unsigned bits = role_bits(report);
+
+	writer_put(writer, report->role, 8);
+	size_t length_at = writer->used;
+	writer_put(writer, 0, 1);
+	writer_put(writer, bits, 1);
+	for (size_t i = 0; i < GROUPS; i++)
+		if ((bits & groups[i].bit) != 0)
+			groups[i].put(writer, report);
+	const unsigned more =
+	    (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
+	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
+	    (unsigned)report->readiness * MORE_READINESS;
+	if (report->is_candidate && more != 0)
+		writer_put(writer, more, 1);
+	/* An owner names no successor, so the report is no longer than WIRE_ROLE_BYTES. */
+	if (report->is_candidate && report->in_maintenance)
+		writer_put(writer, report->maintenance_s, 4);
+	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
+}
+
+/* Bits this version does not know name groups behind the ones it does; they are left unread. */
+static void get_role(struct reader *reader, struct role_report *report)
+{
+	*report = (struct role_report){.role = reader_take(reader, 8)};
+	size_t length = (size_t)reader_take(reader, 1);
+	struct reader part = reader_part(reader, length);
+	uint64_t bits = reader_take(&part, 1);
+	for (size_t i = 0; i < GROUPS; i++)
+		if ((bits & groups[i].bit) != 0)
+			groups[i].get(&part, report);
+	report->fences = (bits & BIT_FENCES) != 0;
+	report->endless = (bits & BIT_ENDLESS) != 0;
+	report->may_run = (bits & BIT_MAY_RUN) != 0;
+	uint64_t more = part.left > 0 ? reader_take(&part, 1) : 0;
+	report->placed = (more & MORE_PLACED) != 0;
+	report->expired = (more & MORE_EXPIRED) != 0;
+	report->gated = (more & MORE_GATED) != 0;
+	report->in_maintenance = (more & MORE_MAINTENANCE) != 0;
+	report->readiness = (enum readiness)(more / MORE_READINESS & 3);
+	if (report->in_maintenance)
+		report->maintenance_s = (uint32_t)reader_take(&part, 4);
+	reader->truncated |= part.truncated;
+}
+
+void wire_put_roles(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	assert(heartbeat->role_count <= PAGE_ROLES_MAX);
+	for (uint8_t i = 0; i < heartbeat->role_count; i++)
+		if (!wire_is_brief(heartbeat, &heartbeat->roles[i]))
+			wire_put_role(writer, &heartbeat->roles[i]);
+}
+
+enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	while (reader->left > 0) {
+		if (heartbeat->role_count == PAGE_ROLES_MAX)
+			return error_set(error, CODE_INVALID, "more than %d of them",
+			                 PAGE_ROLES_MAX);
+		get_role(reader, &heartbeat->roles[heartbeat->role_count++]);
+	}
+	return CODE_OK;
+}
+
+/* Identities: what the claims of a page cover. The section follows the roles that it is about; a
+ * role that is not on the page is skipped. */
+
+void wire_put_role_identities(struct writer *writer, const struct role_report *report)
+{
+	const struct identities *set = &report->identities;
+	if (!report->is_candidate || set->count == 0)
+		return;
+	assert(set->count <= IDENTITIES_MAX);
+	writer_put(writer, report->role, 8);
+	writer_put(writer, set->count, 1);
+	for (uint8_t i = 0; i < set->count; i++)
+		writer_put(writer, set->ids[i], 4);
+}
+
+void wire_put_identities(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	for (uint8_t i = 0; i < heartbeat->role_count; i++)
+		if (!wire_is_brief(heartbeat, &heartbeat->roles[i]))
+			wire_put_role_identities(writer, &heartbeat->roles[i]);
+}
+
+enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error)
+{
+	while (reader->left > 0) {
+		struct identities set = {0};
+		uint64_t role = reader_take(reader, 8);
+		set.count = (uint8_t)reader_take(reader, 1);
+		if (set.count > IDENTITIES_MAX)
+			return error_set(error, CODE_INVALID, "%u of a role, at most %d", set.count,
+			                 IDENTITIES_MAX);
+		for (uint8_t i = 0; i < set.count; i++)
+			set.ids[i] = (uint32_t)reader_take(reader, 4);
+		for (uint8_t r = 0; r < heartbeat->role_count; r++)
+			if (heartbeat->roles[r].role == role && heartbeat->roles[r].is_candidate)
+				heartbeat->roles[r].identities = set;
+	}
+	return CODE_OK;
+}
+
+/*
+ * Reports of roles in a tenth of the bytes, so that all roles of a cluster fit into one or two
+ * pages: each page has to be signed, and checked by every receiver.
+ *
+ * The names of the roles, their definitions and their identities are left out: sender and receiver
+ * have the same list of them. Epochs stand as distances from the highest one, and the page that a
+ * vote is by as its distance from the page of the holder that the same datagram echoes.
+ */
+
+enum {
+	BRIEF_CANDIDATE = 1 << 0,
+	BRIEF_FENCES = 1 << 1,
+	BRIEF_MAY_RUN = 1 << 2,
+	BRIEF_PLACED = 1 << 3,
+	BRIEF_FAILURES = 1 << 4,
+	BRIEF_GRANT = 1 << 5,
+	BRIEF_ENDLESS = 1 << 6,
+	BRIEF_OTHER_EPOCHS = 1 << 7, /* of the grant and of the record: not the highest one */
+
+	/* Far more than a report takes: numbers of ten bytes at most. */
+	REPORT_BYTES = 96,
+	LIST_BYTES = 8,
+};
+
+/* What a grant can be by: the newest page of a member that this page names. */
+struct source {
+	uint64_t member;
+	struct stamp newest;
+};
+
+/* Number 0 is the sender, the others are the echoes; no member: there is none. */
+static struct source source_at(const struct heartbeat *page, uint64_t number)
+{
+	if (number == 0)
+		return (struct source){page->sender, page->stamp};
+	if (number > page->echo_count)
+		return (struct source){0};
+	return (struct source){page->echoes[number - 1].member, page->echoes[number - 1].stamp};
+}
+
+static uint64_t source_of(const struct heartbeat *page, const struct role_report *report)
+{
+	uint64_t number = 0;
+	while (number <= page->echo_count && source_at(page, number).member != report->holder)
+		number++;
+	return number;
+}
+
+bool wire_is_brief(const struct heartbeat *page, const struct role_report *report)
+{
+	if (page->roles_id == 0 || report->number == 0 || report->successor != 0 ||
+	    report->expired || report->in_maintenance || report->readiness != READY)
+		return false;
+	const struct source source = source_at(page, source_of(page, report));
+	return report->holder == 0 ||
+	       (source.member != 0 && source.newest.incarnation == report->by.incarnation &&
+	        source.newest.seq >= report->by.seq);
+}
+
+static void pack_u8(struct packer *packer, uint8_t *value)
+{
+	pack_bytes(packer, value, 1);
+}
+
+static void pack_distance(struct packer *packer, uint64_t *value, uint64_t from)
+{
+	int64_t distance = (int64_t)(*value - from);
+	pack_signed(packer, &distance);
+	*value = from + (uint64_t)distance;
+}
+
+static uint8_t bits_of(const struct role_report *report)
+{
+	const bool has_other_epochs = report->record.epoch != report->top ||
+	                              (report->holder != 0 && report->granted != report->top);
+	return (uint8_t)((report->is_candidate ? BRIEF_CANDIDATE : 0) |
+	                 (report->fences ? BRIEF_FENCES : 0) |
+	                 (report->may_run ? BRIEF_MAY_RUN : 0) |
+	                 (report->placed ? BRIEF_PLACED : 0) |
+	                 (report->failures != 0 ? BRIEF_FAILURES : 0) |
+	                 (report->holder != 0 ? BRIEF_GRANT : 0) |
+	                 (report->endless ? BRIEF_ENDLESS : 0) |
+	                 (has_other_epochs ? BRIEF_OTHER_EPOCHS : 0));
+}
+
+static void pack_candidate(struct packer *packer, struct role_report *report)
+{
+	uint8_t state = (uint8_t)((unsigned)report->claim | (unsigned)report->phase << 2 |
+	                          (unsigned)report->unfit << 4);
+	pack_u8(packer, &state);
+	report->claim = (enum claim_state)(state & 3);
+	report->phase = (enum role_phase)(state >> 2 & 3);
+	report->unfit = (enum unfit)(state >> 4);
+	pack_distance(packer, &report->claim_epoch, report->top);
+}
+
+static void pack_grant(struct packer *packer, const struct heartbeat *page,
+                       struct role_report *report)
+{
+	uint64_t number = packer->is_reading ? 0 : source_of(page, report);
+	pack_number(packer, &number);
+	const struct source source = source_at(page, number);
+	uint64_t behind = source.newest.seq - report->by.seq;
+	pack_number(packer, &behind);
+	packer->has_failed |= source.member == 0 || behind > source.newest.seq;
+	report->holder = source.member;
+	report->by = (struct stamp){source.newest.incarnation, source.newest.seq - behind};
+}
+
+static void pack_epochs(struct packer *packer, uint8_t bits, struct role_report *report)
+{
+	const bool is_other = (bits & BRIEF_OTHER_EPOCHS) != 0;
+	if (!is_other)
+		report->record.epoch = report->top;
+	else
+		pack_distance(packer, &report->record.epoch, report->top);
+	if ((bits & BRIEF_GRANT) == 0)
+		return;
+	if (!is_other)
+		report->granted = report->top;
+	else
+		pack_distance(packer, &report->granted, report->top);
+}
+
+static void pack_record(struct packer *packer, struct record *record)
+{
+	uint64_t number = (uint64_t)record->counter << 1 | (record->wanted == WANTED_STOPPED);
+	pack_number(packer, &number);
+	packer->has_failed |= number >> 1 > UINT32_MAX;
+	record->counter = (uint32_t)(number >> 1);
+	record->wanted = (number & 1) != 0 ? WANTED_STOPPED : WANTED_STARTED;
+}
+
+/* Writes or reads one report. */
+static void pack_report(struct packer *packer, const struct heartbeat *page,
+                        struct role_report *report)
+{
+	uint8_t bits = bits_of(report);
+	pack_u8(packer, &report->number);
+	pack_u8(packer, &bits);
+	pack_number(packer, &report->top);
+	report->is_candidate = (bits & BRIEF_CANDIDATE) != 0;
+	report->fences = (bits & BRIEF_FENCES) != 0;
+	report->may_run = (bits & BRIEF_MAY_RUN) != 0;
+	report->placed = (bits & BRIEF_PLACED) != 0;
+	report->endless = (bits & BRIEF_ENDLESS) != 0;
+	if (report->is_candidate)
+		pack_candidate(packer, report);
+	if ((bits & BRIEF_FAILURES) != 0)
+		pack_u8(packer, &report->failures);
+	if ((bits & BRIEF_GRANT) != 0)
+		pack_grant(packer, page, report);
+	pack_epochs(packer, bits, report);
+	pack_record(packer, &report->record);
+}
+
+void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
+                         const struct role_report *report)
+{
+	uint8_t bytes[REPORT_BYTES];
+	struct packer packer = packer_write(bytes, sizeof bytes);
+	struct role_report said = *report;
+	pack_report(&packer, page, &said);
+	writer_append(writer, bytes, packer.at);
+}
+
+void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->roles_id, LIST_BYTES);
+	for (uint8_t i = 0; i < heartbeat->role_count; i++)
+		if (wire_is_brief(heartbeat, &heartbeat->roles[i]))
+			wire_put_brief_role(writer, heartbeat, &heartbeat->roles[i]);
+}
+
+enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	heartbeat->roles_id = reader_take(reader, LIST_BYTES);
+	if (heartbeat->roles_id == 0 && !reader->truncated)
+		return error_set(error, CODE_INVALID, "no list");
+	struct packer packer = packer_read(reader->bytes, reader->left);
+	while (packer.at < packer.size && !packer.has_failed) {
+		if (heartbeat->role_count == PAGE_ROLES_MAX)
+			return error_set(error, CODE_INVALID, "more than %d roles", PAGE_ROLES_MAX);
+		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
+		*report = (struct role_report){0};
+		pack_report(&packer, heartbeat, report);
+		packer.has_failed |= report->number == 0;
+	}
+	if (packer.has_failed)
+		return error_set(error, CODE_INVALID, "cut short, or an impossible value");
+	return CODE_OK;
+}
