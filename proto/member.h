@@ -98,7 +98,6 @@ struct peer_view {
 	bool ever;
 	struct span age;
 	uint32_t incarnation;
-	uint8_t minor; /* version of the protocol it speaks */
 	bool paused, relearning, abstaining, leaving;
 	bool stray; /* it runs a resource of a role to which it has no claim */
 	bool disarmed;

@@ -166,7 +166,7 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	if (target != NO_MEMBER)
 		(void)cJSON_AddStringToObject(json, "target", setup->members[target].name);
 	(void)cJSON_AddStringToObject(json, done ? "text" : "error", text);
-	if (verdict_passes(&known, answer))
+	if (verdict_passes(answer))
 		(void)cJSON_AddBoolToObject(json, "passes", true);
 	/* The starting point of the move, so that the client ignores earlier changes. */
 	if (about->kind == REQUEST_MOVE && done) {

@@ -69,8 +69,6 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_NO_OWNER] =
 	"no owner of {role} is known here, so it cannot be moved; `failoverd status` shows why",
     [VERDICT_TABLE_FULL] = "too many commands are in progress; retry in a moment",
-    [VERDICT_OLD_PEER] =
-	"a member runs an older version without this command; upgrade every member first",
     [VERDICT_HELD] = "{target} keeps {role} without a majority of the voters, and they would have "
 		     "to store this; bring them back, or shut down the daemon of {target} to stop "
 		     "{role}",
@@ -95,8 +93,6 @@ static const char *const not_reloaded[VERDICTS] = {
 			    "failoverd(8), or restart it without that option",
 };
 
-static const char is_mute[] = "it has just started and will vote in a few seconds";
-
 /* Why a target cannot own the role, as an operator would say it. */
 static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_NOT] = "it is not ready",
@@ -110,24 +106,21 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",
-    [UNFIT_MUTE] = is_mute,
+    [UNFIT_MUTE] = "it has just started and will vote in a few seconds",
     [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
     [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
     /* The name of the other role is used instead if it is known. */
-    [UNFIT_CONSTRAINT] = is_mute,
+    [UNFIT_CONSTRAINT] = "another role does not allow it there: see `failoverd status`",
 };
 
-/* Another member reports a target that does not vote yet as a constraint without a kind. */
-static bool is_about_voting(const struct answer_about *about, const struct answer *answer)
+static bool is_about_voting(const struct answer *answer)
 {
-	return answer->verdict == VERDICT_UNFIT &&
-	       (answer->detail == UNFIT_MUTE ||
-	        (answer->detail == UNFIT_CONSTRAINT && about->constraint.kind == CONSTRAINT_NONE));
+	return answer->verdict == VERDICT_UNFIT && answer->detail == UNFIT_MUTE;
 }
 
-bool verdict_passes(const struct answer_about *about, const struct answer *answer)
+bool verdict_passes(const struct answer *answer)
 {
-	return answer->verdict == VERDICT_TABLE_FULL || is_about_voting(about, answer);
+	return answer->verdict == VERDICT_TABLE_FULL || is_about_voting(answer);
 }
 
 static const char *template_of(enum verdict verdict, const struct answer_about *about)

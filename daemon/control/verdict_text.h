@@ -32,6 +32,6 @@ struct answer_about {
 enum { ANSWER_TEXT_BYTES = 320 };
 
 /* Whether the command may succeed if it is simply repeated shortly. */
-bool verdict_passes(const struct answer_about *about, const struct answer *answer);
+bool verdict_passes(const struct answer *answer);
 void verdict_text(const struct setup *setup, const struct answer_about *about,
                   const struct answer *answer, char out[ANSWER_TEXT_BYTES]);

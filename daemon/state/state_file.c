@@ -16,6 +16,9 @@ static const uint8_t magic[8] = {'f', 'a', 'i', 'l', 'o', 'v', 'e', 'r'};
 enum { FLAG_PAUSED = 1, FLAG_RELEARNING = 2 };
 enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, SUCCESSION_FLAGS = 7 };
 
+/* Of a cluster whose voters never changed. */
+static const struct succession blank;
+
 static void put_generation(struct writer *out, struct generation_id id)
 {
 	writer_put(out, id.force, 4);
@@ -42,7 +45,7 @@ static void put_succession(struct writer *out, const struct succession *successi
 	writer_append(out, (const uint8_t *)forcing->note, sizeof forcing->note);
 }
 
-static void put_body(struct writer *out, const struct durable *durable, bool is_plain)
+static void put_body(struct writer *out, const struct durable *durable)
 {
 	writer_put(out, durable->incarnation, 4);
 	writer_put(out, durable->reserved_epoch, 8);
@@ -64,29 +67,26 @@ static void put_body(struct writer *out, const struct durable *durable, bool is_
 		writer_put(out, role->record.wanted, 1);
 		writer_put(out, role->failures, 1);
 	}
-	/* Versions that know no passive witness read the file of a cluster without one. */
-	if (durable->witness_version != 0 || !is_plain)
-		writer_put(out, durable->witness_version, 8);
-	if (!is_plain)
-		put_succession(out, &durable->succession);
+	writer_put(out, durable->witness_version, 8);
+	put_succession(out,
+	               succession_is_blank(&durable->succession) ? &blank : &durable->succession);
 }
 
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
                          uint8_t bytes[STATE_FILE_BYTES])
 {
 	struct writer out = {bytes, STATE_FILE_BYTES, 0};
-	const bool is_plain = succession_is_blank(&durable->succession);
 
 	assert(durable->voters.count <= MEMBERS_MAX);
 	assert(durable->role_count <= ROLES_MAX);
 	for (size_t i = 0; i < sizeof magic; i++)
 		writer_put(&out, magic[i], 1);
-	writer_put(&out, is_plain ? STATE_FILE_PLAIN_VERSION : STATE_FILE_VERSION, 2);
+	writer_put(&out, STATE_FILE_VERSION, 2);
 	writer_put(&out, 0, 2); /* the body's length, when it is known */
 	writer_put(&out, owner->cluster, 8);
 	writer_put(&out, owner->member, 8);
 	assert(out.used == STATE_FILE_HEAD_BYTES);
-	put_body(&out, durable, is_plain);
+	put_body(&out, durable);
 	writer_patch(&out, 10, out.used - STATE_FILE_HEAD_BYTES, 2);
 	assert(out.used <= STATE_FILE_BYTES - STATE_FILE_SUM_BYTES);
 	(void)crypto_generichash(bytes + out.used, STATE_FILE_SUM_BYTES, bytes, out.used, NULL, 0);
@@ -100,7 +100,7 @@ static enum code damaged(struct error *error, const char *how)
 
 /* The head and the checksum; *body is set to the body. */
 static enum code open_body(const uint8_t *bytes, size_t length, struct state_owner *owner,
-                           struct reader *body, bool *is_plain, struct error *error)
+                           struct reader *body, struct error *error)
 {
 	struct reader head = {bytes, length, false};
 	uint8_t sum[STATE_FILE_SUM_BYTES];
@@ -119,8 +119,7 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	(void)crypto_generichash(sum, sizeof sum, bytes, length - sizeof sum, NULL, 0);
 	if (sodium_memcmp(sum, bytes + length - sizeof sum, sizeof sum) != 0)
 		return damaged(error, "its checksum does not match");
-	*is_plain = version == STATE_FILE_PLAIN_VERSION;
-	if (!*is_plain && version != STATE_FILE_VERSION)
+	if (version != STATE_FILE_VERSION)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "written by another failoverd (version %u, this one knows %u)",
 		                 (unsigned)version, (unsigned)STATE_FILE_VERSION);
@@ -204,17 +203,9 @@ static bool get_succession(struct reader *body, struct durable *durable)
 	succession->is_joining = (flags & FLAG_JOINING) != 0;
 	forcing->others_are_off = (flags & FLAG_OTHERS_OFF) != 0;
 	succession->change.kind = (enum change_kind)kind;
-	return !succession_is_blank(succession) &&
-	       succession_is_sound(succession, &durable->voters);
-}
-
-/* What follows the roles. */
-static bool get_tail(struct reader *body, bool is_plain, struct durable *durable)
-{
-	if (is_plain && body->left == 0)
-		return true;
-	durable->witness_version = reader_take(body, 8);
-	return is_plain ? durable->witness_version != 0 : get_succession(body, durable);
+	if (succession_is_blank(succession))
+		return memcmp(succession, &blank, sizeof blank) == 0;
+	return succession_is_sound(succession, &durable->voters);
 }
 
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
@@ -224,8 +215,8 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	struct state_owner whose;
 	struct reader body;
 	uint64_t promise, flags;
-	bool good, is_plain = false;
-	enum code code = open_body(bytes, length, &whose, &body, &is_plain, error);
+	bool good;
+	enum code code = open_body(bytes, length, &whose, &body, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -235,9 +226,10 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	promise = reader_take(&body, 8);
 	flags = reader_take(&body, 1);
 	found.pause_counter = (uint32_t)reader_take(&body, 4);
-	good = get_voters(&body, &found.voters) && get_roles(&body, &found) &&
-	       get_tail(&body, is_plain, &found);
-	good = good && found.incarnation != 0 && promise <= INT64_MAX / 4 &&
+	good = get_voters(&body, &found.voters) && get_roles(&body, &found);
+	found.witness_version = reader_take(&body, 8);
+	good = good && get_succession(&body, &found) && found.incarnation != 0 &&
+	       promise <= INT64_MAX / 4 &&
 	       (flags & ~(uint64_t)(FLAG_PAUSED | FLAG_RELEARNING)) == 0 && !body.truncated &&
 	       body.left == 0;
 	if (!good)

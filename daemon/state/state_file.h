@@ -4,16 +4,15 @@
  *
  * All integers are big-endian:
  *   0  8  "failover"
- *   8  2  version: 1, or 2 where the voters have changed or are about to
+ *   8  2  version
  *  10  2  length of the body
  *  12  8  cluster id            whose state this is: a cloned disk must not
  *  20  8  member id             make two members out of one
  *  28  -  body: incarnation 4, reserved epoch 8, longest promise in ns 8, flags 1 (1 paused,
  *         2 relearning), voter count 1, voter ids 8 each, role count 1, and for each role:
- *         id 8, record epoch 8, record counter 4, wanted 1, failures 1; then, where there is
- *         a passive witness: the highest version of its votes that was read 8
- *         Version 2 always has that, and behind it: the generation (force 4, tag 4, number 4),
- *         flags 1 (1 unsettled, 2 joining, 4 the others were off), promised ballot 8, accepted
+ *         id 8, record epoch 8, record counter 4, wanted 1, failures 1; then the highest version
+ *         of the passive witness's votes that was read 8; the generation (force 4, tag 4, number
+ *         4), flags 1 (1 unsettled, 2 joining, 4 the others were off), promised ballot 8, accepted
  *         ballot 8, accepted change (kind 1, member 8), and of the last force its maker 8, the
  *         generation that it replaced 12, and its note 80
  *   -  32 BLAKE2b-256 of everything before
@@ -27,10 +26,7 @@
 #include "proto/state/snapshot_state.h"
 
 enum {
-	/* A program that knows no generations reads the state of a cluster that has had none, and
-	 * refuses any other: it would vote as if it had accepted nothing. */
-	STATE_FILE_PLAIN_VERSION = 1,
-	STATE_FILE_VERSION = 2,
+	STATE_FILE_VERSION = 1,
 	STATE_FILE_SUCCESSION_BYTES = 58 + FORCE_NOTE_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
@@ -47,7 +43,7 @@ struct state_owner {
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
                          uint8_t bytes[STATE_FILE_BYTES]);
 
-/* CODE_DAMAGED: cut, flipped or no such file at all. CODE_UNSUPPORTED: of a newer version.
+/* CODE_DAMAGED: cut, flipped or no such file at all. CODE_UNSUPPORTED: of another version.
  * Outputs are untouched unless CODE_OK. */
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
                             struct durable *durable, struct error *error);

@@ -360,7 +360,6 @@ static struct remote_peer find_peer(void *context, uint8_t member)
 	return (struct remote_peer){.is_heard = view.heard,
 	                            .is_reachable = view.fresh,
 	                            .is_expected = view.expected,
-	                            .minor = view.minor,
 	                            .incarnation = view.incarnation};
 }
 

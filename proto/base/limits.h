@@ -22,8 +22,8 @@ enum {
 	/* An Ethernet frame of 1,500 bytes carries this and IPv6, UDP and a tunnel header or two,
 	 * so a heartbeat never depends on fragmentation. */
 	DATAGRAM_BYTES = 1200,
-	/* Roles reported in one page: all, where they are brief (role_sections.c). Of long reports
-	 * older members take so many. */
+	/* Roles reported in one page: all, where they are brief (role_sections.c). Of long reports,
+	 * at most so many. */
 	PAGE_ROLES_MAX = ROLES_MAX,
 	PAGE_LONG_ROLES_MAX = 32,
 	/* Pages of one heartbeat: ROLES_MAX large entries must fit (asserted in wire.c). */

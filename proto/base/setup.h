@@ -34,7 +34,7 @@ struct timing {
 struct span timing_promise(struct timing timing);
 /* The same with the release of a role that the packet gate silences; see gated.c. */
 struct timing timing_gated(struct timing timing);
-/* No longer than that of the longest timing. Not an error: older versions store and repeat any. */
+/* No longer than that of the longest timing. A longer one is capped, not refused. */
 struct span promise_capped(struct span promise);
 
 struct setup_member {
@@ -90,7 +90,7 @@ struct setup {
 	struct timing timing;
 	struct span boot_wait; /* after its start a member waits so long for better ones */
 	bool has_watchdog;     /* every owner has one; see retract.c */
-	bool keeps_step;       /* see pace.c; not in older recordings */
+	bool keeps_step;       /* see pace.c */
 	uint8_t self;          /* index of this member */
 	/* The voters follow the file while the cluster runs; see membership.c. The rest needs
 	 * this. */

@@ -70,7 +70,6 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		    .fresh = true,
 		    .ever = true,
 		    .incarnation = m->incarnation,
-		    .minor = WIRE_MINOR,
 		    .paused = m->paused,
 		    .relearning = m->relearning,
 		    .abstaining = m->abstaining,
@@ -99,7 +98,6 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->fresh = peer_is_fresh(m, member, now);
 	view->expected = !view->fresh && peers_are_expected(m, now);
 	view->incarnation = peer->heard.incarnation;
-	view->minor = peer->minor;
 	view->paused = peer->paused;
 	view->relearning = peer->relearning;
 	view->abstaining = peer->abstaining;

@@ -17,7 +17,7 @@
  *     release renew it.
  *   - No release absorbs a slew that begins while a worker hangs or is replaced, so the gate and
  *     the next process get lease ends that allow for the worst (clock_correction.c).
- *   - A voter may always promise more. One of an older version, a passive witness and the owner
+ *   - A voter may always promise more. A passive witness and the owner
  *     itself do; so does one that has lost its memory, for disks know of the whole release. A
  *     promise is never shortened by a page that asks for less.
  *

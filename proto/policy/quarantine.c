@@ -28,23 +28,12 @@ enum {
 	REPORTED_MS = REMEMBERED_MS - 60 * 1000,
 	/* Lines about one node at once, whatever a member with a stolen key reports. */
 	NOTES_BURST = 8,
-	SINCE_MINOR = 5,
 };
-
-/* A node with an older version would rank differently. */
-static bool is_known_to_all(const struct member *m, struct instant now)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && m->setup->members[p].is_node &&
-		    peer_is_fresh(m, p, now) && m->peers[p].minor < SINCE_MINOR)
-			return false;
-	return true;
-}
 
 struct span quarantine_left(const struct member *m, uint8_t node, struct instant now)
 {
 	const struct dropouts *dropouts = &m->peers[node].dropouts;
-	if (dropouts->count < THRESHOLD || !is_known_to_all(m, now))
+	if (dropouts->count < THRESHOLD)
 		return (struct span){0};
 	const struct span length =
 	    backoff(span_ms(FIRST_MS), span_ms(LONGEST_MS), dropouts->count - (unsigned)THRESHOLD);

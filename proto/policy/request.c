@@ -15,8 +15,6 @@
 enum {
 	/* An answer is kept this many leases when its requester is not heard any more. */
 	ANSWER_KEPT_LEASES = 4,
-	/* From this minor version on, members drop a move request once it is accepted. */
-	FORGETS_MOVES_MINOR = 5,
 };
 
 static void drop_own(struct member *m, uint8_t i)
@@ -31,14 +29,12 @@ static bool is_accepted_move(const struct request *request, const struct answer 
 }
 
 /* Not for an accepted move: the successor would have to check that page before the votes that it
- * waits for. It forgets the request by itself (answer_other), unless it is too old for that. */
+ * waits for. It forgets the request by itself (answer_other). */
 static bool is_taken_back_at_once(const struct member *m, const struct request *request,
                                   const struct answer *answer)
 {
 	const uint8_t successor = member_index(m, answer->target);
-	if (!is_accepted_move(request, answer) || successor == NO_MEMBER)
-		return true;
-	return successor != m->setup->self && m->peers[successor].minor < FORGETS_MOVES_MINOR;
+	return !is_accepted_move(request, answer) || successor == NO_MEMBER;
 }
 
 static void answer_own(struct step *step, const struct answer *answer)
@@ -78,16 +74,8 @@ void request_answer(struct step *step, const struct answer *answer)
 			m->owed[i - 1] = m->owed[i];
 		m->owed_count--;
 	}
-	struct answer said = *answer;
-	/* Older versions know no higher value, and this one by that name. */
-	if (said.verdict == VERDICT_UNFIT && said.detail == UNFIT_MUTE)
-		said.detail = UNFIT_CONSTRAINT;
-	if (said.verdict == VERDICT_HELD) {
-		said.verdict = VERDICT_BUSY;
-		said.detail = VERDICT_HELD;
-	}
 	m->owed[m->owed_count++] = (struct owed_answer){
-	    .answer = said,
+	    .answer = *answer,
 	    .expires = instant_plus(step->now, span_times(m->timing.lease, ANSWER_KEPT_LEASES)),
 	};
 	step_changed(step);
@@ -172,17 +160,6 @@ static bool looks_around(const struct step *step)
 	return false;
 }
 
-/* A member of minor version 0 refuses every page with a kind of request that it does not know: its
- * vote would be lost for as long as the request is under way. */
-static bool is_unknown_to_some(const struct step *step, enum request_kind kind)
-{
-	const struct member *m = step->m;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && peer_is_fresh(m, p, step->now) && m->peers[p].minor == 0)
-			return kind == REQUEST_CLEAR;
-	return false;
-}
-
 static void refuse_own(struct step *step, uint8_t i, enum verdict verdict)
 {
 	struct member *m = step->m;
@@ -197,10 +174,6 @@ static void form(struct step *step, uint8_t i)
 {
 	struct member *m = step->m;
 	struct own_request *own = &m->requests[i];
-	if (is_unknown_to_some(step, own->request.kind)) {
-		refuse_own(step, i, VERDICT_OLD_PEER);
-		return;
-	}
 	own->request.follows = follows(step, &own->request);
 	own->is_held_back = false;
 	step_changed(step);
@@ -246,13 +219,11 @@ void request_submit(struct step *step, const struct event *event)
 void request_hear_answers(struct step *step, const struct heartbeat *page)
 {
 	for (uint8_t i = 0; i < page->answer_count; i++) {
-		struct answer answer = page->answers[i];
-		if (answer.verdict == VERDICT_BUSY && answer.detail == VERDICT_HELD)
-			answer.verdict = VERDICT_HELD;
-		if (answer.requester == step->m->self_id)
-			answer_own(step, &answer);
+		const struct answer *answer = &page->answers[i];
+		if (answer->requester == step->m->self_id)
+			answer_own(step, answer);
 		else
-			answer_other(step->m, &answer);
+			answer_other(step->m, answer);
 	}
 }
 

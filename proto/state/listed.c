@@ -6,13 +6,12 @@
 #include "proto/state/listed.h"
 
 enum {
-	SINCE_MINOR = 4,
 	UNHEARD_MS = TIMING_MAX_MS, /* the longest lease that a page may declare */
 };
 
 /*
- * An older member that finds no roles on a fresh page believes that this member knows nothing of
- * them, and may take epochs for free that were used (epochs.c). A page is fresh only for whom it
+ * A member that finds no roles on a fresh page must not believe that this member knows nothing of
+ * them, and take epochs for free that were used (epochs.c). A page is fresh only for whom it
  * echoes, and until a lease after that one sent what is echoed. So every member counts that was
  * heard within the longest possible lease, or may have been heard by an earlier incarnation of this
  * process, whose echoes are kept.
@@ -25,7 +24,7 @@ bool listed_by_all(const struct member *m, struct instant now)
 		if (p == m->setup->self || peer->heard.incarnation == 0 ||
 		    instant_reached(now, instant_plus(heard_at, span_ms(UNHEARD_MS))))
 			continue;
-		if (peer->minor < SINCE_MINOR || peer->roles_id != m->roles_id)
+		if (peer->roles_id != m->roles_id)
 			return false;
 	}
 	return true;

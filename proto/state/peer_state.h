@@ -121,7 +121,6 @@ struct peer {
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */
 	uint32_t pause_counter;
-	uint8_t minor; /* version of the datagrams it speaks */
 	uint8_t request_count;
 	struct request requests[REQUESTS_MAX];
 	struct path paths[PATHS_MAX];

@@ -231,7 +231,7 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	struct heartbeat page;
 	reason = check_content(admission, &offer, &page, error);
 	if (reason != REFUSAL_BAD_SIGNATURE && reason != REFUSAL_REPLAY)
-		pairing_heard(pairing, offer.key, head.minor, is_paired, arrival.at);
+		pairing_heard(pairing, offer.key, is_paired, arrival.at);
 	if (reason != REFUSAL_NONE)
 		return refuse(admission, from, reason);
 	remember(recent, head.stamp, signature, arrival.path);

@@ -6,7 +6,7 @@
  *
  * A datagram is body | signature (64) | tag (16). The signature covers the body and is made once;
  * the tag covers body and signature and is made for each receiver. There are two kinds of tag key:
- * an open one, which everybody with the configuration can compute, and since minor version 2 one of
+ * an open one, which everybody with the configuration can compute, and  one of
  * the pair, which only sender and receiver can. session_keys.h says which is used.
  */
 #pragma once

@@ -356,7 +356,6 @@ const char *verdict_word(enum verdict verdict)
 	    [VERDICT_NO_OWNER] = "no-owner",
 	    [VERDICT_TIMEOUT] = "time-out",
 	    [VERDICT_TABLE_FULL] = "table-full",
-	    [VERDICT_OLD_PEER] = "old-peer",
 	    [VERDICT_HELD] = "no-majority",
 	    [VERDICT_FAILED] = "failed",
 	    [VERDICT_NOT_UP] = "not-up",

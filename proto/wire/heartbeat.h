@@ -28,13 +28,12 @@ enum unfit {
 	UNFIT_PAUSED,   /* an operator paused the node */
 	UNFIT_RESOURCE, /* a resource cannot run here, such as an interface without carrier */
 	UNFIT_FAILED,   /* the role failed here; it may try again after a back-off */
-	/* Another role does not let it; see constraint.h. An older version takes it for a node that
-	 * may not vote yet, which no page says. */
+	/* Another role does not let it; see constraint.h.  */
 	UNFIT_CONSTRAINT,
 	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
 	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
 	UNFIT_LEASE,   /* its lease is too short for these voters, or ended as soon as it was won;
-	                   the pages say UNFIT_FAILED, which every version reads */
+	                   the pages say UNFIT_FAILED */
 	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say
 	                  UNFIT_RESOURCE */
 	UNFIT_MUTE,    /* it may not vote yet, so it cannot own; only said of others, on no page */
@@ -69,7 +68,7 @@ enum request_kind {
 	REQUEST_START,
 	REQUEST_PAUSE,
 	REQUEST_RESUME,
-	REQUEST_CLEAR, /* since minor version 1: an older member refuses a page that carries it */
+	REQUEST_CLEAR,
 	REQUEST_RESTART,
 	REQUEST_RELOAD, /* of one resource: it rereads its own files */
 };
@@ -111,9 +110,7 @@ enum verdict {
 	VERDICT_NO_OWNER,    /* move: nobody owns the role */
 	VERDICT_TIMEOUT,     /* nobody answered in time; made by the asking member itself */
 	VERDICT_TABLE_FULL,  /* too many requests under way at once; asking member or answerer */
-	VERDICT_OLD_PEER,    /* a member that is heard does not know the command; asking member */
-	VERDICT_HELD, /* the role is held without a majority, which would have to store it; the
-	                 pages say VERDICT_BUSY, which every version reads, with this as `detail` */
+	VERDICT_HELD,        /* the role is held without a majority, which would have to store it */
 	/* Of restart and reload: */
 	VERDICT_FAILED,      /* it was carried out, without success */
 	VERDICT_NOT_UP,      /* the role or the resource is not up on the owner */

@@ -27,8 +27,6 @@
 
 enum {
 	QUESTION_LAYOUT = 1,
-	/* Members of older minor versions are not asked. */
-	QUESTION_SINCE_MINOR = 3,
 	QUESTION_HEAD_BYTES = 14 + AUTH_NONCE_BYTES,
 	/* So many fit into a datagram beside the 31 bytes before them. */
 	QUESTION_PIECE_BYTES = DATAGRAM_BYTES - QUESTION_HEAD_BYTES - AUTH_PROOF_BYTES - 31,

@@ -94,7 +94,7 @@ bool renewal_covers(const struct renewal *renewal, const struct heartbeat *page,
  *
  * What a receiver lets in does not depend on any of this: renewal.c alone decides. A receipt that
  * is wrong can only make the witness send a page that the giver of that receipt refuses, for the
- * receipts of all others are needed as well. Older versions give none, and get every page signed.
+ * receipts of all others are needed as well. 
  */
 
 enum {

@@ -5,9 +5,10 @@
  * can make its tags. After a member used one, its open tags are refused for a while, so a flood in
  * its name costs the receiver tags alone.
  *
- * Older versions know only open tags. A daemon that has just started knows neither the version of
- * the other, nor which of two keys it signs with while one replaces the other. So it tries one tag
- * key after the other, a page each, until it hears the other.
+ * A daemon that has just started does not know which of two keys its peer uses during a rotation,
+ * so it tries each tag key in turn, one for each page, until it hears the peer. The open tag is
+ * among them: it lets a peer whose file has another key for this member report a bad signature
+ * instead of a bad tag.
  *
  * Signatures of one member, right or wrong, are checked at a limited rate: one that floods the
  * others, or in whose name somebody does, has only its own pages refused.
@@ -19,8 +20,6 @@
 #include "proto/base/rate_limit.h"
 
 enum {
-	/* Tags of the pair are made by daemons of this minor version on. */
-	SINCE_MINOR = 2,
 	/* Longer than a working member is silent for, and than its restart; so many heartbeats,
 	 * where they are rare. */
 	LATELY_MS = 10000,
@@ -60,7 +59,7 @@ bool pairing_is_heard(const struct pairing *pairing, struct instant now)
 const struct tag_key *pairing_tag(struct pairing *pairing, struct instant now)
 {
 	if (pairing_is_heard(pairing, now))
-		return pairing->is_older ? &pairing->open : &pairing->to[pairing->key];
+		return &pairing->to[pairing->key];
 	unsigned attempt = pairing->attempts++ % (pairing->key_count + 1u);
 	return attempt == 1 ? &pairing->open : &pairing->to[attempt == 0 ? 0 : attempt - 1];
 }
@@ -77,14 +76,12 @@ bool pairing_may_check(struct pairing *pairing, bool is_paired, struct instant n
 	                       now, span_us(1000000 / rate), is_paired ? CHECKS_AT_ONCE : rate);
 }
 
-void pairing_heard(struct pairing *pairing, uint8_t key, uint8_t minor, bool is_paired,
-                   struct instant now)
+void pairing_heard(struct pairing *pairing, uint8_t key, bool is_paired, struct instant now)
 {
 	struct instant until = instant_plus(now, pairing->lately);
 	assert(key < pairing->key_count);
 	pairing->heard_until = until;
 	pairing->key = key;
-	pairing->is_older = minor < SINCE_MINOR;
 	pairing->attempts = 0;
 	if (is_paired)
 		pairing->paired_until = until;

@@ -19,7 +19,6 @@ struct pairing {
 	struct span lately;
 	struct instant heard_until;  /* it was heard lately, and then: */
 	uint8_t key;                 /* the one it signs with */
-	bool is_older;               /* it makes no tags of the pair */
 	struct instant paired_until; /* a tag of the pair was heard lately */
 	unsigned attempts;           /* while it is not heard */
 	struct instant checks_full_at, open_checks_full_at;
@@ -42,10 +41,9 @@ bool pairing_is_open(const struct pairing *pairing, struct instant now);
 /* Whether one more signature of the other may be checked now. */
 bool pairing_may_check(struct pairing *pairing, bool is_paired, struct instant now);
 
-/* A signature of the other was right: made with its key number `key`, by a daemon of that minor
- * version, under a tag of the pair or an open one. */
-void pairing_heard(struct pairing *pairing, uint8_t key, uint8_t minor, bool is_paired,
-                   struct instant now);
+/* A signature of the other was right: made with its key number `key`,  under a tag of the pair or
+ * an open one. */
+void pairing_heard(struct pairing *pairing, uint8_t key, bool is_paired, struct instant now);
 
 /* A digest that only these two can make, the same on both sides: neither a third who sees it nor
  * one who has the configuration can try out what was digested. False while the other is not heard,

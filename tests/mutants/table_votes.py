@@ -35,17 +35,13 @@ VOTES = [
         "changes-without-signature", "proto/wire/renewal.c", "seq < receipts->since_seq ||", "",
         "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
     Mutant(
-        "move-outlives-its-answer", "proto/policy/request.c", "answer_other(step->m, &answer);",
+        "move-outlives-its-answer", "proto/policy/request.c", "answer_other(step->m, answer);",
         "(void)answer_other;",
         "the successor does not refuse the move that brought it the role", killers=("proto/pace",)),
     Mutant(
         "move-taken-back-at-once", "proto/policy/request.c",
-        "m->peers[successor].minor < FORGETS_MOVES_MINOR", "true",
+        "|| successor == NO_MEMBER;", "|| successor == NO_MEMBER || true;",
         "no page stands between a successor and its votes", killers=("proto/pace",)),
-    Mutant(
-        "move-left-with-the-old", "proto/policy/request.c",
-        "m->peers[successor].minor < FORGETS_MOVES_MINOR", "false",
-        "an older successor hears at once that the move is over", killers=("proto/pace",)),
     Mutant(
         "successor-for-ever", "proto/page.c",
         "role->noted_owner_epoch <= role->claim.epoch ||", "true ||",

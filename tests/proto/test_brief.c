@@ -217,19 +217,18 @@ START_TEST(members_with_the_same_list_are_brief_and_understand_each_other)
 }
 END_TEST
 
-static void speak_as_an_older_version(struct cluster *c, struct heartbeat *page)
+static void speak_without_a_list(struct cluster *c, struct heartbeat *page)
 {
 	(void)c;
-	page->minor = 3;
 	page->roles_id = 0;
 	for (uint8_t i = 0; i < page->role_count; i++)
 		page->roles[i].number = 0;
 }
 
-START_TEST(an_older_member_gets_reports_in_full)
+START_TEST(a_member_without_a_list_gets_reports_in_full)
 {
 	struct cluster *c = cluster_new(true);
-	c->lie = speak_as_an_older_version;
+	c->lie = speak_without_a_list;
 	c->liar = THIRD;
 	cluster_run(c, span_ms(6000));
 	ck_assert_uint_eq(newest_page(c, ALPHA).roles[0].number, 0);
@@ -269,7 +268,7 @@ int main(void)
 	    the_section_is_laid_out_as_the_manual_says,
 	    impossible_brief_reports_are_refused,
 	    members_with_the_same_list_are_brief_and_understand_each_other,
-	    an_older_member_gets_reports_in_full,
+	    a_member_without_a_list_gets_reports_in_full,
 	    a_member_with_another_list_skips_brief_reports_and_gets_full_ones,
 	};
 	return suite_run(&(struct suite){.name = "brief"}, tests);

@@ -73,19 +73,6 @@ START_TEST(what_was_cleared_is_on_disk)
 }
 END_TEST
 
-START_TEST(a_member_that_would_refuse_the_page_is_not_sent_one)
-{
-	struct cluster *c = failed_on_alpha();
-
-	c->members[THIRD].peers[BETA].minor = 0;
-	cluster_request(c, THIRD, REQUEST_CLEAR, ALPHA);
-	ck_assert_int_eq(c->last_answer.verdict, VERDICT_OLD_PEER);
-	cluster_run(c, span_ms(300));
-	ck_assert_uint_eq(seen_by(c, ALPHA).failures, 1);
-	cluster_free(c);
-}
-END_TEST
-
 START_TEST(a_node_that_never_failed_has_nothing_to_clear)
 {
 	struct cluster *c = failed_on_alpha();
@@ -102,7 +89,6 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    failures_are_seen_everywhere_with_their_time_until_they_are_cleared,
 	    what_was_cleared_is_on_disk,
-	    a_member_that_would_refuse_the_page_is_not_sent_one,
 	    a_node_that_never_failed_has_nothing_to_clear,
 	};
 	return suite_run(&(struct suite){.name = "clear"}, tests);

@@ -325,19 +325,6 @@ START_TEST(nobody_hurries_to_take_back_a_move_or_its_answer)
 }
 END_TEST
 
-START_TEST(a_move_is_taken_back_at_once_for_an_older_successor)
-{
-	struct cluster *c = cluster_settled(false);
-	struct member *witness = &c->members[GAMMA];
-	const uint64_t before = witness->seq;
-	c->slow_stop = true;
-	witness->peers[BETA].minor = 4;
-	cluster_request(c, GAMMA, REQUEST_MOVE, NO_MEMBER);
-	ck_assert_uint_eq(witness->seq - before, 2);
-	cluster_free(c);
-}
-END_TEST
-
 START_TEST(the_successor_does_not_refuse_the_move_that_brought_it_the_role)
 {
 	struct cluster *c = cluster_settled(false);
@@ -383,7 +370,6 @@ int main(void)
 	    pages_before_the_first_count_too,
 	    in_a_move_a_voter_speaks_only_to_give_its_vote,
 	    nobody_hurries_to_take_back_a_move_or_its_answer,
-	    a_move_is_taken_back_at_once_for_an_older_successor,
 	    a_successor_is_named_for_a_promise_after_the_move,
 	    the_successor_does_not_refuse_the_move_that_brought_it_the_role,
 	};

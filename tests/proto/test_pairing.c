@@ -43,9 +43,9 @@ START_TEST(a_digest_is_the_same_for_the_two_of_a_pair_and_for_nobody_else)
 	const uint8_t bytes[] = {1, 2, 3};
 	uint64_t one, two, three;
 	ck_assert(!pairing_digest(&alpha, bytes, sizeof bytes, NOW, &one)); /* not heard */
-	pairing_heard(&alpha, 0, 2, true, NOW);
-	pairing_heard(&beta, 0, 2, true, NOW);
-	pairing_heard(&other, 0, 2, true, NOW);
+	pairing_heard(&alpha, 0, true, NOW);
+	pairing_heard(&beta, 0, true, NOW);
+	pairing_heard(&other, 0, true, NOW);
 	ck_assert(pairing_digest(&alpha, bytes, sizeof bytes, NOW, &one));
 	ck_assert(pairing_digest(&beta, bytes, sizeof bytes, NOW, &two));
 	ck_assert(pairing_digest(&other, bytes, sizeof bytes, NOW, &three));
@@ -56,17 +56,12 @@ START_TEST(a_digest_is_the_same_for_the_two_of_a_pair_and_for_nobody_else)
 }
 END_TEST
 
-/* Fault 57: members of neighbouring versions. */
-START_TEST(an_older_member_is_reached_with_the_second_page)
+START_TEST(an_unheard_member_gets_an_open_tag_with_the_second_page)
 {
 	struct pairing pairing = with(0, 1);
 	ck_assert(is_same(pairing_tag(&pairing, NOW), &pairing.to[0]));
 	ck_assert(is_same(pairing_tag(&pairing, NOW), &pairing.open));
-	pairing_heard(&pairing, 0, 1, false, NOW);
-	for (int i = 0; i < 3; i++)
-		ck_assert(is_same(pairing_tag(&pairing, NOW), &pairing.open));
-	/* It is upgraded. */
-	pairing_heard(&pairing, 0, 2, true, NOW);
+	pairing_heard(&pairing, 0, true, NOW);
 	ck_assert(is_same(pairing_tag(&pairing, NOW), &pairing.to[0]));
 }
 END_TEST
@@ -81,7 +76,7 @@ START_TEST(while_a_key_is_replaced_the_other_is_reached_with_either)
 	for (int i = 0; i < 3; i++)
 		tried = tried || is_same(pairing_tag(&pairing, NOW), &pairing.to[1]);
 	ck_assert(tried);
-	pairing_heard(&pairing, 1, 2, true, NOW);
+	pairing_heard(&pairing, 1, true, NOW);
 	ck_assert(is_same(pairing_tag(&pairing, NOW), &pairing.to[1]));
 }
 END_TEST
@@ -90,9 +85,9 @@ START_TEST(who_was_heard_with_a_tag_of_the_pair_does_not_use_an_open_one_for_a_w
 {
 	struct pairing pairing = with(0, 1);
 	ck_assert(pairing_is_open(&pairing, NOW));
-	pairing_heard(&pairing, 0, 2, false, NOW);
+	pairing_heard(&pairing, 0, false, NOW);
 	ck_assert(pairing_is_open(&pairing, NOW));
-	pairing_heard(&pairing, 0, 2, true, NOW);
+	pairing_heard(&pairing, 0, true, NOW);
 	ck_assert(!pairing_is_open(&pairing, NOW));
 	ck_assert(!pairing_is_open(&pairing, instant_plus(NOW, span_ms(9999))));
 	ck_assert(pairing_is_open(&pairing, instant_plus(NOW, span_ms(10000))));
@@ -105,7 +100,7 @@ START_TEST(who_speaks_rarely_is_remembered_for_longer)
 	struct pairing pairing;
 	struct keys self = sealed_keys(0), its = sealed_keys(1);
 	pairing_begin(&pairing, "test", &self.secret, &its.public, 1, span_ms(120000));
-	pairing_heard(&pairing, 0, 2, true, NOW);
+	pairing_heard(&pairing, 0, true, NOW);
 	for (int i = 0; i < 3; i++)
 		ck_assert(is_same(pairing_tag(&pairing, instant_plus(NOW, span_ms(240000))),
 		                  &pairing.to[0]));
@@ -136,7 +131,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_two_of_a_pair_have_the_same_keys_and_nobody_else_has,
 	    a_digest_is_the_same_for_the_two_of_a_pair_and_for_nobody_else,
-	    an_older_member_is_reached_with_the_second_page,
+	    an_unheard_member_gets_an_open_tag_with_the_second_page,
 	    while_a_key_is_replaced_the_other_is_reached_with_either,
 	    who_was_heard_with_a_tag_of_the_pair_does_not_use_an_open_one_for_a_while,
 	    who_speaks_rarely_is_remembered_for_longer,

@@ -104,28 +104,12 @@ START_TEST(a_node_without_capacity_keeps_what_it_has)
 }
 END_TEST
 
-/* Fault 57: a page with a higher value is refused by older versions, and with it a vote. */
-START_TEST(answers_name_no_reason_that_older_versions_refuse)
-{
-	struct lab *lab = lab_new();
-	begin(lab);
-	struct step step = {.m = &lab->m, .now = {2000}, .out = &lab->out};
-	struct answer answer = {
-	    .requester = 2, .request = 1, .verdict = VERDICT_UNFIT, .detail = UNFIT_MUTE};
-	request_answer(&step, &answer);
-	ck_assert_uint_eq(lab->m.owed_count, 1);
-	ck_assert_uint_eq(lab->m.owed[0].answer.detail, 6);
-	free(lab);
-}
-END_TEST
-
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    roles_decide_by_priority_then_family_by_family_as_in_the_file,
 	    of_two_owned_roles_exactly_one_gives_way,
 	    a_node_without_capacity_keeps_what_it_has,
-	    answers_name_no_reason_that_older_versions_refuse,
 	};
 	return suite_run(&(struct suite){.name = "placement"}, tests);
 }

@@ -106,23 +106,6 @@ START_TEST(with_a_passive_witness_only_crashes_count)
 }
 END_TEST
 
-static void speak_older(struct cluster *c, struct heartbeat *page)
-{
-	(void)c;
-	page->minor = 4;
-}
-
-START_TEST(none_applies_beside_a_node_that_would_rank_differently)
-{
-	struct cluster *c = cluster_settled(true);
-	c->liar = THIRD;
-	c->lie = speak_older;
-	drop_out(c, 3);
-	ck_assert_int_eq(seconds_left(c, ALPHA), 0);
-	cluster_free(c);
-}
-END_TEST
-
 static void accuse(struct cluster *c, struct heartbeat *page)
 {
 	page->dropouts = (struct dropout_report){
@@ -154,7 +137,6 @@ int main(void)
 	    a_paused_node_may_come_and_go,
 	    a_disarmed_cluster_counts_nothing,
 	    with_a_passive_witness_only_crashes_count,
-	    none_applies_beside_a_node_that_would_rank_differently,
 	    a_liar_neither_floods_the_log_nor_keeps_a_role_down,
 	};
 	return suite_run(&(struct suite){.name = "quarantine"}, tests);

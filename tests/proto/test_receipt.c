@@ -21,7 +21,7 @@ struct node {
 	struct admission admission;
 	struct replay_window heard[MEMBERS_MAX];
 	uint64_t seq;
-	bool is_deaf, is_mute, is_older;
+	bool is_deaf, is_mute, gives_none;
 	unsigned refused;
 };
 
@@ -68,11 +68,11 @@ static void node_speaks(struct scene *s, uint8_t n)
 	struct heartbeat page = page_plain();
 	page.stamp.seq = ++node->seq;
 	page.timing = s->page.timing;
-	if (!node->is_older)
+	if (!node->gives_none)
 		receipt_say(&node->admission, &s->setup, &page, s->now);
 	if (node->is_mute)
 		return;
-	pairing_heard(&s->pairs[n], 0, WIRE_MINOR, true, s->now);
+	pairing_heard(&s->pairs[n], 0, true, s->now);
 	receipts_hear(&s->receipts, &s->m, n, &page);
 	replay_window_add(&s->m.heard[n], page.stamp);
 }
@@ -196,7 +196,7 @@ END_TEST
 START_TEST(an_older_node_gets_every_page_signed)
 {
 	struct scene *s = open_scene();
-	s->nodes[BETA].is_older = true;
+	s->nodes[BETA].gives_none = true;
 	ck_assert_uint_eq(run(s, BEATS, HEARTBEAT_MS), BEATS);
 	close_scene(s);
 }

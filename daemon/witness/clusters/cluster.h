@@ -21,7 +21,7 @@
 #include "proto/wire/admission.h"
 #include "proto/wire/auth.h"
 #include "proto/wire/heartbeat.h"
-#include "proto/wire/receipt.h"
+#include "proto/wire/renewal.h"
 
 struct cluster;
 struct log;

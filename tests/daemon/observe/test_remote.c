@@ -33,7 +33,7 @@ struct end {
 	struct admission admission;
 	struct remote remote;
 	uint32_t incarnation;
-	uint8_t minor; /* 0: it is not heard */
+	bool is_heard;
 	bool is_expected;
 	size_t size;         /* of its documents */
 	unsigned made, late; /* so often it is not ready yet */
@@ -55,10 +55,9 @@ static struct random chance;
 static struct remote_peer peer(void *context, uint8_t member)
 {
 	(void)context;
-	return (struct remote_peer){.is_heard = ends[member].minor != 0,
-	                            .is_reachable = ends[member].minor != 0,
+	return (struct remote_peer){.is_heard = ends[member].is_heard,
+	                            .is_reachable = ends[member].is_heard,
 	                            .is_expected = ends[member].is_expected,
-	                            .minor = ends[member].minor,
 	                            .incarnation = ends[member].incarnation};
 }
 
@@ -152,7 +151,7 @@ static void open_end(uint8_t self, uint8_t keys_of)
 	}
 	pairing_begin(&end->admission.pairs[1 - self], "test", &own.secret, &other.public, 1,
 	              span_ms(200));
-	end->minor = QUESTION_SINCE_MINOR;
+	end->is_heard = true;
 	end->incarnation = 5;
 	end->size = LONG;
 	ck_assert_int_eq(remote_open(&end->remote, &settings, NULL), CODE_OK);
@@ -300,11 +299,7 @@ START_TEST(members_that_cannot_answer_are_not_asked)
 {
 	struct error error;
 
-	ends[1].minor = QUESTION_SINCE_MINOR - 1;
-	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(1), &error),
-	    CODE_UNSUPPORTED);
-	ends[1].minor = 0;
+	ends[1].is_heard = false;
 	ck_assert_int_eq(
 	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(1), &error),
 	    CODE_NOT_FOUND);
@@ -312,29 +307,29 @@ START_TEST(members_that_cannot_answer_are_not_asked)
 }
 END_TEST
 
-static void expect_until_it_speaks(uint8_t minor)
+static void expect_until_it_speaks(bool speaks)
 {
-	ends[1].minor = 0;
+	ends[1].is_heard = false;
 	ends[1].is_expected = true;
 	ck_assert_int_eq(
 	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
 	    CODE_OK);
 	ck_assert_uint_eq(air_count, 0);
-	ends[1].minor = minor;
+	ends[1].is_heard = speaks;
 	ends[1].is_expected = false;
 	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
 }
 
 START_TEST(a_member_that_is_expected_is_asked_once_it_is_heard)
 {
-	expect_until_it_speaks(QUESTION_SINCE_MINOR);
+	expect_until_it_speaks(true);
 	is_whole();
 }
 END_TEST
 
 START_TEST(a_member_that_was_expected_in_vain_is_called_silent)
 {
-	expect_until_it_speaks(0);
+	expect_until_it_speaks(false);
 	ck_assert_ptr_nonnull(strstr(ends[0].why, "it is unreachable"));
 }
 END_TEST

@@ -118,8 +118,7 @@ START_TEST(another_version_is_not_damage)
 }
 END_TEST
 
-/* Earlier programs refuse every version but the first. */
-START_TEST(only_a_state_with_generations_has_the_second_version)
+START_TEST(a_state_is_the_same_with_and_without_generations)
 {
 	struct durable states[] = {durable_sample(7), durable_changed_sample(7),
 	                           durable_changed_sample(7), durable_sample(7)};
@@ -132,7 +131,6 @@ START_TEST(only_a_state_with_generations_has_the_second_version)
 		struct state_owner whose;
 		const size_t length = state_file_encode(&owner, &states[i], bytes);
 
-		ck_assert_uint_eq(bytes[9], i == 0 ? 1 : 2);
 		ck_assert_int_eq(state_file_decode(bytes, length, &whose, &after, NULL), CODE_OK);
 		durable_assert_same(&states[i], &after);
 	}
@@ -148,8 +146,6 @@ START_TEST(a_generation_that_nobody_can_have_stored_is_damage)
 	ck_assert_int_eq(decode_patched(changed, at + 12, 8), CODE_DAMAGED); /* an unknown flag */
 	ck_assert_int_eq(decode_patched(changed, at + 29, 9), CODE_DAMAGED); /* no kind of change */
 	ck_assert_int_eq(decode_patched(changed, at + 37, 6), CODE_DAMAGED); /* of no voter */
-	ck_assert_int_eq(decode_patched(changed, 9, 1), CODE_DAMAGED);       /* too long for this */
-	ck_assert_int_eq(decode_with(9, 2), CODE_DAMAGED); /* too short for that */
 }
 END_TEST
 
@@ -162,7 +158,7 @@ int main(void)
 	    a_flipped_bit_is_noticed_wherever_it_is,
 	    values_out_of_range_are_damage_even_with_a_right_checksum,
 	    another_version_is_not_damage,
-	    only_a_state_with_generations_has_the_second_version,
+	    a_state_is_the_same_with_and_without_generations,
 	    a_generation_that_nobody_can_have_stored_is_damage,
 	};
 	return suite_run(&(struct suite){.name = "state_file"}, tests);
