@@ -9,7 +9,7 @@
 #include "proto/base/quorum.h"
 
 enum {
-	USUAL_FLOOR = 3,
+	MIN_VOTERS_DEFAULT = 3,
 	LEASE_HEARTBEATS = 4, /* so that three heartbeats in a row may be lost */
 	SHORT_LEASE_MS = 200,
 };
@@ -120,7 +120,8 @@ static bool floor_is_out_of_reach(const struct subject *on, struct evidence *evi
 static bool floor_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return on->draft->config->setup.dynamic.ns == 0 && on->draft->config->floor != USUAL_FLOOR;
+	return on->draft->config->setup.dynamic.ns == 0 &&
+	       on->draft->config->min_voters != MIN_VOTERS_DEFAULT;
 }
 
 static bool floor_is_one(const struct subject *on, struct evidence *evidence)
@@ -207,10 +208,10 @@ const struct rule cluster_rules[] = {
               {SECTION_CLUSTER, "timing"}},
      .sentence = "the lease of {x} is shorter than 4 heartbeats of {y}; expected at least {z}"},
     {RULE_ERROR, dynamic_is_hasty,
-     .keys = {{SECTION_CLUSTER, "dynamic"},
+     .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"}},
-     .sentence = "dynamic = {x} is shorter than the lease; expected at least {y}"},
+     .sentence = "drop_voter_after = {x} is shorter than the lease; expected at least {y}"},
     {RULE_WARNING | RULE_COUNTS, has_no_role,
      .sentence = "there is no section [role NAME]; nothing will fail over"},
     {RULE_WARNING | RULE_COUNTS, voter_is_single, .keys = {{SECTION_NODE, "votes"}},
@@ -219,19 +220,24 @@ const struct rule cluster_rules[] = {
      .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
                  "quorum: {z}"},
     {RULE_WARNING | RULE_COUNTS, dynamic_is_idle,
-     .keys = {{SECTION_CLUSTER, "dynamic"}, {SECTION_CLUSTER, "floor"}, {SECTION_NODE, "votes"}},
-     .sentence = "dynamic has no effect: {x} voters always keep their votes, and there are {y}"},
+     .keys = {{SECTION_CLUSTER, "drop_voter_after"},
+              {SECTION_CLUSTER, "min_voters"},
+              {SECTION_NODE, "votes"}},
+     .sentence =
+         "drop_voter_after has no effect: {x} voters always keep their votes, and there are {y}"},
     {RULE_WARNING | RULE_COUNTS, floor_is_out_of_reach,
-     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
-     .sentence = "a passive witness takes no part in changes of the voters, so dynamic leaves {x} "
-                 "of them, not {y}; set floor = {x}"},
+     .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
+     .sentence =
+         "a passive witness takes no part in changes of the voters, so drop_voter_after leaves {x} "
+         "of them, not {y}; set min_voters = {x}"},
     {RULE_WARNING, floor_is_idle,
-     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
-     .sentence = "floor has no effect without the key 'dynamic'"},
+     .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
+     .sentence = "min_voters has no effect without the key 'drop_voter_after'"},
     {RULE_WARNING | RULE_COUNTS, floor_is_one,
-     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
-     .sentence = "with floor = 1 the last vote is that of one member; if that one fails, no other "
-                 "can take over"},
+     .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
+     .sentence =
+         "with min_voters = 1 the last vote is that of one member; if that one fails, no other "
+         "can take over"},
     {RULE_WARNING, lease_is_risky,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"},

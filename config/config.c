@@ -27,14 +27,14 @@ void config_copy(struct config *to, const struct config *from)
 
 const struct command *hook_command(const struct config *config, uint8_t role)
 {
-	const struct command *own = &config->roles[role].notify;
-	return own->word_count > 0 ? own : &config->notify;
+	const struct command *own = &config->roles[role].hook;
+	return own->word_count > 0 ? own : &config->hook;
 }
 
 struct span hook_limit(const struct config *config, uint8_t role)
 {
-	const struct span own = config->roles[role].notify_wait;
+	const struct span own = config->roles[role].hook_timeout;
 	if (hook_command(config, role)->word_count == 0)
 		return (struct span){0};
-	return own.ns > 0 ? own : config->notify_wait;
+	return own.ns > 0 ? own : config->hook_timeout;
 }

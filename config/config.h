@@ -203,8 +203,9 @@ struct config_role {
 	uint8_t resource_count;
 	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, started in this order */
 	struct command notify;                        /* in place of that of the cluster */
-	uint16_t optional;       /* bit i: the failure of resources[i] is none of this role */
-	struct span notify_wait; /* 0: that of the cluster */
+	uint16_t optional;        /* bit i: the failure of resources[i] is none of this role */
+	struct command hook;      /* no words: that of the cluster */
+	struct span hook_timeout; /* 0: likewise */
 };
 static_assert(CONFIG_ROLE_RESOURCES_MAX <= 16, "a set of them fits `optional`");
 
@@ -272,16 +273,17 @@ struct config {
 	char group[NAME_BYTES]; /* whose users may change things, besides root; "": nobody */
 	uint16_t port;          /* of members that set none */
 	uint8_t dscp;           /* of datagrams, 0 to 63 */
-	uint16_t floor;         /* as in `setup` */
+	uint16_t min_voters;    /* as in `setup` */
 	bool two_node;          /* with fences and no third vote: setup.is_pair */
 	enum config_use watchdog;
 	char watchdog_device[CONFIG_PATH_BYTES];
-	struct span watchdog_timeout;  /* 0: the longest that fits */
-	enum config_use gate;          /* of packets */
-	struct command notify;         /* is run for each event that people are to know of */
-	char notify_user[NAME_BYTES];  /* as whom; "": as the daemon */
-	struct span notify_timeout;    /* it is killed after this */
-	struct span notify_wait;       /* see hook.h; 0: it is no hook */
+	struct span watchdog_timeout; /* 0: the longest that fits */
+	enum config_use gate;         /* of packets */
+	struct command notify;        /* is run for each event that people are to know of */
+	char notify_user[NAME_BYTES]; /* as whom; "": as the daemon */
+	struct span notify_timeout;   /* it is killed after this */
+	struct command hook;          /* see hook_command; runs as notify_user */
+	struct span hook_timeout;
 	bool recording;                /* of what enters the member, for `replay` */
 	enum config_escalate escalate; /* what is done when a release does not succeed in time */
 	struct span clock_warn; /* 0: CLOCK_WARN_MS; how far a wall clock may be off, as the next */
@@ -314,12 +316,7 @@ static inline bool config_is_critical(const struct config *config, uint8_t role,
  * for everything, memory is spent on what is there. */
 void config_copy(struct config *to, const struct config *from);
 
-/* --- hook:
- * The hook of a role: the command of `notify`, where `notify_wait` has the role wait for it. Knows
- * neither when nor how it runs.
- */
-
-/* That of the role, else that of the cluster; it has no words if neither is set. */
+/* The command that a role waits for before it starts and after it stops: its own, else that of the cluster. It has no words if neither is set. */
 const struct command *hook_command(const struct config *config, uint8_t role);
 /* How long one run may take. 0: the role has no hook. */
 struct span hook_limit(const struct config *config, uint8_t role);

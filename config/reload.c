@@ -174,7 +174,8 @@ static void take_resources(struct config *config, const struct config *before,
 	to->resource_count = 0;
 	to->optional = from->optional;
 	to->notify = from->notify;
-	to->notify_wait = from->notify_wait;
+	to->hook = from->hook;
+	to->hook_timeout = from->hook_timeout;
 	if (first + from->resource_count > CONFIG_RESOURCES_MAX)
 		return;
 	for (uint8_t i = 0; i < from->resource_count; i++) {

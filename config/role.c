@@ -225,7 +225,7 @@ static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	(void)evidence;
-	return config->roles[on->a->index].notify_wait.ns > 0 &&
+	return config->roles[on->a->index].hook_timeout.ns > 0 &&
 	       hook_command(config, on->a->index)->word_count == 0;
 }
 
@@ -258,7 +258,7 @@ static bool gate_is_not_enough(const struct subject *on, struct evidence *eviden
 	else if (config->setup.roles[role].fences)
 		note(evidence, 'x', "with fence = before-takeover a takeover waits for fencing");
 	else if (hook_limit(config, role).ns > 0)
-		note(evidence, 'x', "the packet gate does not stop the command of notify_wait");
+		note(evidence, 'x', "the packet gate does not stop the hook");
 	else
 		note_unsilenced(config, role, evidence);
 	return *evidence->text[0] != '\0';
@@ -587,15 +587,17 @@ const struct rule role_rules[] = {
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "needs"}},
      .sentence = "in {a}, '{x}' needs '{y}', {z}"},
     {RULE_ERROR, hook_is_missing, .a = IN_ROLE,
-     .keys = {{SECTION_ROLE, "notify_wait"}, {SECTION_ROLE, "notify"}, {SECTION_CLUSTER, "notify"}},
-     .sentence = "{a} has notify_wait, but no command to wait for; set notify"},
+     .keys = {{SECTION_ROLE, "hook_timeout"}, {SECTION_ROLE, "hook"}, {SECTION_CLUSTER, "hook"}},
+     .sentence = "{a} has hook_timeout, but no hook; set hook here or in [cluster]"},
     {RULE_ERROR, gate_is_not_enough, .a = IN_ROLE,
-     .keys = {{SECTION_ROLE, "release"}, {SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} cannot have release = gate: {x}"},
+     .keys = {{SECTION_ROLE, "release_mode"},
+              {SECTION_ROLE, "resources"},
+              {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} cannot have release_mode = gate: {x}"},
     {RULE_WARNING, node_is_single, .a = IN_ROLE, .keys = {{SECTION_ROLE, "nodes"}},
      .sentence = "{a} has the only node '{x}'; it cannot fail over"},
-    {RULE_WARNING, role_is_held, .a = IN_ROLE, .keys = {{SECTION_ROLE, "no_majority"}},
-     .sentence = "{a} has no_majority = hold: after a partition two nodes may run it at the same "
+    {RULE_WARNING, role_is_held, .a = IN_ROLE, .keys = {{SECTION_ROLE, "no_quorum"}},
+     .sentence = "{a} has no_quorum = hold: after a partition two nodes may run it at the same "
                  "time"},
     {RULE_WARNING, role_never_returns, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback_between"}, {SECTION_ROLE, "failback"}},

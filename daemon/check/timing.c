@@ -378,7 +378,7 @@ void check_print_bound(const struct setup *setup)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (setup->roles[r].is_gated)
 			(void)printf("  %s: within %.3f s where its owner has a packet gate "
-			             "(release = gate)\n",
+			             "(release_mode = gate)\n",
 			             setup->roles[r].name,
 			             (double)span_plus(gated, round_trips).ns / 1e9);
 }

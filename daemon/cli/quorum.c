@@ -160,12 +160,13 @@ static void print_dynamic(const cJSON *generation)
 {
 	char after[VIEW_CELL_BYTES];
 
-	if (json_double(generation, "dynamic_ms") == 0)
+	if (json_double(generation, "drop_voter_after_ms") == 0)
 		return;
-	view_ms(json_get(generation, "dynamic_ms"), after);
-	(void)printf("dynamic: a voter that is silent for %s loses its vote, down to %.0f\n", after,
-	             json_double(generation, "floor"));
-	if (json_double(generation, "floor") == 1)
+	view_ms(json_get(generation, "drop_voter_after_ms"), after);
+	(void)printf(
+	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f\n", after,
+	    json_double(generation, "min_voters"));
+	if (json_double(generation, "min_voters") == 1)
 		(void)printf("The last vote is that of one member: if that one fails, no other can "
 		             "take over.\n");
 }

@@ -99,7 +99,7 @@ uint64_t slots_of_resource(const struct config *config, const char *resource)
 	return roles;
 }
 
-/* Whether a role with `release = gate` has a claim here. */
+/* Whether a role with `release_mode = gate` has a claim here. */
 static bool slots_hold_gated(const struct config *config, const struct leases *leases)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)

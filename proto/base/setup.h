@@ -147,7 +147,7 @@ struct span setup_pair_takeover(const struct setup *setup);
 bool setup_role_uses_agents(const struct setup_role *role);
 /* The passive witness; NO_MEMBER: this cluster has none. */
 uint8_t setup_passive(const struct setup *setup);
-/* How many voters `dynamic` leaves in effect. */
+/* How many voters `drop_voter_after` leaves in effect. */
 uint8_t setup_floor(const struct setup *setup);
 
 /* The set of members with a vote. Remembered, not reread: see member.h. */

@@ -26,7 +26,7 @@ enum hindrance {
 	HINDRANCE_FILES,     /* the file of `who` names other voters */
 	HINDRANCE_ABSENT,    /* `who` is to get a vote, and is not there, or not for long enough */
 	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
-	HINDRANCE_LAST_MAN,  /* one voter is better than two, as `floor` allows */
+	HINDRANCE_LAST_MAN,  /* one voter is better than two, as `min_voters` allows */
 	HINDRANCE_OPINIONS,  /* no majority wants the same change */
 	HINDRANCE_FORGOTTEN, /* too many lost their state during a change: see handover.c */
 };
@@ -62,7 +62,7 @@ struct chain_view {
 };
 
 void member_view_chain(const struct member *m, struct instant now, struct chain_view *view);
-/* For how long this member has not reached `member`, as `dynamic` counts it; 0: it does. */
+/* For how long this member has not reached `member`, as `drop_voter_after` counts it; 0: it does. */
 struct span member_silence(const struct member *m, uint8_t member, struct instant now);
 
 enum force_verdict {

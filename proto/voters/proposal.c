@@ -10,7 +10,7 @@
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 
-/* A vote is given back after so long, unless `dynamic` is shorter. */
+/* A vote is given back after so long, unless `drop_voter_after` is shorter. */
 enum { BACK_MS = 60000 };
 
 struct scene {

@@ -18,7 +18,7 @@ struct wish {
 
 struct wish proposal_of(const struct member *m, struct instant now);
 /* Whether it could have wished for these: they are on the way from its voters to those of the file,
- * or `dynamic` may have left them. */
+ * or `drop_voter_after` may have left them. */
 bool proposal_allows(const struct member *m, const struct voters *voters);
 /* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now);

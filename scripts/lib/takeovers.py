@@ -169,11 +169,11 @@ def measure_gated_takeover(options):
     """The shortest lease, and a role whose release is left to the packet gate."""
     with Lab(is_in_memory=True) as lab:
         cluster = Cluster(lab, timing="ultra", settings={"heartbeat": "2ms", "lease": "10ms"},
-                          roles=[Role("web", VIP, release="gate")])
+                          roles=[Role("web", VIP, release_mode="gate")])
         cluster.probe_us = PROBE_US
         if not cluster.boot().rely_on_gate():
             raise LabError(NO_GATE)
         found = Failures(cluster, lives_on=True).spread(options.runs or RUNS)
-    name, outages = "takeover of a lost owner, release = gate, lease 10 ms", found.outages_ms
+    name, outages = "takeover of a lost owner, release_mode = gate, lease 10 ms", found.outages_ms
     details = {"runs": len(outages), "least_ms": min(outages), "worst_ms": max(outages)}
     return [Row(f"{name}: median", statistics.median(outages), "ms", 14, details)]

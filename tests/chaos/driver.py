@@ -78,7 +78,7 @@ class Driver:
             address = [f"{role.name}-ip"] if role.address else []
             settings = {**role.settings, **({"with": role.leader} if role.leader else {})}
             if role.has_hook:
-                settings |= {"notify": f"{SERVICE} hook {self.place} - 0 0", "notify_wait": "30s"}
+                settings |= {"hook": f"{SERVICE} hook {self.place} - 0 0", "hook_timeout": "30s"}
             self.cluster.roles.append(Role(
                 role.name, role.address and f"10.77.0.{role.address}/24" or None, role.nodes,
                 {name: self._keys(file.resources[name])

@@ -32,7 +32,7 @@ NO_GATE = "this host can have no packet gate"
 TIMINGS = {"ultra": (0.005, 0.036, 0.008), "fast": (0.02, 0.2, 0.05),
            "lan": (0.2, 2.0, 0.5), "wan": (1.0, 10.0, 2.0)}
 DRIFT = 0.01
-#: What stands for the release of a role with `release = gate`.
+#: What stands for the release of a role with `release_mode = gate`.
 GATED_RELEASE = 0.001
 
 

@@ -11,7 +11,7 @@ VIP = "10.77.0.100/24"
 
 def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
     cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"dynamic": "2s"}).boot()
+                   settings={"drop_voter_after": "2s"}).boot()
     cluster.wait_voters(*cluster.nodes)
     with calm(cluster, seconds=0):
         for left in (4, 3):
@@ -26,10 +26,10 @@ def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
         cluster.wait_voters(*cluster.nodes)
 
 
-@pytest.mark.keys(cluster="dynamic floor")
+@pytest.mark.keys(cluster="drop_voter_after min_voters")
 def test_the_last_man_standing_is_the_owner(make, calm):
     cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"dynamic": "2s", "floor": 1}).boot()
+                   settings={"drop_voter_after": "2s", "min_voters": 1}).boot()
     cluster.wait_voters(*cluster.nodes)
     cluster.wait_up_on_best("web", "beta")
     cluster.probe("web").wait_owner("beta")
@@ -43,7 +43,7 @@ def test_the_last_man_standing_is_the_owner(make, calm):
 
 def test_the_loss_of_a_majority_at_once_takes_no_vote(make):
     cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"dynamic": "2s"}).boot()
+                   settings={"drop_voter_after": "2s"}).boot()
     for name in cluster.nodes[2:]:
         cluster.power_off(name)
     expect_silence(cluster, 2 * cluster.promise)

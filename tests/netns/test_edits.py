@@ -329,7 +329,7 @@ def test_a_removed_role_ends_with_its_hook_after_further_reloads(scene):
     hook = scene.place / "hook"
     hook.write_text(f'echo "$FAILOVERD_NODE hook $FAILOVERD_EVENT" | grep after-stop '
                     f'>>{scene.place}/events; true\n')
-    keys = {"notify": f"/bin/sh {hook}", "notify_wait": "20s"}
+    keys = {"hook": f"/bin/sh {hook}", "hook_timeout": "20s"}
     old = Role("old", resources={"db": scene.process("db")}, **keys)
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}), old,
                          settings={"notify_user": "root"})

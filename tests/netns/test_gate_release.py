@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`release = gate`: the others wait for the lease alone, and still no two nodes answer."""
+"""`release_mode = gate`: the others wait for the lease alone, and still no two nodes answer."""
 
 import re
 import signal
@@ -16,7 +16,7 @@ RELEASE_S = 2
 
 def boot(make):
     cluster = make(settings={"release": f"{RELEASE_S}s"},
-                   roles=[Role("web", VIP, release="gate")]).boot()
+                   roles=[Role("web", VIP, release_mode="gate")]).boot()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
     return cluster
@@ -67,7 +67,7 @@ def test_a_role_that_gains_a_program_by_a_reload_gets_the_whole_release(make):
     assert cluster.probe("web").changes() == ["alpha"]
 
 
-@pytest.mark.keys(role="release")
+@pytest.mark.keys(role="release_mode")
 def test_check_all_has_the_short_promise_if_every_member_does(make):
     cluster = boot(make)
 

@@ -13,7 +13,7 @@ case $FAILOVERD_EVENT in before-start | after-stop) ;; *) exit 0 ;; esac
 test ! -e $FAILOVERD_NODE-$FAILOVERD_EVENT || sleep 1000
 echo $FAILOVERD_NODE $FAILOVERD_EVENT $FAILOVERD_REASON $FAILOVERD_PREVIOUS_OWNER >>done
 """)
-    settings = {"notify": f"/bin/sh {place}/hook", "notify_user": "root", "notify_wait": "10m"}
+    settings = {"hook": f"/bin/sh {place}/hook", "notify_user": "root", "hook_timeout": "10m"}
     cluster = make(timing="lan", settings=settings, roles=[Role("web", VIP)]).boot()
     return cluster, lambda: (place / "done").read_text().splitlines()
 

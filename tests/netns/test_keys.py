@@ -117,8 +117,8 @@ def test_the_layers_and_the_clock_of_a_host_are_reported(make):
 
 
 @pytest.mark.ci
-@pytest.mark.keys(cluster="notify notify_user notify_timeout notify_wait",
-                  role="notify notify_wait")
+@pytest.mark.keys(cluster="notify notify_user notify_timeout hook hook_timeout",
+                  role="notify hook hook_timeout")
 def test_a_role_has_a_command_of_its_own_and_one_that_hangs_is_killed(make, tmp_path):
     told = tmp_path / "told"
     note = script(tmp_path, "note", f"echo $1 $FAILOVERD_ROLE $FAILOVERD_EVENT >>{told}\n"
@@ -126,8 +126,9 @@ def test_a_role_has_a_command_of_its_own_and_one_that_hangs_is_killed(make, tmp_
                   f"test $FAILOVERD_EVENT = before-start || {{ echo $$ >>{told}.$1; sleep 99; }}")
     cluster = make(nodes=1, witnesses=0, timing="lan", settings={
         "notify": f"{note} all", "notify_user": "root", "notify_timeout": "1s",
-        "notify_wait": "2s"}, roles=[role("web"), role("db", notify=f"{note} own",
-                                                       notify_wait="3s")]).boot()
+        "hook": f"{note} all", "hook_timeout": "2s"}, roles=[
+            role("web"),
+            role("db", notify=f"{note} own", hook=f"{note} own", hook_timeout="3s")]).boot()
     assert {"all web before-start", "own db before-start"} <= set(lines(told))
     cluster.wait_for(lambda: len(lines(told.with_suffix(".all"))) > 1, "it is run again")
 
@@ -163,14 +164,14 @@ def test_a_role_waits_for_another_only_so_long(make):
 
 
 @pytest.mark.ci
-@pytest.mark.keys(role="failback failback_between failover_limit no_majority")
+@pytest.mark.keys(role="failback failback_between failover_limit no_quorum")
 def test_roles_return_at_their_time_and_one_outlasts_the_majority(make):
     hour = time.localtime().tm_hour
     cluster = make(timing="lan", roles=[
         role("now", failback="1s", failover_limit="10/1h"),
         role("later", failback="0",
              failback_between=f"{(hour + 6) % 24:02}:00-{(hour + 7) % 24:02}:00"),
-        role("held", no_majority="hold")])
+        role("held", no_quorum="hold")])
     cluster.start_all()
     for name in ("now", "later", "held"):
         cluster.wait_up(name)

@@ -68,7 +68,7 @@ def test_roll_may_be_told_to_leave_out_the_witness(share):
 
 def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     cluster = make(nodes=4, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"dynamic": "2s", "floor": 1})
+                   settings={"drop_voter_after": "2s", "min_voters": 1})
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.boot()
     cluster.power_off(cluster.nodes[3])

@@ -40,7 +40,7 @@ struct scenario_member {
 struct scenario {
 	struct setup setup; /* of the first image */
 	struct scenario_member members[MEMBERS_MAX];
-	uint64_t gates; /* roles with `release = gate` that had one on some node */
+	uint64_t gates; /* roles with `release_mode = gate` that had one on some node */
 	int64_t now_ns;
 	unsigned count;
 	struct scenario_act acts[SCENARIO_ACTS_MAX];

@@ -61,7 +61,7 @@ static void print_cluster(FILE *out, const struct scenario *scenario)
 		print_roles(out, scenario, r, "with", role->with);
 		print_roles(out, scenario, r, "after", role->after);
 		if (role->is_gated && (scenario->gates >> r & 1) != 0)
-			(void)fprintf(out, " r%u.release=gate", r + 1U);
+			(void)fprintf(out, " r%u.release_mode=gate", r + 1U);
 	}
 	(void)fprintf(out, "%s\n\nsettle\n", scenario->gates != 0 ? " gate" : "");
 }

@@ -74,7 +74,7 @@ static bool take(struct plan *plan, uint8_t r, const char *word)
 		if (value != NULL)
 			return take_roles(plan, r, sets[i].offset, sets[i].both_ways, value);
 	}
-	if (strcmp(word, "release=gate") == 0)
+	if (strcmp(word, "release_mode=gate") == 0)
 		return plan->roles[r].is_gated = true;
 	const char *value = word_value(word, "after_timeout");
 	if (value != NULL)

@@ -193,15 +193,15 @@ static bool take_word(struct draft *draft, const char *word)
 		return word_duration(value, &draft->failback);
 	if ((value = word_value(word, "failover_limit")) != NULL)
 		return take_limit(draft, value);
-	if (strcmp(word, "no_majority=hold") == 0)
+	if (strcmp(word, "no_quorum=hold") == 0)
 		return draft->holds = true;
 	if (strcmp(word, "disarm=hold") == 0)
 		return draft->plan.work_holds = true;
 	if ((value = word_value(word, "boot_wait")) != NULL)
 		return word_duration(value, &draft->plan.boot_wait.ns);
-	if ((value = word_value(word, "dynamic")) != NULL)
+	if ((value = word_value(word, "drop_voter_after")) != NULL)
 		return word_duration(value, &draft->plan.dynamic.ns);
-	if ((value = word_value(word, "floor")) != NULL)
+	if ((value = word_value(word, "min_voters")) != NULL)
 		return take_floor(draft, value);
 	if ((value = word_value(word, "delay")) != NULL)
 		return word_duration(value, &draft->plan.network.delay);

@@ -24,7 +24,7 @@ void chaos_guard_freeze(struct run *run, uint8_t host);
 void chaos_freeze_both(struct run *run, uint8_t host);
 void chaos_kill_both(struct run *run, uint8_t host);
 void chaos_gate(struct run *run);
-/* Where the profile has that fault: most roles have `release = gate`. */
+/* Where the profile has that fault: most roles have `release_mode = gate`. */
 void chaos_draw_gates(struct run *run, struct plan *plan);
 /* One of these, in its next step that asks for something. */
 void chaos_doom(struct run *run, uint8_t host, enum doom first, enum doom last);

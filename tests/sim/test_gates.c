@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles with `release = gate`: a takeover waits for little more than the lease, and no two hosts
+ * Roles with `release_mode = gate`: a takeover waits for little more than the lease, and no two hosts
  * answer, although gates come and go among all other faults.
  */
 #include <check.h>

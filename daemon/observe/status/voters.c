@@ -183,8 +183,8 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	json_bool(json, "refuses_forced", view.refuses_forced);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
-	json_ms(json, "dynamic_ms", setup->dynamic);
-	json_number(json, "floor", setup_floor(setup));
+	json_ms(json, "drop_voter_after_ms", setup->dynamic);
+	json_number(json, "min_voters", setup_floor(setup));
 	json_text(json, "pair", pair_states[view.pair].word, true);
 	if (pair_states[view.pair].text != NULL)
 		json_sentence(view.pair == PAIR_FORMING ? health->outages : health->risks, "%s",

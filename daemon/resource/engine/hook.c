@@ -346,7 +346,7 @@ static void on_limit(void *context)
 	struct hook *hook = context;
 	char limit[SPAN_TEXT_BYTES], problem[DETAIL_BYTES];
 	span_text(limit_of(hook), limit);
-	(void)snprintf(problem, sizeof problem, "took longer than %s (notify_wait)", limit);
+	(void)snprintf(problem, sizeof problem, "took longer than %s (hook_timeout)", limit);
 	timer_set(hook->limit, limit_of(hook));
 	if (!hook->is_over)
 		on_ended(hook, problem);

@@ -29,8 +29,8 @@ static struct stage *hooked(int64_t wait_ms, const char *file)
 	if (file != NULL)
 		stage_write(stage, file, "");
 	snprintf(command, sizeof command, "/bin/sh %s/script", stage->directory);
-	stage_command(&stage->config.notify, command);
-	stage->config.roles[0].notify_wait = span_ms(wait_ms);
+	stage_command(&stage->config.hook, command);
+	stage->config.roles[0].hook_timeout = span_ms(wait_ms);
 	stage_script(stage, 0, "app", "/bin/sh -c 'echo start >>order'",
 	             "/bin/sh -c 'echo stop >>order'");
 	stage_open(stage);
@@ -101,7 +101,7 @@ START_TEST(a_hook_that_hangs_before_the_start_is_killed_and_fails_the_role)
 {
 	struct stage *stage = hooked(1000, "hang-before-start");
 	stage_start_fails(stage, 0, 1);
-	ck_assert_str_eq(stage->now->why, "hook before-start: took longer than 1s (notify_wait)");
+	ck_assert_str_eq(stage->now->why, "hook before-start: took longer than 1s (hook_timeout)");
 	stage_until(stage, has_left_nothing, "it is killed");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);

@@ -31,7 +31,7 @@ static const struct known table[] = {
     {"cluster", "CrossSite*", EVERY, NULL},
     {"cluster", "ClusterEnforcedAntiAffinity", EVERY, NULL},
     {"cluster", "DynamicQuorum", "0",
-     "votes follow failures only with dynamic in [cluster], see failoverd.ini(5)"},
+     "votes follow failures only with drop_voter_after set, see failoverd.ini(5)"},
     {"cluster", "DrainOnShutdown", "1", "a host that shuts down always hands its roles over"},
     {"cluster", "PreferredSite", "", "list the nodes of that site first in each role"},
     {"cluster", "LowerQuorumPriorityNodeId", "0", "set votes = 0 for that node"},
