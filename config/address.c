@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses from text and to text, and what their bits alone tell.
+ * Parses, prints and classifies IP addresses.
  */
 #include "config/address.h"
 
@@ -43,8 +43,8 @@ static unsigned digit(char character)
 	return (unsigned)((character | 0x20) - 'a' + 10);
 }
 
-/* One group of an IPv6 address at `*text`, or two as dotted decimal where there is room for them;
- * advances over it. Returns how many groups; 0: it is none. */
+/* Reads one group of an IPv6 address, or two as dotted decimal if they fit, and advances *text.
+ * Returns the number of groups, or 0. */
 static unsigned read_group(const char **text, unsigned room, uint8_t *bytes)
 {
 	size_t length = strspn(*text, "0123456789abcdefABCDEF");
@@ -66,8 +66,8 @@ static unsigned read_group(const char **text, unsigned room, uint8_t *bytes)
 	return 1;
 }
 
-/* Groups with a colon between each two, until `::` or the end. Returns their number; `*bad`: there
- * is something else. */
+/* Reads colon-separated groups up to `::` or the end, and returns their number. Sets *bad on
+ * anything else. */
 static unsigned read_groups(const char **text, unsigned room, uint8_t *bytes, bool *bad)
 {
 	unsigned count = 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An IP address as bytes, and its text. Knows no operating system: which number a socket has for a
- * family is the platform's to say. Nothing is looked up: a name is no address.
+ * IP addresses as bytes and as text, independent of the operating system. Host names are never
+ * resolved.
  */
 #pragma once
 
@@ -24,12 +24,11 @@ struct address {
 	uint8_t bytes[ADDRESS_BYTES]; /* network order; the first 4 for IPv4, the others zero */
 };
 
-/* Reads dotted decimal without leading zeros, or IPv6 with `::` and a dotted end. False: it is
- * neither; then what is in `address` has no meaning. */
+/* Parses dotted decimal without leading zeros, or IPv6. On failure *address is undefined. */
 bool address_read(const char *text, struct address *address);
 
 /* Whether only the host itself can reach it. */
 bool address_is_loopback(const struct address *address);
 
-/* IPv6 as in RFC 5952. The family must be one of both. */
+/* Prints IPv6 as in RFC 5952. The family must be valid. */
 void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES]);

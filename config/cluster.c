@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Rules about votes. Two nodes that are to replace each other need a third vote, or fence agents
- * for both (proto/voters/two_node.c).
+ * Rules for [cluster]: timing and quorum. Two nodes that are to replace each other need a third
+ * vote, or fence agents for both (proto/voters/two_node.c).
  */
 #include "config/cluster.h"
 
@@ -31,7 +31,7 @@ static unsigned count_nodes(const struct setup *setup)
 	return count;
 }
 
-/* Whether one of two nodes that are to replace each other would take the majority with it. */
+/* Whether losing one node of a two_node cluster would lose the majority. */
 static bool lacks_vote(const struct draft *draft)
 {
 	const struct setup *setup = &draft->config->setup;
@@ -54,13 +54,14 @@ static bool has_no_voter(const struct subject *on, struct evidence *evidence)
 static bool voters_are_even(const struct subject *on, struct evidence *evidence)
 {
 	unsigned voters = count_voters(on->draft);
-	note_number(evidence, 'x', voters);
-	note_number(evidence, 'y', voters / 2);
-	note(evidence, 'z',
-	     setup_passive(&on->draft->config->setup) != NO_MEMBER
-	         ? "remove the passive witness, or add a voter on another machine"
-	         : "add a [witness NAME] on another machine, or with type = directory, etcd or s3 "
-	           "where all nodes can write");
+	evidence_number(evidence, 'x', voters);
+	evidence_number(evidence, 'y', voters / 2);
+	evidence_add(
+	    evidence, 'z',
+	    setup_passive(&on->draft->config->setup) != NO_MEMBER
+		? "remove the passive witness, or add a voter on another machine"
+		: "add a [witness NAME] on another machine, or with type = directory, etcd or s3 "
+		  "where all nodes can write");
 	return voters > 0 && voters % 2 == 0 && !lacks_vote(on->draft);
 }
 
@@ -73,7 +74,7 @@ static bool voter_is_single(const struct subject *on, struct evidence *evidence)
 static bool nodes_are_not_two(const struct subject *on, struct evidence *evidence)
 {
 	const unsigned nodes = count_nodes(&on->draft->config->setup);
-	note_number(evidence, 'x', nodes);
+	evidence_number(evidence, 'x', nodes);
 	return on->draft->config->two_node && nodes != 2;
 }
 
@@ -90,20 +91,20 @@ static bool pair_lacks_fence(const struct subject *on, struct evidence *evidence
 	       !on->draft->config->setup.is_pair;
 }
 
-/* Else a vote would change hands faster than a role. */
+/* Votes must not change hands faster than roles. */
 static bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
-	note_span(evidence, 'x', setup->dynamic);
-	note_span(evidence, 'y', setup->timing.lease);
+	evidence_span(evidence, 'x', setup->dynamic);
+	evidence_span(evidence, 'y', setup->timing.lease);
 	return setup->dynamic.ns > 0 && setup->dynamic.ns < setup->timing.lease.ns;
 }
 
 static bool dynamic_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
-	note_number(evidence, 'x', setup_floor(&config->setup));
-	note_number(evidence, 'y', count_voters(on->draft));
+	evidence_number(evidence, 'x', setup_floor(&config->setup));
+	evidence_number(evidence, 'y', count_voters(on->draft));
 	return config->setup.dynamic.ns > 0 &&
 	       count_voters(on->draft) <= setup_floor(&config->setup);
 }
@@ -112,8 +113,8 @@ static bool floor_is_out_of_reach(const struct subject *on, struct evidence *evi
 {
 	const struct setup *setup = &on->draft->config->setup;
 	const uint8_t least = setup_floor(setup);
-	note_number(evidence, 'x', least);
-	note_number(evidence, 'y', setup->floor);
+	evidence_number(evidence, 'x', least);
+	evidence_number(evidence, 'y', setup->floor);
 	return setup->dynamic.ns > 0 && setup->floor < least && count_voters(on->draft) > least;
 }
 
@@ -162,23 +163,23 @@ static bool lease_is_too_short(const struct subject *on, struct evidence *eviden
 {
 	const struct timing *timing = &on->draft->config->setup.timing;
 	struct span least = span_times(timing->heartbeat, LEASE_HEARTBEATS);
-	note_span(evidence, 'x', timing->lease);
-	note_span(evidence, 'y', timing->heartbeat);
-	note_span(evidence, 'z', least);
+	evidence_span(evidence, 'x', timing->lease);
+	evidence_span(evidence, 'y', timing->heartbeat);
+	evidence_span(evidence, 'z', least);
 	return timing->lease.ns < least.ns;
 }
 
 static bool lease_is_risky(const struct subject *on, struct evidence *evidence)
 {
 	struct span lease = on->draft->config->setup.timing.lease;
-	note_span(evidence, 'x', lease);
+	evidence_span(evidence, 'x', lease);
 	return lease.ns < span_ms(SHORT_LEASE_MS).ns;
 }
 
 static bool lease_is_long(const struct subject *on, struct evidence *evidence)
 {
 	struct span lease = on->draft->config->setup.timing.lease;
-	note_span(evidence, 'x', lease);
+	evidence_span(evidence, 'x', lease);
 	return lease.ns > span_ms(LONG_LEASE_MS).ns;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Predicates of rules about votes. For the table of rules.c.
+ * The rules for [cluster] and for the file as a whole: timing and quorum.
  */
 #pragma once
 

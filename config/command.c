@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A command line to its words. The quoting is that of a shell, the rest is not: no variables, no
- * patterns, no pipes. What only a shell would understand is refused wherever it stands, rather than
- * passed on as part of a word, so that `start = /bin/a && /bin/b` does not run for months as a
- * command with strange arguments. What may be meant as it stands, such as a `*`, is doubted.
+ * Splits a command line into words. Quoting follows the shell, but there are no variables, patterns
+ * or pipes. Shell syntax is refused, not passed on as part of a word, so that `start = /bin/a &&
+ * /bin/b` does not run for months with strange arguments. Characters that may be meant literally,
+ * such as `*`, draw a warning.
  */
 #include "config/command.h"
 
@@ -15,13 +15,11 @@
 #include "config/text.h"
 #include "config/value.h"
 
-/*
- * The first word stands for this program, wherever it is installed.
- */
+/* As the first word, this means the running program, wherever it is installed. */
 
 const char COMMAND_SELF[] = "failoverd";
 
-void act_add(struct command *command, const char *word)
+void command_add(struct command *command, const char *word)
 {
 	const size_t size = strlen(word) + 1;
 	assert(command->length + size <= sizeof command->words);
@@ -30,28 +28,29 @@ void act_add(struct command *command, const char *word)
 	command->word_count++;
 }
 
-void act_begin(struct command *command, const char *verb, const char *act)
+void command_begin_self(struct command *command, const char *verb, const char *act)
 {
 	memset(command, 0, sizeof *command);
-	act_add(command, COMMAND_SELF);
-	act_add(command, verb);
-	act_add(command, act);
+	command_add(command, COMMAND_SELF);
+	command_add(command, "internal");
+	command_add(command, verb);
+	command_add(command, act);
 }
 
 struct scan {
 	const char *at;
-	struct command command; /* words so far, and the one under way at its end */
+	struct command command; /* the words so far, ending with the current one */
 	bool full;
-	bool is_list;          /* of variables: no word is a program */
-	bool is_data;          /* nor would anybody run it: a shell has nothing to do with it */
-	bool has_script;       /* a word -c went before: what is quoted behind it is for a shell */
-	const char *shell;     /* what only a shell understands; NULL: nothing */
-	const char *suspect;   /* what a shell would have replaced; NULL: nothing */
-	const char *lookalike; /* what looks like a sign of the syntax and is none; NULL: nothing */
-	const char *before;    /* the last whole word; NULL: none yet */
+	bool is_list;          /* an environment: no word is a program */
+	bool is_data;          /* not a command: shell syntax has no meaning */
+	bool has_script;       /* after -c, quoted text is meant for a shell */
+	const char *shell;     /* the first shell syntax found, or NULL */
+	const char *suspect;   /* the first thing a shell would expand, or NULL */
+	const char *lookalike; /* the first imitation of a syntax character, or NULL */
+	const char *before;    /* the last complete word, or NULL */
 };
 
-/* Of variables. */
+/* Characters of variable names. */
 static const char name_signs[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789";
 
 static bool is_blank(char c)
@@ -67,10 +66,10 @@ static void put(struct scan *scan, char c)
 		scan->command.words[scan->command.length++] = c;
 }
 
-/* What a shell acts on wherever it stands outside of quotes. */
+/* Characters that a shell interprets outside quotes. */
 static const char *const shell_signs[] = {">", "<", "|", ";", "&", "`", "$("};
 
-/* What would be a quote, a dash, a blank or nothing if a text editor had not improved it. */
+/* Typographic quotes, dashes and blanks, as editors insert them. */
 static const struct lookalike {
 	const char *first, *last; /* of a range, in UTF-8 */
 	const char *name;
@@ -108,7 +107,7 @@ static const char *lookalike_at(const char *at)
 	return NULL;
 }
 
-/* A variable of a shell begins here. */
+/* Whether a shell variable begins here. */
 static bool is_variable(const char *at)
 {
 	return at[0] == '$' && at[1] != '\0' &&
@@ -116,7 +115,7 @@ static bool is_variable(const char *at)
 	              at[1]) != NULL;
 }
 
-/* Looks at a character outside of quotes, before it is taken. */
+/* Checks an unquoted character before it is added. */
 static void judge_plain(struct scan *scan, bool is_first)
 {
 	const char *at = scan->at;
@@ -135,7 +134,7 @@ static void judge_plain(struct scan *scan, bool is_first)
 		scan->suspect = "~";
 }
 
-/* The same within double quotes, where a shell would still replace some things. */
+/* The same within double quotes, where a shell still expands some things. */
 static void judge_quoted(struct scan *scan)
 {
 	if (scan->suspect != NULL || scan->has_script || scan->is_data)
@@ -146,7 +145,7 @@ static void judge_quoted(struct scan *scan)
 		scan->suspect = "`";
 }
 
-/* From behind the opening quote to behind the closing one; false when there is none. */
+/* Reads up to and including the closing quote. False if there is none. */
 static bool quoted_part(struct scan *scan, char quote)
 {
 	for (; *scan->at != quote; scan->at++) {
@@ -220,7 +219,7 @@ static enum code check_word(const struct scan *scan, const char *word, struct er
 	return CODE_OK;
 }
 
-/* What may be meant as it stands: a warning. Only the first of a command is reported. */
+/* Warns about a word that may be a mistake. Only the first in a command is reported. */
 static void doubt_word(const struct scan *scan, const char *word, struct error *doubt)
 {
 	if (doubt->code != CODE_OK)
@@ -395,10 +394,8 @@ bool command_format(const struct command *command, struct text *out)
 	return command->word_count > 0;
 }
 
-/*
- * A table of names. Their options are not known one by one: an operand that cannot be found for
- * sure is not told.
- */
+/* Known interpreters. Their options are not modelled, so an operand is reported only when it is
+ * certain. */
 
 static const struct {
 	const char *name;
@@ -444,7 +441,7 @@ static bool has_script(const char *option)
 	return option[1] != '-' && length > 1 && strchr("cem", option[length - 1]) != NULL;
 }
 
-/* The first word that is no option. */
+/* The first word that is not an option. */
 static const char *file_of(const struct command *command)
 {
 	const char *word = command->words;
@@ -458,7 +455,7 @@ static const char *file_of(const struct command *command)
 	return NULL;
 }
 
-/* The first path. Options of these have numbers or names behind them, and `env` has variables. */
+/* The first path. These programs' options take numbers or names, and `env` takes variables. */
 static const char *program_of(const struct command *command)
 {
 	const bool is_env = strcmp(base_of(command->words), "env") == 0;

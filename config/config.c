@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Each of the two keys of a role falls back on that of the cluster.
+ * Copies a configuration, and resolves the hook of a role.
  */
 #include "config/config.h"
 
 #include <string.h>
-
-/*
- * A configuration in a second place. Knows none of its fields: what is not in use is all zero.
- */
 
 enum { PIECE_BYTES = 256 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The configuration as one plain, validated struct: no pointers, no defaults left open, references
- * resolved to indexes. Made by load.h, printed by print.h. Knows neither files nor sockets.
+ * The configuration as one plain, validated struct: no pointers, defaults filled in, references
+ * resolved to indexes. load.h makes it and print.h prints it.
  */
 #pragma once
 
@@ -14,57 +14,49 @@
 #include "proto/base/setup.h"
 #include "proto/wire/auth.h"
 
-/* --- limits:
- * How much of everything a configuration may have, and how long its texts may be.
- */
+/* Limits. */
 
 enum {
 	CONFIG_RESOURCES_MAX = 128,     /* two for each role, all together */
 	CONFIG_ROLE_RESOURCES_MAX = 16, /* of one role */
-	CONFIG_ADDRESSES_MAX = 8,       /* of one resource; each counts as one of its role */
+	CONFIG_ADDRESSES_MAX = 8,       /* of one resource; each counts against its role */
 	CONFIG_COMMAND_BYTES = 512,     /* a command line with its words */
 	CONFIG_WORDS_MAX = 32,          /* words of one command */
 	DSCP_MAX = 63,
-	DSCP_DEFAULT = 48,           /* CS6: what keeps a network itself alive */
+	DSCP_DEFAULT = 48,           /* CS6: network control */
 	CONFIG_SIGNAL_BYTES = 8,     /* of a name of value_signal */
 	CONFIG_INTERFACE_BYTES = 48, /* a GUID of Windows in braces; Linux has 15 characters */
 	CONFIG_PATH_BYTES = 256,
 	CONFIG_AGENT_BYTES = 96,        /* "ocf:PROVIDER:NAME" */
 	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
 	CONFIG_HOST_BYTES = 254,        /* of a full host name, without the final dot: RFC 1035 */
-	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused unread */
+	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused */
 	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
-	CONFIG_LINE_BYTES = 2048,       /* the longest command, every character of it quoted */
+	CONFIG_LINE_BYTES = 2048,       /* the longest command, fully quoted */
 	CONFIG_PORT_DEFAULT = 7360,
 	CONFIG_FENCES_MAX = 32,       /* fence agents of all nodes together */
 	CONFIG_NODE_FENCES_MAX = 4,   /* of one node, tried one after the other */
 	CONFIG_OPTIONS_BYTES = 1024,  /* names and values for one agent, with their zeros */
-	CONFIG_FENCE_SECRETS_MAX = 4, /* of them: what is read from a file */
+	CONFIG_FENCE_SECRETS_MAX = 4, /* options that are read from a file */
 	FENCE_NAME_BYTES = NAME_BYTES + 2,
-	CONFIG_LOCALS_MAX = 128,        /* values for single nodes: one for each resource */
+	CONFIG_LOCALS_MAX = 128,        /* per-node values */
 	CONFIG_LOCAL_BYTES = 8 * 1024,  /* of their texts, all together */
-	CONFIG_PROBES_MAX = 128,        /* one for each resource, all together */
+	CONFIG_PROBES_MAX = 128,        /* in the whole file */
 	CONFIG_RESOURCE_PROBES_MAX = 8, /* of one resource */
 	CONFIG_MATCHES_MAX = 32,        /* of all roles together */
 	CONFIG_WITNESS_ID_BYTES = 33,   /* 32 hexadecimal digits */
-	CONFIG_URLS_MAX = 3, /* each gets half a lease, and nobody waits for more than two */
+	CONFIG_URLS_MAX = 3,            /* each gets half a lease, and at most two are waited for */
 	CONFIG_URL_BYTES = 256,
 	CONFIG_LOGIN_BYTES = 129, /* the longest access key ID */
 };
 
 enum { CONFIG_CPUS = 64 }; /* the size of a processor group on Windows */
 
-/* --- store:
- * The part of config.h that says where a witness keeps its vote. Knows no protocol.
- */
-
-/* What keeps the vote of a witness: a host with a daemon, or a store that all nodes reach; see
- * witness.c. Nodes are hosts. */
+/* A witness is a host with a daemon, or a store that all nodes reach. Nodes are hosts. */
 enum witness_type { WITNESS_HOST, WITNESS_DIRECTORY, WITNESS_ETCD, WITNESS_S3 };
 enum { WITNESS_TYPES = WITNESS_S3 + 1 };
 
-/* Where a witness without a host keeps its vote. Texts are "" where they are not set; files are
- * those of each node. */
+/* Where a passive witness keeps its vote. Unset strings are ""; paths are local to each node. */
 struct config_store {
 	char path[CONFIG_PATH_BYTES]; /* of a directory */
 	uint8_t url_count;            /* of the others, as the rest */
@@ -78,15 +70,14 @@ struct config_store {
 	char id[CONFIG_WITNESS_ID_BYTES]; /* in small letters */
 };
 
-/* A command: its words stand one behind the other, each with its zero. The first is an absolute
- * path, or COMMAND_SELF: this very program. */
+/* Consecutive zero-terminated words. The first is an absolute path or COMMAND_SELF. */
 struct command {
 	uint8_t word_count; /* 0: not set */
 	uint16_t length;
 	char words[CONFIG_COMMAND_BYTES];
 };
 
-/* Name and value of each, each with its zero, in order of names; see option.h. */
+/* Zero-terminated names and values, sorted by name; see option.h. */
 struct agent_options {
 	uint16_t length;
 	char bytes[CONFIG_OPTIONS_BYTES];
@@ -98,16 +89,16 @@ struct config_member {
 	uint16_t port;
 	uint8_t key_count;
 	struct public_key keys[SEAL_KEYS_MAX];
-	uint64_t cpus; /* that its worker may use, a bit for each; 0: any */
+	uint64_t cpus; /* bit set for its worker; 0: any */
 
-	/* Of a witness without a host, which has none of the above. */
+	/* For a passive witness, which has none of the above. */
 	enum witness_type type;
 	struct config_store store;
-	char user[NAME_BYTES]; /* as whom it is read and written; "": as the daemon */
+	char user[NAME_BYTES]; /* accesses the store; "": the daemon's user */
 };
 
-/* Each has a row in resource_type.c and one in daemon/resource/kinds.c; nothing else tells them
- * apart. */
+/* Each has a row in resource_type.c and one in daemon/resource/kinds/table.c; no other code
+ * distinguishes them. */
 enum resource_type {
 	RESOURCE_VIP,
 	RESOURCE_PROCESS,
@@ -131,7 +122,7 @@ struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
 	bool critical;
-	bool was_alone; /* of a retired role that did not share it; see retire.h */
+	bool was_alone; /* of a retired role that did not share it; see reload.h */
 	struct span start_timeout, stop_timeout; /* 0: as advised, see resource_type.h */
 	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
 	struct span restart_window;              /* ... within 15 minutes, then the role moves */
@@ -139,44 +130,44 @@ struct config_resource {
 	struct span probe_interval;
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
-	uint16_t probe_rise, probe_fall; /* in a row: it has started, it has failed */
+	uint16_t probe_rise, probe_fall; /* consecutive successes to start, failures to fail */
 	bool probe_standby;              /* asked while it is down, too */
-	bool probe_lease;                /* its role needs their success to keep its lease */
-	bool restart_dependents;         /* what needs it restarts with it; see role.h */
-	bool has_needs;                  /* else it needs all before it; see role.h */
+	bool probe_lease;                /* its role keeps the lease only while they succeed */
+	bool restart_dependents;         /* see needs_dependents */
+	bool has_needs;                  /* false: it needs all that precede it */
 	uint8_t need_count;
 	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */
 
 	/* vip */
 	struct address address;
 	uint8_t prefix;
-	/* The others of a list; see vip.h. */
+	/* The further addresses of a list; see vip.h. */
 	uint8_t more_count;
 	struct config_network more[CONFIG_ADDRESSES_MAX - 1];
 	uint8_t turn;  /* 0: from the file; else it is for more[turn - 1] of resources[whole] */
 	uint8_t whole; /* where `turn` is not 0 */
 	char interface[CONFIG_INTERFACE_BYTES];
-	uint16_t vlan;       /* of the interface; 0: none */
-	bool mac_is_virtual; /* neighbours know the address by a MAC address of its own */
-	uint8_t station[STATION_BYTES]; /* that one, the same on each node; zeroes: none */
+	uint16_t vlan;                  /* of the interface; 0: none */
+	bool mac_is_virtual;            /* the address has its own MAC address */
+	uint8_t station[STATION_BYTES]; /* that MAC address, the same on all nodes; zeros: none */
 
-	/* process: `start` is its command; script: all three, and likewise types that know them:
-	 * resource_type.h */
+	/* A process has its command in `start`. A script sets all three; other types fill them in,
+	 * see resource_type.h. */
 	struct command start, stop, status;
 	struct span status_interval, status_timeout; /* 0: likewise */
-	uint16_t status_fall;                        /* so many late in a row are a failure */
+	uint16_t status_fall;                        /* consecutive time-outs that are a failure */
 	char user[NAME_BYTES];                       /* "": that of the daemon */
 	char directory[CONFIG_PATH_BYTES];           /* "": / */
 	struct command environment;                  /* "NAME=value" each, for all its commands */
 	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
 	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
-	struct command reload;   /* of types that are scripts; no words: it has none */
-	enum config_stray stray; /* likewise */
-	struct command standby;  /* script; no words: it has none */
+	struct command reload;                       /* script-like types; no words: none */
+	enum config_stray stray;                     /* likewise */
+	struct command standby;                      /* script; no words: none */
 	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
 	uint16_t tasks_max;      /* processes and threads */
-	bool tells_ready;        /* process: it is up when it says so, not when it runs */
-	struct span ready_delay; /* process: it is up only so much later */
+	bool tells_ready;        /* process: it reports when it is up */
+	struct span ready_delay; /* process: added to the time until it is up */
 
 	/* ocf */
 	char agent[CONFIG_AGENT_BYTES];
@@ -188,8 +179,8 @@ struct config_resource {
 	struct command watch; /* runs in place of `status` while it is up; ends when it fails */
 	struct span watch_timeout;
 	/* dns */
-	char record[CONFIG_HOST_BYTES]; /* in small letters, without the final dot */
-	char target[CONFIG_HOST_BYTES]; /* such a name, or addresses with commas; "": the node's */
+	char record[CONFIG_HOST_BYTES]; /* lower case, without the final dot */
+	char target[CONFIG_HOST_BYTES]; /* a name or comma-separated addresses; "": the node's */
 	struct address server;
 	uint16_t server_port;
 	struct span ttl;
@@ -202,8 +193,8 @@ static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has tw
 struct config_role {
 	uint8_t resource_count;
 	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, started in this order */
-	struct command notify;                        /* in place of that of the cluster */
-	uint16_t optional;        /* bit i: the failure of resources[i] is none of this role */
+	struct command notify;                        /* overrides that of the cluster */
+	uint16_t optional;        /* bit i: the role survives the failure of resources[i] */
 	struct command hook;      /* no words: that of the cluster */
 	struct span hook_timeout; /* 0: likewise */
 };
@@ -213,16 +204,16 @@ extern const char COMMAND_SELF[];
 
 enum config_early { EARLY_AUTO, EARLY_YES, EARLY_NO };
 
-/* One way to switch a node off. */
+/* One way to power a node off. */
 struct config_fence {
 	char name[FENCE_NAME_BYTES];    /* of the section: "beta", "beta 2" */
 	uint8_t member;                 /* whom: index of members */
 	uint8_t turn;                   /* 1: tried first */
 	char agent[CONFIG_PATH_BYTES];  /* the name of a program, or its absolute path */
-	struct span timeout;            /* of the agent, with the question whether it was right */
+	struct span timeout;            /* for the agent, including verification */
 	bool verify;                    /* ask whether the node is off */
-	enum config_early early_status; /* and ask that of a silent node, before it is fenced */
-	char user[NAME_BYTES];          /* as whom it runs; "": as the daemon */
+	enum config_early early_status; /* ask about a silent node before fencing it */
+	char user[NAME_BYTES];          /* runs the agent; "": the daemon's user */
 	struct agent_options options;   /* passed to the agent */
 };
 
@@ -236,15 +227,15 @@ struct config_local {
 enum probe_kind { PROBE_TCP, PROBE_HTTP, PROBE_TLS, PROBE_EXEC, PROBE_FILE, PROBE_KEY };
 enum { PROBE_KINDS = PROBE_KEY + 1 };
 
-/* A question whether a resource works; see probe.h. */
+/* A health check of a resource; see probe.h. */
 struct config_probe {
 	uint8_t resource; /* whose: index of resources */
 	enum probe_kind kind;
 	struct command words; /* behind the kind */
 };
 
-/* Something that should be the same on all nodes of a role; see match.h. Of the first seven, one is
- * set. */
+/* Something that should be the same on all nodes of a role. Exactly one subject is set: file, glob,
+ * command, version, certificate, registry or service_account. */
 struct config_match {
 	char name[NAME_BYTES];
 	uint8_t role;
@@ -256,21 +247,21 @@ struct config_match {
 	uint8_t compare;                         /* set of match_part; 0: the fingerprint */
 	char private_key[CONFIG_PATH_BYTES];     /* of the certificate; "": it is not checked */
 	char registry[CONFIG_PATH_BYTES];        /* a value, "HKLM\KEY\NAME" */
-	char service_account[CONFIG_PATH_BYTES]; /* of Windows: its account counts */
-	char user[NAME_BYTES]; /* of the command or program, or who needs the key */
-	struct span interval;  /* from one run of it to the next */
+	char service_account[CONFIG_PATH_BYTES]; /* a Windows service whose account is compared */
+	char user[NAME_BYTES]; /* runs the command, or must be able to read the key */
+	struct span interval;  /* between runs */
 	uint16_t warn_days;    /* before the certificate ends */
-	bool differs;          /* it should be another on each node */
-	bool binds;            /* a node that does not agree cannot own the role */
+	bool differs;          /* it must differ between nodes */
+	bool binds;            /* a node that disagrees cannot own the role */
 };
 
-/* What may be used where the host has it. */
+/* For features that a host may lack. */
 enum config_use { USE_OFF, USE_AUTO, USE_REQUIRED };
 enum config_escalate { ESCALATE_NONE, ESCALATE_REBOOT };
 
 struct config {
 	char cluster[NAME_BYTES];
-	char group[NAME_BYTES]; /* whose users may change things, besides root; "": nobody */
+	char group[NAME_BYTES]; /* may change things, besides root; "": none */
 	uint16_t port;          /* of members that set none */
 	uint8_t dscp;           /* of datagrams, 0 to 63 */
 	uint16_t min_voters;    /* as in `setup` */
@@ -279,16 +270,16 @@ struct config {
 	char watchdog_device[CONFIG_PATH_BYTES];
 	struct span watchdog_timeout; /* 0: the longest that fits */
 	enum config_use gate;         /* of packets */
-	struct command notify;        /* is run for each event that people are to know of */
+	struct command notify;        /* runs for each notable event */
 	char notify_user[NAME_BYTES]; /* as whom; "": as the daemon */
 	struct span notify_timeout;   /* it is killed after this */
 	struct command hook;          /* see hook_command; runs as notify_user */
 	struct span hook_timeout;
-	bool recording;                /* of what enters the member, for `replay` */
-	enum config_escalate escalate; /* what is done when a release does not succeed in time */
-	struct span clock_warn; /* 0: CLOCK_WARN_MS; how far a wall clock may be off, as the next */
-	struct span clock_refuse; /* 0: it may own roles all the same */
-	struct setup setup;       /* what proto/ needs; setup.members[i] belongs to members[i] */
+	bool recording;                /* record the member's input, for `replay` */
+	enum config_escalate escalate; /* when a release does not finish in time */
+	struct span clock_warn;        /* tolerated wall clock offset; 0: CLOCK_WARN_MS */
+	struct span clock_refuse;      /* beyond this it yields its roles; 0: never */
+	struct setup setup; /* what proto/ needs; setup.members[i] belongs to members[i] */
 	struct config_member members[MEMBERS_MAX];
 	struct config_role roles[ROLES_MAX]; /* roles[i] belongs to setup.roles[i] */
 	uint8_t local_count;
@@ -305,18 +296,18 @@ struct config {
 	struct config_match matches[CONFIG_MATCHES_MAX];
 };
 
-/* Whether the role fails with the resource at this place of its list. */
+/* Whether the role fails with the resource at this position in its list. */
 static inline bool config_is_critical(const struct config *config, uint8_t role, uint8_t place)
 {
 	const struct config_role *of = &config->roles[role];
 	return config->resources[of->resources[place]].critical && (of->optional >> place & 1) == 0;
 }
 
-/* Into memory that is all zero. What is not in use is not touched: of a configuration that has room
- * for everything, memory is spent on what is there. */
+/* `to` must be all zero. Unused parts are not touched, so they take up no memory. */
 void config_copy(struct config *to, const struct config *from);
 
-/* The command that a role waits for before it starts and after it stops: its own, else that of the cluster. It has no words if neither is set. */
+/* The command that a role waits for before it starts and after it stops: its own, else that of the
+ * cluster. It has no words if neither is set. */
 const struct command *hook_command(const struct config *config, uint8_t role);
-/* How long one run may take. 0: the role has no hook. */
+/* The time limit of one run; 0 if the role has no hook. */
 struct span hook_limit(const struct config *config, uint8_t role);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * BLAKE2b over the printed form; the first bytes of the hash, big-endian.
+ * Digests are the first bytes of BLAKE2b, big-endian.
  */
 #include "config/digest.h"
 
@@ -44,10 +44,9 @@ static uint64_t digest_command(const struct config_resource *resource,
 	struct digest hash;
 	digest_begin(&hash);
 	digest_write(&hash, command->words, command->length);
-	/* With its zero: where one ends and the next begins counts. */
+	/* With the terminators, so that the boundaries count. */
 	digest_write(&hash, resource->user, strlen(resource->user) + 1);
 	digest_write(&hash, resource->directory, strlen(resource->directory) + 1);
-	/* Nothing for none: as it was before there were any. */
 	digest_write(&hash, resource->environment.words, resource->environment.length);
 	digest_write(&hash, resource->parameters.bytes, resource->parameters.length);
 	return digest_end(&hash) >> 1; /* fits a signed number */
@@ -169,7 +168,7 @@ void digest_identities(struct config *config)
 			const uint32_t id = digest_identity(resource);
 			add_identity(role,
 			             is_in_another(config, r, id) ? id ^ (uint32_t)role->id : id);
-			/* Another address is another thing, whatever it is called. */
+			/* An address is identified by its value alone, not by its name. */
 			if (!type_is_address(resource) && !is_shared(config, r, index))
 				add_identity(role, digest_name(resource));
 		}

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Short fingerprints of what a configuration means: equal when every printed line is equal,
- * whatever order of keys, defaults, comments and blanks the files had. By them members notice that
- * their files differ. Knows nothing of what a difference leads to.
+ * Short hashes that identify resources, whatever they are called. For the digests of whole files
+ * and roles see print.h.
  */
 #pragma once
 
@@ -20,33 +19,32 @@ void digest_begin(struct digest *hash);
 void digest_write(void *context, const char *text, size_t length);
 uint64_t digest_end(struct digest *hash);
 
-/* Of a text as it stands, comments and all. */
+/* Of raw text, including comments. */
 uint64_t digest_bytes(const char *text, size_t length);
-/* What the resource is, whatever it is called and whatever else is set of it: the identity of its
- * type, one of those below. */
+/* What the resource is, regardless of its name and settings. Its type chooses one of the digests
+ * below. */
 uint32_t digest_identity(const struct config_resource *resource);
-/* A resource stays the same one when its command changes, as long as it keeps its name. */
+/* A resource that keeps its name stays the same when its command changes. */
 uint32_t digest_name(const struct config_resource *resource);
-/* Fills setup.roles[i].identities with both. What one file has in two roles is meant to run twice:
- * there the name of the role belongs to it. */
+/* Fills setup.roles[i].identities with both. Something that one file has in two roles is meant to
+ * run twice, so the role's name becomes part of its identity. */
 void digest_identities(struct config *config);
-/* Of what a process or script starts: the command, its user, directory and environment. What this
- * says must end before it can be as the file now says; everything else of a resource can change
- * under it. */
+/* Of the start command with its user, directory and environment. If this changes, the resource must
+ * be restarted; all other settings can change while it runs. */
 uint64_t digest_program(const struct config_resource *resource);
-/* Of what its `stop` does: that command, its user, directory and environment. */
+/* The same for the stop command. */
 uint64_t digest_stop(const struct config_resource *resource);
-/* Likewise. */
+/* The same for the status command. */
 uint64_t digest_status(const struct config_resource *resource);
 /* Of the name of a unit. */
 uint64_t digest_unit(const struct config_resource *resource);
 /* Of what it follows. */
 uint64_t digest_follow(const struct config_resource *resource);
-/* Of a name in the DNS, whatever it leads to. */
+/* Of the DNS name, without its target. */
 uint64_t digest_record(const struct config_resource *resource);
-/* Of a virtual address, wherever it is. */
+/* Of the virtual address, without its interface. */
 uint64_t digest_address(const struct config_resource *resource);
-/* A MAC address for it: the same on every member, another one in another cluster. Locally
- * administered (IEEE 802, the second bit), of a single station. */
+/* A locally administered unicast MAC address (IEEE 802) for the resource: the same on every member,
+ * different between clusters. */
 void digest_station(uint64_t cluster, const struct config_resource *resource,
                     uint8_t station[STATION_BYTES]);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A name leads to one node. So it belongs to one resource of one role, or two owners would take it
- * from each other for ever.
+ * Parses and checks resources of type `dns`. A name leads to one node, so it belongs to one
+ * resource of one role; two owners would keep taking it from each other.
  */
 #include "config/dns.h"
 
@@ -16,12 +16,12 @@
 
 enum {
 	LABEL_MAX = 63, /* characters: RFC 1035 */
-	/* Of a command: what record, target and key may have together, and what the rest needs. */
+	/* How a command is divided between record, target and key, and its fixed words. */
 	OWN_WORDS_BYTES = 128 + SPAN_TEXT_BYTES,
 	FREE_WORDS_BYTES = CONFIG_COMMAND_BYTES - OWN_WORDS_BYTES - ADDRESS_TEXT_BYTES,
 };
 
-/* An act is one question, one update and one more question. */
+/* An action is a query, an update and another query. */
 static const struct span ACT_TIME = {30 * 1000000000LL};
 
 static const char SMALL[] = "abcdefghijklmnopqrstuvwxyz";
@@ -34,7 +34,7 @@ static char small(char c)
 	return at == NULL ? c : SMALL[at - LARGE];
 }
 
-/* The length of the label at `text`; 0: there is none. */
+/* The length of the label at `text`, or 0. */
 static size_t label_length(const char *text)
 {
 	size_t length = 0;
@@ -44,7 +44,7 @@ static size_t label_length(const char *text)
 	return length <= LABEL_MAX && text[0] != '-' ? length : 0;
 }
 
-/* Two labels at least, the last of them no number: that is an address with a slip of the pen. */
+/* At least two labels, and the last not a number, which would be a mistyped address. */
 static bool is_host(const char *text)
 {
 	unsigned labels = 0;
@@ -80,7 +80,7 @@ enum code dns_host(const char *text, char host[CONFIG_HOST_BYTES], struct error 
 	return CODE_OK;
 }
 
-/* How many addresses there are; `text` is one of them: *is_there. */
+/* Counts the addresses, and sets *is_there if `text` is among them. */
 static unsigned count_targets(const char *target, const char *text, bool *is_there)
 {
 	unsigned count = 0;
@@ -101,7 +101,7 @@ static bool begins_with_address(const char *target)
 	return address_read(first, &address);
 }
 
-/* An address more, or the one name that there may be instead. */
+/* Adds an address, or the single name that may replace them. */
 static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], struct error *error)
 {
 	static_assert(DNS_TARGETS_MAX * ADDRESS_TEXT_BYTES <= CONFIG_HOST_BYTES, "they have room");
@@ -161,7 +161,7 @@ enum code dns_server(const char *text, struct address *address, uint16_t *port, 
 	const char *start = text + is_bracketed;
 	const char *end = start + strcspn(start, is_bracketed ? "]" : ":");
 	uint32_t number = DNS_PORT;
-	/* More than one colon without brackets: all of it is an address. */
+	/* Several colons without brackets: an IPv6 address without a port. */
 	if (!is_bracketed && *end == ':' && strchr(end + 1, ':') != NULL)
 		end += strlen(end);
 	const char *behind = end + (is_bracketed && *end == ']');
@@ -192,7 +192,7 @@ void dns_server_text(const struct address *address, uint16_t port, char out[DNS_
 		               is_v6 ? "]" : "", port);
 }
 
-/* Those of its words that are free to choose. */
+/* The size of the words that come from the file. */
 static size_t bytes_of(const struct config_resource *resource)
 {
 	return strlen(resource->record) + strlen(resource->target) + strlen(resource->tsig_key) +
@@ -211,19 +211,19 @@ static void act_on(const struct config_resource *resource, const char *target, c
 	char server[DNS_SERVER_BYTES], ttl[SPAN_TEXT_BYTES];
 	dns_server_text(&resource->server, resource->server_port, server);
 	span_text(resource->ttl, ttl);
-	act_begin(command, "dns", act);
-	act_add(command, resource->record);
-	act_add(command, target);
-	act_add(command, "--server");
-	act_add(command, server);
-	act_add(command, "--ttl");
-	act_add(command, ttl);
+	command_begin_self(command, "dns", act);
+	command_add(command, resource->record);
+	command_add(command, target);
+	command_add(command, "--server");
+	command_add(command, server);
+	command_add(command, "--ttl");
+	command_add(command, ttl);
 	if (resource->tsig_key[0] != '\0') {
-		act_add(command, "--tsig-key");
-		act_add(command, resource->tsig_key);
+		command_add(command, "--tsig-key");
+		command_add(command, resource->tsig_key);
 	} else if (resource->keytab[0] != '\0') {
-		act_add(command, "--keytab");
-		act_add(command, resource->keytab);
+		command_add(command, "--keytab");
+		command_add(command, resource->keytab);
 	}
 }
 
@@ -236,7 +236,7 @@ void dns_add_commands(struct config_resource *resource, const struct config_memb
 		address_format(&self->addresses[0], own);
 	if (resource->record[0] == '\0' || resource->server.family == 0 || *target == '\0' ||
 	    bytes_of(resource) > FREE_WORDS_BYTES)
-		return; /* refused, or none of this host's business */
+		return; /* refused, or not for this host */
 	act_on(resource, target, "start", &resource->start);
 	act_on(resource, target, "stop", &resource->stop);
 	act_on(resource, target, "status", &resource->status);
@@ -253,7 +253,7 @@ static const struct config_resource *resource_of(const struct subject *on,
 static bool records_are_the_same(const struct subject *on, struct evidence *evidence)
 {
 	const char *one = resource_of(on, on->a)->record;
-	note(evidence, 'x', one);
+	evidence_add(evidence, 'x', one);
 	return strcmp(one, resource_of(on, on->b)->record) == 0;
 }
 
@@ -265,7 +265,7 @@ static bool is_in_several_roles(const struct subject *on, struct evidence *evide
 		const struct config_role *role = &config->roles[r];
 		if (memchr(role->resources, on->a->index, role->resource_count) == NULL)
 			continue;
-		note(evidence, 'x', config->setup.roles[r].name);
+		evidence_add(evidence, 'x', config->setup.roles[r].name);
 		count++;
 	}
 	return count > 1;
@@ -274,15 +274,15 @@ static bool is_in_several_roles(const struct subject *on, struct evidence *evide
 static bool leads_to_itself(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on, on->a);
-	note(evidence, 'x', resource->record);
+	evidence_add(evidence, 'x', resource->record);
 	return strcmp(resource->record, resource->target) == 0;
 }
 
 static bool is_too_long(const struct subject *on, struct evidence *evidence)
 {
 	const size_t bytes = bytes_of(resource_of(on, on->a)), most = FREE_WORDS_BYTES;
-	note_number(evidence, 'x', (unsigned)bytes);
-	note_number(evidence, 'y', (unsigned)most);
+	evidence_number(evidence, 'x', (unsigned)bytes);
+	evidence_number(evidence, 'y', (unsigned)most);
 	return bytes > most;
 }
 
@@ -324,10 +324,6 @@ const struct rule dns_rules[] = {
      .sentence = "{a}: with critical = yes a name server that does not answer can stop the role"},
     {.sentence = NULL},
 };
-
-/*
- * What dns.h reads and writes, at its place in a resource.
- */
 
 enum code take_server(const struct field *field, void *at, const char *text, struct error *error)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Look-ups in a draft. Judges nothing.
+ * Looks up sections and keys in a draft, and reads section headers into it.
  */
 #include "config/draft.h"
 
@@ -35,7 +35,8 @@ struct section *draft_section_at(struct draft *draft, unsigned line)
 	return NULL;
 }
 
-const char *draft_name(const struct draft *draft, const struct section *section)
+/* "" for [cluster], and for a section whose name was refused. */
+static const char *draft_name(const struct draft *draft, const struct section *section)
 {
 	const struct config *config = draft->config;
 	switch (section->kind) {
@@ -64,12 +65,9 @@ void draft_title(const struct draft *draft, const struct section *section,
 	         *name == '\0' ? "" : " ", name);
 }
 
-/*
- * Section headers to places in struct config. A table says what each kind of section is made of and
- * how many there may be.
- */
+/* Section headers. */
 
-/* Members count as one kind: node or witness, a name is taken once, and both share the limit. */
+/* Nodes and witnesses share their names and their limit. */
 static uint8_t add_member(struct config *config, const char *name, bool is_node)
 {
 	struct setup_member *member = &config->setup.members[config->setup.member_count];
@@ -141,7 +139,7 @@ static const struct group {
     [SECTION_MATCH] = {1 << SECTION_MATCH, CONFIG_MATCHES_MAX, "matches", add_match},
 };
 
-/* SECTIONS: none, and nothing near. */
+/* SECTIONS if no kind is even similar. */
 static int kind_of(struct draft *draft, unsigned line, const char *word)
 {
 	struct guess guess = guess_of(word);
@@ -162,7 +160,7 @@ static int kind_of(struct draft *draft, unsigned line, const char *word)
 	return kind;
 }
 
-/* "beta", or "beta 2" for the second agent of a node. The node is looked up when all are known. */
+/* "beta", or "beta 2" for a node's second agent. The node is resolved by outline_finish. */
 static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], struct error *error)
 {
 	char node[NAME_BYTES], word[CONFIG_LINE_BYTES];
@@ -184,7 +182,7 @@ static enum code read_fence_name(const char *text, char name[FENCE_NAME_BYTES], 
 	return code;
 }
 
-/* False: refused, and told; `name` is empty then. */
+/* On failure reports the name and leaves `name` empty. */
 static bool read_name(struct draft *draft, struct section *section, const char *text,
                       char name[FENCE_NAME_BYTES])
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A configuration while it is read: the struct as far as it is filled, and for each section of the
- * file where it and its keys stand and which of them were refused. So a rule can name a line, and a
- * mistake is told once: what rests on a refused value is not judged.
+ * A configuration while it is being read, with the line of each section and key and whether it was
+ * refused. This lets a rule name a line, and reports each mistake once: nothing that depends on a
+ * refused value is checked.
  */
 #pragma once
 
@@ -19,7 +19,7 @@ struct section {
 	uint8_t index; /* in members, roles, resources, fences or matches of the config */
 	uint8_t variant;
 	bool has_variant;
-	bool stray; /* its header was refused: its keys are looked at, what it lacks is not */
+	bool stray; /* its header was refused: keys are checked, but not required */
 	bool refused[ROWS_MAX];
 	unsigned line;
 	unsigned key_lines[ROWS_MAX]; /* 0: not set */
@@ -30,7 +30,7 @@ struct draft {
 	const struct public_key *self; /* NULL: nobody in particular */
 	struct findings *findings;
 	bool may_lack_id; /* a witness */
-	bool is_partial;  /* a header was refused: what all sections together lack is not judged */
+	bool is_partial;  /* a header was refused: skip the rules with RULE_COUNTS */
 	unsigned section_count;
 	struct section sections[]; /* room for all of the text, DRAFT_SECTIONS_MAX at most */
 };
@@ -41,21 +41,17 @@ bool draft_refused(const struct section *section, const struct row *row);
 void draft_refuse(struct section *section, const struct row *row);
 /* The section at this line, or NULL. */
 struct section *draft_section_at(struct draft *draft, unsigned line);
-/* "" for [cluster], and for a section whose name was refused. */
-const char *draft_name(const struct draft *draft, const struct section *section);
 /* "[node alpha]" */
 enum { SECTION_TITLE_BYTES = FENCE_NAME_BYTES + 12 };
 void draft_title(const struct draft *draft, const struct section *section,
                  char out[SECTION_TITLE_BYTES]);
 
-/* --- outline:
- * The first reading of a file: which sections there are, and what their names are, so that the
- * second can resolve references in any order. Knows no keys.
- */
+/* The first pass collects the sections and their names, so that the second can resolve references
+ * in any order. */
 
-/* One section header, with the text between its brackets. A header with a slip in it is told and
- * read as what was probably meant, so that what stands below is looked at all the same. */
+/* Adds a section, given the text between its brackets. A mistyped header is reported and read as
+ * the likely kind, so that its keys are still checked. */
 void outline_section(struct draft *draft, unsigned line, const char *inside);
 
-/* When all headers were seen: what they refer to. */
+/* Resolves references between headers, after the last one. */
 void outline_finish(struct draft *draft);

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Only one agent of a node is asked for its status. The others are there for the case that it
- * fails, and by the time that is known the lease is over; and of several answers the "off" of one
- * outlet would have to be weighed against the "on" of another.
+ * Completes and checks the [fence] sections.
+ *
+ * Only one agent of a node is asked for its status. The others are fallbacks, and the lease is over
+ * before the first is known to have failed. Several answers could also conflict: "off" from one
+ * outlet, "on" from another.
  */
 #include "config/fence.h"
 
@@ -13,7 +15,7 @@
 #include "config/option.h"
 #include "config/value.h"
 
-/* Such an agent says "off" of a machine that has just migrated to another host. */
+/* Such an agent reports a machine as off that has just migrated to another host. */
 static bool calls_missing_off(const struct config_fence *fence)
 {
 	const char *name = NULL, *value = NULL;
@@ -24,9 +26,9 @@ static bool calls_missing_off(const struct config_fence *fence)
 	return false;
 }
 
-/* These ask the management controller of a physical machine for the power of its chassis. Those of
- * hypervisors may call a machine off that is only paused, those of outlets see one power supply,
- * and for those of storage "off" is not about power at all. */
+/* These ask the management controller of a physical machine for its chassis power. Hypervisor
+ * agents may report a paused machine as off, outlet agents see only one power supply, and for
+ * storage agents "off" is not about power. */
 static bool reads_chassis_power(const char *agent)
 {
 	static const char *const families[] = {"fence_ipmilan", "fence_redfish", "fence_ilo",
@@ -41,7 +43,7 @@ static bool reads_chassis_power(const char *agent)
 
 static bool may_be_asked(const struct config_fence *fence)
 {
-	/* Without `verify` it may not know the question, and act on it. */
+	/* Without `verify` the agent may not know the status action, and fence instead. */
 	if (!fence->verify || calls_missing_off(fence))
 		return false;
 	return fence->early_status == EARLY_YES ||
@@ -60,7 +62,7 @@ const struct config_fence *fences_for_status(const struct config *config, uint8_
 	return first;
 }
 
-/* Long enough for a management controller to cut the power, as a rule. */
+/* Usually enough for a management controller to cut the power. */
 enum { DELAY_MS = 5000 };
 
 static bool is_pair(const struct config *config)
@@ -106,10 +108,10 @@ static bool fence_turn_is_missing(const struct subject *on, struct evidence *evi
 		return false;
 	const char *node = config->setup.members[fence->member].name;
 	if (before == 1)
-		note(evidence, 'x', node);
+		evidence_add(evidence, 'x', node);
 	else {
 		snprintf(name, sizeof name, "%s %u", node, before);
-		note(evidence, 'x', name);
+		evidence_add(evidence, 'x', name);
 	}
 	return true;
 }
@@ -118,7 +120,7 @@ static bool fence_is_unused(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	uint8_t member = config->fences[on->a->index].member;
-	note(evidence, 'x', config->setup.members[member].name);
+	evidence_add(evidence, 'x', config->setup.members[member].name);
 	const bool is_asked = fences_for_status(config, member) == &config->fences[on->a->index];
 	for (uint8_t i = 0; i < config->setup.role_count; i++) {
 		const struct setup_role *role = &config->setup.roles[i];
@@ -137,7 +139,7 @@ static bool fence_is_missing(const struct subject *on, struct evidence *evidence
 		return false;
 	for (uint8_t i = 0; i < role->node_count; i++)
 		if (!has_fence(config, role->nodes[i], 1))
-			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+			evidence_add(evidence, 'x', config->setup.members[role->nodes[i]].name);
 	return *evidence->text[0] != '\0';
 }
 
@@ -147,7 +149,7 @@ static bool proof_is_missing(const struct subject *on, struct evidence *evidence
 	const struct setup_role *role = &config->setup.roles[on->a->index];
 	for (uint8_t i = 0; role->on_proof && i < role->node_count; i++)
 		if (fences_for_status(config, role->nodes[i]) == NULL)
-			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+			evidence_add(evidence, 'x', config->setup.members[role->nodes[i]].name);
 	return *evidence->text[0] != '\0';
 }
 

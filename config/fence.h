@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What follows from the sections [fence NODE] of a node taken together.
+ * The [fence NODE] sections: their rules, and what they imply for a node.
  */
 #pragma once
 
@@ -9,9 +9,9 @@
 #include "config/config.h"
 #include "config/rules.h"
 
-/* The one agent that is asked whether the member is off already; NULL: none may be. */
+/* The agent that is asked whether the member is already off, or NULL. */
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member);
-/* Fills in what the protocol needs to know of them. */
+/* Fills in the fencing fields of the setup. */
 void fences_complete(struct config *config);
 
 extern const struct rule fence_rules[];

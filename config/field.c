@@ -291,7 +291,7 @@ static bool format_span_if_set(const void *at, const struct config *config, stru
 static const char size_units[] = "KMG";
 enum { SIZE_DIGITS_MAX = 9 };
 
-/* "512M"; 0: it is none. */
+/* Parses "512M"; 0 if invalid. */
 static uint64_t size_of(const char *text)
 {
 	const size_t digits = strspn(text, "0123456789");
@@ -392,7 +392,7 @@ static bool format_failback(const void *at, const struct config *config, struct 
 	return true;
 }
 
-/* "HH:MM" in minutes since midnight; *text goes behind it. */
+/* Parses "HH:MM" into minutes since midnight and advances *text. */
 static bool take_clock(const char **text, uint16_t *minute)
 {
 	static const char form[] = "00:00";

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An insertion sort by line that keeps FINDINGS_MAX and counts all. Where not all can be kept,
- * errors are kept before warnings and earlier lines before later ones. A sentence that does not fit
- * ends early.
+ * Keeps findings sorted by line. All are counted, but only FINDINGS_MAX are kept: errors before
+ * warnings, then earlier lines before later ones. Long messages are truncated.
  */
 #include "config/findings.h"
 
@@ -38,7 +37,7 @@ static bool make_room(struct findings *findings, bool is_error, unsigned line)
 	return true;
 }
 
-/* The place for one more finding, behind those of the same line; NULL when it is not kept. */
+/* A slot after the findings of the same line, or NULL if this one is not kept. */
 static struct finding *place(struct findings *findings, bool is_error, unsigned line)
 {
 	if (!make_room(findings, is_error, line))
@@ -88,12 +87,7 @@ void finding_format(const struct finding *finding, const char *file, char *out, 
 		snprintf(out, size, "%s:%u: %s: %s", file, finding->line, grade, finding->text);
 }
 
-/*
- * Evidence as text: lists of items, each as the file would have it.
- */
-
-/* One more item of a list; what does not fit is left out, for the first ones say enough. */
-void note(struct evidence *evidence, char slot, const char *item)
+void evidence_add(struct evidence *evidence, char slot, const char *item)
 {
 	char *text = evidence->text[slot - 'x'];
 	size_t used = strlen(text);
@@ -101,23 +95,23 @@ void note(struct evidence *evidence, char slot, const char *item)
 		snprintf(text + used, EVIDENCE_BYTES - used, "%s%s", used == 0 ? "" : ", ", item);
 }
 
-void note_number(struct evidence *evidence, char slot, unsigned number)
+void evidence_number(struct evidence *evidence, char slot, unsigned number)
 {
 	char text[12];
 	snprintf(text, sizeof text, "%u", number);
-	note(evidence, slot, text);
+	evidence_add(evidence, slot, text);
 }
 
-void note_span(struct evidence *evidence, char slot, struct span span)
+void evidence_span(struct evidence *evidence, char slot, struct span span)
 {
 	char text[SPAN_TEXT_BYTES];
 	span_text(span, text);
-	note(evidence, slot, text);
+	evidence_add(evidence, slot, text);
 }
 
-void note_address(struct evidence *evidence, char slot, const struct address *address)
+void evidence_address(struct evidence *evidence, char slot, const struct address *address)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(address, text);
-	note(evidence, slot, text);
+	evidence_add(evidence, slot, text);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Collects what is wrong with a file, in order of lines. Knows nothing of what is collected; the
- * types are in load.h, for its callers.
+ * The errors and warnings about a file, in order of lines.
  */
 #pragma once
 
@@ -15,7 +14,7 @@ enum { FINDINGS_MAX = 64, FINDING_BYTES = 320 };
 struct finding {
 	bool is_error;            /* false: a warning, the configuration is usable */
 	unsigned line;            /* 0: of the whole file */
-	char text[FINDING_BYTES]; /* what was found, what was expected, the nearest valid name */
+	char text[FINDING_BYTES]; /* what was found, and what was expected */
 };
 
 struct findings {
@@ -33,19 +32,16 @@ void findings_warning(struct findings *findings, unsigned line, const char *form
 /* "file:line: error: text" without newline. */
 void finding_format(const struct finding *finding, const char *file, char *out, size_t size);
 
-/* --- evidence:
- * What a rule found, as words for the places {x}, {y} and {z} of its sentence. Knows no rule.
- */
+/* What a rule found, as text for the placeholders of its sentence. */
 
 enum { EVIDENCE_MAX = 3, EVIDENCE_BYTES = 240 };
 
 struct evidence {
-	char text[EVIDENCE_MAX][EVIDENCE_BYTES]; /* {x}, {y}, {z} of the sentence */
+	char text[EVIDENCE_MAX][EVIDENCE_BYTES]; /* {x}, {y}, {z} */
 };
 
-/* Each adds one more item to a list; what does not fit is left out, for the first ones say enough.
- */
-void note(struct evidence *evidence, char slot, const char *item);
-void note_number(struct evidence *evidence, char slot, unsigned number);
-void note_span(struct evidence *evidence, char slot, struct span span);
-void note_address(struct evidence *evidence, char slot, const struct address *address);
+/* Each appends an item to the list for `slot`. Items that do not fit are dropped. */
+void evidence_add(struct evidence *evidence, char slot, const char *item);
+void evidence_number(struct evidence *evidence, char slot, unsigned number);
+void evidence_span(struct evidence *evidence, char slot, struct span span);
+void evidence_address(struct evidence *evidence, char slot, const struct address *address);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Between the text and inih. inih as distributions build it cuts lines at 199 bytes and section
- * names at 49 without a word, does not say when a section begins, and knows line numbers only of
- * the first error. So its reader function (fgets in disguise) is ours: it counts lines, takes out
- * sections and comments, refuses what is not text, and hands over only lines with `key = value`, of
- * which inih makes key and value. A line longer than inih's buffer goes through in pieces, as
- * inih's continuation lines; each piece stands between guards, because inih strips blanks.
+ * Works around the limits of inih. As distributions build it, inih silently cuts lines at 199 bytes
+ * and section names at 49, does not report the start of a section, and gives the line number of the
+ * first error only.
+ *
+ * So we supply its reader function, which counts lines, handles sections and comments, refuses
+ * binary data, and passes on only `key = value` lines. A line longer than inih's buffer is passed
+ * in pieces, as continuation lines, each between guard characters because inih strips blanks.
  */
 #include "config/ini_lines.h"
 
@@ -21,7 +22,7 @@
 #include "config/value.h"
 
 enum {
-	KEY_BYTES = 48,    /* longer than any key there is; inih remembers 49 characters of it */
+	KEY_BYTES = 48,    /* longer than any key; inih keeps 49 characters */
 	BUFFER_BYTES = 64, /* inih's line buffer has room for a key and some of the value */
 	FAULT_BYTES = 200,
 };
@@ -33,8 +34,8 @@ struct reading {
 	const char *text; /* what has not been read yet */
 	const char *end;
 	unsigned number;              /* of the line below */
-	char line[CONFIG_LINE_BYTES]; /* without blanks around it and without comment */
-	const char *rest;             /* of that line: what inih has not got yet; NULL: nothing */
+	char line[CONFIG_LINE_BYTES]; /* trimmed, without its comment */
+	const char *rest;             /* the part of it not yet passed to inih, or NULL */
 	bool in_pieces;
 	const char *comment; /* of that line; NULL: none */
 	char key[KEY_BYTES]; /* "": no entry under way */
@@ -61,13 +62,13 @@ static void fault(const struct reading *reading, const char *format, ...)
 	reading->user->fault(reading->user->context, reading->number, sentence);
 }
 
-/* Eight bytes at a time, as long as each is from ' ' to '~': nearly all are. */
+/* Skips printable ASCII eight bytes at a time. */
 static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
 {
 	const uint64_t each = UINT64_MAX / 0xff;
 	for (uint64_t word; end - at >= (ptrdiff_t)sizeof word; at += sizeof word) {
 		memcpy(&word, at, sizeof word);
-		/* The lowest byte of another kind gets its top bit set by one of the two. */
+		/* One of the two terms sets the top bit of the lowest other byte. */
 		if ((((word + each) | (word - each * ' ')) & each * 0x80) != 0)
 			break;
 	}
@@ -95,7 +96,7 @@ static bool is_text(const struct reading *reading, const char *line, size_t leng
 	return true;
 }
 
-/* The next line into reading->line, empty when it is refused; false at the end of the text. */
+/* Reads the next line into reading->line, empty if it is refused. False at the end. */
 static bool take_line(struct reading *reading)
 {
 	if (reading->text == reading->end)
@@ -125,7 +126,7 @@ static bool take_line(struct reading *reading)
 	return true;
 }
 
-/* Returns the comment, without its sign; NULL: there is none. */
+/* Cuts off the comment and returns its text, or NULL. */
 static const char *cut_comment(char *line)
 {
 	char *at = strchr(line, ';');
@@ -140,7 +141,7 @@ static const char *cut_comment(char *line)
 	return comment;
 }
 
-/* A header without its end is read as if it had one, so that its keys are checked all the same. */
+/* A missing closing bracket is reported and assumed, so that the keys are still checked. */
 static void take_header(struct reading *reading)
 {
 	char *inside = reading->line + 1;
@@ -158,7 +159,7 @@ static void take_header(struct reading *reading)
 	reading->user->section(reading->user->context, reading->number, inside);
 }
 
-/* True when the line is `key = value`, for inih; everything else is dealt with here. */
+/* True for `key = value`, which goes to inih. All other lines are handled here. */
 static bool is_entry(struct reading *reading)
 {
 	char *line = reading->line;
@@ -187,8 +188,7 @@ static bool is_entry(struct reading *reading)
 	return true;
 }
 
-/* What goes to inih next: at most `room` characters of the line, with guards when it is only a
- * part. */
+/* The next piece for inih: at most `room` characters, with guards if it is not the whole line. */
 static void hand_piece(struct reading *reading, char *out, size_t room)
 {
 	bool first = reading->rest == reading->line;
@@ -268,7 +268,7 @@ static int take_piece(void *stream, const char *section, const char *key, const 
 	return 1;
 }
 
-/* Every configuration begins with a character of ASCII, of which one byte is zero there. */
+/* A configuration begins with an ASCII character, which has a zero byte in UTF-16. */
 bool lines_are_utf16(const char *text, size_t length)
 {
 	if (length < 2)
@@ -292,6 +292,7 @@ bool lines_read(const char *text, size_t length, const struct lines_user *user)
 			(void)is_entry(&reading);
 		return true;
 	}
-	/* Each line that inih gets has a key and fits, so only the way it was built can fail. */
+	/* Every line passed has a key and fits, so only inih's build options can cause a
+	 * failure. */
 	return ini_parse_stream(next_line, &reading, take_piece, &reading) == 0;
 }

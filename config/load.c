@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads a text twice: first the outline, then keys and values; then gives defaults to what was not
- * set, says what is missing, and has the rules checked. Goes on after each mistake, so that one run
- * tells all of them.
+ * Reads the text in two passes, headers and then keys; fills in defaults; and applies the rules. It
+ * continues after each mistake, so that one run reports all of them.
  */
 #include "config/load.h"
 
@@ -34,10 +33,6 @@
 #include "config/watchdog.h"
 #include "config/witness.h"
 
-/*
- * Guesses by the first word.
- */
-
 /* Whether a comment begins with a word that begins many commands and few sentences. */
 static bool sounds_like_command(const char *comment)
 {
@@ -50,8 +45,10 @@ static bool sounds_like_command(const char *comment)
 	return false;
 }
 
-bool comment_hides_command(const struct row *row, unsigned line, const struct excerpt *comment,
-                           struct findings *findings)
+/* A `;` ends a command in a shell, but begins a comment here, which would hide a second command.
+ * Returns true, with a finding, if the value must be refused. */
+static bool comment_hides_command(const struct row *row, unsigned line,
+                                  const struct excerpt *comment, struct findings *findings)
 {
 	if (row->value != VALUE_COMMAND && row->value != VALUE_PROBE)
 		return false;
@@ -67,12 +64,12 @@ bool comment_hides_command(const struct row *row, unsigned line, const struct ex
 	return true;
 }
 
-/* What the second reading knows between two lines. */
+/* The state of the second pass. */
 struct pass {
 	struct draft *draft;
 	struct section *section; /* NULL: before the first, or in one that was refused */
 	bool in_section;
-	struct excerpt comment; /* of the line whose entry follows; "": none */
+	struct excerpt comment; /* of the next entry; "": none */
 };
 
 static void outline_fault(void *context, unsigned line, const char *text)
@@ -127,8 +124,7 @@ static void unknown_key(struct pass *pass, unsigned line, const char *key)
 		draft_refuse(pass->section, meant);
 }
 
-/* What is no key of ours in [fence NODE] is an option of its agent; but a slip of the pen is, too.
- */
+/* Unknown keys in [fence NODE] are options for the agent, so a typo only draws a warning. */
 static void fence_option(struct pass *pass, unsigned line, const char *key, const char *value)
 {
 	struct findings *findings = pass->draft->findings;
@@ -158,7 +154,7 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		                 guess.best);
 }
 
-/* param.NAME: a row with a part that the file chooses. */
+/* param.NAME, where the file chooses NAME. */
 static void parameter(struct pass *pass, unsigned line, const char *key, const char *value)
 {
 	struct section *section = pass->section;
@@ -244,7 +240,7 @@ static bool is_in_later_type(const struct row *row, enum resource_type type)
 	return false;
 }
 
-/* A key of another type of resource, when it is set. */
+/* Reports a key that belongs to another type of resource. */
 static void refuse_foreign(struct draft *draft, struct section *section, const struct row *row)
 {
 	if (section->key_lines[row_index(row)] == 0)
@@ -263,7 +259,7 @@ static void refuse_foreign(struct draft *draft, struct section *section, const s
 	               row->key, owners.bytes, type_word((enum resource_type)section->variant));
 }
 
-/* One row of one section: its default, or that it is missing. */
+/* Applies the default of a key that is not set, or reports it as missing. */
 static void complete_row(struct draft *draft, struct section *section, const struct row *row)
 {
 	if (section->key_lines[row_index(row)] != 0 || draft_refused(section, row))
@@ -289,8 +285,7 @@ static void complete_row(struct draft *draft, struct section *section, const str
 	(void)good;
 }
 
-/* Rows stand in the order in which they depend on each other: the variant before what it decides.
- */
+/* Rows are ordered so that the variant comes before the defaults that depend on it. */
 static void complete_section(struct draft *draft, struct section *section)
 {
 	const struct row *type = row_find(SECTION_RESOURCE, "type"), *row = NULL;
@@ -304,7 +299,7 @@ static void complete_section(struct draft *draft, struct section *section)
 	}
 }
 
-/* What follows from names, lists and other sections. */
+/* Fills in what follows from names, lists and other sections. */
 static void complete_config(struct config *config)
 {
 	struct setup *setup = &config->setup;
@@ -369,8 +364,8 @@ static void read_text(const char *text, size_t length, struct draft *draft)
 	local_check(draft);
 }
 
-/* Not on the stack, whose pages a daemon would keep for as long as it runs. There are no more
- * sections than brackets, and draft.c keeps no more than DRAFT_SECTIONS_MAX. */
+/* On the heap, because a daemon keeps its stack pages. There are no more sections than brackets,
+ * and draft.c keeps at most DRAFT_SECTIONS_MAX. */
 static struct draft *new_draft(const char *text, size_t length)
 {
 	size_t room = 0;
@@ -417,7 +412,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 		return CODE_INVALID;
 	address_list_expand(config);
 	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
-	/* Among three, the owner would pay for what the others save. */
+	/* With three members, it would cost the owner what it saves the others. */
 	config->setup.keeps_step = config->setup.member_count > 3;
 	config->setup.config_digest = digest_config(config);
 	digest_identities(config);

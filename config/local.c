@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A value is tried in the place of the resource, kept as the text that it is printed as, and taken
- * out again. Keys that say what a resource is for the cluster are the same on all nodes.
+ * Per-node values are parsed into the resource, saved in their printed form, and then undone.
  */
 #include "config/local.h"
 
@@ -41,7 +40,7 @@ static uint8_t find_node(const struct draft *draft, unsigned line, const char *k
 	return NO_MEMBER;
 }
 
-/* Whatever is the same for the whole cluster, for it decides who may have what at the same time. */
+/* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them. */
 static bool may_differ(const struct row *row)
 {
 	return row->value != VALUE_TYPE && row->value != VALUE_NETWORKS &&

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Values that a resource has on one node only: `interface.beta = ens3`. All members read the same
- * file, so it counts what it says for everybody; what differs here is put in its place at the very
- * end. Knows no file.
+ * Per-node values of a resource, such as `interface.beta = ens3`. All members read the same file,
+ * so these values count in every digest; a node applies its own only at the very end.
  */
 #pragma once
 
@@ -11,14 +10,13 @@
 #include "config/draft.h"
 #include "config/field.h"
 
-/* Reads the value of `key` as one for a node. False: the key is none of that form. What is wrong is
- * among the findings. */
+/* Parses `key` as KEY.NODE; false if it has another form. Mistakes become findings. */
 bool local_take(struct draft *draft, const struct section *section, unsigned line, const char *key,
                 const char *value);
-/* When the type of each resource is known: whether they have these keys. */
+/* Checks these keys against the resource types, once those are known. */
 void local_check(struct draft *draft);
-/* Puts those of setup.self in their places: for a host that is to run the roles. */
+/* Applies the values for setup.self, on a host that is to run the roles. */
 void local_apply(struct config *config);
-/* The next one of this resource after `before`, or the first for NULL; NULL: there is none. */
+/* Iterates over the values of a resource: NULL before the first and after the last. */
 const struct config_local *local_next(const struct config *config, uint8_t resource,
                                       const struct config_local *before);

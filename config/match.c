@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A match names its role, so that one more does not make another role of it: members whose files
- * differ in matches alone still move the role to each other.
+ * Parses and checks [match] sections. A match names its role and not the other way round, so it is
+ * no part of the role's digest: members whose files differ only in matches still move the role
+ * between them.
  */
 #include "config/match.h"
 
@@ -33,7 +34,7 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 	return true;
 }
 
-/* The other hives belong to a user, or are parts of this one. */
+/* The other hives belong to a user, or are views of this one. */
 enum code parse_registry(const char *text, char *at, struct error *error)
 {
 	static const char hive[] = "HKLM\\";
@@ -88,7 +89,7 @@ static unsigned list_subjects(const struct config_match *match, struct evidence 
 		if (!rows[i].is_set)
 			continue;
 		count++;
-		note(evidence, 'x', rows[i].key);
+		evidence_add(evidence, 'x', rows[i].key);
 	}
 	return count;
 }
@@ -106,7 +107,7 @@ static bool match_has_many_subjects(const struct subject *on, struct evidence *e
 static bool match_lacks_certificate(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_match *match = match_of(on);
-	note(evidence, 'x', match->compare != 0 ? "compare" : "private_key");
+	evidence_add(evidence, 'x', match->compare != 0 ? "compare" : "private_key");
 	return match->certificate[0] == '\0' &&
 	       (match->compare != 0 || match->private_key[0] != '\0');
 }
@@ -114,7 +115,7 @@ static bool match_lacks_certificate(const struct subject *on, struct evidence *e
 static bool match_paths_are_long(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_match *match = match_of(on);
-	note_number(evidence, 'x', KEY_PATHS_MAX);
+	evidence_number(evidence, 'x', KEY_PATHS_MAX);
 	return match->private_key[0] != '\0' &&
 	       strlen(match->private_key) + strlen(match->certificate) > KEY_PATHS_MAX;
 }
@@ -127,7 +128,7 @@ static bool glob_is_in_directory(const struct subject *on, struct evidence *evid
 	return strpbrk(glob + sign, "/\\") != NULL;
 }
 
-/* Keys of a rule. */
+/* The keys of which a match has exactly one. */
 #define MATCH_SUBJECTS                                                                             \
 	{                                                                                          \
 		{SECTION_MATCH, "file"}, {SECTION_MATCH, "glob"}, {SECTION_MATCH, "command"},      \

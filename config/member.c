@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keys are compared as bytes: what a key is worth, only its owner can show.
+ * Parses and checks the [node] and [witness] sections.
  */
 #include "config/member.h"
 
@@ -12,11 +12,6 @@
 #include "config/suggest.h"
 #include "config/value.h"
 #include "config/vip.h"
-
-/*
- * Lists, item by item. An item twice in one list is refused here; what must not be in two sections
- * is the business of check.c.
- */
 
 enum code take_member_address(const struct field *field, void *at, const char *text,
                               struct error *error)
@@ -80,7 +75,7 @@ bool format_member_keys(const void *at, const struct config *config, struct text
 	return member->key_count > 0;
 }
 
-/* "2", or "4-7". False: it is neither. */
+/* Parses "2" or "4-7". */
 static bool read_range(const char *text, uint32_t *first, uint32_t *last)
 {
 	char begin[4] = "";
@@ -140,7 +135,8 @@ static bool keys_are_shared(const struct subject *on, struct evidence *evidence)
 	return false;
 }
 
-/* A secret of this host or of another member of the file: as a seed, it makes that public key. */
+/* Detects a pasted secret key: used as a seed, it yields the public key of this host or of a
+ * member. */
 static bool key_is_secret(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *one = member_of(on->draft, on->a);
@@ -169,7 +165,7 @@ static bool addresses_are_shared(const struct subject *on, struct evidence *evid
 		for (uint8_t j = 0; j < other->address_count; j++)
 			if (memcmp(&one->addresses[i], &other->addresses[j],
 			           sizeof *one->addresses) == 0)
-				note_address(evidence, 'x', &one->addresses[i]);
+				evidence_address(evidence, 'x', &one->addresses[i]);
 	return *evidence->text[0] != '\0';
 }
 
@@ -180,15 +176,15 @@ static bool families_differ(const struct subject *on, struct evidence *evidence)
 	for (uint8_t i = 0; i < one->address_count && i < other->address_count; i++) {
 		if (one->addresses[i].family == other->addresses[i].family)
 			continue;
-		note_number(evidence, 'x', i + 1U);
-		note_address(evidence, 'y', &one->addresses[i]);
-		note_address(evidence, 'z', &other->addresses[i]);
+		evidence_number(evidence, 'x', i + 1U);
+		evidence_address(evidence, 'y', &one->addresses[i]);
+		evidence_address(evidence, 'z', &other->addresses[i]);
 		return true;
 	}
 	return false;
 }
 
-/* On the wire members and roles are known by their ids alone. */
+/* On the wire, members and roles are identified only by their ids. */
 static bool member_ids_are_shared(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup_member *members = on->draft->config->setup.members;
@@ -206,13 +202,13 @@ static bool self_is_unknown(const struct subject *on, struct evidence *evidence)
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		keys += config->members[i].key_count;
 	key_format(on->draft->self, text);
-	note_number(evidence, 'x', keys);
-	note(evidence, 'y', text);
+	evidence_number(evidence, 'x', keys);
+	evidence_add(evidence, 'y', text);
 	return true;
 }
 
-/* Compared with the member that has most, so that a node is named once. A witness on one network is
- * how most clusters are built. */
+/* Compares with the member that has the most, so that a node is reported once. Witnesses are
+ * exempt: most have a single network. */
 static bool has_fewer_addresses(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -220,9 +216,9 @@ static bool has_fewer_addresses(const struct subject *on, struct evidence *evide
 	for (uint8_t i = 1; i < config->setup.member_count; i++)
 		if (config->members[i].address_count > config->members[most].address_count)
 			most = i;
-	note_number(evidence, 'x', config->members[on->a->index].address_count);
-	note_number(evidence, 'y', config->members[most].address_count);
-	note(evidence, 'z', config->setup.members[most].name);
+	evidence_number(evidence, 'x', config->members[on->a->index].address_count);
+	evidence_number(evidence, 'y', config->members[most].address_count);
+	evidence_add(evidence, 'z', config->setup.members[most].name);
 	return config->members[on->a->index].address_count < config->members[most].address_count;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An agent is OCF_ROOT/resource.d/PROVIDER/NAME, and does what its first argument says.
+ * Parses and checks resources of type `ocf`, and reads agents' meta-data. An agent is
+ * OCF_ROOT/resource.d/PROVIDER/NAME and takes the action as its first argument.
  */
 #include "config/ocf.h"
 
@@ -12,7 +13,7 @@
 
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789";
 
-/* A file name that leads nowhere else; `end` is what must follow it. */
+/* Skips a plain file name, which `end` must follow. */
 static const char *skip_name(const char *text, char end)
 {
 	size_t length = strspn(text, letters);
@@ -135,7 +136,7 @@ static bool needs_promotion(const struct subject *on, struct evidence *evidence)
 		               parameter == NULL ? "" : " with ",
 		               parameter == NULL ? "" : parameter, parameter == NULL ? "" : " = ",
 		               parameter == NULL ? "" : value);
-		note(evidence, 'x', with);
+		evidence_add(evidence, 'x', with);
 		return true;
 	}
 	return false;
@@ -144,7 +145,7 @@ static bool needs_promotion(const struct subject *on, struct evidence *evidence)
 static bool is_address(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on);
-	note(evidence, 'x', resource->agent);
+	evidence_add(evidence, 'x', resource->agent);
 	return strcmp(resource->agent, "ocf:heartbeat:IPaddr2") == 0 ||
 	       strcmp(resource->agent, "ocf:heartbeat:IPaddr") == 0;
 }
@@ -172,7 +173,7 @@ static bool is_mounted_twice(const struct subject *on, struct evidence *evidence
 		if (memchr(role->resources, on->a->index, role->resource_count) == NULL ||
 		    config->setup.roles[r].fences)
 			continue;
-		note(evidence, 'x', config->setup.roles[r].name);
+		evidence_add(evidence, 'x', config->setup.roles[r].name);
 		return true;
 	}
 	return false;
@@ -195,11 +196,9 @@ const struct rule ocf_rules[] = {
     {.sentence = NULL},
 };
 
-/*
- * Goes from tag to tag; texts between them, comments and declarations are skipped.
- */
+/* Meta-data. The reader goes from tag to tag and skips text, comments and declarations. */
 
-/* What is left of the text, or one tag of it. */
+/* The rest of the text, or one tag. */
 struct piece {
 	const char *at, *end;
 };
@@ -223,7 +222,7 @@ static bool begins_with(const struct piece *piece, const char *word)
 	return (size_t)(piece->end - piece->at) >= length && memcmp(piece->at, word, length) == 0;
 }
 
-/* Behind the next `word`; false: there is none. */
+/* Advances past the next `word`; false if there is none. */
 static bool skip_to(struct piece *piece, const char *word)
 {
 	for (; piece->at < piece->end; piece->at++)
@@ -234,7 +233,7 @@ static bool skip_to(struct piece *piece, const char *word)
 	return false;
 }
 
-/* The inside of the next tag: "parameter name="device" required="1"". A '>' may stand in quotes. */
+/* The inside of the next tag. A '>' in quotes does not end it. */
 static bool next_tag(struct piece *text, struct piece *tag)
 {
 	while (skip_to(text, "<")) {
@@ -306,7 +305,7 @@ static unsigned take_digits(struct piece *text)
 	return number;
 }
 
-/* "20s", "20" and "2min"; what it does not understand is no advice. */
+/* Parses "20s", "20" or "2min". Anything else is no advice. */
 static struct span span_of(struct piece text)
 {
 	static const struct {
@@ -335,7 +334,7 @@ static void take_parameter(struct ocf_metadata *metadata, struct piece tag)
 	    is_word(required, "1") || is_word(required, "true");
 }
 
-/* Of the parameter before it. */
+/* <content> belongs to the preceding parameter. */
 static void take_content(struct ocf_metadata *metadata, struct piece tag)
 {
 	const struct piece value = attribute(tag, "default");
@@ -343,7 +342,7 @@ static void take_content(struct ocf_metadata *metadata, struct piece tag)
 		metadata->parameters[metadata->parameter_count - 1].is_required = false;
 }
 
-/* Nothing is promoted here. */
+/* Monitors of the promoted state do not apply. */
 static void take_monitor(struct ocf_metadata *metadata, struct piece tag, unsigned wanted)
 {
 	const struct piece role = attribute(tag, "role");

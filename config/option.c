@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Options of agents. They are kept in order of names, so that equal sets look equal.
+ * Options of agents, sorted by name so that equal sets have equal bytes.
  */
 #include "config/option.h"
 
@@ -13,8 +13,8 @@
 
 static const char FILE_SUFFIX[] = "_file";
 
-/* Ours: the daemon says what to do. `option` is an old word for `action`; agents of today do not
- * know it, and do what they do without one: a reboot. */
+/* The daemon chooses the action. `option` is an old name for `action`; current agents ignore it and
+ * fall back to a reboot. */
 static const char *const reserved[] = {"action", "option"};
 
 bool option_is_secret_file(const char *name, char secret[OPTION_NAME_BYTES])

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Walks the rows of the schema over the sections of a config. One line is built at a time and goes
- * to a sink: a buffer here, a hash in digest.c. What a value looks like is field.c's business.
+ * Prints the sections of a config by the rows of the schema, one line at a time, into a buffer, a
+ * digest or a redacting filter.
  */
 #include "config/print.h"
 
@@ -47,7 +47,6 @@ static void write_options(const struct sink *sink, const char *before,
 	}
 }
 
-/* One line each. */
 static void write_probes(const struct sink *sink, const struct config *config, uint8_t resource)
 {
 	const struct config_probe *probe = NULL;
@@ -133,7 +132,7 @@ static void write_section(const struct sink *sink, const struct config *config,
 
 static void write_resource(const struct sink *sink, const struct config *config, uint8_t index)
 {
-	/* The later addresses of a list stand in the section of the first. */
+	/* Further addresses of a list are printed with the first. */
 	if (config->resources[index].turn == 0)
 		write_section(sink, config, SECTION_RESOURCE, index, config->resources[index].name);
 }
@@ -178,7 +177,7 @@ uint32_t digest_role(const struct config *config, uint8_t role)
 
 struct buffer {
 	char *out;
-	size_t size, length; /* length counts what did not fit, too */
+	size_t size, length; /* length includes what did not fit */
 };
 
 static void buffer_write(void *context, const char *text, size_t length)
@@ -203,11 +202,9 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	return CODE_OK;
 }
 
-/*
- * Puts the pieces of config_write together to lines and looks at the words of each.
- */
+/* Redaction. */
 
-/* A key of a parameter and its value. */
+/* The key of a parameter and its value. */
 enum { LINE_BYTES = 2 * CONFIG_LINE_BYTES };
 
 struct lister {
@@ -217,7 +214,7 @@ struct lister {
 	char line[LINE_BYTES];
 };
 
-/* Takes the next word off *rest; quotes around it are no part of it. NULL: there is none. */
+/* Takes the next word off *rest, without quotes. NULL at the end. */
 static char *next_word(char **rest)
 {
 	char *word = *rest + strspn(*rest, " \"'");
@@ -277,8 +274,8 @@ static void write_piece(void *context, const char *text, size_t length)
 	}
 }
 
-void config_list_openly(const struct config *config, void (*take)(void *context, const char *line),
-                        void *context)
+void config_list_redacted(const struct config *config,
+                          void (*take)(void *context, const char *line), void *context)
 {
 	struct lister lister = {.take = take, .context = context};
 

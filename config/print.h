@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * struct config back to INI text, every default written out; config_load of the text gives the same
- * struct. Knows no files.
+ * Prints struct config as INI text with every default spelled out. Loading that text gives the same
+ * struct.
  */
 #pragma once
 
@@ -18,18 +18,14 @@ struct sink {
 	bool omits_defaults; /* of a configuration */
 };
 
-/* CODE_TOO_LARGE when `size` does not hold it; *length is without the terminating zero. */
+/* CODE_TOO_LARGE if it does not fit. *length excludes the terminating zero. */
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,
                        struct error *error);
 
-/* --- openly:
- * The lines of a configuration that others may read: where a value has a secret in it, as far as
- * names tell (secret.h), the whole value is left out.
- */
-
-/* Calls `take` for each line, without its end, in the order of config_write. */
-void config_list_openly(const struct config *config, void (*take)(void *context, const char *line),
-                        void *context);
+/* Calls `take` for each printed line, without the newline. A value that seems to contain a secret
+ * (redact.h) is hidden entirely. */
+void config_list_redacted(const struct config *config,
+                          void (*take)(void *context, const char *line), void *context);
 
 /* Hashes of the printed form, by which members notice that their files differ. Order of keys,
  * comments and blanks do not count. Neither do keys at their default, so a version that adds a key

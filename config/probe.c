@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A table of kinds: what comes first, and which options may follow it, each with its value.
+ * Parses and checks probes. A table gives the operand and the options of each kind.
  */
 #include "config/probe.h"
 
@@ -18,26 +18,26 @@ enum {
 	OPTIONS_MAX = 2,
 	DAYS_MAX = 3650,
 	KIND_BYTES = 16,    /* longer is no kind */
-	COMMAND_BYTES = 41, /* what stands before the words in a command of ours */
+	COMMAND_BYTES = 41, /* for the fixed words of our own command */
 };
 
 static const char name_signs[] =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.";
 
-/* --- values */
+/* Values. */
 
 static bool is_host(const char *host, bool has_brackets)
 {
 	struct address address;
 	if (has_brackets)
 		return address_read(host, &address) && address.family == ADDRESS_IPV6;
-	/* All digits and dots is an address, and may be a mistyped one. */
+	/* Only digits and dots: an address, perhaps mistyped. */
 	if (strspn(host, "0123456789.") == strlen(host))
 		return address_read(host, &address);
 	return strspn(host, name_signs) == strlen(host);
 }
 
-/* `port` 0: it has to be there. */
+/* A `port` of 0 means that the text must have one. */
 static enum code take_place(const char *text, uint16_t port, struct probe_question *question,
                             struct error *error)
 {
@@ -79,7 +79,7 @@ static enum code take_endpoint(const char *text, struct probe_question *question
 	return take_place(text, 0, question, error);
 }
 
-/* Every user of the host can list the words of its processes, and so what a URL contains. */
+/* Any user of the host can list the arguments of a process, including the URL. */
 static enum code take_url(const char *text, struct probe_question *question, struct error *error)
 {
 	static const struct {
@@ -153,7 +153,7 @@ static enum code take_certificate(const char *text, struct probe_question *quest
 	return value_path(text, path, error);
 }
 
-/* --- kinds */
+/* Kinds. */
 
 static const struct kind {
 	const char *word;
@@ -183,7 +183,8 @@ static const struct kind {
                    {{"certificate", take_certificate}}},
 };
 
-const char *probe_word(enum probe_kind kind)
+/* "tcp", "http", ... */
+static const char *probe_word(enum probe_kind kind)
 {
 	return kinds[kind].word;
 }
@@ -340,32 +341,32 @@ static bool lease_has_no_probe(const struct subject *on, struct evidence *eviden
 	       probe_next(config, on->a->index, NULL) == NULL;
 }
 
-/* Two runs may lie between two successes without a failure, and one may fail. */
+/* Two runs may be needed between two successes, and one more may fail. */
 static bool probes_are_too_slow(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
 	const struct span lease = on->draft->config->setup.timing.lease;
-	note_span(evidence, 'x', resource->probe_interval);
-	note_span(evidence, 'y', lease);
-	note_span(evidence, 'z', span_divided(lease, LEASE_PROBES));
+	evidence_span(evidence, 'x', resource->probe_interval);
+	evidence_span(evidence, 'y', lease);
+	evidence_span(evidence, 'z', span_divided(lease, LEASE_PROBES));
 	return resource->probe_lease &&
 	       span_times(resource->probe_interval, LEASE_PROBES).ns > lease.ns;
 }
 
-/* Else an answer that is in time for its probe comes too late for the lease. The default is no
- * longer than the interval. */
+/* Otherwise an answer could be in time for its probe but too late for the lease. The default
+ * time-out is no longer than the interval. */
 static bool probe_outlasts_lease(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
 	const struct span lease = on->draft->config->setup.timing.lease;
-	note_span(evidence, 'x', resource->probe_timeout);
-	note_span(evidence, 'y', resource->probe_interval);
-	note_span(evidence, 'z', lease);
+	evidence_span(evidence, 'x', resource->probe_timeout);
+	evidence_span(evidence, 'y', resource->probe_interval);
+	evidence_span(evidence, 'z', lease);
 	return resource->probe_lease && resource->probe_timeout.ns > 0 &&
 	       span_plus(resource->probe_interval, resource->probe_timeout).ns >= lease.ns;
 }
 
-/* Between two successes lies an interval; the first may come right after the delays. */
+/* Successes are an interval apart; the first may come right after the delays. */
 static bool start_is_too_slow(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -374,14 +375,12 @@ static bool start_is_too_slow(const struct subject *on, struct evidence *evidenc
 	if (probe_next(config, on->a->index, NULL) != NULL)
 		least = span_plus(span_plus(least, resource->probe_delay),
 		                  span_times(resource->probe_interval, resource->probe_rise - 1));
-	note_span(evidence, 'x', least);
-	note_span(evidence, 'y', resource->start_timeout);
+	evidence_span(evidence, 'x', least);
+	evidence_span(evidence, 'y', resource->start_timeout);
 	return resource->start_timeout.ns > 0 && least.ns >= resource->start_timeout.ns;
 }
 
-/*
- * The probes of all resources stand in one list, each with its resource.
- */
+/* All resources share one list of probes. */
 
 static enum code add_probe(struct config *config, const struct config_probe *probe,
                            struct error *error)

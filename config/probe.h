@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Probes as the file has them: which kinds there are, what each is asked with, and whether that can
- * be meant. Knows neither how a question is put nor what an answer leads to.
+ * Probes, the health checks of resources, as the file describes them. The daemon runs them.
  */
 #pragma once
 
@@ -14,10 +13,10 @@ struct text;
 
 enum {
 	PROBE_HOST_BYTES = 254, /* the longest name in DNS, with its zero */
-	PROBE_WORDS_MAX = 6,    /* of the kind with most: http URL status N match TEXT */
+	PROBE_WORDS_MAX = 6,    /* http URL status N match TEXT */
 };
 
-/* What a probe asks. Texts are borrowed from the words it was read from; NULL or 0: not asked. */
+/* What a probe checks. Strings point into its words; NULL or 0 means not checked. */
 struct probe_question {
 	char host[PROBE_HOST_BYTES]; /* a name, or an address without brackets */
 	uint16_t port;
@@ -31,37 +30,30 @@ struct probe_question {
 	const char *certificate; /* that the key belongs to; NULL: it is in the same file */
 };
 
-/* "tcp", "http", ... */
-const char *probe_word(enum probe_kind kind);
-/* CODE_NOT_FOUND: there is none of that name. */
+/* CODE_NOT_FOUND for an unknown kind. */
 enum code probe_find(const char *word, enum probe_kind *kind, struct error *error);
 
-/* "http http://127.0.0.1:8080/health status 200". Sets `kind` and `words`. `doubt` is as that of
+/* Parses "http http://127.0.0.1:8080/health status 200" into `kind` and `words`. `doubt` is as for
  * value_command_doubted. */
 enum code probe_parse(const char *text, struct config_probe *probe, struct error *doubt,
                       struct error *error);
-/* What it asks; of `exec`, whose words are the command, nothing. CODE_INVALID: nothing that can be
- * asked. */
+/* Interprets the words; nothing for `exec`. CODE_INVALID if they make no sense. */
 enum code probe_read(const struct config_probe *probe, struct probe_question *question,
                      struct error *error);
 
-/* The command that asks: that of `exec`, else this very program. */
+/* The command that runs the probe: that of `exec`, otherwise failoverd itself. */
 void probe_command(const struct config_probe *probe, struct command *command);
 
-/* As the file has it, in one form whatever the blanks and quotes were. */
+/* Appends the probe in canonical form. */
 void probe_format(const struct config_probe *probe, struct text *out);
-/* The probe of this resource behind `before`, or the first for NULL. NULL: there are no more. */
+/* Iterates over the probes of a resource: NULL before the first and after the last. */
 const struct config_probe *probe_next(const struct config *config, uint8_t resource,
                                       const struct config_probe *before);
 
 /* How long one run of a probe of this resource may take. */
 struct span probe_time_limit(const struct config_resource *resource);
 
-/* --- field_probe:
- * The probes of a resource, as a form of field.c.
- */
-
-/* Called once for each line that has the key. */
+/* For field.c; called for each line with the key. */
 enum code take_probe(const struct field *field, void *at, const char *text, struct error *error);
 
 extern const struct rule probe_rules[];

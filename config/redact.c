@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * By names alone: a secret itself looks like anything.
+ * Recognizes secrets by the names that go with them; a secret itself can look like anything.
  */
 #include "config/redact.h"
 
@@ -11,16 +11,15 @@
 
 enum { NAME_PART_BYTES = 64 };
 
-/* Parts of names under which programs know what nobody else should. */
+/* Parts of names that suggest a secret. */
 static const char *const parts[] = {
     "passw", "passphrase", "secret", "token", "apikey", "api_key", "access_key", "community",
 };
 
-/* Names in which one of them means something else: a file with the secret, a program that prints
- * it. */
+/* Parts that point to a secret instead: a file that holds it, a program that prints it. */
 static const char *const elsewhere[] = {"_file", "-file", "_script", "_path", "-path"};
 
-/* `part` begins with a small letter. */
+/* `part` begins with a lower-case letter. */
 static bool has_part(const char *name, const char *part)
 {
 	const char initials[] = {*part, (char)(*part - 'a' + 'A'), '\0'};
@@ -65,7 +64,7 @@ static bool is_address_with_password(const char *word)
 	       memchr(colon, '@', length - (size_t)(colon - user)) != NULL;
 }
 
-/* A path leads to a secret, and a number is a limit or a switch. */
+/* A path only points to a secret, and a number is a limit or a switch. */
 static bool is_value(const char *text)
 {
 	return *text != '\0' && *text != '/' && text[strspn(text, "0123456789")] != '\0';

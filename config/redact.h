@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What looks like a secret in a file that is on every member. Nothing here keeps or shows one.
+ * Heuristics for secrets in the configuration, to warn about them and to redact them.
  */
 #pragma once
 
 #include <stdbool.h>
 
-/* "passwd", "DB_PASSWORD_FILE": whether it has the secret itself, or only says where it is. */
+/* True for "passwd" and "DB_PASSWORD_FILE": a secret or its location. */
 bool secret_is_meant(const char *name);
-/* "passwd", but no name of a file or program that has the secret. */
+/* True only for names of the secret itself, such as "passwd". */
 bool secret_is_name(const char *name);
-/* A word of a command or environment with a secret in it: "--token=x", "DB_PASSWORD=x", x behind
- * --token, "sql://user:x@host". `before` is the word before it, NULL for the first. */
+/* Whether a word of a command or environment contains a secret: "--token=x", "DB_PASSWORD=x", x
+ * after --token, "sql://user:x@host". `before` is the previous word, or NULL. */
 bool secret_is_word(const char *before, const char *word);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A datagram goes to a port and an address that the sender has in its file, and is let in by a key
- * that the receiver has in its own.
+ * Compares two configurations for a reload. A datagram goes to the address and port in the sender's
+ * file, and is accepted by the key in the receiver's.
  */
 #include "config/reload.h"
 
@@ -126,12 +126,10 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 	return stake.may_vote || stake.owns;
 }
 
-/*
- * The resources are appended: what they are called may be a name that the present configuration
- * uses for another.
- */
+/* Retired roles. Their resources are appended, because the new file may use their names for
+ * others. */
 
-/* The nodes of before that are members still. */
+/* Keeps the earlier nodes that are still members. */
 static void translate_nodes(const struct setup *setup, const struct setup *before,
                             struct setup_role *role)
 {
@@ -145,7 +143,7 @@ static void translate_nodes(const struct setup *setup, const struct setup *befor
 	}
 }
 
-/* They are resources of the same role, which stand together from `first` on. */
+/* Needs are resources of the same role, which are consecutive from `first`. */
 static void translate_needs(struct config_resource *resource, const struct config_role *from,
                             uint8_t first)
 {
@@ -235,7 +233,8 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	/* Last, and each member once, so there is room. */
 	role->nodes[role->node_count++] = setup->self;
 	role->fails_back = false;
-	/* Indexes of another setup. What others have against it stands with them. */
+	/* These are indexes into the other setup. Constraints of other roles against it are kept by
+	 * those. */
 	role->never_with = present.never_with;
 	role->avoid = present.avoid;
 	role->with = present.with;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether members that use one configuration and members that use another one hear each other, as
- * they have to while a cluster changes from one to the other, and what else cannot change while it
- * runs. Knows no cluster.
+ * What a running cluster must consider when it changes from one configuration to another: whether
+ * members still hear each other, what cannot change at all, and roles that are dropped while they
+ * run.
  */
 #pragma once
 
@@ -12,14 +12,14 @@
 
 enum { CUT_OFF_WHY_BYTES = 400 };
 
-/* Whether a member that uses `before` does not hear `member` (an index of `after`) with what that
- * says of it, or the other way round; then `why` says what has changed, and what to do. A member
- * that `before` does not have is not cut off: it was not heard. */
+/* Whether a member using `before` would lose contact with `member` (an index into `after`), in
+ * either direction. If so, `why` says what changed and what to do. A new member is never cut
+ * off. */
 bool cut_off_is(const struct config *before, const struct config *after, uint8_t member,
                 char why[CUT_OFF_WHY_BYTES]);
 
-/* Whether the member called `self` would refuse its stored state with `after`, because it or the
- * cluster has another name there. after->setup.self is NO_MEMBER where its key cannot be read. */
+/* Whether the member called `self` would refuse its stored state under `after`, because it or the
+ * cluster was renamed. after->setup.self is NO_MEMBER if its key cannot be read. */
 bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
                          char why[CUT_OFF_WHY_BYTES]);
 
@@ -29,21 +29,15 @@ struct cut_off_stake {
 	bool owns;     /* a role */
 };
 
-/* Whether `after` has `member` (an index of `before`) under another name, or lacks it although
- * something is at stake. */
+/* Whether `after` renames `member` (an index into `before`), or removes it although something is at
+ * stake. */
 bool cut_off_is_dropped(const struct config *before, const struct config *after, uint8_t member,
                         struct cut_off_stake stake, char why[CUT_OFF_WHY_BYTES]);
 
-/* --- retire:
- * A role of an earlier configuration put beside those of the present one, as it was, for the member
- * that still has it up and may not own it any more. Knows neither how that is known nor what
- * becomes of the role.
- */
-
 /*
- * Makes role `index` of `before` a retired role of `config` (setup_role.retired), with the hook
- * and, if there is room, the resources that it had. A role of that name that `config` has for other
- * nodes keeps those nodes. Nothing happens to a role that `config` lists setup.self for. False:
- * there is no room for it.
+ * Keeps role `index` of `before` in `config` as a retired role (setup_role.retired), for a member
+ * that still runs it but may no longer own it. It retains its hook and, if they fit, its resources.
+ * If `config` has a role of that name for other nodes, it keeps those nodes. Does nothing if
+ * `config` lists setup.self for the role. False if there is no room.
  */
 bool config_retire(struct config *config, const struct config *before, uint8_t index);

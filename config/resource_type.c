@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of types, and look-ups in it.
+ * The table of resource types, and the time limits of their actions.
  */
 #include "config/resource_type.h"
 
@@ -100,8 +100,8 @@ static const struct type types[RESOURCE_TYPES] = {
                                   {"directory", OPTIONAL},
                                   {"environment", OPTIONAL}},
                          .defaults = {{"status_interval", "1s"}}},
-    /* A name server that does not answer is no reason to move a role; and it is asked again every
-     * five seconds at the latest, which uses up no restarts, so that the name is never given up. */
+    /* A silent name server is no reason to move a role. It is retried at least every five seconds,
+     * which never exhausts these restarts. */
     [RESOURCE_DNS] = {.word = "dns",
                       .is_in_background = true,
                       .identity = digest_record,
@@ -166,9 +166,7 @@ const char *type_default(enum resource_type type, const char *key)
 	return NULL;
 }
 
-/*
- * Advice is kept within bounds: it is the text of a foreign program.
- */
+/* Advice comes from a foreign program, so it is clamped. */
 
 enum {
 	FALLBACK_TIMEOUT_MS = 60 * 1000,
@@ -178,7 +176,7 @@ enum {
 	ADVICE_MS_MAX = 3600 * 1000,
 };
 
-/* A unit may extend its time-outs again and again. */
+/* A unit may extend its time-outs repeatedly. */
 static const struct span UNIT_MAX = {365 * 24 * 3600 * 1000000000LL};
 
 static struct span choose(struct span set, struct span advised, int64_t fallback_ms,
@@ -199,7 +197,7 @@ struct action_times times_of(const struct config_resource *resource,
 	    resource->type == RESOURCE_SERVICE ? UNIT_MAX : span_ms(ADVICE_MS_MAX);
 	struct span start =
 	    choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS, most);
-	/* An agent knows nothing of the probes that complete its start. */
+	/* An agent's advice does not cover the probes that complete the start. */
 	if (resource->start_timeout.ns == 0 && resource->probe_rise > 0)
 		start = span_plus(span_plus(start, resource->probe_delay),
 		                  span_times(resource->probe_interval, resource->probe_rise - 1));

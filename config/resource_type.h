@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The types of resources, one row each: the word of the file, the keys that such a resource has
- * beside those that all have, and what it is for the cluster. To add a type: its name in config.h,
- * a row in resource_type.c, and how the daemon runs it: daemon/resource/kinds.h.
+ * The resource types, one row each: name, own keys, defaults and identity. To add a type, add its
+ * enumerator to config.h, a row to resource_type.c, and its implementation to
+ * daemon/resource/kinds/table.h.
  */
 #pragma once
 
@@ -12,33 +12,31 @@
 
 enum { TYPE_KEYS_MAX = 13, TYPE_DEFAULTS_MAX = 5 };
 
-/* In place of a default: the key stays unset, see resource_type.h. */
+/* Defaults that leave the key unset; see times_of. */
 extern const char TYPE_ADVISED[], TYPE_OF_UNIT[];
 
 struct rule;
 
 struct type {
 	const char *word;
-	/* Clients reach the role by it: on one host at a time, and silent without a lease. */
+	/* Clients reach the role through it: on one host at a time, and silent without a lease. */
 	bool is_address;
-	/* The resources behind it do not wait until it is up. */
+	/* Later resources do not wait for it to be up. */
 	bool is_in_background;
-	/* The same for two resources that are the same thing, whatever they are called and whatever
-	 * else is set of them. */
+	/* Equal for two resources that are the same thing, whatever their names and other
+	 * settings. */
 	uint64_t (*identity)(const struct config_resource *resource);
-	/* Where the type knows the commands instead of the operator: fills in `start`, `stop` and
-	 * `status` from the keys that are set; some may be missing or refused. `self` is the member
-	 * whose host this is, NULL: none. Without this function they are keys of the file, or there
-	 * are none. */
+	/* For types with built-in commands: fills in `start`, `stop` and `status` from the keys,
+	 * some of which may be missing or refused. `self` is this host's member, or NULL. */
 	void (*add_commands)(struct config_resource *resource, const struct config_member *self);
-	/* Tried on resources of this type only. The last has no sentence. NULL: none. */
+	/* Applied to resources of this type only; may be NULL. */
 	const struct rule *rules;
-	/* Rows of schema.h. Those that every resource has are not named. */
+	/* Its own rows of schema.h, beyond those of every resource. */
 	struct type_key {
 		const char *key; /* NULL: the list ends */
 		bool is_required;
 	} keys[TYPE_KEYS_MAX];
-	/* Where it has another default than schema.c says. */
+	/* Overrides of the defaults in schema.c. */
 	struct type_default {
 		const char *key; /* likewise */
 		const char *text;
@@ -48,26 +46,23 @@ struct type {
 const struct type *type_at(enum resource_type type);
 const char *type_word(enum resource_type type);
 bool type_is_address(const struct config_resource *resource);
-/* False: no type has this word. */
+/* False for an unknown type. */
 bool type_find(const char *word, enum resource_type *type);
 
-/* NULL: not among its keys. */
+/* NULL if the type has no such key. */
 const struct type_key *type_key(enum resource_type type, const char *key);
-/* NULL: that of schema.c. */
+/* NULL if the default of schema.c applies. */
 const char *type_default(enum resource_type type, const char *key);
 
-/* --- times:
- * How long the actions of a resource may take: what the file says, else what its agent advises
- * or its unit allows, else a fallback. Knows nothing of how those are asked.
- */
+/* The time limits of a resource: from the file, else from its agent or unit, else a fallback. */
 
 struct action_times {
 	struct span start, stop, status; /* time-outs */
 	struct span interval;            /* of `status` */
 };
 
-/* `advised` has 0 where there is no advice; NULL: there is none at all. */
+/* `advised` may be NULL, and has 0 where there is no advice. */
 struct action_times times_of(const struct config_resource *resource,
                              const struct action_times *advised);
-/* Whether the file leaves nothing to advice. */
+/* Whether the file sets them all. */
 bool times_are_set(const struct config_resource *resource);

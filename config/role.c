@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles that refer to roles.
+ * Parses and checks [role] sections: colocation and ordering between roles, default nodes, and
+ * dependencies between resources.
  */
 #include "config/role.h"
 
@@ -50,7 +51,7 @@ void constraints_complete(struct setup *setup)
 {
 	const struct span patience = span_ms(AFTER_TIMEOUT_MS);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		/* Only here: other roles are printed as before there was this key. */
+		/* Only with `after`: on its own the key draws a warning. */
 		if (setup->roles[r].after != 0 && setup->roles[r].after_timeout.ns == 0)
 			setup->roles[r].after_timeout = patience;
 		for (uint8_t o = 0; o < setup->role_count; o++) {
@@ -72,7 +73,7 @@ static uint64_t needed_by(const struct setup_role *role)
 	return role->with | role->after;
 }
 
-/* Told of the last role of a circle alone, with the others on the way back to it. */
+/* Reports a cycle once, at its last role, and lists the other roles in it. */
 static bool role_needs_itself(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -94,7 +95,7 @@ static bool role_needs_itself(const struct subject *on, struct evidence *evidenc
 	for (uint8_t r = from[last]; r != last; r = from[r])
 		queue[count++] = r;
 	while (count > 0)
-		note(evidence, 'x', setup->roles[queue[--count]].name);
+		evidence_add(evidence, 'x', setup->roles[queue[--count]].name);
 	return true;
 }
 
@@ -117,7 +118,7 @@ static bool role_waits_for_nobody(const struct subject *on, struct evidence *evi
 	return role_of(on)->after == 0 && role_of(on)->after_timeout.ns != 0;
 }
 
-/* The role that it is with; ROLES_MAX: none. */
+/* The role that it is colocated with, or ROLES_MAX. */
 static uint8_t leader_of(const struct setup *setup, uint8_t role)
 {
 	for (uint8_t r = 0; r < setup->role_count; r++)
@@ -126,7 +127,7 @@ static uint8_t leader_of(const struct setup *setup, uint8_t role)
 	return ROLES_MAX;
 }
 
-/* Notes the leader, and its nodes that the role does not have; true if it has some of them. */
+/* Records the leader, and those of its nodes that the role lacks. True if they share a node. */
 static bool compare_nodes(const struct subject *on, struct evidence *evidence, bool *has_all)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -136,13 +137,13 @@ static bool compare_nodes(const struct subject *on, struct evidence *evidence, b
 	*has_all = true;
 	if (leader == ROLES_MAX)
 		return true;
-	note(evidence, 'x', setup->roles[leader].name);
+	evidence_add(evidence, 'x', setup->roles[leader].name);
 	for (uint8_t i = 0; i < setup->roles[leader].node_count; i++) {
 		const uint8_t node = setup->roles[leader].nodes[i];
 		if (setup_role_lists(role, node))
 			common++;
 		else
-			note(evidence, 'y', setup->members[node].name);
+			evidence_add(evidence, 'y', setup->members[node].name);
 	}
 	*has_all = common == setup->roles[leader].node_count;
 	return common > 0;
@@ -166,8 +167,8 @@ static bool role_outranks_leader(const struct subject *on, struct evidence *evid
 	const uint8_t leader = leader_of(setup, on->a->index);
 	if (leader == ROLES_MAX || role_of(on)->priority <= setup->roles[leader].priority)
 		return false;
-	note(evidence, 'x', setup->roles[leader].name);
-	note_number(evidence, 'y', setup->roles[leader].priority);
+	evidence_add(evidence, 'x', setup->roles[leader].name);
+	evidence_number(evidence, 'y', setup->roles[leader].priority);
 	return true;
 }
 
@@ -182,12 +183,12 @@ static bool role_fits_nowhere(const struct subject *on, struct evidence *evidenc
 			return false;
 		most = capacity > most ? capacity : most;
 	}
-	note_number(evidence, 'x', role->load);
-	note_number(evidence, 'y', most);
+	evidence_number(evidence, 'x', role->load);
+	evidence_number(evidence, 'y', most);
 	return role->load > most;
 }
 
-/* The role at the end of its chain of `with`. Another rule reports circles. */
+/* The role at the end of its chain of `with`. Another rule reports cycles. */
 static uint8_t root_of(const struct setup *setup, uint8_t role)
 {
 	for (uint8_t i = 0; i < setup->role_count; i++) {
@@ -205,7 +206,7 @@ static bool roles_follow_and_exclude(const struct subject *on, struct evidence *
 	const uint8_t root = root_of(setup, on->a->index);
 	if (!set_has(role_of(on)->never_with, on->b->index) || root != root_of(setup, on->b->index))
 		return false;
-	note(evidence, 'x', setup->roles[root].name);
+	evidence_add(evidence, 'x', setup->roles[root].name);
 	return true;
 }
 
@@ -217,7 +218,7 @@ static bool roles_exclude_each_other(const struct subject *on, struct evidence *
 	if (!set_has(a->never_with, on->b->index) || a->node_count != 1 || b->node_count != 1 ||
 	    a->nodes[0] != b->nodes[0])
 		return false;
-	note(evidence, 'x', setup->members[a->nodes[0]].name);
+	evidence_add(evidence, 'x', setup->members[a->nodes[0]].name);
 	return true;
 }
 
@@ -229,8 +230,8 @@ static bool hook_is_missing(const struct subject *on, struct evidence *evidence)
 	       hook_command(config, on->a->index)->word_count == 0;
 }
 
-/* The gate drops what speaks for an address. A MAC address of its own also sends without one, and
- * switches would learn the wrong port from that. */
+/* The gate drops only packets of the address. A virtual MAC address also sends others, from which
+ * switches would learn the wrong port. */
 static void note_unsilenced(const struct config *config, uint8_t role, struct evidence *evidence)
 {
 	char text[NAME_BYTES + 64];
@@ -242,7 +243,7 @@ static void note_unsilenced(const struct config *config, uint8_t role, struct ev
 		snprintf(text, sizeof text, "the packet gate does not silence %s'%s'",
 		         type_is_address(resource) ? "the virtual MAC address of " : "",
 		         resource->name);
-		note(evidence, 'x', text);
+		evidence_add(evidence, 'x', text);
 		return;
 	}
 }
@@ -254,11 +255,12 @@ static bool gate_is_not_enough(const struct subject *on, struct evidence *eviden
 	if (!config->setup.roles[role].is_gated)
 		return false;
 	if (config->gate == USE_OFF)
-		note(evidence, 'x', "[cluster] has gate = off");
+		evidence_add(evidence, 'x', "[cluster] has gate = off");
 	else if (config->setup.roles[role].fences)
-		note(evidence, 'x', "with fence = before-takeover a takeover waits for fencing");
+		evidence_add(evidence, 'x',
+		             "with fence = before-takeover a takeover waits for fencing");
 	else if (hook_limit(config, role).ns > 0)
-		note(evidence, 'x', "the packet gate does not stop the hook");
+		evidence_add(evidence, 'x', "the packet gate does not stop the hook");
 	else
 		note_unsilenced(config, role, evidence);
 	return *evidence->text[0] != '\0';
@@ -278,13 +280,6 @@ static bool resource_is_unlisted(const struct subject *on, struct evidence *evid
 
 static const char OPTIONAL = '?';
 
-/* True when it was in the list already; otherwise it is now. The caller has made sure of the room.
- */
-static bool is_listed(const uint8_t *list, uint8_t count, uint8_t item)
-{
-	return memchr(list, item, count) != NULL;
-}
-
 enum code take_role_node(const struct field *field, void *at, const char *text, struct error *error)
 {
 	const struct setup *setup = &field->config->setup;
@@ -300,7 +295,7 @@ enum code take_role_node(const struct field *field, void *at, const char *text, 
 			return error_set(error, CODE_INVALID,
 			                 "'%s' is a witness, which only votes; expected a node",
 			                 text);
-		if (is_listed(role->nodes, role->node_count, i))
+		if (memchr(role->nodes, i, role->node_count) != NULL)
 			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
 		role->nodes[role->node_count++] = i;
 		return CODE_OK;
@@ -336,7 +331,7 @@ enum code take_role_resource(const struct field *field, void *at, const char *te
 		guess_offer(&guess, config->resources[i].name);
 		if (strcmp(config->resources[i].name, text) != 0)
 			continue;
-		if (is_listed(role->resources, role->resource_count, i))
+		if (memchr(role->resources, i, role->resource_count) != NULL)
 			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
 		if (role->resource_count == CONFIG_ROLE_RESOURCES_MAX)
 			return value_too_many(CONFIG_ROLE_RESOURCES_MAX, "resources in one role",
@@ -375,14 +370,14 @@ static bool node_is_single(const struct subject *on, struct evidence *evidence)
 	const struct setup_role *role = &setup->roles[on->a->index];
 	if (role->node_count != 1)
 		return false;
-	note(evidence, 'x', setup->members[role->nodes[0]].name);
+	evidence_add(evidence, 'x', setup->members[role->nodes[0]].name);
 	return true;
 }
 
 /*
- * The roles are dealt to the nodes in the order of the file, so every member comes to the same
- * result. A hash of the names would not depend on that order, but would put two roles on the same
- * one of two nodes in every second cluster.
+ * Default nodes. Roles are dealt to the nodes in file order, so every member gets the same result.
+ * A hash of the names would not depend on that order, but would put two roles on the same one of
+ * two nodes in every second cluster.
  */
 
 /* Roles with the same first node get different second ones, so that they spread when it fails. */
@@ -409,7 +404,7 @@ void spread_roles(struct setup *setup)
 	}
 }
 
-/* It would move whenever a role above it is removed from the file. */
+/* Such a role would move whenever an earlier role is removed from the file. */
 static bool role_has_no_home(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
@@ -417,9 +412,7 @@ static bool role_has_no_home(const struct subject *on, struct evidence *evidence
 	       on->a->key_lines[row_index(row_find(SECTION_ROLE, "nodes"))] == 0;
 }
 
-/*
- * Resources that refer to resources.
- */
+/* Dependencies between resources. */
 
 static const char NONE[] = "none";
 
@@ -467,7 +460,7 @@ bool format_needs(const void *at, const struct config *config, struct text *out)
 	return resource->has_needs;
 }
 
-/* What it says itself. */
+/* Its direct needs. */
 static uint16_t needs_directly(const struct config *config, const struct config_role *role,
                                uint8_t place)
 {
@@ -517,7 +510,7 @@ static const char *name_at(const struct config *config, const struct config_role
 	return config->resources[role->resources[place]].name;
 }
 
-/* The first of its needs that the role does not have; NULL: it has all. */
+/* The first of its needs that is not in the role, or NULL. */
 static const char *find_foreign(const struct config *config, const struct config_role *role,
                                 uint8_t place)
 {
@@ -528,7 +521,7 @@ static const char *find_foreign(const struct config *config, const struct config
 	return NULL;
 }
 
-/* Another that needs `place` and is needed by it; `place` itself: there is no other. */
+/* Another resource in a cycle with `place`, or `place` itself if there is none. */
 static uint8_t find_opposite(const struct config *config, uint8_t role, uint8_t place)
 {
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
@@ -547,15 +540,16 @@ static bool needs_are_impossible(const struct subject *on, struct evidence *evid
 		const bool is_ring = set_has(needs_of(config, on->a->index, i), i);
 		if (foreign == NULL && !is_ring)
 			continue;
-		note(evidence, 'x', name_at(config, role, i));
-		note(evidence, 'y',
-		     foreign != NULL
-		         ? foreign
-		         : name_at(config, role, find_opposite(config, on->a->index, i)));
-		note(evidence, 'z',
-		     foreign != NULL ? "which is none of its resources"
-		                     : "which needs it; one without a key 'needs' needs all "
-		                       "that precede it");
+		evidence_add(evidence, 'x', name_at(config, role, i));
+		evidence_add(evidence, 'y',
+		             foreign != NULL
+		                 ? foreign
+		                 : name_at(config, role, find_opposite(config, on->a->index, i)));
+		evidence_add(evidence, 'z',
+		             foreign != NULL
+		                 ? "which is none of its resources"
+		                 : "which needs it; one without a key 'needs' needs all "
+		                   "that precede it");
 		return true;
 	}
 	return false;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rules, and one predicate for each. An error is what could not work, or not safely; a warning
- * is what works and is probably not meant.
+ * Applies tables of rules to a draft, and reports each breach at the line to look at.
  */
 #include "config/rules.h"
 
@@ -14,11 +13,6 @@
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "config/watchdog.h"
-
-/*
- * Tries each rule of rules.c, and those of each type on its resources, and tells each breach, with
- * the line to look at. Has no rule of its own.
- */
 
 struct trial {
 	const struct rule *rule;
@@ -41,8 +35,8 @@ static const struct row *rule_row(struct trial *trial, size_t index)
 	return trial->rows[index];
 }
 
-/* A key of the sections on trial is looked up there; another key, in all sections that have it.
- * False where it was refused, or none has it. */
+/* Whether a key can be checked: it exists and was not refused. Looks in the sections under test if
+ * they have the key, otherwise in all sections. */
 static bool is_sound(const struct subject *on, const struct row *row)
 {
 	const bool in_a = has_row(on->a, row), in_b = has_row(on->b, row);
@@ -68,7 +62,7 @@ static bool can_be_tried(struct trial *trial)
 	return true;
 }
 
-/* The later section is blamed before the earlier, a key before its section; 0 is the file. */
+/* Prefers the later section to the earlier, and a key to its section. 0 is the whole file. */
 static unsigned blamed_line(struct trial *trial)
 {
 	const struct section *section = trial->on.b != NULL ? trial->on.b : trial->on.a;
@@ -131,7 +125,7 @@ static void try_rule(struct trial *trial, const struct section *a, const struct 
 		findings_warning(findings, blamed_line(trial), "%s", sentence.bytes);
 }
 
-/* `only` counts for resources; NULL: whatever type they are. */
+/* `only` restricts resources to one type; NULL allows all. */
 static bool is_among(unsigned kinds, const enum resource_type *only, const struct section *section)
 {
 	if ((kinds >> section->kind & 1) == 0 || section->stray)

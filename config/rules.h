@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of rules between values, each with the sentence that its breach is told with. Knows
- * nothing of lines; which section is blamed is the business of check.c.
+ * Rules between values that are each valid alone. Every section's file has a table of them. An
+ * error is what cannot work, or not safely; a warning is what works but is probably a mistake.
  */
 #pragma once
 
@@ -11,15 +11,15 @@
 enum {
 	RULE_WARNING = 0,
 	RULE_ERROR = 1 << 0,
-	/* Says what all sections together lack; not tried where a section was refused. */
+	/* Depends on all sections together, so it is skipped if a header was refused. */
 	RULE_COUNTS = 1 << 1,
 };
 enum { RULE_KEYS_MAX = 7 };
 
-/* What a rule is tried on. */
+/* The sections that a rule is applied to. */
 struct subject {
 	const struct draft *draft;
-	const struct section *a, *b; /* NULL: the rule is not about that many */
+	const struct section *a, *b; /* NULL if the rule takes fewer */
 };
 
 static inline const struct config_member *member_of(const struct draft *draft,
@@ -31,11 +31,12 @@ static inline const struct config_member *member_of(const struct draft *draft,
 struct rule {
 	unsigned traits; /* RULE_ERROR, RULE_COUNTS */
 	bool (*is_broken)(const struct subject *on, struct evidence *evidence);
-	/* Sets of section kinds. The rule is tried on each section of `a`, with each of `b`; where
-	 * both are the same set, on each pair once, `b` being the later one. Empty: on the file. */
+	/* Sets of section kinds. The rule applies to each section of `a` with each of `b`; if the
+	 * sets are equal, to each pair once, with `b` the later. With no set it applies to the
+	 * file. */
 	unsigned a, b;
-	/* What it judges. The first that is set in the file gives the line; where one was refused,
-	 * the rule is not tried. */
+	/* The keys that it checks. The first one that the file sets gives the line. If one was
+	 * refused, the rule is skipped. */
 	struct {
 		enum section_kind kind;
 		const char *key;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of keys. To add a key: a field in config.h, a row here, an item in failoverd.ini(5);
- * where only some resources have it, its name in the rows of resource_type.c, too.
+ * The table of keys. A new key needs a field in config.h (in proto/base/setup.h if the protocol
+ * reads it), a row here, and an item in failoverd.ini(5). If only some resource types have it, name
+ * it in their rows of resource_type.c.
  */
 #include "config/schema.h"
 
@@ -11,7 +12,7 @@
 #include "config/resource_type.h"
 
 enum {
-	/* Of every resource. A row that is only IN_RESOURCE is of the types that name it. */
+	/* For every resource. A row with only IN_RESOURCE is for the types that name it. */
 	IN_ANY_TYPE = IN_RESOURCE | 1 << SECTIONS,
 
 	/* Strides. */
@@ -40,7 +41,7 @@ static const char *const early_words[] = {"auto", "yes", "no", NULL};
 static const char *const compare_words[] = {"fingerprint", "subject", "issuer", "public_key", NULL};
 static const char *const mismatch_words[] = {"warn", "not_ready", NULL};
 
-/* In the order of the kinds of sections; those of nodes and witnesses are mixed. */
+/* Sorted by kind of section; nodes and witnesses share their rows. */
 static const struct row rows[] = {
     {"name", IN_CLUSTER, VALUE_NAME, true, offsetof(struct config, cluster), ONCE,
      .help = "the name of the cluster"},
@@ -429,13 +430,9 @@ const char *row_default(const struct row *row, unsigned variant)
 	return own == NULL ? row->defaults[0] : own;
 }
 
-/*
- * Finds rows in the table of schema.c, by the order in which they stand there. Knows no key.
- */
-
 enum { ALL_SECTIONS = (1 << SECTIONS) - 1 };
 
-/* The first row of a section of this kind, or of those whose rows are mixed with its own. */
+/* The first row of the group that contains those of `kind`. */
 static const struct row *first_near(enum section_kind kind)
 {
 	const unsigned least = 1U << (kind == SECTION_WITNESS ? SECTION_NODE : kind);
@@ -487,10 +484,6 @@ const struct row *row_find(enum section_kind kind, const char *key)
 			return row;
 	return NULL;
 }
-
-/*
- * The words of sections and of choices, as schema.h promises them.
- */
 
 static const char *const section_words[SECTIONS] = {
     [SECTION_CLUSTER] = "cluster", [SECTION_NODE] = "node",         [SECTION_WITNESS] = "witness",

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Every section and key there is, once: what it is made of, where it is kept, its default, its
- * bounds and what it is for. Loading, printing, error texts and the test of the manual all read
- * these rows. Knows nothing of how a value is written; that is field.h.
+ * Every section and key, with its type, field, default, bounds and purpose. Loading, printing,
+ * error messages and the test of the manual all read these rows.
  */
 #pragma once
 
@@ -100,28 +99,28 @@ struct row {
 	const char *key;
 	unsigned sections; /* set of section_kind */
 	enum value_kind value;
-	/* Where no type of resource says it, see resource_type.h; of a witness, if it is a host. */
+	/* Not for typed rows, see resource_type.h. For a witness, only if it is a host. */
 	bool required;
-	size_t offset; /* in struct config, of the field of the first section of its kind */
-	size_t stride; /* from there to the field of the next */
+	size_t offset; /* in struct config, for the first section of its kind */
+	size_t stride; /* to the field of the next section */
 	/* By preset; NULL is the same as the first. The first NULL: no default. Spell them as they
 	 * are printed: a digest omits a value that equals its default. */
 	const char *defaults[PRESETS];
 	const char *const *words; /* of a choice, ending in NULL */
-	const char *otherwise;    /* what its absence means, where no default says it */
-	const char *low, *high;   /* bounds of a span or count, as it is written */
+	const char *otherwise;    /* describes its absence, if it has no default */
+	const char *low, *high;   /* bounds, as the file would write them */
 	const char *help;
 };
 
-/* Row `index` of all, in the order in which they are printed. */
+/* The rows, in the order in which they are printed. */
 enum { ROWS_MAX = 192 };
 size_t schema_count(void);
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
-/* The rows of one kind of section, in that order: NULL before the first and after the last. */
+/* Iterates over the rows of one kind of section: NULL before the first and after the last. */
 const struct row *row_next(enum section_kind kind, const struct row *row);
 
-/* The word of a section, a preset, and of other choices. */
+/* The names of sections, presets and other choices. */
 const char *section_word(enum section_kind kind);
 const char *preset_word(enum timing_preset preset);
 const char *use_word(enum config_use use);
@@ -133,14 +132,14 @@ static inline bool row_is_in(const struct row *row, enum section_kind kind)
 	return (row->sections >> kind & 1) != 0;
 }
 
-/* Only resources of some types have it. */
+/* Whether only some resource types have it. */
 bool row_is_typed(const struct row *row);
 bool row_has_type(const struct row *row, enum resource_type type);
 bool row_is_required(const struct row *row, unsigned variant);
 /* NULL: none. May be TYPE_ADVISED or TYPE_OF_UNIT. */
 const char *row_default(const struct row *row, unsigned variant);
-/* NULL: `kind` has no such key. */
+/* NULL if `kind` has no such key. */
 const struct row *row_find(enum section_kind kind, const char *key);
-/* The part of `key` that the file chooses, as "device" in "param.device" of the row "param.NAME".
- * NULL: the row has none. */
+/* The part of `key` that the file chooses, such as "device" in "param.device"; NULL if the row has
+ * none. */
 const char *row_free_part(const struct row *row, const char *key);

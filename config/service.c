@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What systemd.unit(5) allows in names, less what can be no resource.
+ * Parses and checks resources of type `service`. Names follow systemd.unit(5), less the unit types
+ * that cannot be resources.
  */
 #include "config/service.h"
 
@@ -12,11 +13,11 @@
 #include "config/print.h"
 #include "config/value.h"
 
-/* The act watches for 30 s and, if the unit is being restarted, for the grace more; and systemd may
- * be slow to answer. It follows itself at once. */
+/* One watch lasts 30 s, plus the grace period if the unit is restarting, and systemd may be slow to
+ * answer. The next one starts at once. */
 static const struct span WATCH_TIME = {60 * 1000000000LL};
 static const struct span WATCH_INTERVAL = {100 * 1000000LL};
-/* For one question. */
+/* For one query. */
 static const struct span STATUS_TIME = {30 * 1000000000LL};
 
 static const char SERVICE[] = ".service";
@@ -27,7 +28,7 @@ static bool ends_in(const char *text, const char *end)
 	return length > rest && strcmp(text + length - rest, end) == 0;
 }
 
-/* Of those the guard could end no part, or what they start would go on after their stop. */
+/* The guard could not kill these, or what they start would outlive their stop. */
 static bool is_of_other_kind(const char *name)
 {
 	static const char *const kinds[] = {".mount", ".socket", ".timer",     ".target", ".path",
@@ -114,8 +115,8 @@ static_assert(CONFIG_UNIT_BYTES + SPAN_TEXT_BYTES + 64 <= CONFIG_COMMAND_BYTES,
 
 static void act_on(struct command *command, const char *unit, const char *act)
 {
-	act_begin(command, "unit", act);
-	act_add(command, unit);
+	command_begin_self(command, "unit", act);
+	command_add(command, unit);
 }
 
 void unit_add_commands(struct config_resource *resource, const struct config_member *self)
@@ -131,8 +132,8 @@ void unit_add_commands(struct config_resource *resource, const struct config_mem
 	resource->status_timeout = STATUS_TIME;
 	act_on(&resource->watch, resource->unit, "watch");
 	span_text(resource->restart_grace, grace);
-	act_add(&resource->watch, "--timeout");
-	act_add(&resource->watch, grace);
+	command_add(&resource->watch, "--timeout");
+	command_add(&resource->watch, grace);
 	resource->watch_timeout = span_plus(WATCH_TIME, resource->restart_grace);
 	resource->status_interval = WATCH_INTERVAL;
 }
@@ -148,7 +149,7 @@ static bool units_are_the_same(const struct subject *on, struct evidence *eviden
 		at++;
 	if (at == 0 || one[at] != other[at])
 		return false;
-	note(evidence, 'x', one);
+	evidence_add(evidence, 'x', one);
 	return true;
 }
 

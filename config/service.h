@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Units of systemd as resources of type `service`: their names, and the commands that start, stop
- * and watch them, which are this program's own. Knows nothing of what those do.
+ * Resources of type `service`: unit names, and the commands of failoverd itself that start, stop
+ * and watch a unit.
  */
 #pragma once
 
@@ -9,10 +9,10 @@
 #include "config/rules.h"
 #include "proto/base/error.h"
 
-/* Without its suffix, too: "nginx" becomes "nginx.service". */
+/* Adds a missing suffix: "nginx" becomes "nginx.service". */
 enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error);
-/* The name of any service of Windows as that of a unit: \xNN is for what a unit may not have, such
- * as the dollar sign of MSSQL$LEDGER (systemd.unit(5)). False: it is too long. */
+/* Converts the name of a Windows service to a unit name, escaping as \xNN what systemd.unit(5)
+ * forbids, such as the $ of MSSQL$LEDGER. False if it is too long. */
 bool unit_of_service(const char *name, char unit[CONFIG_UNIT_BYTES]);
 /* The mount unit of a directory, as systemd-escape --path names it. False: the path is not
  * absolute, or too long. */

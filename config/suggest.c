@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The nearest of the offered words by edit distance, where a swap of two neighbours counts as one
- * change, as it is one slip of the fingers.
+ * Finds the nearest word by Damerau-Levenshtein distance: swapping two neighbours is one edit.
  */
 #include "config/suggest.h"
 #include "config/value.h"
@@ -14,8 +13,8 @@ static unsigned least(unsigned a, unsigned b)
 	return a < b ? a : b;
 }
 
-/* Both shorter than GUESS_WORD_BYTES. Three rows of the usual table are enough. The least number of
- * a row never falls, so the search ends as soon as the distance is at least `enough`. */
+/* Both are shorter than GUESS_WORD_BYTES. Keeps three rows of the table. The minimum of a row never
+ * decreases, so the search stops once it reaches `enough`. */
 static unsigned distance(const char *a, size_t a_length, const char *b, size_t b_length,
                          unsigned enough)
 {
@@ -44,7 +43,7 @@ static uint64_t letter_bit(char letter)
 	return UINT64_C(1) << ((unsigned char)letter % 64);
 }
 
-/* No more than the distance, and far cheaper: each letter that the word lacks takes a change. */
+/* A cheap lower bound of the distance: each letter that the word lacks needs an edit. */
 static unsigned strange_letters(const struct guess *guess, const char *name)
 {
 	const uint64_t letters = guess->letters;
@@ -57,8 +56,7 @@ static unsigned strange_letters(const struct guess *guess, const char *name)
 struct guess guess_of(const char *word)
 {
 	size_t length = strlen(word);
-	/* One slip in three letters still looks like the word; a single letter looks like nothing.
-	 */
+	/* Allow one edit in three letters, and none in a single letter. */
 	unsigned limit = length <= 3 ? 1 : (unsigned)(length / 3);
 	uint64_t letters = 0;
 	for (size_t i = 0; i < length; i++)
@@ -92,9 +90,9 @@ void guess_offer(struct guess *guess, const char *name)
 {
 	const size_t typed = guess->typed, length = strlen(name);
 	if (length == 0)
-		return; /* of a section whose own name was refused */
+		return; /* a section whose name was refused */
 	list_name(guess, name, length);
-	/* Each letter more or less is a change. */
+	/* The difference in length is a lower bound, too. */
 	if (typed >= GUESS_WORD_BYTES || length >= GUESS_WORD_BYTES ||
 	    (typed > length ? typed - length : length - typed) >= guess->distance ||
 	    strange_letters(guess, name) >= guess->distance)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What may have been meant by a word that is none of the known ones. Knows nothing of what the
- * words stand for.
+ * "Did you mean": suggests the nearest known word for a mistyped one.
  */
 #pragma once
 
@@ -16,9 +15,9 @@ struct guess {
 	const char *word;            /* borrowed from the caller of guess_of */
 	size_t typed, listed;        /* the lengths of `word` and `list` */
 	uint64_t letters;            /* of `word`, as a set in which some share a bit */
-	unsigned distance;           /* of `best`: letters added, left out, changed or swapped */
+	unsigned distance;           /* edit distance of `best` */
 	char best[GUESS_WORD_BYTES]; /* "": nothing is near */
-	char list[GUESS_LIST_BYTES]; /* all that was offered, as far as it fits */
+	char list[GUESS_LIST_BYTES]; /* the words offered, as far as they fit */
 };
 
 struct guess guess_of(const char *word);

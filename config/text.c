@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Appending with a bound. Knows nothing of what is written.
+ * Appends to a bounded line, and sanitizes untrusted text.
  */
 #include "config/text.h"
 
 #include <assert.h>
+#include <stdarg.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 
 void text_clear(struct text *text)
@@ -39,14 +41,28 @@ void text_add_item(struct text *text, size_t start, const char *item)
 	text_add(text, item);
 }
 
-/*
- * A table of forms and a table of characters.
- */
+void text_append(char *out, size_t size, const char *format, ...)
+{
+	const size_t used = strlen(out);
+	va_list arguments;
+
+	assert(used < size);
+	va_start(arguments, format);
+	(void)vsnprintf(out + used, size - used, format, arguments);
+	va_end(arguments);
+}
+
+void text_append_item(char *out, size_t size, const char *separator, const char *item)
+{
+	text_append(out, size, "%s%s", out[0] != '\0' ? separator : "", item);
+}
+
+/* Sanitizing. */
 
 size_t plain_character(const uint8_t *at, const uint8_t *end)
 {
 	static const struct {
-		uint8_t first, last, low, high; /* lead bytes; bounds of the byte behind */
+		uint8_t first, last, low, high; /* lead bytes; bounds of the second byte */
 		uint8_t length;
 	} forms[] = {
 	    {0x00, 0x7f, 0x00, 0x00, 1}, {0xc2, 0xdf, 0x80, 0xbf, 2}, {0xe0, 0xe0, 0xa0, 0xbf, 3},
@@ -68,7 +84,7 @@ size_t plain_character(const uint8_t *at, const uint8_t *end)
 	return 0;
 }
 
-/* The number of the character of `length` bytes. */
+/* The code point of a character of `length` bytes. */
 static uint32_t number_of(const uint8_t *at, size_t length)
 {
 	static const uint8_t of_lead[] = {0, 0x7f, 0x1f, 0x0f, 0x07};

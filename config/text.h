@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line under construction. Its size is that of the longest line a file may have, which is more
- * than any value needs; running over is a mistake of ours and asserted.
+ * A line under construction, and the sanitizing of untrusted text. A line holds as much as the
+ * longest line of a file, which is more than any value needs; overflow is asserted.
  */
 #pragma once
 
@@ -22,18 +22,20 @@ void text_add_char(struct text *text, char c);
 /* ", " before every item but the first of a list that began at `start`. */
 void text_add_item(struct text *text, size_t start, const char *item);
 
-/* --- plain:
- * Text of others (programs, files, members) on its way to people. Knows no terminal and no log.
- */
+/* Appends, as printf, to the string in the `size` bytes at `out`. What does not fit is cut off. */
+void text_append(char *out, size_t size, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* The same for an item of a list: `separator` goes before it unless the string is empty. */
+void text_append_item(char *out, size_t size, const char *separator, const char *item);
 
-/* Bytes of the UTF-8 character at `at`; 0: there is none before `end`. Overlong forms and
- * surrogates are none: one character has one spelling (RFC 3629). */
+/* The length of the UTF-8 character at `at`, or 0 if there is no valid one before `end`. Overlong
+ * forms and surrogates are invalid (RFC 3629). */
 size_t plain_character(const uint8_t *at, const uint8_t *end);
 
 /*
- * Replaces in place the ends of lines by blanks, and each byte of what else does more than stand
- * there by '?': control characters, also those of ISO 6429 beyond ASCII, which steer terminals;
- * those that change the direction of text or cannot be seen, which make a line read as another one;
- * and bytes that are no text. A tab stays.
+ * Makes text from programs, files or members safe to show, in place. Line ends become blanks, and
+ * tabs stay. These become '?': control characters, including those of ISO 6429 beyond ASCII, which
+ * steer terminals; bidirectional and invisible characters, which can disguise a line; and invalid
+ * bytes.
  */
 void plain_make(char *text);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Values of one word: durations, numbers, names, paths, numbers within a time. Every sentence
- * quotes what was found and shows what would do. Knows no sections or keys; addresses are in
- * value.c, command lines in command.c.
+ * Parses and prints single values. Every error message quotes what was found and shows what is
+ * expected.
  */
 #include "config/value.h"
 
@@ -18,7 +17,7 @@
 
 enum {
 	SPAN_DIGITS_MAX = 10,   /* so that no unit below can overflow 64 bits */
-	SPAN_HOURS_MAX = 10000, /* a year and a bit: longer is a slip of the pen */
+	SPAN_HOURS_MAX = 10000, /* about a year: more is a typo */
 	WINDOW_HOURS_MAX = 24,
 };
 
@@ -61,7 +60,7 @@ static const struct unit *unit_of(const char *word)
 	return NULL;
 }
 
-/* Digits only, and few enough for the caller's arithmetic. */
+/* Parses digits only, few enough for the caller's arithmetic. */
 static int64_t number_of(const char *text, size_t length)
 {
 	int64_t number = 0;
@@ -140,7 +139,7 @@ static bool is_word(const char *text, const char *first, const char *others)
 	return *text != '\0';
 }
 
-/* The whole text with its zero; too long is refused, never cut. */
+/* Copies the text, or refuses it if it is too long. */
 static enum code copy(char *out, size_t size, const char *text, const char *what,
                       struct error *error)
 {
@@ -174,8 +173,8 @@ enum code value_account(const char *text, char name[NAME_BYTES], struct error *e
 	return copy(name, NAME_BYTES, text, "name of a user or group", error);
 }
 
-/* One file serves hosts with Linux and with Windows, which calls them "Ethernet 2", has a GUID in
- * braces for each, and lets them be told by their network. */
+/* One file serves Linux and Windows. Windows names an interface "Ethernet 2", by a GUID in braces,
+ * or by its network. */
 enum code value_interface(const char *text, char name[CONFIG_INTERFACE_BYTES], struct error *error)
 {
 	if (!is_word(text, "_{", "-_.@+ (){}#*/"))
@@ -243,7 +242,7 @@ enum code value_times(const char *text, uint8_t *times, struct span *window, str
 	return CODE_OK;
 }
 
-/* Those that ask. What a program cannot refuse comes behind stop_timeout by itself. */
+/* Only signals that a program can catch. SIGKILL follows after stop_timeout anyway. */
 static const char *const signals[] = {"TERM", "INT",   "QUIT", "HUP",  "USR1",
                                       "USR2", "WINCH", "PWR",  "ABRT", "ALRM"};
 
@@ -289,10 +288,8 @@ enum code value_too_many(size_t limit, const char *what, struct error *error)
 	return error_set(error, CODE_TOO_LARGE, "there are more than %zu %s", limit, what);
 }
 
-/*
- * Values that name an end: addresses, networks, public keys. Names of hosts are never resolved: a
- * cluster that needs DNS to start does not start when DNS is what failed.
- */
+/* Addresses, networks and public keys. Host names are never resolved: a cluster that needs DNS to
+ * start does not start when DNS is what failed. */
 
 enum {
 	KEY_CHARACTERS = 44,    /* base64 of 32 bytes with its padding */
@@ -306,7 +303,7 @@ static bool starts_with(const struct address *address, const uint8_t *prefix, si
 	return memcmp(address->bytes, prefix, length) == 0;
 }
 
-/* Why an address that can be read can still not be one of a member or role; NULL: it can. */
+/* Why a valid address cannot belong to a member or role, or NULL. */
 static const char *unusable(const struct address *address)
 {
 	static const uint8_t zeros[16] = {0};
@@ -326,7 +323,7 @@ static const char *unusable(const struct address *address)
 	return NULL;
 }
 
-/* A role's address comes with its interface, that of a member does not. */
+/* A role's address comes with an interface; a member's does not. */
 static const char *needs_interface(const struct address *address)
 {
 	return address->family == ADDRESS_IPV6 && address->bytes[0] == 0xfe &&
@@ -357,7 +354,7 @@ enum code value_address(const char *text, struct address *address, struct error 
 	return CODE_OK;
 }
 
-/* 1 to `most`, or 0 for what is not such a number. */
+/* A number from 1 to `most`, or 0. */
 static uint8_t prefix_of(const char *text, unsigned most)
 {
 	unsigned prefix = 0;
@@ -369,8 +366,8 @@ static uint8_t prefix_of(const char *text, unsigned most)
 	return prefix <= most ? (uint8_t)prefix : 0;
 }
 
-/* All bits behind the prefix are zero: every router of an IPv6 network answers for that address. A
- * link between two has no such one (RFC 6164). */
+/* The subnet-router anycast address, whose host bits are all zero. Point-to-point links have none
+ * (RFC 6164). */
 static bool is_routers_anycast(const struct address *address, uint8_t prefix)
 {
 	if (prefix > BITS_V6 - 2)
@@ -381,8 +378,8 @@ static bool is_routers_anycast(const struct address *address, uint8_t prefix)
 	return true;
 }
 
-/* Why no single host of that network can have the address to itself; NULL: one can. In an IPv4
- * network with room for them, the first and the last address belong to nobody. */
+/* Why a single host cannot own this address in its network, or NULL. IPv4 reserves the first and
+ * last address of networks that are large enough. */
 static const char *unowned(const struct address *address, uint8_t prefix)
 {
 	if (address_is_loopback(address))
@@ -458,8 +455,8 @@ enum code value_key(const char *text, struct public_key *key, struct error *erro
 		return error_set(error, CODE_INVALID,
 		                 "this is not the base64 of a public key; expected what `failoverd "
 		                 "keygen` prints");
-	/* A secret key has the same length, and no random bytes are a public key but one time in
-	 * 16; `keygen` makes none that are. */
+	/* A secret key has the same length, but random bytes are a valid point only one time in 16,
+	 * and `keygen` makes no secret key that is. */
 	if (crypto_core_ed25519_is_valid_point(found.bytes) == 0)
 		return error_set(error, CODE_INVALID,
 		                 "this is not a public key; if it is the content of node.key, it "
@@ -469,9 +466,7 @@ enum code value_key(const char *text, struct public_key *key, struct error *erro
 	return CODE_OK;
 }
 
-/*
- * Single values as text that value.h reads back to the same value.
- */
+/* Printing. Each text parses back to the same value. */
 
 void span_text(struct span span, char out[SPAN_TEXT_BYTES])
 {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One value of the file to one typed thing, with a sentence for what is wrong. Each parser leaves
- * its output untouched on failure. Knows no sections or keys.
+ * Parsers and printers of single values. A parser leaves its output untouched on failure, and
+ * explains what is wrong.
  */
 #pragma once
 
 #include "config/config.h"
 #include "proto/base/error.h"
 
-/* What was found, short enough to be quoted in a sentence: a long text ends in "...". */
+/* A text short enough to quote in a message; a long one ends in "...". */
 struct excerpt {
 	char text[64];
 };
@@ -25,8 +25,7 @@ enum code value_identifier(const char *text, char name[NAME_BYTES], struct error
 /* A user or group of the system. */
 enum code value_account(const char *text, char name[NAME_BYTES], struct error *error);
 enum code value_interface(const char *text, char name[CONFIG_INTERFACE_BYTES], struct error *error);
-/* Whether an absolute path begins here: with / or, of a host with Windows, with C:\ or C:/. Every
- * member reads the file, whatever system it has. */
+/* Whether the text begins with /, C:\ or C:/. Every member reads the file, whatever its system. */
 bool value_is_absolute(const char *text);
 enum code value_path(const char *text, char path[CONFIG_PATH_BYTES], struct error *error);
 /* The name of a program, or its absolute path. */
@@ -45,7 +44,7 @@ enum code value_signal(const char *text, char name[CONFIG_SIGNAL_BYTES], struct 
 /* CODE_TOO_LARGE: "there are more than 4 addresses". */
 enum code value_too_many(size_t limit, const char *what, struct error *error);
 
-/* Text forms, each with the zero in `size` bytes; sizes are fixed by the constants. */
+/* Text forms; the constants give the sizes, with the terminating zero. */
 enum { SPAN_TEXT_BYTES = 32, KEY_TEXT_BYTES = 48, DSCP_WORD_BYTES = 8 };
 void span_text(struct span span, char out[SPAN_TEXT_BYTES]);             /* "200ms", "2s", "15m" */
 void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES]); /* base64 */

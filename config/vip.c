@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An address is in one place: no member has it as its own, and no other resource is the same.
+ * Parses and checks resources of types `vip` and `follow`. An address must be unique: no member and
+ * no other resource may have it.
  */
 #include "config/vip.h"
 
@@ -12,11 +13,10 @@
 #include "config/resource_type.h"
 #include "config/value.h"
 
-/*
- * The added resources stand behind those of the file, so indexes that others hold stay right.
- */
+/* Added resources follow those of the file, so existing indexes stay valid. */
 
-bool address_list_has(const struct config_resource *resource, const struct address *address)
+/* Whether the section lists the address, with any prefix. */
+static bool address_list_has(const struct config_resource *resource, const struct address *address)
 {
 	if (memcmp(&resource->address, address, sizeof *address) == 0)
 		return true;
@@ -26,7 +26,9 @@ bool address_list_has(const struct config_resource *resource, const struct addre
 	return false;
 }
 
-void address_list_name(const struct config_resource *resource, uint8_t turn, char out[NAME_BYTES])
+/* The name of the resource for more[turn - 1]. The base name must be short enough. */
+static void address_list_name(const struct config_resource *resource, uint8_t turn,
+                              char out[NAME_BYTES])
 {
 	static_assert(CONFIG_ADDRESSES_MAX < 10, "one digit is enough");
 	assert(strlen(resource->name) <= ADDRESS_LIST_NAME_MAX);
@@ -40,7 +42,7 @@ static void give_station(struct config *config, uint8_t index)
 		digest_station(config->setup.cluster_id, resource, resource->station);
 }
 
-/* Its probes ask whether the whole resource works: those of the first address do. */
+/* Only the first address has probes; they check the whole resource. */
 static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t turn)
 {
 	const struct config_resource *from = &config->resources[whole];
@@ -79,8 +81,8 @@ static void expand_role(const struct config *config, struct config_role *role)
 	}
 }
 
-/* What needs the resource needs all of its addresses. There is room for those of a role; a resource
- * in no role, which nothing starts, may need more. */
+/* Whatever needs the resource needs all of its addresses. Those of a role fit; a resource in no
+ * role, which never starts, may need more. */
 static void add_need(struct config *config, uint8_t whole, uint8_t index)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++) {
@@ -173,7 +175,7 @@ static bool addresses_are_the_same(const struct subject *on, struct evidence *ev
 		if (address_list_has(other, &one->more[i].address))
 			same = &one->more[i].address;
 	if (same != NULL)
-		note_address(evidence, 'x', same);
+		evidence_address(evidence, 'x', same);
 	return same != NULL;
 }
 
@@ -183,7 +185,7 @@ static bool address_is_of_member(const struct subject *on, struct evidence *evid
 	for (uint8_t i = 0; i < member->address_count; i++) {
 		if (!address_list_has(resource_of(on, on->b), &member->addresses[i]))
 			continue;
-		note_address(evidence, 'x', &member->addresses[i]);
+		evidence_address(evidence, 'x', &member->addresses[i]);
 		return true;
 	}
 	return false;
@@ -192,11 +194,11 @@ static bool address_is_of_member(const struct subject *on, struct evidence *evid
 static bool list_name_is_too_long(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on, on->a);
-	note_number(evidence, 'x', ADDRESS_LIST_NAME_MAX);
+	evidence_number(evidence, 'x', ADDRESS_LIST_NAME_MAX);
 	return resource->more_count > 0 && strlen(resource->name) > ADDRESS_LIST_NAME_MAX;
 }
 
-/* The name that a further address of the list gets: vip.h. */
+/* Further addresses of a list get generated names; see vip.h. */
 static bool list_name_is_taken(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -208,7 +210,7 @@ static bool list_name_is_taken(const struct subject *on, struct evidence *eviden
 		address_list_name(resource, turn, name);
 		for (uint8_t i = 0; i < config->resource_count; i++)
 			if (strcmp(config->resources[i].name, name) == 0)
-				note(evidence, 'x', name);
+				evidence_add(evidence, 'x', name);
 	}
 	return *evidence->text[0] != '\0';
 }
@@ -220,12 +222,12 @@ static bool list_role_has_too_many(const struct subject *on, struct evidence *ev
 	unsigned count = role->resource_count;
 	for (uint8_t i = 0; i < role->resource_count; i++)
 		count += config->resources[role->resources[i]].more_count;
-	note_number(evidence, 'x', count);
-	note_number(evidence, 'y', CONFIG_ROLE_RESOURCES_MAX);
+	evidence_number(evidence, 'x', count);
+	evidence_number(evidence, 'y', CONFIG_ROLE_RESOURCES_MAX);
 	return count > CONFIG_ROLE_RESOURCES_MAX;
 }
 
-/* Told of the first one for which there is no room. */
+/* Reported for the first resource that does not fit. */
 static bool list_are_too_many(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -233,7 +235,7 @@ static bool list_are_too_many(const struct subject *on, struct evidence *evidenc
 	unsigned count = config->resource_count;
 	for (uint8_t i = 0; i <= on->a->index; i++)
 		count += config->resources[i].more_count;
-	note_number(evidence, 'x', CONFIG_RESOURCES_MAX);
+	evidence_number(evidence, 'x', CONFIG_RESOURCES_MAX);
 	return count > CONFIG_RESOURCES_MAX && count - own <= CONFIG_RESOURCES_MAX;
 }
 
@@ -260,7 +262,7 @@ static bool address_is_in_both(const struct subject *on, struct evidence *eviden
 		    &on->draft->config->resources[one->resources[i]];
 		if (type_is_address(resource) &&
 		    memchr(other->resources, one->resources[i], other->resource_count) != NULL)
-			note(evidence, 'x', resource->name);
+			evidence_add(evidence, 'x', resource->name);
 	}
 	return *evidence->text[0] != '\0';
 }
@@ -291,10 +293,7 @@ const struct rule address_rules[] = {
     {.sentence = NULL},
 };
 
-/*
- * By the prefix of the role's address: what is in one network with an address of this member is on
- * that path. An address with the prefix of a single host is on none.
- */
+/* Whether an address of this member is in the resource's network. A host prefix matches none. */
 
 static bool is_in(const struct config_resource *resource, const struct address *address)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The bounds of a watchdog's time-out.
+ * Computes and checks the time-out of a watchdog.
  */
 #include "config/watchdog.h"
 
@@ -10,8 +10,8 @@
 #include "config/value.h"
 
 static const struct span SECOND = {1000000000};
-/* What devices may fire late, whatever their time-out; 2 % of it come on top, twice what clocks of
- * members may drift apart. */
+/* How late a device may fire, whatever its time-out. 2 % of the time-out is added: twice the drift
+ * allowed between members. */
 static const struct span TICK = {100000000};
 static const int64_t RATE_DIVISOR = 50;
 
@@ -20,13 +20,13 @@ static struct span whole_seconds(int64_t ns)
 	return (struct span){ns < 0 ? 0 : ns - ns % SECOND.ns};
 }
 
-/* The longest that is fed in time. */
+/* The longest time-out that can still be fed in time. */
 static struct span longest_by_lease(struct timing timing)
 {
 	return whole_seconds(timing.lease.ns + timing.release.ns / 2 - timing.heartbeat.ns);
 }
 
-/* The longest that is not too late where it is late. */
+/* The longest time-out that resets in time even if the device is late. */
 static struct span longest_by_release(struct timing timing)
 {
 	return whole_seconds((timing.release.ns / 2 - TICK.ns) * RATE_DIVISOR);
@@ -71,7 +71,7 @@ static enum code refuse_release(struct timing timing, struct span timeout, struc
 	    release, text, least);
 }
 
-enum code fit_watchdog(struct timing timing, struct span wanted, struct span *timeout,
+enum code watchdog_fit(struct timing timing, struct span wanted, struct span *timeout,
                        struct error *error)
 {
 	assert(wanted.ns % SECOND.ns == 0);
@@ -95,10 +95,10 @@ static bool watchdog_does_not_fit(const struct config *config, struct evidence *
 {
 	struct span timeout;
 	struct error error;
-	if (fit_watchdog(config->setup.timing, config->watchdog_timeout, &timeout, &error) ==
+	if (watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, &error) ==
 	    CODE_OK)
 		return false;
-	note(evidence, 'x', error.text);
+	evidence_add(evidence, 'x', error.text);
 	return true;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A witness without a host has a place and an identity, and nothing that a host has.
+ * Parses and checks passive witnesses, which have a store and an identity instead of a host's keys.
  */
 #include "config/witness.h"
 
@@ -19,11 +19,12 @@ enum {
 	STORES = DIRECTORY | SERVERS,
 };
 
-/* Sets of types: which have a key, and which need it. What a host needs is in schema.c. */
+/* Which witness types accept a key, and which require it. schema.c has the requirements of
+ * hosts. */
 static const struct witness_key {
 	const char *name;
 	unsigned had_by, needed_by;
-	const char *with; /* a key that it is nothing without; NULL: none */
+	const char *with; /* a key that it requires, or NULL */
 } witness_keys[] = {
     {"address", HOST, 0, NULL},
     {"port", HOST, 0, NULL},
@@ -41,12 +42,12 @@ static const struct witness_key {
     {"user", STORES, 0, NULL},
 };
 
-/* Whether it is one without a host; notes its type as {y}. */
+/* Also records the type as {y}. */
 static bool is_passive(const struct subject *on, const struct section *section,
                        struct evidence *evidence)
 {
 	const enum witness_type type = member_of(on->draft, section)->type;
-	note(evidence, 'y', witness_type_word(type));
+	evidence_add(evidence, 'y', witness_type_word(type));
 	return type != WITNESS_HOST;
 }
 
@@ -70,7 +71,7 @@ static bool witness_lacks_key(const struct subject *on, struct evidence *evidenc
 		const struct witness_key *key = &witness_keys[i];
 		const bool may_lack = on->draft->may_lack_id && strcmp(key->name, "id") == 0;
 		if ((key->needed_by & type) != 0 && !is_set(on->a, key->name) && !may_lack)
-			note(evidence, 'x', key->name);
+			evidence_add(evidence, 'x', key->name);
 	}
 	return *evidence->text[0] != '\0';
 }
@@ -81,7 +82,7 @@ static bool witness_has_foreign_key(const struct subject *on, struct evidence *e
 	(void)is_passive(on, on->a, evidence);
 	for (size_t i = 0; i < sizeof witness_keys / sizeof witness_keys[0]; i++)
 		if ((witness_keys[i].had_by & type) == 0 && is_set(on->a, witness_keys[i].name))
-			note(evidence, 'x', witness_keys[i].name);
+			evidence_add(evidence, 'x', witness_keys[i].name);
 	return *evidence->text[0] != '\0';
 }
 
@@ -91,8 +92,8 @@ static bool witness_has_half_a_pair(const struct subject *on, struct evidence *e
 		const struct witness_key *key = &witness_keys[i];
 		if (key->with == NULL || !is_set(on->a, key->name) || is_set(on->a, key->with))
 			continue;
-		note(evidence, 'x', key->name);
-		note(evidence, 'y', key->with);
+		evidence_add(evidence, 'x', key->name);
+		evidence_add(evidence, 'y', key->with);
 		return true;
 	}
 	return false;
@@ -101,11 +102,11 @@ static bool witness_has_half_a_pair(const struct subject *on, struct evidence *e
 static bool witness_has_spare_url(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
-	note_number(evidence, 'x', member->store.url_count);
+	evidence_number(evidence, 'x', member->store.url_count);
 	return member->type == WITNESS_S3 && member->store.url_count > 1;
 }
 
-/* Requests to an object store are signed, and their password stays here. */
+/* S3 signs its requests, so its password is never sent. */
 static bool witness_password_is_open(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
@@ -114,7 +115,7 @@ static bool witness_password_is_open(const struct subject *on, struct evidence *
 		return false;
 	for (uint8_t i = 0; i < store->url_count; i++)
 		if (strncmp(store->urls[i], "http:", 5) == 0)
-			note(evidence, 'x', store->urls[i]);
+			evidence_add(evidence, 'x', store->urls[i]);
 	return *evidence->text[0] != '\0';
 }
 
@@ -132,8 +133,8 @@ static bool passive_witnesses_are_many(const struct subject *on, struct evidence
 static bool promise_is_long_for_witness(const struct subject *on, struct evidence *evidence)
 {
 	const struct timing timing = on->draft->config->setup.timing;
-	note_span(evidence, 'x', span_plus(timing.lease, timing.release));
-	note_span(evidence, 'z', span_ms(WITNESS_PROMISE_MS));
+	evidence_span(evidence, 'x', span_plus(timing.lease, timing.release));
+	evidence_span(evidence, 'z', span_ms(WITNESS_PROMISE_MS));
 	return is_passive(on, on->a, evidence) &&
 	       timing_promise(timing).ns > span_ms(WITNESS_PROMISE_MS).ns;
 }
@@ -161,7 +162,7 @@ enum code parse_witness_id(const char *text, char *id, struct error *error)
 	return CODE_OK;
 }
 
-/* What a signature or a shell would have to escape is in no URL of such a server. */
+/* Refuses characters that a signature or a shell would have to escape. */
 static bool is_url(const char *text)
 {
 	static const char signs[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
@@ -218,7 +219,7 @@ const char *witness_place(const struct config_store *store)
 
 const struct rule witness_rules[] = {
     {RULE_ERROR, witness_lacks_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness-init` prints the id"},
+     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness init` prints the id"},
     {RULE_ERROR, witness_has_foreign_key, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},
      .sentence = "{a} has type = {y}, and such a witness has no {x}; remove that key"},
     {RULE_ERROR, witness_has_half_a_pair, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "type"}},

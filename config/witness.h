@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Rules about witnesses without a host, whose vote is kept in a store.
+ * Passive witnesses, whose vote is kept in a store: their values and rules.
  */
 #pragma once
 
 #include "config/field.h"
 #include "config/rules.h"
 
-/* By which the other members know this one. That of a store is in the id of its witness: members
- * whose files name different stores count with different voters. */
+/* The id of a member on the wire. That of a passive witness includes the id of its store, so
+ * members whose files name different stores have different voters. */
 uint64_t witness_member_id(const struct config *config, uint8_t member);
 
-/* Where its store is, for people: a path, or the first URL. */
+/* The path or the first URL of the store, for messages. */
 const char *witness_place(const struct config_store *store);
 
-/* For field.h. */
+/* For field.c. */
 enum code parse_witness_id(const char *text, char *id, struct error *error);
 enum code take_witness_url(const struct field *field, void *at, const char *text,
                            struct error *error);

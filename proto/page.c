@@ -21,9 +21,9 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
+#include "proto/wire/heartbeat.h"
 #include "proto/wire/path.h"
 #include "proto/wire/sent.h"
-#include "proto/wire/heartbeat.h"
 #include "proto/wire/wire.h"
 
 /* Left on a page of brief reports for resources, matches and the host. */
@@ -217,7 +217,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	assert(m->persisted >= m->incarnation_generation);
 	m->seq++;
 	m->page_count++;
-	counted_clear(page);
+	heartbeat_clear(page);
 	say_sender(m, now, page);
 	say_echoes(m, now, page);
 	if (m->chain.page_due) {

@@ -204,7 +204,6 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	struct peer *peer = &m->peers[sender];
 	if (page->leaving && !peer->leaving)
 		step_note_of(step, (struct note){.kind = NOTE_PEER_LEAVING, .peer = sender});
-	peer->minor = page->minor;
 	peer->timing = page->timing;
 	peer->voters = page->voters;
 	peer->config = page->config;

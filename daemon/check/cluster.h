@@ -33,8 +33,8 @@ extern const struct check_column check_columns[CHECK_COLUMNS];
 bool check_config_differs(const cJSON *found, const cJSON *member);
 /* This host's own facts, or NULL. */
 const cJSON *check_own_document(const cJSON *found);
-/* The bound for a role in this host's facts. The shorter bound of `release = gate` applies only if
- * every member confirms it: one may lack the gate. */
+/* The bound for a role in this host's facts. The shorter bound of `release_mode = gate` applies
+ * only if every member confirms it: one may lack the gate. */
 double check_takeover_ms(const cJSON *found, const cJSON *role);
 /* The members of a finding: "alpha, beta", or "every member". */
 void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size);

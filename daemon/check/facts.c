@@ -196,6 +196,6 @@ cJSON *facts_config(const struct config *config)
 	cJSON *json = cJSON_CreateObject();
 
 	add_digest(json, "digest", config->setup.config_digest);
-	config_list_openly(config, take_line, cJSON_AddArrayToObject(json, "lines"));
+	config_list_redacted(config, take_line, cJSON_AddArrayToObject(json, "lines"));
 	return json;
 }

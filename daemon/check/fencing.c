@@ -80,7 +80,7 @@ static enum code probe_watchdog(const struct config *config, bool daemon_runs, s
 		(void)error_set(text, CODE_OK, "off: an owner whose kernel hangs is not reset");
 		return CODE_OK;
 	}
-	code = fit_watchdog(config->setup.timing, config->watchdog_timeout, &timeout, text);
+	code = watchdog_fit(config->setup.timing, config->watchdog_timeout, &timeout, text);
 	if (code == CODE_OK)
 		code = platform_watchdog_look(config->watchdog_device, &facts, text);
 	if (code != CODE_OK)

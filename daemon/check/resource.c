@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/check/checks.h"
 #include "config/suggest.h"
+#include "daemon/check/checks.h"
 #include "daemon/check/program.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/child.h"
@@ -449,6 +449,9 @@ void check_notify(struct check *check)
 		const struct command *command =
 		    r == config->setup.role_count ? &config->notify : &config->roles[r].notify;
 
+		as.start = r == config->setup.role_count ? config->hook : config->roles[r].hook;
+		if (as.start.word_count > 0)
+			check_program(check, &as, "hook");
 		as.start = *command;
 		if (command->word_count == 0)
 			continue;

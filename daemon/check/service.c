@@ -11,9 +11,9 @@
 
 #include "config/config.h"
 #include "config/print.h"
-#include "daemon/check/checks.h"
 #include "config/resource_type.h"
 #include "config/role.h"
+#include "daemon/check/checks.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"

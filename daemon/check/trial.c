@@ -11,8 +11,8 @@
 #include "config/match.h"
 #include "config/print.h"
 #include "config/probe.h"
+#include "config/resource_type.h"
 #include "config/text.h"
-#include "config/times.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
 #include "daemon/io/certificate.h"
@@ -341,7 +341,7 @@ static void check_output(struct check *check, const char *what, const struct con
 	(void)snprintf(as.name, sizeof as.name, "%.*s", NAME_BYTES - 1, what);
 	(void)snprintf(as.user, sizeof as.user, "%s", match->user);
 	if (match->version[0] != '\0')
-		act_add(&as.start, match->version);
+		command_add(&as.start, match->version);
 	check_program(check, &as, match->version[0] != '\0' ? "version" : "command");
 	if (check->missing == lacks)
 		try_command(check, what, match);

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/lines.h"
-#include "config/nearest.h"
+#include "config/ini_lines.h"
+#include "config/suggest.h"
 #include "daemon/base/version.h"
 #include "daemon/io/file.h"
 #include "proto/wire/wire.h"

@@ -361,20 +361,20 @@ void handle_force_quorum(const struct call *call)
 static const struct {
 	const char *word;
 	bool needs_admin;
-} documents[DOCUMENTS] = {
-    [DOCUMENT_STATUS] = {"status", false},  [DOCUMENT_FACTS] = {"facts", false},
-    [DOCUMENT_CONFIG] = {"config", true},   [DOCUMENT_JOURNAL] = {"journal", true},
-    [DOCUMENT_CHECKED] = {"checked", true},
+} documents[QUERY_SUBJECTS] = {
+    [QUERY_STATUS] = {"status", false},  [QUERY_FACTS] = {"facts", false},
+    [QUERY_CONFIG] = {"config", true},   [QUERY_JOURNAL] = {"journal", true},
+    [QUERY_CHECKED] = {"checked", true},
 };
 
 /* 0: there is none of this name. */
-static enum question_document find_document(const char *word)
+static enum query_subject find_document(const char *word)
 {
-	unsigned i = DOCUMENTS - 1;
+	unsigned i = QUERY_SUBJECTS - 1;
 
 	while (i > 0 && strcmp(documents[i].word, word) != 0)
 		i--;
-	return (enum question_document)i;
+	return (enum query_subject)i;
 }
 
 void ask_done(const struct config *config, struct control_client *client,
@@ -414,7 +414,7 @@ static void announce(const struct setup *setup, const char *cluster, struct cont
 }
 
 static void ask_one(const struct config *config, struct remote *remote,
-                    struct control_client *client, uint8_t member, enum question_document document,
+                    struct control_client *client, uint8_t member, enum query_subject document,
                     struct span limit)
 {
 	struct fetch_result result = {.member = member, .document = (uint8_t)document};
@@ -430,7 +430,7 @@ static void ask_one(const struct config *config, struct remote *remote,
 void handle_ask(const struct call *call)
 {
 	const struct setup *setup = call->setup;
-	const enum question_document document = find_document(call->request->document);
+	const enum query_subject document = find_document(call->request->document);
 	const uint8_t passive = setup_passive(setup);
 	uint16_t members = UINT16_MAX;
 

@@ -490,7 +490,7 @@ void gatekeeper_close(struct gatekeeper *keeper)
 	keeper->gate = NULL;
 }
 
-/* --- roles with `release = gate` */
+/* --- roles with `release_mode = gate` */
 
 static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenced)
 {

@@ -90,8 +90,8 @@ bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatek
 /* Leaves the gate in place. The handle is closed in the next turn of the loop. */
 void gatekeeper_close(struct gatekeeper *keeper);
 
-/* Which roles with `release = gate` have a gate on this host; the input of EVENT_GATES. All zero at
- * first. */
+/* Which roles with `release_mode = gate` have a gate on this host; the input of EVENT_GATES. All
+ * zero at first. */
 
 struct gated_roles {
 	bool is_known;
@@ -99,5 +99,5 @@ struct gated_roles {
 };
 
 /* True: that has changed, which is logged, and the member must be informed. Always false if no role
- * of this node has `release = gate`. */
+ * of this node has `release_mode = gate`. */
 bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper);

@@ -78,7 +78,7 @@ void watchdog_feeder_open(struct watchdog_feeder *feeder,
 	platform_watchdog_init(&feeder->device, settings->device);
 	if (settings->use == USE_OFF)
 		return;
-	if (fit_watchdog(settings->timing, settings->timeout, &timeout, &error) != CODE_OK) {
+	if (watchdog_fit(settings->timing, settings->timeout, &timeout, &error) != CODE_OK) {
 		begin_trouble(feeder, &error);
 		return;
 	}

@@ -162,7 +162,7 @@ static enum code find_agent(const char *name, struct fence_commands *commands, s
 		return error_set(error, CODE_NOT_FOUND,
 		                 "no program %s on this host; install it (fence-agents)", name);
 	*commands = (struct fence_commands){.says_off = 2, .says_on = 0};
-	act_add(&commands->off, is_path ? name : found);
+	command_add(&commands->off, is_path ? name : found);
 	commands->status = commands->off;
 	return CODE_OK;
 }

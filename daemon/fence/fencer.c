@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/text.h"
 #include "config/fence.h"
+#include "config/text.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 

@@ -276,7 +276,7 @@ static void keep_receiving(struct net *net)
 }
 
 void net_send(struct net *net, uint8_t *datagram, size_t body_length,
-              struct pairing pairs[MEMBERS_MAX])
+              struct session_keys pairs[MEMBERS_MAX])
 {
 	const struct instant now = platform_now();
 
@@ -289,7 +289,7 @@ void net_send(struct net *net, uint8_t *datagram, size_t body_length,
 			continue;
 		buffer =
 		    uv_buf_init((char *)datagram, (unsigned)auth_tag(datagram, body_length,
-		                                                     pairing_tag(&pairs[i], now)));
+		                                                     session_tag(&pairs[i], now)));
 		for (uint8_t path = 0; path < peer->path_count; path++) {
 			int sent = uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
 			                           (const struct sockaddr *)&peer->addresses[path]);

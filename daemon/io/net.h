@@ -29,7 +29,7 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 /* Sends a signed page (`datagram` has room for DATAGRAM_BYTES; body and signature are in it) to
  * every other member over every path, tagged as `pairs` say. Never blocks. */
 void net_send(struct net *net, uint8_t *datagram, size_t body_length,
-              struct pairing pairs[MEMBERS_MAX]);
+              struct session_keys pairs[MEMBERS_MAX]);
 
 /* Sends a whole datagram to one member over one path. Lost when the socket is full: the
  * sender asks again. Never blocks. */

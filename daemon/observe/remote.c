@@ -73,7 +73,7 @@ static uint8_t path_count(const struct config *config, uint8_t member)
 /* Takes an authentic query for this incarnation; it replaces an earlier one of the same member.
  * False: it is a replay. */
 static bool take_query(struct answers *answers, const struct answers_way *way,
-                       const struct question *question)
+                       const struct query *question)
 {
 	struct answers_waiting *waiting = &answers->waiting[way->member];
 	const struct instant now = platform_now();
@@ -90,7 +90,7 @@ static bool take_query(struct answers *answers, const struct answers_way *way,
 }
 
 static void send_question(struct remote *remote, uint8_t member, unsigned turn,
-                          struct question *question)
+                          struct query *question)
 {
 	const struct config *config = remote->settings.config;
 	const struct remote_hooks *hooks = &remote->settings.hooks;
@@ -114,8 +114,8 @@ static void send_question(struct remote *remote, uint8_t member, unsigned turn,
 	if (peer_of(remote, member).is_expected)
 		return;
 	randombytes_buf(nonce, sizeof nonce);
-	length = question_write(question, own_id(remote), nonce, &remote->keys[member].to[key],
-	                        datagram);
+	length =
+	    query_write(question, own_id(remote), nonce, &remote->keys[member].to[key], datagram);
 	hooks->send(hooks->context, member, path, datagram, length);
 }
 
@@ -146,10 +146,6 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 	if (!peer.is_reachable)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "it is heard, but does not hear this member");
-	if (peer.minor < QUESTION_SINCE_MINOR)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "it runs an older version of failoverd, which answers no "
-		                 "questions: upgrade it");
 	return CODE_OK;
 }
 
@@ -157,13 +153,13 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 
 static size_t pieces_of(uint32_t length)
 {
-	return (length + QUESTION_PIECE_BYTES - 1) / QUESTION_PIECE_BYTES;
+	return (length + REPLY_PIECE_BYTES - 1) / REPLY_PIECE_BYTES;
 }
 
 /* Whether a piece of the last query is still on its way. */
 static bool is_awaiting(const struct fetch *fetch)
 {
-	for (unsigned i = 0; i < QUESTION_PIECES_MAX; i++) {
+	for (unsigned i = 0; i < REPLY_PIECES_MAX; i++) {
 		const size_t number = fetch->asked.first + i;
 
 		if ((fetch->asked.wanted & 1U << i) != 0 && number < pieces_of(fetch->length) &&
@@ -176,14 +172,14 @@ static bool is_awaiting(const struct fetch *fetch)
 /* Asks for the first pieces that are missing. */
 static void ask(struct remote *remote, struct fetch *fetch)
 {
-	struct question *question = &fetch->asked;
+	struct query *question = &fetch->asked;
 
-	*question = (struct question){.document = fetch->document,
-	                              .edition = fetch->edition,
-	                              .wanted = fetch->edition == 0 ? UINT16_MAX : 0};
+	*question = (struct query){.document = fetch->document,
+	                           .edition = fetch->edition,
+	                           .wanted = fetch->edition == 0 ? UINT16_MAX : 0};
 	while (fetch->edition != 0 && fetch->has[question->first])
 		question->first++;
-	for (unsigned i = 0; fetch->edition != 0 && i < QUESTION_PIECES_MAX; i++)
+	for (unsigned i = 0; fetch->edition != 0 && i < REPLY_PIECES_MAX; i++)
 		if (question->first + i < pieces_of(fetch->length) &&
 		    !fetch->has[question->first + i])
 			question->wanted |= (uint16_t)(1U << i);
@@ -244,7 +240,7 @@ static void end(struct remote *remote, struct fetch *fetch, const char *why)
 	free(bytes);
 }
 
-static bool begin_edition(struct fetch *fetch, const struct piece *piece)
+static bool begin_edition(struct fetch *fetch, const struct reply_piece *piece)
 {
 	char *bytes = malloc((size_t)piece->length + 1);
 
@@ -266,7 +262,7 @@ static bool begin_edition(struct fetch *fetch, const struct piece *piece)
 
 /* The first piece after a query gives the offset of the clocks: the sender read its clock halfway
  * between query and answer, give or take half the round trip. */
-static void measure(struct fetch *fetch, const struct piece *piece, struct instant now)
+static void measure(struct fetch *fetch, const struct reply_piece *piece, struct instant now)
 {
 	const struct span round_trip = instant_since(now, fetch->asked_at);
 	uv_timeval64_t here;
@@ -280,10 +276,11 @@ static void measure(struct fetch *fetch, const struct piece *piece, struct insta
 	                  (here.tv_sec * INT64_C(1000000) + here.tv_usec);
 }
 
-static_assert(FETCH_PIECES_MAX * QUESTION_PIECE_BYTES >= DOCUMENT_BYTES_MAX,
-              "question_read_piece lets no greater number in");
+static_assert(FETCH_PIECES_MAX * REPLY_PIECE_BYTES >= REPLY_BYTES_MAX,
+              "reply_read lets no greater number in");
 
-static struct fetch *find_asking(struct remote *remote, uint8_t member, const struct piece *piece)
+static struct fetch *find_asking(struct remote *remote, uint8_t member,
+                                 const struct reply_piece *piece)
 {
 	for (unsigned i = 0; i < FETCHES_MAX; i++) {
 		struct fetch *fetch = &remote->fetches[i];
@@ -299,7 +296,7 @@ static struct fetch *find_asking(struct remote *remote, uint8_t member, const st
 }
 
 /* Takes an authentic piece; one that is not awaited changes nothing. */
-static void take_piece(struct remote *remote, uint8_t member, const struct piece *piece,
+static void take_piece(struct remote *remote, uint8_t member, const struct reply_piece *piece,
                        struct instant now)
 {
 	struct fetch *fetch = find_asking(remote, member, piece);
@@ -324,8 +321,7 @@ static void take_piece(struct remote *remote, uint8_t member, const struct piece
 	}
 	if (piece->length != fetch->length || fetch->has[piece->number])
 		return;
-	memcpy(fetch->bytes + (size_t)piece->number * QUESTION_PIECE_BYTES, piece->bytes,
-	       piece->size);
+	memcpy(fetch->bytes + (size_t)piece->number * REPLY_PIECE_BYTES, piece->bytes, piece->size);
 	fetch->has[piece->number] = true;
 	if (--fetch->missing == 0)
 		end(remote, fetch, NULL);
@@ -374,7 +370,7 @@ static void tick(void *context)
 }
 
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
-                     enum question_document document, struct span limit, struct error *error)
+                     enum query_subject document, struct span limit, struct error *error)
 {
 	const enum code code = check_peer(remote, member, error);
 	struct fetch *fetch = remote->fetches;
@@ -421,7 +417,7 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 	struct document *document = &remote->answers.documents[number];
 	bool is_later = false;
 	char *text = remote->settings.hooks.make(remote->settings.hooks.context,
-	                                         (enum question_document)number, &is_later);
+	                                         (enum query_subject)number, &is_later);
 	size_t length;
 
 	if (is_later)
@@ -429,7 +425,7 @@ static bool make(struct remote *remote, uint8_t number, struct instant now)
 	cJSON_free(document->bytes);
 	document->bytes = text;
 	length = document->bytes == NULL ? 0 : strlen(document->bytes);
-	if (length > DOCUMENT_BYTES_MAX)
+	if (length > REPLY_BYTES_MAX)
 		length = 0;
 	document->length = (uint32_t)length;
 	document->edition = ++remote->answers.editions;
@@ -445,7 +441,7 @@ static const struct document *find_document(struct remote *remote, uint8_t numbe
 	struct document *document;
 
 	*is_later = false;
-	if (number == 0 || number >= DOCUMENTS)
+	if (number == 0 || number >= QUERY_SUBJECTS)
 		return NULL;
 	document = &remote->answers.documents[number];
 	if (edition != 0 && edition == document->edition)
@@ -457,7 +453,7 @@ static const struct document *find_document(struct remote *remote, uint8_t numbe
 
 static void free_documents(struct remote *remote)
 {
-	for (unsigned i = 0; i < DOCUMENTS; i++) {
+	for (unsigned i = 0; i < QUERY_SUBJECTS; i++) {
 		cJSON_free(remote->answers.documents[i].bytes);
 		remote->answers.documents[i] = (struct document){.made_at = INSTANT_PAST};
 	}
@@ -485,7 +481,8 @@ static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
 	waiting->wanted = UINT16_MAX;
 }
 
-static void send_piece(struct remote *remote, const struct answers_way *way, struct piece *piece)
+static void send_piece(struct remote *remote, const struct answers_way *way,
+                       struct reply_piece *piece)
 {
 	const struct remote_hooks *hooks = &remote->settings.hooks;
 	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
@@ -499,19 +496,19 @@ static void send_piece(struct remote *remote, const struct answers_way *way, str
 		return;
 	}
 	randombytes_buf(nonce, sizeof nonce);
-	length = question_write_piece(piece, own_id(remote), nonce,
-	                              &remote->keys[way->member].to[way->key], datagram);
+	length = reply_write(piece, own_id(remote), nonce, &remote->keys[way->member].to[way->key],
+	                     datagram);
 	hooks->send(hooks->context, way->member, way->path, datagram, length);
 }
 
 /* Sends the next piece that the member wants, if the document has it. */
 static void send_one(struct remote *remote, struct answers_waiting *waiting, struct instant now)
 {
-	struct question *question = &waiting->question;
+	struct query *question = &waiting->question;
 	bool is_later;
 	const struct document *document =
 	    find_document(remote, question->document, question->edition, now, &is_later);
-	struct piece piece = {.seq = question->stamp.seq, .document = question->document};
+	struct reply_piece piece = {.seq = question->stamp.seq, .document = question->document};
 	unsigned bit = 0;
 
 	if (document == NULL) {
@@ -529,13 +526,12 @@ static void send_one(struct remote *remote, struct answers_waiting *waiting, str
 	piece.edition = document->edition;
 	piece.length = document->length;
 	piece.number = (uint16_t)(question->first + bit);
-	piece.size = question_piece_size(piece.length, piece.number);
+	piece.size = reply_piece_size(piece.length, piece.number);
 	if (piece.size == 0) {
 		waiting->wanted = 0; /* nor does it have those after it */
 		return;
 	}
-	piece.bytes =
-	    (const uint8_t *)document->bytes + (size_t)piece.number * QUESTION_PIECE_BYTES;
+	piece.bytes = (const uint8_t *)document->bytes + (size_t)piece.number * REPLY_PIECE_BYTES;
 	send_piece(remote, &waiting->way, &piece);
 }
 
@@ -560,22 +556,22 @@ static void take_turn(void *context)
 /* --- datagrams that arrive */
 
 /* True: it was decrypted. */
-static bool decrypt(struct remote *remote, enum question_kind kind, const struct answers_way *way,
+static bool decrypt(struct remote *remote, enum query_kind kind, const struct answers_way *way,
                     const uint8_t *datagram, size_t length, enum refusal *refusal)
 {
 	const struct tag_key *key = &remote->keys[way->member].from[way->key];
 	const uint8_t self = remote->settings.config->setup.self;
 	uint8_t plain[DATAGRAM_BYTES];
-	struct question question;
-	struct piece piece;
+	struct query question;
+	struct reply_piece piece;
 
-	if (kind == QUESTION_ANSWERS) {
-		if (!question_read_piece(datagram, length, key, plain, &piece))
+	if (kind == DATAGRAM_REPLY) {
+		if (!reply_read(datagram, length, key, plain, &piece))
 			return false;
 		take_piece(remote, way->member, &piece, platform_now());
 		return true;
 	}
-	if (!question_read(datagram, length, key, plain, &question))
+	if (!query_read(datagram, length, key, plain, &question))
 		return false;
 	if (question.receiver != peer_of(remote, self).incarnation ||
 	    !take_query(&remote->answers, way, &question))
@@ -583,7 +579,7 @@ static bool decrypt(struct remote *remote, enum question_kind kind, const struct
 	return true;
 }
 
-static enum refusal admit(struct remote *remote, enum question_kind kind, uint64_t sender,
+static enum refusal admit(struct remote *remote, enum query_kind kind, uint64_t sender,
                           struct arrival arrival, const uint8_t *datagram, size_t length)
 {
 	const struct config *config = remote->settings.config;
@@ -605,11 +601,11 @@ static enum refusal admit(struct remote *remote, enum question_kind kind, uint64
 bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t *datagram,
                     size_t length)
 {
-	enum question_kind kind;
+	enum query_kind kind;
 	enum refusal refusal;
 	uint64_t sender;
 
-	if (!question_peek(datagram, length, &kind, &sender))
+	if (!query_peek(datagram, length, &kind, &sender))
 		return false;
 	refusal = admit(remote, kind, sender, arrival, datagram, length);
 	if (refusal != REFUSAL_NONE)
@@ -624,13 +620,13 @@ enum code remote_open(struct remote *remote, const struct remote_settings *setti
 
 	remote->settings = *settings;
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
-		const struct pairing *pair = &settings->admission->pairs[i];
+		const struct session_keys *pair = &settings->admission->pairs[i];
 		struct remote_keys *keys = &remote->keys[i];
 
 		keys->full_at = INSTANT_PAST;
 		for (uint8_t k = 0; k < pair->key_count; k++) {
-			keys->to[k] = auth_question_key(&pair->to[k]);
-			keys->from[k] = auth_question_key(&pair->from[k]);
+			keys->to[k] = auth_query_key(&pair->to[k]);
+			keys->from[k] = auth_query_key(&pair->from[k]);
 		}
 	}
 	free_documents(remote);

@@ -38,14 +38,14 @@ struct answers_way {
 
 struct answers_waiting {
 	struct stamp newest; /* of the accepted queries */
-	struct question question;
+	struct query question;
 	uint16_t wanted; /* the pieces that have not been sent yet */
 	struct answers_way way;
 };
 
 struct answers {
 	uint64_t editions; /* made so far */
-	struct document documents[DOCUMENTS];
+	struct document documents[QUERY_SUBJECTS];
 	struct answers_waiting waiting[MEMBERS_MAX];
 	uint8_t last;           /* the member that was served last */
 	struct instant next_at; /* the next pieces are not sent before this */
@@ -57,7 +57,7 @@ struct answers {
 enum {
 	/* Two commands at once may ask every member. */
 	FETCHES_MAX = 2 * MEMBERS_MAX,
-	FETCH_PIECES_MAX = DOCUMENT_BYTES_MAX / QUESTION_PIECE_BYTES + 1,
+	FETCH_PIECES_MAX = REPLY_BYTES_MAX / REPLY_PIECE_BYTES + 1,
 };
 
 /* The outcome of one query to one member. */
@@ -84,9 +84,9 @@ struct fetch {
 	size_t missing;       /* pieces */
 	bool has[FETCH_PIECES_MAX];
 
-	uint64_t first_seq;    /* of the queries for this document */
-	struct question asked; /* last */
-	bool is_answered;      /* by a piece */
+	uint64_t first_seq; /* of the queries for this document */
+	struct query asked; /* last */
+	bool is_answered;   /* by a piece */
 	struct instant asked_at;
 	struct instant moved_at; /* when the last query was sent, or a piece came */
 	struct span patience;
@@ -102,7 +102,6 @@ struct remote_peer {
 	bool is_heard;
 	bool is_reachable; /* heard, and it hears this member */
 	bool is_expected;  /* not reachable, but it is too early to know: queries wait */
-	uint8_t minor;     /* version of the protocol that it speaks */
 	uint32_t incarnation;
 };
 
@@ -114,7 +113,7 @@ struct remote_hooks {
 	             size_t length);
 	/* The text of a document, which cJSON_free frees; NULL: this member has none, or with
 	 * *is_later not yet. */
-	char *(*make)(void *context, enum question_document document, bool *is_later);
+	char *(*make)(void *context, enum query_subject document, bool *is_later);
 	/* Called once for each fetch that was begun and not forgotten. */
 	void (*done)(void *context, void *asker, const struct fetch_result *result);
 };
@@ -151,7 +150,7 @@ bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t
  * called once, never from here, unless remote_forget comes first. On failure it is not called, and
  * *error says why the member cannot be asked. */
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
-                     enum question_document document, struct span limit, struct error *error);
+                     enum query_subject document, struct span limit, struct error *error);
 /* `asker` is gone, and gets no more results. */
 void remote_forget(struct remote *remote, const void *asker);
 

@@ -156,13 +156,13 @@ static bool make_command(struct command *command, char *const *argv)
 		length += strlen(*word) + 1;
 	if (length > sizeof command->words)
 		return false;
-	act_add(command, COMMAND_SELF);
-	act_add(command, "check");
+	command_add(command, COMMAND_SELF);
+	command_add(command, "check");
 	for (char *const *word = argv + 2; word[0] != NULL; word += 2) {
 		if (strcmp(word[0], "--log-level") == 0)
 			continue;
-		act_add(command, word[0]);
-		act_add(command, word[1]);
+		command_add(command, word[0]);
+		command_add(command, word[1]);
 	}
 	return true;
 }

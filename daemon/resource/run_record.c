@@ -11,8 +11,8 @@
 #include <uv.h>
 
 #include "config/digest.h"
-#include "config/needs.h"
-#include "config/type.h"
+#include "config/resource_type.h"
+#include "config/role.h"
 #include "config/value.h"
 #include "daemon/base/keyvalue.h"
 #include "daemon/io/file.h"

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/text.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/run_record.h"
-#include "config/text.h"
 
 static const char OUTPUT[] = "output";
 

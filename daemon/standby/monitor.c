@@ -119,8 +119,8 @@ static void start(struct monitor *monitor, struct instant now)
 	struct error error;
 
 	if (has_unit(monitor)) {
-		act_begin(&command, "unit", "standby");
-		act_add(&command, resource->config->unit);
+		command_begin_self(&command, "unit", "standby");
+		command_add(&command, resource->config->unit);
 	}
 	script_task_probe_environment(&environment, resource, user);
 	const struct child_options options = {.command = &command,
@@ -287,8 +287,8 @@ static bool seek_unit(struct basis *basis)
 	                                      .name = "standby"};
 	const struct program_events events = {.context = basis, .ended = on_unit};
 
-	act_begin(&command, "unit", "find");
-	act_add(&command, resource->config->unit);
+	command_begin_self(&command, "unit", "find");
+	command_add(&command, resource->config->unit);
 	managed_list(&managed, resource->site->config, resource->config);
 	managed_format(&managed, units);
 	return program_start(&basis->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,

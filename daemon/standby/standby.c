@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/resource_type.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/run_record.h"
-#include "config/resource_type.h"
 #include "daemon/run/account.h"
 #include "daemon/standby/monitor.h"
 #include "proto/base/backoff.h"

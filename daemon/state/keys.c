@@ -260,7 +260,7 @@ void member_keys_load(struct admission *admission, const struct config *config,
 		admission->key_count[i] = config->members[i].key_count;
 		memcpy(admission->keys[i], config->members[i].keys, sizeof admission->keys[i]);
 		if (i != config->setup.self && !config->setup.members[i].is_passive)
-			pairing_begin(&admission->pairs[i], config->cluster, secret,
+			session_begin(&admission->pairs[i], config->cluster, secret,
 			              config->members[i].keys, config->members[i].key_count,
 			              config->setup.timing.heartbeat);
 	}

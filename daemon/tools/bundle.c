@@ -157,7 +157,7 @@ static void add_config(struct bundle *bundle)
 		: load_config(bundle->options->config, lines, config, findings, &error);
 
 	if (code == CODE_OK) {
-		config_list_openly(config, take_line, lines);
+		config_list_redacted(config, take_line, lines);
 		add(bundle, "here", "failoverd.ini", lines->text, lines->length);
 	} else {
 		leave_out(&error);

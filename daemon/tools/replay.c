@@ -10,9 +10,9 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/version.h"
-#include "config/text.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/cli/tools.h"
 #include "daemon/observe/recorder/recorder.h"

@@ -285,7 +285,7 @@ enum code helper_open(struct helper **helper, const struct helper_settings *sett
 	                     &made->no_user);
 	/* Like all that has no user: `check` runs beside the daemon without this right. */
 	made->is_other = made->is_other && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
-	act_begin(&made->command, "witness-store", witness_place(&member->store));
+	command_begin_self(&made->command, "witness-store", witness_place(&member->store));
 	made->place = (struct store_place){.type = member->type,
 	                                   .at = member->store,
 	                                   .trial = settings->trial,

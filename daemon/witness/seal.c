@@ -37,11 +37,11 @@ static void write_head(const struct config *config, uint8_t witness, uint64_t wr
 size_t witness_seal(const struct config *config, uint8_t witness, struct witness_votes *votes,
                     const struct secret_key *secret, uint8_t sealed[SEALED_BYTES])
 {
-	struct packer packer = packer_write(sealed + HEAD_BYTES, WITNESS_VOTES_BYTES);
+	struct codec codec = varint_writer(sealed + HEAD_BYTES, WITNESS_VOTES_BYTES);
 	write_head(config, witness, votes->mark.writer, sealed);
-	witness_votes_pack(&packer, votes);
-	assert(!packer.has_failed);
-	const size_t length = HEAD_BYTES + packer.at;
+	witness_votes_pack(&codec, votes);
+	assert(!codec.has_failed);
+	const size_t length = HEAD_BYTES + codec.at;
 	const int failed =
 	    crypto_sign_detached(sealed + length, NULL, sealed, length, secret->bytes);
 	assert(failed == 0);
@@ -76,12 +76,12 @@ bool witness_read_unverified(const struct config *config, uint8_t witness, const
 	uint8_t head[HEAD_BYTES];
 	if (length < HEAD_BYTES + crypto_sign_BYTES)
 		return false;
-	struct packer packer =
-	    packer_read(sealed + HEAD_BYTES, length - crypto_sign_BYTES - HEAD_BYTES);
+	struct codec codec =
+	    varint_reader(sealed + HEAD_BYTES, length - crypto_sign_BYTES - HEAD_BYTES);
 	memset(votes, 0, sizeof *votes);
-	witness_votes_pack(&packer, votes);
+	witness_votes_pack(&codec, votes);
 	write_head(config, witness, votes->mark.writer, head);
-	return !packer.has_failed && packer.at == packer.size &&
+	return !codec.has_failed && codec.at == codec.size &&
 	       memcmp(head, sealed, sizeof head) == 0;
 }
 

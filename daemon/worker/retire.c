@@ -13,8 +13,8 @@
 
 #include "config/load.h"
 #include "config/print.h"
-#include "daemon/enforce/validate.h"
 #include "config/reload.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"

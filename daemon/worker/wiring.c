@@ -371,7 +371,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 	net_send_one(daemon->net, member, path, datagram, length);
 }
 
-static char *make_document(void *context, enum question_document document, bool *is_later)
+static char *make_document(void *context, enum query_subject document, bool *is_later)
 {
 	struct daemon *daemon = context;
 	const struct status_sources sources = status_sources(context);
@@ -379,20 +379,20 @@ static char *make_document(void *context, enum question_document document, bool 
 	char *text;
 
 	switch (document) {
-	case DOCUMENT_STATUS:
+	case QUERY_STATUS:
 		json = status_json(&sources, platform_now());
 		break;
-	case DOCUMENT_FACTS:
+	case QUERY_FACTS:
 		json = facts_json(&sources, platform_now());
 		break;
-	case DOCUMENT_CONFIG:
+	case QUERY_CONFIG:
 		json = facts_config(sources.config);
 		break;
-	case DOCUMENT_JOURNAL:
+	case QUERY_JOURNAL:
 		text = journal_tail_take(daemon->journal_tail, daemon->journal);
 		*is_later = text == NULL;
 		return text;
-	case DOCUMENT_CHECKED:
+	case QUERY_CHECKED:
 		*is_later = !self_check_refresh(&daemon->self_check);
 		if (*is_later)
 			return NULL;

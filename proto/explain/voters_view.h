@@ -62,7 +62,8 @@ struct chain_view {
 };
 
 void member_view_chain(const struct member *m, struct instant now, struct chain_view *view);
-/* For how long this member has not reached `member`, as `drop_voter_after` counts it; 0: it does. */
+/* For how long this member has not reached `member`, as `drop_voter_after` counts it; 0: it
+ * does. */
 struct span member_silence(const struct member *m, uint8_t member, struct instant now);
 
 enum force_verdict {

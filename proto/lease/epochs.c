@@ -100,16 +100,16 @@ void epochs_hear(struct step *step, uint8_t sender, const struct heartbeat *page
 	if (page->unsure_epoch != 0 || !listed_are_known(m, page) ||
 	    stamp_newer(m->chain.peers[sender].since, page->stamp))
 		return;
-	whole_add(&peer->fresh, page->stamp, page->has_requests);
-	peer->is_learned |= whole_is_heard(&peer->fresh);
+	page_set_add(&peer->fresh, page->stamp, page->has_requests);
+	peer->is_learned |= page_set_is_complete(&peer->fresh);
 	if (page->relearning)
 		return;
-	whole_add(&peer->sure, page->stamp, page->has_requests);
-	peer->vouches |= whole_is_heard(&peer->sure);
+	page_set_add(&peer->sure, page->stamp, page->has_requests);
+	peer->vouches |= page_set_is_complete(&peer->sure);
 	if (instant_before(echoed, m->abstain_until))
 		return;
-	whole_add(&peer->late, page->stamp, page->has_requests);
-	peer->vouches_late |= whole_is_heard(&peer->late);
+	page_set_add(&peer->late, page->stamp, page->has_requests);
+	peer->vouches_late |= page_set_is_complete(&peer->late);
 }
 
 void epochs_hear_role(struct step *step, const struct role_report *report, bool is_fresh)
@@ -128,14 +128,14 @@ void epochs_hear_role(struct step *step, const struct role_report *report, bool 
 void epochs_doubt_late(struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		m->peers[p].late = (struct whole){0};
+		m->peers[p].late = (struct page_set){0};
 		m->peers[p].vouches_late = false;
 	}
 }
 
 void epochs_doubt_peer(struct peer *peer)
 {
-	peer->fresh = peer->sure = peer->late = (struct whole){0};
+	peer->fresh = peer->sure = peer->late = (struct page_set){0};
 	peer->is_learned = peer->vouches = peer->vouches_late = false;
 }
 

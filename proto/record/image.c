@@ -53,19 +53,19 @@ static bool is_valid(const struct schema_field *field, uint64_t value)
 
 /* Writing. */
 
-static void write_number(struct packer *out, uint64_t value)
+static void write_number(struct codec *out, uint64_t value)
 {
-	pack_number(out, &value);
+	varint_u64(out, &value);
 }
 
-static void write_layout(struct packer *out, const struct schema *schema)
+static void write_layout(struct codec *out, const struct schema *schema)
 {
 	for (size_t f = 0; f < schema->count; f++) {
 		const struct schema_field *field = &schema->fields[f];
 		uint8_t tag[TAG_BYTES] = {(uint8_t)field->tag, (uint8_t)(field->tag >> 8)};
 
 		write_number(out, field->type);
-		pack_bytes(out, tag, sizeof tag);
+		varint_bytes(out, tag, sizeof tag);
 		write_number(out, field->count);
 		if (field->type == SCHEMA_STRUCT)
 			write_layout(out, field->schema);
@@ -73,9 +73,9 @@ static void write_layout(struct packer *out, const struct schema *schema)
 	write_number(out, END);
 }
 
-static void write_values(struct packer *out, const struct schema *schema, const uint8_t *object);
+static void write_values(struct codec *out, const struct schema *schema, const uint8_t *object);
 
-static void write_element(struct packer *out, const struct schema_field *field, const uint8_t *at)
+static void write_element(struct codec *out, const struct schema_field *field, const uint8_t *at)
 {
 	struct instant copy;
 	uint64_t number;
@@ -88,16 +88,16 @@ static void write_element(struct packer *out, const struct schema_field *field, 
 		return;
 	case SCHEMA_SIGNED:
 		memcpy(&copy.ns, at, sizeof copy.ns);
-		pack_signed(out, &copy.ns);
+		varint_i64(out, &copy.ns);
 		return;
 	case SCHEMA_INSTANT:
 		memcpy(&copy, at, sizeof copy);
-		pack_instant(out, &copy);
+		varint_instant(out, &copy);
 		return;
 	case SCHEMA_TEXT:
 		number = strnlen((const char *)at, field->size - 1);
 		write_number(out, number);
-		pack_bytes(out, (void *)(uintptr_t)at, (size_t)number);
+		varint_bytes(out, (void *)(uintptr_t)at, (size_t)number);
 		return;
 	case SCHEMA_STRUCT:
 		number =
@@ -110,7 +110,7 @@ static void write_element(struct packer *out, const struct schema_field *field, 
 	}
 }
 
-static void write_values(struct packer *out, const struct schema *schema, const uint8_t *object)
+static void write_values(struct codec *out, const struct schema *schema, const uint8_t *object)
 {
 	for (size_t f = 0; f < schema->count; f++) {
 		const struct schema_field *field = &schema->fields[f];
@@ -122,10 +122,10 @@ static void write_values(struct packer *out, const struct schema *schema, const 
 
 size_t image_write(const struct member *m, uint8_t *bytes, size_t size)
 {
-	struct packer out = packer_write(bytes, size);
+	struct codec out = varint_writer(bytes, size);
 	struct instant now = m->now;
 
-	pack_instant(&out, &now);
+	varint_instant(&out, &now);
 	out.base = now;
 	write_layout(&out, &setup_schema);
 	write_values(&out, &setup_schema, (const uint8_t *)m->setup);
@@ -140,28 +140,28 @@ size_t image_write(const struct member *m, uint8_t *bytes, size_t size)
 struct stored_field {
 	uint16_t tag;
 	uint64_t type, count;
-	struct packer layout; /* at the layout of a struct */
+	struct codec layout; /* at the layout of a struct */
 };
 
-static uint64_t read_number(struct packer *in)
+static uint64_t read_number(struct codec *in)
 {
 	uint64_t value = 0;
 
-	pack_number(in, &value);
+	varint_u64(in, &value);
 	return value;
 }
 
-static void skip_layout(struct packer *layout, unsigned depth);
+static void skip_layout(struct codec *layout, unsigned depth);
 
 /* False at the end of the struct, or if the layout is invalid. */
-static bool next_field(struct packer *layout, struct stored_field *stored, unsigned depth)
+static bool next_field(struct codec *layout, struct stored_field *stored, unsigned depth)
 {
 	uint8_t tag[TAG_BYTES];
 
 	stored->type = read_number(layout);
 	if (stored->type == END)
 		return false;
-	pack_bytes(layout, tag, sizeof tag);
+	varint_bytes(layout, tag, sizeof tag);
 	stored->tag = (uint16_t)(tag[0] | tag[1] << 8);
 	stored->count = read_number(layout);
 	stored->layout = *layout;
@@ -171,7 +171,7 @@ static bool next_field(struct packer *layout, struct stored_field *stored, unsig
 	return !layout->has_failed;
 }
 
-static void skip_layout(struct packer *layout, unsigned depth)
+static void skip_layout(struct codec *layout, unsigned depth)
 {
 	struct stored_field stored;
 
@@ -192,7 +192,7 @@ static const struct schema_field *find_field(const struct schema *schema,
 	return NULL;
 }
 
-static void read_text(struct packer *in, const struct schema_field *field, uint8_t *at)
+static void read_text(struct codec *in, const struct schema_field *field, uint8_t *at)
 {
 	const uint64_t length = read_number(in);
 
@@ -201,15 +201,15 @@ static void read_text(struct packer *in, const struct schema_field *field, uint8
 	} else if (field == NULL) {
 		in->at += (size_t)length;
 	} else {
-		pack_bytes(in, at, (size_t)length);
+		varint_bytes(in, at, (size_t)length);
 	}
 }
 
-static void read_values(struct packer *in, struct packer layout, const struct schema *schema,
+static void read_values(struct codec *in, struct codec layout, const struct schema *schema,
                         uint8_t *object);
 
 /* Without `field` the element is skipped. */
-static void read_element(struct packer *in, const struct stored_field *stored,
+static void read_element(struct codec *in, const struct stored_field *stored,
                          const struct schema_field *field, uint8_t *at)
 {
 	struct instant value = {0};
@@ -224,10 +224,10 @@ static void read_element(struct packer *in, const struct stored_field *stored,
 			store_unsigned(at, field->size, number);
 		return;
 	case SCHEMA_SIGNED:
-		pack_signed(in, &value.ns);
+		varint_i64(in, &value.ns);
 		break;
 	case SCHEMA_INSTANT:
-		pack_instant(in, &value);
+		varint_instant(in, &value);
 		break;
 	case SCHEMA_TEXT:
 		read_text(in, field, at);
@@ -242,7 +242,7 @@ static void read_element(struct packer *in, const struct stored_field *stored,
 }
 
 /* `layout` has passed skip_layout. Without `schema` the struct is skipped. */
-static void read_values(struct packer *in, struct packer layout, const struct schema *schema,
+static void read_values(struct codec *in, struct codec layout, const struct schema *schema,
                         uint8_t *object)
 {
 	struct stored_field stored;
@@ -260,9 +260,9 @@ static void read_values(struct packer *in, struct packer layout, const struct sc
 	}
 }
 
-static void read_object(struct packer *in, const struct schema *schema, void *object)
+static void read_object(struct codec *in, const struct schema *schema, void *object)
 {
-	const struct packer layout = *in;
+	const struct codec layout = *in;
 
 	skip_layout(in, 0);
 	in->has_failed |= in->at - layout.at > LAYOUT_BYTES;
@@ -284,14 +284,14 @@ static bool is_sound(const struct setup *setup, const struct member *m)
 enum code image_read(const uint8_t *bytes, size_t length, struct setup *setup, struct member *m,
                      struct error *error)
 {
-	struct packer packer = packer_read(bytes, length);
+	struct codec codec = varint_reader(bytes, length);
 
-	pack_instant(&packer, &m->now);
-	packer.base = m->now;
-	read_object(&packer, &setup_schema, setup);
-	read_object(&packer, &member_schema, m);
+	varint_instant(&codec, &m->now);
+	codec.base = m->now;
+	read_object(&codec, &setup_schema, setup);
+	read_object(&codec, &member_schema, m);
 	m->setup = setup;
-	if (packer.has_failed || packer.at != length || !is_sound(setup, m))
+	if (codec.has_failed || codec.at != length || !is_sound(setup, m))
 		return error_set(error, CODE_INVALID, "the state of the member cannot be read");
 	return CODE_OK;
 }

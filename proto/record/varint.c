@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Values to bytes and back.
+ * Encodes and decodes variable-length integers and differences between byte strings.
  */
 #include "proto/record/varint.h"
 
@@ -14,84 +14,84 @@ enum {
 	WORD = sizeof(uint64_t),
 };
 
-/* The two instants that no clock shows; others follow. */
+/* Codes for the two special instants; all others follow. */
 enum { CODE_PAST, CODE_NEVER, CODE_OTHERS };
 
-struct packer packer_write(uint8_t *bytes, size_t size)
+struct codec varint_writer(uint8_t *bytes, size_t size)
 {
-	return (struct packer){.bytes = bytes, .size = size};
+	return (struct codec){.bytes = bytes, .size = size};
 }
 
-struct packer packer_read(const uint8_t *bytes, size_t size)
+struct codec varint_reader(const uint8_t *bytes, size_t size)
 {
-	return (struct packer){
+	return (struct codec){
 	    .bytes = (uint8_t *)(uintptr_t)bytes, .size = size, .is_reading = true};
 }
 
-static void copy(struct packer *packer, void *bytes, size_t length)
+static void copy(struct codec *codec, void *bytes, size_t length)
 {
-	if (packer->has_failed || length > packer->size - packer->at) {
-		packer->has_failed = true;
-		if (packer->is_reading)
+	if (codec->has_failed || length > codec->size - codec->at) {
+		codec->has_failed = true;
+		if (codec->is_reading)
 			memset(bytes, 0, length);
 		return;
 	}
-	if (packer->is_reading)
-		memcpy(bytes, packer->bytes + packer->at, length);
+	if (codec->is_reading)
+		memcpy(bytes, codec->bytes + codec->at, length);
 	else
-		memcpy(packer->bytes + packer->at, bytes, length);
-	packer->at += length;
+		memcpy(codec->bytes + codec->at, bytes, length);
+	codec->at += length;
 }
 
 /* Most calls are for one byte, which needs no call of memcpy. */
-static void copy_byte(struct packer *packer, uint8_t *byte)
+static void copy_byte(struct codec *codec, uint8_t *byte)
 {
-	if (packer->has_failed || packer->at == packer->size)
-		copy(packer, byte, 1); /* which fails */
-	else if (packer->is_reading)
-		*byte = packer->bytes[packer->at++];
+	if (codec->has_failed || codec->at == codec->size)
+		copy(codec, byte, 1); /* which fails */
+	else if (codec->is_reading)
+		*byte = codec->bytes[codec->at++];
 	else
-		packer->bytes[packer->at++] = *byte;
+		codec->bytes[codec->at++] = *byte;
 }
 
-void pack_bytes(struct packer *packer, void *bytes, size_t length)
+void varint_bytes(struct codec *codec, void *bytes, size_t length)
 {
 	if (length == 1)
-		copy_byte(packer, bytes);
+		copy_byte(codec, bytes);
 	else
-		copy(packer, bytes, length);
+		copy(codec, bytes, length);
 }
 
-static void write_number(struct packer *packer, uint64_t value)
+static void write_number(struct codec *codec, uint64_t value)
 {
 	do {
 		uint8_t byte = (uint8_t)((value & (MORE - 1)) | (value >= MORE ? MORE : 0));
 
-		copy_byte(packer, &byte);
+		copy_byte(codec, &byte);
 		value >>= 7;
 	} while (value > 0);
 }
 
-static uint64_t read_number(struct packer *packer)
+static uint64_t read_number(struct codec *codec)
 {
 	uint64_t value = 0;
 	uint8_t byte = MORE;
 
 	for (unsigned shift = 0; (byte & MORE) != 0; shift += 7) {
 		if (shift >= NUMBER_BITS)
-			packer->has_failed = true;
-		copy_byte(packer, &byte);
+			codec->has_failed = true;
+		copy_byte(codec, &byte);
 		value |= shift < NUMBER_BITS ? (uint64_t)(byte & (MORE - 1)) << shift : 0;
 	}
-	return packer->has_failed ? 0 : value;
+	return codec->has_failed ? 0 : value;
 }
 
-void pack_number(struct packer *packer, uint64_t *value)
+void varint_u64(struct codec *codec, uint64_t *value)
 {
-	if (packer->is_reading)
-		*value = read_number(packer);
+	if (codec->is_reading)
+		*value = read_number(codec);
 	else
-		write_number(packer, *value);
+		write_number(codec, *value);
 }
 
 static uint64_t folded(uint64_t value)
@@ -104,29 +104,29 @@ static uint64_t unfolded(uint64_t value)
 	return value >> 1 ^ ((value & 1) == 0 ? 0 : UINT64_MAX);
 }
 
-void pack_signed(struct packer *packer, int64_t *value)
+void varint_i64(struct codec *codec, int64_t *value)
 {
 	uint64_t number = folded((uint64_t)*value);
 
-	pack_number(packer, &number);
+	varint_u64(codec, &number);
 	*value = (int64_t)unfolded(number);
 }
 
-void pack_instant(struct packer *packer, struct instant *value)
+void varint_instant(struct codec *codec, struct instant *value)
 {
-	uint64_t number = CODE_OTHERS + folded((uint64_t)value->ns - (uint64_t)packer->base.ns);
+	uint64_t number = CODE_OTHERS + folded((uint64_t)value->ns - (uint64_t)codec->base.ns);
 
-	if (!packer->is_reading && value->ns == INSTANT_PAST.ns)
+	if (!codec->is_reading && value->ns == INSTANT_PAST.ns)
 		number = CODE_PAST;
-	if (!packer->is_reading && value->ns == INSTANT_NEVER.ns)
+	if (!codec->is_reading && value->ns == INSTANT_NEVER.ns)
 		number = CODE_NEVER;
-	pack_number(packer, &number);
+	varint_u64(codec, &number);
 	if (number == CODE_PAST)
 		*value = INSTANT_PAST;
 	else if (number == CODE_NEVER)
 		*value = INSTANT_NEVER;
 	else
-		value->ns = (int64_t)(unfolded(number - CODE_OTHERS) + (uint64_t)packer->base.ns);
+		value->ns = (int64_t)(unfolded(number - CODE_OTHERS) + (uint64_t)codec->base.ns);
 }
 
 static uint64_t word_at(const uint8_t *bytes)
@@ -166,29 +166,29 @@ static size_t run_end(const uint8_t *a, const uint8_t *b, size_t at, size_t leng
 	return end;
 }
 
-void pack_changes(struct packer *packer, uint8_t *value, const uint8_t *base, size_t length)
+void varint_delta(struct codec *codec, uint8_t *value, const uint8_t *base, size_t length)
 {
 	size_t at = 0;
 
-	if (packer->is_reading && value != base)
+	if (codec->is_reading && value != base)
 		memcpy(value, base, length);
 	while (at < length) {
-		uint64_t equal = packer->is_reading ? 0 : same(value, base, at, length);
+		uint64_t equal = codec->is_reading ? 0 : same(value, base, at, length);
 		uint64_t run;
 
-		pack_number(packer, &equal);
-		if (packer->has_failed || equal >= length - at) {
-			packer->has_failed |= equal > length - at;
+		varint_u64(codec, &equal);
+		if (codec->has_failed || equal >= length - at) {
+			codec->has_failed |= equal > length - at;
 			return;
 		}
 		at += (size_t)equal;
-		run = packer->is_reading ? 0 : run_end(value, base, at, length) - at;
-		pack_number(packer, &run);
-		if (packer->has_failed || run == 0 || run > length - at) {
-			packer->has_failed = true;
+		run = codec->is_reading ? 0 : run_end(value, base, at, length) - at;
+		varint_u64(codec, &run);
+		if (codec->has_failed || run == 0 || run > length - at) {
+			codec->has_failed = true;
 			return;
 		}
-		pack_bytes(packer, value + at, (size_t)run);
+		varint_bytes(codec, value + at, (size_t)run);
 		at += (size_t)run;
 	}
 }

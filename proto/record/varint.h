@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compact values in a run of bytes: small numbers take few of them. One description serves for
- * writing and reading, so that the two cannot differ. Knows no layout. For files; datagrams have
- * bytes.h.
+ * Variable-length encoding, for files and brief reports. The same calls write or read, depending on
+ * the codec, so one function describes both directions and they cannot diverge.
  */
 #pragma once
 
@@ -12,25 +11,25 @@
 
 #include "proto/base/clock.h"
 
-struct packer {
+struct codec {
 	uint8_t *bytes; /* borrowed; not written to while reading */
 	size_t size, at;
 	bool is_reading;
-	/* Writing: there was no room. Reading: it ended too early, or a value is impossible.
-	 * Nothing more is written then, and every value read is 0. */
+	/* Set when writing runs out of room, or reading meets the end or an invalid value. After
+	 * that nothing is written, and every value reads as 0. */
 	bool has_failed;
 	struct instant base; /* instants are written as their distance from this one */
 };
 
-struct packer packer_write(uint8_t *bytes, size_t size);
-struct packer packer_read(const uint8_t *bytes, size_t size);
+struct codec varint_writer(uint8_t *bytes, size_t size);
+struct codec varint_reader(const uint8_t *bytes, size_t size);
 
-/* Seven bits in each byte, the lowest first, as DWARF's LEB128. */
-void pack_number(struct packer *packer, uint64_t *value);
-/* The same with the sign in the lowest bit. */
-void pack_signed(struct packer *packer, int64_t *value);
-void pack_instant(struct packer *packer, struct instant *value);
-void pack_bytes(struct packer *packer, void *bytes, size_t length);
-/* Only where `value` differs from `base`, which has the same length. Reading takes the rest from
- * there; `value` may be `base`. */
-void pack_changes(struct packer *packer, uint8_t *value, const uint8_t *base, size_t length);
+/* LEB128: seven bits in each byte, the lowest first. */
+void varint_u64(struct codec *codec, uint64_t *value);
+/* Zigzag: the same with the sign in the lowest bit. */
+void varint_i64(struct codec *codec, int64_t *value);
+void varint_instant(struct codec *codec, struct instant *value);
+void varint_bytes(struct codec *codec, void *bytes, size_t length);
+/* Only the bytes in which `value` differs from `base`, which has the same length. Reading takes the
+ * rest from `base`; the two may be the same buffer. */
+void varint_delta(struct codec *codec, uint8_t *value, const uint8_t *base, size_t length);

@@ -13,45 +13,44 @@ static const uint64_t VERSION_MAX = UINT64_C(1) << 62;
 static const int64_t LEASE_MAX_NS = INT64_C(600) * 1000000000;
 
 /* Writes `value`, or reads a number of at most `max`; returns it. */
-static uint64_t pack_bounded(struct packer *packer, uint64_t value, uint64_t max)
+static uint64_t pack_bounded(struct codec *codec, uint64_t value, uint64_t max)
 {
-	pack_number(packer, &value);
-	packer->has_failed |= value > max;
+	varint_u64(codec, &value);
+	codec->has_failed |= value > max;
 	return value > max ? 0 : value;
 }
 
-static void pack_stamp(struct packer *packer, struct stamp *stamp)
+static void pack_stamp(struct codec *codec, struct stamp *stamp)
 {
-	stamp->incarnation = (uint32_t)pack_bounded(packer, stamp->incarnation, UINT32_MAX);
-	pack_number(packer, &stamp->seq);
+	stamp->incarnation = (uint32_t)pack_bounded(codec, stamp->incarnation, UINT32_MAX);
+	varint_u64(codec, &stamp->seq);
 }
 
-static void pack_vote(struct packer *packer, struct witness_vote *vote)
+static void pack_vote(struct codec *codec, struct witness_vote *vote)
 {
 	struct identities *set = &vote->identities;
 
-	pack_number(packer, &vote->role);
-	pack_number(packer, &vote->holder);
-	pack_number(packer, &vote->granted);
-	pack_stamp(packer, &vote->by);
-	pack_signed(packer, &vote->lease.ns);
-	pack_signed(packer, &vote->release.ns);
-	vote->endless = pack_bounded(packer, vote->endless, 1) != 0;
-	pack_number(packer, &vote->top);
-	pack_number(packer, &vote->record.epoch);
-	vote->record.counter = (uint32_t)pack_bounded(packer, vote->record.counter, UINT32_MAX);
-	vote->record.wanted =
-	    (enum wanted)pack_bounded(packer, vote->record.wanted, WANTED_STOPPED);
-	set->count = (uint8_t)pack_bounded(packer, set->count, IDENTITIES_MAX);
+	varint_u64(codec, &vote->role);
+	varint_u64(codec, &vote->holder);
+	varint_u64(codec, &vote->granted);
+	pack_stamp(codec, &vote->by);
+	varint_i64(codec, &vote->lease.ns);
+	varint_i64(codec, &vote->release.ns);
+	vote->endless = pack_bounded(codec, vote->endless, 1) != 0;
+	varint_u64(codec, &vote->top);
+	varint_u64(codec, &vote->record.epoch);
+	vote->record.counter = (uint32_t)pack_bounded(codec, vote->record.counter, UINT32_MAX);
+	vote->record.wanted = (enum wanted)pack_bounded(codec, vote->record.wanted, WANTED_STOPPED);
+	set->count = (uint8_t)pack_bounded(codec, set->count, IDENTITIES_MAX);
 	for (uint8_t i = 0; i < set->count; i++)
-		set->ids[i] = (uint32_t)pack_bounded(packer, set->ids[i], UINT32_MAX);
+		set->ids[i] = (uint32_t)pack_bounded(codec, set->ids[i], UINT32_MAX);
 }
 
-void witness_mark_pack(struct packer *packer, struct witness_mark *mark)
+void witness_mark_pack(struct codec *codec, struct witness_mark *mark)
 {
-	pack_number(packer, &mark->version);
-	pack_number(packer, &mark->writer);
-	pack_stamp(packer, &mark->by);
+	varint_u64(codec, &mark->version);
+	varint_u64(codec, &mark->writer);
+	pack_stamp(codec, &mark->by);
 }
 
 bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b)
@@ -77,16 +76,16 @@ static bool is_sound(const struct witness_votes *votes, uint8_t i)
 	       (vote->holder == 0 || (vote->granted > 0 && vote->by.incarnation > 0));
 }
 
-void witness_votes_pack(struct packer *packer, struct witness_votes *votes)
+void witness_votes_pack(struct codec *codec, struct witness_votes *votes)
 {
-	witness_mark_pack(packer, &votes->mark);
-	pack_number(packer, &votes->voters);
-	votes->count = (uint8_t)pack_bounded(packer, votes->count, ROLES_MAX);
+	witness_mark_pack(codec, &votes->mark);
+	varint_u64(codec, &votes->voters);
+	votes->count = (uint8_t)pack_bounded(codec, votes->count, ROLES_MAX);
 	for (uint8_t i = 0; i < votes->count; i++)
-		pack_vote(packer, &votes->votes[i]);
-	if (!packer->is_reading || packer->has_failed)
+		pack_vote(codec, &votes->votes[i]);
+	if (!codec->is_reading || codec->has_failed)
 		return;
-	packer->has_failed = votes->mark.version == 0 || votes->mark.version > VERSION_MAX;
+	codec->has_failed = votes->mark.version == 0 || votes->mark.version > VERSION_MAX;
 	for (uint8_t i = 0; i < votes->count; i++)
-		packer->has_failed |= !is_sound(votes, i);
+		codec->has_failed |= !is_sound(votes, i);
 }

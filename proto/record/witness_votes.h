@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The votes of a passive witness: a voter that is no process, but a small record in a store which
- * replaces it only for the writer that knows the newest one. A claimant writes the vote that it
- * wants; passive.c has the rules that it keeps for that. Plain data.
+ * The votes of a passive witness: a voter that is not a process but a small record in a store with
+ * compare-and-swap. A claimant writes the vote that it wants, following the rules in
+ * proto/witness/.
  */
 #pragma once
 
@@ -15,15 +15,15 @@
 #include "proto/record/varint.h"
 #include "proto/wire/heartbeat.h"
 
-/* Tells each write from every other. A member that only signs the same votes again changes nothing
- * but `writer`. */
+/* Identifies a write. A member that only signs the same votes again changes nothing but
+ * `writer`. */
 struct witness_mark {
 	uint64_t version; /* grows with each write; 0: nothing was ever written */
 	uint64_t writer;  /* member id */
 	struct stamp by;  /* the writer's own, used for this write alone */
 };
 
-/* As a voter of its own would report it. */
+/* What an active voter would report. */
 struct witness_vote {
 	uint64_t role;
 	uint64_t holder; /* member id; 0: it is free */
@@ -57,23 +57,23 @@ struct witness_request {
 enum witness_answer {
 	/* The newest votes. After a write: those written, or those of a faster writer. */
 	WITNESS_VOTES,
-	/* Nothing was ever written, or nothing of it is there any more; or a machine has signed it
-	 * whose key is not that of the member any more. */
+	/* Nothing was ever written, or it is gone, or it was signed with a key that the member no
+	 * longer has. */
 	WITNESS_NONE,
 	/* No answer, or another store answered. A write may have succeeded. */
 	WITNESS_SILENT,
-	/* There is something, but it is damaged, of another version, or signed by a member that the
-	 * file here does not name. Only its mark is told: another one for all that is written. */
+	/* The content is damaged, of another version, or signed by an unknown member. Only a mark
+	 * is returned, which differs for every write. */
 	WITNESS_UNREADABLE,
 };
 enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };
 
 /* Writes the mark, or reads it into memory that is all zero. */
-void witness_mark_pack(struct packer *packer, struct witness_mark *mark);
+void witness_mark_pack(struct codec *codec, struct witness_mark *mark);
 bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b);
 
 enum { WITNESS_VOTES_BYTES = 20480 }; /* all roles, each with the most identities, fit */
 
-/* Writes the votes, or reads them into memory that is all zero. After reading,
- * packer->has_failed says that these bytes are no votes, or cannot be meant. */
-void witness_votes_pack(struct packer *packer, struct witness_votes *votes);
+/* Writes the votes, or reads them into memory that is all zero. Reading sets has_failed if they are
+ * invalid. */
+void witness_votes_pack(struct codec *codec, struct witness_votes *votes);

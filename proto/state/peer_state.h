@@ -99,7 +99,7 @@ struct peer {
 	/* Its pages that were fresh and made while it knew its own epochs; of these, those made
 	 * while it was not recovering; of these, those made after this member's abstention. And
 	 * whether a whole heartbeat of each was heard; see epochs.c. */
-	struct whole fresh, sure, late;
+	struct page_set fresh, sure, late;
 	bool is_learned, vouches, vouches_late;
 	bool new_with_us; /* it was without memory while this member was */
 	bool voters_differ, config_differs;

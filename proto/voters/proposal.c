@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * One step from the present voters towards those of the file: additions first, then removals. With
- * `dynamic`, a voter that has long been silent is removed, too, and added again when it is back.
- * Members that see the same have the same wish. No safety rests on any of this.
+ * `drop_voter_after`, a voter that has long been silent is removed, too, and added again when it is
+ * back. Members that see the same have the same wish. No safety rests on any of this.
  */
 #include "proto/voters/proposal.h"
 

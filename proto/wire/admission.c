@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Foreign bytes in, a believable page or a reason out. The checks stand in the order of what they
- * cost, so that a stranger costs little however fast he sends. Knows nothing of sockets, nor of
- * what becomes of a page.
+ * Turns an untrusted datagram into an authenticated page, or a reason for refusing it. The checks
+ * run in order of cost, so that a flood from outsiders costs little.
  */
 #include "proto/wire/admission.h"
 
@@ -45,16 +44,16 @@ static bool open_tag_matches(const struct admission *admission, const uint8_t *d
 	return false;
 }
 
-/* Number of the sender's key that the tag of the pair was made with; SEAL_KEYS_MAX: none. */
-static uint8_t pair_key(const struct pairing *pairing, const uint8_t *datagram, size_t length)
+/* The index of the sender's key that made the pair tag, or SEAL_KEYS_MAX. */
+static uint8_t pair_key(const struct session_keys *session, const uint8_t *datagram, size_t length)
 {
-	for (uint8_t i = 0; i < pairing->key_count; i++)
-		if (auth_tag_matches(datagram, length, &pairing->from[i]))
+	for (uint8_t i = 0; i < session->key_count; i++)
+		if (auth_tag_matches(datagram, length, &session->from[i]))
 			return i;
 	return SEAL_KEYS_MAX;
 }
 
-/* Number of the sender's key that signed it; SEAL_KEYS_MAX: none did. */
+/* The index of the sender's key that signed it, or SEAL_KEYS_MAX. */
 static uint8_t signing_key(const struct admission *admission, uint8_t sender,
                            const uint8_t *datagram, size_t length)
 {
@@ -71,7 +70,7 @@ struct offer {
 	struct instant at;
 	uint8_t sender;
 	bool is_known_incarnation; /* of the incarnation that was heard last */
-	uint8_t key; /* as pair_key says; when the signature was checked, as signing_key says */
+	uint8_t key; /* from pair_key; once the signature is checked, from signing_key */
 };
 
 static bool decodes(const struct offer *offer, struct heartbeat *page, struct error *error)
@@ -81,13 +80,14 @@ static bool decodes(const struct offer *offer, struct heartbeat *page, struct er
 }
 
 /*
- * Nothing is parsed before the tag of the pair or the signature has proven its sender.
+ * Nothing is parsed before the pair tag or the signature has proven the sender.
  *
- * That tag covers the same bytes, and only the two can make it. So it proves who sent a page as the
- * signature does, for a fiftieth of the cost, but for one case: who has stolen the key of this
- * member can make such tags in the name of the others. In place of a witness he can vote anyway, so
- * that checks only a new incarnation, which it would remember beyond the theft. A node would be
- * made to believe that a role is free, so it checks the signature of all but renewals.
+ * The pair tag covers the same bytes, and only the two members can make it. So it proves the sender
+ * as the signature does, at a fiftieth of the cost, with one exception: a thief of this member's
+ * key can make such tags in the name of the others. A thief of a witness's key can vote in its
+ * place anyway, so a witness checks the signature only of a new incarnation, which it would
+ * remember beyond the theft. A node could be made to believe that a role is free, so it checks the
+ * signature of everything but renewals.
  */
 static enum refusal check_content(struct admission *admission, struct offer *offer,
                                   struct heartbeat *page, struct error *error)
@@ -99,13 +99,13 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 
 	if (is_paired && admission->trusts_pairs && offer->is_known_incarnation)
 		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
-	/* Who leaves signatures out signs when the last one is about to run out: renewal.c. */
+	/* A sender that omits signatures signs just before the last one expires: renewal.c. */
 	if (is_decoded && (is_bare || !renewal->saw_bare) &&
 	    renewal_covers(renewal, page, offer->at)) {
 		renewal->saw_bare = is_bare;
 		return REFUSAL_NONE;
 	}
-	/* It was long on its way, or is meant for the process before this one. */
+	/* It was delayed, or was meant for the previous process. */
 	if (is_bare && is_paired)
 		return REFUSAL_REPLAY;
 	offer->key = signing_key(admission, offer->sender, offer->bytes, offer->length);
@@ -117,7 +117,7 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 	return REFUSAL_NONE;
 }
 
-/* The first eight bytes of the signature tell one page from any other. */
+/* The first eight bytes of the signature identify a page. */
 static uint64_t short_signature(const uint8_t *datagram, size_t length)
 {
 	uint64_t value;
@@ -125,7 +125,7 @@ static uint64_t short_signature(const uint8_t *datagram, size_t length)
 	return value;
 }
 
-/* Whether a page of this stamp was let in lately, and over which paths it has come. */
+/* Whether a page with this stamp was admitted recently. */
 static bool remembers(const struct admission_recent *recent, struct stamp stamp)
 {
 	size_t slot = stamp.seq % LOSS_WINDOW;
@@ -146,8 +146,8 @@ static void remember(struct admission_recent *recent, struct stamp stamp, uint64
 	recent->seen_on[slot] = (uint8_t)(1u << path);
 }
 
-/* A page that was let in comes once more. Over a path that has not brought it yet it is the copy
- * the sender meant to send, however late; over the same path nobody but the network repeats it. */
+/* An admitted page arrives again. On a new path it is the sender's intended copy, however late; on
+ * the same path it is a replay. */
 static enum refusal again(struct admission_recent *recent, struct stamp stamp, uint64_t signature,
                           uint8_t path)
 {
@@ -160,8 +160,8 @@ static enum refusal again(struct admission_recent *recent, struct stamp stamp, u
 	return REFUSAL_TWIN;
 }
 
-/* Everything that costs less than a microsecond or two. On REFUSAL_NONE *sender is a member, and
- * *paired as pair_key says. */
+/* The checks that cost a microsecond or two. On REFUSAL_NONE *sender is a member, and *paired is
+ * from pair_key. */
 static enum refusal check_cheap(const struct admission *admission, const uint8_t *datagram,
                                 size_t length, struct instant now, struct wire_head *head,
                                 uint8_t *sender, uint8_t *paired)
@@ -179,7 +179,7 @@ static enum refusal check_cheap(const struct admission *admission, const uint8_t
 		*paired = pair_key(&admission->pairs[*sender], datagram, length);
 	if (*paired != SEAL_KEYS_MAX)
 		return REFUSAL_NONE;
-	if ((*sender != NO_MEMBER && !pairing_is_open(&admission->pairs[*sender], now)) ||
+	if ((*sender != NO_MEMBER && !session_accepts_open(&admission->pairs[*sender], now)) ||
 	    !open_tag_matches(admission, datagram, length))
 		return REFUSAL_BAD_TAG;
 	return *sender == NO_MEMBER ? REFUSAL_UNKNOWN_KEY : REFUSAL_NONE;
@@ -201,7 +201,7 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 		return refuse(admission, arrival.source, reason);
 	if (arrival.source != from)
 		return refuse(admission, from, REFUSAL_SOURCE);
-	/* Nobody hears itself: this is our own datagram, reflected. */
+	/* Our own datagram, reflected. */
 	if (from == admission->self)
 		return refuse(admission, from, REFUSAL_REPLAY);
 
@@ -217,9 +217,9 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	}
 	if (!replay_window_is_news(&heard[from], head.stamp))
 		return refuse(admission, from, REFUSAL_REPLAY);
-	struct pairing *pairing = &admission->pairs[from];
+	struct session_keys *session = &admission->pairs[from];
 	const bool is_paired = paired != SEAL_KEYS_MAX;
-	if (!pairing_may_check(pairing, is_paired, arrival.at))
+	if (!session_may_check(session, is_paired, arrival.at))
 		return refuse(admission, from, REFUSAL_TOO_MANY);
 	struct offer offer = {.bytes = datagram,
 	                      .length = length,
@@ -231,11 +231,11 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	struct heartbeat page;
 	reason = check_content(admission, &offer, &page, error);
 	if (reason != REFUSAL_BAD_SIGNATURE && reason != REFUSAL_REPLAY)
-		pairing_heard(pairing, offer.key, is_paired, arrival.at);
+		session_heard(session, offer.key, is_paired, arrival.at);
 	if (reason != REFUSAL_NONE)
 		return refuse(admission, from, reason);
 	remember(recent, head.stamp, signature, arrival.path);
-	counted_copy(heartbeat, &page);
+	heartbeat_copy(heartbeat, &page);
 	*sender = from;
 	return REFUSAL_NONE;
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Admission: decides for each received datagram whether it is let in, in order of cost: size and
- * magic, version, cluster, tag, sender, source, newness, signature, content. Counts what it refuses
- * and why, per member. Foreign bytes are parsed by nothing else, but for questions (question.h).
- * Does no I/O.
+ * Decides whether a received datagram is admitted, checking in order of cost: size and magic,
+ * version, cluster, tag, sender, source, replay, signature, content. Counts refusals by member and
+ * reason. Apart from queries (query.h), nothing else parses datagrams.
  */
 #pragma once
 
@@ -20,8 +19,7 @@
 
 enum refusal {
 	REFUSAL_NONE,    /* let in */
-	REFUSAL_TWIN,    /* a copy, over another path, of a page that was let in: counts for the
-	                    path only */
+	REFUSAL_TWIN,    /* an admitted page again, on another path; counts for that path */
 	REFUSAL_JUNK,    /* not a datagram of this protocol */
 	REFUSAL_VERSION, /* another major version */
 	REFUSAL_WRONG_CLUSTER,
@@ -29,13 +27,13 @@ enum refusal {
 	REFUSAL_UNKNOWN_KEY, /* no such member here */
 	REFUSAL_SOURCE,      /* a member, but not from one of its addresses */
 	REFUSAL_REPLAY,      /* not newer than what was heard */
-	REFUSAL_TOO_MANY,    /* more than is checked of one member in a second */
+	REFUSAL_TOO_MANY,    /* over the member's limit of signature checks */
 	REFUSAL_BAD_SIGNATURE,
 	REFUSAL_MALFORMED, /* signed by the member, but not understood */
 };
 enum { REFUSALS = REFUSAL_MALFORMED + 1 };
 
-/* Short signatures of recent pages, to tell a twin from a replay. */
+/* Short signatures of recent pages, to distinguish a twin from a replay. */
 struct admission_recent {
 	uint32_t incarnation;
 	uint64_t seqs[LOSS_WINDOW];
@@ -52,7 +50,7 @@ struct admission {
 	struct public_key keys[MEMBERS_MAX][SEAL_KEYS_MAX];
 	struct tag_key tag_keys[SEAL_KEYS_MAX]; /* open ones, for what is sent to this member */
 	uint8_t tag_key_count;
-	struct pairing pairs[MEMBERS_MAX]; /* with each other member */
+	struct session_keys pairs[MEMBERS_MAX]; /* with each other member */
 	bool trusts_pairs; /* a tag of the pair is proof enough: see check_content */
 	struct span lease; /* of this member: how long a signature covers renewals */
 
@@ -62,22 +60,22 @@ struct admission {
 	uint64_t refused_strangers[REFUSALS];    /* neither is known */
 };
 
-/* Where a datagram came from, as the receiving socket tells. */
+/* Where a datagram came from. */
 struct arrival {
 	uint8_t source; /* member that has the source address; NO_MEMBER: nobody */
 	uint8_t path;   /* the receiving socket's index */
 	struct instant at;
 };
 
-/* Decides. `heard[i]` is what was accepted from member i. On REFUSAL_NONE *heartbeat and
- * *sender are set; on REFUSAL_TWIN *sender is set and heartbeat->stamp is the page's. On any other
- * only the counters changed. `error` (may be NULL) says more for REFUSAL_MALFORMED. */
+/* `heard[i]` is what was accepted from member i. REFUSAL_NONE sets *heartbeat and *sender;
+ * REFUSAL_TWIN sets *sender and heartbeat->stamp; any other result changes only the counters.
+ * `error` may be NULL; it explains REFUSAL_MALFORMED. */
 enum refusal admission_receive(struct admission *admission, const uint8_t *datagram, size_t length,
                                struct arrival arrival,
                                const struct replay_window heard[MEMBERS_MAX],
                                struct heartbeat *heartbeat, uint8_t *sender, struct error *error);
 
-/* Counts what somebody else refused: for a member, or for strangers with NO_MEMBER. */
+/* Counts a refusal made elsewhere, for a member or, with NO_MEMBER, for strangers. */
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal);
 
 /* "bad-signature" and so on, as in failoverd-protocol(7); never NULL. */

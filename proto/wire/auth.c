@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tag, signature and encryption with libsodium: keyed BLAKE2b, Ed25519, XChaCha20-Poly1305.
- * Knows where they stand in a datagram and nothing of what stands before them.
+ * Tags, signatures and encryption with libsodium: keyed BLAKE2b, Ed25519, XChaCha20-Poly1305.
  */
 #include "proto/wire/auth.h"
 
@@ -19,9 +18,8 @@ static_assert(SEAL_TAG_KEY_BYTES == crypto_aead_xchacha20poly1305_ietf_KEYBYTES,
 static_assert(AUTH_NONCE_BYTES == crypto_aead_xchacha20poly1305_ietf_NPUBBYTES, "nonce");
 static_assert(AUTH_PROOF_BYTES == crypto_aead_xchacha20poly1305_ietf_ABYTES, "authenticator");
 
-/* The name goes in with its zero, so that name and key cannot be cut apart elsewhere. Without the
- * configuration file an outsider lacks the receiver's public key; it is secret only from outsiders.
- */
+/* The name is hashed with its terminator, so that it cannot run into the key. An outsider without
+ * the configuration file lacks the receiver's public key. */
 struct tag_key auth_tag_key(const char *cluster_name, const struct public_key *receiver)
 {
 	static const char purpose[] = "failoverd tag";
@@ -160,7 +158,7 @@ bool auth_signature_matches(const uint8_t *datagram, size_t length, const struct
 	                                   key->bytes) == 0;
 }
 
-struct tag_key auth_question_key(const struct tag_key *pair)
+struct tag_key auth_query_key(const struct tag_key *pair)
 {
 	static const char purpose[] = "failoverd question";
 	struct tag_key key;

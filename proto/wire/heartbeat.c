@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What makes a page believable, which of two records is the newer, and the words for the
- * values a page carries. Knows neither bytes nor keys nor who the members are.
+ * Validates and copies decoded pages, orders records, and names the values that a page carries.
  */
 #include "proto/wire/heartbeat.h"
 
@@ -35,7 +34,8 @@ static enum code check_timing(struct timing timing, struct error *error)
 	return CODE_OK;
 }
 
-/* One that no member reaches would be repeated by all who heard it, on pages that nobody takes. */
+/* An unreachable incarnation would be echoed by all who heard it, on pages that everyone
+ * refuses. */
 static bool is_incarnation(uint32_t incarnation)
 {
 	return incarnation > 0 && incarnation <= INCARNATION_MAX;
@@ -364,22 +364,20 @@ const char *verdict_word(enum verdict verdict)
 	return words[verdict];
 }
 
-/*
- * What stands before the reports and what stands behind them, whatever fields those are.
- */
+/* The fields before and after the role reports. */
 
 enum {
 	BEFORE = offsetof(struct heartbeat, roles),
 	BEHIND = BEFORE + PAGE_ROLES_MAX * sizeof(struct role_report),
 };
 
-void counted_clear(struct heartbeat *page)
+void heartbeat_clear(struct heartbeat *page)
 {
 	memset(page, 0, BEFORE);
 	memset((uint8_t *)page + BEHIND, 0, sizeof *page - BEHIND);
 }
 
-void counted_copy(struct heartbeat *to, const struct heartbeat *from)
+void heartbeat_copy(struct heartbeat *to, const struct heartbeat *from)
 {
 	assert(from->role_count <= PAGE_ROLES_MAX);
 	memcpy(to, from, BEFORE + from->role_count * sizeof from->roles[0]);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One page of a heartbeat, decoded: everything a member says to every other. A page is a complete
- * statement about the sender and about the roles it names; it says nothing about the others.
- * Knows neither its byte layout (wire.h) nor who signs it (seal.h).
+ * One decoded page of a heartbeat: everything that a member sends to the others. A page is a
+ * complete statement about its sender and the roles that it names, and says nothing about other
+ * roles. wire.h has its encoding.
  */
 #pragma once
 
@@ -28,22 +28,20 @@ enum unfit {
 	UNFIT_PAUSED,   /* an operator paused the node */
 	UNFIT_RESOURCE, /* a resource cannot run here, such as an interface without carrier */
 	UNFIT_FAILED,   /* the role failed here; it may try again after a back-off */
-	/* Another role does not let it; see constraint.h.  */
+	/* Another role forbids it; see constraint.h. */
 	UNFIT_CONSTRAINT,
 	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
 	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
-	UNFIT_LEASE,   /* its lease is too short for these voters, or ended as soon as it was won;
-	                   the pages say UNFIT_FAILED */
-	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say
-	                  UNFIT_RESOURCE */
-	UNFIT_MUTE,    /* it may not vote yet, so it cannot own; only said of others, on no page */
-	/* On no page either; see readiness_unfit. */
+	UNFIT_LEASE,   /* its lease is too short for these voters; sent as UNFIT_FAILED */
+	UNFIT_NETWORK, /* unheard on the network of the role; sent as UNFIT_RESOURCE */
+	UNFIT_MUTE,    /* it may not vote yet; not in role reports */
+	/* Not in role reports either; see readiness_unfit. */
 	UNFIT_DISK,
 	UNFIT_QUORUM,
 };
 enum { UNFIT_REASONS = UNFIT_QUORUM + 1 };
 
-/* How far the resources of a role are on the node that says it. */
+/* The state of a role's resources on the sender. */
 enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
 enum { ROLE_PHASES = PHASE_STOPPING + 1 };
 
@@ -82,16 +80,16 @@ static inline bool request_is_restart(enum request_kind kind)
 
 /* A command typed at the sender, repeated in its heartbeats until it is answered. */
 struct request {
-	uint64_t id; /* unique for its sender: never reused, also not after a restart; 0: none */
+	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
 	uint64_t role; /* 0 for pause and resume */
 	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
 	 * resource; 0: the whole role. */
 	uint64_t target;
-	/* What it follows, so that it cannot be carried out again, or by mistake, after something
-	 * else was: for move the epoch of the owner, for stop and start the role's record.counter,
-	 * for pause and resume the node's pause_counter, as known where it was typed; for clear 0,
-	 * as it does no harm twice; for restart and reload see restart_follows. */
+	/* The state that the command was given in, so that it is not applied twice or after a later
+	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
+	 * pause and resume the node's pause_counter, for restart and reload see restart_follows. 0
+	 * for clear, which is idempotent. */
 	uint64_t follows;
 };
 
@@ -105,11 +103,11 @@ enum verdict {
 	VERDICT_MISMATCH,    /* the target has another definition of the role */
 	VERDICT_NO_TARGET,   /* no other node could take the role now */
 	VERDICT_BUSY,        /* another request for the role is under way */
-	VERDICT_SUPERSEDED,  /* what it follows is no more: another owner, or another command */
+	VERDICT_SUPERSEDED,  /* another owner or command came in between */
 	VERDICT_STOPPED,     /* the role is stopped by an operator; start it first */
 	VERDICT_NO_OWNER,    /* move: nobody owns the role */
-	VERDICT_TIMEOUT,     /* nobody answered in time; made by the asking member itself */
-	VERDICT_TABLE_FULL,  /* too many requests under way at once; asking member or answerer */
+	VERDICT_TIMEOUT,     /* no answer in time; set by the requester */
+	VERDICT_TABLE_FULL,  /* too many requests at once, on either side */
 	VERDICT_HELD,        /* the role is held without a majority, which would have to store it */
 	/* Of restart and reload: */
 	VERDICT_FAILED,      /* it was carried out, without success */
@@ -147,9 +145,9 @@ struct echo {
 
 struct role_report {
 	uint64_t role;
-	/* Of a brief report: place of the role, from 1, in the list that heartbeat.roles_id names;
-	 * on a page that arrived, role, definition, identities and `gated` are only there.
-	 * 0: it is none. */
+	/* For a brief report, the position of the role, from 1, in the list that heartbeat.roles_id
+	 * names; role, definition, identities and `gated` then come from that list. 0 for a full
+	 * report. */
 	uint8_t number;
 
 	/* The sender as claimant. */
@@ -165,14 +163,14 @@ struct role_report {
 	bool may_run;        /* releasing, and nothing proved in time that its resources are down */
 	bool expired;        /* releasing, and it counts no further vote: see retract.c */
 	bool gated;          /* its claim needs no time for a release: see gated.c */
-	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
+	bool placed;         /* an operator chose the node: no failback undoes it */
 	bool in_maintenance; /* holding, and the role or one of its resources is */
 	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
 	/* Why it could not take over if the owner failed; READINESS_LIMIT at most. */
 	enum readiness readiness;
 
 	/* The sender as voter. */
-	uint64_t holder;  /* to whom its standing grant goes; 0: it is free */
+	uint64_t holder;  /* who has its vote; 0: it is free */
 	uint64_t granted; /* epoch of that grant */
 	struct stamp by;  /* the holder's page that last granted or renewed it */
 	bool endless;     /* it does not end by time */
@@ -180,7 +178,7 @@ struct role_report {
 
 	struct record record; /* as stored on the sender's disk */
 
-	/* What its claim covers; empty: it says nothing of that. */
+	/* What its claim covers; empty if not reported. */
 	struct identities identities;
 };
 
@@ -190,7 +188,7 @@ struct heartbeat {
 	uint64_t sender;
 	struct stamp stamp;
 	struct timing timing; /* declared: what the sender's claims count on */
-	/* What the sender may ever have promised for: a member that lost its own memory of that
+	/* The longest promise that the sender may have made. A member that has lost its own state
 	 * abstains for the longest that it hears of. */
 	struct span longest_promise;
 	uint64_t voters; /* generation_digest of the set the sender counts with */
@@ -203,8 +201,8 @@ struct heartbeat {
 	bool abstaining;  /* grants nothing new until the longest promise it may have made ends */
 	bool leaving;     /* shutting down: do not expect more */
 	bool stray;       /* its host runs a resource of a role to which it has no claim */
-	/* Which epochs up to here it used before its host restarted, it does not know yet; 0: it
-	 * knows. */
+	/* It does not know yet which epochs up to this one it used before its host restarted; 0 if
+	 * it knows. */
 	uint64_t unsure_epoch;
 	struct readiness_report readiness;
 
@@ -235,7 +233,7 @@ struct heartbeat {
 	uint8_t fenced_count;
 	struct fenced fenced[MEMBERS_MAX];
 
-	/* Some of those of its roles: a page says nothing about the others. */
+	/* A selection: a page says nothing about the other resources. */
 	uint8_t resource_count;
 	struct resource_report resources[RESOURCES_SAID_MAX];
 
@@ -248,9 +246,9 @@ struct heartbeat {
 	struct generation_report generation;
 };
 
-/* Checks what the byte layout cannot: values in their ranges, no sender, role or echo twice, no
- * zero ids, a plausible timing (positive, lease of at most ten minutes). Called on every decoded
- * page before anything believes it. CODE_INVALID with the field. */
+/* Checks what the encoding cannot: values in range, no duplicate or zero ids, and a plausible
+ * timing (positive, a lease of at most ten minutes). Runs on every decoded page. CODE_INVALID names
+ * the field. */
 enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error);
 
 /* Words for people, logs and JSON; never NULL. */
@@ -262,12 +260,9 @@ const char *wanted_word(enum wanted wanted);
 const char *request_word(enum request_kind kind);
 const char *verdict_word(enum verdict verdict);
 
-/* --- counted:
- * Three quarters of a page are room for reports of roles, and most pages have one or two. These
- * functions touch only the reports that are counted; the others keep what they had.
- * Private to proto/.
- */
+/* Three quarters of a page are room for role reports, and most pages have one or two. These clear
+ * or copy only the reports in use, for speed. */
 
-/* Whoever counts a report afterwards writes all of it. */
-void counted_clear(struct heartbeat *page);
-void counted_copy(struct heartbeat *to, const struct heartbeat *from);
+/* After clearing, write every field of a report that you add. */
+void heartbeat_clear(struct heartbeat *page);
+void heartbeat_copy(struct heartbeat *to, const struct heartbeat *from);

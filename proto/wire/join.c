@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Proofs, keys and layouts of joining. Each hash begins with a purpose of its own, so that none can
- * be taken for another.
+ * Proofs, keys and layouts of the join handshake. Each hash begins with its own label, so that none
+ * can be mistaken for another.
  */
 #include "proto/wire/join.h"
 
@@ -47,7 +47,7 @@ struct piece_of_hash {
 	size_t length;
 };
 
-/* Of pieces with fixed lengths; the last one is followed by one without bytes. */
+/* Hashes pieces of fixed lengths; an empty piece ends the list. */
 static void hash(uint8_t out[JOIN_KEY_BYTES], const struct join_token *token, const char *purpose,
                  const struct piece_of_hash *pieces)
 {
@@ -116,7 +116,7 @@ bool join_reply_matches(const struct join_token *token, const uint8_t hello[JOIN
 	return sodium_memcmp(proof, reply + PROOF_AT, sizeof proof) == 0;
 }
 
-/* Two words of 16 bits each, a consonant and a vowel by turns: they can be read aloud. */
+/* Two pronounceable words of 16 bits each. */
 static void make_words(const uint8_t bytes[4], char words[JOIN_WORDS_BYTES])
 {
 	static const char consonants[] = "bdfghjklmnprstvz", vowels[] = "aiou";
@@ -168,8 +168,7 @@ bool join_session_of_host(const struct join_token *token, const struct join_pair
 	       make_session(token, host, guest, host->public, false, session);
 }
 
-/* The number of a message is its nonce: none is used twice with a key, and none can be left out,
- * repeated or exchanged for another. */
+/* The message number is the nonce, so no message can be dropped, repeated or reordered. */
 static void number(uint8_t nonce[AUTH_NONCE_BYTES], uint64_t count)
 {
 	struct writer writer = {.bytes = nonce, .capacity = AUTH_NONCE_BYTES};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How a host that is no member yet and the host that invites it prove to each other that they have
- * the same one-time token, and what they tell each other. Layouts and keys; knows no socket, no
- * clock, no random numbers and no configuration. failoverd-protocol(7) has the same tables.
+ * The join handshake: a new host and the member that invites it prove to each other that they have
+ * the same one-time token, and then exchange sealed messages. failoverd-protocol(7) has the same
+ * tables.
  *
  *   hello     8 magic "FOVJOIN1"   32 hash of the guest's public key   32 proof
  *   reply     8 magic "FOVJOIN1"   32 the host's public key            32 proof
@@ -11,14 +11,14 @@
  *   sealed    24 number of the message in its direction, then encrypted with XChaCha20-Poly1305:
  *             1 kind, and what belongs to it; 16 bytes that authenticate all
  *
- * Both keys are made for one connection (X25519). The token is the key of each proof (BLAKE2b) and
- * part of every other key. So without the token nobody learns or changes anything, and a token that
- * becomes known later opens no recording.
+ * Both keys are ephemeral (X25519). The token keys each proof (BLAKE2b) and is part of every other
+ * key. Without the token nothing can be read or changed, and a token that leaks later does not open
+ * a captured session.
  *
- * The words show what the token cannot: that nobody who has it, too, stands between the two. He
- * would need a key on each side that gives the same words. But the guest has to choose its key
- * before it sees that of the host, and the host before it sees more than a hash of the guest's: he
- * has one guess in 2^32 for each token.
+ * The confirmation words rule out a man in the middle who also has the token, and who would need a
+ * key on each side that gives the same words. The guest chooses its key before it sees the host's,
+ * and the host before it sees more than a hash of the guest's, which leaves one guess in 2^32 for
+ * each token.
  */
 #pragma once
 
@@ -37,7 +37,7 @@ enum {
 	JOIN_KEY_BYTES = 32,
 	JOIN_HELLO_BYTES = 8 + 2 * JOIN_KEY_BYTES, /* of a reply, too */
 	JOIN_WORDS_BYTES = 12,
-	/* Before and behind what a sealed message says. */
+	/* The overhead of a sealed message. */
 	JOIN_HEAD_BYTES = AUTH_NONCE_BYTES + 1,
 	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_PROOF_BYTES,
 	JOIN_ADDRESS_BYTES = 17, /* 1 family, 16 as in struct address */
@@ -48,7 +48,7 @@ struct join_token {
 	uint8_t bytes[JOIN_TOKEN_BYTES];
 };
 
-/* Digits of base 16. False: it is no token. */
+/* Parses hexadecimal digits; false if they are not a token. */
 bool join_token_read(const char *text, struct join_token *token);
 void join_token_format(const struct join_token *token, char text[JOIN_TOKEN_TEXT_BYTES]);
 
@@ -74,10 +74,10 @@ struct join_session {
 	char words[JOIN_WORDS_BYTES];
 };
 
-/* What both know after the reply. False: the other side sent a key that is none. */
+/* Derives the session after the reply. False if the other side's key is invalid. */
 bool join_session_of_guest(const struct join_token *token, const struct join_pair *guest,
                            const uint8_t reply[JOIN_HELLO_BYTES], struct join_session *session);
-/* False also if the guest's key is not the one of its hello. */
+/* Also false if the guest's key does not match its hello. */
 bool join_session_of_host(const struct join_token *token, const struct join_pair *host,
                           const uint8_t hello[JOIN_HELLO_BYTES],
                           const uint8_t guest[JOIN_KEY_BYTES], struct join_session *session);
@@ -94,8 +94,8 @@ enum join_kind {
  * of the whole message, JOIN_SEALED_BYTES more. */
 size_t join_seal(struct join_session *session, enum join_kind kind, uint8_t *message,
                  size_t length);
-/* Decrypts in place; what it says is at `message` + JOIN_HEAD_BYTES. False: it is not the next
- * message of the other side, unchanged. */
+/* Decrypts in place, to `message` + JOIN_HEAD_BYTES. False unless it is the other side's next
+ * message, unmodified. */
 bool join_unseal(struct join_session *session, uint8_t *message, size_t length, uint8_t *kind,
                  size_t *said);
 
@@ -104,7 +104,7 @@ struct join_address {
 	uint8_t bytes[JOIN_ADDRESS_BYTES - 1];
 };
 
-/* What a host says of itself. It proves nothing but that it has the token. */
+/* What a guest reports about itself. All that is proven is that it has the token. */
 struct join_guest {
 	char name[NAME_BYTES];
 	bool is_witness;
@@ -114,5 +114,5 @@ struct join_guest {
 };
 
 void join_guest_write(const struct join_guest *guest, uint8_t bytes[JOIN_GUEST_BYTES]);
-/* False: the layout is wrong. Whether name, addresses and key can be used is config/'s question. */
+/* False if the layout is wrong. config/ validates the name, addresses and key. */
 bool join_guest_read(const uint8_t *bytes, size_t length, struct join_guest *guest);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Groups are formed around each node in turn; the best of them is what the others are compared
- * with. What two nodes did not say for each other does not count against them.
+ * Forms a group around each node in turn, and compares the others with the best group. A missing
+ * digest between two nodes does not count against them.
  */
 #include "proto/wire/match.h"
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether a whole heartbeat of a peer was heard: all of its pages, from a first page up to the next
- * first page. Only then is everything known that the peer had to say: a role that stood on a page
- * which was lost is otherwise taken for one that the peer knows nothing of.
+ * Tracks whether all pages of some heartbeat of a peer have arrived. Only then is its state fully
+ * known: otherwise a role on a lost page would look like one that the peer does not have.
  */
 #pragma once
 
@@ -11,14 +10,14 @@
 
 #include "proto/wire/heartbeat.h"
 
-struct whole {
+struct page_set {
 	struct stamp newest;
 	uint64_t pages;  /* bit i: the page newest.seq - i was heard */
 	uint64_t firsts; /* and was the first of its heartbeat */
 };
 
-/* Notes a page of the peer; pages of one heartbeat may overtake each other. */
-void whole_add(struct whole *whole, struct stamp stamp, bool is_first);
+/* Adds a page; pages may arrive out of order. */
+void page_set_add(struct page_set *set, struct stamp stamp, bool is_first);
 
-/* All pages of some heartbeat among the last LOSS_WINDOW pages were noted. */
-bool whole_is_heard(const struct whole *whole);
+/* Whether some heartbeat among the last LOSS_WINDOW pages is complete. */
+bool page_set_is_complete(const struct page_set *set);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Quality of one path from a peer: when something last arrived, what was lost, the round trip.
- * For people, for the echo, and to see whether a lease can be held over it.
+ * The quality of one path from a peer: last arrival, loss and round trip. Used for status, for
+ * echoes, and to judge whether a lease can be held over it.
  */
 #pragma once
 

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * To check a signature costs more than everything else that a heartbeat needs.
+ * Avoids most signature checks, which cost more than everything else in a heartbeat.
  *
- * The tag of a pair proves the sender to the receiver as the signature does, with one exception:
- * the receiver's own key makes the same tags. So only a thief of that key gains from a page that is
- * let in on its tag. He can repeat to the receiver what another member has signed last, for one
- * lease after that signature, and cannot change a claim, a vote, a record or a command in it. The
- * receiver may then keep its role for one more lease without votes. But he can do that much without
- * this: he tells the voters, in the receiver's name, that it has given the role up.
+ * The pair tag proves the sender to the receiver as the signature does, with one exception: the
+ * receiver's own key makes the same tags. So only a thief of that key gains from a page that is
+ * admitted on its tag. The thief can repeat to the receiver what another member signed last, for
+ * one lease after that signature, but cannot change a claim, vote, record or command in it. The
+ * receiver may then keep its role for one more lease without votes. The thief can achieve as much
+ * anyway, by reporting to the voters, in the receiver's name, that it has given the role up.
  *
- * Only the last signed page counts: an earlier one would undo a change. So where a heartbeat has
- * several pages, each is checked.
+ * Only the last signed page counts, because an earlier one would undo a change. So where a
+ * heartbeat has several pages, each is checked.
  */
 #include "proto/wire/renewal.h"
 
@@ -40,7 +40,7 @@ static void clear_times(struct heartbeat *page)
 	}
 }
 
-/* They take turns from page to page, and can at most make the receiver call itself unfit. */
+/* These rotate from page to page, and can at most make the receiver consider itself unfit. */
 static void clear_news(struct heartbeat *page)
 {
 	page->resource_count = 0;
@@ -48,14 +48,15 @@ static void clear_news(struct heartbeat *page)
 	page->host.wall_ms = page->host.wall_ms != 0;
 }
 
-/* Takes out what is known to be harmless, so a field that is added later needs a signature. */
-bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement)
+/* Removes only what is known to be harmless, so any field added later needs a signature. */
+/* What the page says, without times and sequence numbers. False: it is too large. */
+static bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement)
 {
 	struct heartbeat said;
 	uint8_t body[WIRE_BODY_BYTES];
 	size_t length = 0;
 
-	counted_copy(&said, page);
+	heartbeat_copy(&said, page);
 	clear_times(&said);
 	clear_news(&said);
 	if (wire_encode(&said, body, &length, NULL) != CODE_OK)
@@ -69,7 +70,7 @@ void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct
 {
 	const struct span shorter = page->timing.lease.ns < lease.ns ? page->timing.lease : lease;
 
-	/* It was overtaken: the pages to come renew the later one, as its receipt has promised. */
+	/* It was overtaken: coming pages renew the later one, as its receipt has promised. */
 	if (page->stamp.incarnation == renewal->stamp.incarnation &&
 	    page->stamp.seq < renewal->stamp.seq && instant_before(now, renewal->until))
 		return;
@@ -90,17 +91,17 @@ bool renewal_covers(const struct renewal *renewal, const struct heartbeat *page,
 }
 
 /*
- * To sign takes a third of the time of a witness, and nodes check one signature in a lease.
+ * Receipts. Signing takes a third of a witness's time, while nodes check one signature per lease.
  *
- * What a receiver lets in does not depend on any of this: renewal.c alone decides. A receipt that
- * is wrong can only make the witness send a page that the giver of that receipt refuses, for the
- * receipts of all others are needed as well. 
+ * Admission never depends on receipts, only on the rules above. A false receipt can only make the
+ * witness send a page that the giver of that receipt refuses, because the receipts of all others
+ * are needed as well.
  */
 
 enum {
 	NS_PER_MS = 1000000,
-	/* Of the time that a signature covers, one such part is left for the way, and no less than
-	 * so many heartbeats. */
+	/* The margin for transit: this fraction of the time that a signature covers, and at least
+	 * this many heartbeats. */
 	PARTS = 4,
 	WAY_HEARTBEATS = 2,
 };
@@ -130,11 +131,9 @@ void receipt_say(const struct admission *admission, const struct setup *setup,
 		page->receipt = (struct receipt){0};
 }
 
-/*
- * By so much an unsigned page may be slower than the signed one and still be let in. Each further
- * heartbeat of delay costs one page, as a loss would, once: then signed pages are as slow. A lease
- * of four heartbeats has no page to spare, and is not sure to outlast a delay of more than two.
- */
+/* How much slower than the signed page an unsigned one may be and still be admitted. Each further
+ * heartbeat of delay costs one page, once; then signed pages are as slow. A lease of four
+ * heartbeats has no page to spare, and may not survive a delay of more than two. */
 static struct span left_for_the_way(struct span covers, struct span heartbeat)
 {
 	const struct span part = span_divided(covers, PARTS);
@@ -161,7 +160,7 @@ void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t se
 }
 
 bool receipts_cover(struct receipts *receipts, const struct member *m,
-                    const struct pairing pairs[MEMBERS_MAX], const struct heartbeat *page,
+                    const struct session_keys pairs[MEMBERS_MAX], const struct heartbeat *page,
                     struct instant now)
 {
 	struct auth_digest statement = {{0}};
@@ -175,8 +174,8 @@ bool receipts_cover(struct receipts *receipts, const struct member *m,
 		const uint64_t seq = receipts->of[p].seq;
 		if (p == m->setup->self || m->setup->members[p].is_passive)
 			continue;
-		/* The page may go out under an open tag, which stands in for no signature. */
-		if (!pairing_is_heard(&pairs[p], now))
+		/* The page might go out under an open tag, which cannot replace a signature. */
+		if (!session_is_heard(&pairs[p], now))
 			return false;
 		if (seq < receipts->since_seq || page->stamp.seq - seq > RENEWAL_AHEAD_MAX ||
 		    !instant_before(now, receipts->of[p].until))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Renewals: pages that repeat what their sender has signed, at a later time. Most pages are, and
- * the tag of the pair is proof enough for them. Knows no keys, and not what a page means.
+ * Renewals are pages that repeat what their sender last signed, at a later time. Most pages are
+ * renewals, and the pair tag is proof enough for them.
  */
 #pragma once
 
@@ -13,7 +13,7 @@
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/session_keys.h"
 
-/* The real pages below a forged number look like replays: this is how many. */
+/* A forged sequence number makes at most this many real pages look like replays. */
 enum { RENEWAL_AHEAD_MAX = 64 };
 
 /* The last page of one member whose signature was checked. All zero: there is none. */
@@ -25,11 +25,8 @@ struct renewal {
 	bool saw_bare; /* a page without a signature came since */
 };
 
-/* What the page says, without times and sequence numbers. False: it is too large. */
-bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement);
-
-/* The signature of `page` was right at `now`; `lease` is that of the receiver. A page that comes
- * after a later one changes nothing. */
+/* Records that the signature of `page` was valid at `now`; `lease` is the receiver's. A page that
+ * was overtaken changes nothing. */
 void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct span lease,
                    struct instant now);
 
@@ -37,15 +34,13 @@ void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct
 bool renewal_covers(const struct renewal *renewal, const struct heartbeat *page,
                     struct instant now);
 
-/* --- receipt:
- * Receipts: a node tells a witness which of its signatures it has checked last. From them a witness
- * of many clusters knows which pages it need not sign. Knows no keys, and not what a page means.
- */
+/* With receipts, nodes report which signature of a witness they checked last, so that a witness of
+ * many clusters knows which pages it need not sign. */
 
 struct admission;
 struct member;
 
-/* What a witness has said, and who has checked it. All zero at first. */
+/* A witness's last statement, and who has checked it. Initially all zero. */
 struct receipts {
 	struct auth_digest statement; /* of its last page */
 	uint64_t since_seq;           /* the first page of those in a row that said this */
@@ -59,11 +54,11 @@ struct receipts {
 void receipt_say(const struct admission *admission, const struct setup *setup,
                  struct heartbeat *page, struct instant now);
 
-/* A page of `sender` was let in, and the member has not heard it yet. */
+/* Call for each admitted page, before the member steps on it. */
 void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t sender,
                    const struct heartbeat *page);
 
-/* Whether all others let this page of the member in without a signature. Asked of every page. */
+/* Whether all others will admit this page unsigned. Call for every page. */
 bool receipts_cover(struct receipts *receipts, const struct member *m,
-                    const struct pairing pairs[MEMBERS_MAX], const struct heartbeat *page,
+                    const struct session_keys pairs[MEMBERS_MAX], const struct heartbeat *page,
                     struct instant now);

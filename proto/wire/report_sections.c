@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections with text for people. How the resources of the sender's roles are is never read by a
- * rule: nothing in it makes a page invalid but an entry that ends beyond the section.
+ * The sections with text for people: resources, disarm, host and matches. Only an entry that
+ * overruns its section makes a page with resources or matches invalid.
  */
 #include <assert.h>
 #include <string.h>
@@ -111,7 +111,7 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 		if (part.truncated)
 			return error_set(error, CODE_INVALID, "resource %u: cut short",
 			                 heartbeat->resource_count);
-		/* A later version may know more states, and say more. */
+		/* A later version may add states and fields. */
 		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_SAID_MAX)
 			continue;
 		report.state = (enum resource_state)state;
@@ -120,10 +120,7 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 	return CODE_OK;
 }
 
-/*
- * The section of what is compared between nodes. Nothing in it makes a page invalid but an entry
- * that ends beyond the section.
- */
+/* Matches. */
 
 enum {
 	MATCH_FIXED_BYTES = 4, /* state, days, count */
@@ -173,7 +170,7 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 		if (part.truncated)
 			return error_set(error, CODE_INVALID, "match %u: cut short",
 			                 heartbeat->match_count);
-		/* A later version may know more states, and say more. */
+		/* A later version may add states and fields. */
 		if (state >= MATCH_STATES || heartbeat->match_count == MATCHES_SAID_MAX)
 			continue;
 		report.state = (enum match_state)state;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a member reports about its ability to acquire and keep roles. readiness.c has the rules.
+ * The smaller parts of a heartbeat: readiness, fencing, dropouts, disarming, receipts, resources,
+ * matches and the host.
  */
 #pragma once
 
@@ -33,25 +34,21 @@ struct readiness_report {
 	bool disk_fails;      /* its state cannot be written */
 	bool cannot_vote;     /* and a vote for a new owner would have to be stored first */
 	bool witness_refuses; /* it can read the passive witness, but not write to it */
-	bool may_go_alone;    /* see pair_may_go_on */
+	bool may_go_alone;    /* see two_node_may_continue */
 	bool lacks_guard;     /* its guard has died; only reported, decides nothing */
 };
 
-/* --- node_report:
- * What a member reports about other nodes. fence_news.c and quarantine.c have the rules.
- */
-
-/* A member that was off at some moment after it was last heard in this incarnation or an earlier
- * one. */
+/* A member that was off at some time after it was last heard in this or an earlier incarnation; see
+ * fence.c. */
 struct fenced {
 	uint64_t member;
 	uint32_t incarnation;
-	/* Before this page was made, rounded up: the sender asked for it to be switched off, and
-	 * after that it was confirmed to be off. */
+	/* How long before this page the sender requested the fencing that was then confirmed,
+	 * rounded up. */
 	uint32_t ago_ms;
 };
 
-/* How often a node has dropped out of the cluster and returned. */
+/* How often a node has dropped out of the cluster and returned; see quarantine.c. */
 struct dropout_report {
 	uint64_t member;  /* 0: there is no report */
 	uint32_t counter; /* orders the reports about that member */
@@ -59,9 +56,7 @@ struct dropout_report {
 	uint32_t ago_ms;  /* since `count` last changed, rounded down */
 };
 
-/* --- disarm_report:
- * How members report a suspension of failover. disarm.c has the rules.
- */
+/* A suspension of failover; see hold.c. */
 
 enum { DISARM_NOTE_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };
 
@@ -73,21 +68,16 @@ struct disarm_report {
 	char note[DISARM_NOTE_BYTES]; /* why; see byte_of_text */
 };
 
-/* --- receipt_report:
- * What a page says of the last page of a witness whose signature its sender has checked; see
- * renewal.c.
- */
+/* The last page of a witness whose signature the sender has checked; see renewal.c. */
 
 struct receipt {
 	uint64_t member; /* 0: there is none */
 	uint32_t incarnation;
 	uint64_t seq;
-	uint32_t covers_ms; /* for so long from the check, renewals need no signature */
+	uint32_t covers_ms; /* how long after the check renewals need no signature */
 };
 
-/* --- resource_report:
- * What members tell each other of the resources of their roles. For people: no rule reads it.
- */
+/* The state of resources, for people only. */
 
 enum resource_state {
 	RESOURCE_DOWN,
@@ -114,10 +104,7 @@ struct resource_report {
 	char note[RESOURCE_DETAIL_BYTES];   /* of that, or else of the maintenance of its role */
 };
 
-/* --- match_report:
- * What nodes tell each other of things that should be the same on all of them: digests, never the
- * things themselves; and what they say of their host.
- */
+/* Matches are reported as digests, never as contents. */
 
 enum match_state {
 	MATCH_READ,
@@ -126,16 +113,16 @@ enum match_state {
 };
 enum { MATCH_STATES = MATCH_UNREADABLE + 1 };
 
-/* Made with a key that only the sender and `member` have. The digest that `member` makes for the
- * sender is the same if their contents are; so every member can compare the two, and none but
- * these can try out what the contents are. */
+/* Keyed with a secret of the sender and `member`. `member` reports the same digest for the sender
+ * if their contents are equal. So every member can compare the two, but no third party can guess at
+ * the contents. */
 struct match_digest {
 	uint64_t member;
 	uint64_t digest;
 };
 
 enum {
-	MATCH_DAYS_NONE = UINT16_MAX, /* it does not end, or nobody knows when */
+	MATCH_DAYS_NONE = UINT16_MAX, /* no expiry, or unknown */
 	MATCH_DIGESTS_MAX = MEMBERS_MAX - 1,
 };
 

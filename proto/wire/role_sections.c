@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The section that says what the claims of a page cover. It stands behind the roles it is about; a
- * role that is not on the page is skipped.
+ * The sections that report on roles: in full, their identities, and in brief.
  */
 #include <assert.h>
 
@@ -18,7 +17,7 @@ enum {
 	BIT_ENDLESS = 1 << 6,
 	BIT_MAY_RUN = 1 << 7,
 };
-/* A byte at the end, where one of its bits is set. */
+/* An optional last byte. */
 enum {
 	MORE_PLACED = 1 << 0,
 	MORE_EXPIRED = 1 << 1,
@@ -148,7 +147,7 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
 }
 
-/* Bits this version does not know name groups behind the ones it does; they are left unread. */
+/* Unknown bits denote groups after the known ones, which are left unread. */
 static void get_role(struct reader *reader, struct role_report *report)
 {
 	*report = (struct role_report){.role = reader_take(reader, 8)};
@@ -233,12 +232,12 @@ enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat
 }
 
 /*
- * Reports of roles in a tenth of the bytes, so that all roles of a cluster fit into one or two
- * pages: each page has to be signed, and checked by every receiver.
+ * Brief reports take a tenth of the bytes, so that all roles fit into one or two pages; each page
+ * must be signed, and checked by every receiver.
  *
- * The names of the roles, their definitions and their identities are left out: sender and receiver
- * have the same list of them. Epochs stand as distances from the highest one, and the page that a
- * vote is by as its distance from the page of the holder that the same datagram echoes.
+ * They omit the ids, definitions and identities of the roles, because sender and receiver have the
+ * same list. Epochs are distances from the highest one, and the page that a vote refers to is a
+ * distance from the holder's page echoed in the same datagram.
  */
 
 enum {
@@ -256,13 +255,13 @@ enum {
 	LIST_BYTES = 8,
 };
 
-/* What a grant can be by: the newest page of a member that this page names. */
+/* A page that a grant can refer to: the newest of a member that this page names. */
 struct source {
 	uint64_t member;
 	struct stamp newest;
 };
 
-/* Number 0 is the sender, the others are the echoes; no member: there is none. */
+/* 0 is the sender, the others are the echoes. Beyond those, `member` is 0. */
 static struct source source_at(const struct heartbeat *page, uint64_t number)
 {
 	if (number == 0)
@@ -291,15 +290,15 @@ bool wire_is_brief(const struct heartbeat *page, const struct role_report *repor
 	        source.newest.seq >= report->by.seq);
 }
 
-static void pack_u8(struct packer *packer, uint8_t *value)
+static void pack_u8(struct codec *codec, uint8_t *value)
 {
-	pack_bytes(packer, value, 1);
+	varint_bytes(codec, value, 1);
 }
 
-static void pack_distance(struct packer *packer, uint64_t *value, uint64_t from)
+static void pack_distance(struct codec *codec, uint64_t *value, uint64_t from)
 {
 	int64_t distance = (int64_t)(*value - from);
-	pack_signed(packer, &distance);
+	varint_i64(codec, &distance);
 	*value = from + (uint64_t)distance;
 }
 
@@ -317,85 +316,85 @@ static uint8_t bits_of(const struct role_report *report)
 	                 (has_other_epochs ? BRIEF_OTHER_EPOCHS : 0));
 }
 
-static void pack_candidate(struct packer *packer, struct role_report *report)
+static void pack_candidate(struct codec *codec, struct role_report *report)
 {
 	uint8_t state = (uint8_t)((unsigned)report->claim | (unsigned)report->phase << 2 |
 	                          (unsigned)report->unfit << 4);
-	pack_u8(packer, &state);
+	pack_u8(codec, &state);
 	report->claim = (enum claim_state)(state & 3);
 	report->phase = (enum role_phase)(state >> 2 & 3);
 	report->unfit = (enum unfit)(state >> 4);
-	pack_distance(packer, &report->claim_epoch, report->top);
+	pack_distance(codec, &report->claim_epoch, report->top);
 }
 
-static void pack_grant(struct packer *packer, const struct heartbeat *page,
+static void pack_grant(struct codec *codec, const struct heartbeat *page,
                        struct role_report *report)
 {
-	uint64_t number = packer->is_reading ? 0 : source_of(page, report);
-	pack_number(packer, &number);
+	uint64_t number = codec->is_reading ? 0 : source_of(page, report);
+	varint_u64(codec, &number);
 	const struct source source = source_at(page, number);
 	uint64_t behind = source.newest.seq - report->by.seq;
-	pack_number(packer, &behind);
-	packer->has_failed |= source.member == 0 || behind > source.newest.seq;
+	varint_u64(codec, &behind);
+	codec->has_failed |= source.member == 0 || behind > source.newest.seq;
 	report->holder = source.member;
 	report->by = (struct stamp){source.newest.incarnation, source.newest.seq - behind};
 }
 
-static void pack_epochs(struct packer *packer, uint8_t bits, struct role_report *report)
+static void pack_epochs(struct codec *codec, uint8_t bits, struct role_report *report)
 {
 	const bool is_other = (bits & BRIEF_OTHER_EPOCHS) != 0;
 	if (!is_other)
 		report->record.epoch = report->top;
 	else
-		pack_distance(packer, &report->record.epoch, report->top);
+		pack_distance(codec, &report->record.epoch, report->top);
 	if ((bits & BRIEF_GRANT) == 0)
 		return;
 	if (!is_other)
 		report->granted = report->top;
 	else
-		pack_distance(packer, &report->granted, report->top);
+		pack_distance(codec, &report->granted, report->top);
 }
 
-static void pack_record(struct packer *packer, struct record *record)
+static void pack_record(struct codec *codec, struct record *record)
 {
 	uint64_t number = (uint64_t)record->counter << 1 | (record->wanted == WANTED_STOPPED);
-	pack_number(packer, &number);
-	packer->has_failed |= number >> 1 > UINT32_MAX;
+	varint_u64(codec, &number);
+	codec->has_failed |= number >> 1 > UINT32_MAX;
 	record->counter = (uint32_t)(number >> 1);
 	record->wanted = (number & 1) != 0 ? WANTED_STOPPED : WANTED_STARTED;
 }
 
 /* Writes or reads one report. */
-static void pack_report(struct packer *packer, const struct heartbeat *page,
+static void pack_report(struct codec *codec, const struct heartbeat *page,
                         struct role_report *report)
 {
 	uint8_t bits = bits_of(report);
-	pack_u8(packer, &report->number);
-	pack_u8(packer, &bits);
-	pack_number(packer, &report->top);
+	pack_u8(codec, &report->number);
+	pack_u8(codec, &bits);
+	varint_u64(codec, &report->top);
 	report->is_candidate = (bits & BRIEF_CANDIDATE) != 0;
 	report->fences = (bits & BRIEF_FENCES) != 0;
 	report->may_run = (bits & BRIEF_MAY_RUN) != 0;
 	report->placed = (bits & BRIEF_PLACED) != 0;
 	report->endless = (bits & BRIEF_ENDLESS) != 0;
 	if (report->is_candidate)
-		pack_candidate(packer, report);
+		pack_candidate(codec, report);
 	if ((bits & BRIEF_FAILURES) != 0)
-		pack_u8(packer, &report->failures);
+		pack_u8(codec, &report->failures);
 	if ((bits & BRIEF_GRANT) != 0)
-		pack_grant(packer, page, report);
-	pack_epochs(packer, bits, report);
-	pack_record(packer, &report->record);
+		pack_grant(codec, page, report);
+	pack_epochs(codec, bits, report);
+	pack_record(codec, &report->record);
 }
 
 void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
                          const struct role_report *report)
 {
 	uint8_t bytes[REPORT_BYTES];
-	struct packer packer = packer_write(bytes, sizeof bytes);
+	struct codec codec = varint_writer(bytes, sizeof bytes);
 	struct role_report said = *report;
-	pack_report(&packer, page, &said);
-	writer_append(writer, bytes, packer.at);
+	pack_report(&codec, page, &said);
+	writer_append(writer, bytes, codec.at);
 }
 
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat)
@@ -411,16 +410,16 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 	heartbeat->roles_id = reader_take(reader, LIST_BYTES);
 	if (heartbeat->roles_id == 0 && !reader->truncated)
 		return error_set(error, CODE_INVALID, "no list");
-	struct packer packer = packer_read(reader->bytes, reader->left);
-	while (packer.at < packer.size && !packer.has_failed) {
+	struct codec codec = varint_reader(reader->bytes, reader->left);
+	while (codec.at < codec.size && !codec.has_failed) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
 			return error_set(error, CODE_INVALID, "more than %d roles", PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		*report = (struct role_report){0};
-		pack_report(&packer, heartbeat, report);
-		packer.has_failed |= report->number == 0;
+		pack_report(&codec, heartbeat, report);
+		codec.has_failed |= report->number == 0;
 	}
-	if (packer.has_failed)
+	if (codec.has_failed)
 		return error_set(error, CODE_INVALID, "cut short, or an impossible value");
 	return CODE_OK;
 }

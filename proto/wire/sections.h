@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections of a body, one pair of functions each: what stands between a section's head and its
- * end. Knows nothing of the head of a body or of the order of sections. Used by wire.c only.
+ * Encoders and decoders of the sections that are not in wire.c. Private to proto/wire/.
  */
 #pragma once
 
@@ -9,9 +8,8 @@
 #include "proto/base/error.h"
 #include "proto/wire/heartbeat.h"
 
-/* The put functions cannot fail: a writer without room counts on. The get functions refuse counts
- * above their limits before using them and leave truncation for the caller to see in the reader;
- * what follows the fields they know they leave unread. */
+/* A put function cannot fail: a full writer keeps counting. A get function checks counts before
+ * using them, leaves truncation for the caller to see in the reader, and ignores trailing bytes. */
 
 void wire_put_identities(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat,
@@ -40,11 +38,11 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 
 void wire_put_role(struct writer *writer, const struct role_report *report);
 
-/* Whether this report stands among the brief ones of its page, and not in the section of roles. */
+/* Whether the report goes into the brief section instead of the section of roles. */
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report);
 void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
                          const struct role_report *report);
-/* Behind the echoes and the roles. */
+/* Must follow the echoes and the roles. */
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 

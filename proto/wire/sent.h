@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When each of this member's own recent pages was sent and what it declared. It dates votes and
- * proves freshness. Forgetting old pages is safe: what is not found does not count.
+ * A log of this member's recent pages: when each was sent and what it declared. It dates votes and
+ * proves freshness. Forgetting old pages is safe, because what is not found does not count.
  */
 #pragma once
 
@@ -19,8 +19,7 @@ struct sent {
 };
 
 struct sent_log {
-	/* Of a witness: it dates no votes, only how fresh the others are, and one process may have
-	 * thousands of them. */
+	/* For a witness, which dates no votes; one process may run thousands of them. */
 	bool is_short;
 	struct sent entries[SENT_MAX];
 };
@@ -30,7 +29,7 @@ unsigned sent_room(const struct sent_log *log);
 
 void sent_add(struct sent_log *log, struct sent sent);
 
-/* The clock that dated them stood still for so long, some time after. */
+/* Moves all dates back, after the clock was found to have stopped for `missed`. */
 void sent_count_as_earlier(struct sent_log *log, struct span missed);
 
 /* NULL when the page is unknown or forgotten. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The frame of a body: its head and the walk over its sections. What a section holds is in
- * wire.c.
+ * Encodes and decodes a page: the sections about the sender and its peers, then the table of all
+ * sections and the frame around them. Each put function mirrors the get function after it.
+ * heartbeat_check validates the values.
  */
 #include "proto/wire/wire.h"
 
@@ -11,9 +12,7 @@
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/sections.h"
 
-/*
- * The sections of a page in which its sender speaks of itself: its timing, and its membership.
- */
+/* Timing and membership. */
 
 enum { MICROSECOND_NS = 1000 };
 
@@ -135,18 +134,15 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	return CODE_OK;
 }
 
-/*
- * Field by field, the layout that wire.h tables. A put and the get below it are mirror images; what
- * the values mean and whether they make sense is decided elsewhere (heartbeat_check).
- */
+/* Echoes and requests. */
 
 enum {
 	PATH_FAR_BEHIND = 0xff,
 	PATH_LONG_AGO = 0xffffff,
 };
 
-/* Path details only show people a round trip, so one byte and three are enough for them. What does
- * not fit comes out as UINT32_MAX: nothing can be measured with it. */
+/* Path details are only for display, so one byte and three are enough. Larger values decode as
+ * UINT32_MAX, which means unknown. */
 static void put_path(struct writer *writer, const struct path_echo *path)
 {
 	bool far = path->seq_behind > PATH_FAR_BEHIND;
@@ -278,7 +274,7 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 		                 requests, answers, REQUESTS_MAX, ANSWERS_MAX);
 	for (uint8_t i = 0; i < requests; i++) {
 		struct request request = get_request(reader);
-		/* A later version knows more kinds: this member is not who carries them out. */
+		/* Skip the kinds of a later version. */
 		if ((unsigned)request.kind < REQUEST_KINDS)
 			heartbeat->requests[heartbeat->request_count++] = request;
 	}
@@ -289,9 +285,7 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 	return CODE_OK;
 }
 
-/*
- * The sections of fenced nodes, of dropouts, and of the clock; see sections.h.
- */
+/* Fenced nodes, dropouts and the clock. */
 
 static void put_fenced(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -348,7 +342,7 @@ static enum code get_clock(struct reader *reader, struct heartbeat *heartbeat, s
 {
 	uint64_t us = reader_take(reader, 8);
 
-	/* Far beyond what any clock counts to, so that sums with it stay in range. */
+	/* Far beyond any real clock, so that sums stay in range. */
 	if (us > INT64_MAX / 1000 / 8)
 		return error_set(error, CODE_INVALID, "of %llu us", (unsigned long long)us);
 	heartbeat->has_clock = true;
@@ -356,9 +350,7 @@ static enum code get_clock(struct reader *reader, struct heartbeat *heartbeat, s
 	return CODE_OK;
 }
 
-/*
- * The section in which its sender speaks of its generation, and of the choice of the next one.
- */
+/* The sender's generation, and the choice of the next one. */
 
 enum { BIT_UNSETTLED = 1 << 0, BIT_JOINING = 1 << 1, BIT_OTHERS_OFF = 1 << 2 };
 
@@ -451,10 +443,7 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	return CODE_OK;
 }
 
-/*
- * The section that says which signature of a witness was checked. No value in it makes a page
- * invalid: one that means nothing is the receipt for no page.
- */
+/* No value in a receipt makes a page invalid; a meaningless one just matches no page. */
 
 static void put_receipt(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -494,8 +483,8 @@ enum {
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,
 };
 
-/* Every heartbeat finds room, in the largest cluster and with every table full. The roles may then
- * have to wait for the second page. */
+/* Every heartbeat fits, even in the largest cluster with every table full. The roles may then have
+ * to wait for the second page. */
 static_assert(FIXED_BYTES + REQUESTS_BYTES + WIRE_SECTION_BYTES + WIRE_DISARM_BYTES <=
                   WIRE_BODY_BYTES,
               "the first page holds all echoes, all requests and answers, and why nothing moves");
@@ -503,7 +492,7 @@ static_assert(ROLES_FIRST_PAGE + (PAGES_MAX - 1) * ROLES_OTHER_PAGE >= ROLES_MAX
               "PAGES_MAX pages hold ROLES_MAX of large role reports");
 static_assert(FIXED_BYTES + LARGEST_BYTES <= WIRE_BODY_BYTES, "a page holds the largest report");
 
-/* Who was switched off is said on a page of its own, beside the others; see page.c. */
+/* Fenced nodes are reported on an extra page; see page.c. */
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,
               "a page holds all echoes and everybody who was switched off");
 
@@ -746,7 +735,7 @@ enum code wire_decode(const uint8_t *body, size_t length, struct heartbeat *hear
 	struct reader reader = {body, length, false};
 	unsigned seen = 0;
 
-	counted_clear(heartbeat);
+	heartbeat_clear(heartbeat);
 	enum code code = get_head(&reader, length, heartbeat, error);
 	while (code == CODE_OK && reader.left > 0)
 		code = get_section(&reader, &seen, heartbeat, error);

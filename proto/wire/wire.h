@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The byte layout of a page and its translation to and from struct heartbeat. Knows nothing of
- * keys: the signed body ends where the signature of auth.h begins. failoverd-protocol(7) has the
- * layout, with the meaning of each field. All integers are unsigned and big-endian.
+ * The encoding of a page: the body of a datagram, up to the signature of auth.h.
+ * failoverd-protocol(7) has the layout and the meaning of each field. All integers are unsigned and
+ * big-endian.
  *
- * A later minor version may add sections, bits, and bytes at the end of a section or role; an older
- * one skips them. It may not give an existing field another meaning.
+ * A later minor version may add sections, bits, and bytes at the end of a section or role, which an
+ * older one skips. It may not change the meaning of an existing field.
  */
 #pragma once
 
@@ -41,7 +41,7 @@ enum {
 	WIRE_IDENTITIES_BYTES = 9 + IDENTITIES_MAX * 4,
 };
 
-/* What stands at fixed places at the start of every body of this major version. */
+/* The fixed start of every body of this major version. */
 struct wire_head {
 	uint8_t major;
 	uint8_t minor;
@@ -50,26 +50,22 @@ struct wire_head {
 	struct stamp stamp;
 };
 
-/* Reads the head of a whole datagram (body and trailer) without believing it.
- * CODE_INVALID: too short, too long, another magic, or a body length that does not match.
- * CODE_UNSUPPORTED: another major version; only head->major and head->minor are set then. No text:
- * this runs for every datagram of a flood. */
+/* Reads the unauthenticated head of a whole datagram. CODE_INVALID: a wrong size, magic or body
+ * length. CODE_UNSUPPORTED: another major version; only head->major and head->minor are set. There
+ * is no error text, because this runs for every datagram of a flood. */
 enum code wire_peek(const uint8_t *datagram, size_t length, struct wire_head *head);
 
-/* Writes a body of at most WIRE_BODY_BYTES. CODE_TOO_LARGE when it does not fit: the caller puts
- * fewer roles on the page; *length is untouched then. Counts above their limits are a mistake of
- * the caller. Fields that mean nothing are not written: those of a claimant that is no candidate,
- * the grant to nobody. */
+/* Writes a body of at most WIRE_BODY_BYTES. On CODE_TOO_LARGE *length is untouched, and the caller
+ * must put fewer roles on the page. Counts must be within their limits. Meaningless fields are
+ * omitted, such as the claim of a non-candidate. */
 enum code wire_encode(const struct heartbeat *heartbeat, uint8_t body[WIRE_BODY_BYTES],
                       size_t *length, struct error *error);
 
-/* The length of the body wire_encode would write, also when that is too large; and the bytes one
- * more role_report would add to it, for filling pages. (The first with identities adds
- * WIRE_SECTION_BYTES as well.) */
+/* The length that wire_encode would write, even if that is too large; and what one more role report
+ * would add. The first report with identities adds WIRE_SECTION_BYTES as well. */
 size_t wire_bytes(const struct heartbeat *heartbeat);
 size_t wire_role_bytes(const struct role_report *report);
-/* The same where the report can be among the brief ones of the page, whose echoes are there; else
- * 0. */
+/* The same for a brief report on a page that has its echoes; 0 if it cannot be brief. */
 size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *report);
 
 /* Reads a body. Every count is bounded before use, unknown sections are skipped, a second section

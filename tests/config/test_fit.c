@@ -17,7 +17,7 @@ static struct timing timing_of(int64_t heartbeat_ms, int64_t lease_ms, int64_t r
 static int64_t fit_s(struct timing timing, int64_t wanted_s)
 {
 	struct span timeout = {-1};
-	enum code code = fit_watchdog(timing, span_ms(wanted_s * 1000), &timeout, NULL);
+	enum code code = watchdog_fit(timing, span_ms(wanted_s * 1000), &timeout, NULL);
 	ck_assert((code == CODE_OK) == (timeout.ns > 0));
 	return code == CODE_OK ? timeout.ns / span_ms(1000).ns : 0;
 }
@@ -53,7 +53,7 @@ START_TEST(timeout_that_does_not_fit_is_refused_with_what_to_change)
 		struct span timeout = {-1};
 		struct error error;
 		ck_assert_int_eq(
-		    fit_watchdog(timing, span_ms(cases[i].wanted_s * 1000), &timeout, &error),
+		    watchdog_fit(timing, span_ms(cases[i].wanted_s * 1000), &timeout, &error),
 		    CODE_INVALID);
 		ck_assert_msg(strstr(error.text, cases[i].says) != NULL, "%s", error.text);
 		ck_assert_int_eq(timeout.ns, -1);

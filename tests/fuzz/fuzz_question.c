@@ -19,23 +19,23 @@ static const uint8_t nonce[AUTH_NONCE_BYTES] = {4, 5, 6};
 static void stranger(const uint8_t *data, size_t size)
 {
 	uint8_t plain[DATAGRAM_BYTES];
-	enum question_kind kind;
-	struct question question;
+	enum query_kind kind;
+	struct query question;
 	uint64_t sender;
 
-	if (question_peek(data, size, &kind, &sender))
-		assert(!question_read(data, size, &key, plain, &question));
+	if (query_peek(data, size, &kind, &sender))
+		assert(!query_read(data, size, &key, plain, &question));
 }
 
-static void understood_piece(const struct piece *piece)
+static void understood_piece(const struct reply_piece *piece)
 {
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
-	struct piece again;
+	struct reply_piece again;
 
-	assert(piece->length <= DOCUMENT_BYTES_MAX);
-	assert((size_t)piece->number * QUESTION_PIECE_BYTES + piece->size <= piece->length);
-	assert(question_read_piece(datagram, question_write_piece(piece, 1, nonce, &key, datagram),
-	                           &key, plain, &again));
+	assert(piece->length <= REPLY_BYTES_MAX);
+	assert((size_t)piece->number * REPLY_PIECE_BYTES + piece->size <= piece->length);
+	assert(reply_read(datagram, reply_write(piece, 1, nonce, &key, datagram), &key, plain,
+	                  &again));
 	assert(again.number == piece->number && again.size == piece->size);
 	assert(memcmp(again.bytes, piece->bytes, piece->size) == 0);
 }
@@ -43,21 +43,21 @@ static void understood_piece(const struct piece *piece)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	uint8_t plain[DATAGRAM_BYTES];
-	struct question question;
-	struct piece piece;
+	struct query question;
+	struct reply_piece piece;
 
 	/* In memory that ends where it ends, so that the sanitizer sees the first byte too many. */
-	uint8_t *copy = malloc(QUESTION_HEAD_BYTES + size + AUTH_PROOF_BYTES);
+	uint8_t *copy = malloc(QUERY_HEAD_BYTES + size + AUTH_PROOF_BYTES);
 	assert(copy != NULL);
 	memcpy(copy, data, size);
 	stranger(copy, size);
-	if (QUESTION_HEAD_BYTES + size + AUTH_PROOF_BYTES <= DATAGRAM_BYTES) {
-		memset(copy, 0, QUESTION_HEAD_BYTES);
-		memcpy(copy + QUESTION_HEAD_BYTES, data, size);
+	if (QUERY_HEAD_BYTES + size + AUTH_PROOF_BYTES <= DATAGRAM_BYTES) {
+		memset(copy, 0, QUERY_HEAD_BYTES);
+		memcpy(copy + QUERY_HEAD_BYTES, data, size);
 		const size_t length =
-		    auth_encrypt(copy, QUESTION_HEAD_BYTES, QUESTION_HEAD_BYTES + size, &key);
-		(void)question_read(copy, length, &key, plain, &question);
-		if (question_read_piece(copy, length, &key, plain, &piece))
+		    auth_encrypt(copy, QUERY_HEAD_BYTES, QUERY_HEAD_BYTES + size, &key);
+		(void)query_read(copy, length, &key, plain, &question);
+		if (reply_read(copy, length, &key, plain, &piece))
 			understood_piece(&piece);
 	}
 	free(copy);

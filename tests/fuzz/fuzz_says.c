@@ -5,9 +5,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/platform/child.h"
 #include "daemon/resource/kinds/sd_notify.h"
-#include "config/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

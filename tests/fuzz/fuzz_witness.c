@@ -44,9 +44,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	/* The head is that of the shortest votes. */
 	votes = (struct witness_votes){.mark = {.version = 1, .writer = 11}};
 	const size_t shortest = witness_seal(&config, WITNESS, &votes, &secret, sealed);
-	struct packer packer = packer_write(again, sizeof again);
-	witness_votes_pack(&packer, &votes);
-	const size_t head = shortest - crypto_sign_BYTES - packer.at;
+	struct codec codec = varint_writer(again, sizeof again);
+	witness_votes_pack(&codec, &votes);
+	const size_t head = shortest - crypto_sign_BYTES - codec.at;
 	memcpy(sealed + head, bytes, length);
 	(void)crypto_sign_detached(sealed + head + length, NULL, sealed, head + length,
 	                           secret.bytes);

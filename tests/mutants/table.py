@@ -185,10 +185,10 @@ MUTANTS = [
         killers=("proto/member", "sim")),
     Mutant(
         "learned-from-first-pages", "proto/wire/page_set.c",
-        "has_end = (has_end || is_first) && (whole->pages >> i & 1) != 0;",
+        "has_end = (has_end || is_first) && (set->pages >> i & 1) != 0;",
         "has_end = has_end || is_first;",
         "a member that lost its disk has heard a peer when it heard all pages of a heartbeat",
-        killers=("scenario/state-lost-many-roles", "proto/whole")),
+        killers=("scenario/state-lost-many-roles", "proto/page_set")),
     Mutant(
         "regained-from-memory", "proto/lease/voting.c",
         "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn 0;",

@@ -19,7 +19,7 @@ MATCHES = [
         "key.bytes[i] = to->bytes[i] ^ from->bytes[i];",
         "key.bytes[i] = to->bytes[i] ^ to->bytes[i];",
         "only the two of a pair can make a digest",
-        killers=("proto/pairing",)),
+        killers=("proto/session_keys",)),
     Mutant(
         "versions-wait-for-each-other", "proto/explain/version_skew.c",
         "standings[view->candidates[i].member] == VERSION_NEAR &&", "",

@@ -24,12 +24,12 @@ QUESTIONS = [
         "piece-behind-the-end", "proto/wire/query.c",
         "(piece->size > 0 || (piece->length == 0 && piece->number == 0))", "true",
         "a piece has a number that its document has",
-        killers=("proto/question",)),
+        killers=("proto/query",)),
     Mutant(
         "secret-is-shown", "config/print.c",
         "(is_named || has_secret(value))", "is_named",
         "no other member reads a password of a command",
-        killers=("config/openly",)),
+        killers=("config/redact",)),
     Mutant(
         "guest-chooses-its-key-late", "proto/wire/join.c",
         "return sodium_memcmp(promised, hello + HASH_AT, sizeof promised) == 0 &&\n\t       make",

@@ -8,13 +8,13 @@ from mutant import Mutant
 VOTES = [
     Mutant(
         "open-tags-for-ever", "proto/wire/session_keys.c",
-        "return !instant_before(now, pairing->paired_until);", "return now.ns != 0;",
+        "return !instant_before(now, session->paired_until);", "return now.ns != 0;",
         "in the name of a member that was heard with a tag of the pair nobody uses an open one",
-        killers=("proto/pairing", "proto/admission")),
+        killers=("proto/session_keys", "proto/admission")),
     Mutant(
         "signatures-without-end", "proto/wire/admission.c",
-        "if (!pairing_may_check(pairing, is_paired, arrival.at))",
-        "if (pairing->key_count == 0)",
+        "if (!session_may_check(session, is_paired, arrival.at))",
+        "if (session->key_count == 0)",
         "signatures of one member are checked at a limited rate", killers=("proto/admission",)),
     Mutant(
         "witness-believes-any-life", "proto/wire/admission.c", " && offer->is_known_incarnation",
@@ -92,7 +92,7 @@ VOTES = [
         "two heartbeats are left for the way of an unsigned page", killers=("proto/receipt",)),
     Mutant(
         "unsigned-under-open-tags", "proto/wire/renewal.c",
-        "!pairing_is_heard(&pairs[p], now)", "pairs == NULL",
+        "!session_is_heard(&pairs[p], now)", "pairs == NULL",
         "a witness signs while it may use an open tag", killers=("proto/receipt",)),
     Mutant(
         "signatures-skipped-after-none", "proto/wire/admission.c",

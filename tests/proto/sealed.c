@@ -35,7 +35,7 @@ struct admission sealed_admission(void)
 	}
 	struct keys own = sealed_keys(0);
 	for (uint8_t i = 1; i < SEALED_MEMBERS; i++)
-		pairing_begin(&admission.pairs[i], "test", &own.secret, admission.keys[i], 1,
+		session_begin(&admission.pairs[i], "test", &own.secret, admission.keys[i], 1,
 		              span_ms(200));
 	admission.tag_key_count = 1;
 	admission.tag_keys[0] = tag_key_of_first();

@@ -34,7 +34,7 @@ static void give_keys(struct scene *scene, uint8_t member, const struct public_k
 	struct keys own = sealed_keys(0);
 	memcpy(scene->admission.keys[member], keys, count * sizeof *keys);
 	scene->admission.key_count[member] = count;
-	pairing_begin(&scene->admission.pairs[member], "test", &own.secret, keys, count,
+	session_begin(&scene->admission.pairs[member], "test", &own.secret, keys, count,
 	              span_ms(200));
 }
 

@@ -315,19 +315,19 @@ START_TEST(its_votes_as_bytes)
 {
 	struct cluster *c = cluster_new_with_votes();
 	struct witness_votes votes = c->store.votes, read = {0};
-	struct packer out = packer_write(bytes, sizeof bytes);
+	struct codec out = varint_writer(bytes, sizeof bytes);
 	witness_votes_pack(&out, &votes);
 	ck_assert(!out.has_failed);
-	struct packer in = packer_read(bytes, out.at);
+	struct codec in = varint_reader(bytes, out.at);
 	witness_votes_pack(&in, &read);
 	ck_assert(!in.has_failed);
 	ck_assert(witness_mark_equal(&read.mark, &votes.mark));
 	ck_assert_uint_eq(read.votes[0].holder, votes.votes[0].holder);
 	/* An epoch that was never granted. */
 	votes.votes[0].granted = votes.votes[0].top + 1;
-	out = packer_write(bytes, sizeof bytes);
+	out = varint_writer(bytes, sizeof bytes);
 	witness_votes_pack(&out, &votes);
-	in = packer_read(bytes, out.at);
+	in = varint_reader(bytes, out.at);
 	witness_votes_pack(&in, &read);
 	ck_assert(in.has_failed);
 	cluster_free(c);

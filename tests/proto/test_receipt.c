@@ -7,6 +7,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "proto/member.h"
 #include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
 #include "tests/proto/random.h"
@@ -29,7 +30,7 @@ struct scene {
 	struct setup setup;
 	struct member m;
 	struct receipts receipts;
-	struct pairing pairs[MEMBERS_MAX];
+	struct session_keys pairs[MEMBERS_MAX];
 	struct heartbeat page; /* of the witness */
 	struct node nodes[MEMBERS];
 	struct instant now;
@@ -72,7 +73,7 @@ static void node_speaks(struct scene *s, uint8_t n)
 		receipt_say(&node->admission, &s->setup, &page, s->now);
 	if (node->is_mute)
 		return;
-	pairing_heard(&s->pairs[n], 0, true, s->now);
+	session_heard(&s->pairs[n], 0, true, s->now);
 	receipts_hear(&s->receipts, &s->m, n, &page);
 	replay_window_add(&s->m.heard[n], page.stamp);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles with `release_mode = gate`: a takeover waits for little more than the lease, and no two hosts
- * answer, although gates come and go among all other faults.
+ * Roles with `release_mode = gate`: a takeover waits for little more than the lease, and no two
+ * hosts answer, although gates come and go among all other faults.
  */
 #include <check.h>
 #include <inttypes.h>

@@ -34,7 +34,7 @@ static struct owner make_owner(void)
 {
 	struct owner owner = {.warnings = 0};
 	struct span timeout;
-	if (fit_watchdog(LAN, (struct span){0}, &timeout, NULL) != CODE_OK)
+	if (watchdog_fit(LAN, (struct span){0}, &timeout, NULL) != CODE_OK)
 		box_say("no time-out fits");
 	watchdog_init(&owner.watchdog, timeout, false);
 	platform_watchdog_init(&owner.device, DEVICE);

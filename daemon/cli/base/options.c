@@ -8,7 +8,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "config/nearest.h"
+#include "config/suggest.h"
 #include "config/value.h"
 #include "daemon/platform/files.h"
 

@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/base/json.h"
 #include "config/text.h"
+#include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 
 /* Every line ends like this. */

@@ -343,18 +343,18 @@ static void set_command(const struct config_match *match, bool reads_certificate
 
 	if (reads_certificate) {
 		(void)snprintf(compare, sizeof compare, "%u", match->compare);
-		act_add(command, COMMAND_SELF);
-		act_add(command, "internal");
-		act_add(command, "certificate");
-		act_add(command, match->certificate);
-		act_add(command, compare);
+		command_add(command, COMMAND_SELF);
+		command_add(command, "internal");
+		command_add(command, "certificate");
+		command_add(command, match->certificate);
+		command_add(command, compare);
 	} else if (match->version[0] != '\0') {
-		act_add(command, match->version);
-		act_add(command, "--version");
+		command_add(command, match->version);
+		command_add(command, "--version");
 	} else if (match->private_key[0] != '\0') {
-		act_add(&probe.words, match->private_key);
-		act_add(&probe.words, "certificate");
-		act_add(&probe.words, match->certificate);
+		command_add(&probe.words, match->private_key);
+		command_add(&probe.words, "certificate");
+		command_add(&probe.words, match->certificate);
 		probe_command(&probe, command);
 	} else {
 		*command = match->command;

@@ -74,7 +74,7 @@ static uint16_t add_digests(const struct matcher *matcher, const struct match_it
 		struct match_digest *digest = &report->digests[report->digest_count];
 
 		if (member == setup->self ||
-		    !pairing_digest(&matcher->settings.admission->pairs[member], bytes,
+		    !session_digest(&matcher->settings.admission->pairs[member], bytes,
 		                    sizeof bytes, now, &digest->digest))
 			continue;
 		digest->member = setup->members[member].id;

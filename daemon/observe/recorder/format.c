@@ -75,90 +75,88 @@ bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *c
 /* Added to the first byte of a step that ends with a digest of its effects. */
 enum { WITH_EFFECTS = 0x80 };
 
-static void pack_byte(struct packer *packer, uint8_t *value)
+static void pack_byte(struct codec *codec, uint8_t *value)
 {
-	pack_bytes(packer, value, 1);
+	varint_bytes(codec, value, 1);
 }
 
-static void pack_flag(struct packer *packer, bool *value)
+static void pack_flag(struct codec *codec, bool *value)
 {
 	uint8_t byte = *value;
 
-	pack_byte(packer, &byte);
+	pack_byte(codec, &byte);
 	*value = byte != 0;
 }
 
 /* Reading refuses an index that its table does not have. */
-static void pack_index(struct packer *packer, uint8_t *index, unsigned count)
+static void pack_index(struct codec *codec, uint8_t *index, unsigned count)
 {
-	pack_byte(packer, index);
+	pack_byte(codec, index);
 	if (*index >= count) {
-		packer->has_failed = true;
+		codec->has_failed = true;
 		*index = 0;
 	}
 }
 
-static void pack_role(struct packer *packer, uint8_t *role)
+static void pack_role(struct codec *codec, uint8_t *role)
 {
-	pack_index(packer, role, ROLES_MAX);
+	pack_index(codec, role, ROLES_MAX);
 }
 
-static void pack_difference(struct packer *packer, int64_t *value, int64_t *before)
+static void pack_difference(struct codec *codec, int64_t *value, int64_t *before)
 {
 	int64_t difference = (int64_t)((uint64_t)*value - (uint64_t)*before);
 
-	pack_signed(packer, &difference);
+	varint_i64(codec, &difference);
 	*value = *before = (int64_t)((uint64_t)*before + (uint64_t)difference);
 }
 
-static void pack_heartbeat(struct packer *packer, struct entry_history *history,
-                           struct entry *entry)
+static void pack_heartbeat(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct entry_body *before;
 
-	pack_index(packer, &entry->event.as.heartbeat.sender, MEMBERS_MAX);
-	pack_index(packer, &entry->event.as.heartbeat.path, PATHS_MAX);
-	pack_number(packer, &entry->body_length);
-	if (packer->has_failed || entry->body_length > WIRE_BODY_BYTES) {
-		packer->has_failed = true;
+	pack_index(codec, &entry->event.as.heartbeat.sender, MEMBERS_MAX);
+	pack_index(codec, &entry->event.as.heartbeat.path, PATHS_MAX);
+	varint_u64(codec, &entry->body_length);
+	if (codec->has_failed || entry->body_length > WIRE_BODY_BYTES) {
+		codec->has_failed = true;
 		return;
 	}
 	before = &history->bodies[entry->event.as.heartbeat.sender];
-	if (packer->is_reading)
+	if (codec->is_reading)
 		entry->body = before->bytes;
-	pack_changes(packer, (uint8_t *)(uintptr_t)entry->body, before->bytes,
+	varint_delta(codec, (uint8_t *)(uintptr_t)entry->body, before->bytes,
 	             (size_t)entry->body_length);
 	before->length = entry->body_length;
-	if (!packer->is_reading)
+	if (!codec->is_reading)
 		memcpy(before->bytes, entry->body, (size_t)entry->body_length);
 }
 
-static void pack_twin(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_twin(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct stamp *stamp = &entry->event.as.twin.stamp, *before;
 	int64_t incarnation = stamp->incarnation, seq = (int64_t)stamp->seq;
 	int64_t old_incarnation, old_seq;
 
-	pack_index(packer, &entry->event.as.twin.sender, MEMBERS_MAX);
-	pack_index(packer, &entry->event.as.twin.path, PATHS_MAX);
+	pack_index(codec, &entry->event.as.twin.sender, MEMBERS_MAX);
+	pack_index(codec, &entry->event.as.twin.path, PATHS_MAX);
 	before = &history->twins[entry->event.as.twin.sender];
 	old_incarnation = before->incarnation;
 	old_seq = (int64_t)before->seq;
-	pack_difference(packer, &incarnation, &old_incarnation);
-	pack_difference(packer, &seq, &old_seq);
+	pack_difference(codec, &incarnation, &old_incarnation);
+	pack_difference(codec, &seq, &old_seq);
 	*stamp = *before = (struct stamp){(uint32_t)incarnation, (uint64_t)seq};
 }
 
-static void pack_resources(struct packer *packer, struct entry_history *history,
-                           struct entry *entry)
+static void pack_resources(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_role(packer, &entry->event.as.resources.role);
-	pack_number(packer, &entry->event.as.resources.epoch);
-	pack_instant(packer, &entry->event.as.resources.at);
+	pack_role(codec, &entry->event.as.resources.role);
+	varint_u64(codec, &entry->event.as.resources.epoch);
+	varint_instant(codec, &entry->event.as.resources.at);
 }
 
-static void pack_fitness(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_fitness(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	enum { UNFIT, FIT, FOLLOWS, YIELDS };
 	struct event *event = &entry->event;
@@ -168,169 +166,167 @@ static void pack_fitness(struct packer *packer, struct entry_history *history, s
 	                                            : UNFIT;
 
 	(void)history;
-	pack_role(packer, &event->as.fitness.role);
-	pack_number(packer, &word);
+	pack_role(codec, &event->as.fitness.role);
+	varint_u64(codec, &word);
 	event->as.fitness.fit = word == FIT;
 	event->as.fitness.follows = word == FOLLOWS;
 	event->as.fitness.yields = word == YIELDS;
 }
 
-static void pack_stray(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_stray(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_flag(packer, &entry->event.as.is_stray);
+	pack_flag(codec, &entry->event.as.is_stray);
 }
 
-static void pack_watchdog(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_watchdog(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_flag(packer, &entry->event.as.has_watchdog);
+	pack_flag(codec, &entry->event.as.has_watchdog);
 }
 
-static void pack_persisted(struct packer *packer, struct entry_history *history,
-                           struct entry *entry)
+static void pack_persisted(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_number(packer, &entry->event.as.generation);
+	varint_u64(codec, &entry->event.as.generation);
 }
 
-static void pack_request(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint8_t kind = (uint8_t)entry->event.as.request.kind;
 
 	(void)history;
-	pack_index(packer, &kind, REQUEST_KINDS);
+	pack_index(codec, &kind, REQUEST_KINDS);
 	entry->event.as.request.kind = kind;
-	pack_role(packer, &entry->event.as.request.role);
-	pack_byte(packer, &entry->event.as.request.target);
+	pack_role(codec, &entry->event.as.request.role);
+	pack_byte(codec, &entry->event.as.request.target);
 	if (entry->event.as.request.target >= MEMBERS_MAX &&
 	    entry->event.as.request.target != NO_MEMBER)
-		packer->has_failed = true;
-	pack_number(packer, &entry->event.as.request.handle);
-	pack_signed(packer, &entry->event.as.request.limit.ns);
+		codec->has_failed = true;
+	varint_u64(codec, &entry->event.as.request.handle);
+	varint_i64(codec, &entry->event.as.request.limit.ns);
 	if (request_is_restart(entry->event.as.request.kind))
-		pack_number(packer, &entry->event.as.request.resource);
+		varint_u64(codec, &entry->event.as.request.resource);
 }
 
-static void pack_fenced(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_fenced(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint64_t incarnation = entry->event.as.fenced.incarnation;
 
 	(void)history;
-	pack_index(packer, &entry->event.as.fenced.member, MEMBERS_MAX);
-	pack_number(packer, &incarnation);
+	pack_index(codec, &entry->event.as.fenced.member, MEMBERS_MAX);
+	varint_u64(codec, &incarnation);
 	entry->event.as.fenced.incarnation = (uint32_t)incarnation;
-	pack_flag(packer, &entry->event.as.fenced.is_off);
+	pack_flag(codec, &entry->event.as.fenced.is_off);
 }
 
-static void pack_status(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_status(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint64_t number = entry->event.as.status.number;
 	uint8_t power = (uint8_t)entry->event.as.status.power;
 
 	(void)history;
-	pack_index(packer, &entry->event.as.status.member, MEMBERS_MAX);
-	pack_number(packer, &number);
+	pack_index(codec, &entry->event.as.status.member, MEMBERS_MAX);
+	varint_u64(codec, &number);
 	entry->event.as.status.number = (uint32_t)number;
-	pack_index(packer, &power, POWERS);
+	pack_index(codec, &power, POWERS);
 	entry->event.as.status.power = power;
 }
 
-static void pack_note(struct packer *packer, struct entry_history *history, const char **note)
+static void pack_note(struct codec *codec, struct entry_history *history, const char **note)
 {
-	if (!packer->is_reading) {
+	if (!codec->is_reading) {
 		memset(history->note, 0, sizeof history->note);
 		memcpy(history->note, *note, strnlen(*note, sizeof history->note - 1));
 	}
-	pack_bytes(packer, history->note, sizeof history->note);
+	varint_bytes(codec, history->note, sizeof history->note);
 	history->note[sizeof history->note - 1] = '\0';
-	if (packer->is_reading)
+	if (codec->is_reading)
 		*note = history->note;
 }
 
-static void pack_force(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_force(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint64_t voters = entry->event.as.force.voters;
 
-	pack_number(packer, &voters);
+	varint_u64(codec, &voters);
 	entry->event.as.force.voters = (uint16_t)voters;
-	pack_flag(packer, &entry->event.as.force.others_are_off);
-	pack_note(packer, history, &entry->event.as.force.note);
+	pack_flag(codec, &entry->event.as.force.others_are_off);
+	pack_note(codec, history, &entry->event.as.force.note);
 }
 
-static void pack_disarm(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_disarm(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	pack_note(packer, history, &entry->event.as.disarm.note);
-	pack_signed(packer, &entry->event.as.disarm.limit.ns);
-	pack_flag(packer, &entry->event.as.disarm.holds);
+	pack_note(codec, history, &entry->event.as.disarm.note);
+	varint_i64(codec, &entry->event.as.disarm.limit.ns);
+	pack_flag(codec, &entry->event.as.disarm.holds);
 }
 
-static void pack_witness(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_witness(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint8_t answer = (uint8_t)entry->event.as.witness.answer;
 
-	pack_number(packer, &entry->event.as.witness.id);
-	pack_index(packer, &answer, WITNESS_ANSWERS);
+	varint_u64(codec, &entry->event.as.witness.id);
+	pack_index(codec, &answer, WITNESS_ANSWERS);
 	entry->event.as.witness.answer = answer;
 	if (answer != WITNESS_VOTES && answer != WITNESS_UNREADABLE)
 		return;
-	if (packer->is_reading)
+	if (codec->is_reading)
 		memset(&history->votes, 0, sizeof history->votes);
 	else
 		history->votes = *entry->event.as.witness.votes;
 	if (answer == WITNESS_VOTES)
-		witness_votes_pack(packer, &history->votes);
+		witness_votes_pack(codec, &history->votes);
 	else
-		witness_mark_pack(packer, &history->votes.mark);
+		witness_mark_pack(codec, &history->votes.mark);
 	entry->event.as.witness.votes = &history->votes;
 }
 
-static void pack_gates(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_gates(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_number(packer, &entry->event.as.gates);
+	varint_u64(codec, &entry->event.as.gates);
 }
 
-static void pack_maintenance(struct packer *packer, struct entry_history *history,
+static void pack_maintenance(struct codec *codec, struct entry_history *history,
                              struct entry *entry)
 {
 	uint8_t what = (uint8_t)entry->event.as.maintenance.what;
 
 	(void)history;
-	pack_role(packer, &entry->event.as.maintenance.role);
-	pack_number(packer, &entry->event.as.maintenance.epoch);
-	pack_index(packer, &what, MAINTAINED_ROLE + 1);
+	pack_role(codec, &entry->event.as.maintenance.role);
+	varint_u64(codec, &entry->event.as.maintenance.epoch);
+	pack_index(codec, &what, MAINTAINED_ROLE + 1);
 	entry->event.as.maintenance.what = what;
-	pack_instant(packer, &entry->event.as.maintenance.until);
+	varint_instant(codec, &entry->event.as.maintenance.until);
 }
 
-static void pack_restarted(struct packer *packer, struct entry_history *history,
-                           struct entry *entry)
+static void pack_restarted(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint8_t verdict = (uint8_t)entry->event.as.restarted.verdict;
 
 	(void)history;
-	pack_role(packer, &entry->event.as.restarted.role);
-	pack_index(packer, &verdict, VERDICTS);
+	pack_role(codec, &entry->event.as.restarted.role);
+	pack_index(codec, &verdict, VERDICTS);
 	entry->event.as.restarted.verdict = verdict;
 }
 
-static void pack_writes(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_writes(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	pack_flag(packer, &entry->event.as.writes.disk_fails);
-	pack_flag(packer, &entry->event.as.writes.witness_fails);
-	pack_flag(packer, &entry->event.as.writes.lacks_guard);
+	pack_flag(codec, &entry->event.as.writes.disk_fails);
+	pack_flag(codec, &entry->event.as.writes.witness_fails);
+	pack_flag(codec, &entry->event.as.writes.lacks_guard);
 }
 
-static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_nothing(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	(void)packer;
+	(void)codec;
 	(void)history;
 	(void)entry;
 }
 
-typedef void pack_event(struct packer *packer, struct entry_history *history, struct entry *entry);
+typedef void pack_event(struct codec *codec, struct entry_history *history, struct entry *entry);
 
 static pack_event *const events[] = {
     [EVENT_DEADLINE] = pack_nothing,    [EVENT_HEARTBEAT] = pack_heartbeat,
@@ -349,85 +345,85 @@ static pack_event *const events[] = {
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 
-static void pack_moment(struct packer *packer, struct entry_history *history, struct instant *now)
+static void pack_moment(struct codec *codec, struct entry_history *history, struct instant *now)
 {
-	pack_difference(packer, &now->ns, &history->now.ns);
-	packer->base = history->now;
+	pack_difference(codec, &now->ns, &history->now.ns);
+	codec->base = history->now;
 }
 
-static void pack_step(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_step(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	struct event *event = &entry->event;
 	int64_t minute = event->minute, minute_before = history->minute;
 
-	pack_moment(packer, history, &event->now);
-	pack_difference(packer, &event->behind.ns, &history->behind.ns);
-	pack_difference(packer, &minute, &minute_before);
+	pack_moment(codec, history, &event->now);
+	pack_difference(codec, &event->behind.ns, &history->behind.ns);
+	pack_difference(codec, &minute, &minute_before);
 	event->minute = history->minute = (uint16_t)minute;
-	events[event->kind](packer, history, entry);
-	pack_byte(packer, &entry->outcome);
+	events[event->kind](codec, history, entry);
+	pack_byte(codec, &entry->outcome);
 	if (entry->has_effects)
-		pack_number(packer, &entry->effects);
+		varint_u64(codec, &entry->effects);
 }
 
-static void pack_image(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_image(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	memset(history, 0, sizeof *history);
-	packer->base = (struct instant){0};
-	pack_moment(packer, history, &entry->now);
-	pack_number(packer, &entry->utc_ns);
-	pack_bytes(packer, entry->version, sizeof entry->version);
+	codec->base = (struct instant){0};
+	pack_moment(codec, history, &entry->now);
+	varint_u64(codec, &entry->utc_ns);
+	varint_bytes(codec, entry->version, sizeof entry->version);
 	entry->version[sizeof entry->version - 1] = '\0';
-	pack_number(packer, &entry->image_length);
-	if (packer->has_failed || entry->image_length > packer->size - packer->at) {
-		packer->has_failed = true;
+	varint_u64(codec, &entry->image_length);
+	if (codec->has_failed || entry->image_length > codec->size - codec->at) {
+		codec->has_failed = true;
 		return;
 	}
-	if (packer->is_reading)
-		entry->image = packer->bytes + packer->at;
+	if (codec->is_reading)
+		entry->image = codec->bytes + codec->at;
 	else
-		memmove(packer->bytes + packer->at, entry->image, (size_t)entry->image_length);
-	packer->at += (size_t)entry->image_length;
+		memmove(codec->bytes + codec->at, entry->image, (size_t)entry->image_length);
+	codec->at += (size_t)entry->image_length;
 }
 
-void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry)
+void entry_pack(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	/* Both directions read each field, and events share a union: what the previous entry left
 	 * there may be an invalid value for this one. */
-	if (packer->is_reading)
+	if (codec->is_reading)
 		memset(entry, 0, sizeof *entry);
 	/* Most entries are steps, so the kind of event is in the same byte. */
 	uint8_t code =
 	    (uint8_t)(entry->kind == ENTRY_STEP ? ENTRY_STEP + entry->event.kind : entry->kind);
 
 	code = (uint8_t)(code + (entry->has_effects ? WITH_EFFECTS : 0));
-	pack_byte(packer, &code);
+	pack_byte(codec, &code);
 	entry->has_effects = code >= WITH_EFFECTS;
 	code %= WITH_EFFECTS;
 	if (code >= ENTRY_STEP + EVENT_KINDS || (entry->has_effects && code < ENTRY_STEP))
-		packer->has_failed = true;
-	if (packer->has_failed)
+		codec->has_failed = true;
+	if (codec->has_failed)
 		return;
 	entry->kind = code < ENTRY_STEP ? code : ENTRY_STEP;
 	entry->event.kind = code < ENTRY_STEP ? EVENT_DEADLINE : code - ENTRY_STEP;
 	switch (entry->kind) {
 	case ENTRY_IMAGE:
-		pack_image(packer, history, entry);
+		pack_image(codec, history, entry);
 		return;
 	case ENTRY_PAGE:
-		pack_moment(packer, history, &entry->now);
-		pack_byte(packer, &entry->outcome);
+		pack_moment(codec, history, &entry->now);
+		pack_byte(codec, &entry->outcome);
 		return;
 	case ENTRY_TIMING:
-		pack_signed(packer, &entry->timing.heartbeat.ns);
-		pack_signed(packer, &entry->timing.lease.ns);
-		pack_signed(packer, &entry->timing.release.ns);
+		varint_i64(codec, &entry->timing.heartbeat.ns);
+		varint_i64(codec, &entry->timing.lease.ns);
+		varint_i64(codec, &entry->timing.release.ns);
 		return;
 	case ENTRY_PROLONG:
-		pack_signed(packer, &entry->lease.ns);
+		varint_i64(codec, &entry->lease.ns);
 		return;
 	case ENTRY_STEP:
-		pack_step(packer, history, entry);
+		pack_step(codec, history, entry);
 		return;
 	}
 }

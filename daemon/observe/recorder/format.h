@@ -96,8 +96,8 @@ struct entry_history {
 };
 
 /* Writes the entry, or reads the next one, whose pointers then refer to `history` and to the
- * packer's bytes. Sets packer->has_failed if there is no room, or if the bytes are not an entry. */
-void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry);
+ * codec's bytes. Sets codec->has_failed if there is no room, or if the bytes are not an entry. */
+void entry_pack(struct codec *codec, struct entry_history *history, struct entry *entry);
 
 uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects);
 uint64_t entry_effects_digest(const struct effects *effects);

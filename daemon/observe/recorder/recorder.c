@@ -41,7 +41,7 @@ struct copy {
 };
 
 struct chunk_buffer {
-	struct packer packer; /* positioned after the head of a chunk */
+	struct codec codec; /* positioned after the head of a chunk */
 	bool has_image;
 	uint8_t bytes[CHUNK_BYTES_MAX];
 };
@@ -105,7 +105,7 @@ static void write_buffer(struct recorder *recorder)
 	}
 	if (recorder->is_new_file)
 		(void)file_set_aside(recorder->path, ".old", NULL);
-	(void)append(recorder->path, buffer->bytes, buffer->packer.at, &recorder->error);
+	(void)append(recorder->path, buffer->bytes, buffer->codec.at, &recorder->error);
 }
 
 static void write_in_thread(uv_work_t *work)
@@ -120,22 +120,22 @@ static void write_in_thread(uv_work_t *work)
 
 static void begin(struct chunk_buffer *buffer)
 {
-	buffer->packer = packer_write(buffer->bytes, sizeof buffer->bytes);
-	buffer->packer.at = CHUNK_HEAD_BYTES;
+	buffer->codec = varint_writer(buffer->bytes, sizeof buffer->bytes);
+	buffer->codec.at = CHUNK_HEAD_BYTES;
 	buffer->has_image = false;
 }
 
 static void put(struct recorder *recorder, struct entry *entry)
 {
-	struct packer *packer = &recorder->filling->packer;
-	const size_t before = packer->at;
+	struct codec *codec = &recorder->filling->codec;
+	const size_t before = codec->at;
 
 	if (recorder->has_gap)
 		return;
-	entry_pack(packer, &recorder->history, entry);
-	if (packer->has_failed) {
-		packer->has_failed = false;
-		packer->at = before;
+	entry_pack(codec, &recorder->history, entry);
+	if (codec->has_failed) {
+		codec->has_failed = false;
+		codec->at = before;
 		recorder->has_gap = true;
 	}
 }
@@ -205,11 +205,11 @@ static void swap(struct recorder *recorder)
 {
 	struct chunk_buffer *full = recorder->filling;
 
-	chunk_seal(full->bytes, full->packer.at - CHUNK_HEAD_BYTES, full->has_image);
+	chunk_seal(full->bytes, full->codec.at - CHUNK_HEAD_BYTES, full->has_image);
 	recorder->filling = recorder->writing;
 	recorder->writing = full;
 	recorder->is_new_file = recorder->file_bytes == 0;
-	recorder->file_bytes += full->packer.at;
+	recorder->file_bytes += full->codec.at;
 	begin(recorder->filling);
 	if (recorder->file_bytes >= RECORDING_BYTES_MAX) {
 		recorder->file_bytes = 0;
@@ -219,7 +219,7 @@ static void swap(struct recorder *recorder)
 
 static void flush(struct recorder *recorder)
 {
-	if (recorder->is_writing || recorder->filling->packer.at == CHUNK_HEAD_BYTES)
+	if (recorder->is_writing || recorder->filling->codec.at == CHUNK_HEAD_BYTES)
 		return;
 	swap(recorder);
 	recorder->is_writing = true;
@@ -268,12 +268,12 @@ static bool is_due(const struct recorder *recorder, struct instant now)
 /* Between two steps, with no copies left. */
 static void flush_if_due(struct recorder *recorder, struct instant now)
 {
-	if (is_due(recorder, now) || recorder->filling->packer.at >= FLUSH_BYTES) {
+	if (is_due(recorder, now) || recorder->filling->codec.at >= FLUSH_BYTES) {
 		flush(recorder);
 		recorder->flushed_at = now;
 		recorder->has_decision = false;
 	}
-	if (recorder->has_gap && recorder->filling->packer.at == CHUNK_HEAD_BYTES)
+	if (recorder->has_gap && recorder->filling->codec.at == CHUNK_HEAD_BYTES)
 		put_image(recorder);
 }
 
@@ -380,7 +380,7 @@ void recorder_finish(struct recorder *recorder)
 		else
 			uv_sleep(1);
 	}
-	if (recorder->is_writing || recorder->filling->packer.at == CHUNK_HEAD_BYTES)
+	if (recorder->is_writing || recorder->filling->codec.at == CHUNK_HEAD_BYTES)
 		return;
 	swap(recorder);
 	write_buffer(recorder);

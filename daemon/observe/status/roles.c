@@ -338,7 +338,7 @@ static void warn_of_failures(const struct status_health *health, const struct st
 
 /* --- the object of a role */
 
-/* The mode in effect on this node for a role with `release = gate`; "" for other roles. */
+/* The mode in effect on this node for a role with `release_mode = gate`; "" for other roles. */
 static const char *release_mode_word(const struct setup_role *role,
                                      const struct gatekeeper_view *view)
 {

@@ -13,8 +13,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "config/command.h"
 #include "config/config.h"
-#include "config/interpreter.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/service_check.h"
 

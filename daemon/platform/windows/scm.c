@@ -10,10 +10,10 @@
 #include <assert.h>
 #include <stdbool.h>
 
+#include "config/service.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/windows/system.h"
-#include "config/service.h"
 
 static const char ENDING[] = ".service";
 

@@ -9,8 +9,8 @@
 #include <windows.h>
 #include <wchar.h>
 
-#include "daemon/platform/service_check.h"
 #include "config/service.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/system.h"
 

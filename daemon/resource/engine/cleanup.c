@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/resource_type.h"
 #include "config/value.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/run_file.h"
-#include "config/resource_type.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/kinds/table.h"
@@ -143,7 +143,7 @@ static enum code unknown_record(const struct cleanup_options *asked,
 	const char *run_dir = site->run_dir;
 	struct leftover record = {.kind = LEFTOVER_UNKNOWN, .boot = site->boot};
 	char line[ERROR_TEXT_BYTES + 4 * NAME_BYTES + 96];
-	if (value_name(resource, record.resource, NULL) != CODE_OK)
+	if (value_identifier(resource, record.resource, NULL) != CODE_OK)
 		(void)snprintf(record.resource, sizeof record.resource, "%s", unknown_parts->what);
 	(void)snprintf(record.role, sizeof record.role, "%s",
 	               role != NULL ? role : role_of(site->config, record.resource));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The hook of one role (config/hook.h). It runs for `before-start` and `after-stop`, one run at a
+ * The hook of one role (config/config.h). It runs for `before-start` and `after-stop`, one run at a
  * time, and each `before-start` is followed by an `after-stop`, even across a reboot.
  *
  * `before-start` acts as the owner: it needs the lease, the guard kills it when that expires, and a

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/io/run_file.h"
 #include "config/text.h"
+#include "daemon/io/run_file.h"
 
 enum { FILE_NAME_BYTES = MAINTENANCE_SUBJECT_BYTES + 16 };
 

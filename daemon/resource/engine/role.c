@@ -10,13 +10,13 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/resource_type.h"
+#include "config/role.h"
+#include "config/text.h"
 #include "daemon/resource/engine/shared.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
-#include "config/resource_type.h"
-#include "config/role.h"
-#include "config/text.h"
 
 /* --- reports from resources */
 

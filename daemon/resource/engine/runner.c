@@ -12,8 +12,8 @@
 
 #include "config/config.h"
 #include "config/print.h"
-#include "config/text.h"
 #include "config/resource_type.h"
+#include "config/text.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/resource/engine/hook.h"
 #include "daemon/resource/engine/role.h"

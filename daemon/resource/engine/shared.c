@@ -10,11 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/resource_type.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
 #include "daemon/resource/run_record.h"
 #include "daemon/resource/tracking.h"
-#include "config/resource_type.h"
 
 /* What the role of a proxy wants. */
 enum want {

@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/role.h"
 #include "daemon/resource/engine/cleanup.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/run_record.h"
-#include "config/role.h"
 
 /* Those of one configuration, and as many outgoing ones. */
 enum { STEPS_MAX = 2 * CONFIG_RESOURCES_MAX };

@@ -4,8 +4,8 @@
  */
 #pragma once
 
-#include "daemon/resource/resource.h"
 #include "config/ocf.h"
+#include "daemon/resource/resource.h"
 #include "daemon/run/program.h"
 
 struct ocf_answer {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The base of all kinds whose resources are scripts: three commands, from the operator or from the
- * type (add_commands in config/type.h), and one way to start and stop. Only those kinds include it.
+ * type (add_commands in config/resource_type.h), and one way to start and stop. Only those kinds
+ * include it.
  */
 #pragma once
 

@@ -9,9 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/plain.h"
 #include "config/print.h"
 #include "config/resource_type.h"
+#include "config/text.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/tracking.h"
 

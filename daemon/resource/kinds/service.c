@@ -31,8 +31,8 @@ static void expect(struct resource *resource, struct span limit)
 	struct command command;
 	if (script->phase != SCRIPT_STOPPED || resource->config->unit[0] == '\0')
 		return;
-	act_begin(&command, "unit", "await");
-	act_add(&command, resource->config->unit);
+	command_begin_self(&command, "unit", "await");
+	command_add(&command, resource->config->unit);
 	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
 }
 
@@ -68,14 +68,14 @@ static const char *unit_of(const struct config_resource *config)
 static void final_stop(const struct config_resource *config, bool is_cleared,
                        struct command *command)
 {
-	act_begin(command, "unit", is_cleared ? "clear" : "confirm");
-	act_add(command, unit_of(config));
+	command_begin_self(command, "unit", is_cleared ? "clear" : "confirm");
+	command_add(command, unit_of(config));
 }
 
 static void observer(const struct resource *resource, struct command *command)
 {
-	act_begin(command, "unit", "standby");
-	act_add(command, resource->config->unit);
+	command_begin_self(command, "unit", "standby");
+	command_add(command, resource->config->unit);
 }
 
 static void take_times(struct script *script, enum script_action which,

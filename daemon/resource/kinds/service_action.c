@@ -12,8 +12,8 @@
 #include <string.h>
 #include <uv.h>
 
-#include "config/plain.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_check.h"

@@ -12,8 +12,8 @@
 #include <string.h>
 
 #include "config/option.h"
+#include "config/service.h"
 #include "config/text.h"
-#include "config/unit.h"
 #include "daemon/platform/service_check.h"
 
 /* A unit is on the node of a resource if each role of that resource lists it, or is `with` a role

@@ -11,7 +11,7 @@
 
 #include "config/text.h"
 
-/* --- names, with the characters that value_name accepts */
+/* --- names, with the characters that value_identifier accepts */
 
 static bool is_letter_or_digit(char c)
 {

@@ -29,8 +29,8 @@ static bool next_chunk(struct player *player)
 			player->unread_bytes += player->at - from - CHUNK_HEAD_BYTES - chunk.length;
 			player->is_after_gap = player->needs_image;
 			player->needs_image = false;
-			player->packer = packer_read(chunk.bytes, chunk.length);
-			player->packer.base = player->history.now;
+			player->codec = varint_reader(chunk.bytes, chunk.length);
+			player->codec.base = player->history.now;
 			return true;
 		}
 		player->unread_bytes += player->at - from;
@@ -70,14 +70,14 @@ static enum code read_entry(struct player *player, struct error *error)
 	struct entry *next = &player->next;
 
 	player->next_heard = NULL;
-	while (player->packer.at == player->packer.size) {
+	while (player->codec.at == player->codec.size) {
 		if (!next_chunk(player)) {
 			player->has_ended = true;
 			return CODE_OK;
 		}
 	}
-	entry_pack(&player->packer, &player->history, next);
-	if (player->packer.has_failed || (uint64_t)player->history.now.ns >= TIME_MAX_NS ||
+	entry_pack(&player->codec, &player->history, next);
+	if (player->codec.has_failed || (uint64_t)player->history.now.ns >= TIME_MAX_NS ||
 	    next->utc_ns >= TIME_MAX_NS)
 		return error_set(error, CODE_INVALID, "the recording is damaged");
 	/* Otherwise the times of the entries would jump, and with them their order among other
@@ -107,7 +107,7 @@ enum code player_rewind(struct player *player, struct error *error)
 	player->image_count = 0;
 	player->unread_bytes = 0;
 	player->image_utc_ns = 0;
-	player->packer = packer_read(player->bytes, 0);
+	player->codec = varint_reader(player->bytes, 0);
 	player->needs_image = true;
 	player->has_ended = false;
 	code = read_entry(player, error);

@@ -42,7 +42,7 @@ struct player {
 	bool needs_image, is_after_gap;
 	uint8_t *bytes; /* owned */
 	size_t length, at;
-	struct packer packer;
+	struct codec codec;
 	struct entry_history history;
 	struct heartbeat page;
 	struct heartbeat heard[2]; /* of the last entry and the next, in turns */

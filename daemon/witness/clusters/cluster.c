@@ -87,7 +87,7 @@ static void send_to_all(struct cluster *cluster, uint8_t *datagram, size_t body_
 		if (peer->path_count == 0)
 			continue;
 		length = auth_tag(datagram, body_length,
-		                  pairing_tag(&incarnation->admission.pairs[i], now));
+		                  session_tag(&incarnation->admission.pairs[i], now));
 		for (uint8_t path = 0; path < peer->path_count; path++)
 			port_send(cluster->ports[path], &peer->addresses[path], peer->port,
 			          datagram, length);

@@ -33,7 +33,7 @@ static struct bench begin(struct timing timing)
 	struct bench bench;
 	struct span timeout;
 	memset(&bench, 0, sizeof bench);
-	ck_assert_int_eq(fit_watchdog(timing, (struct span){0}, &timeout, NULL), CODE_OK);
+	ck_assert_int_eq(watchdog_fit(timing, (struct span){0}, &timeout, NULL), CODE_OK);
 	watchdog_init(&bench.watchdog, timeout, false);
 	return bench;
 }

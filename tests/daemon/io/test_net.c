@@ -141,7 +141,7 @@ static void stop_reading(uv_handle_t *handle, void *unused)
 /* As libuv does on Windows after an error. */
 START_TEST(a_socket_that_stopped_reading_reads_again_with_the_next_heartbeat)
 {
-	static struct pairing pairs[MEMBERS_MAX];
+	static struct session_keys pairs[MEMBERS_MAX];
 	uint8_t datagram[DATAGRAM_BYTES] = {0};
 	struct ear ear;
 	enter();

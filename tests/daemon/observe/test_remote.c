@@ -69,7 +69,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 	(void)context;
 	ck_assert_uint_eq(path, 0);
 	memcpy(one.bytes, datagram, length);
-	if (datagram[5] == QUESTION_ASKS)
+	if (datagram[5] == DATAGRAM_QUERY)
 		recorded = one;
 	if (air_count < AIR_MAX && random_upto(&chance, 99) >= loss_percent)
 		air[air_count++] = one;
@@ -95,7 +95,7 @@ static void blow(uv_timer_t *timer)
 	}
 }
 
-static char *make(void *context, enum question_document document, bool *is_later)
+static char *make(void *context, enum query_subject document, bool *is_later)
 {
 	struct end *end = context;
 	char *text = malloc(end->size + 1);
@@ -106,7 +106,7 @@ static char *make(void *context, enum question_document document, bool *is_later
 		*is_later = true;
 		return NULL;
 	}
-	if (document != DOCUMENT_STATUS) {
+	if (document != QUERY_STATUS) {
 		free(text);
 		return NULL;
 	}
@@ -149,7 +149,7 @@ static void open_end(uint8_t self, uint8_t keys_of)
 		end->config.setup.members[i].id = 10u + i;
 		end->config.members[i].address_count = end->config.members[i].key_count = 1;
 	}
-	pairing_begin(&end->admission.pairs[1 - self], "test", &own.secret, &other.public, 1,
+	session_begin(&end->admission.pairs[1 - self], "test", &own.secret, &other.public, 1,
 	              span_ms(200));
 	end->is_heard = true;
 	end->incarnation = 5;
@@ -176,7 +176,7 @@ static void teardown(void)
 	loop_fixture_close(&loop);
 }
 
-static void ask(enum question_document document, int limit_ms)
+static void ask(enum query_subject document, int limit_ms)
 {
 	ends[0].is_done = false;
 	ck_assert_int_eq(
@@ -187,7 +187,7 @@ static void ask(enum question_document document, int limit_ms)
 static void is_whole(void)
 {
 	bool is_later;
-	char *expected = make(&ends[1], DOCUMENT_STATUS, &is_later);
+	char *expected = make(&ends[1], QUERY_STATUS, &is_later);
 
 	ck_assert_str_eq(ends[0].why, "");
 	ck_assert_uint_eq(ends[0].length, ends[1].size);
@@ -197,7 +197,7 @@ static void is_whole(void)
 
 START_TEST(a_document_arrives_whole_and_is_made_once)
 {
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	ck_assert_uint_eq(ends[1].made, 1);
 	is_whole();
 	/* Both have the same clock. */
@@ -208,7 +208,7 @@ END_TEST
 START_TEST(a_third_of_all_datagrams_may_be_lost)
 {
 	loss_percent = 33;
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	is_whole();
 }
 END_TEST
@@ -216,7 +216,7 @@ END_TEST
 START_TEST(a_document_that_takes_time_to_make_is_asked_for_again)
 {
 	ends[1].late = 2;
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	ck_assert_uint_eq(ends[1].made, 3);
 	is_whole();
 }
@@ -226,7 +226,7 @@ START_TEST(a_member_asks_itself_without_datagrams)
 {
 	ends[0].is_done = false;
 	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 0, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    remote_ask(&ends[0].remote, &ends[0], 0, QUERY_STATUS, span_ms(PATIENCE_MS), NULL),
 	    CODE_OK);
 	(void)uv_timer_stop(&wind);
 	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
@@ -237,7 +237,7 @@ END_TEST
 
 START_TEST(what_a_member_does_not_have_is_said)
 {
-	ask(DOCUMENT_CONFIG, PATIENCE_MS);
+	ask(QUERY_CONFIG, PATIENCE_MS);
 	ck_assert_str_eq(ends[0].why, "it has no such document");
 }
 END_TEST
@@ -245,7 +245,7 @@ END_TEST
 START_TEST(a_silent_member_is_given_up)
 {
 	loss_percent = 100;
-	ask(DOCUMENT_STATUS, 300);
+	ask(QUERY_STATUS, 300);
 	ck_assert_str_eq(ends[0].why, "no answer in time");
 }
 END_TEST
@@ -255,7 +255,7 @@ START_TEST(a_question_counts_once)
 	const uint64_t *refused = ends[1].admission.refused[0];
 
 	ends[1].size = 10;
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	ck_assert_uint_eq(refused[REFUSAL_REPLAY], 0);
 	for (int i = 0; i < 3; i++)
 		ck_assert(arrive(&recorded));
@@ -275,7 +275,7 @@ START_TEST(another_key_is_not_understood)
 {
 	remote_close(&ends[0].remote);
 	open_end(0, 2);
-	ask(DOCUMENT_STATUS, 300);
+	ask(QUERY_STATUS, 300);
 	ck_assert_str_eq(ends[0].why, "no answer in time");
 	ck_assert_uint_gt(ends[1].admission.refused[0][REFUSAL_BAD_TAG], 0);
 	ck_assert_uint_eq(ends[1].made, 0);
@@ -287,7 +287,7 @@ START_TEST(strangers_are_not_answered)
 	const struct arrival arrival = {.source = NO_MEMBER};
 
 	ends[1].size = 10;
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	ck_assert(remote_receive(&ends[1].remote, arrival, recorded.bytes, recorded.length));
 	ck_assert_uint_eq(ends[1].admission.refused_strangers[REFUSAL_SOURCE], 1);
 	/* What only begins like a question is left to admission. */
@@ -300,9 +300,8 @@ START_TEST(members_that_cannot_answer_are_not_asked)
 	struct error error;
 
 	ends[1].is_heard = false;
-	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(1), &error),
-	    CODE_NOT_FOUND);
+	ck_assert_int_eq(remote_ask(&ends[0].remote, &ends[0], 1, QUERY_STATUS, span_ms(1), &error),
+	                 CODE_NOT_FOUND);
 	ck_assert_uint_eq(air_count, 0);
 }
 END_TEST
@@ -312,7 +311,7 @@ static void expect_until_it_speaks(bool speaks)
 	ends[1].is_heard = false;
 	ends[1].is_expected = true;
 	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    remote_ask(&ends[0].remote, &ends[0], 1, QUERY_STATUS, span_ms(PATIENCE_MS), NULL),
 	    CODE_OK);
 	ck_assert_uint_eq(air_count, 0);
 	ends[1].is_heard = speaks;
@@ -339,15 +338,15 @@ START_TEST(an_asker_that_has_gone_hears_nothing)
 	const bool never = false;
 
 	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    remote_ask(&ends[0].remote, &ends[0], 1, QUERY_STATUS, span_ms(PATIENCE_MS), NULL),
 	    CODE_OK);
 	ck_assert_int_eq(
-	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    remote_ask(&ends[0].remote, &ends[0], 1, QUERY_STATUS, span_ms(PATIENCE_MS), NULL),
 	    CODE_OK);
 	remote_forget(&ends[0].remote, &ends[0]);
 	(void)loop_fixture_run(&loop, &never, 200);
 	ck_assert_uint_eq(ends[0].results, 0);
-	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ask(QUERY_STATUS, PATIENCE_MS);
 	is_whole();
 }
 END_TEST
@@ -357,10 +356,10 @@ START_TEST(a_flood_of_questions_gets_a_limited_answer)
 {
 	const struct tag_key *key = &ends[0].remote.keys[1].to[0];
 	const uint64_t begun = uv_hrtime();
-	struct question question = {.stamp = {.incarnation = 9}, .receiver = 5};
+	struct query question = {.stamp = {.incarnation = 9}, .receiver = 5};
 	uint64_t pieces = 0;
 
-	question.document = DOCUMENT_STATUS;
+	question.document = QUERY_STATUS;
 	question.wanted = UINT16_MAX;
 	(void)uv_timer_stop(&wind);
 	while (uv_hrtime() - begun < 500000000) {
@@ -368,7 +367,7 @@ START_TEST(a_flood_of_questions_gets_a_limited_answer)
 		struct air one = {.to = 1};
 
 		question.stamp.seq++;
-		one.length = question_write(&question, 10, nonce, key, one.bytes);
+		one.length = query_write(&question, 10, nonce, key, one.bytes);
 		ck_assert(arrive(&one));
 		(void)uv_run(&loop.loop, UV_RUN_NOWAIT);
 		pieces += air_count;

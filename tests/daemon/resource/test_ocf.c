@@ -11,8 +11,8 @@
 
 #include "config/command.h"
 #include "config/option.h"
-#include "tests/daemon/fixtures/stage.h"
 #include "config/resource_type.h"
+#include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 
 /* Behaves; what is up is the file $d/up. */
@@ -90,7 +90,7 @@ START_TEST(an_agent_gets_what_it_needs)
 	struct config_resource *data = stage_ocf(
 	    stage, 0, "data", "env | grep ^OCF_ | sort | sed \"s/^/$1 /\" >>$d/seen\n" HONEST);
 	ck_assert_int_eq(option_add(&data->parameters, "device", "/dev/a b", &error), CODE_OK);
-	act_add(&data->environment, "OCF_CHECK_LEVEL=10");
+	command_add(&data->environment, "OCF_CHECK_LEVEL=10");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_until(stage, was_monitored, "it is monitored");

@@ -136,7 +136,7 @@ static bool open_all(struct prober *prober, char **arguments)
 static void ask(struct prober *prober)
 {
 	const uint64_t query = prober->tally.asked++;
-	uint8_t frame[QUESTION_BYTES];
+	uint8_t frame[QUERY_BYTES];
 	/* No route or no neighbour is an outage like any other: the missing answer tells of it. */
 	(void)sendto(prober->fds[SOURCE_CLIENT], &query, sizeof query, 0,
 	             (const struct sockaddr *)&prober->target, prober->target_length);

@@ -116,8 +116,7 @@ static size_t solicitation(const struct question *question, uint32_t number, uin
 	return at + sizeof message;
 }
 
-size_t question_frame(const struct question *question, uint32_t number,
-                      uint8_t frame[QUESTION_BYTES])
+size_t question_frame(const struct question *question, uint32_t number, uint8_t frame[QUERY_BYTES])
 {
 	return question->is_ipv6 ? solicitation(question, number, frame)
 	                         : who_has(question, number, frame);

@@ -15,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { QUESTION_BYTES = 128 };
+enum { QUERY_BYTES = 128 };
 
 struct question {
 	bool is_ipv6;
@@ -28,8 +28,7 @@ struct question {
 bool question_init(struct question *question, const char *text, const uint8_t mac[ETH_ALEN]);
 
 /* Writes the frame of question `number`; returns its length. */
-size_t question_frame(const struct question *question, uint32_t number,
-                      uint8_t frame[QUESTION_BYTES]);
+size_t question_frame(const struct question *question, uint32_t number, uint8_t frame[QUERY_BYTES]);
 
 /* Whether `frame` answers a question; then *number and the hardware address that answered. */
 bool question_answered(const struct question *question, const uint8_t *frame, size_t length,

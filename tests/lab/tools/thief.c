@@ -23,7 +23,7 @@ static struct {
 	struct member *member;
 	const struct secret_key *secret;
 	struct net *net;
-	struct pairing *pairs;
+	struct session_keys *pairs;
 	uv_timer_t tick;
 	uint64_t told; /* so many lies */
 	uint64_t sent, begun_ms;
@@ -122,8 +122,8 @@ enum code __real_net_open(struct net **net, uv_loop_t *loop, const struct config
                           const struct net_hooks *hooks, struct error *error);
 enum code __wrap_net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                           const struct net_hooks *hooks, struct error *error);
-void __real_net_send(struct net *net, uint8_t *datagram, size_t length, struct pairing *pairs);
-void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct pairing *pairs);
+void __real_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs);
+void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs);
 void __real_net_close(struct net *net, void (*closed)(void *context), void *context);
 void __wrap_net_close(struct net *net, void (*closed)(void *context), void *context);
 
@@ -173,7 +173,7 @@ void __wrap_auth_sign(uint8_t *datagram, size_t length, const struct secret_key 
 	__real_auth_sign(datagram, length, secret);
 }
 
-void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct pairing *pairs)
+void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs)
 {
 	thief.pairs = pairs;
 	__real_net_send(net, datagram, length, pairs);
@@ -200,9 +200,10 @@ static void ask_everybody(void)
 	thief.told++;
 	memcpy(nonce, &thief.told, sizeof thief.told);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
-		struct question question = {.stamp = {thief.member->incarnation, thief.told},
-		                            .document = (uint8_t)(1 + thief.told % (DOCUMENTS - 1)),
-		                            .wanted = UINT16_MAX};
+		struct query question = {.stamp = {thief.member->incarnation, thief.told},
+		                         .document =
+		                             (uint8_t)(1 + thief.told % (QUERY_SUBJECTS - 1)),
+		                         .wanted = UINT16_MAX};
 		struct peer_view peer;
 		struct tag_key key;
 
@@ -210,10 +211,10 @@ static void ask_everybody(void)
 			continue;
 		member_view_peer(thief.member, i, platform_now(), &peer);
 		question.receiver = peer.incarnation;
-		key = auth_question_key(&thief.pairs[i].to[0]);
-		net_send_one(thief.net, i, 0, datagram,
-		             question_write(&question, setup->members[setup->self].id, nonce, &key,
-		                            datagram));
+		key = auth_query_key(&thief.pairs[i].to[0]);
+		net_send_one(
+		    thief.net, i, 0, datagram,
+		    query_write(&question, setup->members[setup->self].id, nonce, &key, datagram));
 	}
 }
 

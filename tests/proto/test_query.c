@@ -12,10 +12,10 @@
 
 static const uint8_t NONCE[AUTH_NONCE_BYTES] = {1, 2, 3};
 
-static const struct question ASKED = {
+static const struct query ASKED = {
     .stamp = {.incarnation = 7, .seq = UINT64_C(0x0102030405060708)},
     .receiver = 9,
-    .document = DOCUMENT_CONFIG,
+    .document = QUERY_CONFIG,
     .edition = 4,
     .first = 300,
     .wanted = 0xa005,
@@ -28,22 +28,22 @@ static struct tag_key key_of(uint8_t from, uint8_t to)
 	struct tag_key out, in;
 
 	auth_pair_keys("test", &own.secret, &other.public, &out, &in);
-	return auth_question_key(&out);
+	return auth_query_key(&out);
 }
 
 START_TEST(a_question_arrives_as_it_was_asked)
 {
 	const struct tag_key key = key_of(0, 1);
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
-	const size_t length = question_write(&ASKED, 10, NONCE, &key, datagram);
-	enum question_kind kind;
-	struct question read;
+	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
+	enum query_kind kind;
+	struct query read;
 	uint64_t sender;
 
-	ck_assert(question_peek(datagram, length, &kind, &sender));
-	ck_assert(kind == QUESTION_ASKS);
+	ck_assert(query_peek(datagram, length, &kind, &sender));
+	ck_assert(kind == DATAGRAM_QUERY);
 	ck_assert_uint_eq(sender, 10);
-	ck_assert(question_read(datagram, length, &key, plain, &read));
+	ck_assert(query_read(datagram, length, &key, plain, &read));
 	ck_assert(stamp_equal(read.stamp, ASKED.stamp));
 	ck_assert_uint_eq(read.receiver, ASKED.receiver);
 	ck_assert_uint_eq(read.document, ASKED.document);
@@ -55,29 +55,29 @@ END_TEST
 
 START_TEST(a_document_is_cut_into_pieces_that_fill_datagrams)
 {
-	const uint32_t length = 2 * QUESTION_PIECE_BYTES + 5;
+	const uint32_t length = 2 * REPLY_PIECE_BYTES + 5;
 	const struct tag_key key = key_of(1, 0);
-	uint8_t bytes[QUESTION_PIECE_BYTES], datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
+	uint8_t bytes[REPLY_PIECE_BYTES], datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 
 	memset(bytes, 'x', sizeof bytes);
-	ck_assert_uint_eq(question_piece_size(length, 1), QUESTION_PIECE_BYTES);
-	ck_assert_uint_eq(question_piece_size(length, 2), 5);
-	ck_assert_uint_eq(question_piece_size(length, 3), 0);
-	ck_assert_uint_eq(question_piece_size(0, 0), 0);
+	ck_assert_uint_eq(reply_piece_size(length, 1), REPLY_PIECE_BYTES);
+	ck_assert_uint_eq(reply_piece_size(length, 2), 5);
+	ck_assert_uint_eq(reply_piece_size(length, 3), 0);
+	ck_assert_uint_eq(reply_piece_size(0, 0), 0);
 	for (uint16_t i = 0; i < 3; i++) {
-		const struct piece sent = {.seq = 5,
-		                           .document = DOCUMENT_STATUS,
-		                           .edition = 2,
-		                           .length = length,
-		                           .number = i,
-		                           .utc_us = 1234567890123456,
-		                           .bytes = bytes,
-		                           .size = question_piece_size(length, i)};
-		const size_t size = question_write_piece(&sent, 11, NONCE, &key, datagram);
-		struct piece read;
+		const struct reply_piece sent = {.seq = 5,
+		                                 .document = QUERY_STATUS,
+		                                 .edition = 2,
+		                                 .length = length,
+		                                 .number = i,
+		                                 .utc_us = 1234567890123456,
+		                                 .bytes = bytes,
+		                                 .size = reply_piece_size(length, i)};
+		const size_t size = reply_write(&sent, 11, NONCE, &key, datagram);
+		struct reply_piece read;
 
 		ck_assert_uint_le(size, DATAGRAM_BYTES);
-		ck_assert(question_read_piece(datagram, size, &key, plain, &read));
+		ck_assert(reply_read(datagram, size, &key, plain, &read));
 		ck_assert_uint_eq(read.number, i);
 		ck_assert_uint_eq(read.utc_us, sent.utc_us);
 		ck_assert_uint_eq(read.size, sent.size);
@@ -91,21 +91,21 @@ START_TEST(only_the_receiver_can_read_or_make_it)
 	const struct tag_key key = key_of(0, 1);
 	const struct tag_key others[] = {key_of(1, 0), key_of(0, 2), key_of(2, 1)};
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
-	const size_t length = question_write(&ASKED, 10, NONCE, &key, datagram);
-	struct question read;
-	struct piece piece;
+	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
+	struct query read;
+	struct reply_piece piece;
 
 	for (size_t i = 0; i < sizeof others / sizeof *others; i++)
-		ck_assert(!question_read(datagram, length, &others[i], plain, &read));
+		ck_assert(!query_read(datagram, length, &others[i], plain, &read));
 	/* Any bit, also of the head. */
 	for (size_t i = 0; i < length; i++) {
 		datagram[i] ^= 0x10;
-		ck_assert(!question_read(datagram, length, &key, plain, &read));
+		ck_assert(!query_read(datagram, length, &key, plain, &read));
 		datagram[i] ^= 0x10;
 	}
-	ck_assert(question_read(datagram, length, &key, plain, &read));
+	ck_assert(query_read(datagram, length, &key, plain, &read));
 	/* A question is no piece. */
-	ck_assert(!question_read_piece(datagram, length, &key, plain, &piece));
+	ck_assert(!reply_read(datagram, length, &key, plain, &piece));
 }
 END_TEST
 
@@ -113,30 +113,29 @@ START_TEST(what_is_no_question_is_not_decrypted)
 {
 	const struct tag_key key = key_of(0, 1);
 	uint8_t datagram[DATAGRAM_BYTES + 1] = {0};
-	const size_t length = question_write(&ASKED, 10, NONCE, &key, datagram);
-	enum question_kind kind;
+	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
+	enum query_kind kind;
 	uint64_t sender;
 
-	ck_assert(
-	    !question_peek(datagram, QUESTION_HEAD_BYTES + AUTH_PROOF_BYTES - 1, &kind, &sender));
-	ck_assert(!question_peek(datagram, sizeof datagram, &kind, &sender));
+	ck_assert(!query_peek(datagram, QUERY_HEAD_BYTES + AUTH_PROOF_BYTES - 1, &kind, &sender));
+	ck_assert(!query_peek(datagram, sizeof datagram, &kind, &sender));
 	datagram[3] = 'D';
-	ck_assert(!question_peek(datagram, length, &kind, &sender));
+	ck_assert(!query_peek(datagram, length, &kind, &sender));
 	datagram[3] = 'Q';
 	datagram[4]++;
-	ck_assert(!question_peek(datagram, length, &kind, &sender));
+	ck_assert(!query_peek(datagram, length, &kind, &sender));
 	datagram[4]--;
 	datagram[5] = 3;
-	ck_assert(!question_peek(datagram, length, &kind, &sender));
+	ck_assert(!query_peek(datagram, length, &kind, &sender));
 }
 END_TEST
 
 START_TEST(a_member_that_lies_about_lengths_is_not_believed)
 {
-	static const uint8_t bytes[QUESTION_PIECE_BYTES];
+	static const uint8_t bytes[REPLY_PIECE_BYTES];
 	const struct tag_key key = key_of(0, 1);
-	const struct piece lies[] = {
-	    {.length = DOCUMENT_BYTES_MAX + 1, .bytes = bytes, .size = QUESTION_PIECE_BYTES},
+	const struct reply_piece lies[] = {
+	    {.length = REPLY_BYTES_MAX + 1, .bytes = bytes, .size = REPLY_PIECE_BYTES},
 	    {.length = 10, .bytes = bytes, .size = 9},
 	    {.length = 10, .bytes = bytes, .size = 11},
 	    {.length = 10, .number = 1, .bytes = bytes, .size = 10},
@@ -148,11 +147,10 @@ START_TEST(a_member_that_lies_about_lengths_is_not_believed)
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 
 	for (size_t i = 0; i < sizeof lies / sizeof *lies; i++) {
-		const size_t length = question_write_piece(&lies[i], 10, NONCE, &key, datagram);
-		struct piece read;
+		const size_t length = reply_write(&lies[i], 10, NONCE, &key, datagram);
+		struct reply_piece read;
 
-		ck_assert_msg(!question_read_piece(datagram, length, &key, plain, &read), "lie %zu",
-		              i);
+		ck_assert_msg(!reply_read(datagram, length, &key, plain, &read), "lie %zu", i);
 	}
 }
 END_TEST
@@ -166,5 +164,5 @@ int main(void)
 	    what_is_no_question_is_not_decrypted,
 	    a_member_that_lies_about_lengths_is_not_believed,
 	};
-	return suite_run(&(struct suite){.name = "question"}, tests);
+	return suite_run(&(struct suite){.name = "query"}, tests);
 }

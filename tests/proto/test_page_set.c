@@ -13,10 +13,10 @@ enum { PAGES = 8 };
  * first of its heartbeat. */
 static bool hears(const uint64_t seqs[PAGES])
 {
-	struct whole whole = {0};
+	struct page_set whole = {0};
 	for (unsigned i = 0; i < PAGES && seqs[i] != 0; i++)
-		whole_add(&whole, (struct stamp){1, seqs[i]}, seqs[i] % 3 == 1);
-	return whole_is_heard(&whole);
+		page_set_add(&whole, (struct stamp){1, seqs[i]}, seqs[i] % 3 == 1);
+	return page_set_is_complete(&whole);
 }
 
 START_TEST(all_pages_from_one_first_page_to_the_next_are_a_heartbeat)
@@ -51,12 +51,12 @@ END_TEST
 
 START_TEST(another_life_begins_anew)
 {
-	struct whole whole = {0};
-	whole_add(&whole, (struct stamp){1, 10}, true);
-	whole_add(&whole, (struct stamp){2, 11}, true);
-	ck_assert(!whole_is_heard(&whole));
-	whole_add(&whole, (struct stamp){2, 12}, true);
-	ck_assert(whole_is_heard(&whole));
+	struct page_set whole = {0};
+	page_set_add(&whole, (struct stamp){1, 10}, true);
+	page_set_add(&whole, (struct stamp){2, 11}, true);
+	ck_assert(!page_set_is_complete(&whole));
+	page_set_add(&whole, (struct stamp){2, 12}, true);
+	ck_assert(page_set_is_complete(&whole));
 }
 END_TEST
 
@@ -69,5 +69,5 @@ int main(void)
 	    a_page_too_old_for_the_window_does_not_count,
 	    another_life_begins_anew,
 	};
-	return suite_run(&(struct suite){.name = "whole"}, tests);
+	return suite_run(&(struct suite){.name = "page_set"}, tests);
 }

@@ -55,7 +55,7 @@ START_TEST(values_with_a_secret_are_hidden_and_no_others)
 	ck_assert(config != NULL && text != NULL);
 	ck_assert_msg(config_load(file, sizeof file - 1, NULL, config, &findings) == CODE_OK, "%s",
 	              findings.items[0].text);
-	config_list_openly(config, take, text);
+	config_list_redacted(config, take, text);
 	ck_assert_ptr_null(strstr(text, "hunter2"));
 	for (size_t i = 0; i < sizeof shown / sizeof *shown; i++)
 		ck_assert_msg(strstr(text, shown[i]) != NULL, "%s is missing in\n%s", shown[i],
@@ -70,5 +70,5 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    values_with_a_secret_are_hidden_and_no_others,
 	};
-	return suite_run(&(struct suite){.name = "openly"}, tests);
+	return suite_run(&(struct suite){.name = "redact"}, tests);
 }

@@ -25,7 +25,7 @@ START_TEST(numbers_return_as_they_were)
 	uint64_t numbers[VALUES];
 	int64_t distances[VALUES];
 	struct instant instants[VALUES];
-	struct packer writer = packer_write(bytes, sizeof bytes);
+	struct codec writer = varint_writer(bytes, sizeof bytes);
 
 	writer.base.ns = (int64_t)any_number(&random);
 	for (unsigned i = 0; i < VALUES; i++) {
@@ -34,20 +34,20 @@ START_TEST(numbers_return_as_they_were)
 		instants[i] = i % 3 == 0   ? INSTANT_PAST
 		              : i % 3 == 1 ? INSTANT_NEVER
 		                           : (struct instant){distances[i] / 2};
-		pack_number(&writer, &numbers[i]);
-		pack_signed(&writer, &distances[i]);
-		pack_instant(&writer, &instants[i]);
+		varint_u64(&writer, &numbers[i]);
+		varint_i64(&writer, &distances[i]);
+		varint_instant(&writer, &instants[i]);
 	}
 	ck_assert(!writer.has_failed);
-	struct packer reader = packer_read(bytes, writer.at);
+	struct codec reader = varint_reader(bytes, writer.at);
 	reader.base = writer.base;
 	for (unsigned i = 0; i < VALUES; i++) {
 		uint64_t number;
 		int64_t distance;
 		struct instant instant = {0};
-		pack_number(&reader, &number);
-		pack_signed(&reader, &distance);
-		pack_instant(&reader, &instant);
+		varint_u64(&reader, &number);
+		varint_i64(&reader, &distance);
+		varint_instant(&reader, &instant);
 		ck_assert_uint_eq(number, numbers[i]);
 		ck_assert_int_eq(distance, distances[i]);
 		ck_assert_int_eq(instant.ns, instants[i].ns);
@@ -71,11 +71,11 @@ START_TEST(changes_give_the_new_bytes)
 			new[i] = random_upto(&random, often) == 0 ? (uint8_t)random_bits(&random)
 			                                          : old[i];
 		}
-		struct packer writer = packer_write(packed, sizeof packed);
-		pack_changes(&writer, new, old, length);
+		struct codec writer = varint_writer(packed, sizeof packed);
+		varint_delta(&writer, new, old, length);
 		ck_assert(!writer.has_failed);
-		struct packer reader = packer_read(packed, writer.at);
-		pack_changes(&reader, read, old, length);
+		struct codec reader = varint_reader(packed, writer.at);
+		varint_delta(&reader, read, old, length);
 		ck_assert(!reader.has_failed);
 		ck_assert_uint_eq(reader.at, writer.at);
 		ck_assert_int_eq(memcmp(read, new, length), 0);
@@ -86,12 +86,12 @@ END_TEST
 START_TEST(what_does_not_fit_is_not_written)
 {
 	uint8_t bytes[4] = {0, 0, 0, 7};
-	struct packer writer = packer_write(bytes, 3);
+	struct codec writer = varint_writer(bytes, 3);
 	uint64_t number = 1 << 14; /* three bytes */
 
-	pack_number(&writer, &number);
+	varint_u64(&writer, &number);
 	ck_assert(!writer.has_failed);
-	pack_number(&writer, &number);
+	varint_u64(&writer, &number);
 	ck_assert(writer.has_failed);
 	ck_assert_uint_eq(bytes[3], 7);
 }
@@ -107,10 +107,10 @@ START_TEST(any_bytes_can_be_read)
 
 		for (size_t i = 0; i < sizeof bytes; i++)
 			bytes[i] = (uint8_t)any_number(&random);
-		struct packer reader = packer_read(bytes, random_upto(&random, sizeof bytes));
-		pack_number(&reader, &number);
-		pack_changes(&reader, value, value, (size_t)random_upto(&random, sizeof value));
-		pack_number(&reader, &number);
+		struct codec reader = varint_reader(bytes, random_upto(&random, sizeof bytes));
+		varint_u64(&reader, &number);
+		varint_delta(&reader, value, value, (size_t)random_upto(&random, sizeof value));
+		varint_u64(&reader, &number);
 		ck_assert(reader.at <= reader.size);
 		ck_assert(!reader.has_failed || number == 0);
 	}
@@ -125,5 +125,5 @@ int main(void)
 	    what_does_not_fit_is_not_written,
 	    any_bytes_can_be_read,
 	};
-	return suite_run(&(struct suite){.name = "packer"}, tests);
+	return suite_run(&(struct suite){.name = "varint"}, tests);
 }
