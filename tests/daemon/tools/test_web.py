@@ -195,7 +195,9 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         row = "document.querySelector('[data-role=web]')"
         page.size(400, 800)
         page.until(f"{row}?.innerText.includes('up on alpha')")
-        assert page.value("document.documentElement.scrollWidth") == 400, "nothing is cut"
+        assert page.value("innerWidth") == 400
+        assert (page.value("document.documentElement.scrollWidth")
+                == page.value("document.documentElement.clientWidth")), "nothing is cut"
         # By keyboard alone: the first stop is the role; what was opened stays open and focused.
         page.press("Tab", 9)
         page.press("Enter", 13)
