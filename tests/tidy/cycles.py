@@ -31,8 +31,6 @@ TRUSTED = "proto/lease/"
 UNTRUSTED = ("proto/policy/", "proto/explain/", "proto/record/")
 ROOT_HEADER = "daemon/worker/root.h"
 MAY_INCLUDE_ROOT = {f"daemon/worker/{name}.c" for name in ("worker", "wiring", "events", "effects")}
-#: Violations that begin like this are printed but do not fail. The list only shrinks.
-KNOWN = ("config: ",)
 
 
 def objects(root, build):
@@ -156,7 +154,7 @@ def main(arguments):
     found = list(violations(*(pathlib.Path(argument).resolve() for argument in arguments)))
     for line in found:
         print(line)
-    return 1 if any(not line.startswith(KNOWN) for line in found) else 0
+    return 1 if found else 0
 
 
 if __name__ == "__main__":
