@@ -5,6 +5,7 @@ install_man(
   'failoverd-examples.7',
   'failoverd-notify.7',
   'failoverd-protocol.7',
+  'failoverd-rollout.7',
   'failoverd-safety.7',
   'failoverd-security.7',
   'failoverd-status.5',

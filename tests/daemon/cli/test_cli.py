@@ -49,6 +49,8 @@ def test_every_command_and_each_of_its_options_is_in_the_manual():
     text = (pathlib.Path(__file__).parents[3] / "man" / "failoverd.8").read_text()
     synopsis, rest = text.split(".Sh DESCRIPTION", 1)
     described = rest.split(".Sh COMMANDS", 1)[1].split(".Sh OPTIONS", 1)[0]
+    common = {"config", "key", "state-dir", "run-dir", "timeout"}   # SYNOPSIS leaves them out
+    assert common <= set(re.findall(r"^\.It Fl -([\w-]+)", rest.split(".Sh OPTIONS")[1], re.M))
     assert len(commands()) > 10
     helps = "".join(failoverd("help", name).out
                     for name in [*commands(), "internal", "version", "help"])
@@ -59,7 +61,7 @@ def test_every_command_and_each_of_its_options_is_in_the_manual():
         assert len(entry) == 1, f"{name} is in SYNOPSIS once"
         assert re.search(r"^\.It Cm (?:[\w -]+ \| )*" + name + r"\b", described, re.M), name
         options = set(re.findall(r"^  --([\w-]+)", usage, re.M))
-        assert options == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
+        assert options - common == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
 
 
 @pytest.mark.parametrize("words", [["help", "move"], ["move", "--help"]])
