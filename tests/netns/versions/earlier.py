@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "9734b41ab4f8f09d6ad67772b2921872a8bdae81"
+COMMIT = "7b1994a7ffce361d7ad600a71d7fc573fb1ad498"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
