@@ -9,6 +9,8 @@ test('windows', python, args: [files('windows.py'), meson.project_source_root()]
 test('writers', python,
   args: [files('writers.py'), meson.project_source_root(), cc.cmd_array()], suite: 'tidy',
   timeout: 120)
+test('architecture', python, args: [files('architecture.py'), meson.project_source_root()],
+  suite: 'tidy')
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()], suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')
