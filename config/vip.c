@@ -47,8 +47,10 @@ static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t tu
 {
 	const struct config_resource *from = &config->resources[whole];
 	struct config_resource *resource = &config->resources[index];
+	char name[NAME_BYTES] = "";
+	address_list_name(from, turn, name);
 	*resource = *from;
-	address_list_name(from, turn, resource->name);
+	memcpy(resource->name, name, sizeof name);
 	resource->address = from->more[turn - 1].address;
 	resource->prefix = from->more[turn - 1].prefix;
 	resource->more_count = 0;

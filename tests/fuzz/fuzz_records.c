@@ -33,7 +33,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	assert(walk(&leftover.status) <= sizeof leftover.status.words);
 	assert(walk(&leftover.environment) <= sizeof leftover.environment.words);
 	/* Names of files are made of them. */
-	assert(value_name(leftover.resource, name, NULL) == CODE_OK);
-	assert(value_name(leftover.role, name, NULL) == CODE_OK);
+	assert(value_identifier(leftover.resource, name, NULL) == CODE_OK);
+	assert(value_identifier(leftover.role, name, NULL) == CODE_OK);
 	return 0;
 }
