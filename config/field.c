@@ -513,7 +513,7 @@ static const struct kind {
     [VALUE_FAILOVERS] = {"number/duration or none", take_failovers, format_failovers,
                          .is_list = false},
     [VALUE_FENCES] = {NULL, take_fences, .get = get_fences},
-    [VALUE_TYPE] = {NULL, take_type, format_type},
+    [VALUE_TYPE] = {NULL, take_type, format_type, .is_list = false},
     [VALUE_RESTART] = {"number/duration or none", take_restart, format_restart, .is_list = false},
     [VALUE_NEEDS] = {"none, or list of resources", take_need, format_needs, .is_list = true},
     [VALUE_PROBE] = {"tcp, http, tls, exec or file, and what to ask", .take = take_probe},
