@@ -13,6 +13,17 @@
 #include "daemon/io/file.h"
 #include "proto/wire/wire.h"
 
+/* Each is defined in the file of its command. */
+extern const struct subcommand command_status, command_why, command_history, command_move,
+    command_start, command_stop, command_restart, command_clear, command_am_i, command_standby,
+    command_maintenance, command_roll, command_rehearse, command_check, command_quorum,
+    command_what_if, command_init, command_invite, command_join, command_keygen, command_key_rotate,
+    command_witness_init, command_config_diff, command_config_push, command_config_rollback,
+    command_config_polkit, command_config_receive, command_config_switch, command_config_discard,
+    command_config_send, command_force_quorum, command_voters_set, command_cleanup, command_run,
+    command_service_install, command_service_uninstall, command_service_start, command_service_stop,
+    command_certificate, command_unit, command_dns, command_probe, command_witness_store;
+
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
 static enum exit_code print_version(const struct options *options);

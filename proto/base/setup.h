@@ -65,7 +65,7 @@ struct setup_role {
 	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */
 	uint8_t failovers;
 	struct span failover_window;
-	bool holds;    /* its owner keeps it without a majority: see hold_alone in lease.c */
+	bool holds;    /* its owner keeps it without a majority: see hold.c */
 	bool fences;   /* the old owner is switched off before this role starts elsewhere */
 	bool on_proof; /* it is not; but the role need not wait for one that is found to be off */
 	bool is_gated; /* only addresses: behind a packet gate it needs no release; see gated.c */
@@ -98,7 +98,7 @@ struct setup {
 	struct span dynamic; /* a voter that is silent for so long loses its vote; 0: never */
 	uint8_t floor;       /* but so many stay */
 	bool may_force;      /* an operator may declare the voters; see force.c */
-	/* Two nodes that vote and can fence each other, and no other member; see pair.c. */
+	/* Two nodes that vote and can fence each other, and no other member; see two_node.c. */
 	bool is_pair;
 	struct span fence_delay; /* of the one that does not go first */
 	uint8_t member_count;

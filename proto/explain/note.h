@@ -108,7 +108,7 @@ enum note_kind {
 	NOTE_FORCE_REFUSED, /* peer: who is in it */
 	NOTE_JOINING,
 	NOTE_JOIN_OVER,
-	/* peer: the partner; see pair.c */
+	/* peer: the partner; see two_node.c */
 	NOTE_FENCE_DELAYED, /* span: for so long */
 	NOTE_FENCE_BARRED,
 	NOTE_PARTNER_FORGOT,

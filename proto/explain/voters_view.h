@@ -32,7 +32,7 @@ enum hindrance {
 };
 enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
 
-/* Of two nodes without a third vote; see pair.c. */
+/* Of two nodes without a third vote; see two_node.c. */
 enum pair_state {
 	PAIR_NONE,         /* this cluster is no such pair */
 	PAIR_FORMING,      /* the partner is reachable, but this node could not replace it yet */

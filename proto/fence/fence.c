@@ -9,7 +9,7 @@
  * to a node that is unreachable here and has not renewed it for a lease. An owner has a majority
  * too; the voter in both has not renewed for a lease, so the lease of that owner is over, by its
  * own clock too. An isolated node does not reach a majority and never asks; when a cluster splits,
- * at most one side has one. But see pair.c.
+ * at most one side has one. But see two_node.c.
  *
  * A confirmed power-off is reported for two leases and then forgotten. A member that was not
  * reachable in that time, or that asked and died before it could say it, costs one more request: to

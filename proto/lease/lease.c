@@ -101,7 +101,7 @@ static bool needs_no_gate(const struct claim *claim, const struct support *suppo
 }
 
 /* An owner among two nodes whose partner is late: no other node gets the role without this node's
- * vote, or without fencing it. See pair.c. */
+ * vote, or without fencing it. See two_node.c. */
 static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct support *support)
 {
 	const struct member *m = step->m;

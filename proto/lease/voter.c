@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Why two owners cannot be: two majorities share a voter. Its promise to the first runs from the
- * receipt of a page, the lease which that page supports from its earlier send; the promise outlasts
- * lease and release even with both clocks off by the drift bound; and it does not grant to a second
- * before the promise is over. Each condition below carries a part of this.
+ * Why there is no split brain, that is, never two owners: two majorities share a voter. Its promise
+ * to the first runs from the receipt of a page, the lease which that page supports from its earlier
+ * send; the promise outlasts lease and release even with both clocks off by the drift bound; and it
+ * does not grant to a second before the promise is over. Each condition below carries a part of
+ * this.
  *
  * All of that trusts the first one's host to bring everything down when its lease ends. Where an
  * operator does not trust it so far (`fence = before-takeover`), the promise does not expire: time

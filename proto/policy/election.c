@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When this member requests votes for a role, when it starts the role, and when it hands it over.
- * Only asks: lease/claim.c decides what is allowed. So the choices here affect availability, not
- * safety.
+ * Leader election for one role: when this member requests votes for a role, when it starts the
+ * role, and when it hands it over. Only asks: lease/claim.c decides what is allowed. So the choices
+ * here affect availability, not safety.
  */
 #include "proto/policy/election.h"
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Two nodes that request votes at the same time may split them, and a voter grants an epoch only
- * once. So one gives way as soon as it hears of the other, and the other then asks again at the
- * next epoch: that costs two round trips. If both give way, or neither, because they do not know
- * the same of each other, they try again after a random delay. Safety rests on the voters alone.
+ * A split vote: two nodes that request votes at the same time may each get some, and a voter grants
+ * an epoch only once. So one gives way as soon as it hears of the other, and the other then asks
+ * again at the next epoch: that costs two round trips. If both give way, or neither, because they
+ * do not know the same of each other, they try again after a random delay. Safety rests on the
+ * voters alone.
  *
  * Two that do not hear each other learn of the split from the voters. They know nothing of each
  * other's rank, so their ids decide. One gives way only if it cannot win this epoch any more: a

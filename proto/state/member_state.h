@@ -59,7 +59,7 @@ struct chain {
 	bool is_informed;
 	uint16_t informed_by;      /* as a set */
 	struct instant settles_at; /* once it is informed */
-	/* See follow.c. */
+	/* See catch_up.c. */
 	bool is_stranded;
 	struct instant stranded_since;
 	struct instant company_until; /* a promise after it last heard a majority of its chain */
@@ -70,7 +70,7 @@ struct chain {
 	struct chain_peer peers[MEMBERS_MAX];
 };
 
-/* See pair.c. */
+/* See two_node.c. */
 struct pair {
 	bool is_current; /* the partner has not continued without this node */
 	bool is_missing; /* the partner is to be fenced, */

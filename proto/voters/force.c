@@ -28,7 +28,7 @@
 #include "proto/witness/passive.h"
 
 enum {
-	/* Less than others follow on one member's word (follow.c). */
+	/* Less than others follow on one member's word (catch_up.c). */
 	FORCE_LEAP = 512,
 };
 

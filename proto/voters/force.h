@@ -10,7 +10,7 @@
 #include "proto/state/step.h"
 
 void force_requested(struct step *step, const struct event *event);
-/* This node of a pair becomes the only voter; see pair.c for when it may. */
+/* This node of a pair becomes the only voter; see two_node.c for when it may. */
 void force_continue_alone(struct step *step, const char *why);
 /* Whether this member is named there, and knows what makes it unsafe. */
 bool force_is_refused(const struct member *m, uint8_t sender,

@@ -2,7 +2,7 @@
 /*
  * Voters that change while the cluster runs form a chain of generations. The voters of one choose
  * the next (paxos.c), which has one voter more or less; an operator can begin a new chain
- * (force.c); and each member moves along at its own pace (follow.c).
+ * (force.c); and each member moves along at its own pace (catch_up.c).
  *
  * Every page names its generation by a digest, and votes count only between members that name the
  * same. But promises and epochs belong to the voter, and entering a generation changes none of
@@ -242,7 +242,7 @@ static void entered(struct step *step, struct generation_id before)
 	chain->longest = (struct span){0};
 	name_voters(m);
 	epochs_doubt(m);
-	/* Only a node of a pair enters one that is open at once; see pair.c. */
+	/* Only a node of a pair enters one that is open at once; see two_node.c. */
 	give_way(step, is_forced && chain->stored.is_unsettled);
 	if (is_forced)
 		force_entered(step);
