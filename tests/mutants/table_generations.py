@@ -29,8 +29,8 @@ GENERATIONS = [
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
-        "seeker-backs-off", "proto/lease/claim.c", "claim->policy.seek_after = step->now; /*",
-        "/*",
+        "seeker-backs-off", "proto/lease/claim.c", "claim->policy.seek_after = step->now;",
+        "claim->policy.seek_after = instant_plus(step->now, step->m->timing.heartbeat);",
         "and asks again at once", killers=SETTLE),
     Mutant(
         "seeker-stays-passed-over", "proto/policy/split_vote.c",
