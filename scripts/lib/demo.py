@@ -134,7 +134,7 @@ class Show:
         tell("In another terminal, as the same user (root if you are root):")
         for member in self.cluster.members.values():
             tell(f"  {paths.FAILOVERD} status --run-dir {member.directory / 'run'}")
-        tell("and move, stop, start, pause, resume in the same way.")
+        tell("and move, stop, start, drain, resume in the same way.")
         while True:
             self.picture(6)
 

@@ -233,7 +233,7 @@ Section Uninstall
 	!insertmacro find_place
 	!insertmacro read_service
 	${If} $0 != ""
-		!insertmacro failoverd "stop" ; hands the roles over
+		!insertmacro failoverd "service stop" ; hands the roles over
 		${If} $0 != 0
 			!insertmacro fail "The service does not stop: nothing was removed."
 		${EndIf}

@@ -139,7 +139,7 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
 
     def problems():
         return "".join(found(check_all(asked, "alpha")[1], "problems"))
-    asked.wait_for(lambda: problems().startswith("gamma: nothing is heard"), "gamma is missed")
+    asked.wait_for(lambda: problems().startswith("gamma: it is unreachable"), "gamma is missed")
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 6 and "the loss of one more loses quorum" in out
     asked.power_on("gamma")

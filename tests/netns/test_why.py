@@ -426,7 +426,8 @@ def test_an_owner_that_is_lost_while_it_starts_does_not_end_the_outage(make):
     text = story(cluster, "web")
     assert text.startswith("web went from alpha to gamma: alpha fell silent"), text
     assert_length(text, cluster.probe("web"), since)
-    assert "beta is unreachable" in text and "without the journal of alpha or beta," in text
+    assert "beta is unreachable" in text
+    assert "No journal could be fetched from alpha or beta." in text
 
 
 def test_a_slow_shutdown_is_told_whole_without_the_journal_of_the_owner(make):
