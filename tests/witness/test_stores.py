@@ -123,7 +123,7 @@ def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, passwor
         done = next(done for done in (node.run("check") for _ in range(100))
                     if "one succeeds" not in done.stdout)
         assert done.returncode == 1
-        assert re.search(r"MISSING +witness cloud: .*2 succeeded", done.stdout), done.stdout
+        assert re.search(r"MISSING +witness cloud: 2 of two .* succeeded", done.stdout), done.stdout
         with mock.patch.dict(os.environ, FAILOVERD_CHECK_READS_ONLY="1"):
             assert re.search(r"witness cloud: answers within \S+$", node.run("check").stdout, re.M)
 

@@ -27,7 +27,7 @@ static const char home[] = "/sys/fs/bpf/failoverd";
 static const char advice[] = "mount one on the host, before the daemon starts: "
 			     "mount -t bpf bpf /sys/fs/bpf";
 
-static const char PROGRAM_PREFIX[] = "PROGRAM_PREFIX-"; /* how the names of programs begin */
+static const char PROGRAM_PREFIX[] = "program-"; /* how the names of programs begin */
 
 enum { BPF_FILE_SYSTEM = (int)0xcafe4a11, ATTEMPTS = 10 };
 
