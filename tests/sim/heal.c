@@ -419,17 +419,25 @@ static bool failback_is_ahead(const struct world *world, int64_t within)
 	return false;
 }
 
-/* Roles that return to preferred nodes may make way for others, but not for ever. */
+/* Roles that return to preferred nodes may make way for others, but not for ever. A failback that
+ * would displace another role stays ahead for good; it counts as at rest once nothing has started
+ * for longer than a quarantine and the longest wait for a failback together. */
 static bool come_to_rest(struct run *run, unsigned starts)
 {
 	struct world *world = run->world;
 	if (!run->profile->has_constraints)
 		return true;
 	const int64_t promise = world_longest_promise(world).ns;
-	for (uint8_t calm = 0; calm < world->plan.role_count;) {
+	const int64_t longest_wait = span_ms(65 * 60 * 1000).ns;
+	int64_t started_at = world->now;
+	for (uint8_t calm = 0;
+	     calm < world->plan.role_count && world->now - started_at < longest_wait;) {
+		const uint64_t before = world->check.starts;
 		if (!world_run(world, world->now + promise) ||
 		    !constraints_check_moves(world, starts))
 			return false;
+		if (world->check.starts != before)
+			started_at = world->now;
 		calm = failback_is_ahead(world, (QUIET_PROMISES + 1) * promise)
 		           ? 0
 		           : (uint8_t)(calm + 1);
