@@ -95,7 +95,7 @@ enum code run_record_find(const char *run_dir, const char *what, const char *res
                           struct leftover *leftover, struct error *error);
 
 /* Calls `each` for every record until it fails; `name` is the file's, for run_record_remove_file.
- * CODE_OK also when the directory does not exist. CODE_DAMAGED: a record cannot be understood; the
+ * A missing directory is not an error. CODE_DAMAGED: a record cannot be understood; the
  * sentence names the file. */
 enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,

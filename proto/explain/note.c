@@ -489,13 +489,13 @@ static const struct sentence {
 	"{role}: confirmed down on {peer}, where it might still have run"},
     [NOTE_DISBELIEVED] = {"epoch-disbelieved", LEVEL_ERROR, .text =
 	"{peer} reports epoch {epoch}, which is not believed: far beyond what this member knows, "
-	"or rising too fast; does somebody else have the key of {peer}?"},
+	"or rising too fast; the key of {peer} may be compromised"},
     [NOTE_INCARNATION_DISBELIEVED] = {"incarnation-disbelieved", LEVEL_ERROR, .text =
 	"{peer} reports incarnation {epoch} of this member, which no second member confirms: not "
 	"believed"},
     [NOTE_RECORD_DISBELIEVED] = {"commands-disbelieved", LEVEL_ERROR, .text =
-	"{role}: {peer} reports new commands all the time: only one a second is believed; does "
-	"somebody else have the key of {peer}?"},
+	"{role}: {peer} reports new commands all the time: only one a second is believed; "
+	"the key of {peer} may be compromised"},
     [NOTE_FOUND_OFF] = {"found-off", LEVEL_WARNING, .text =
 	"{peer} is powered off: no heartbeat for {span}, and its fence agent confirms it to "
 	"{other}"},
@@ -504,7 +504,7 @@ static const struct sentence {
     [NOTE_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = note_status_fails},
     [NOTE_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
 	"{peer} changes what it reports all the time: only one line a second about it is logged; "
-	"does somebody else have the key of {peer}?"},
+	"the key of {peer} may be compromised"},
     [NOTE_UNLISTED] = {"claim-ignored", LEVEL_ERROR, .text =
 	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
 	" second member has: ignored"},

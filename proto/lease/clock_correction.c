@@ -223,15 +223,16 @@ void slew_wake(struct step *step)
  * Detects that this member's clock has stopped, as it does in a machine that its hypervisor paused,
  * from the clocks of the others, which every page carries.
  *
- * The difference between the own clock at the receipt of a page and the sender's at its making is
+ * The difference between a page's local time of arrival and its sender's timestamp is
  * the same for all pages of a sender, but for the time each was on its way, and for the drift. A
  * page that waited somewhere makes the difference larger, never smaller; so the least of a while is
  * that of the page that was least delayed, and a page far below it shows one thing only: that the
- * own clock missed that much. It may be too much by what even the quickest page of that while took,
- * and by the drift over two such whiles, which is a twelfth of a lease. Only a majority of those
- * who can be reached is believed, as a single clock may jump, and only more than half a lease.
+ * local clock missed that much. It may be too much by what even the quickest page of that while
+ * took, and by the drift over two such whiles, which is a twelfth of a lease. Only a majority of
+ * those who can be reached is believed, as a single clock may jump, and only more than half a
+ * lease.
  *
- * What was measured by the own clock then lasted longer than it says. Promises given to others last
+ * Intervals on the local clock were then longer than measured. Promises given to others last
  * longer too, which is harmless. What others promised to this member does not: so every page it
  * sent counts as sent that much earlier, and every lease, and the freshness of those it heard, ends
  * that much earlier. Until that many pages are read, this member believes what was true before its

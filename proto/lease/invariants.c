@@ -85,8 +85,9 @@ static bool a_claim_has_an_epoch(const struct role *role)
 	return role->claim.state == CLAIM_NONE || role->claim.epoch > 0;
 }
 
-/* The next attempt takes an epoch above what the own voter has seen, so no epoch is tried twice. */
-static bool the_own_voter_has_seen_the_epoch(const struct role *role)
+/* The next attempt uses an epoch above any that the local voter has seen, so no epoch is tried
+ * twice. */
+static bool the_local_voter_has_seen_the_epoch(const struct role *role)
 {
 	return role->claim.state == CLAIM_NONE || role->claim.epoch <= role->voter.seen;
 }
@@ -134,8 +135,8 @@ static const char *claim_check(const struct role *role, struct instant now)
 		return "what may run is being released";
 	if (!a_claim_has_an_epoch(role))
 		return "a claim has an epoch";
-	if (!the_own_voter_has_seen_the_epoch(role))
-		return "the own voter has seen the epoch";
+	if (!the_local_voter_has_seen_the_epoch(role))
+		return "the local voter has seen the epoch";
 	if (!an_owner_has_a_lease(role, now))
 		return "an owner has a lease";
 	if (!a_lease_was_confirmed_before_now(role, now))

@@ -194,10 +194,10 @@ static bool shares_another_file(const struct member *m, uint8_t sender)
 /*
  * A witness owns nothing, whatever it says.
  *
- * A node that the own file does not list for the role may have read another file than this member,
- * as in every edit that goes from member to member. Then a second member has read it, too, before
- * the node is needed: the owner, if there is one, or the next that the operator reloads. One that
- * has the vote already may be an owner whose file is the older one.
+ * A node that the local file does not list for the role may have read another file than this
+ * member, as in every edit that goes from member to member. Then a second member has read it, too,
+ * before the node is needed: the owner, if there is one, or the next that the operator reloads. One
+ * that has the vote already may be an owner whose file is the older one.
  */
 static bool may_own(const struct member *m, uint8_t sender, uint64_t id)
 {

@@ -23,7 +23,7 @@
  * other.
  *
  * A page of a member that says nothing of identities counts as if it
- * said what the own file has for the role. What stays open is that such a member grants without
+ * said what the local file has for the role. What stays open is that such a member grants without
  * asking: while one of a majority does, resources must not move between roles.
  */
 #include "proto/lease/sharing.h"

@@ -363,7 +363,7 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 	}
 }
 
-/* Carrying out may answer and so drop entries of the own table: go from its end. */
+/* Carrying out may answer and so drop entries of the local table: go from its end. */
 static void carry_out_all(struct step *step)
 {
 	struct member *m = step->m;

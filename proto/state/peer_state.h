@@ -60,7 +60,7 @@ struct status_query {
 	struct instant missed_at; /* the last question that was no test; INSTANT_PAST: none */
 };
 
-/* How far the own clock is behind that of a peer, as its pages show; see clock_correction.c. */
+/* How far the local clock is behind that of a peer, as its pages show; see clock_correction.c. */
 struct lag {
 	uint32_t incarnation;
 	bool has_least;

@@ -9,7 +9,7 @@
  *   - A vote is given `by` the last page that its claimant had sent before it asked for the write,
  *     so its lease ends no later than that page's would: before the write began, plus the lease.
  *   - Another may replace the vote of a holder when the same vote was there for as long as a voter
- *     promises, on the own clock, since the read that first showed it had come back. Who gave it
+ *     promises, on the local clock, since the read that first showed it had come back. Who gave it
  *     had begun before that. What counts is the lease and release in the vote itself, which do not
  *     shrink while the holder stays: an earlier write of it may have declared more.
  *   - The store proves that there was no write since, by replacing only the record with the mark
@@ -76,7 +76,7 @@ uint8_t passive_owner(const struct member *m, uint8_t r, struct instant now)
 
 /* --- which votes to write */
 
-/* As sharing_promised has it for the own vote. */
+/* As sharing_promised has it for the local vote. */
 static bool is_shared(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;

@@ -82,7 +82,7 @@ START_TEST(a_claim_without_an_epoch_of_its_own_is_named)
 	claim()->epoch = 0;
 	expect("a claim has an epoch");
 	claim()->epoch = owner()->roles[0].voter.seen + 1;
-	expect("the own voter has seen the epoch");
+	expect("the local voter has seen the epoch");
 }
 END_TEST
 

@@ -140,8 +140,8 @@ void paint_rest(const struct paint *paint, enum paint_colour colour, const char 
 	paint_text(paint, "\n");
 }
 
-/* How much of `text` goes on the next line: up to the last blank that fits, or as much as fits of
- * an overlong word. */
+/* Returns the length of the first line of `text`, broken at the last blank that fits, or within a
+ * word that is too long. */
 static size_t line_of(const struct paint *paint, const char *text)
 {
 	const size_t length = strlen(text);
