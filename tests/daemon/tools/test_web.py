@@ -235,6 +235,7 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
     until(lambda: shared.beta.ask("move", "web", "alpha", "--wait").returncode == DONE,
           "alpha owns the role again")
     until(lambda: webs[0].get("/role/web")[0] == 200, "its page knows that")
+    until(lambda: all(web.get("/healthz")[0] == 200 for web in webs), "all pages see it up")
 
 
 def test_clients_that_mean_no_good_change_nothing_for_others(webs):
