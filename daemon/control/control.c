@@ -103,7 +103,8 @@ static bool is_open(const struct control_client *client)
 	return !client->ending && !uv_is_closing((const uv_handle_t *)&client->pipe);
 }
 
-void control_end(struct control_client *client)
+/* Stops reading, and closes once the queued output is sent or the idle limit expires. */
+static void control_end(struct control_client *client)
 {
 	if (!is_open(client))
 		return;

@@ -53,8 +53,6 @@ void control_reply_json(struct control_client *client, struct cJSON *json);
 void control_done(struct control_client *client, const char *sentence);
 /* Answers {"ok":false,"error":...} and closes the connection when that is sent. */
 void control_refuse(struct control_client *client, const char *sentence);
-/* Stops reading, and closes once the queued output is sent or the idle limit expires. */
-void control_end(struct control_client *client);
 /* A kept client is waiting for us, and so is not dropped when idle. Calls nest. */
 void control_keep(struct control_client *client, bool keep);
 /* Whether it has not yet read everything that was sent. */

@@ -22,9 +22,7 @@
  * One member may claim two such roles at once: its shell stops for the one before it starts for the
  * other.
  *
- * A page of a member that says nothing of identities counts as if it
- * said what the local file has for the role. What stays open is that such a member grants without
- * asking: while one of a majority does, resources must not move between roles.
+ * A page without identities counts as if it had those of the local file for the role.
  */
 #include "proto/lease/sharing.h"
 

@@ -84,6 +84,36 @@ static bool retire_may_begin(struct step *step, uint8_t r)
 
 /* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for
  * nothing is stopped before it is known where it goes. Without one, the role stops. */
+static void begin_release(struct step *step, uint8_t r, enum release_reason reason,
+                          uint64_t successor, uint8_t asked_on)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct constraint constraint = {CONSTRAINT_NONE, 0};
+	if (reason == RELEASE_CONSTRAINT)
+		constraint = placement_forbids(m, r, m->setup->self);
+	if (!claim_release(step, r, reason, successor))
+		return;
+	/* Roles leave a paused node for any other, and need not stay there. */
+	role->claim.policy.placed = reason == RELEASE_MOVE && !m->paused;
+	step_note(step, (struct note){.kind = NOTE_RELEASING,
+	                              .role = role->id,
+	                              .epoch = role->claim.epoch,
+	                              .detail = (uint8_t)reason,
+	                              .constraint = constraint,
+	                              .other = asked_on,
+	                              .peer = member_index(m, successor)});
+	if (!placement_is_needed(m, r))
+		claim_stop(step, r);
+}
+
+/* `successor`: a member id, or 0. */
+static void election_release(struct step *step, uint8_t r, enum release_reason reason,
+                             uint64_t successor)
+{
+	begin_release(step, r, reason, successor, NO_MEMBER);
+}
+
 /* Holds a role that is retired, under a lease: gives it up as soon as it is known to whom. */
 static void retire_update(struct step *step, uint8_t r)
 {
@@ -190,34 +220,6 @@ static void seeking_update(struct step *step, uint8_t r)
 }
 
 /* --- owning */
-
-static void begin_release(struct step *step, uint8_t r, enum release_reason reason,
-                          uint64_t successor, uint8_t asked_on)
-{
-	struct member *m = step->m;
-	struct role *role = &m->roles[r];
-	struct constraint constraint = {CONSTRAINT_NONE, 0};
-	if (reason == RELEASE_CONSTRAINT)
-		constraint = placement_forbids(m, r, m->setup->self);
-	if (!claim_release(step, r, reason, successor))
-		return;
-	/* Roles leave a paused node for any other, and need not stay there. */
-	role->claim.policy.placed = reason == RELEASE_MOVE && !m->paused;
-	step_note(step, (struct note){.kind = NOTE_RELEASING,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .detail = (uint8_t)reason,
-	                              .constraint = constraint,
-	                              .other = asked_on,
-	                              .peer = member_index(m, successor)});
-	if (!placement_is_needed(m, r))
-		claim_stop(step, r);
-}
-
-void election_release(struct step *step, uint8_t r, enum release_reason reason, uint64_t successor)
-{
-	begin_release(step, r, reason, successor, NO_MEMBER);
-}
 
 void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t asked_on)
 {

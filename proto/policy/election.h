@@ -15,9 +15,6 @@ void election_seek(struct step *step, uint8_t role);
 void election_update(struct step *step, uint8_t role);
 /* After claim_released. */
 void election_released(struct step *step, uint8_t role);
-/* `successor`: a member id, or 0. */
-void election_release(struct step *step, uint8_t role, enum release_reason reason,
-                      uint64_t successor);
-/* The same for an operator, who typed it on the member `asked_on`. */
+/* Hands the role over to `successor`, a member id, for an operator on the member `asked_on`. */
 void election_move(struct step *step, uint8_t role, uint64_t successor, uint8_t asked_on);
 void election_failed(struct step *step, uint8_t role, uint64_t epoch);

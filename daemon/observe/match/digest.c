@@ -48,7 +48,8 @@ const char *match_path(const struct config_match *match)
 	                                       : NULL;
 }
 
-void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES])
+/* The digest function that is used for files. */
+static void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES])
 {
 	const int failed = crypto_generichash(digest, CONTENT_BYTES, bytes, length, NULL, 0);
 	assert(failed == 0);

@@ -39,9 +39,6 @@ struct match_look {
 	struct match_content content;
 };
 
-/* The digest function that is used for files. */
-void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES]);
-
 /* The path of `file`, `glob` or `certificate`; NULL: the match is of another kind. */
 const char *match_path(const struct config_match *match);
 /* `*` matches any characters, `?` one. */
