@@ -233,6 +233,7 @@ static void hear_requests(struct step *step, uint8_t sender, const struct heartb
 	peer->request_count = page->request_count;
 	/* Said on the first page, like requests. */
 	peer->disarmed = page->disarm.left_ms > 0 ? page->disarm.counter : 0;
+	peer->disarm_counter = page->disarm.counter;
 	peer->disarmed_by = page->disarm.by;
 	for (uint8_t i = 0; i < page->request_count; i++)
 		peer->requests[i] = page->requests[i];

@@ -67,8 +67,13 @@ static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *,
 	return count;
 }
 
-static enum exit_code wait_for_others(const struct options *options, bool disarmed)
+static enum exit_code wait_for_others(const struct options *options, bool disarmed, bool was_held)
 {
+	const char *until_then = was_held ? "; until then, or until the old --hold ends, other "
+	                                    "nodes do not take over its roles"
+	                         : option_is_set(options, &hold_option)
+	                             ? "; until then, an owner that loses quorum releases its roles"
+	                             : "";
 	const uint64_t end = uv_hrtime() + (uint64_t)PATIENCE_MS * 1000000;
 	char names[512];
 
@@ -91,10 +96,7 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 		else if (result == EXIT_DONE &&
 		         list_members(status, learns_later, disarmed, names, sizeof names) > 0)
 			(void)printf("not reachable now, will learn of it later: %s%s\n", names,
-			             option_is_set(options, &hold_option)
-			                 ? "; until then, an owner that loses quorum "
-			                   "releases its roles"
-			                 : "");
+			             until_then);
 		cJSON_Delete(status);
 		return late > 0 ? EXIT_REFUSED : result;
 	}
@@ -102,13 +104,14 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 
 /* An unreachable member that was told to hold its roles keeps them until it hears otherwise, so
  * other nodes must not take them. */
-static enum exit_code refuse_second_owners(const struct options *options)
+static enum exit_code refuse_second_owners(const struct options *options, bool *is_held)
 {
 	char names[512];
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
 
-	if (result == EXIT_DONE && json_is(json_get(status, "disarmed"), "hold") &&
+	*is_held = json_is(json_get(status, "disarmed"), "hold");
+	if (result == EXIT_DONE && *is_held &&
 	    list_members(status, may_own_alone, true, names, sizeof names) > 0)
 		result = command_fail(
 		    options,
@@ -123,11 +126,12 @@ static enum exit_code refuse_second_owners(const struct options *options)
 static enum exit_code ask(const struct options *options, const struct control_request *request,
                           bool disarmed)
 {
-	enum exit_code result = refuse_second_owners(options);
+	bool was_held;
+	enum exit_code result = refuse_second_owners(options, &was_held);
 
 	if (result == EXIT_DONE)
 		result = client_request(options, request);
-	return result == EXIT_DONE ? wait_for_others(options, disarmed) : result;
+	return result == EXIT_DONE ? wait_for_others(options, disarmed, was_held) : result;
 }
 
 static enum exit_code maintain_cluster(const struct options *options)

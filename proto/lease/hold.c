@@ -50,6 +50,22 @@ bool disarm_is_on(const struct member *m, struct instant now)
 	return instant_before(now, m->disarm.until);
 }
 
+/* A node that is cut off holds its roles for as long as the old command allows. Whether a node is
+ * cut off shows only a lease later, so no check at the time of the new command can rule that
+ * out. */
+bool disarm_binds(const struct member *m, struct instant now)
+{
+	const struct disarm_report *said = &m->disarm.said;
+	if (!instant_before(now, m->disarm.binds_until))
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->setup->members[p].is_node && p != m->setup->self &&
+		    (m->peers[p].disarm_counter != said->counter ||
+		     m->peers[p].disarmed_by != said->by))
+			return true;
+	return false;
+}
+
 /* A host forgets this when it reboots. Then the role stays down until an operator starts it or arms
  * the cluster. */
 bool disarm_owned_last(const struct role *role)
@@ -95,6 +111,8 @@ static void adopt(struct step *step, const struct disarm_report *said)
 {
 	struct disarm *disarm = &step->m->disarm;
 	bool was_on = disarm->is_on;
+	if (disarm->said.holds)
+		disarm->binds_until = instant_later(disarm->binds_until, disarm->until);
 	disarm->said = *said;
 	disarm->is_on = said->left_ms > 0;
 	disarm->until = instant_plus(step->now, span_ms(said->left_ms));
@@ -141,6 +159,8 @@ void disarm_say(const struct member *m, struct instant now, struct heartbeat *pa
 void disarm_update(struct step *step)
 {
 	struct disarm *disarm = &step->m->disarm;
+	if (!disarm_binds(step->m, step->now) || step_reached(step, disarm->binds_until))
+		disarm->binds_until = INSTANT_PAST;
 	if (!disarm->is_on || !step_reached(step, disarm->until))
 		return;
 	disarm->is_on = false;

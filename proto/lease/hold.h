@@ -10,6 +10,9 @@
 #include "proto/state/step.h"
 
 bool disarm_is_on(const struct member *m, struct instant now);
+/* Whether a hold that was ended or replaced still keeps this node from the roles of others, because
+ * some node has not confirmed that. */
+bool disarm_binds(const struct member *m, struct instant now);
 /* Whether an owner may keep a role of this member without a majority. */
 bool disarm_keeps(const struct member *m, struct instant now);
 /* An operator typed disarm or arm on this member. */

@@ -94,8 +94,9 @@ static bool owns_its_leader(const struct member *m, uint8_t r)
  * named. */
 static bool disarm_holds_back(const struct step *step, uint8_t r)
 {
-	return disarm_is_on(step->m, step->now) && !disarm_owned_last(&step->m->roles[r]) &&
-	       !fitness_is_successor(step, r) && !owns_its_leader(step->m, r);
+	return (disarm_is_on(step->m, step->now) || disarm_binds(step->m, step->now)) &&
+	       !disarm_owned_last(&step->m->roles[r]) && !fitness_is_successor(step, r) &&
+	       !owns_its_leader(step->m, r);
 }
 
 /* Someone wants an owner: to run the role, or to write down what an operator decided. */

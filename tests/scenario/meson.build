@@ -34,6 +34,7 @@ foreach name : [
   'disarm',
   'disarm-fence',
   'disarm-hold',
+  'disarm-hold-ended-early',
   'disarm-watchdog',
   'disk-full',
   'disk-full-and-a-reboot',
