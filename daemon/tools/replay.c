@@ -96,14 +96,16 @@ static bool audit_all(struct merge *merge, struct audit *audit, struct error *er
 
 static void print_verdict(const struct audit *audit, unsigned files)
 {
-	(void)printf("%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles, "
-	             "%" PRIu64 " command%s: never two owners, epochs grew, no acknowledged "
-	             "command was lost\n",
-	             files, files == 1 ? "" : "s", audit->member_count,
-	             audit->member_count == 1 ? "" : "s",
-	             (audit->to_ns - audit->from_ns) / 1000000000, audit->reigns,
-	             audit->reigns == 1 ? "" : "s", audit->acknowledged.count,
-	             audit->acknowledged.count == 1 ? "" : "s");
+	(void)printf(
+	    "%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles, "
+	    "%" PRIu64 " command%s: %s, epochs grew, no acknowledged "
+	    "command was lost\n",
+	    files, files == 1 ? "" : "s", audit->member_count, audit->member_count == 1 ? "" : "s",
+	    (audit->to_ns - audit->from_ns) / 1000000000, audit->reigns,
+	    audit->reigns == 1 ? "" : "s", audit->acknowledged.count,
+	    audit->acknowledged.count == 1 ? "" : "s",
+	    audit->has_held ? "one owner except possibly while a role was held without a quorum"
+			    : "never two owners");
 }
 
 /* The verdict must not be mistaken for one about the whole cluster. A passive witness records

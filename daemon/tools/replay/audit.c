@@ -285,6 +285,7 @@ static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
 	if (!reign->may_be_up)
 		return;
 	reign->is_held = m->roles[r].claim.is_held;
+	look->audit->has_held |= reign->is_held;
 	if (end.ns == INSTANT_PAST.ns)
 		return;
 	if (reign->is_gated && !m->roles[r].claim.is_gated)

@@ -86,6 +86,7 @@ struct audit {
 	struct acknowledged acknowledged;
 	int64_t from_ns, to_ns;
 	uint64_t reigns;                  /* how many were checked */
+	bool has_held;                    /* an owner without a majority, which is not checked */
 	char violation[AUDIT_TEXT_BYTES]; /* the first; "": none */
 };
 
