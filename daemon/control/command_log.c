@@ -13,13 +13,30 @@
 #include "daemon/base/json.h"
 #include "daemon/control/dispatch.h"
 
+/* The command that an operator types for a request. */
+static const char *command_of(const char *verb)
+{
+	static const struct {
+		const char *verb, *command;
+	} commands[] = {
+	    {"disarm", "maintenance --cluster"},
+	    {"arm", "maintenance --cluster --end"},
+	    {"pause", "drain"},
+	    {"reload-binary", "reload"},
+	};
+	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
+		if (strcmp(verb, commands[i].verb) == 0)
+			return commands[i].command;
+	return verb;
+}
+
 /* The request as the journal shows it: "move web beta". */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
 	const char *const words[] = {request->role, request->node, request->members,
 	                             request->reloads ? "--reload" : "",
 	                             request->others_are_off ? "--others-are-off" : ""};
-	(void)snprintf(text, size, "%s", request->verb);
+	(void)snprintf(text, size, "%s", command_of(request->verb));
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
 		if (words[i][0] != '\0')
 			text_append(text, size, " %s", words[i]);
@@ -78,7 +95,7 @@ static void write_answer(struct journal *journal, struct journal_entry *entry, c
 	    verdict != NULL && strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
 	const char *outcome = is_done ? "done" : has_failed ? "failed" : "refused";
 	char text[JOURNAL_TEXT_BYTES];
-	(void)snprintf(text, sizeof text, "%s: %s: %s", entry->reason, outcome,
+	(void)snprintf(text, sizeof text, "%s: %s: %s", command_of(entry->reason), outcome,
 	               says == NULL ? "" : says);
 	(void)snprintf(entry->event, sizeof entry->event, "command-%s", outcome);
 	journal_set(entry->text, sizeof entry->text, text);

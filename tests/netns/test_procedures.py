@@ -365,6 +365,7 @@ def test_a_role_that_a_reload_displaces_moves_while_the_cluster_is_disarmed(make
         cluster.must(name, "reload")
 
     cluster.wait_for(lambda: owners(cluster) == {"db": A, "web": B}, "web has moved")
+    assert "command: maintenance --cluster" in cluster.must(A, "history", "--all")
 
 
 def test_a_standby_is_not_ready_if_the_role_would_wait_for_one_that_is_lost(make):
