@@ -92,44 +92,46 @@ static bool pair_lacks_fence(const struct subject *on, struct evidence *evidence
 }
 
 /* Votes must not change hands faster than roles. */
-static bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence)
+static bool drop_voter_after_is_hasty(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
-	evidence_span(evidence, 'x', setup->dynamic);
+	evidence_span(evidence, 'x', setup->drop_voter_after);
 	evidence_span(evidence, 'y', setup->timing.lease);
-	return setup->dynamic.ns > 0 && setup->dynamic.ns < setup->timing.lease.ns;
+	return setup->drop_voter_after.ns > 0 &&
+	       setup->drop_voter_after.ns < setup->timing.lease.ns;
 }
 
-static bool dynamic_is_idle(const struct subject *on, struct evidence *evidence)
+static bool drop_voter_after_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
-	evidence_number(evidence, 'x', setup_floor(&config->setup));
+	evidence_number(evidence, 'x', setup_min_voters(&config->setup));
 	evidence_number(evidence, 'y', count_voters(on->draft));
-	return config->setup.dynamic.ns > 0 &&
-	       count_voters(on->draft) <= setup_floor(&config->setup);
+	return config->setup.drop_voter_after.ns > 0 &&
+	       count_voters(on->draft) <= setup_min_voters(&config->setup);
 }
 
-static bool floor_is_out_of_reach(const struct subject *on, struct evidence *evidence)
+static bool min_voters_is_out_of_reach(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
-	const uint8_t least = setup_floor(setup);
+	const uint8_t least = setup_min_voters(setup);
 	evidence_number(evidence, 'x', least);
-	evidence_number(evidence, 'y', setup->floor);
-	return setup->dynamic.ns > 0 && setup->floor < least && count_voters(on->draft) > least;
+	evidence_number(evidence, 'y', setup->min_voters);
+	return setup->drop_voter_after.ns > 0 && setup->min_voters < least &&
+	       count_voters(on->draft) > least;
 }
 
-static bool floor_is_idle(const struct subject *on, struct evidence *evidence)
+static bool min_voters_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return on->draft->config->setup.dynamic.ns == 0 &&
+	return on->draft->config->setup.drop_voter_after.ns == 0 &&
 	       on->draft->config->min_voters != MIN_VOTERS_DEFAULT;
 }
 
-static bool floor_is_one(const struct subject *on, struct evidence *evidence)
+static bool min_voters_is_one(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	(void)evidence;
-	return config->setup.dynamic.ns > 0 && setup_floor(&config->setup) == 1 &&
+	return config->setup.drop_voter_after.ns > 0 && setup_min_voters(&config->setup) == 1 &&
 	       count_voters(on->draft) > 1;
 }
 
@@ -208,7 +210,7 @@ const struct rule cluster_rules[] = {
               {SECTION_CLUSTER, "heartbeat"},
               {SECTION_CLUSTER, "timing"}},
      .sentence = "the lease of {x} is shorter than 4 heartbeats of {y}; expected at least {z}"},
-    {RULE_ERROR, dynamic_is_hasty,
+    {RULE_ERROR, drop_voter_after_is_hasty,
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"}},
@@ -220,21 +222,21 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
                  "quorum: {z}"},
-    {RULE_WARNING | RULE_COUNTS, dynamic_is_idle,
+    {RULE_WARNING | RULE_COUNTS, drop_voter_after_is_idle,
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
               {SECTION_CLUSTER, "min_voters"},
               {SECTION_NODE, "votes"}},
      .sentence =
          "drop_voter_after has no effect: {x} voters always keep their votes, and there are {y}"},
-    {RULE_WARNING | RULE_COUNTS, floor_is_out_of_reach,
+    {RULE_WARNING | RULE_COUNTS, min_voters_is_out_of_reach,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence =
          "a passive witness takes no part in changes of the voters, so drop_voter_after leaves {x} "
          "of them, not {y}; set min_voters = {x}"},
-    {RULE_WARNING, floor_is_idle,
+    {RULE_WARNING, min_voters_is_idle,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence = "min_voters has no effect without the key 'drop_voter_after'"},
-    {RULE_WARNING | RULE_COUNTS, floor_is_one,
+    {RULE_WARNING | RULE_COUNTS, min_voters_is_one,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence =
          "with min_voters = 1 the last vote is that of one member; if that one fails, no other "

@@ -28,13 +28,13 @@ void command_add(struct command *command, const char *word)
 	command->word_count++;
 }
 
-void command_begin_self(struct command *command, const char *verb, const char *act)
+void command_begin_self(struct command *command, const char *helper, const char *action)
 {
 	memset(command, 0, sizeof *command);
 	command_add(command, COMMAND_SELF);
 	command_add(command, "internal");
-	command_add(command, verb);
-	command_add(command, act);
+	command_add(command, helper);
+	command_add(command, action);
 }
 
 struct scan {

@@ -9,8 +9,8 @@
 
 #include "config/config.h"
 
-/* Replaces the command with "failoverd internal VERB ACTION". */
-void command_begin_self(struct command *command, const char *verb, const char *act);
+/* Replaces the command with "failoverd internal HELPER ACTION". */
+void command_begin_self(struct command *command, const char *helper, const char *action);
 /* Appends a word. The caller ensures that it fits. */
 void command_add(struct command *command, const char *word);
 

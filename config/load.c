@@ -308,7 +308,7 @@ static void complete_config(struct config *config)
 	setup->cluster_id = name_id(config->cluster);
 	setup->voters_change = true;
 	setup->may_force = true;
-	setup->floor = (uint8_t)config->min_voters;
+	setup->min_voters = (uint8_t)config->min_voters;
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		setup->members[i].id = witness_member_id(config, i);
 		setup->members[i].path_count = config->members[i].address_count;

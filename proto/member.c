@@ -82,7 +82,7 @@ static void init_peers(struct member *m, uint8_t count)
 		m->peers[p].credit_full_at = m->peers[p].disbelieved_until = INSTANT_PAST;
 		m->peers[p].records_full_at = m->peers[p].lone_word_at = INSTANT_PAST;
 		m->peers[p].crowds_until = m->peers[p].remembers_since = INSTANT_PAST;
-		m->peers[p].notes_full_at = m->peers[p].left_out_until = INSTANT_PAST;
+		m->peers[p].log_full_at = m->peers[p].left_out_until = INSTANT_PAST;
 	}
 }
 
@@ -116,26 +116,28 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	two_node_begin(m, kept != NULL && kept->is_current);
 }
 
-static void persisted(struct step *step, uint64_t generation)
+static void persisted(struct step *step, uint64_t write_seq)
 {
 	struct member *m = step->m;
-	if (generation <= m->persisted)
+	if (write_seq <= m->persisted)
 		return;
-	assert(generation <= m->generation);
+	assert(write_seq <= m->write_seq);
 	bool first = m->persisted == 0;
-	record_persisted(step, generation);
+	record_persisted(step, write_seq);
 	if (first) {
 		m->joined_at = step->now;
 		step_changed(step);
-		step_note(step, (struct note){.kind = NOTE_JOINED,
-		                              .epoch = m->incarnation,
-		                              .peer = NO_MEMBER,
-		                              .span = instant_since(m->abstain_until, step->now)});
+		step_log(step,
+		         (struct decision){.kind = DECISION_JOINED,
+		                           .epoch = m->incarnation,
+		                           .peer = NO_MEMBER,
+		                           .span = instant_since(m->abstain_until, step->now)});
 		if (m->relearning)
-			step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
+			step_log(step,
+			         (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
 		if (m->file_voters_differ && !m->setup->voters_change)
-			step_note(step, (struct note){.kind = NOTE_FILE_VOTERS_DIFFER,
-			                              .peer = NO_MEMBER});
+			step_log(step, (struct decision){.kind = DECISION_FILE_VOTERS_DIFFER,
+			                                 .peer = NO_MEMBER});
 	}
 	membership_persisted(step, first);
 }
@@ -156,7 +158,7 @@ static void leave_update(struct step *step)
 static void heartbeat_update(struct step *step)
 {
 	struct member *m = step->m;
-	if (m->persisted < m->incarnation_generation)
+	if (m->persisted < m->incarnation_write_seq)
 		return;
 	m->next_heartbeat = instant_earlier(
 	    m->next_heartbeat, instant_plus(m->heartbeat_at, pace_in_step(m, step->now)));
@@ -185,7 +187,7 @@ static void role_update(struct step *step, uint8_t r)
 	claim_renew(step, r);
 	election_update(step, r);
 	if (claim_is_expiring(step, r)) {
-		lease_note_over(step, r);
+		lease_log_over(step, r);
 		pace_lease_lost(step, r);
 		claim_expire(step, r);
 	}
@@ -251,10 +253,10 @@ static void fitness(struct step *step, const struct event *event)
 		return;
 	role->resources_fit = fit;
 	step_changed(step);
-	step_note(step, (struct note){.kind = fit ? NOTE_FIT : NOTE_UNFIT,
-	                              .role = role->id,
-	                              .peer = NO_MEMBER,
-	                              .detail = UNFIT_RESOURCE});
+	step_log(step, (struct decision){.kind = fit ? DECISION_FIT : DECISION_UNFIT,
+	                                 .role = role->id,
+	                                 .peer = NO_MEMBER,
+	                                 .detail = UNFIT_RESOURCE});
 }
 
 static void hear_of_host(struct step *step, const struct event *event)
@@ -326,7 +328,7 @@ static void dispatch(struct step *step, const struct event *event)
 		hear_of_host(step, event);
 		break;
 	case EVENT_PERSISTED:
-		persisted(step, event->as.generation);
+		persisted(step, event->as.write_seq);
 		break;
 	case EVENT_REQUEST:
 		request_submit(step, event);
@@ -374,12 +376,12 @@ void member_step(struct member *m, const struct event *event, struct effects *ou
 	m->now = event->now;
 	m->minute = event->minute;
 	m->wake = INSTANT_NEVER;
-	uint64_t generation = m->generation;
+	uint64_t write_seq = m->write_seq;
 	slew_update(&step, event->behind);
 	dispatch(&step, event);
 	update(&step);
 	slew_wake(&step);
-	out->persist = m->generation != generation || (m->persisted == 0 && generation == 1);
+	out->persist = m->write_seq != write_seq || (m->persisted == 0 && write_seq == 1);
 	out->broken = member_check(m);
 }
 

@@ -51,7 +51,7 @@ struct instant member_deadline(const struct member *m);
  */
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 
-/* The snapshot to write to disk; returns its generation for EVENT_PERSISTED. */
+/* The snapshot to write to disk; returns its write_seq for EVENT_PERSISTED. */
 uint64_t member_durable(const struct member *m, struct durable *out);
 
 /* The snapshot for a restart of the process on this boot. */
@@ -207,7 +207,7 @@ struct member_view {
 	struct span disarmed_for;    /* failover is suspended for so long; 0: it is not */
 	bool disarm_holds;           /* owners keep their roles without a majority meanwhile */
 	uint8_t disarmed_by;         /* the member where that was typed; NO_MEMBER: not known */
-	const char *disarmed_note;   /* borrowed */
+	const char *disarmed_reason; /* borrowed */
 	const struct margin *margin; /* likewise */
 };
 

@@ -10,7 +10,7 @@ proto_sources = files(
   'base/setup.c',
   'base/stamp.c',
   'explain/forecast.c',
-  'explain/note.c',
+  'explain/decision.c',
   'explain/reload_order.c',
   'explain/silent_paths.c',
   'explain/version_skew.c',

@@ -214,7 +214,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 {
 	if (!m->pages_due || two_node_is_mute(m))
 		return false;
-	assert(m->persisted >= m->incarnation_generation);
+	assert(m->persisted >= m->incarnation_write_seq);
 	m->seq++;
 	m->page_count++;
 	heartbeat_clear(page);

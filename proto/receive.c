@@ -172,9 +172,11 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 	bool voters_differ = peer->voters != step->m->voters_id;
 	bool config_differs = peer->config != step->m->setup->config_digest;
 	if (voters_differ && !peer->voters_differ && !membership_is_shared(step->m, sender))
-		step_note_of(step, (struct note){.kind = NOTE_VOTERS_DIFFER, .peer = sender});
+		step_log_limited(step,
+		                 (struct decision){.kind = DECISION_VOTERS_DIFFER, .peer = sender});
 	if (config_differs && !peer->config_differs)
-		step_note_of(step, (struct note){.kind = NOTE_CONFIG_DIFFERS, .peer = sender});
+		step_log_limited(
+		    step, (struct decision){.kind = DECISION_CONFIG_DIFFERS, .peer = sender});
 	peer->voters_differ = voters_differ;
 	peer->config_differs = config_differs;
 }
@@ -203,7 +205,8 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
 	if (page->leaving && !peer->leaving)
-		step_note_of(step, (struct note){.kind = NOTE_PEER_LEAVING, .peer = sender});
+		step_log_limited(step,
+		                 (struct decision){.kind = DECISION_PEER_LEAVING, .peer = sender});
 	peer->timing = page->timing;
 	peer->voters = page->voters;
 	peer->config = page->config;

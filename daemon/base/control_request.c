@@ -23,13 +23,13 @@ static const struct field {
 	size_t offset, bytes;
 	const char *expected;
 } fields[] = {
-    {"verb", FIELD_TEXT, offsetof(struct control_request, verb), REQUEST_VERB_BYTES,
+    {"verb", FIELD_TEXT, offsetof(struct control_request, action), REQUEST_ACTION_BYTES,
      "a word of at most 15 characters"},
     {"role", FIELD_TEXT, offsetof(struct control_request, role), NAME_BYTES, NAME},
     {"node", FIELD_TEXT, offsetof(struct control_request, node), NAME_BYTES, NAME},
     {"timeout_ms", FIELD_SPAN, offsetof(struct control_request, limit), 0,
      "milliseconds, 1 to 86400000"},
-    {"note", FIELD_PROSE, offsetof(struct control_request, note), REQUEST_NOTE_BYTES,
+    {"note", FIELD_PROSE, offsetof(struct control_request, reason), REQUEST_REASON_BYTES,
      "a text of at most 127 bytes"},
     {"members", FIELD_TEXT, offsetof(struct control_request, members), REQUEST_MEMBERS_BYTES,
      "names separated by commas, at most 511 characters"},

@@ -14,8 +14,8 @@
 #include "proto/base/limits.h"
 
 enum {
-	REQUEST_VERB_BYTES = 16,
-	REQUEST_NOTE_BYTES = 128,
+	REQUEST_ACTION_BYTES = 16,
+	REQUEST_REASON_BYTES = 128,
 	REQUEST_MEMBERS_BYTES = MEMBERS_MAX * NAME_BYTES,
 	REQUEST_STORAGE_BYTES = 1024, /* at least the sum of the limits of all texts */
 };
@@ -23,11 +23,11 @@ enum {
 /* A client leaves absent fields zero. After request_parse an absent text is "", and the others
  * point into `storage`, so the struct must not be copied. */
 struct control_request {
-	const char *verb; /* the only required field */
+	const char *action; /* the only required field */
 	const char *role, *node;
 	const char *members;  /* separated by commas */
 	struct span limit;    /* how long the client waits, or a maintenance lasts */
-	const char *note;     /* --reason */
+	const char *reason;   /* --reason */
 	const char *document; /* of ask and status */
 	const char *cluster;  /* on a witness of many clusters */
 	bool reloads;         /* restart --reload */

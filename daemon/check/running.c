@@ -21,9 +21,9 @@
 enum { DIGEST_BYTES = 24, ANSWER_MS = 5000 };
 
 /* NULL: the daemon does not answer. */
-static cJSON *ask_daemon(const struct check *check, const char *verb)
+static cJSON *ask_daemon(const struct check *check, const char *action)
 {
-	const struct control_request question = {.verb = verb};
+	const struct control_request question = {.action = action};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	struct error error;
@@ -88,9 +88,9 @@ bool check_is_file_in_use(const struct check *check)
 	return is_same;
 }
 
-static bool daemon_says(const struct check *check, const char *verb, const char *flag)
+static bool daemon_says(const struct check *check, const char *action, const char *flag)
 {
-	cJSON *answer = ask_daemon(check, verb);
+	cJSON *answer = ask_daemon(check, action);
 	const bool is = json_is(answer, flag);
 
 	cJSON_Delete(answer);

@@ -42,7 +42,7 @@ static void print_answer(const cJSON *role, const char *self)
 /* A line for each change, until the daemon or the reader goes away. */
 static enum exit_code follow(const struct options *options, const char *self)
 {
-	const struct control_request request = {.verb = "follow", .role = options->operands[0]};
+	const struct control_request request = {.action = "follow", .role = options->operands[0]};
 	const struct span for_ever = {INT64_MAX / 4};
 	struct client *client = NULL;
 	struct error error;
@@ -71,7 +71,7 @@ static enum exit_code run_am_i(const struct options *options)
 	const char *name = options->operands[0];
 	char self[NAME_BYTES];
 	cJSON *status = NULL;
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	enum exit_code result = client_fetch(options, &request, &status);
 	const cJSON *role = json_named(json_get(status, "roles"), name);
 

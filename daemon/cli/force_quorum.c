@@ -20,7 +20,7 @@ static const struct cli_option others_are_off_option = {
 
 enum { ASK_AGAIN_MS = 50 };
 
-static const char VERB[] = "force-quorum";
+static const char ACTION[] = "force-quorum";
 
 /* --others-are-off is believed even where it is not needed, because it replaces fencing. */
 static void print_plan(const cJSON *plan, bool are_off)
@@ -68,7 +68,7 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 			             "they return.\n");
 		if (is_late)
 			(void)fprintf(
-			    stderr, "failoverd: %s: %s\n", VERB,
+			    stderr, "failoverd: %s: %s\n", ACTION,
 			    json_string(generation, "text", "not stored yet: see the log"));
 		cJSON_Delete(status);
 		if (result != EXIT_DONE || is_open || is_late)
@@ -76,18 +76,18 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 	}
 }
 
-static struct control_request request_of(const struct options *options, const char *verb)
+static struct control_request request_of(const struct options *options, const char *action)
 {
-	return (struct control_request){.verb = verb,
+	return (struct control_request){.action = action,
 	                                .members = option_text(options, &voters_option),
-	                                .note = option_text(options, &reason_option),
+	                                .reason = option_text(options, &reason_option),
 	                                .others_are_off =
 	                                    option_is_set(options, &others_are_off_option)};
 }
 
 static enum exit_code force(const struct options *options, const cJSON *plan)
 {
-	const struct control_request request = request_of(options, VERB);
+	const struct control_request request = request_of(options, ACTION);
 	cJSON *answer = NULL;
 	enum exit_code result;
 
@@ -98,14 +98,14 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 	if (!json_is(plan, "safe") && !request.others_are_off) {
 		(void)fprintf(
 		    stderr, "failoverd: %s: refused: switch them off, then say --others-are-off\n",
-		    VERB);
+		    ACTION);
 		return EXIT_REFUSED;
 	}
 	if (!prompt_confirm("Force quorum?"))
 		return EXIT_REFUSED;
 	result = client_fetch(options, &request, &answer);
 	if (result == EXIT_DONE)
-		result = client_print(VERB, answer);
+		result = client_print(ACTION, answer);
 	(void)fflush(stdout);
 	if (result == EXIT_DONE)
 		result = wait_until_open(options, json_double(answer, "forced_before"));
@@ -119,11 +119,11 @@ static enum exit_code run_force_quorum(const struct options *options)
 	cJSON *plan = NULL;
 	enum exit_code result;
 
-	if (request.members == NULL || request.note == NULL)
+	if (request.members == NULL || request.reason == NULL)
 		return command_misused(options, "expected --voters and --reason");
 	result = client_fetch(options, &request, &plan);
 	if (result == EXIT_DONE)
-		result = json_is(plan, "ok") ? force(options, plan) : client_print(VERB, plan);
+		result = json_is(plan, "ok") ? force(options, plan) : client_print(ACTION, plan);
 	cJSON_Delete(plan);
 	return result;
 }

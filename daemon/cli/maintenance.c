@@ -136,10 +136,10 @@ static enum exit_code ask(const struct options *options, const struct control_re
 
 static enum exit_code maintain_cluster(const struct options *options)
 {
-	const struct control_request arm = {.verb = "arm"};
-	const struct control_request disarm = {.verb = "disarm",
+	const struct control_request arm = {.action = "arm"};
+	const struct control_request disarm = {.action = "disarm",
 	                                       .limit = option_span(options, &for_option),
-	                                       .note = option_text(options, &reason_option),
+	                                       .reason = option_text(options, &reason_option),
 	                                       .holds = option_is_set(options, &hold_option)};
 
 	return option_is_set(options, &end_option) ? ask(options, &arm, false)
@@ -149,12 +149,12 @@ static enum exit_code maintain_cluster(const struct options *options)
 static enum exit_code maintain_role(const struct options *options)
 {
 	/* Each maintenance replaces the previous one, so the shortest ends it. */
-	const struct control_request request = {.verb = "maintenance",
+	const struct control_request request = {.action = "maintenance",
 	                                        .role = options->operands[0],
 	                                        .limit = option_is_set(options, &end_option)
 	                                                     ? span_ms(1)
 	                                                     : option_span(options, &for_option),
-	                                        .note = option_text(options, &reason_option)};
+	                                        .reason = option_text(options, &reason_option)};
 
 	return client_request(options, &request);
 }

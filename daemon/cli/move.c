@@ -305,9 +305,11 @@ static enum exit_code await_others(const struct move *move)
 
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
 {
-	const struct control_request watch = {.verb = "follow", .role = order->role};
-	const struct control_request request = {
-	    .verb = "move", .role = order->role, .node = order->target, .limit = options->timeout};
+	const struct control_request watch = {.action = "follow", .role = order->role};
+	const struct control_request request = {.action = "move",
+	                                        .role = order->role,
+	                                        .node = order->target,
+	                                        .limit = options->timeout};
 	struct move move = {.options = options,
 	                    .role = order->role,
 	                    .is_quiet = order->outage != NULL,

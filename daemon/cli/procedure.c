@@ -39,9 +39,9 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
                               const char *caller)
 {
 	const struct control_request request = {
-	    .verb = procedure->role != NULL ? "plan-move"
-	            : procedure->loses_last ? "plan-roll"
-	                                    : "plan-drain",
+	    .action = procedure->role != NULL ? "plan-move"
+	              : procedure->loses_last ? "plan-roll"
+	                                      : "plan-drain",
 	    .role = procedure->role,
 	    .node = procedure->target,
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
@@ -278,7 +278,7 @@ void procedure_recover(const struct options *options, const char *role)
 		                     !json_equals(seen, "wanted", "started") ||
 		                     !are_all_heard(status, seen);
 		const struct control_request start = {
-		    .verb = "start", .role = role, .limit = options->timeout};
+		    .action = "start", .role = role, .limit = options->timeout};
 
 		if (!is_over && json_string(seen, "owner", NULL) == NULL)
 			(void)client_fetch(options, &start, &answer);

@@ -48,7 +48,7 @@ static cJSON *ask(struct survey *survey, const struct control_request *request)
  * would go down and a quorum would remain. */
 static bool tell_failure(struct survey *survey, const char *members, char out[TEXT_BYTES])
 {
-	const struct control_request request = {.verb = "what-if", .members = members};
+	const struct control_request request = {.action = "what-if", .members = members};
 	cJSON *forecast = ask(survey, &request);
 	bool survives =
 	    json_double(forecast, "voters_heard") >= json_double(forecast, "votes_needed");
@@ -156,7 +156,7 @@ static void print_generation(const cJSON *status)
 		(void)printf("%s\n", json_string(generation, "text", ""));
 }
 
-static void print_dynamic(const cJSON *generation)
+static void print_drop_voter_after(const cJSON *generation)
 {
 	char after[VIEW_CELL_BYTES];
 
@@ -189,7 +189,7 @@ static void print_votes(const cJSON *status)
 	else
 		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
 	print_generation(status);
-	print_dynamic(json_get(status, "generation"));
+	print_drop_voter_after(json_get(status, "generation"));
 	(void)printf("\n");
 }
 
@@ -208,7 +208,7 @@ static void print_head(const struct paint *paint, const cJSON *status)
 /* The table of single failures, after the votes if `with_votes`. */
 static enum exit_code print_survey(const struct options *options, bool with_votes)
 {
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	struct survey survey = {.paint = paint_stdout()};
 	enum exit_code result = EXIT_DONE;
 	const cJSON *member;
@@ -290,7 +290,7 @@ static enum exit_code print_forecast(const cJSON *forecast)
 static enum exit_code run_what_if(const struct options *options)
 {
 	char members[MEMBERS_MAX * NAME_BYTES] = "";
-	const struct control_request request = {.verb = "what-if", .members = members};
+	const struct control_request request = {.action = "what-if", .members = members};
 	cJSON *answer = NULL;
 	enum exit_code result;
 

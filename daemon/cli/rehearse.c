@@ -404,7 +404,7 @@ static enum exit_code keep(const struct rehearsal *rehearsal)
 {
 	const struct span shortest = span_ms(1);
 	const struct control_request request = {
-	    .verb = "rehearsed",
+	    .action = "rehearsed",
 	    .role = rehearsal->role,
 	    .limit = rehearsal->longest.ns > shortest.ns ? rehearsal->longest : shortest};
 	cJSON *answer = NULL;

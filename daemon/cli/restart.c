@@ -17,7 +17,7 @@ static enum exit_code run_restart(const struct options *options)
 
 	if (!options->has_timeout)
 		own.timeout = span_ms(RESTART_WAIT_MS);
-	const struct control_request request = {.verb = "restart",
+	const struct control_request request = {.action = "restart",
 	                                        .role = options->operands[0],
 	                                        .limit = own.timeout,
 	                                        .reloads = option_is_set(options, &reload_option)};

@@ -491,7 +491,7 @@ static bool wait_until_well(const struct options *options, const char *member)
 	uint64_t since = 0;
 
 	while (uv_hrtime() < end) {
-		const struct control_request request = {.verb = "status"};
+		const struct control_request request = {.action = "status"};
 		cJSON *status = NULL;
 		struct error error;
 		const bool well = client_query(options->run_dir, span_ms(ASK_AGAIN_MS), &request,

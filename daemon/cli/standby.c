@@ -62,7 +62,7 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 static const char *delay(const struct options *options, const cJSON *status, const cJSON *role,
                          cJSON **forecast)
 {
-	const struct control_request request = {.verb = "what-if",
+	const struct control_request request = {.action = "what-if",
 	                                        .members = json_string(role, "owner", NULL)};
 
 	if (request.members == NULL || json_equals(status, "self", request.members))
@@ -105,7 +105,7 @@ static bool print_readiness(const struct options *options, const cJSON *status, 
 static enum exit_code run_standby(const struct options *options)
 {
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	cJSON *status = NULL;
 	enum exit_code result = client_fetch(options, &request, &status);
 

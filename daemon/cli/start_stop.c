@@ -18,7 +18,7 @@ enum { STATUS_MS = 1000 };
 
 static void print_followers(const struct options *options, const char *leader)
 {
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	cJSON *status = NULL;
 	const cJSON *role;
 	struct error error;

@@ -147,7 +147,7 @@ static enum exit_code ask_once(const struct options *options)
 {
 	const bool is_overview = options->operand_count == 0 && !options->json;
 	const struct control_request request = {
-	    .verb = "status",
+	    .action = "status",
 	    .document = is_overview ? STATUS_OVERVIEW : NULL,
 	    .cluster = option_text(options, &cluster_option),
 	};

@@ -19,10 +19,10 @@ static void ignore_closed(void *context)
 	(void)context;
 }
 
-static void ignore_written(void *context, uint64_t generation)
+static void ignore_written(void *context, uint64_t write_seq)
 {
 	(void)context;
-	(void)generation;
+	(void)write_seq;
 }
 
 static void ignore_trouble(void *context, const struct error *error)

@@ -14,10 +14,10 @@
 #include "daemon/control/dispatch.h"
 
 /* The command that an operator types for a request. */
-static const char *command_of(const char *verb)
+static const char *command_of(const char *action)
 {
 	static const struct {
-		const char *verb, *command;
+		const char *action, *command;
 	} commands[] = {
 	    {"disarm", "maintenance --cluster"},
 	    {"arm", "maintenance --cluster --end"},
@@ -25,9 +25,9 @@ static const char *command_of(const char *verb)
 	    {"reload-binary", "reload"},
 	};
 	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
-		if (strcmp(verb, commands[i].verb) == 0)
+		if (strcmp(action, commands[i].action) == 0)
 			return commands[i].command;
-	return verb;
+	return action;
 }
 
 /* The request as the journal shows it: "move web beta". */
@@ -36,12 +36,12 @@ static void describe(const struct control_request *request, char *text, size_t s
 	const char *const words[] = {request->role, request->node, request->members,
 	                             request->reloads ? "--reload" : "",
 	                             request->others_are_off ? "--others-are-off" : ""};
-	(void)snprintf(text, size, "%s", command_of(request->verb));
+	(void)snprintf(text, size, "%s", command_of(request->action));
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
 		if (words[i][0] != '\0')
 			text_append(text, size, " %s", words[i]);
-	if (request->note[0] != '\0')
-		text_append(text, size, ": %s", request->note);
+	if (request->reason[0] != '\0')
+		text_append(text, size, ": %s", request->reason);
 }
 
 /* The slot of this client, which has one command at a time; of NULL, a free slot. */
@@ -64,7 +64,7 @@ static void write_command(struct command_log *commands, struct control_client *c
 	journal_set(entry.event, sizeof entry.event, "command");
 	journal_set(entry.role, sizeof entry.role, request->role);
 	journal_set(entry.peer, sizeof entry.peer, request->node);
-	journal_set(entry.reason, sizeof entry.reason, request->verb);
+	journal_set(entry.reason, sizeof entry.reason, request->action);
 	journal_set(entry.text, sizeof entry.text, text);
 	control_user(client, entry.user, sizeof entry.user);
 	journal_write(commands->journal, &entry);
@@ -80,7 +80,7 @@ static void take_line(void *context, struct control_client *client, const char *
 	struct command_log *commands = context;
 	struct control_request request;
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
-	    dispatcher_is_command(request.verb))
+	    dispatcher_is_command(request.action))
 		write_command(commands, client, &request);
 	commands->next.line(commands->next.context, client, line, length);
 }

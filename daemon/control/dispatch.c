@@ -335,9 +335,9 @@ static const struct route *find_route(const char *name)
 	return NULL;
 }
 
-bool dispatcher_is_command(const char *verb)
+bool dispatcher_is_command(const char *action)
 {
-	return find_route(verb) != NULL && (find_route(verb)->needs & NEEDS_ADMIN) != 0;
+	return find_route(action) != NULL && (find_route(action)->needs & NEEDS_ADMIN) != 0;
 }
 
 static void take_line(void *context, struct control_client *client, const char *line, size_t length)
@@ -352,10 +352,10 @@ static void take_line(void *context, struct control_client *client, const char *
 		control_refuse(client, error.text);
 		return;
 	}
-	const struct route *route = find_route(request.verb);
+	const struct route *route = find_route(request.action);
 
 	if (route == NULL)
-		call_refuse(&call, "unknown verb \"%s\"", request.verb);
+		call_refuse(&call, "unknown verb \"%s\"", request.action);
 	else if ((route->needs & NEEDS_ADMIN) != 0 && !control_is_admin(client))
 		call_refuse(&call, "permission denied: only root%s%s can do this",
 		            config->group[0] != '\0' ? " and users of the group " : "",

@@ -34,7 +34,7 @@ struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
                                      const struct dispatcher_settings *settings);
 
 /* Whether the request changes something, and so needs an administrator. */
-bool dispatcher_is_command(const char *verb);
+bool dispatcher_is_command(const char *action);
 /* EFFECT_ANSWER. */
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer);
 

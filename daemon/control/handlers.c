@@ -172,7 +172,7 @@ void handle_forecast(const struct call *call)
 {
 	const struct control_request *request = call->request;
 	const struct setup *setup = call->setup;
-	const bool moves = strcmp(request->verb, "plan-move") == 0;
+	const bool moves = strcmp(request->action, "plan-move") == 0;
 	const char *list = request->members;
 	uint8_t role = ROLES_MAX, target = NO_MEMBER, last = NO_MEMBER;
 	uint16_t named = 0;
@@ -184,7 +184,7 @@ void handle_forecast(const struct call *call)
 	    ((!moves || *list != '\0') && (named = call_members(call)) == 0))
 		return;
 	forecast_begin(call->daemon->member, platform_now(), &forecast);
-	if (strcmp(request->verb, "what-if") == 0)
+	if (strcmp(request->action, "what-if") == 0)
 		forecast_failure(&forecast, named);
 	else if (named == 0)
 		is_possible = forecast_move(&forecast, role, target);
@@ -194,7 +194,7 @@ void handle_forecast(const struct call *call)
 			is_possible = moves ? forecast_move(&forecast, role, last)
 			                    : forecast_drain(&forecast, last, target);
 		}
-	if (is_possible && strcmp(request->verb, "plan-roll") == 0)
+	if (is_possible && strcmp(request->action, "plan-roll") == 0)
 		forecast_failure(&forecast, member_bit(last));
 	reply_forecast(call->client, &forecast, is_possible);
 }
@@ -245,8 +245,8 @@ static void refuse_living(const struct setup *setup, struct control_client *clie
 /* "user 0 at 2026-12-20T14:35Z: reason", which a member logs whenever it learns of the change. The
  * user comes from the socket, not the client, and is numeric because a name service may hang. Of a
  * long identifier, the end is the distinctive part. False: the client was refused. */
-static bool make_note(struct control_client *client, const char *reason,
-                      char note[FORCE_NOTE_BYTES])
+static bool make_reason(struct control_client *client, const char *given,
+                        char reason[FORCE_REASON_BYTES])
 {
 	char user[USER_BYTES], when[UTC_BYTES], text[ERROR_TEXT_BYTES];
 	uv_timeval64_t now = {0};
@@ -255,15 +255,15 @@ static bool make_note(struct control_client *client, const char *reason,
 	control_user(client, user, sizeof user);
 	(void)uv_gettimeofday(&now);
 	utc_format(now.tv_sec * 1000, when);
-	used = (size_t)snprintf(note, FORCE_NOTE_BYTES, "user %.*s at %.*sZ: ", USER_SHOWN,
+	used = (size_t)snprintf(reason, FORCE_REASON_BYTES, "user %.*s at %.*sZ: ", USER_SHOWN,
 	                        user + (strlen(user) > USER_SHOWN ? strlen(user) - USER_SHOWN : 0),
 	                        UTC_MINUTE_BYTES, when);
-	if (reason[0] != '\0' && used + strlen(reason) < FORCE_NOTE_BYTES) {
-		memcpy(note + used, reason, strlen(reason) + 1);
+	if (given[0] != '\0' && used + strlen(given) < FORCE_REASON_BYTES) {
+		memcpy(reason + used, given, strlen(given) + 1);
 		return true;
 	}
 	(void)snprintf(text, sizeof text, "the reason has %zu bytes; expected 1 to %zu",
-	               strlen(reason), FORCE_NOTE_BYTES - 1 - used);
+	               strlen(given), FORCE_REASON_BYTES - 1 - used);
 	control_refuse(client, text);
 	return false;
 }
@@ -310,12 +310,12 @@ static void add_names(cJSON *to, const char *key, const struct setup *setup, uin
 void handle_plan_force(const struct call *call)
 {
 	const struct setup *setup = call->setup;
-	char risk[ERROR_TEXT_BYTES], note[FORCE_NOTE_BYTES];
+	char risk[ERROR_TEXT_BYTES], reason[FORCE_REASON_BYTES];
 	struct force_plan plan;
 	const uint16_t voters = make_plan(call, &plan);
 	cJSON *json;
 
-	if (voters == 0 || !make_note(call->client, call->request->note, note))
+	if (voters == 0 || !make_reason(call->client, call->request->reason, reason))
 		return;
 	json = cJSON_CreateObject();
 	say(setup, plan.who, risks[plan.risk], risk);
@@ -332,11 +332,11 @@ void handle_force_quorum(const struct call *call)
 	struct event event = {.kind = EVENT_FORCE};
 	struct force_plan plan;
 	struct chain_view view;
-	char note[FORCE_NOTE_BYTES];
+	char reason[FORCE_REASON_BYTES];
 	cJSON *json;
 
 	event.as.force.voters = make_plan(call, &plan);
-	if (event.as.force.voters == 0 || !make_note(call->client, call->request->note, note))
+	if (event.as.force.voters == 0 || !make_reason(call->client, call->request->reason, reason))
 		return;
 	if (plan.verdict == FORCE_IF_OFF && !call->request->others_are_off) {
 		control_refuse(call->client,
@@ -349,7 +349,7 @@ void handle_force_quorum(const struct call *call)
 	(void)cJSON_AddStringToObject(json, "text", "the voters are forced");
 	json_number(json, "forced_before", view.succession->id.force);
 	event.as.force.others_are_off = call->request->others_are_off;
-	event.as.force.note = note;
+	event.as.force.reason = reason;
 	call->daemon->hooks.step(call->daemon->hooks.context, &event);
 	control_reply_json(call->client, json);
 }
@@ -493,7 +493,7 @@ void handle_check(const struct call *call)
 	struct self_check *check = call->daemon->self_check;
 	cJSON *json = cJSON_CreateObject();
 
-	if (strcmp(call->request->verb, "recheck") == 0 && control_is_admin(call->client))
+	if (strcmp(call->request->action, "recheck") == 0 && control_is_admin(call->client))
 		self_check_repeat(check);
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddBoolToObject(json, "running", self_check_is_running(check));
@@ -574,8 +574,8 @@ void handle_maintenance(const struct call *call)
 	uint8_t nearest = NO_MEMBER;
 	bool is_known = false;
 
-	(void)snprintf(maintenance.note, sizeof maintenance.note, "%.*s",
-	               MAINTENANCE_NOTE_BYTES - 1, request->note);
+	(void)snprintf(maintenance.reason, sizeof maintenance.reason, "%.*s",
+	               MAINTENANCE_REASON_BYTES - 1, request->reason);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		const uint32_t scopes = scopes_of(call->daemon->config, r, request->role);
 
@@ -605,17 +605,17 @@ void handle_maintenance(const struct call *call)
 void handle_disarm(const struct call *call)
 {
 	const struct control_request *request = call->request;
-	const bool disarms = strcmp(request->verb, "disarm") == 0;
+	const bool disarms = strcmp(request->action, "disarm") == 0;
 	const struct setup *setup = call->setup;
 	const uint8_t passive = setup_passive(setup);
 	struct event event = {.kind = EVENT_DISARM};
 	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 
-	if (strlen(request->note) >= DISARM_NOTE_BYTES) {
+	if (strlen(request->reason) >= DISARM_REASON_BYTES) {
 		call_refuse(call,
 		            "the reason has %zu bytes, and at most %d are allowed; letters beyond "
 		            "ASCII take two or more",
-		            strlen(request->note), DISARM_NOTE_BYTES - 1);
+		            strlen(request->reason), DISARM_REASON_BYTES - 1);
 		return;
 	}
 	if (disarms && request->holds && passive != NO_MEMBER) {
@@ -626,7 +626,7 @@ void handle_disarm(const struct call *call)
 		return;
 	}
 	event.as.disarm.limit = disarms ? request->limit : (struct span){0};
-	event.as.disarm.note = request->note;
+	event.as.disarm.reason = request->reason;
 	event.as.disarm.holds = request->holds;
 	call->daemon->hooks.step(call->daemon->hooks.context, &event);
 	span_text(request->limit, limit);

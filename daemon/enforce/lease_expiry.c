@@ -18,7 +18,7 @@
 
 enum { LINE_BYTES = 400 };
 
-void guard_log(enum note_level level, const char *format, ...)
+void guard_log(enum log_level level, const char *format, ...)
 {
 	char line[LINE_BYTES + 1];
 	va_list args;

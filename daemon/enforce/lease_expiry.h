@@ -9,11 +9,11 @@
 #include "daemon/enforce/ledger.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/network.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 /* Logs one line to standard error, truncated if necessary. Never blocks. */
 
-void guard_log(enum note_level level, const char *format, ...)
+void guard_log(enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 
 /* One round at `now`: releases every entry that is due, and returns when to check again.

@@ -22,11 +22,10 @@ enum {
 	SLOW_LOG_EVERY_MS = 60000,
 };
 
-static void say(const struct watchdog_feeder *feeder, enum note_level level, const char *format,
-                ...) __attribute__((format(__printf__, 3, 4)));
+static void say(const struct watchdog_feeder *feeder, enum log_level level, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
 
-static void say(const struct watchdog_feeder *feeder, enum note_level level, const char *format,
-                ...)
+static void say(const struct watchdog_feeder *feeder, enum log_level level, const char *format, ...)
 {
 	char line[LINE_BYTES];
 	va_list args;
@@ -271,7 +270,7 @@ const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder)
 
 static void wake_up(uv_timer_t *timer);
 
-static void log_line(void *context, enum note_level level, const char *line)
+static void log_line(void *context, enum log_level level, const char *line)
 {
 	log_write(context, level, "%s", line);
 }

@@ -17,12 +17,12 @@
 #include "daemon/enforce/layer.h"
 #include "daemon/enforce/watchdog_rules.h"
 #include "daemon/platform/watchdog.h"
-#include "proto/explain/note.h" /* enum note_level */
+#include "proto/explain/decision.h" /* enum log_level */
 
 /* Receives each log line, without a newline. */
 struct watchdog_feeder_hooks {
 	void *context;
-	void (*say)(void *context, enum note_level level, const char *line);
+	void (*say)(void *context, enum log_level level, const char *line);
 };
 
 struct watchdog_feeder_settings {

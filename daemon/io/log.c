@@ -35,7 +35,7 @@ struct line {
 struct log {
 	int fd; /* borrowed */
 	bool journal;
-	enum note_level threshold;
+	enum log_level threshold;
 	uv_thread_t thread;
 	bool is_deferred; /* the loop's */
 
@@ -83,7 +83,7 @@ static bool is_journal(int fd)
 }
 
 /* Writes the head of a line; returns its length. */
-static size_t write_head(bool journal, enum note_level level, char *out, size_t size)
+static size_t write_head(bool journal, enum log_level level, char *out, size_t size)
 {
 	uv_timeval64_t wall;
 	const struct tm *utc;
@@ -101,7 +101,7 @@ static size_t write_head(bool journal, enum note_level level, char *out, size_t 
 	return (size_t)written;
 }
 
-size_t log_head(int fd, enum note_level level, char *out, size_t size)
+size_t log_head(int fd, enum log_level level, char *out, size_t size)
 {
 	return write_head(is_journal(fd), level, out, size);
 }
@@ -190,7 +190,7 @@ static void write_lines(void *context)
 	uv_mutex_unlock(&log->mutex);
 }
 
-enum code log_open(struct log **log, int fd, enum note_level threshold, struct error *error)
+enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error)
 {
 	const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,
 	                                     .stack_size = STACK_BYTES};
@@ -242,10 +242,10 @@ void log_close(struct log *log)
 	free(log);
 }
 
-static void put(struct log *log, const char *resource, enum event_id id, enum note_level level,
+static void put(struct log *log, const char *resource, enum event_id id, enum log_level level,
                 const char *format, va_list arguments) __attribute__((format(__printf__, 5, 0)));
 
-static void put(struct log *log, const char *resource, enum event_id id, enum note_level level,
+static void put(struct log *log, const char *resource, enum event_id id, enum log_level level,
                 const char *format, va_list arguments)
 {
 	struct line line;
@@ -287,7 +287,7 @@ void log_defer(struct log *log, bool is_deferred)
 	uv_mutex_unlock(&log->mutex);
 }
 
-void log_write(struct log *log, enum note_level level, const char *format, ...)
+void log_write(struct log *log, enum log_level level, const char *format, ...)
 {
 	va_list arguments;
 
@@ -296,7 +296,7 @@ void log_write(struct log *log, enum note_level level, const char *format, ...)
 	va_end(arguments);
 }
 
-void log_event(struct log *log, enum event_id id, enum note_level level, const char *format, ...)
+void log_event(struct log *log, enum event_id id, enum log_level level, const char *format, ...)
 {
 	va_list arguments;
 
@@ -305,7 +305,7 @@ void log_event(struct log *log, enum event_id id, enum note_level level, const c
 	va_end(arguments);
 }
 
-void log_output(struct log *log, const char *resource, enum note_level level, const char *format,
+void log_output(struct log *log, const char *resource, enum log_level level, const char *format,
                 ...)
 {
 	va_list arguments;

@@ -13,22 +13,22 @@
 
 #include "daemon/platform/host_log.h"
 #include "proto/base/error.h"
-#include "proto/explain/note.h" /* enum note_level */
+#include "proto/explain/decision.h" /* enum log_level */
 
 struct log;
 
 /* Takes `fd` (not closed by log_close) and starts the thread. */
-enum code log_open(struct log **log, int fd, enum note_level threshold, struct error *error);
+enum code log_open(struct log **log, int fd, enum log_level threshold, struct error *error);
 /* Waits at most a second for the queue to drain. Accepts NULL. */
 void log_close(struct log *log);
 /* Never blocks, callable from the loop thread only. A line longer than the limit ends in "...". */
-void log_write(struct log *log, enum note_level level, const char *format, ...)
+void log_write(struct log *log, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 /* The same, of an event that has a number of its own. */
-void log_event(struct log *log, enum event_id id, enum note_level level, const char *format, ...)
+void log_event(struct log *log, enum event_id id, enum log_level level, const char *format, ...)
     __attribute__((format(__printf__, 4, 5)));
 /* The same, of what a resource printed: in the journal it has an identifier of its own. */
-void log_output(struct log *log, const char *resource, enum note_level level, const char *format,
+void log_output(struct log *log, const char *resource, enum log_level level, const char *format,
                 ...) __attribute__((format(__printf__, 4, 5)));
 /* While true, lines only wait in the queue: no thread is woken for them, because something else is
  * urgent. For a moment, from the loop thread. */
@@ -37,4 +37,4 @@ uint64_t log_dropped(const struct log *log);
 
 /* The head of a line to `fd`, for those who write one without a log; returns its length. Allocates
  * nothing after its first call. */
-size_t log_head(int fd, enum note_level level, char *out, size_t size);
+size_t log_head(int fd, enum log_level level, char *out, size_t size);

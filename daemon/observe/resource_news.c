@@ -46,7 +46,7 @@ static bool is_due(const struct resource_said *said, const struct resource_repor
 	return !said->is_known || said->state != report->state ||
 	       strcmp(said->detail, report->detail) != 0 ||
 	       said->in_maintenance != (report->maintenance_s != 0) ||
-	       strcmp(said->note, report->note) != 0 ||
+	       strcmp(said->reason, report->reason) != 0 ||
 	       instant_since(now, said->at).ns >= REPEAT.ns;
 }
 
@@ -65,7 +65,7 @@ static bool say_one(struct resource_news *news, uint8_t resource, const struct r
 	report->seconds = resource_news_seconds(view, now);
 	resource_view_text(view, report->detail, sizeof report->detail);
 	report->maintenance_s = view->maintenance_s;
-	memcpy(report->note, view->note, strnlen(view->note, sizeof report->note - 1));
+	memcpy(report->reason, view->reason, strnlen(view->reason, sizeof report->reason - 1));
 	if (!is_due(said, report, now))
 		return true;
 	page->resource_count++;
@@ -76,7 +76,7 @@ static bool say_one(struct resource_news *news, uint8_t resource, const struct r
 	*said = (struct resource_said){.is_known = true, .at = now, .state = report->state};
 	memcpy(said->detail, report->detail, sizeof said->detail);
 	said->in_maintenance = report->maintenance_s != 0;
-	memcpy(said->note, report->note, sizeof said->note);
+	memcpy(said->reason, report->reason, sizeof said->reason);
 	return true;
 }
 
@@ -113,7 +113,7 @@ void resource_news_say_faults(struct resource_news *news, uint8_t role, struct o
 		return;
 	struct resource_view view = {.state = is_any ? RESOURCE_FAILED : RESOURCE_DOWN};
 	(void)snprintf(view.detail, sizeof view.detail, "%s", faults.unstopped);
-	(void)snprintf(view.note, sizeof view.note, "%s", faults.unfencing);
+	(void)snprintf(view.reason, sizeof view.reason, "%s", faults.unfencing);
 	(void)say_one(news, subject, &view, page, now);
 }
 
@@ -122,7 +122,7 @@ struct owner_faults resource_news_faults(const struct resource_news *news, uint8
 {
 	const struct resource_heard *heard =
 	    resource_news_find(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), member, now);
-	return heard != NULL ? (struct owner_faults){heard->report.detail, heard->report.note}
+	return heard != NULL ? (struct owner_faults){heard->report.detail, heard->report.reason}
 	                     : (struct owner_faults){"", ""};
 }
 
@@ -134,7 +134,7 @@ void resource_news_say_why(struct resource_news *news, uint8_t role, const char 
 	const int part = RESOURCE_DETAIL_BYTES - 1;
 	struct resource_view view = {.state = RESOURCE_UNFIT};
 	(void)snprintf(view.detail, sizeof view.detail, "%.*s", part, why);
-	(void)snprintf(view.note, sizeof view.note, "%.*s", part, why + strlen(view.detail));
+	(void)snprintf(view.reason, sizeof view.reason, "%.*s", part, why + strlen(view.detail));
 	(void)say_one(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
 }
 
@@ -183,7 +183,7 @@ static void keep(struct resource_news *news, const struct resource_heard *heard)
 		    &news->unfit[news->role_of[heard->resource]][heard->member];
 		unfit->at = heard->at;
 		(void)snprintf(unfit->why, sizeof unfit->why, "%s%s", heard->report.detail,
-		               heard->report.note);
+		               heard->report.reason);
 		return;
 	}
 	if (state == RESOURCE_STRAY || state == RESOURCE_WAS_STRAY) {

@@ -22,7 +22,7 @@ struct resource_said {
 	enum resource_state state;
 	char detail[RESOURCE_DETAIL_BYTES];
 	bool in_maintenance;
-	char note[RESOURCE_DETAIL_BYTES];
+	char reason[RESOURCE_DETAIL_BYTES];
 };
 
 /* The last report that was received about a resource. */

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 /*
  * Administrators filter by these numbers, so none is ever used for something else: 1 to
@@ -48,7 +48,7 @@ enum event_id {
 
 /* A line of the log, without its head. Does not block: drops it instead. From one thread at a time.
  */
-void host_log_write(enum event_id id, enum note_level level, const char *line);
+void host_log_write(enum event_id id, enum log_level level, const char *line);
 /* Before exit: waits at most half a second for pending lines. */
 void host_log_finish(void);
 

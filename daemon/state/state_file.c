@@ -42,7 +42,7 @@ static void put_succession(struct writer *out, const struct succession *successi
 	writer_put(out, succession->change.member, 8);
 	writer_put(out, forcing->maker, 8);
 	put_generation(out, forcing->basis);
-	writer_append(out, (const uint8_t *)forcing->note, sizeof forcing->note);
+	writer_append(out, (const uint8_t *)forcing->reason, sizeof forcing->reason);
 }
 
 static void put_body(struct writer *out, const struct durable *durable)
@@ -195,8 +195,8 @@ static bool get_succession(struct reader *body, struct durable *durable)
 	succession->change.member = reader_take(body, 8);
 	forcing->maker = reader_take(body, 8);
 	get_generation(body, &forcing->basis);
-	for (size_t i = 0; i < sizeof forcing->note; i++)
-		forcing->note[i] = (char)reader_take(body, 1);
+	for (size_t i = 0; i < sizeof forcing->reason; i++)
+		forcing->reason[i] = (char)reader_take(body, 1);
 	if (flags > SUCCESSION_FLAGS || kind >= CHANGE_KINDS)
 		return false;
 	succession->is_unsettled = (flags & FLAG_UNSETTLED) != 0;

@@ -14,7 +14,7 @@
  *         of the passive witness's votes that was read 8; the generation (force 4, tag 4, number
  *         4), flags 1 (1 unsettled, 2 joining, 4 the others were off), promised ballot 8, accepted
  *         ballot 8, accepted change (kind 1, member 8), and of the last force its maker 8, the
- *         generation that it replaced 12, and its note 80
+ *         generation that it replaced 12, and its reason 80
  *   -  32 BLAKE2b-256 of everything before
  */
 #pragma once
@@ -27,7 +27,7 @@
 
 enum {
 	STATE_FILE_VERSION = 1,
-	STATE_FILE_SUCCESSION_BYTES = 58 + FORCE_NOTE_BYTES,
+	STATE_FILE_SUCCESSION_BYTES = 58 + FORCE_REASON_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
 	STATE_FILE_BODY_BYTES = 35 + 8 * MEMBERS_MAX + 22 * ROLES_MAX + STATE_FILE_SUCCESSION_BYTES,

@@ -159,7 +159,7 @@ enum { LAST_LINES = 20 };
 struct line {
 	int64_t at_ns;
 	char member[NAME_BYTES];
-	char text[NOTE_TEXT_BYTES];
+	char text[DECISION_TEXT_BYTES];
 	bool is_shown;
 };
 
@@ -199,7 +199,7 @@ static void add_line(struct replay *replay, const struct player *player, const c
 	replay->is_any_shown = true;
 }
 
-/* A note without a role concerns the cluster, and may explain why a role moved. */
+/* A decision without a role concerns the cluster, and may explain why a role moved. */
 static bool is_wanted(const struct replay *replay, const struct setup *setup, uint64_t role)
 {
 	const uint8_t index = role == 0 ? setup->role_count : setup_role_of(setup, role);
@@ -208,24 +208,24 @@ static bool is_wanted(const struct replay *replay, const struct setup *setup, ui
 	       (index < setup->role_count && strcmp(setup->roles[index].name, replay->role) == 0);
 }
 
-static void add_notes(struct replay *replay, const struct player *player)
+static void add_decisions(struct replay *replay, const struct player *player)
 {
 	for (uint16_t i = 0; i < player->effects.count; i++) {
 		const struct effect *effect = &player->effects.items[i];
-		char text[NOTE_TEXT_BYTES];
+		char text[DECISION_TEXT_BYTES];
 
-		if (effect->kind != EFFECT_NOTE)
+		if (effect->kind != EFFECT_DECISION)
 			continue;
-		note_format(&player->setup, &effect->as.note, text, sizeof text);
+		decision_format(&player->setup, &effect->as.decision, text, sizeof text);
 		plain_make(text);
 		add_line(replay, player, text,
-		         is_wanted(replay, &player->setup, effect->as.note.role));
+		         is_wanted(replay, &player->setup, effect->as.decision.role));
 	}
 }
 
 static void add_entry(struct replay *replay, const struct player *player)
 {
-	char text[NOTE_TEXT_BYTES];
+	char text[DECISION_TEXT_BYTES];
 
 	if (player->entry.kind == ENTRY_IMAGE && player->has_gap)
 		add_line(replay, player, "(the recording lacks what was before this)", true);
@@ -236,7 +236,7 @@ static void add_entry(struct replay *replay, const struct player *player)
 		add_line(replay, player, text, true);
 	}
 	if (player->entry.kind == ENTRY_STEP)
-		add_notes(replay, player);
+		add_decisions(replay, player);
 	for (uint8_t i = 0; replay->role != NULL && i < player->setup.role_count; i++)
 		replay->knows_role |= strcmp(player->setup.roles[i].name, replay->role) == 0;
 }

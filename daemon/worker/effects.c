@@ -117,32 +117,32 @@ void effects_prepare(struct daemon *daemon)
 }
 
 /* The member treats all fencing as a power-off, and a fenced node that lives as a fault. */
-static bool is_about_fabric(const struct daemon *daemon, const struct note *note)
+static bool is_about_fabric(const struct daemon *daemon, const struct decision *decision)
 {
-	if (note->kind == NOTE_CALLED_OFF)
+	if (decision->kind == DECISION_CALLED_OFF)
 		return unfencer_is_needed(daemon->unfencer);
-	return (note->kind == NOTE_FENCED || note->kind == NOTE_NOT_OFF) &&
-	       daemon->fencer.runs[note->peer].is_cut_off;
+	return (decision->kind == DECISION_FENCED || decision->kind == DECISION_NOT_OFF) &&
+	       daemon->fencer.runs[decision->peer].is_cut_off;
 }
 
-static void apply_note(struct daemon *daemon, const struct effect *effect)
+static void apply_decision(struct daemon *daemon, const struct effect *effect)
 {
-	const bool is_fabric = is_about_fabric(daemon, &effect->as.note);
-	char text[NOTE_TEXT_BYTES];
+	const bool is_fabric = is_about_fabric(daemon, &effect->as.decision);
+	char text[DECISION_TEXT_BYTES];
 
-	if (is_fabric && effect->as.note.kind != NOTE_FENCED)
+	if (is_fabric && effect->as.decision.kind != DECISION_FENCED)
 		return;
 	if (is_fabric)
 		(void)snprintf(text, sizeof text,
 		               "%s fenced, cut off from its storage: the votes for it are free",
-		               daemon->config.setup.members[effect->as.note.peer].name);
+		               daemon->config.setup.members[effect->as.decision.peer].name);
 	else
-		note_format(&daemon->config.setup, &effect->as.note, text, sizeof text);
+		decision_format(&daemon->config.setup, &effect->as.decision, text, sizeof text);
 	plain_make(text); /* it may contain text typed on other members */
-	log_event(daemon->log, notice_id(effect->as.note.kind), note_level(&effect->as.note), "%s",
-	          text);
-	notifier_tell(daemon->notifier, &effect->as.note, text);
-	journal_note(daemon->journal, &daemon->member, &effect->as.note, text);
+	log_event(daemon->log, notice_id(effect->as.decision.kind),
+	          decision_level(&effect->as.decision), "%s", text);
+	notifier_tell(daemon->notifier, &effect->as.decision, text);
+	journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)
@@ -177,11 +177,11 @@ static const struct applier {
 	unsigned turn; /* in which pass over the effects */
 	void (*apply)(struct daemon *daemon, const struct effect *effect);
 } appliers[] = {
-    [EFFECT_START] = {0, apply_start},     [EFFECT_RELEASE] = {0, apply_release},
-    [EFFECT_RESTART] = {0, apply_restart}, [EFFECT_ANSWER] = {1, apply_answer},
-    [EFFECT_NOTE] = {0, apply_note},       [EFFECT_LEFT] = {1, apply_left},
-    [EFFECT_FENCE] = {1, apply_fence},     [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
-    [EFFECT_STATUS] = {1, apply_status},   [EFFECT_CLEAR] = {1, apply_clear},
+    [EFFECT_START] = {0, apply_start},       [EFFECT_RELEASE] = {0, apply_release},
+    [EFFECT_RESTART] = {0, apply_restart},   [EFFECT_ANSWER] = {1, apply_answer},
+    [EFFECT_DECISION] = {0, apply_decision}, [EFFECT_LEFT] = {1, apply_left},
+    [EFFECT_FENCE] = {1, apply_fence},       [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
+    [EFFECT_STATUS] = {1, apply_status},     [EFFECT_CLEAR] = {1, apply_clear},
 };
 
 static void apply_turn(struct daemon *daemon, unsigned turn)

@@ -111,7 +111,7 @@ static void written(void *context, uint64_t write_seq)
 {
 	struct event event = {.kind = EVENT_PERSISTED};
 
-	event.as.generation = write_seq;
+	event.as.write_seq = write_seq;
 	events_step(context, event);
 }
 

@@ -379,7 +379,7 @@ bool daemon_run(struct daemon *daemon)
 	journal_begin(daemon->journal, &daemon->config, hands_over);
 	events_resume_maintenance(daemon);
 	events_gates(daemon);
-	event.as.generation = member_durable(&daemon->member, &daemon->durable);
+	event.as.write_seq = member_durable(&daemon->member, &daemon->durable);
 	events_step(daemon, event);
 	guard_link_ready(&daemon->guard_link);
 	if (hands_over)

@@ -64,7 +64,7 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 	const struct forcing *forcing = &succession->forcing;
 	struct voters next = *voters;
 	if (!is_set(voters) || succession->accepted > succession->promised ||
-	    memchr(forcing->note, 0, sizeof forcing->note) == NULL)
+	    memchr(forcing->reason, 0, sizeof forcing->reason) == NULL)
 		return false;
 	if (succession->is_unsettled && generation_is_first(succession->id))
 		return false;

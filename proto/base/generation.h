@@ -11,7 +11,7 @@
 #include "proto/base/setup.h"
 
 /* Who forced a generation and why, with the terminating zero. */
-enum { FORCE_NOTE_BYTES = 80 };
+enum { FORCE_REASON_BYTES = 80 };
 
 /* Compared in this order. A cluster begins at all zero, with the voters of its file. */
 struct generation_id {
@@ -25,7 +25,7 @@ struct forcing {
 	uint64_t maker;             /* the node where it was typed */
 	bool others_are_off;        /* no other member ran, or there is none */
 	struct generation_id basis; /* else: the generation that it replaced */
-	char note[FORCE_NOTE_BYTES];
+	char reason[FORCE_REASON_BYTES];
 };
 
 enum change_kind {

@@ -64,7 +64,7 @@ enum {
 	/* A vote of a passive witness binds it for so long at most: after that time a witness that
 	 * forgot its votes has promised nothing any more. Longer timings have none. */
 	WITNESS_PROMISE_MS = 60000,
-	/* Effects of one step that are no notes: every role may release and start, and every
+	/* Effects of one step other than decisions: every role may release and start, and every
 	 * member be switched off and asked about. */
 	ACTS_MAX = ROLES_MAX * 2 + MEMBERS_MAX * 2,
 	/* With what is to be said of them. */

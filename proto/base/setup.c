@@ -120,11 +120,12 @@ uint8_t setup_passive(const struct setup *setup)
 
 /* A change needs a majority without the passive witness. Of four voters, that and a silent one
  * leave none. */
-uint8_t setup_floor(const struct setup *setup)
+uint8_t setup_min_voters(const struct setup *setup)
 {
-	enum { PASSIVE_FLOOR = 4 };
-	const bool is_raised = setup_passive(setup) != NO_MEMBER && setup->floor < PASSIVE_FLOOR;
-	return is_raised ? PASSIVE_FLOOR : setup->floor;
+	enum { PASSIVE_MIN_VOTERS = 4 };
+	const bool is_raised =
+	    setup_passive(setup) != NO_MEMBER && setup->min_voters < PASSIVE_MIN_VOTERS;
+	return is_raised ? PASSIVE_MIN_VOTERS : setup->min_voters;
 }
 
 struct voters setup_voters(const struct setup *setup)

@@ -95,9 +95,10 @@ struct setup {
 	/* The voters follow the file while the cluster runs; see membership.c. The rest needs
 	 * this. */
 	bool voters_change;
-	struct span dynamic; /* a voter that is silent for so long loses its vote; 0: never */
-	uint8_t floor;       /* but so many stay */
-	bool may_force;      /* an operator may declare the voters; see force.c */
+	struct span
+	    drop_voter_after; /* a voter that is silent for so long loses its vote; 0: never */
+	uint8_t min_voters;   /* but so many stay */
+	bool may_force;       /* an operator may declare the voters; see force.c */
 	/* Two nodes that vote and can fence each other, and no other member; see two_node.c. */
 	bool is_pair;
 	struct span fence_delay; /* of the one that does not go first */
@@ -148,7 +149,7 @@ bool setup_role_uses_agents(const struct setup_role *role);
 /* The passive witness; NO_MEMBER: this cluster has none. */
 uint8_t setup_passive(const struct setup *setup);
 /* How many voters `drop_voter_after` leaves in effect. */
-uint8_t setup_floor(const struct setup *setup);
+uint8_t setup_min_voters(const struct setup *setup);
 
 /* The set of members with a vote. Remembered, not reread: see member.h. */
 struct voters {

@@ -61,10 +61,11 @@ static bool is_dead(const struct member *m, const uint8_t now[MEMBERS_MAX], uint
 
 static void tell(struct step *step, bool silent, uint8_t path, uint8_t peer)
 {
-	step_note(step, (struct note){.kind = silent ? NOTE_PATH_SILENT : NOTE_PATH_HEARD,
-	                              .count = path + 1u,
-	                              .peer = peer,
-	                              .span = step->m->timing.lease});
+	step_log(step,
+	         (struct decision){.kind = silent ? DECISION_PATH_SILENT : DECISION_PATH_HEARD,
+	                           .count = path + 1u,
+	                           .peer = peer,
+	                           .span = step->m->timing.lease});
 }
 
 static void tell_path(struct step *step, const uint8_t now[MEMBERS_MAX], uint8_t path)

@@ -373,7 +373,7 @@ void member_view(const struct member *m, struct instant now, struct member_view 
 	    .disarmed_for = until(now, m->disarm.until),
 	    .disarm_holds = m->disarm.said.holds,
 	    .disarmed_by = member_index(m, m->disarm.said.by),
-	    .disarmed_note = m->disarm.said.note,
+	    .disarmed_reason = m->disarm.said.reason,
 	    .margin = &m->margin,
 	};
 }

@@ -212,11 +212,11 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 	fencing->incarnation = newest_incarnation(m, member);
 	assert(fencing->incarnation > 0);
 	step_fence(step, EFFECT_FENCE, member, r < ROLES_MAX ? r : 0);
-	step_note(step, (struct note){.kind = NOTE_FENCING,
-	                              .role = r < ROLES_MAX ? m->roles[r].id : 0,
-	                              .peer = member,
-	                              .epoch = fencing->incarnation,
-	                              .span = m->setup->members[member].fence_limit});
+	step_log(step, (struct decision){.kind = DECISION_FENCING,
+	                                 .role = r < ROLES_MAX ? m->roles[r].id : 0,
+	                                 .peer = member,
+	                                 .epoch = fencing->incarnation,
+	                                 .span = m->setup->members[member].fence_limit});
 }
 
 /* It came back, it was freed by itself, or this member can no longer take over. */
@@ -226,7 +226,7 @@ static void cancel(struct step *step, uint8_t member)
 	fencing->asked = false;
 	fencing->not_before = instant_plus(step->now, step->m->timing.lease);
 	step_fence(step, EFFECT_FENCE_CANCEL, member, 0);
-	step_note(step, (struct note){.kind = NOTE_FENCE_CANCELLED, .peer = member});
+	step_log(step, (struct decision){.kind = DECISION_FENCE_CANCELLED, .peer = member});
 }
 
 /* Nothing is in the way of those who failed because of this member. The agent still gets the
@@ -328,19 +328,19 @@ void fence_ended(struct step *step, const struct event *event)
 	fencing->asked = false;
 	if (!event->as.fenced.is_off) {
 		failed(step, member);
-		step_note(step, (struct note){.kind = NOTE_FENCE_FAILED,
-		                              .peer = member,
-		                              .count = fencing->failures,
-		                              .span = fence_again_after(fencing->failures)});
+		step_log(step, (struct decision){.kind = DECISION_FENCE_FAILED,
+		                                 .peer = member,
+		                                 .count = fencing->failures,
+		                                 .span = fence_again_after(fencing->failures)});
 		return;
 	}
 	fencing->failures = 0;
 	fencing->not_before = instant_plus(step->now, fence_again_after(0));
 	m->pair.is_off = m->pair.is_missing;
-	step_note(step, (struct note){.kind = NOTE_FENCED,
-	                              .peer = member,
-	                              .epoch = fencing->incarnation,
-	                              .span = instant_since(step->now, fencing->asked_at)});
+	step_log(step, (struct decision){.kind = DECISION_FENCED,
+	                                 .peer = member,
+	                                 .epoch = fencing->incarnation,
+	                                 .span = instant_since(step->now, fencing->asked_at)});
 	fence_confirm(step, member, fencing->incarnation, fencing->asked_at);
 }
 
@@ -391,11 +391,12 @@ static void end_freshness(struct step *step, const struct fence_news *news)
 		return;
 	peer->fresh_until = step->now;
 	if (news->teller != step->m->setup->self)
-		step_note_of(step, (struct note){.kind = NOTE_FOUND_OFF,
-		                                 .peer = news->member,
-		                                 .other = news->teller,
-		                                 .epoch = news->incarnation,
-		                                 .span = instant_since(step->now, peer->heard_at)});
+		step_log_limited(
+		    step, (struct decision){.kind = DECISION_FOUND_OFF,
+		                            .peer = news->member,
+		                            .other = news->teller,
+		                            .epoch = news->incarnation,
+		                            .span = instant_since(step->now, peer->heard_at)});
 }
 
 void fence_learn(struct step *step, const struct fence_news *news)
@@ -469,14 +470,14 @@ bool fence_covers(const struct member *m, const struct role_report *report, stru
 }
 
 /* Reports that contradict each other: an operator has to look at the agent. */
-static void doubt(struct step *step, enum note_kind kind, uint8_t peer)
+static void doubt(struct step *step, enum decision_kind kind, uint8_t peer)
 {
 	struct fencing *fencing = &step->m->peers[peer].fencing;
 	struct instant again = instant_plus(fencing->doubted_at, span_ms(DOUBT_S * 1000));
 	if (instant_before(step->now, again))
 		return;
 	fencing->doubted_at = step->now;
-	step_note(step, (struct note){.kind = kind, .peer = peer});
+	step_log(step, (struct decision){.kind = kind, .peer = peer});
 }
 
 /* The sender lives: in a new incarnation, or it was never off. `echoed_at`: it has heard what this
@@ -495,7 +496,7 @@ static void hear_incarnation(struct step *step, uint8_t sender, const struct hea
 	if (page->stamp.incarnation > fencing->incarnation)
 		return;
 	m->peers[sender].status.is_disproved = true;
-	doubt(step, NOTE_NOT_OFF, sender);
+	doubt(step, DECISION_NOT_OFF, sender);
 }
 
 void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
@@ -523,6 +524,6 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
 			fence_learn(step, &news);
 		else if (fenced->incarnation >= m->incarnation &&
 		         instant_before(m->started_at, news.off_after))
-			doubt(step, NOTE_CALLED_OFF, sender);
+			doubt(step, DECISION_CALLED_OFF, sender);
 	}
 }

@@ -211,10 +211,11 @@ static void tested(struct step *step, uint8_t member, enum power power)
 	struct status_query *query = &step->m->peers[member].status;
 	const bool is_on = power == POWER_ON;
 	if (is_on ? query->on_in == 0 : query->failures == 0)
-		step_note(step, (struct note){.kind = is_on ? NOTE_STATUS_WORKS : NOTE_STATUS_FAILS,
-		                              .peer = member,
-		                              .count = power == POWER_OFF,
-		                              .span = instant_since(step->now, query->asked_at)});
+		step_log(step, (struct decision){
+				   .kind = is_on ? DECISION_STATUS_WORKS : DECISION_STATUS_FAILS,
+				   .peer = member,
+				   .count = power == POWER_OFF,
+				   .span = instant_since(step->now, query->asked_at)});
 	query->tested_at = step->now;
 	query->has_fallback = power == POWER_FALLBACK;
 	query->on_in = is_on ? query->incarnation : 0;
@@ -235,11 +236,11 @@ static void found_off(struct step *step, uint8_t member)
 	}
 	if (disarm_is_on(step->m, step->now))
 		return;
-	step_note(step, (struct note){.kind = NOTE_FOUND_OFF,
-	                              .peer = member,
-	                              .other = step->m->setup->self,
-	                              .epoch = query->incarnation,
-	                              .span = instant_since(step->now, peer->heard_at)});
+	step_log(step, (struct decision){.kind = DECISION_FOUND_OFF,
+	                                 .peer = member,
+	                                 .other = step->m->setup->self,
+	                                 .epoch = query->incarnation,
+	                                 .span = instant_since(step->now, peer->heard_at)});
 	peer->fencing.was_found = true;
 	fence_confirm(step, member, query->incarnation, query->asked_at);
 }

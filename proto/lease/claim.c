@@ -58,10 +58,10 @@ static void superseded_update(struct step *step, uint8_t r)
 		return;
 	uint64_t epoch = step->m->peers[owner].roles[r].report.claim_epoch;
 	if (epoch > role->noted_owner_epoch)
-		step_note(step, (struct note){.kind = NOTE_OWNER_SEEN,
-		                              .role = role->id,
-		                              .peer = owner,
-		                              .epoch = epoch});
+		step_log(step, (struct decision){.kind = DECISION_OWNER_SEEN,
+		                                 .role = role->id,
+		                                 .peer = owner,
+		                                 .epoch = epoch});
 	role_set_owner(role, step->m->setup->members[owner].id, epoch);
 	lease_shorten(&role->claim, step->now);
 }
@@ -69,14 +69,14 @@ static void superseded_update(struct step *step, uint8_t r)
 /* --- a release that fails or is late: reported here and by the others; moves no vote */
 
 /* Says it here. */
-static void overdue_note(struct step *step, uint8_t r)
+static void log_overdue(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
-	step_note(step, (struct note){.kind = NOTE_MAY_RUN,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .peer = NO_MEMBER,
-	                              .span = instant_since(step->now, role->claim.lease_end)});
+	step_log(step, (struct decision){.kind = DECISION_MAY_RUN,
+	                                 .role = role->id,
+	                                 .epoch = role->claim.epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .span = instant_since(step->now, role->claim.lease_end)});
 }
 
 /* The others waited for `release` and may start the role now. What was not proven to be down by
@@ -94,7 +94,7 @@ void overdue_update(struct step *step, uint8_t r)
 		return;
 	claim->may_run = true;
 	step_changed(step);
-	overdue_note(step, r);
+	log_overdue(step, r);
 }
 
 /* The lease is still renewed, so no other node starts the role. A forced release has until
@@ -106,7 +106,7 @@ void overdue_stop_failed(struct step *step, uint8_t r, uint64_t epoch)
 	    claim->may_run)
 		return;
 	overdue_give_up(step, r);
-	overdue_note(step, r);
+	log_overdue(step, r);
 }
 
 void overdue_give_up(struct step *step, uint8_t r)
@@ -124,10 +124,10 @@ void overdue_hear(struct step *step, uint8_t sender, const struct peer_role_repo
 	bool might = before->known && before->report.may_run;
 	if (might == report->may_run)
 		return;
-	step_note(step, (struct note){.kind = might ? NOTE_PROVEN_DOWN : NOTE_MAY_RUN,
-	                              .role = report->role,
-	                              .epoch = report->claim_epoch,
-	                              .peer = sender});
+	step_log(step, (struct decision){.kind = might ? DECISION_PROVEN_DOWN : DECISION_MAY_RUN,
+	                                 .role = report->role,
+	                                 .epoch = report->claim_epoch,
+	                                 .peer = sender});
 }
 
 /* --- the states */
@@ -158,7 +158,7 @@ bool claim_is_stored(const struct member *m, uint8_t r)
 	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
 	if (m->epoch_jump > used)
 		used = m->epoch_jump;
-	return m->persisted >= m->incarnation_generation && used < m->reserved_on_disk &&
+	return m->persisted >= m->incarnation_write_seq && used < m->reserved_on_disk &&
 	       !record_newer(&role->record, &role->stored) &&
 	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
 }
@@ -218,12 +218,12 @@ bool claim_withdraw(struct step *step, uint8_t r)
 	const struct role *role = &step->m->roles[r];
 	if (role->claim.state != CLAIM_SEEKING)
 		return false;
-	step_note(step, (struct note){.kind = NOTE_WITHDRAWN,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .peer = NO_MEMBER,
-	                              .count = lease_votes(step, r),
-	                              .total = step->m->voters.count});
+	step_log(step, (struct decision){.kind = DECISION_WITHDRAWN,
+	                                 .role = role->id,
+	                                 .epoch = role->claim.epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .count = lease_votes(step, r),
+	                                 .total = step->m->voters.count});
 	end_claim(step, r);
 	return true;
 }
@@ -237,13 +237,13 @@ bool claim_acquire(struct step *step, uint8_t r)
 	enter(step, r, CLAIM_HOLDING);
 	role->claim.won = role->claim.epoch;
 	role_set_owner(role, m->self_id, role->claim.epoch);
-	step_note(step, (struct note){.kind = NOTE_TAKEN,
-	                              .role = role->id,
-	                              .peer = NO_MEMBER,
-	                              .epoch = role->claim.epoch,
-	                              .count = lease_votes(step, r),
-	                              .total = m->voters.count,
-	                              .span = instant_since(role->claim.lease_end, step->now)});
+	step_log(step, (struct decision){.kind = DECISION_TAKEN,
+	                                 .role = role->id,
+	                                 .peer = NO_MEMBER,
+	                                 .epoch = role->claim.epoch,
+	                                 .count = lease_votes(step, r),
+	                                 .total = m->voters.count,
+	                                 .span = instant_since(role->claim.lease_end, step->now)});
 	record_restamp(step, r);
 	return true;
 }
@@ -300,7 +300,7 @@ bool claim_stop(struct step *step, uint8_t r)
 		return false;
 	claim->release_due = false;
 	if (claim->may_run)
-		overdue_note(step, r);
+		log_overdue(step, r);
 	step_release(step, r);
 	return true;
 }
@@ -362,11 +362,11 @@ void claim_started(struct step *step, uint8_t r, uint64_t epoch)
 	role->phase = PHASE_UP;
 	role->up_since = step->now;
 	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_UP,
-	                              .role = role->id,
-	                              .epoch = epoch,
-	                              .peer = NO_MEMBER,
-	                              .span = instant_since(step->now, role->claim.since)});
+	step_log(step, (struct decision){.kind = DECISION_UP,
+	                                 .role = role->id,
+	                                 .epoch = epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .span = instant_since(step->now, role->claim.since)});
 }
 
 bool claim_released(struct step *step, uint8_t r, uint64_t epoch)
@@ -376,11 +376,11 @@ bool claim_released(struct step *step, uint8_t r, uint64_t epoch)
 	if (claim->state != CLAIM_RELEASING || claim->epoch != epoch)
 		return false;
 	role->phase = PHASE_DOWN;
-	step_note(step, (struct note){.kind = NOTE_RELEASED,
-	                              .role = role->id,
-	                              .epoch = epoch,
-	                              .span = instant_since(step->now, claim->since),
-	                              .peer = member_index(step->m, claim->successor)});
+	step_log(step, (struct decision){.kind = DECISION_RELEASED,
+	                                 .role = role->id,
+	                                 .epoch = epoch,
+	                                 .span = instant_since(step->now, claim->since),
+	                                 .peer = member_index(step->m, claim->successor)});
 	end_claim(step, r);
 	return true;
 }

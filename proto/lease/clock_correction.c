@@ -104,10 +104,11 @@ static void log_slew(struct step *step, struct slew *slew)
 		return;
 	slew->windows = 0;
 	slew->told = is_beyond;
-	step_note(step, (struct note){.kind = is_beyond ? NOTE_CLOCK_SLEWED : NOTE_CLOCK_STEADY,
-	                              .peer = NO_MEMBER,
-	                              .detail = slew->ppm < 0,
-	                              .count = (uint32_t)off});
+	step_log(step, (struct decision){.kind = is_beyond ? DECISION_CLOCK_SLEWED
+	                                                   : DECISION_CLOCK_STEADY,
+	                                 .peer = NO_MEMBER,
+	                                 .detail = slew->ppm < 0,
+	                                 .count = (uint32_t)off});
 }
 
 static void measure(struct step *step, struct slew *slew, struct span behind)
@@ -329,8 +330,8 @@ static void log_pause(struct step *step)
 	struct member *m = step->m;
 	if (m->stood.ns == 0 || !step_reached(step, instant_plus(m->stood_at, m->timing.heartbeat)))
 		return;
-	step_note(step,
-	          (struct note){.kind = NOTE_CLOCK_STOOD, .peer = NO_MEMBER, .span = m->stood});
+	step_log(step, (struct decision){
+			   .kind = DECISION_CLOCK_STOOD, .peer = NO_MEMBER, .span = m->stood});
 	step->out->hints.was_paused = true;
 	m->stood = (struct span){0};
 }
@@ -358,5 +359,6 @@ void clock_notice_gap(struct step *step)
 		return;
 	step->out->hints.was_paused = true;
 	m->reconfirm_since = step->now;
-	step_note(step, (struct note){.kind = NOTE_PAUSE_NOTICED, .peer = NO_MEMBER, .span = gap});
+	step_log(step,
+	         (struct decision){.kind = DECISION_PAUSE_NOTICED, .peer = NO_MEMBER, .span = gap});
 }

@@ -75,7 +75,7 @@ static void shrink(struct step *step)
 	m->reserved_epoch = epoch_block_end(used);
 	if (m->reserved_on_disk > m->reserved_epoch)
 		m->reserved_on_disk = m->reserved_epoch;
-	m->reserved_generation = step_persist(step);
+	m->reserved_write_seq = step_persist(step);
 }
 
 /* What others know of each role holds whatever this member has used, and no more of that than the

@@ -119,10 +119,11 @@ static void adopt(struct step *step, const struct disarm_report *said)
 	disarm->holds_until = holds_until(step->m, disarm->until, span_ms(said->left_ms));
 	step_changed(step);
 	if (disarm->is_on || was_on)
-		step_note(step, (struct note){.kind = disarm->is_on ? NOTE_DISARMED : NOTE_ARMED,
-		                              .peer = member_index(step->m, said->by),
-		                              .span = span_ms(said->left_ms),
-		                              .text = disarm->said.note});
+		step_log(step, (struct decision){.kind = disarm->is_on ? DECISION_DISARMED
+		                                                       : DECISION_ARMED,
+		                                 .peer = member_index(step->m, said->by),
+		                                 .span = span_ms(said->left_ms),
+		                                 .text = disarm->said.reason});
 }
 
 void disarm_requested(struct step *step, const struct event *event)
@@ -137,9 +138,9 @@ void disarm_requested(struct step *step, const struct event *event)
 	    .left_ms = (uint32_t)(event->as.disarm.limit.ns / 1000000),
 	    .holds = event->as.disarm.holds,
 	};
-	const char *note = event->as.disarm.note;
-	for (size_t i = 0; i < sizeof said.note - 1 && note[i] != '\0'; i++)
-		said.note[i] = byte_of_text((uint8_t)note[i]);
+	const char *reason = event->as.disarm.reason;
+	for (size_t i = 0; i < sizeof said.reason - 1 && reason[i] != '\0'; i++)
+		said.reason[i] = byte_of_text((uint8_t)reason[i]);
 	adopt(step, &said);
 }
 
@@ -165,7 +166,7 @@ void disarm_update(struct step *step)
 		return;
 	disarm->is_on = false;
 	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_ARMED, .peer = NO_MEMBER});
+	step_log(step, (struct decision){.kind = DECISION_ARMED, .peer = NO_MEMBER});
 }
 
 /* One that is heard and could have voted for another owner. It need not hear this member. */
@@ -206,8 +207,8 @@ void hold_alone(struct step *step, uint8_t r)
 		return;
 	lease_extend_alone(claim, instant_plus(step->now, m->timing.lease));
 	if (!was_held)
-		step_note(step, (struct note){.kind = NOTE_HELD,
-		                              .role = m->roles[r].id,
-		                              .epoch = claim->epoch,
-		                              .peer = NO_MEMBER});
+		step_log(step, (struct decision){.kind = DECISION_HELD,
+		                                 .role = m->roles[r].id,
+		                                 .epoch = claim->epoch,
+		                                 .peer = NO_MEMBER});
 }

@@ -161,7 +161,7 @@ static bool its_tables_are_within_their_limits(const struct member *m)
 /* What no disk holds is not relied on. */
 static bool nothing_is_stored_that_was_not_asked_for(const struct member *m)
 {
-	return m->persisted <= m->generation && m->reserved_on_disk <= m->reserved_epoch;
+	return m->persisted <= m->write_seq && m->reserved_on_disk <= m->reserved_epoch;
 }
 
 /* An empty set of voters has no majority. */
@@ -186,7 +186,7 @@ static bool it_sleeps_until_something_is_due(const struct member *m)
 /* ... and one that it sleeps through would leave the others without a word. */
 static bool it_wakes_for_the_next_heartbeat(const struct member *m)
 {
-	return m->persisted < m->incarnation_generation ||
+	return m->persisted < m->incarnation_write_seq ||
 	       (instant_before(m->now, m->next_heartbeat) &&
 	        !instant_before(m->next_heartbeat, m->wake));
 }

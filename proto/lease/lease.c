@@ -214,7 +214,7 @@ void lease_prove(struct step *step, uint8_t r, uint64_t epoch, struct instant at
 	claim->proven_until = instant_plus(instant_earlier(at, step->now), step->m->timing.lease);
 }
 
-void lease_note_over(struct step *step, uint8_t r)
+void lease_log_over(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
 	const struct claim *claim = &role->claim;
@@ -223,11 +223,12 @@ void lease_note_over(struct step *step, uint8_t r)
 	const struct instant since = is_stalled
 	                                 ? instant_minus(claim->proven_until, step->m->timing.lease)
 	                                 : claim->confirmed_at;
-	step_note(step, (struct note){.kind = is_stalled ? NOTE_STALLED : NOTE_LEASE_OVER,
-	                              .role = role->id,
-	                              .epoch = claim->epoch,
-	                              .peer = NO_MEMBER,
-	                              .span = instant_since(step->now, since)});
+	step_log(step,
+	         (struct decision){.kind = is_stalled ? DECISION_STALLED : DECISION_LEASE_OVER,
+	                           .role = role->id,
+	                           .epoch = claim->epoch,
+	                           .peer = NO_MEMBER,
+	                           .span = instant_since(step->now, since)});
 }
 
 struct instant member_lease_end(const struct member *m, uint8_t role)

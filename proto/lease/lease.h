@@ -31,4 +31,4 @@ bool lease_rests_on(struct step *step, uint8_t role, uint64_t seq);
 /* EVENT_WORKS. It can end the lease earlier than a majority allows, and never later. */
 void lease_prove(struct step *step, uint8_t role, uint64_t epoch, struct instant at);
 /* The lease has ended: says why. */
-void lease_note_over(struct step *step, uint8_t role);
+void lease_log_over(struct step *step, uint8_t role);

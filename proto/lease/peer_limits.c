@@ -100,13 +100,13 @@ bool peer_limits_is_ahead(const struct member *m, uint8_t peer)
 	return m->peers[peer].highest_said > near_epoch(m);
 }
 
-static void tell(struct step *step, struct note note)
+static void tell(struct step *step, struct decision decision)
 {
-	struct peer *peer = &step->m->peers[note.peer];
+	struct peer *peer = &step->m->peers[decision.peer];
 	if (instant_before(step->now, peer->disbelieved_until))
 		return;
 	peer->disbelieved_until = instant_plus(step->now, span_ms(TELL_MS));
-	step_note(step, note);
+	step_log(step, decision);
 }
 
 static uint64_t highest_of(const struct role_report *report)
@@ -144,8 +144,9 @@ bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarna
 		    (uint8_t)(agree + (m->peers[p].remembers >= incarnation - INCARNATIONS_LEAP));
 	if (agree >= (others < 2 ? others : 2))
 		return true;
-	tell(step, (struct note){
-		       .kind = NOTE_INCARNATION_DISBELIEVED, .epoch = incarnation, .peer = sender});
+	tell(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
+	                             .epoch = incarnation,
+	                             .peer = sender});
 	return false;
 }
 
@@ -173,9 +174,9 @@ bool peer_limits_restart(struct step *step, uint8_t sender)
 		return true;
 	/* One member is always the first to report a clone. */
 	if (instant_reached(step->now, instant_plus(peer->remembers_since, m->timing.lease)))
-		tell(step, (struct note){.kind = NOTE_INCARNATION_DISBELIEVED,
-		                         .epoch = peer->remembers,
-		                         .peer = sender});
+		tell(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
+		                             .epoch = peer->remembers,
+		                             .peer = sender});
 	return false;
 }
 
@@ -252,7 +253,8 @@ static void judge_claim(struct step *step, uint8_t sender, struct role_report *r
 	if (role == 0)
 		return;
 	if (report->claim != CLAIM_NONE)
-		tell(step, (struct note){.kind = NOTE_UNLISTED, .role = role, .peer = sender});
+		tell(step,
+		     (struct decision){.kind = DECISION_UNLISTED, .role = role, .peer = sender});
 	take_out_claim(report);
 }
 
@@ -264,9 +266,10 @@ bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *rep
 	uint64_t highest = highest_of(report);
 	if (is_credible(step, sender, highest))
 		return true;
-	tell(step,
-	     (struct note){
-		 .kind = NOTE_DISBELIEVED, .role = report->role, .epoch = highest, .peer = sender});
+	tell(step, (struct decision){.kind = DECISION_DISBELIEVED,
+	                             .role = report->role,
+	                             .epoch = highest,
+	                             .peer = sender});
 	/* As much of it as may be of this member itself, before its host restarted. */
 	report->top = m->epoch_jump > m->epoch_approached ? m->epoch_jump : m->epoch_approached;
 	report->record = (struct record){0};
@@ -292,8 +295,9 @@ bool peer_limits_record(struct step *step, uint8_t sender, uint8_t r, const stru
 	step->has_paid_for_records = rate_limit_take(&m->peers[sender].records_full_at, step->now,
 	                                             span_ms(CREDIT_MS), RECORD_CREDIT);
 	if (!step->has_paid_for_records)
-		tell(step, (struct note){
-			       .kind = NOTE_RECORD_DISBELIEVED, .role = role->id, .peer = sender});
+		tell(step, (struct decision){.kind = DECISION_RECORD_DISBELIEVED,
+		                             .role = role->id,
+		                             .peer = sender});
 	return step->has_paid_for_records;
 }
 
@@ -301,6 +305,6 @@ uint64_t peer_limits_need(struct step *step, uint8_t sender, uint64_t epoch)
 {
 	if (is_credible(step, sender, epoch))
 		return epoch;
-	tell(step, (struct note){.kind = NOTE_DISBELIEVED, .epoch = epoch, .peer = sender});
+	tell(step, (struct decision){.kind = DECISION_DISBELIEVED, .epoch = epoch, .peer = sender});
 	return 0;
 }

@@ -17,7 +17,7 @@ static void adopt(struct step *step, uint8_t r, struct record record)
 	struct role *role = &step->m->roles[r];
 	bool restarted = role->record.wanted == WANTED_STOPPED && record.wanted == WANTED_STARTED;
 	role->record = record;
-	role->record_generation = step_persist(step);
+	role->record_write_seq = step_persist(step);
 	if (restarted) {
 		/* An operator says: try again. */
 		role->failures = 0;
@@ -83,16 +83,15 @@ bool record_is_decided(const struct member *m, uint8_t r, struct instant now)
 	return votes >= quorum_of(m->voters.count);
 }
 
-void record_persisted(struct step *step, uint64_t generation)
+void record_persisted(struct step *step, uint64_t write_seq)
 {
 	struct member *m = step->m;
-	m->persisted = generation;
-	if (generation >= m->reserved_generation)
+	m->persisted = write_seq;
+	if (write_seq >= m->reserved_write_seq)
 		m->reserved_on_disk = m->reserved_epoch;
-	if (generation >= m->longest_generation)
+	if (write_seq >= m->longest_write_seq)
 		m->longest_on_disk = m->longest_promise;
-	if (m->relearned_generation != 0 && generation >= m->relearned_generation &&
-	    m->relearning) {
+	if (m->relearned_write_seq != 0 && write_seq >= m->relearned_write_seq && m->relearning) {
 		m->relearning = false;
 		m->relearned_at = step->now;
 		m->state_lost = false;
@@ -100,7 +99,7 @@ void record_persisted(struct step *step, uint64_t generation)
 	}
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		struct role *role = &m->roles[r];
-		if (m->persisted < role->record_generation ||
+		if (m->persisted < role->record_write_seq ||
 		    !record_newer(&role->record, &role->stored))
 			continue;
 		role->stored = role->record;
@@ -133,9 +132,9 @@ static void forget_lapsed_promises(struct step *step)
 	m->longest_promise = needed;
 	if (m->longest_on_disk.ns > needed.ns)
 		m->longest_on_disk = needed;
-	m->longest_generation = step_persist(step);
-	step_note(step,
-	          (struct note){.kind = NOTE_PROMISE_LAPSED, .peer = NO_MEMBER, .span = needed});
+	m->longest_write_seq = step_persist(step);
+	step_log(step, (struct decision){
+			   .kind = DECISION_PROMISE_LAPSED, .peer = NO_MEMBER, .span = needed});
 }
 
 /* Reserved ahead of need, so that no takeover waits for a disk. */
@@ -155,10 +154,10 @@ void record_reserve(struct step *step)
 	if (used + EPOCH_BLOCK / 2 <= m->reserved_epoch || m->reserved_epoch == EPOCH_MAX)
 		return;
 	m->reserved_epoch = epoch_block_end(used);
-	m->reserved_generation = step_persist(step);
-	step_note(step, (struct note){.kind = NOTE_EPOCHS_RESERVED,
-	                              .peer = NO_MEMBER,
-	                              .epoch = m->reserved_epoch});
+	m->reserved_write_seq = step_persist(step);
+	step_log(step, (struct decision){.kind = DECISION_EPOCHS_RESERVED,
+	                                 .peer = NO_MEMBER,
+	                                 .epoch = m->reserved_epoch});
 }
 
 void record_need_promise(struct step *step, struct span promise)
@@ -169,7 +168,7 @@ void record_need_promise(struct step *step, struct span promise)
 	if (promise.ns <= m->longest_promise.ns)
 		return;
 	m->longest_promise = promise;
-	m->longest_generation = step_persist(step);
+	m->longest_write_seq = step_persist(step);
 }
 
 /* A lease that is long by mistake binds the reboots of others only once its node claims a role. */

@@ -19,7 +19,7 @@ void record_restamp(struct step *step, uint8_t role);
 /* On the disks of a majority. */
 bool record_is_decided(const struct member *m, uint8_t role, struct instant now);
 /* EVENT_PERSISTED, for a later snapshot than before. */
-void record_persisted(struct step *step, uint64_t generation);
+void record_persisted(struct step *step, uint64_t write_seq);
 void record_reserve(struct step *step);
 void record_need_promise(struct step *step, struct span promise);
 /* A node has this timing. Its promise is stored ahead, so that no takeover waits for a disk. */

@@ -25,7 +25,7 @@ static void distrust_state(struct step *step)
 	if (m->relearning)
 		return;
 	m->relearning = m->state_lost = m->chain.has_known = true;
-	m->relearned_generation = 0;
+	m->relearned_write_seq = 0;
 	m->relearned_at = INSTANT_NEVER;
 	/* What was heard before was not taken for more than this member knew itself. */
 	epochs_doubt(m);
@@ -33,7 +33,7 @@ static void distrust_state(struct step *step)
 	m->abstain_until =
 	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
 	if (m->persisted != 0) /* otherwise logged when this member joins */
-		step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
+		step_log(step, (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
 }
 
 /* Peers remember a later incarnation of this member than it does itself: its stored state was lost
@@ -56,13 +56,13 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 	m->outbid_count = again ? m->outbid_count + 1 : 1;
 	m->outbid_at = step->now;
 	m->incarnation = heard.incarnation + 1;
-	m->incarnation_generation = step_persist(step);
+	m->incarnation_write_seq = step_persist(step);
 	m->pages_due = false; /* nothing is sent until that is on disk */
 	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_INCARNATION_TAKEN,
-	                              .count = m->outbid_count,
-	                              .peer = NO_MEMBER,
-	                              .epoch = m->incarnation});
+	step_log(step, (struct decision){.kind = DECISION_INCARNATION_TAKEN,
+	                                 .count = m->outbid_count,
+	                                 .peer = NO_MEMBER,
+	                                 .epoch = m->incarnation});
 	distrust_state(step);
 }
 
@@ -72,7 +72,7 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 void recovery_update(struct step *step)
 {
 	struct member *m = step->m;
-	if (!m->relearning || m->relearned_generation != 0)
+	if (!m->relearning || m->relearned_write_seq != 0)
 		return;
 	uint8_t heard = 0, also_relearning = 0, late = 0, empty = 0;
 	bool some_remember = false;
@@ -106,8 +106,9 @@ void recovery_update(struct step *step)
 	if (!is_enough && !all_new)
 		return;
 	/* What was learned must be on disk before it is relied on: the same snapshot says both. */
-	m->relearned_generation = step_persist(step);
-	step_note(step, (struct note){.kind = NOTE_RELEARNED, .peer = NO_MEMBER, .count = heard});
+	m->relearned_write_seq = step_persist(step);
+	step_log(step,
+	         (struct decision){.kind = DECISION_RELEARNED, .peer = NO_MEMBER, .count = heard});
 }
 
 /*
@@ -138,11 +139,11 @@ void abstention_update(struct step *step)
 		return;
 	m->abstaining = false;
 	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_ABSTENTION_OVER, .peer = NO_MEMBER});
+	step_log(step, (struct decision){.kind = DECISION_ABSTENTION_OVER, .peer = NO_MEMBER});
 }
 
 void recovery_end_with(struct member *m, uint64_t snapshot)
 {
 	if (m->relearning)
-		m->relearned_generation = snapshot;
+		m->relearned_write_seq = snapshot;
 }

@@ -112,8 +112,9 @@ static void tell(struct step *step, uint8_t sender)
 	if (instant_before(step->now, peer->crowds_until))
 		return;
 	peer->crowds_until = instant_plus(step->now, span_ms(TELL_MS));
-	step_note(step, (struct note){
-			    .kind = NOTE_TOO_MANY_ROLES, .peer = sender, .count = share(step->m)});
+	step_log(step, (struct decision){.kind = DECISION_TOO_MANY_ROLES,
+	                                 .peer = sender,
+	                                 .count = share(step->m)});
 }
 
 /* For a role without one. What others only remember is worth a place while there are some left. */

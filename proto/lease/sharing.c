@@ -172,10 +172,10 @@ static void begin_to_grow(struct step *step, uint8_t r)
 		return;
 	if (is_claimed(step, r, &claim->grown)) {
 		if (!claim->grow_noted)
-			step_note(step, (struct note){.kind = NOTE_SHARED,
-			                              .role = m->roles[r].id,
-			                              .epoch = claim->epoch,
-			                              .peer = NO_MEMBER});
+			step_log(step, (struct decision){.kind = DECISION_SHARED,
+			                                 .role = m->roles[r].id,
+			                                 .epoch = claim->epoch,
+			                                 .peer = NO_MEMBER});
 		claim->grow_noted = true;
 		return;
 	}

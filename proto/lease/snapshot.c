@@ -209,8 +209,8 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	m->incarnation++;
 	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
 	/* The first snapshot holds all of this; until it is written nothing is sent or granted. */
-	m->generation = 1;
-	m->incarnation_generation = m->reserved_generation = m->longest_generation = 1;
+	m->write_seq = 1;
+	m->incarnation_write_seq = m->reserved_write_seq = m->longest_write_seq = 1;
 }
 
 uint64_t member_durable(const struct member *m, struct durable *out)
@@ -221,7 +221,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .longest_promise = m->longest_promise,
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
-	    .relearning = m->relearning && m->relearned_generation == 0,
+	    .relearning = m->relearning && m->relearned_write_seq == 0,
 	    .voters = membership_is_storing(m) ? m->chain.next_voters : m->voters,
 	    .succession = m->chain.next,
 	    .witness_version = m->passive.highest,
@@ -233,7 +233,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 		out->roles[out->role_count++] = (struct durable_role){
 		    .role = role->id, .record = role->record, .failures = role->failures};
 	}
-	return m->generation;
+	return m->write_seq;
 }
 
 void durable_set_voters(struct durable *durable, const struct setup *setup)

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "proto/base/clock.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 #include "proto/wire/heartbeat.h"
 
 struct voter {

@@ -43,11 +43,11 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 		return;
 	role->refused_claimant = bid->claimant;
 	role->refused_epoch = bid->epoch;
-	step_note_of(step, (struct note){.kind = NOTE_REFUSED,
-	                                 .role = role->id,
-	                                 .epoch = bid->epoch,
-	                                 .peer = member_index(step->m, bid->claimant),
-	                                 .detail = (uint8_t)reason});
+	step_log_limited(step, (struct decision){.kind = DECISION_REFUSED,
+	                                         .role = role->id,
+	                                         .epoch = bid->epoch,
+	                                         .peer = member_index(step->m, bid->claimant),
+	                                         .detail = (uint8_t)reason});
 }
 
 static void consider(struct step *step, uint8_t r, const struct bid *bid,
@@ -88,11 +88,12 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		/* Its vote for itself is no news until it owns the role. */
 		if (bid->claimant != step->m->self_id)
 			step_changed(step);
-		step_note_of(step, (struct note){.kind = NOTE_GRANTED,
-		                                 .role = role->id,
-		                                 .epoch = bid->epoch,
-		                                 .span = bid->promise,
-		                                 .peer = member_index(step->m, bid->claimant)});
+		step_log_limited(step,
+		                 (struct decision){.kind = DECISION_GRANTED,
+		                                   .role = role->id,
+		                                   .epoch = bid->epoch,
+		                                   .span = bid->promise,
+		                                   .peer = member_index(step->m, bid->claimant)});
 		break;
 	}
 }
@@ -140,10 +141,10 @@ static void note_owner(struct step *step, uint8_t r, uint8_t peer)
 	if (!voting_is_new_owner(step, r, peer))
 		return;
 	role_set_owner(role, step->m->setup->members[peer].id, report->claim_epoch);
-	step_note_of(step, (struct note){.kind = NOTE_OWNER_SEEN,
-	                                 .role = role->id,
-	                                 .peer = peer,
-	                                 .epoch = report->claim_epoch});
+	step_log_limited(step, (struct decision){.kind = DECISION_OWNER_SEEN,
+	                                         .role = role->id,
+	                                         .peer = peer,
+	                                         .epoch = report->claim_epoch});
 }
 
 void voting_hear(struct step *step, uint8_t r, uint8_t peer)
@@ -186,12 +187,12 @@ bool voting_off(struct step *step, uint8_t r, const struct fence_news *news)
 	if (!voter_hear_off(&role->voter, id, news->incarnation, news->off_after))
 		return false;
 	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_FREED_BY_OFF,
-	                              .role = role->id,
-	                              .epoch = epoch,
-	                              .peer = news->member,
-	                              .count = peer_is_heard(step->m, news->member, step->now),
-	                              .other = news->teller});
+	step_log(step, (struct decision){.kind = DECISION_FREED_BY_OFF,
+	                                 .role = role->id,
+	                                 .epoch = epoch,
+	                                 .peer = news->member,
+	                                 .count = peer_is_heard(step->m, news->member, step->now),
+	                                 .other = news->teller});
 	return true;
 }
 

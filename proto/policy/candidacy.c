@@ -364,14 +364,14 @@ static void explain(struct step *step, uint8_t r)
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (role->obstacle == OBSTACLE_CONSTRAINT)
 		constraint = placement_forbids(m, r, m->setup->self);
-	step_note(step, (struct note){.kind = NOTE_UNOWNED,
-	                              .role = role->id,
-	                              .peer = NO_MEMBER,
-	                              .detail = (uint8_t)role->obstacle,
-	                              .count = (uint32_t)fitness_of(m, r, step->now),
-	                              .total = would_take_over(step, r),
-	                              .span = instant_since(step->now, role->unowned_since),
-	                              .constraint = constraint});
+	step_log(step, (struct decision){.kind = DECISION_UNOWNED,
+	                                 .role = role->id,
+	                                 .peer = NO_MEMBER,
+	                                 .detail = (uint8_t)role->obstacle,
+	                                 .count = (uint32_t)fitness_of(m, r, step->now),
+	                                 .total = would_take_over(step, r),
+	                                 .span = instant_since(step->now, role->unowned_since),
+	                                 .constraint = constraint});
 }
 
 /* The best node at once, each further one half a heartbeat later, so that usually one node seeks; a

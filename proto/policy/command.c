@@ -64,11 +64,11 @@ static enum verdict restart_begin(struct step *step, uint8_t r, const struct ask
 	                                   .requester = asked->requester,
 	                                   .request = request->id,
 	                                   .kind = request->kind};
-	step_note_of(step, (struct note){.kind = NOTE_RESTARTING,
-	                                 .role = role->id,
-	                                 .epoch = role->claim.epoch,
-	                                 .peer = member_index(m, asked->requester),
-	                                 .detail = request->kind == REQUEST_RELOAD});
+	step_log_limited(step, (struct decision){.kind = DECISION_RESTARTING,
+	                                         .role = role->id,
+	                                         .epoch = role->claim.epoch,
+	                                         .peer = member_index(m, asked->requester),
+	                                         .detail = request->kind == REQUEST_RELOAD});
 	step_restart(step, r, request);
 	return VERDICT_ACCEPTED;
 }
@@ -99,11 +99,12 @@ static void give_verdict(struct step *step, const struct asked *asked, enum verd
 	                        .detail = detail,
 	                        .target = target};
 	if (verdict != VERDICT_ACCEPTED && verdict != VERDICT_ALREADY)
-		step_note_of(step, (struct note){.kind = NOTE_REQUEST_REFUSED,
-		                                 .role = asked->request->role,
-		                                 .peer = member_index(step->m, asked->requester),
-		                                 .detail = (uint8_t)verdict,
-		                                 .count = (uint32_t)asked->request->kind});
+		step_log_limited(step,
+		                 (struct decision){.kind = DECISION_REQUEST_REFUSED,
+		                                   .role = asked->request->role,
+		                                   .peer = member_index(step->m, asked->requester),
+		                                   .detail = (uint8_t)verdict,
+		                                   .count = (uint32_t)asked->request->kind});
 	request_answer(step, &answer);
 }
 
@@ -204,11 +205,12 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	role->operation = operation_of(asked, already);
 	if (!already) {
 		record_write(step, r, wanted);
-		step_note_of(step, (struct note){.kind = NOTE_WANTED,
-		                                 .role = role->id,
-		                                 .epoch = role->claim.epoch,
-		                                 .detail = (uint8_t)wanted,
-		                                 .peer = member_index(step->m, asked->requester)});
+		step_log_limited(
+		    step, (struct decision){.kind = DECISION_WANTED,
+		                            .role = role->id,
+		                            .epoch = role->claim.epoch,
+		                            .detail = (uint8_t)wanted,
+		                            .peer = member_index(step->m, asked->requester)});
 	} else if (wanted == WANTED_STARTED && role->phase == PHASE_DOWN) {
 		role->failures = 0; /* an operator says: try again */
 		role->retry_at = step->now;
@@ -261,10 +263,11 @@ static void toggle_paused(struct step *step, uint64_t requester)
 	struct member *m = step->m;
 	m->paused = !m->paused;
 	m->pause_counter++;
-	m->paused_generation = step_persist(step);
+	m->paused_write_seq = step_persist(step);
 	step_changed(step);
-	step_note_of(step, (struct note){.kind = m->paused ? NOTE_PAUSED : NOTE_RESUMED,
-	                                 .peer = member_index(m, requester)});
+	step_log_limited(step,
+	                 (struct decision){.kind = m->paused ? DECISION_PAUSED : DECISION_RESUMED,
+	                                   .peer = member_index(m, requester)});
 }
 
 static void set_paused(struct step *step, const struct asked *asked)
@@ -307,9 +310,10 @@ static void clear_failures(struct step *step, const struct asked *asked)
 		role->retry_at = step->now;
 		step_persist(step);
 		step_changed(step);
-		step_note_of(step, (struct note){.kind = NOTE_CLEARED,
-		                                 .role = role->id,
-		                                 .peer = member_index(m, asked->requester)});
+		step_log_limited(step,
+		                 (struct decision){.kind = DECISION_CLEARED,
+		                                   .role = role->id,
+		                                   .peer = member_index(m, asked->requester)});
 	}
 	if (quarantine_clear(step) || role->claim.may_run)
 		already = false;
@@ -321,7 +325,7 @@ static void clear_failures(struct step *step, const struct asked *asked)
 static void finish_pausing(struct step *step)
 {
 	struct member *m = step->m;
-	const bool is_stored = m->persisted >= m->paused_generation;
+	const bool is_stored = m->persisted >= m->paused_write_seq;
 	if (!m->pausing.active || (!is_stored && !m->disk_fails))
 		return;
 	m->pausing.active = false;

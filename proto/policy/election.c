@@ -96,13 +96,13 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 		return;
 	/* Roles leave a paused node for any other, and need not stay there. */
 	role->claim.policy.placed = reason == RELEASE_MOVE && !m->paused;
-	step_note(step, (struct note){.kind = NOTE_RELEASING,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .detail = (uint8_t)reason,
-	                              .constraint = constraint,
-	                              .other = asked_on,
-	                              .peer = member_index(m, successor)});
+	step_log(step, (struct decision){.kind = DECISION_RELEASING,
+	                                 .role = role->id,
+	                                 .epoch = role->claim.epoch,
+	                                 .detail = (uint8_t)reason,
+	                                 .constraint = constraint,
+	                                 .other = asked_on,
+	                                 .peer = member_index(m, successor)});
 	if (!placement_is_needed(m, r))
 		claim_stop(step, r);
 }
@@ -147,11 +147,11 @@ static void seek(struct step *step, uint8_t r)
 	claim->policy.deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	step->out->hints.sought |= UINT64_C(1) << r;
 	step->out->hints.sought_epoch[r] = claim->epoch;
-	step_note(step, (struct note){.kind = NOTE_SEEKING,
-	                              .role = role->id,
-	                              .epoch = claim->epoch,
-	                              .peer = NO_MEMBER,
-	                              .count = rank_own(step, r)});
+	step_log(step, (struct decision){.kind = DECISION_SEEKING,
+	                                 .role = role->id,
+	                                 .epoch = claim->epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .count = rank_own(step, r)});
 	if (is_repeated)
 		claim_renew(step, r);
 }
@@ -272,12 +272,12 @@ static void release_failed(struct step *step, uint8_t r)
 	struct span backoff = retry_after(role->failures);
 	role->retry_at = instant_plus(step->now, backoff);
 	step_persist(step);
-	step_note(step, (struct note){.kind = NOTE_FAILED_HERE,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .peer = NO_MEMBER,
-	                              .count = role->failures,
-	                              .span = backoff});
+	step_log(step, (struct decision){.kind = DECISION_FAILED_HERE,
+	                                 .role = role->id,
+	                                 .epoch = role->claim.epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .count = role->failures,
+	                                 .span = backoff});
 	release_to_best(step, r, RELEASE_FAILED);
 }
 

@@ -72,11 +72,11 @@ void flapping_see_owner(struct step *step, uint8_t r, uint64_t owner)
 	(void)rate_limit_take(&role->failovers_full_at, step->now, each(setup), setup->failovers);
 	const struct span wait = flapping_wait(m, r, step->now);
 	if (wait.ns > 0 && owner == m->self_id)
-		step_note(step, (struct note){.kind = NOTE_FLAPS,
-		                              .role = role->id,
-		                              .peer = NO_MEMBER,
-		                              .count = setup->failovers,
-		                              .span = wait});
+		step_log(step, (struct decision){.kind = DECISION_FLAPS,
+		                                 .role = role->id,
+		                                 .peer = NO_MEMBER,
+		                                 .count = setup->failovers,
+		                                 .span = wait});
 }
 
 bool flapping_holds_back(struct step *step, uint8_t r)

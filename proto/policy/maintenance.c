@@ -82,11 +82,11 @@ bool maintenance_defers(struct step *step, uint8_t r, enum release_reason reason
 	const bool defers = maintenance_blocks(m, r, m->setup->self, reason) &&
 	                    placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_WITH;
 	if (defers && !claim->policy.deferral_noted)
-		step_note(step, (struct note){.kind = NOTE_DEFERRED,
-		                              .role = m->roles[r].id,
-		                              .epoch = claim->epoch,
-		                              .peer = NO_MEMBER,
-		                              .detail = (uint8_t)reason});
+		step_log(step, (struct decision){.kind = DECISION_DEFERRED,
+		                                 .role = m->roles[r].id,
+		                                 .epoch = claim->epoch,
+		                                 .peer = NO_MEMBER,
+		                                 .detail = (uint8_t)reason});
 	claim->policy.deferral_noted |= defers;
 	return defers;
 }

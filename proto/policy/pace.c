@@ -220,9 +220,9 @@ void pace_update(struct step *step)
 		return;
 	m->is_too_far = far;
 	step_changed(step);
-	step_note(step, (struct note){.kind = far ? NOTE_TOO_FAR : NOTE_NEAR_ENOUGH,
-	                              .peer = NO_MEMBER,
-	                              .span = m->timing.lease});
+	step_log(step, (struct decision){.kind = far ? DECISION_TOO_FAR : DECISION_NEAR_ENOUGH,
+	                                 .peer = NO_MEMBER,
+	                                 .span = m->timing.lease});
 }
 
 /*
@@ -247,9 +247,9 @@ void pace_lease_lost(struct step *step, uint8_t r)
 	role->lease_retry_at = instant_plus(step->now, wait);
 	if (role->short_reigns < SHORT_REIGNS_MAX)
 		role->short_reigns++;
-	step_note(step, (struct note){.kind = NOTE_LEASE_SHORT,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .peer = NO_MEMBER,
-	                              .span = wait});
+	step_log(step, (struct decision){.kind = DECISION_LEASE_SHORT,
+	                                 .role = role->id,
+	                                 .epoch = role->claim.epoch,
+	                                 .peer = NO_MEMBER,
+	                                 .span = wait});
 }

@@ -208,11 +208,11 @@ static struct constraint waits_for_others(struct step *step, uint8_t r)
 		return after;
 	bool is_over = step_reached(step, instant_plus(claim->since, patience));
 	if (claim->policy.waits_noted <= is_over)
-		step_note(step, (struct note){.kind = is_over ? NOTE_WAITED : NOTE_WAITS,
-		                              .role = m->roles[r].id,
-		                              .peer = NO_MEMBER,
-		                              .span = patience,
-		                              .constraint = after});
+		step_log(step, (struct decision){.kind = is_over ? DECISION_WAITED : DECISION_WAITS,
+		                                 .role = m->roles[r].id,
+		                                 .peer = NO_MEMBER,
+		                                 .span = patience,
+		                                 .constraint = after});
 	claim->policy.waits_noted = (uint8_t)(is_over + 1);
 	return is_over ? (struct constraint){CONSTRAINT_NONE, 0} : after;
 }

@@ -27,7 +27,7 @@ enum {
 	/* Reports end earlier, so that they do not remind a member that has just forgotten. */
 	REPORTED_MS = REMEMBERED_MS - 60 * 1000,
 	/* Lines about one node at once, whatever a member with a stolen key reports. */
-	NOTES_BURST = 8,
+	LINES_BURST = 8,
 };
 
 struct span quarantine_left(const struct member *m, uint8_t node, struct instant now)
@@ -53,14 +53,14 @@ static void adopt(struct step *step, uint8_t node, const struct dropout_report *
 	m->next_dropouts = node;
 	const struct span left = quarantine_left(m, node, step->now);
 	if ((left.ns == 0 && !was_on) ||
-	    !rate_limit_take(&dropouts->notes_full_at, step->now, span_ms(FIRST_MS), NOTES_BURST))
+	    !rate_limit_take(&dropouts->log_full_at, step->now, span_ms(FIRST_MS), LINES_BURST))
 		return;
 	step_changed(step);
-	step_note(step,
-	          (struct note){.kind = left.ns > 0 ? NOTE_QUARANTINED : NOTE_QUARANTINE_CLEARED,
-	                        .peer = node,
-	                        .count = dropouts->count,
-	                        .span = left});
+	step_log(step, (struct decision){.kind = left.ns > 0 ? DECISION_QUARANTINED
+	                                                     : DECISION_QUARANTINE_CLEARED,
+	                                 .peer = node,
+	                                 .count = dropouts->count,
+	                                 .span = left});
 }
 
 static void set_count(struct step *step, uint8_t node, uint8_t count)

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "proto/base/clock.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 #include "proto/wire/heartbeat.h"
 
 enum effect_kind {
@@ -19,9 +19,9 @@ enum effect_kind {
 	EFFECT_RELEASE, /* bring them down; answer RELEASED. May follow a START that is not
 	                   answered, and a graceful RELEASE may be followed by a forced one */
 	EFFECT_ANSWER,  /* to the command that came as EVENT_REQUEST with this handle */
-	EFFECT_NOTE,    /* a decision, for the log */
-	EFFECT_LEFT,    /* answers EVENT_LEAVE: nothing is owned any more, the process may end */
-	EFFECT_FENCE,   /* switch a member off; answer FENCED */
+	EFFECT_DECISION, /* a decision, for the log */
+	EFFECT_LEFT,     /* answers EVENT_LEAVE: nothing is owned any more, the process may end */
+	EFFECT_FENCE,    /* switch a member off; answer FENCED */
 	EFFECT_FENCE_CANCEL, /* never mind; not to be answered any more */
 	/* Ask whether a member is off, and switch nothing; answer STATUS, unless an EFFECT_FENCE
 	 * against that member comes first. */
@@ -46,7 +46,7 @@ struct effect {
 			uint64_t handle;
 			struct answer answer;
 		} answer;
-		struct note note;
+		struct decision decision;
 		struct {
 			uint8_t member;       /* index */
 			uint32_t incarnation; /* highest of its incarnations that was heard of */
@@ -65,8 +65,8 @@ struct effect {
 	} as;
 };
 
-/* Work that shortens an outage. It needs no answer, and safety does not depend on it. Unlike notes,
- * hints are never dropped. */
+/* Work that shortens an outage. It needs no answer, and safety does not depend on it. Unlike
+ * decisions, hints are never dropped. */
 struct hints {
 	uint64_t sought; /* roles, a bit each, for which votes were requested: prepare the start */
 	uint64_t sought_epoch[ROLES_MAX]; /* valid for those roles only */

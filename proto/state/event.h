@@ -23,7 +23,7 @@ enum event_kind {
 	                  first of these on, the lease needs such proofs */
 	EVENT_FITNESS,   /* whether this host has what the role's resources need */
 	EVENT_STRAY,     /* whether this host runs a resource of a role to which it has no claim */
-	EVENT_PERSISTED, /* the snapshot with this generation is on disk */
+	EVENT_PERSISTED, /* the snapshot with this write_seq is on disk */
 	EVENT_REQUEST,   /* a command typed on this member */
 	EVENT_LEAVE,     /* shut down: hand over or release every role, then EFFECT_LEFT */
 	EVENT_GIVE_UP,   /* the daemon ends although what it releases may still be up */
@@ -82,8 +82,8 @@ struct event {
 		} fitness;
 		bool is_stray;
 		bool has_watchdog;
-		uint64_t gates;      /* a bit for each index in setup.roles */
-		uint64_t generation; /* PERSISTED */
+		uint64_t gates;     /* a bit for each index in setup.roles */
+		uint64_t write_seq; /* PERSISTED */
 		struct {
 			enum request_kind kind;
 			uint8_t role;      /* index in setup.roles; ignored for pause and resume */
@@ -104,9 +104,9 @@ struct event {
 			enum power power; /* at some moment since then */
 		} status;
 		struct {
-			struct span limit; /* at most DISARM_MAX_MS; 0: resumed */
-			const char *note;  /* why; borrowed for the step, what fits is kept */
-			bool holds;        /* owners keep their roles without a majority */
+			struct span limit;  /* at most DISARM_MAX_MS; 0: resumed */
+			const char *reason; /* why; borrowed for the step, what fits is kept */
+			bool holds;         /* owners keep their roles without a majority */
 		} disarm;
 		struct {
 			uint64_t id; /* of the request */
@@ -118,7 +118,7 @@ struct event {
 			uint16_t voters; /* a bit for each index in setup.members */
 			bool others_are_off;
 			const char
-			    *note; /* who and why; borrowed for the step, what fits is kept */
+			    *reason; /* who and why; borrowed for the step, what fits is kept */
 		} force;
 		struct {
 			uint8_t role;

@@ -13,7 +13,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 #include "proto/lease/voter.h"
 #include "proto/record/witness_votes.h"
 #include "proto/state/margin.h"
@@ -48,12 +48,12 @@ struct chain {
 	/* The same, or what is being written in its place ... */
 	struct succession next;
 	struct voters next_voters;
-	uint64_t next_generation; /* ... by this snapshot; 0: nothing is */
-	uint64_t previous; /* digest of the generation that this one succeeds; 0: not known */
-	bool has_known;    /* its voters, before it came to doubt its memory */
-	bool speaks;       /* heartbeats have the section */
-	bool page_due;     /* which is still to be made */
-	uint16_t stirs;    /* peers that send it, or are in another generation, as a set */
+	uint64_t next_write_seq; /* ... by this snapshot; 0: nothing is */
+	uint64_t previous;       /* digest of the generation that this one succeeds; 0: not known */
+	bool has_known;          /* its voters, before it came to doubt its memory */
+	bool speaks;             /* heartbeats have the section */
+	bool page_due;           /* which is still to be made */
+	uint16_t stirs;          /* peers that send it, or are in another generation, as a set */
 	/* See handover.c. */
 	struct span longest; /* promise that a peer has declared meanwhile */
 	bool is_informed;
@@ -237,9 +237,9 @@ struct role {
 	uint8_t fence_failed_on; /* NO_MEMBER: it did not fail */
 	struct instant fence_retry_at;
 
-	struct record stored;       /* on disk: what the pages say */
-	struct record record;       /* newest known */
-	uint64_t record_generation; /* snapshot that first contains it */
+	struct record stored;      /* on disk: what the pages say */
+	struct record record;      /* newest known */
+	uint64_t record_write_seq; /* snapshot that first contains it */
 
 	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER: it is heard */
 	struct instant added_until;   /* left to a preferred node so long; see candidacy.c */
@@ -306,8 +306,8 @@ struct member {
 	bool abstaining;
 	struct instant abstain_until;
 	bool relearning;
-	struct instant relearned_at;   /* INSTANT_NEVER: not in this incarnation */
-	uint64_t relearned_generation; /* snapshot that says it is over; 0: not yet */
+	struct instant relearned_at;  /* INSTANT_NEVER: not in this incarnation */
+	uint64_t relearned_write_seq; /* snapshot that says it is over; 0: not yet */
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;
@@ -324,16 +324,16 @@ struct member {
 	bool is_too_far; /* the voters answer too slowly for the lease */
 
 	/* Disk: what the newest snapshot holds, and what is known to be written. */
-	uint64_t generation;
+	uint64_t write_seq;
 	uint64_t persisted;
-	uint64_t reserved_epoch, reserved_on_disk, reserved_generation;
+	uint64_t reserved_epoch, reserved_on_disk, reserved_write_seq;
 	struct span longest_promise, longest_on_disk;
 	struct span longest_needed;     /* of the promises asked for ... */
 	struct instant needed_since;    /* ... from then on */
 	struct span corrected;          /* sum of recent clock corrections; see retract.c */
 	struct instant corrected_until; /* after this they affect no promise */
-	uint64_t incarnation_generation, longest_generation;
-	uint64_t paused_generation;
+	uint64_t incarnation_write_seq, longest_write_seq;
+	uint64_t paused_write_seq;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 
 	uint64_t epoch_followed;   /* highest that another was followed to; see peer_limits.c */

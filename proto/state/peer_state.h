@@ -84,8 +84,8 @@ struct dropouts {
 	uint8_t count;
 	struct instant at; /* when `count` last changed */
 	enum presence presence;
-	uint32_t incarnation;         /* in which it was last here */
-	struct instant notes_full_at; /* see rate_limit.h */
+	uint32_t incarnation;       /* in which it was last here */
+	struct instant log_full_at; /* see rate_limit.h */
 };
 
 struct peer {
@@ -118,7 +118,7 @@ struct peer {
 	struct instant remembers_since;
 	uint64_t
 	    highest_said; /* in its present incarnation, of the epochs that were not near then */
-	struct instant notes_full_at, left_out_until; /* see step_note_of */
+	struct instant log_full_at, left_out_until; /* see step_log_limited */
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */
 	uint32_t pause_counter;

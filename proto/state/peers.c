@@ -91,10 +91,10 @@ static enum link link_of(struct step *step, struct peer *peer)
 
 static void link_update(struct step *step, uint8_t p)
 {
-	static const enum note_kind notes[] = {
-	    [PEER_SILENT] = NOTE_PEER_SILENT,
-	    [PEER_ONE_WAY] = NOTE_PEER_ONE_WAY,
-	    [PEER_UP] = NOTE_PEER_HEARD,
+	static const enum decision_kind decisions[] = {
+	    [PEER_SILENT] = DECISION_PEER_SILENT,
+	    [PEER_ONE_WAY] = DECISION_PEER_ONE_WAY,
+	    [PEER_UP] = DECISION_PEER_HEARD,
 	};
 	struct peer *peer = &step->m->peers[p];
 	if (peer->heard.incarnation == 0 || peer->heard_at.ns == INSTANT_PAST.ns)
@@ -109,10 +109,10 @@ static void link_update(struct step *step, uint8_t p)
 	if (link == PEER_SILENT)
 		step->out->hints.silent |= member_bit(p);
 	step->out->hints.has_peer_returned |= link == PEER_UP;
-	step_note_of(step, (struct note){.kind = notes[link],
-	                                 .peer = p,
-	                                 .epoch = peer->heard.incarnation,
-	                                 .span = instant_since(step->now, peer->heard_at)});
+	step_log_limited(step, (struct decision){.kind = decisions[link],
+	                                         .peer = p,
+	                                         .epoch = peer->heard.incarnation,
+	                                         .span = instant_since(step->now, peer->heard_at)});
 }
 
 void peers_update(struct step *step)

@@ -14,7 +14,7 @@
 #include "proto/base/generation.h"
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 #include "proto/wire/heartbeat.h"
 
 struct durable_role {

@@ -11,8 +11,8 @@
 
 enum {
 	/* Two takeovers of all roles, each with a vote and an owner. */
-	NOTES_AT_ONCE = 4 * ROLES_MAX,
-	NOTE_MS = 1000,
+	LINES_AT_ONCE = 4 * ROLES_MAX,
+	LINE_MS = 1000,
 	LEFT_OUT_MS = 60000,
 };
 
@@ -32,29 +32,29 @@ static struct effect *add(struct step *step, enum effect_kind kind)
 	return effect;
 }
 
-/* Notes are the only effects whose number others can drive up; they give way first. */
-void step_note(struct step *step, struct note note)
+/* Decisions are the only effects whose number others can drive up; they give way first. */
+void step_log(struct step *step, struct decision decision)
 {
 	if (step->out->count < EFFECTS_MAX - ACTS_MAX)
-		add(step, EFFECT_NOTE)->as.note = note;
+		add(step, EFFECT_DECISION)->as.decision = decision;
 }
 
-void step_note_of(struct step *step, struct note note)
+void step_log_limited(struct step *step, struct decision decision)
 {
 	struct member *m = step->m;
-	struct peer *peer = note.peer == NO_MEMBER ? NULL : &m->peers[note.peer];
-	if (peer != NULL && note.peer != m->setup->self &&
-	    !rate_limit_take(&peer->notes_full_at, step->now, span_ms(NOTE_MS), NOTES_AT_ONCE)) {
+	struct peer *peer = decision.peer == NO_MEMBER ? NULL : &m->peers[decision.peer];
+	if (peer != NULL && decision.peer != m->setup->self &&
+	    !rate_limit_take(&peer->log_full_at, step->now, span_ms(LINE_MS), LINES_AT_ONCE)) {
 		peer->is_left_out = true;
 		return;
 	}
-	step_note(step, note);
+	step_log(step, decision);
 	/* Only now: with the first of them, the log would not have room for this line. */
 	if (peer == NULL || !peer->is_left_out || instant_before(step->now, peer->left_out_until))
 		return;
 	peer->is_left_out = false;
 	peer->left_out_until = instant_plus(step->now, span_ms(LEFT_OUT_MS));
-	step_note(step, (struct note){.kind = NOTE_LEFT_OUT, .peer = note.peer});
+	step_log(step, (struct decision){.kind = DECISION_LEFT_OUT, .peer = decision.peer});
 }
 
 const char *release_word(enum release_reason reason)
@@ -162,7 +162,7 @@ void step_status(struct step *step, uint8_t member)
 
 uint64_t step_persist(struct step *step)
 {
-	return ++step->m->generation;
+	return ++step->m->write_seq;
 }
 
 /* splitmix64 (Steele, Lea, Flood: Fast splittable pseudorandom number generators, 2014). */

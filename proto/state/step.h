@@ -36,10 +36,10 @@ struct fence_news {
 /* True from `t` on; before that the member is woken at `t`. */
 bool step_reached(struct step *step, struct instant t);
 
-void step_note(struct step *step, struct note note);
-/* The same for a note that note.peer, or a thief of its key, can provoke: a few hundred lines at
+void step_log(struct step *step, struct decision decision);
+/* The same for one that decision.peer, or a thief of its key, can provoke: a few hundred lines at
  * once, then one a second. */
-void step_note_of(struct step *step, struct note note);
+void step_log_limited(struct step *step, struct decision decision);
 void step_start(struct step *step, uint8_t role);
 void step_release(struct step *step, uint8_t role);
 void step_restart(struct step *step, uint8_t role, const struct request *request);
@@ -52,7 +52,7 @@ void step_status(struct step *step, uint8_t member);
 
 /* Something the others should hear at once. */
 void step_changed(struct step *step);
-/* The durable snapshot changed; returns the generation that holds the change. */
+/* The durable snapshot changed; returns the write_seq that holds the change. */
 uint64_t step_persist(struct step *step);
 
 /* Pseudo-random span in [0, limit). */

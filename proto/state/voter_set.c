@@ -46,7 +46,7 @@ bool membership_is_shared(const struct member *m, uint8_t peer)
 
 bool membership_is_storing(const struct member *m)
 {
-	return m->chain.next_generation != 0;
+	return m->chain.next_write_seq != 0;
 }
 
 bool two_node_can_be_current(const struct member *m)

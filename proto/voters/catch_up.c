@@ -27,7 +27,7 @@ enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, TOLD_AFTER_PROMISES = 3 };
 /* Its voters are only those of its file, which may be newer than the cluster's. */
 static bool is_newcomer(const struct member *m)
 {
-	return m->relearning && m->relearned_generation == 0 && !m->chain.has_known &&
+	return m->relearning && m->relearned_write_seq == 0 && !m->chain.has_known &&
 	       generation_is_first(m->chain.stored.id);
 }
 
@@ -207,11 +207,11 @@ static bool is_believed(struct step *step, uint8_t sender, const struct generati
 	       was_off(m, &report->succession.forcing, step->now);
 }
 
-static void tell(struct step *step, uint8_t sender, enum note_kind kind)
+static void tell(struct step *step, uint8_t sender, enum decision_kind kind)
 {
 	struct chain_peer *said = &step->m->chain.peers[sender];
 	if (!said->is_told)
-		step_note_of(step, (struct note){.kind = kind, .peer = sender});
+		step_log_limited(step, (struct decision){.kind = kind, .peer = sender});
 	said->is_told = true;
 }
 
@@ -223,10 +223,10 @@ static void stay_behind(struct step *step, uint8_t sender)
 		said->ahead_since = step->now;
 	said->is_ahead = true;
 	if (said->is_refused)
-		tell(step, sender, NOTE_FORCE_REFUSED);
+		tell(step, sender, DECISION_FORCE_REFUSED);
 	else if (!said->is_joining &&
 	         instant_reached(step->now, instant_plus(said->ahead_since, moment)))
-		tell(step, sender, NOTE_GENERATION_DOUBTED);
+		tell(step, sender, DECISION_GENERATION_DOUBTED);
 }
 
 void catch_up_hear(struct step *step, uint8_t sender, const struct generation_report *report)
@@ -237,7 +237,7 @@ void catch_up_hear(struct step *step, uint8_t sender, const struct generation_re
 	    membership_is_storing(m) || generation_newer(m->chain.stored.id, its->id))
 		return;
 	if (!generation_newer(its->id, m->chain.stored.id) && !is_newcomer(m)) {
-		tell(step, sender, NOTE_VOTERS_DIFFER);
+		tell(step, sender, DECISION_VOTERS_DIFFER);
 		return;
 	}
 	m->chain.peers[sender].is_refused = force_is_refused(m, sender, report);

@@ -193,10 +193,11 @@ static struct generation_id next_id(struct step *step)
 	    .tag = (uint32_t)step_jitter(step, (struct span){UINT32_MAX}).ns};
 }
 
-static void set_note(struct forcing *forcing, const char *note)
+static void set_reason(struct forcing *forcing, const char *reason)
 {
-	for (size_t i = 0; note != NULL && note[i] != '\0' && i < sizeof forcing->note - 1; i++)
-		forcing->note[i] = byte_of_text((uint8_t)note[i]);
+	for (size_t i = 0; reason != NULL && reason[i] != '\0' && i < sizeof forcing->reason - 1;
+	     i++)
+		forcing->reason[i] = byte_of_text((uint8_t)reason[i]);
 }
 
 void force_continue_alone(struct step *step, const char *why)
@@ -206,7 +207,7 @@ void force_continue_alone(struct step *step, const char *why)
 		return;
 	m->chain.next = (struct succession){
 	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
-	set_note(&m->chain.next.forcing, why);
+	set_reason(&m->chain.next.forcing, why);
 	m->chain.next_voters = voters_of(m, member_bit(m->setup->self));
 	membership_store(step);
 }
@@ -220,14 +221,14 @@ void force_requested(struct step *step, const struct event *event)
 		return;
 	/* The operator's word replaces the agent's, and the roles here stay up. */
 	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m)) {
-		force_continue_alone(step, event->as.force.note);
+		force_continue_alone(step, event->as.force.reason);
 		return;
 	}
 	struct forcing forcing = {.maker = m->self_id,
 	                          .others_are_off = are_off || names_all(m, &plan)};
 	if (!forcing.others_are_off)
 		forcing.basis = m->chain.stored.id;
-	set_note(&forcing, event->as.force.note);
+	set_reason(&forcing, event->as.force.reason);
 	if (plan.risk != RISK_NONE)
 		epochs_skip(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
@@ -235,7 +236,7 @@ void force_requested(struct step *step, const struct event *event)
 	m->chain.next.is_joining = false;
 	membership_enter(step, id, &forcing, &voters);
 	/* It has forgotten nothing of a generation that it makes itself. */
-	recovery_end_with(m, m->chain.next_generation);
+	recovery_end_with(m, m->chain.next_write_seq);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -258,11 +259,11 @@ void force_entered(struct step *step)
 		if (is_named && own->forcing.others_are_off && !voters_include(m, p) &&
 		    (m->pair.is_gone || !peer_is_heard(m, p, step->now)))
 			take_for_off(m, p);
-	step_note(step, (struct note){.kind = NOTE_FORCED,
-	                              .peer = member_index(m, own->forcing.maker),
-	                              .detail = own->forcing.others_are_off,
-	                              .count = own->id.force,
-	                              .text = own->forcing.note});
+	step_log(step, (struct decision){.kind = DECISION_FORCED,
+	                                 .peer = member_index(m, own->forcing.maker),
+	                                 .detail = own->forcing.others_are_off,
+	                                 .count = own->id.force,
+	                                 .text = own->forcing.reason});
 }
 
 /* --- joining */

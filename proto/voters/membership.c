@@ -180,7 +180,7 @@ void membership_say(const struct member *m, struct generation_report *report)
 
 void membership_store(struct step *step)
 {
-	step->m->chain.next_generation = step_persist(step);
+	step->m->chain.next_write_seq = step_persist(step);
 }
 
 static bool is_other_chain(struct generation_id a, struct generation_id b)
@@ -217,12 +217,13 @@ static void note_entered(struct step *step, struct change change)
 {
 	const struct member *m = step->m;
 	const uint8_t who = member_index(m, change.member);
-	step_note(step, (struct note){.kind = NOTE_GENERATION,
-	                              .epoch = m->chain.stored.id.number,
-	                              .detail = (uint8_t)change.kind,
-	                              .peer = who,
-	                              .count = m->voters.count,
-	                              .total = who != NO_MEMBER && m->setup->members[who].votes});
+	step_log(step,
+	         (struct decision){.kind = DECISION_GENERATION,
+	                           .epoch = m->chain.stored.id.number,
+	                           .detail = (uint8_t)change.kind,
+	                           .peer = who,
+	                           .count = m->voters.count,
+	                           .total = who != NO_MEMBER && m->setup->members[who].votes});
 }
 
 static void entered(struct step *step, struct generation_id before)
@@ -255,20 +256,20 @@ void membership_persisted(struct step *step, bool is_first)
 	struct member *m = step->m;
 	struct chain *chain = &m->chain;
 	if (is_first && chain->stored.is_joining)
-		step_note(step, (struct note){.kind = NOTE_JOINING, .peer = NO_MEMBER});
-	if (!membership_is_storing(m) || m->persisted < chain->next_generation)
+		step_log(step, (struct decision){.kind = DECISION_JOINING, .peer = NO_MEMBER});
+	if (!membership_is_storing(m) || m->persisted < chain->next_write_seq)
 		return;
 	const struct succession before = chain->stored;
 	chain->stored = chain->next;
-	chain->next_generation = 0;
+	chain->next_write_seq = 0;
 	step_changed(step);
 	if (generation_digest(&chain->stored, &chain->next_voters) != m->voters_id)
 		entered(step, before.id);
 	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0 &&
 	         voters_include(m, m->setup->self))
-		step_note(step, (struct note){.kind = NOTE_FORCE_OPEN, .peer = NO_MEMBER});
+		step_log(step, (struct decision){.kind = DECISION_FORCE_OPEN, .peer = NO_MEMBER});
 	if (before.is_joining && !chain->stored.is_joining)
-		step_note(step, (struct note){.kind = NOTE_JOIN_OVER, .peer = NO_MEMBER});
+		step_log(step, (struct decision){.kind = DECISION_JOIN_OVER, .peer = NO_MEMBER});
 }
 
 /* --- each step */
@@ -312,7 +313,7 @@ static bool is_asked(const struct member *m, struct instant now)
 static bool is_calm(const struct member *m, struct instant now)
 {
 	return !m->chain.speaks && m->chain.stirs == 0 && !has_own_news(m, now) &&
-	       !m->file_voters_differ && m->setup->dynamic.ns == 0;
+	       !m->file_voters_differ && m->setup->drop_voter_after.ns == 0;
 }
 
 void membership_update(struct step *step)
@@ -342,8 +343,8 @@ void membership_count_reached(struct step *step)
 	if (seen == m->quorum_seen || (!seen && two_node_is_taking_over(m)))
 		return;
 	m->quorum_seen = seen;
-	step_note(step, (struct note){.kind = seen ? NOTE_QUORUM_SEEN : NOTE_QUORUM_LOST,
-	                              .peer = NO_MEMBER,
-	                              .count = heard,
-	                              .total = m->voters.count});
+	step_log(step, (struct decision){.kind = seen ? DECISION_QUORUM_SEEN : DECISION_QUORUM_LOST,
+	                                 .peer = NO_MEMBER,
+	                                 .count = heard,
+	                                 .total = m->voters.count});
 }

@@ -64,7 +64,7 @@ static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
 
 static bool is_last_man(const struct member *m)
 {
-	return m->setup->dynamic.ns > 0 && m->setup->floor <= 1;
+	return m->setup->drop_voter_after.ns > 0 && m->setup->min_voters <= 1;
 }
 
 static bool is_there(const struct scene *scene, uint8_t p)
@@ -125,8 +125,8 @@ static bool stays_alone(const struct scene *scene, uint8_t candidate)
 static bool is_back(const struct scene *scene, uint8_t p)
 {
 	const struct member *m = scene->m;
-	const struct span most = span_ms(BACK_MS), dynamic = m->setup->dynamic;
-	const struct span steady = dynamic.ns < most.ns ? dynamic : most;
+	const struct span most = span_ms(BACK_MS), drop_voter_after = m->setup->drop_voter_after;
+	const struct span steady = drop_voter_after.ns < most.ns ? drop_voter_after : most;
 	if (p == m->setup->self || m->setup->members[p].is_passive)
 		return true;
 	return is_there(scene, p) && m->peers[p].link == PEER_UP &&
@@ -161,11 +161,12 @@ static void follow_file(struct scene *scene)
 static void drop_silent(struct scene *scene)
 {
 	const struct member *m = scene->m;
-	if (m->setup->dynamic.ns == 0 || m->voters.count <= m->setup->floor)
+	if (m->setup->drop_voter_after.ns == 0 || m->voters.count <= m->setup->min_voters)
 		return;
 	for (uint8_t i = 0; i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
-		if (p != NO_MEMBER && member_silence(m, p, scene->now).ns >= m->setup->dynamic.ns)
+		if (p != NO_MEMBER &&
+		    member_silence(m, p, scene->now).ns >= m->setup->drop_voter_after.ns)
 			consider(scene, CHANGE_REMOVE, m->voters.ids[i]);
 	}
 }
@@ -173,7 +174,8 @@ static void drop_silent(struct scene *scene)
 bool proposal_allows(const struct member *m, const struct voters *voters)
 {
 	const struct voters file = setup_voters(m->setup);
-	const bool may_shrink = m->setup->dynamic.ns > 0 && voters->count >= m->setup->floor;
+	const bool may_shrink =
+	    m->setup->drop_voter_after.ns > 0 && voters->count >= m->setup->min_voters;
 	for (uint8_t i = 0; i < voters->count; i++)
 		if (!voters_contain(&file, voters->ids[i]) &&
 		    !voters_contain(&m->voters, voters->ids[i]))

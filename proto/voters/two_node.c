@@ -79,7 +79,7 @@ static void cover_for_partner(struct step *step)
 		return;
 	m->pair.has_skipped = true;
 	epochs_skip(step);
-	step_note(step, (struct note){.kind = NOTE_PARTNER_FORGOT, .peer = p});
+	step_log(step, (struct decision){.kind = DECISION_PARTNER_FORGOT, .peer = p});
 }
 
 /* --- the disk */
@@ -105,9 +105,9 @@ static void tell_if_stuck(struct step *step)
 		pair->stuck_at = instant_plus(step->now, m->timing.lease);
 	const bool is_stuck = step_reached(step, pair->stuck_at);
 	if (is_stuck && !pair->is_stuck)
-		step_note(step, (struct note){.kind = NOTE_ALONE_NOT_STORED,
-		                              .peer = partner_of(m),
-		                              .detail = two_node_is_mute(m)});
+		step_log(step, (struct decision){.kind = DECISION_ALONE_NOT_STORED,
+		                                 .peer = partner_of(m),
+		                                 .detail = two_node_is_mute(m)});
 	pair->is_stuck = is_stuck;
 }
 
@@ -155,8 +155,9 @@ static void miss(struct step *step)
 		const struct span delay = goes_first(m) ? (struct span){0} : m->setup->fence_delay;
 		pair->due_at = instant_plus(step->now, span_plus(m->timing.heartbeat, delay));
 		if (delay.ns > 0)
-			step_note(step, (struct note){
-					    .kind = NOTE_FENCE_DELAYED, .peer = p, .span = delay});
+			step_log(step, (struct decision){.kind = DECISION_FENCE_DELAYED,
+			                                 .peer = p,
+			                                 .span = delay});
 	}
 	pair->is_missing = true;
 	/* The trial write runs during the delay. Each request has its own. */
@@ -210,7 +211,8 @@ static void tell_if_barred(struct step *step)
 	struct member *m = step->m;
 	const bool is_barred = two_node_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
 	if (is_barred && !m->pair.is_told)
-		step_note(step, (struct note){.kind = NOTE_FENCE_BARRED, .peer = partner_of(m)});
+		step_log(step,
+		         (struct decision){.kind = DECISION_FENCE_BARRED, .peer = partner_of(m)});
 	m->pair.is_told = is_barred;
 }
 

@@ -10,7 +10,7 @@
 
 enum {
 	FIXED_BYTES = 6,       /* state, seconds, length of the text */
-	MAINTENANCE_BYTES = 5, /* seconds, length of the note */
+	MAINTENANCE_BYTES = 5, /* seconds, length of the reason */
 };
 
 void wire_put_text(struct writer *writer, const char *text, size_t size)
@@ -36,10 +36,11 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 	for (uint8_t i = 0; i < heartbeat->resource_count; i++) {
 		const struct resource_report *report = &heartbeat->resources[i];
 		size_t length = strnlen(report->detail, sizeof report->detail - 1);
-		const bool has_maintenance = report->maintenance_s != 0 || report->note[0] != '\0';
+		const bool has_maintenance =
+		    report->maintenance_s != 0 || report->reason[0] != '\0';
 		if (has_maintenance)
 			length +=
-			    MAINTENANCE_BYTES + strnlen(report->note, sizeof report->note - 1);
+			    MAINTENANCE_BYTES + strnlen(report->reason, sizeof report->reason - 1);
 		writer_put(writer, report->role, 8);
 		writer_put(writer, report->resource, 8);
 		writer_put(writer, FIXED_BYTES + length, 1);
@@ -49,7 +50,7 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 		if (!has_maintenance)
 			continue;
 		writer_put(writer, report->maintenance_s, 4);
-		wire_put_text(writer, report->note, sizeof report->note);
+		wire_put_text(writer, report->reason, sizeof report->reason);
 	}
 }
 
@@ -60,7 +61,7 @@ void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
 	writer_put(writer, disarm->by, 8);
 	writer_put(writer, disarm->left_ms, 4);
 	writer_put(writer, disarm->holds, 1);
-	wire_put_text(writer, disarm->note, sizeof disarm->note);
+	wire_put_text(writer, disarm->reason, sizeof disarm->reason);
 }
 
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
@@ -70,7 +71,7 @@ enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, st
 	disarm.by = reader_take(reader, 8);
 	disarm.left_ms = (uint32_t)reader_take(reader, 4);
 	disarm.holds = reader_take(reader, 1) != 0;
-	wire_get_text(reader, disarm.note, sizeof disarm.note);
+	wire_get_text(reader, disarm.reason, sizeof disarm.reason);
 	if (disarm.counter != 0) /* else nothing was ever typed */
 		heartbeat->disarm = disarm;
 	return CODE_OK;
@@ -106,7 +107,7 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 		wire_get_text(&part, report.detail, sizeof report.detail);
 		if (part.left >= MAINTENANCE_BYTES) {
 			report.maintenance_s = (uint32_t)reader_take(&part, 4);
-			wire_get_text(&part, report.note, sizeof report.note);
+			wire_get_text(&part, report.reason, sizeof report.reason);
 		}
 		if (part.truncated)
 			return error_set(error, CODE_INVALID, "resource %u: cut short",

@@ -58,14 +58,14 @@ struct dropout_report {
 
 /* A suspension of failover; see hold.c. */
 
-enum { DISARM_NOTE_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };
+enum { DISARM_REASON_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };
 
 struct disarm_report {
-	uint64_t counter;             /* orders what was said; 0: nothing was */
-	uint64_t by;                  /* the member where it was typed */
-	uint32_t left_ms;             /* 0: it is over */
-	bool holds;                   /* owners keep their roles without a majority */
-	char note[DISARM_NOTE_BYTES]; /* why; see byte_of_text */
+	uint64_t counter;                 /* orders what was said; 0: nothing was */
+	uint64_t by;                      /* the member where it was typed */
+	uint32_t left_ms;                 /* 0: it is over */
+	bool holds;                       /* owners keep their roles without a majority */
+	char reason[DISARM_REASON_BYTES]; /* why; see byte_of_text */
 };
 
 /* The last page of a witness whose signature the sender has checked; see renewal.c. */
@@ -89,7 +89,7 @@ enum resource_state {
 	/* Of a role that the sender does not own: */
 	RESOURCE_STRAY,     /* it runs there */
 	RESOURCE_WAS_STRAY, /* it did so recently */
-	RESOURCE_UNFIT,     /* the role cannot run there; `note` continues the reason in `detail` */
+	RESOURCE_UNFIT, /* the role cannot run there; `reason` continues the reason in `detail` */
 };
 enum { RESOURCE_STATES = RESOURCE_UNFIT + 1 };
 
@@ -101,7 +101,7 @@ struct resource_report {
 	uint32_t seconds;                   /* in that state; UINT32_MAX: not known */
 	char detail[RESOURCE_DETAIL_BYTES]; /* its last error, "" for none; see byte_of_text */
 	uint32_t maintenance_s;             /* left of its own maintenance; 0: there is none */
-	char note[RESOURCE_DETAIL_BYTES];   /* of that, or else of the maintenance of its role */
+	char reason[RESOURCE_DETAIL_BYTES]; /* of that, or else of the maintenance of its role */
 };
 
 /* Matches are reported as digests, never as contents. */

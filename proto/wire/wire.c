@@ -408,7 +408,7 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	put_change(writer, report->stance.proposal);
 	writer_put(writer, forcing->maker, 8);
 	put_id(writer, forcing->basis);
-	wire_put_text(writer, forcing->note, sizeof forcing->note);
+	wire_put_text(writer, forcing->reason, sizeof forcing->reason);
 }
 
 static enum code get_generation(struct reader *reader, struct heartbeat *heartbeat,
@@ -437,7 +437,7 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	report->stance.proposal = get_change(reader);
 	forcing->maker = reader_take(reader, 8);
 	forcing->basis = get_id(reader);
-	wire_get_text(reader, forcing->note, sizeof forcing->note);
+	wire_get_text(reader, forcing->reason, sizeof forcing->reason);
 	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
 		return error_set(error, CODE_INVALID, "none that the sender can be in");
 	return CODE_OK;

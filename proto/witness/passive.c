@@ -333,11 +333,11 @@ static void note_needed(struct step *step, uint8_t w, uint8_t r)
 		return;
 	m->passive.needed ^= UINT64_C(1) << r;
 	if (claim->state == CLAIM_HOLDING)
-		step_note(step,
-		          (struct note){.kind = needed ? NOTE_WITNESS_NEEDED : NOTE_WITNESS_SPARE,
-		                        .role = m->roles[r].id,
-		                        .epoch = claim->epoch,
-		                        .peer = w});
+		step_log(step, (struct decision){.kind = needed ? DECISION_WITNESS_NEEDED
+		                                                : DECISION_WITNESS_SPARE,
+		                                 .role = m->roles[r].id,
+		                                 .epoch = claim->epoch,
+		                                 .peer = w});
 }
 
 /* A single read that came late is not worth a line. */
@@ -350,10 +350,10 @@ static void note_votes(struct step *step, uint8_t w)
 	if (!passive->is_known && !step_reached(step, instant_plus(passive->older_since, moment)))
 		return;
 	passive->is_told = passive->is_known;
-	step_note(step,
-	          (struct note){.kind = passive->is_known ? NOTE_WITNESS_VOTES : NOTE_WITNESS_EMPTY,
-	                        .count = passive->highest != 0,
-	                        .peer = w});
+	step_log(step, (struct decision){.kind = passive->is_known ? DECISION_WITNESS_VOTES
+	                                                           : DECISION_WITNESS_EMPTY,
+	                                 .count = passive->highest != 0,
+	                                 .peer = w});
 }
 
 void passive_update(struct step *step)
@@ -366,7 +366,7 @@ void passive_update(struct step *step)
 	note_votes(step, w);
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		note_needed(step, w, r);
-	if (m->persisted < m->incarnation_generation || is_waiting(step))
+	if (m->persisted < m->incarnation_write_seq || is_waiting(step))
 		return;
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		if (member_is_candidate(m, r) && is_due(step, w, r) && has_page(step, r))

@@ -226,11 +226,11 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		int (*act)(struct service *service);
-	} verbs[] = {{"run", run},       {"ready", ready}, {"start", start}, {"stop", stop},
-	             {"status", status}, {"hook", hook},   {"note", note}};
+	} actions[] = {{"run", run},       {"ready", ready}, {"start", start}, {"stop", stop},
+	               {"status", status}, {"hook", hook},   {"note", note}};
 
-	for (size_t i = 0; argc >= 6 && i < sizeof verbs / sizeof verbs[0]; i++) {
-		if (strcmp(argv[1], verbs[i].name) != 0)
+	for (size_t i = 0; argc >= 6 && i < sizeof actions / sizeof actions[0]; i++) {
+		if (strcmp(argv[1], actions[i].name) != 0)
 			continue;
 		const char *resource = variable("FAILOVERD_RESOURCE");
 		struct service service = {.node = variable("FAILOVERD_NODE"),
@@ -240,11 +240,11 @@ int main(int argc, char **argv)
 		                          .signal = argc > 6 ? (int)strtol(argv[6], NULL, 10) : 0};
 
 		snprintf(service.copy, PATH_BYTES, "%s,%s,%s,%d", resource, service.node,
-		         verbs[i].act == note ? "-" : service.tag,
-		         verbs[i].act == run ? (int)getpid() : 0);
+		         actions[i].act == note ? "-" : service.tag,
+		         actions[i].act == run ? (int)getpid() : 0);
 		snprintf(service.ready, PATH_BYTES, "../ready-%s-%s", resource, service.node);
 		require(chdir(argv[2]) == 0 && chdir("copies") == 0, argv[2]);
-		return verbs[i].act(&service);
+		return actions[i].act(&service);
 	}
 	fputs("usage: service VERB PLACE TAG START_MS STOP_MS [SIGNAL]\n", stderr);
 	return 2;

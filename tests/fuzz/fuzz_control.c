@@ -16,8 +16,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	struct error error;
 
 	if (request_parse((const char *)bytes, length, &request, &error) == CODE_OK) {
-		assert(request.verb[0] != '\0');
-		assert(strlen(request.verb) < REQUEST_VERB_BYTES);
+		assert(request.action[0] != '\0');
+		assert(strlen(request.action) < REQUEST_ACTION_BYTES);
 		assert(strlen(request.role) < NAME_BYTES);
 		assert(strlen(request.node) < NAME_BYTES);
 		assert(request.limit.ns > 0);

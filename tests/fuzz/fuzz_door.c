@@ -132,8 +132,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	game_setup(&g->setup, 0);
 	g->setup.member_count = SEALED_MEMBERS;
 	member_init(g->member, &g->setup, NULL, NULL, 1, g->now);
-	uint64_t generation = member_durable(g->member, &durable);
-	game_step(g, (struct event){.kind = EVENT_PERSISTED, .as.generation = generation});
+	uint64_t write_seq = member_durable(g->member, &durable);
+	game_step(g, (struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
 	for (unsigned i = 0; i < DATAGRAMS_MOST && g->tape.left > 0; i++)
 		arrive(g, &admission);
 	game_look(g);

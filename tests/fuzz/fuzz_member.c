@@ -77,8 +77,8 @@ static void wait_for_what_is_due(struct game *g)
 static void write_disk(struct game *g)
 {
 	static struct durable durable;
-	uint64_t generation = member_durable(g->member, &durable);
-	game_step(g, (struct event){.kind = EVENT_PERSISTED, .as.generation = generation});
+	uint64_t write_seq = member_durable(g->member, &durable);
+	game_step(g, (struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
 }
 
 static void end_a_start_or_stop(struct game *g)

@@ -265,7 +265,7 @@ static void disarm(struct game *g, struct heartbeat *page)
 	                                      .by = take_member(g),
 	                                      .left_ms = (uint32_t)game_take(g, 4),
 	                                      .holds = game_take(g, 1) % 2 != 0,
-	                                      .note = "work"};
+	                                      .reason = "work"};
 	/* Members pass both on in the same way. The same bytes serve, so the corpus stays valid. */
 	page->dropouts = (struct dropout_report){.member = page->disarm.by,
 	                                         .counter = (uint32_t)page->disarm.counter,

@@ -29,8 +29,8 @@ void game_setup(struct setup *setup, uint8_t bits)
 	setup->config_digest = 1;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
 	setup->voters_change = setup->may_force = true;
-	setup->dynamic = span_ms(bits >= 192 ? 3000 : 0);
-	setup->floor = 1;
+	setup->drop_voter_after = span_ms(bits >= 192 ? 3000 : 0);
+	setup->min_voters = 1;
 	setup->member_count = GAME_MEMBERS;
 	for (uint8_t i = 0; i < GAME_MEMBERS; i++)
 		setup->members[i] = (struct setup_member){.name = "m",
@@ -122,7 +122,7 @@ static void obey(struct game *g)
 		case EFFECT_RESTART:
 		case EFFECT_ANSWER:
 		case EFFECT_CLEAR:
-		case EFFECT_NOTE:
+		case EFFECT_DECISION:
 			break;
 		}
 	}

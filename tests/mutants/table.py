@@ -426,7 +426,7 @@ MUTANTS = [
         killers=("proto/clock_pause",)),
     Mutant(
         "not-confirmed-after-a-gap", "proto/lease/clock_correction.c",
-        "\tm->reconfirm_since = step->now;\n\tstep_note(", "\tstep_note(",
+        "\tm->reconfirm_since = step->now;\n\tstep_log(", "\tstep_log(",
         "after a long gap nothing is started before a majority has answered",
         killers=("proto/member",)),
     Mutant(
@@ -459,7 +459,7 @@ MUTANTS = [
         killers=("proto/overdue",)),
     Mutant(
         "overdue-unsaid", "proto/lease/claim.c",
-        "\tclaim->may_run = true;\n\tstep_changed(step);\n\toverdue_note(step, r);",
+        "\tclaim->may_run = true;\n\tstep_changed(step);\n\tlog_overdue(step, r);",
         "\tclaim->may_run = false;",
         "what nothing proves to be down is said by every member",
         killers=("proto/overdue", "scenario/script-stops-late")),

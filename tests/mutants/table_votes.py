@@ -143,8 +143,8 @@ VOTES = [
         killers=("proto/liar",)),
     Mutant(
         "a-line-for-each-page", "proto/state/step.c",
-        "if (peer != NULL && note.peer != m->setup->self &&",
-        "if (peer != NULL && note.peer > MEMBERS_MAX &&",
+        "if (peer != NULL && decision.peer != m->setup->self &&",
+        "if (peer != NULL && decision.peer > MEMBERS_MAX &&",
         "one member cannot fill the log of the others", killers=("proto/liar",)),
     Mutant(
         "answers-at-any-rate", "proto/member.c",

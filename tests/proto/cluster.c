@@ -56,10 +56,10 @@ void cluster_boot(struct cluster *c, uint8_t i, const struct durable *durable,
 	const uint64_t seed = (i + UINT64_C(1)) << 60 | (100u + i);
 	member_init(&c->members[i], &c->setups[i], durable, kept, seed, clock_of(c, i));
 	struct durable snapshot;
-	uint64_t generation = member_durable(&c->members[i], &snapshot);
+	uint64_t write_seq = member_durable(&c->members[i], &snapshot);
 	if (!c->disk_full[i])
 		cluster_step(c, i,
-		             (struct event){.kind = EVENT_PERSISTED, .as.generation = generation});
+		             (struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
 }
 
 static struct cluster *new_cluster(bool third_is_node)
@@ -152,16 +152,16 @@ static void deliver(struct cluster *c, uint8_t from)
 	}
 }
 
-static void note(struct cluster *c, uint8_t i, const struct note *note)
+static void log_decision(struct cluster *c, uint8_t i, const struct decision *decision)
 {
-	char text[NOTE_TEXT_BYTES];
+	char text[DECISION_TEXT_BYTES];
 	if (c->loud) {
-		note_format(&c->setups[i], note, text, sizeof text);
+		decision_format(&c->setups[i], decision, text, sizeof text);
 		printf("[%8.1f] %-5s %s\n", (double)c->now.ns / 1e6, names[i], text);
 	}
-	if (c->note_count < CLUSTER_NOTES) {
-		c->note_member[c->note_count] = i;
-		c->notes[c->note_count++] = note->kind;
+	if (c->decision_count < CLUSTER_DECISIONS) {
+		c->decision_member[c->decision_count] = i;
+		c->decisions[c->decision_count++] = decision->kind;
 	}
 }
 
@@ -193,8 +193,8 @@ static void apply(struct cluster *c, uint8_t i, const struct effect *effect)
 		c->last_handle = effect->as.answer.handle;
 		c->answers++;
 		break;
-	case EFFECT_NOTE:
-		note(c, i, &effect->as.note);
+	case EFFECT_DECISION:
+		log_decision(c, i, &effect->as.decision);
 		break;
 	case EFFECT_FENCE:
 		c->fence.count++;
@@ -255,16 +255,17 @@ static void ask_store(struct cluster *c, uint8_t i)
 }
 
 /* Whatever the log announces, the shell has been asked to act on. */
-static bool has_hint(const struct setup *setup, const struct hints *hints, const struct note *note)
+static bool has_hint(const struct setup *setup, const struct hints *hints,
+                     const struct decision *decision)
 {
-	const uint8_t r = setup_role_of(setup, note->role);
-	if (note->kind == NOTE_SEEKING)
-		return (hints->sought >> r & 1) != 0 && hints->sought_epoch[r] >= note->epoch;
-	if (note->kind == NOTE_PEER_SILENT)
-		return (hints->silent & member_bit(note->peer)) != 0;
-	if (note->kind == NOTE_PAUSE_NOTICED || note->kind == NOTE_CLOCK_STOOD)
+	const uint8_t r = setup_role_of(setup, decision->role);
+	if (decision->kind == DECISION_SEEKING)
+		return (hints->sought >> r & 1) != 0 && hints->sought_epoch[r] >= decision->epoch;
+	if (decision->kind == DECISION_PEER_SILENT)
+		return (hints->silent & member_bit(decision->peer)) != 0;
+	if (decision->kind == DECISION_PAUSE_NOTICED || decision->kind == DECISION_CLOCK_STOOD)
 		return hints->was_paused;
-	return note->kind != NOTE_PEER_HEARD || hints->has_peer_returned;
+	return decision->kind != DECISION_PEER_HEARD || hints->has_peer_returned;
 }
 
 static void step_one(struct cluster *c, uint8_t i, struct event *event)
@@ -277,12 +278,12 @@ static void step_one(struct cluster *c, uint8_t i, struct event *event)
 		abort();
 	}
 	for (uint16_t e = 0; e < c->out.count; e++)
-		assert(c->out.items[e].kind != EFFECT_NOTE ||
-		       has_hint(&c->setups[i], &c->out.hints, &c->out.items[e].as.note));
+		assert(c->out.items[e].kind != EFFECT_DECISION ||
+		       has_hint(&c->setups[i], &c->out.hints, &c->out.items[e].as.decision));
 	if (c->out.persist && !c->disk_full[i]) {
 		struct durable snapshot;
 		struct event written = {.kind = EVENT_PERSISTED};
-		written.as.generation = member_durable(&c->members[i], &snapshot);
+		written.as.write_seq = member_durable(&c->members[i], &snapshot);
 		enqueue(c, i, &written, NULL);
 	}
 	for (uint16_t e = 0; e < c->out.count; e++)
@@ -381,10 +382,10 @@ void cluster_status(struct cluster *c, enum power power)
 	                            .as.status = {c->status.member, c->status.number, power}});
 }
 
-bool cluster_noted(const struct cluster *c, uint8_t member, enum note_kind kind)
+bool cluster_decided(const struct cluster *c, uint8_t member, enum decision_kind kind)
 {
-	for (unsigned i = 0; i < c->note_count; i++)
-		if (c->note_member[i] == member && c->notes[i] == kind)
+	for (unsigned i = 0; i < c->decision_count; i++)
+		if (c->decision_member[i] == member && c->decisions[i] == kind)
 			return true;
 	return false;
 }

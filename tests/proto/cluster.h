@@ -8,7 +8,7 @@
 
 #include "proto/member.h"
 
-enum { CLUSTER_MEMBERS = 3, CLUSTER_NOTES = 1000 };
+enum { CLUSTER_MEMBERS = 3, CLUSTER_DECISIONS = 1000 };
 
 /* Far more than ever wait. They are large, and meson's tests fill all memory that they allocate. */
 enum { CLUSTER_QUEUE = 256 };
@@ -72,9 +72,9 @@ struct cluster {
 	struct answer last_answer;
 	uint64_t last_handle;
 	unsigned answers;
-	unsigned note_count;
-	enum note_kind notes[CLUSTER_NOTES];
-	uint8_t note_member[CLUSTER_NOTES];
+	unsigned decision_count;
+	enum decision_kind decisions[CLUSTER_DECISIONS];
+	uint8_t decision_member[CLUSTER_DECISIONS];
 	bool loud;            /* print narration */
 	unsigned first, last; /* queue */
 	struct cluster_message queue[CLUSTER_QUEUE];
@@ -106,4 +106,4 @@ void cluster_request(struct cluster *c, uint8_t member, enum request_kind kind, 
 void cluster_fenced(struct cluster *c, bool is_off);
 /* The answer to the last EFFECT_STATUS. */
 void cluster_status(struct cluster *c, enum power power);
-bool cluster_noted(const struct cluster *c, uint8_t member, enum note_kind kind);
+bool cluster_decided(const struct cluster *c, uint8_t member, enum decision_kind kind);

@@ -31,7 +31,7 @@ proto_tests = [
   'match',
   'member',
   'member_check',
-  'note_word',
+  'decision_word',
   'overdue',
   'passive',
   'passive_copy',

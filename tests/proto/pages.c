@@ -206,7 +206,7 @@ static struct disarm_report some_disarm(struct random *random)
 	                              .by = some_id(random),
 	                              .left_ms = (uint32_t)random_upto(random, 9),
 	                              .holds = random_upto(random, 1) != 0,
-	                              .note = "new switches"};
+	                              .reason = "new switches"};
 }
 
 static struct resource_report some_resource(struct random *random)
@@ -372,7 +372,7 @@ static bool generation_equal(const struct generation_report *a, const struct gen
 {
 	const struct succession *s = &a->succession, *t = &b->succession;
 	return generation_digest(s, &a->voters) == generation_digest(t, &b->voters) &&
-	       strcmp(s->forcing.note, t->forcing.note) == 0 &&
+	       strcmp(s->forcing.reason, t->forcing.reason) == 0 &&
 	       s->is_unsettled == t->is_unsettled && s->is_joining == t->is_joining &&
 	       s->promised == t->promised && s->accepted == t->accepted &&
 	       change_equal(s->change, t->change) && a->stance.file == b->stance.file &&
@@ -390,7 +390,7 @@ static bool dropouts_equal(const struct dropout_report *a, const struct dropout_
 static bool disarm_equal(const struct disarm_report *a, const struct disarm_report *b)
 {
 	return a->counter == b->counter && a->by == b->by && a->left_ms == b->left_ms &&
-	       a->holds == b->holds && strcmp(a->note, b->note) == 0;
+	       a->holds == b->holds && strcmp(a->reason, b->reason) == 0;
 }
 
 static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)

@@ -93,8 +93,8 @@ static void step_once(struct puppets *p, struct event event)
 	if (p->out.broken != NULL)
 		ck_abort_msg("%s", p->out.broken);
 	for (uint16_t i = 0; i < p->out.count; i++)
-		if (p->out.items[i].kind == EFFECT_NOTE)
-			p->noted[p->out.items[i].as.note.kind] = true;
+		if (p->out.items[i].kind == EFFECT_DECISION)
+			p->decided[p->out.items[i].as.decision.kind] = true;
 	if (p->out.send)
 		p->section = (struct generation_report){0};
 	while (member_next_page(&p->member, p->now, &p->page))
@@ -105,9 +105,9 @@ static void step_once(struct puppets *p, struct event event)
 void puppets_step(struct puppets *p, struct event event)
 {
 	step_once(p, event);
-	while (!p->disk_hangs && p->member.persisted < p->member.generation)
+	while (!p->disk_hangs && p->member.persisted < p->member.write_seq)
 		step_once(p, (struct event){.kind = EVENT_PERSISTED,
-		                            .as.generation = member_durable(&p->member, &p->disk)});
+		                            .as.write_seq = member_durable(&p->member, &p->disk)});
 }
 
 static struct heartbeat page_of(struct puppets *p, uint8_t i)

@@ -35,7 +35,7 @@ struct puppets {
 	struct puppet of[PUPPETS];
 	struct heartbeat page;            /* the last that the real member sent */
 	struct generation_report section; /* of its last heartbeat; all zero: it had none */
-	bool noted[NOTES];
+	bool decided[DECISIONS];
 	struct effects out;
 };
 

@@ -51,7 +51,7 @@ START_TEST(failures_are_seen_everywhere_with_their_time_until_they_are_cleared)
 	cluster_request(c, THIRD, REQUEST_CLEAR, ALPHA);
 	cluster_run(c, span_ms(300));
 	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_CLEARED));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_CLEARED));
 	for (uint8_t member = ALPHA; member <= THIRD; member++)
 		ck_assert_uint_eq(seen_by(c, member).failures, 0);
 	ck_assert(seen_by(c, BETA).unfit == UNFIT_NOT);

@@ -37,7 +37,7 @@ START_TEST(a_pause_shorter_than_half_a_lease_is_not_reported)
 	struct cluster *c = settled();
 	pause_alpha(c, 900);
 	cluster_run(c, span_ms(10000));
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_CLOCK_STOOD));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
 	ck_assert_uint_eq(c->starts[ALPHA], 1);
 	cluster_free(c);
 }
@@ -52,17 +52,17 @@ START_TEST(a_longer_pause_is_reported_and_shortens_the_lease)
 	pause_alpha(c, 1500);
 	ck_assert_int_eq(member_lease_end(&c->members[ALPHA], 0).ns, before.ns);
 	cluster_run(c, span_ms(500));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_CLOCK_STOOD));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
 	/* A vote that answers what it sent before supports it so much shorter. */
 	struct instant counted = sent_find(&c->members[ALPHA].sent, seq)->at;
 	ck_assert_int_eq(instant_since(sent, counted).ns / 1000000, 1500);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	ck_assert_uint_eq(c->starts[ALPHA], 1);
-	ck_assert(!cluster_noted(c, BETA, NOTE_CLOCK_STOOD));
+	ck_assert(!cluster_decided(c, BETA, DECISION_CLOCK_STOOD));
 	/* Once, and the lease goes on as it should. */
-	unsigned notes = c->note_count;
+	unsigned decisions = c->decision_count;
 	cluster_run(c, span_ms(10000));
-	ck_assert_uint_eq(c->note_count, notes);
+	ck_assert_uint_eq(c->decision_count, decisions);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_free(c);
 }
@@ -78,9 +78,9 @@ START_TEST(a_lease_that_the_pause_outlasted_is_over_although_the_clock_does_not_
 	pause_alpha(c, 30000);
 	ck_assert(instant_before(c->members[ALPHA].now, member_lease_end(&c->members[ALPHA], 0)));
 	cluster_run(c, span_ms(250));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	cluster_run(c, span_ms(250));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_CLOCK_STOOD));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
 	cluster_free(c);
 }
 END_TEST
@@ -94,7 +94,7 @@ START_TEST(a_page_that_was_long_on_its_way_says_nothing)
 		lag->least_now.ns += 2000000000;
 	}
 	cluster_run(c, span_ms(10000));
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_CLOCK_STOOD));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
 	cluster_free(c);
 }
 END_TEST
@@ -106,7 +106,7 @@ START_TEST(one_clock_alone_that_jumps_ahead_is_not_believed)
 	c->members[ALPHA].peers[BETA].lag.least.ns += 5000000000;
 	cluster_run(c, span_ms(1000));
 	ck_assert_int_ne(c->members[ALPHA].peers[BETA].lag.missed.ns, 0);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_CLOCK_STOOD));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_CLOCK_STOOD));
 	cluster_free(c);
 }
 END_TEST

@@ -40,7 +40,7 @@ START_TEST(a_release_of_an_earlier_reign_does_not_free_the_role)
 	answer(c, ALPHA, EVENT_RELEASED, epoch - 1);
 	answer(c, ALPHA, EVENT_RELEASED, epoch + 1);
 	ck_assert_int_eq(role_of(c, ALPHA)->claim.state, CLAIM_RELEASING);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_RELEASED));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_RELEASED));
 	cluster_run(c, span_ms(5000));
 	ck_assert_uint_eq(c->starts[BETA], 0);
 	c->up[ALPHA] = false;
@@ -104,7 +104,8 @@ START_TEST(a_candidate_asks_before_the_votes_come_free)
 	ck_assert_int_eq(role_of(c, BETA)->claim.state, CLAIM_SEEKING);
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
 	/* Nobody calls that a refusal. */
-	ck_assert(!cluster_noted(c, BETA, NOTE_REFUSED) && !cluster_noted(c, THIRD, NOTE_REFUSED));
+	ck_assert(!cluster_decided(c, BETA, DECISION_REFUSED) &&
+	          !cluster_decided(c, THIRD, DECISION_REFUSED));
 	cluster_run(c, span_ms(1));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	cluster_free(c);

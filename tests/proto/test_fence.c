@@ -112,7 +112,7 @@ START_TEST(who_comes_back_is_not_switched_off)
 	ck_assert_uint_eq(c->fence.cancelled, 1);
 	ck_assert_uint_ne(cluster_owner(c), NO_MEMBER);
 	cluster_fenced(c, false); /* too late to mean anything */
-	ck_assert(!cluster_noted(c, BETA, NOTE_FENCE_FAILED));
+	ck_assert(!cluster_decided(c, BETA, DECISION_FENCE_FAILED));
 	cluster_free(c);
 }
 END_TEST
@@ -244,8 +244,8 @@ START_TEST(who_is_called_off_and_is_not_says_so)
 	                                          .is_off = true}});
 	c->deaf[ALPHA] = c->mute[ALPHA] = false;
 	cluster_run(c, span_ms(1000));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_CALLED_OFF));
-	ck_assert(cluster_noted(c, BETA, NOTE_NOT_OFF));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_CALLED_OFF));
+	ck_assert(cluster_decided(c, BETA, DECISION_NOT_OFF));
 	cluster_free(c);
 }
 END_TEST

@@ -44,7 +44,7 @@ static struct cluster *tested(enum mode mode, bool third_is_node)
 	struct cluster *c = untested(mode, third_is_node);
 	ck_assert_uint_eq(c->status.count, 1);
 	cluster_status(c, POWER_ON);
-	ck_assert(cluster_noted(c, BETA, NOTE_STATUS_WORKS));
+	ck_assert(cluster_decided(c, BETA, DECISION_STATUS_WORKS));
 	c->status.count = 0;
 	return c;
 }
@@ -77,8 +77,8 @@ START_TEST(an_owner_that_is_off_is_replaced_at_once_and_not_fenced)
 	cluster_status(c, POWER_OFF);
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	ck_assert_str_eq(c->causes[BETA].word, "takeover");
-	ck_assert(cluster_noted(c, BETA, NOTE_FOUND_OFF));
-	ck_assert(cluster_noted(c, THIRD, NOTE_FOUND_OFF));
+	ck_assert(cluster_decided(c, BETA, DECISION_FOUND_OFF));
+	ck_assert(cluster_decided(c, THIRD, DECISION_FOUND_OFF));
 	cluster_run(c, span_ms(60000));
 	ck_assert_uint_eq(c->fence.count, 0);
 	ck_assert_uint_eq(c->status.count, 1);
@@ -144,7 +144,7 @@ START_TEST(an_agent_that_never_said_on_is_not_believed)
 {
 	struct cluster *c = untested(ON_PROOF, false);
 	cluster_status(c, _i == 0 ? POWER_OFF : POWER_UNKNOWN);
-	ck_assert(cluster_noted(c, BETA, NOTE_STATUS_FAILS));
+	ck_assert(cluster_decided(c, BETA, DECISION_STATUS_FAILS));
 	power_off(c);
 	cluster_run(c, span_ms(1000));
 	ck_assert_uint_eq(c->status.count, 1);
@@ -213,10 +213,10 @@ START_TEST(an_off_is_dropped_when_the_owner_was_heard_after_the_question)
 	isolate(c, ALPHA, false);
 	cluster_run(c, span_ms(400));
 	cluster_status(c, POWER_OFF);
-	ck_assert(!cluster_noted(c, BETA, NOTE_FOUND_OFF));
+	ck_assert(!cluster_decided(c, BETA, DECISION_FOUND_OFF));
 	cluster_run(c, span_ms(5000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_CALLED_OFF));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_CALLED_OFF));
 	cluster_free(c);
 }
 END_TEST
@@ -235,10 +235,10 @@ START_TEST(an_old_off_frees_no_vote_that_was_given_since)
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	c->paused[BETA] = false;
 	cluster_status(c, POWER_OFF);
-	ck_assert(cluster_noted(c, BETA, NOTE_FOUND_OFF));
+	ck_assert(cluster_decided(c, BETA, DECISION_FOUND_OFF));
 	isolate(c, BETA, false);
 	cluster_run(c, span_ms(5000));
-	ck_assert(!cluster_noted(c, THIRD, NOTE_FREED_BY_OFF));
+	ck_assert(!cluster_decided(c, THIRD, DECISION_FREED_BY_OFF));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_free(c);
 }
@@ -323,7 +323,7 @@ static void disarm(struct cluster *c)
 {
 	cluster_step(c, BETA,
 	             (struct event){.kind = EVENT_DISARM,
-	                            .as.disarm = {.limit = span_ms(60000), .note = ""}});
+	                            .as.disarm = {.limit = span_ms(60000), .reason = ""}});
 }
 
 /* Before the question, or before the answer. */
@@ -370,7 +370,7 @@ START_TEST(an_agent_that_was_wrong_once_is_not_asked_again)
 	c->paused[ALPHA] = false;
 	isolate(c, ALPHA, false);
 	cluster_run(c, span_ms(20000));
-	ck_assert(cluster_noted(c, BETA, NOTE_NOT_OFF));
+	ck_assert(cluster_decided(c, BETA, DECISION_NOT_OFF));
 	cluster_request(c, BETA, REQUEST_MOVE, ALPHA);
 	cluster_run(c, span_ms(1000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);

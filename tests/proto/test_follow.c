@@ -41,7 +41,7 @@ START_TEST(nobody_is_followed_alone_by_a_member_with_a_majority)
 			continue;
 		struct puppets *p = puppets_running(C, SET_ABC | SET_W, SET_ABC | SET_W);
 		ck_assert(!follows(p, liar, succession_second(), SET_ABC | SET_W));
-		ck_assert(p->noted[NOTE_GENERATION_DOUBTED]);
+		ck_assert(p->decided[DECISION_GENERATION_DOUBTED]);
 		ck_assert(!follows(p, liar, succession_second(), SET_AB | SET_W));
 		ck_assert(!follows(p, liar, succession_forced(liar, true), 1u << liar));
 		free(p);

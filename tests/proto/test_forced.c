@@ -59,8 +59,8 @@ START_TEST(half_of_the_voters_are_safe_by_themselves)
 	struct puppets *p = maker(SET_ABCD, SET_B);
 	ck_assert_uint_eq(plan(p, SET_AB).verdict, FORCE_SAFE);
 	ck_assert(force(p, SET_AB, false));
-	ck_assert(p->noted[NOTE_FORCED]);
-	ck_assert_str_eq(p->disk.succession.forcing.note, "root: fire?");
+	ck_assert(p->decided[DECISION_FORCED]);
+	ck_assert_str_eq(p->disk.succession.forcing.reason, "root: fire?");
 	ck_assert_uint_lt(p->disk.reserved_epoch, 10 * EPOCH_BLOCK);
 	free(p);
 }
@@ -126,7 +126,7 @@ static bool comes(struct succession own, bool has_disk)
 	puppets_boot(p, has_disk);
 	puppets_beat(p, 2 * A_PROMISE);
 	const bool has_come = p->disk.succession.id.force == 1;
-	ck_assert(has_come || p->noted[NOTE_FORCE_REFUSED]);
+	ck_assert(has_come || p->decided[DECISION_FORCE_REFUSED]);
 	free(p);
 	return has_come;
 }
@@ -159,7 +159,7 @@ START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
 	puppets_beat(p, A_PROMISE - A_MOMENT);
 	ck_assert(!grants(p, B));
 	puppets_beat(p, A_MOMENT);
-	ck_assert(grants(p, B) && p->noted[NOTE_FORCE_OPEN]);
+	ck_assert(grants(p, B) && p->decided[DECISION_FORCE_OPEN]);
 	free(p);
 }
 END_TEST
@@ -236,10 +236,10 @@ START_TEST(an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it)
 	p->of[B].role = (struct role_report){p->of[B].role.role, .holder = A + 1, .granted = 3,
 	                                     .by = {1, 1},       .endless = true, .top = 3};
 	puppets_beat(p, 2 * A_PROMISE);
-	ck_assert(!p->noted[NOTE_FORCE_OPEN]);
+	ck_assert(!p->decided[DECISION_FORCE_OPEN]);
 	puppets_claim(p, A, CLAIM_HOLDING, 3);
 	puppets_beat(p, A_PROMISE + A_MOMENT);
-	ck_assert(p->noted[NOTE_FORCE_OPEN]);
+	ck_assert(p->decided[DECISION_FORCE_OPEN]);
 	free(p);
 }
 END_TEST

@@ -20,7 +20,7 @@ static struct heartbeat largest(void)
 		report->voters.ids[report->voters.count] = 10u + report->voters.count;
 	report->succession = (struct succession){
 	    {1, 2, 3}, {10, true, {4, 5, 6}, ""}, true, true, 8, 7, {CHANGE_REMOVE, 11}};
-	memset(report->succession.forcing.note, 'x', FORCE_NOTE_BYTES - 1);
+	memset(report->succession.forcing.reason, 'x', FORCE_REASON_BYTES - 1);
 	report->stance = (struct stance){9, {CHANGE_REMOVE, 12}, 13, {CHANGE_RENEW, 0}};
 	page.voters = generation_digest(&report->succession, &report->voters);
 	return page;

@@ -28,7 +28,7 @@ START_TEST(the_own_vote_lasts_no_longer_than_its_own_promise)
 		ck_assert(!instant_before(instant_minus(own->until, span_ms(500)), end));
 	}
 	cluster_run(c, span_ms(20000));
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	cluster_free(c);
 }
 END_TEST
@@ -55,7 +55,7 @@ START_TEST(a_raised_setting_costs_no_lease_while_the_disks_of_others_are_slow)
 	member_set_timing(&c->members[ALPHA],
 	                  (struct timing){span_ms(200), span_ms(10000), span_ms(2000)});
 	cluster_run(c, span_ms(20000));
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_free(c);
 }
@@ -74,7 +74,7 @@ START_TEST(a_longer_timing_costs_no_lease_after_a_restart_either)
 	c->setups[ALPHA].timing = (struct timing){span_ms(1000), span_ms(10000), span_ms(2000)};
 	cluster_boot(c, ALPHA, &durable, &kept);
 	cluster_run(c, span_ms(20000));
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_free(c);
 }
@@ -166,7 +166,7 @@ START_TEST(a_lease_that_is_over_does_not_come_back)
 {
 	struct cluster *c = cluster_settled(false);
 	c->slow_stop = c->deaf[ALPHA] = true;
-	for (unsigned i = 0; i < 30 && !cluster_noted(c, ALPHA, NOTE_LEASE_OVER); i++)
+	for (unsigned i = 0; i < 30 && !cluster_decided(c, ALPHA, DECISION_LEASE_OVER); i++)
 		cluster_run(c, span_ms(100));
 	const struct instant end = member_lease_end(&c->members[ALPHA], 0);
 	c->deaf[ALPHA] = false;
@@ -234,7 +234,7 @@ START_TEST(a_lease_that_needs_proofs_lasts_no_longer_than_they_say)
 		prove(c, c->now);
 		cluster_run(c, span_ms(500));
 	}
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_STALLED));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_STALLED));
 	const struct instant limit =
 	    instant_plus(instant_minus(c->now, span_ms(500)), c->members[ALPHA].timing.lease);
 	while (instant_before(c->now, limit)) {
@@ -242,7 +242,7 @@ START_TEST(a_lease_that_needs_proofs_lasts_no_longer_than_they_say)
 		cluster_run(c, span_ms(50));
 	}
 	cluster_run(c, span_ms(50));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_STALLED));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_STALLED));
 	cluster_run(c, span_ms(5000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	cluster_free(c);
@@ -260,7 +260,7 @@ START_TEST(proofs_never_make_a_lease_longer)
 		cluster_run(c, span_ms(100));
 	}
 	cluster_run(c, span_ms(2000));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	cluster_free(c);
 }
 END_TEST
@@ -273,7 +273,7 @@ START_TEST(a_claim_whose_proofs_are_not_needed_any_more_is_renewed_as_ever)
 	prove(c, INSTANT_NEVER);
 	cluster_run(c, span_ms(20000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_STALLED));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_STALLED));
 	cluster_free(c);
 }
 END_TEST

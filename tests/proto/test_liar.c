@@ -66,11 +66,11 @@ static void say_one_block_more(struct cluster *c, struct heartbeat *page)
 START_TEST(epochs_that_rise_with_each_page_keep_no_disk_busy)
 {
 	struct cluster *c = owned_by_alpha(say_one_block_more);
-	uint64_t before = c->members[ALPHA].generation;
+	uint64_t before = c->members[ALPHA].write_seq;
 	cluster_run(c, span_ms(60000));
 	/* 300 heartbeats. */
 	ck_assert_uint_gt(c->lied, 200 * EPOCH_BLOCK);
-	ck_assert_uint_lt(c->members[ALPHA].generation - before, 90);
+	ck_assert_uint_lt(c->members[ALPHA].write_seq - before, 90);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	expect_takeover(c);
 	cluster_free(c);
@@ -159,7 +159,7 @@ START_TEST(a_witness_gets_no_vote_for_a_role_that_nobody_else_knows)
 	for (uint8_t r = 0; r < c->members[ALPHA].role_count; r++)
 		ck_assert_uint_ne(c->members[ALPHA].roles[r].voter.holder,
 		                  c->members[THIRD].self_id);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_UNLISTED));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_UNLISTED));
 	cluster_free(c);
 }
 END_TEST
@@ -168,7 +168,7 @@ START_TEST(roles_that_one_member_invents_leave_room_for_those_of_others)
 {
 	struct cluster *c = lied_to(true, claim_others_each_time);
 	cluster_run(c, span_ms(60000));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_TOO_MANY_ROLES));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_TOO_MANY_ROLES));
 	ck_assert_uint_lt(c->members[ALPHA].role_count, ROLES_MAX / 2);
 	/* A node whose file has new roles already, as in every rolling edit. */
 	c->liar = BETA;
@@ -193,7 +193,7 @@ START_TEST(roles_that_nobody_has_any_more_give_their_places_back)
 		cluster_run(c, span_ms(30000));
 		c->lie = claim_unknown_roles;
 	}
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_TOO_MANY_ROLES));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_TOO_MANY_ROLES));
 	cluster_free(c);
 }
 END_TEST
@@ -217,7 +217,7 @@ START_TEST(a_node_gets_no_vote_for_a_role_that_does_not_list_it)
 	c->dead[ALPHA] = true;
 	cluster_run(c, span_ms(4000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
-	ck_assert(cluster_noted(c, BETA, NOTE_UNLISTED));
+	ck_assert(cluster_decided(c, BETA, DECISION_UNLISTED));
 	cluster_free(c);
 }
 END_TEST
@@ -238,7 +238,7 @@ START_TEST(a_new_node_gets_the_vote_of_those_with_the_older_file)
 	c->dead[BETA] = true;
 	cluster_run(c, span_ms(4000));
 	ck_assert_uint_eq(cluster_owner(c), THIRD);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_UNLISTED));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_UNLISTED));
 	cluster_free(c);
 }
 END_TEST
@@ -306,7 +306,7 @@ START_TEST(a_node_keeps_nobody_from_a_role_by_claiming_its_resources_under_anoth
 		cluster_kill(c, ALPHA);
 		cluster_run(c, span_ms(4000));
 		ck_assert_uint_eq(cluster_owner(c), BETA);
-		ck_assert(cluster_noted(c, BETA, NOTE_UNLISTED));
+		ck_assert(cluster_decided(c, BETA, DECISION_UNLISTED));
 		cluster_free(c);
 	}
 }
@@ -347,8 +347,8 @@ START_TEST(no_page_changes_the_configuration_or_the_voters)
 	struct durable disk;
 	memcpy(&before, alpha->setup, sizeof before);
 	cluster_run(c, span_ms(10000));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_CONFIG_DIFFERS));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_VOTERS_DIFFER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_CONFIG_DIFFERS));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_VOTERS_DIFFER));
 	ck_assert_mem_eq(alpha->setup, &before, sizeof before);
 	ck_assert_mem_eq(&alpha->timing, &before.timing, sizeof before.timing);
 	const struct voters voters = setup_voters(&before);
@@ -375,11 +375,11 @@ START_TEST(a_claim_that_changes_with_each_page_fills_no_log)
 {
 	struct cluster *c = lied_to(true, seek_anew);
 	cluster_run(c, span_ms(20000));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_LEFT_OUT));
-	c->note_count = 0;
+	ck_assert(cluster_decided(c, ALPHA, DECISION_LEFT_OUT));
+	c->decision_count = 0;
 	cluster_run(c, span_ms(60000));
 	/* One a second of each of the other two. */
-	ck_assert_uint_lt(c->note_count, 130);
+	ck_assert_uint_lt(c->decision_count, 130);
 	cluster_free(c);
 }
 END_TEST

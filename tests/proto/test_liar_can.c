@@ -150,7 +150,7 @@ START_TEST(a_false_report_of_fencing_frees_votes_only_where_there_is_a_fence)
 		begin_to_lie(c, THIRD, have_fenced_alpha);
 		cluster_run(c, span_ms(1000));
 		ck_assert(member_may_act(&c->members[ALPHA], 0, c->now));
-		ck_assert_int_eq(cluster_noted(c, BETA, NOTE_FREED_BY_OFF), has_fence);
+		ck_assert_int_eq(cluster_decided(c, BETA, DECISION_FREED_BY_OFF), has_fence);
 		cluster_free(c);
 	}
 }

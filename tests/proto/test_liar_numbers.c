@@ -114,7 +114,7 @@ START_TEST(one_member_alone_cannot_make_another_abstain_again_and_again)
 	lie_for(c, remember_one_life_more, 60000);
 	ck_assert_uint_eq(c->members[BETA].incarnation, 3);
 	ck_assert(!c->members[BETA].abstaining);
-	ck_assert(cluster_noted(c, BETA, NOTE_INCARNATION_DISBELIEVED));
+	ck_assert(cluster_decided(c, BETA, DECISION_INCARNATION_DISBELIEVED));
 	ck_assert(disbelieves(c, BETA, THIRD));
 	ck_assert(!disbelieves(c, BETA, ALPHA));
 	cluster_run(c, span_ms(1000));
@@ -155,7 +155,7 @@ START_TEST(the_first_of_two_that_report_a_clone_is_not_called_a_liar)
 		cluster_run(c, span_ms(3000));
 	}
 	ck_assert_uint_eq(c->members[BETA].incarnation, 9);
-	ck_assert(!cluster_noted(c, BETA, NOTE_INCARNATION_DISBELIEVED));
+	ck_assert(!cluster_decided(c, BETA, DECISION_INCARNATION_DISBELIEVED));
 	cluster_free(c);
 }
 END_TEST
@@ -316,11 +316,11 @@ START_TEST(a_counter_that_rises_with_each_page_keeps_no_disk_busy)
 {
 	struct cluster *c = cluster_new(false);
 	cluster_run(c, span_ms(6000));
-	const uint64_t before = c->members[ALPHA].generation;
+	const uint64_t before = c->members[ALPHA].write_seq;
 	lie_for(c, count_with_each_page, 120000);
 	ck_assert_uint_gt(c->lied, 600);
 	/* One a second of each of the others, after their credits. */
-	ck_assert_uint_lt(c->members[ALPHA].generation - before, 2 * (120 + 64));
+	ck_assert_uint_lt(c->members[ALPHA].write_seq - before, 2 * (120 + 64));
 	ck_assert(disbelieves(c, ALPHA, THIRD));
 	cluster_run(c, span_ms(2000));
 	expect_takeover(c);

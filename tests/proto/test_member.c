@@ -158,7 +158,7 @@ START_TEST(a_slow_stop_is_waited_for_while_connected)
 	cluster_request(c, ALPHA, REQUEST_MOVE, BETA);
 	cluster_run(c, span_ms(20000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
-	ck_assert(!cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(!cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	c->up[ALPHA] = false;
 	cluster_step(c, ALPHA,
 	             (struct event){.kind = EVENT_RELEASED,
@@ -175,7 +175,7 @@ START_TEST(a_slow_stop_is_cut_short_when_the_lease_ends)
 	cluster_request(c, ALPHA, REQUEST_MOVE, BETA);
 	c->deaf[ALPHA] = c->mute[ALPHA] = true;
 	cluster_run(c, span_ms(2100));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	ck_assert(c->members[ALPHA].roles[0].claim.forced);
 	cluster_free(c);
 }
@@ -247,7 +247,7 @@ START_TEST(a_restart_after_the_lease_releases_and_says_so)
 	c->slow_stop = true;
 	cluster_boot(c, ALPHA, &durable, &kept);
 	ck_assert_int_eq(c->members[ALPHA].roles[0].claim.state, CLAIM_RELEASING);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_LEASE_OVER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_LEASE_OVER));
 	cluster_free(c);
 }
 END_TEST
@@ -320,7 +320,7 @@ START_TEST(leaving_hands_the_role_over)
 	cluster_step(c, ALPHA, (struct event){.kind = EVENT_LEAVE});
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	ck_assert(c->members[ALPHA].left);
-	ck_assert(cluster_noted(c, BETA, NOTE_PEER_LEAVING));
+	ck_assert(cluster_decided(c, BETA, DECISION_PEER_LEAVING));
 	cluster_free(c);
 }
 END_TEST
@@ -337,7 +337,7 @@ START_TEST(other_voters_do_not_count)
 	power_off(c, BETA);
 	cluster_run(c, span_ms(20000));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_VOTERS_DIFFER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_VOTERS_DIFFER));
 	cluster_free(c);
 }
 END_TEST
@@ -352,7 +352,7 @@ START_TEST(the_voter_set_is_remembered_not_reread)
 	memcpy(c->setups[THIRD].members[3].name, "w2", 3);
 	c->setups[THIRD].members[3].id = name_id("w2");
 	cluster_boot(c, THIRD, &durable, NULL);
-	ck_assert(cluster_noted(c, THIRD, NOTE_FILE_VOTERS_DIFFER));
+	ck_assert(cluster_decided(c, THIRD, DECISION_FILE_VOTERS_DIFFER));
 	cluster_run(c, span_ms(5000));
 	power_off(c, ALPHA);
 	cluster_run(c, span_ms(5000));
@@ -369,7 +369,7 @@ START_TEST(a_long_gap_needs_a_majority_before_anything_is_started)
 	c->now = instant_plus(c->now, span_ms(1300));
 	c->deaf[ALPHA] = true; /* the others have not answered yet */
 	cluster_step(c, ALPHA, (struct event){.kind = EVENT_DEADLINE});
-	ck_assert(cluster_noted(c, ALPHA, NOTE_PAUSE_NOTICED));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_PAUSE_NOTICED));
 	ck_assert(instant_before(c->now, member_lease_end(&c->members[ALPHA], 0)));
 	ck_assert(!member_may_act(&c->members[ALPHA], 0, c->now));
 	c->deaf[ALPHA] = false;
@@ -395,13 +395,14 @@ static void hear_clone(struct cluster *c)
 START_TEST(a_member_and_its_clone_outbid_each_other_once_in_a_lease)
 {
 	struct cluster *c = cluster_settled(false);
-	unsigned taken = 0, before = c->note_count;
+	unsigned taken = 0, before = c->decision_count;
 	for (unsigned i = 0; i < 100; i++) {
 		hear_clone(c);
 		cluster_run(c, span_ms(200));
 	}
-	for (unsigned i = before; i < c->note_count; i++)
-		taken += c->note_member[i] == BETA && c->notes[i] == NOTE_INCARNATION_TAKEN;
+	for (unsigned i = before; i < c->decision_count; i++)
+		taken +=
+		    c->decision_member[i] == BETA && c->decisions[i] == DECISION_INCARNATION_TAKEN;
 	ck_assert_uint_ge(taken, 8);
 	ck_assert_uint_le(taken, 11);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);

@@ -121,9 +121,9 @@ START_TEST(a_disk_that_knows_the_future_is_named)
 	owner()->roles[0].stored.counter = owner()->roles[0].record.counter + 1;
 	expect("the disk knows nothing newer");
 	owner()->roles[0].stored = owner()->roles[0].record;
-	owner()->persisted = owner()->generation + 1;
+	owner()->persisted = owner()->write_seq + 1;
 	expect("nothing is stored that was not asked for");
-	owner()->persisted = owner()->generation;
+	owner()->persisted = owner()->write_seq;
 	owner()->reserved_on_disk = owner()->reserved_epoch + 1;
 	expect("nothing is stored that was not asked for");
 }

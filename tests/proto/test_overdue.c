@@ -52,8 +52,8 @@ START_TEST(every_member_reports_what_is_not_proven_down)
 	struct cluster *c = overdue(false);
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
 		ck_assert(sees_it(c, i));
-		ck_assert(cluster_noted(c, i, NOTE_MAY_RUN));
-		ck_assert(!cluster_noted(c, i, NOTE_PROVEN_DOWN));
+		ck_assert(cluster_decided(c, i, DECISION_MAY_RUN));
+		ck_assert(!cluster_decided(c, i, DECISION_PROVEN_DOWN));
 	}
 	cluster_run(c, span_ms(600000));
 	ck_assert(sees_it(c, ALPHA) && sees_it(c, BETA) && sees_it(c, THIRD));
@@ -61,7 +61,7 @@ START_TEST(every_member_reports_what_is_not_proven_down)
 	prove(c);
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
 		ck_assert(!sees_it(c, i));
-		ck_assert(i == ALPHA || cluster_noted(c, i, NOTE_PROVEN_DOWN));
+		ck_assert(i == ALPHA || cluster_decided(c, i, DECISION_PROVEN_DOWN));
 	}
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	cluster_free(c);
@@ -162,13 +162,13 @@ START_TEST(a_worker_that_begins_again_says_it_still)
 	c->dead[ALPHA] = true;
 	cluster_run(c, span_ms(1000));
 	ck_assert(sees_it(c, BETA));
-	c->note_count = 0;
+	c->decision_count = 0;
 	cluster_boot(c, ALPHA, &durable, &kept);
 	ck_assert(sees_it(c, ALPHA));
 	cluster_run(c, span_ms(5000));
 	ck_assert(sees_it(c, ALPHA) && sees_it(c, BETA) && sees_it(c, THIRD));
-	ck_assert(cluster_noted(c, ALPHA, NOTE_MAY_RUN));
-	ck_assert(!cluster_noted(c, BETA, NOTE_PROVEN_DOWN));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_MAY_RUN));
+	ck_assert(!cluster_decided(c, BETA, DECISION_PROVEN_DOWN));
 	prove(c);
 	ck_assert(!sees_it(c, ALPHA) && !sees_it(c, BETA) && !sees_it(c, THIRD));
 	cluster_free(c);
@@ -189,7 +189,7 @@ START_TEST(a_daemon_that_ends_before_it_is_down_says_so)
 	cluster_run(c, span_ms(10000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	ck_assert(sees_it(c, BETA) && sees_it(c, THIRD));
-	ck_assert(cluster_noted(c, BETA, NOTE_MAY_RUN));
+	ck_assert(cluster_decided(c, BETA, DECISION_MAY_RUN));
 	cluster_free(c);
 }
 END_TEST

@@ -334,7 +334,7 @@ START_TEST(the_successor_does_not_refuse_the_move_that_brought_it_the_role)
 	end_slow_stop(c);
 	cluster_run(c, c->members[BETA].timing.heartbeat);
 	ck_assert_uint_eq(cluster_owner(c), BETA);
-	ck_assert(!cluster_noted(c, BETA, NOTE_REQUEST_REFUSED));
+	ck_assert(!cluster_decided(c, BETA, DECISION_REQUEST_REFUSED));
 	cluster_free(c);
 }
 END_TEST

@@ -55,7 +55,7 @@ static bool fences(enum memory memory, struct change accepted)
 		member_init(&n->member, &n->setup, &n->durable, &n->kept, 2, event.now);
 	}
 	while (event.now.ns < span_ms(60 * 1000).ns) {
-		event.as.generation = n->member.generation;
+		event.as.write_seq = n->member.write_seq;
 		member_step(&n->member, &event, &n->out);
 		ck_assert_ptr_null(n->out.broken);
 		for (uint16_t i = 0; i < n->out.count; i++)

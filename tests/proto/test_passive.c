@@ -51,7 +51,7 @@ START_TEST(the_owner_keeps_its_role_when_the_other_node_dies)
 	cluster_run(c, MINUTE);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	ck_assert_uint_eq(c->starts[ALPHA], 1);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_WITNESS_NEEDED));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_WITNESS_NEEDED));
 	cluster_free(c);
 }
 END_TEST
@@ -133,7 +133,7 @@ START_TEST(a_witness_that_forgot_does_not_vote_until_it_was_started_anew)
 		replace_disk(c, BETA);
 		c->store.votes = empty ? (struct witness_votes){0} : old;
 		cluster_run(c, span_ms(10000));
-		ck_assert(cluster_noted(c, ALPHA, NOTE_WITNESS_EMPTY));
+		ck_assert(cluster_decided(c, ALPHA, DECISION_WITNESS_EMPTY));
 		uint64_t highest = c->members[ALPHA].passive.highest;
 		cluster_run(c, MINUTE);
 		ck_assert_uint_gt(c->store.votes.mark.version, highest);

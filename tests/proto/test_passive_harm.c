@@ -31,7 +31,7 @@ START_TEST(a_stopped_role_is_not_started_by_a_daemon_that_is_killed_in_a_takeove
 	c->disk_full[BETA] = true;
 	cluster_request(c, BETA, REQUEST_STOP, NO_MEMBER);
 	cluster_run(c, span_ms(3000));
-	ck_assert(cluster_noted(c, BETA, NOTE_SEEKING));
+	ck_assert(cluster_decided(c, BETA, DECISION_SEEKING));
 	member_keep(&c->members[BETA], &kept);
 	c->disk_full[BETA] = false;
 	cluster_boot(c, BETA, &disk, &kept);
@@ -80,7 +80,7 @@ START_TEST(no_epoch_has_two_owners_when_the_share_is_read_from_a_cache)
 	while (c->starts[ALPHA] < 2)
 		cluster_run(c, span_ms(10));
 	ck_assert_uint_eq(c->members[ALPHA].roles[0].claim.epoch, epoch);
-	ck_assert(!cluster_noted(c, BETA, NOTE_SEEKING));
+	ck_assert(!cluster_decided(c, BETA, DECISION_SEEKING));
 	cluster_kill(c, ALPHA);
 	cluster_run(c, span_ms(10000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);

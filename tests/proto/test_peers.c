@@ -17,7 +17,7 @@ enum { ALPHA, BETA, THIRD };
 static void expect_abstention(struct cluster *c)
 {
 	cluster_run(c, span_ms(1500)); /* several whole heartbeats */
-	ck_assert(cluster_noted(c, THIRD, NOTE_STATE_LOST));
+	ck_assert(cluster_decided(c, THIRD, DECISION_STATE_LOST));
 	ck_assert(!c->members[THIRD].relearning);
 	ck_assert(c->members[THIRD].abstaining);
 	struct instant until = instant_plus(c->members[THIRD].abstain_until, c->missed[THIRD]);
@@ -70,8 +70,8 @@ START_TEST(only_later_word_of_this_member_makes_it_doubt_its_state)
 	cluster_boot(c, THIRD, &disk, NULL);
 	cluster_run(c, span_ms(6000));
 	unsigned lost = 0;
-	for (unsigned i = 0; i < c->note_count; i++)
-		lost += c->note_member[i] == THIRD && c->notes[i] == NOTE_STATE_LOST;
+	for (unsigned i = 0; i < c->decision_count; i++)
+		lost += c->decision_member[i] == THIRD && c->decisions[i] == DECISION_STATE_LOST;
 	ck_assert_uint_eq(lost, 1); /* when it was new */
 	ck_assert(!c->members[THIRD].abstaining);
 	cluster_free(c);
@@ -91,7 +91,7 @@ START_TEST(votes_of_members_that_count_with_other_voters_renew_no_lease)
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_run(c, span_ms(2000));
 	ck_assert_uint_ne(cluster_owner(c), ALPHA);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_VOTERS_DIFFER));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_VOTERS_DIFFER));
 	cluster_free(c);
 }
 END_TEST

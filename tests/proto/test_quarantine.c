@@ -87,7 +87,7 @@ START_TEST(a_disarmed_cluster_counts_nothing)
 	struct cluster *c = cluster_settled(true);
 	cluster_step(c, ALPHA,
 	             (struct event){.kind = EVENT_DISARM,
-	                            .as.disarm = {.limit = span_ms(60000), .note = ""}});
+	                            .as.disarm = {.limit = span_ms(60000), .reason = ""}});
 	drop_out(c, 3);
 	ck_assert_int_eq(seconds_left(c, ALPHA), 0);
 	cluster_free(c);
@@ -117,10 +117,10 @@ START_TEST(a_liar_neither_floods_the_log_nor_keeps_a_role_down)
 	struct cluster *c = cluster_settled(false);
 	c->liar = THIRD;
 	c->lie = accuse;
-	c->note_count = 0;
+	c->decision_count = 0;
 	cluster_run(c, span_ms(20000));
 	ck_assert_int_eq(seconds_left(c, BETA), 1800);
-	ck_assert_uint_le(c->note_count, 8 * CLUSTER_MEMBERS);
+	ck_assert_uint_le(c->decision_count, 8 * CLUSTER_MEMBERS);
 	cluster_kill(c, ALPHA);
 	cluster_run(c, span_ms(2600));
 	ck_assert_uint_eq(cluster_owner(c), BETA);

@@ -35,7 +35,7 @@ static void expect_no_answer_until_written(struct cluster *c, uint8_t full)
 	c->disk_full[full] = false;
 	cluster_step(
 	    c, full,
-	    (struct event){.kind = EVENT_PERSISTED, .as.generation = c->members[full].generation});
+	    (struct event){.kind = EVENT_PERSISTED, .as.write_seq = c->members[full].write_seq});
 	cluster_run(c, span_ms(500));
 	ck_assert_uint_eq(c->answers, 1);
 	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);

@@ -18,7 +18,7 @@ static struct cluster *restarting(void)
 	cluster_run(c, span_ms(1000));
 	ck_assert_uint_eq(c->restarts, 1);
 	ck_assert_uint_eq(c->answers, 0);
-	ck_assert(cluster_noted(c, ALPHA, NOTE_RESTARTING));
+	ck_assert(cluster_decided(c, ALPHA, DECISION_RESTARTING));
 	return c;
 }
 

@@ -279,8 +279,8 @@ START_TEST(one_voter_is_enough_for_a_change_that_the_file_allows)
 {
 	struct puppets *p = acceptor();
 	const struct change remove_c = puppets_change(CHANGE_REMOVE, C);
-	p->setup.dynamic = span_ms(1);
-	p->setup.floor = 2;
+	p->setup.drop_voter_after = span_ms(1);
+	p->setup.min_voters = 2;
 	accept(p, A, 16, remove_c);
 	ask(p, A, 32, remove_c);
 	ck_assert_uint_eq(p->disk.succession.accepted, 32);

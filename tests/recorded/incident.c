@@ -213,17 +213,18 @@ static void keep_longest(int64_t *longest_ms, struct span took)
 		*longest_ms = took.ns / NS_PER_MS;
 }
 
-static void look_at_note(struct scenario *scenario, uint8_t self, const struct note *note)
+static void look_at_decision(struct scenario *scenario, uint8_t self,
+                             const struct decision *decision)
 {
-	const uint8_t role = setup_role_of(&scenario->setup, note->role);
+	const uint8_t role = setup_role_of(&scenario->setup, decision->role);
 
 	if (role == scenario->setup.role_count)
 		return;
-	if (note->kind == NOTE_RELEASED)
-		keep_longest(&scenario->members[self].stop_ms[role], note->span);
-	if (note->kind != NOTE_UP)
+	if (decision->kind == DECISION_RELEASED)
+		keep_longest(&scenario->members[self].stop_ms[role], decision->span);
+	if (decision->kind != DECISION_UP)
 		return;
-	keep_longest(&scenario->members[self].start_ms[role], note->span);
+	keep_longest(&scenario->members[self].start_ms[role], decision->span);
 	add(scenario, scenario->now_ns, "until owner r%u %s", role + 1U,
 	    scenario_name(scenario, self).text);
 }
@@ -241,8 +242,8 @@ void scenario_look(struct scenario *scenario, const struct player *player, int64
 		return;
 	look_at_event(scenario, self, &player->entry.event);
 	for (uint16_t i = 0; i < player->effects.count; i++)
-		if (player->effects.items[i].kind == EFFECT_NOTE)
-			look_at_note(scenario, self, &player->effects.items[i].as.note);
+		if (player->effects.items[i].kind == EFFECT_DECISION)
+			look_at_decision(scenario, self, &player->effects.items[i].as.decision);
 }
 
 enum code scenario_end(struct scenario *scenario, struct error *error)

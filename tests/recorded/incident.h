@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What happened to a cluster in its recordings, in the verbs of tests/scenario: commands, members
+ * What happened to a cluster in its recordings, in the actions of tests/scenario: commands, members
  * that end and return, links that are cut, resources that fail. Each owner that a role had becomes
  * a condition, so that the scenario fails where the rules decide otherwise. Knows no file.
  */

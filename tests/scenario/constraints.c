@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 
 /* "r1,r3" to a bit for each role; 0: one is wrong. */
 static uint64_t roles_named(const struct plan *plan, const char *list)
@@ -116,7 +116,7 @@ bool constraints_take(struct plan *plan, const struct words *words)
 }
 
 /* The promises are checked as the first file has them: the others are what is being changed to. */
-bool verb_constrain(struct stage *stage, const struct words *words)
+bool action_constrain(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	if (words->count < 3 || !stage_host(stage, words->word[1], &h))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Plays a scenario: text with verbs and the exact lines the world told after each. A file begins
- * with a paragraph that says what is shown and why it matters; then come blocks: a verb, "----",
+ * Plays a scenario: text with actions and the exact lines the world told after each. A file begins
+ * with a paragraph that says what is shown and why it matters; then come blocks: an action, "----",
  * the lines, an empty line. Lines that begin with # are remarks.
  *
  * The promises of tests/world/check.h hold after every event, or the file fails whatever it
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 
 enum { FILE_BYTES_MAX = 256 * 1024 };
 
@@ -73,7 +73,7 @@ static void take_expected(struct play *play)
 {
 	transcript_clear(&play->expected);
 	if (strncmp(play->at, "----\n", 5) != 0)
-		return; /* a new block; it differs, as every verb tells something */
+		return; /* a new block; it differs, as every action tells something */
 	(void)take_line(play);
 	while (*play->at != '\0' && *play->at != '\n' && take_line(play))
 		transcript_line(&play->expected, play->word);
@@ -84,25 +84,25 @@ static void print_difference(const char *mark, const char *line, size_t length)
 	printf("    %s%.*s\n", mark, (int)length, line);
 }
 
-/* One block whose verb is in play->word; false: the file fails whatever it expects. */
+/* One block whose action is in play->word; false: the file fails whatever it expects. */
 static bool play_block(struct play *play)
 {
 	unsigned line = play->line - 1;
-	char verb[sizeof play->word];
-	memcpy(verb, play->word, sizeof verb);
+	char action[sizeof play->word];
+	memcpy(action, play->word, sizeof action);
 	take_expected(play);
-	bool done = verb_do(&play->stage, verb);
+	bool done = action_do(&play->stage, action);
 	if (play->stage.transcript.length == 0)
 		transcript_line(&play->stage.transcript, "ok");
 	const char *told = transcript_text(&play->stage.transcript);
-	transcript_line(&play->told, verb);
+	transcript_line(&play->told, action);
 	transcript_line(&play->told, "----");
 	transcript_add(&play->told, told);
 	play->blocks++;
 	bool differs = strcmp(told, transcript_text(&play->expected)) != 0;
 	play->differing += differs;
 	if (!done || (differs && !play->rewrite)) {
-		printf("%s:%u: %s\n", play->path, line, verb);
+		printf("%s:%u: %s\n", play->path, line, action);
 		transcript_diff(transcript_text(&play->expected), told, print_difference);
 	}
 	if (!done)
@@ -142,9 +142,9 @@ static bool play_one(const char *path, bool rewrite)
 static void print_help(void)
 {
 	puts("usage: scenario [--rewrite] FILE...\n\nVerbs:");
-	for (unsigned i = 0; i < verb_count; i++) {
-		printf("\n%s %s\n", verbs[i].name, verbs[i].operands);
-		for (const char *at = verbs[i].help; *at != '\0';) {
+	for (unsigned i = 0; i < action_count; i++) {
+		printf("\n%s %s\n", actions[i].name, actions[i].operands);
+		for (const char *at = actions[i].help; *at != '\0';) {
 			size_t length = strcspn(at, "\n");
 			printf("    %.*s\n", (int)length, at);
 			at += length + (at[length] == '\n');

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The world of one scenario with what was told since the last verb, and the steps of time that all
- * verbs share. Knows no verbs.
+ * The world of one scenario with its output since the last action, and the steps of time that all
+ * actions share.
  */
 #pragma once
 
@@ -22,7 +22,7 @@ struct stage {
 	bool heard;                   /* it was told */
 	int64_t told_at;              /* when the last line was */
 	uint64_t asked;               /* handle of the last command */
-	struct transcript transcript; /* of this verb */
+	struct transcript transcript; /* of this action */
 	char failure[STAGE_FAILURE_BYTES];
 };
 

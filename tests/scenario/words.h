@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A line of a scenario as words, and what a word can stand for. Knows no verbs.
+ * A line of a scenario as words, and what a word can stand for. Knows no actions.
  */
 #pragma once
 

@@ -22,9 +22,10 @@ void changes_draw(struct run *run, struct plan *plan)
 	if (run->changes == NULL)
 		return;
 	plan->may_force = true;
-	plan->floor = floors[rng_below(&run->rng, sizeof floors)];
+	plan->min_voters = floors[rng_below(&run->rng, sizeof floors)];
 	if (rng_chance(&run->rng, 500))
-		plan->dynamic = (struct span){rng_between(&run->rng, run->lease, 4 * run->lease)};
+		plan->drop_voter_after =
+		    (struct span){rng_between(&run->rng, run->lease, 4 * run->lease)};
 	/* A change takes some promises of calm. */
 	if (run->gap < run->lease && rng_chance(&run->rng, 700))
 		run->gap *= 4;
@@ -211,8 +212,8 @@ static bool arrive(struct run *run)
 	struct world *world = run->world;
 	const int64_t since = world->now;
 	const int64_t promises = RETRY_PROMISES + CHANGE_PROMISES * world->plan.member_count;
-	const int64_t beside =
-	    8 * world->plan.write_max + world->plan.dynamic.ns + 4 * heal_longest_heartbeat(world);
+	const int64_t beside = 8 * world->plan.write_max + world->plan.drop_voter_after.ns +
+	                       4 * heal_longest_heartbeat(world);
 	int64_t promise = 0;
 	while (world_run(world, world->now + run->lease / 2)) {
 		if (world_longest_promise(world).ns > promise)
@@ -317,5 +318,5 @@ bool changes_heal(struct run *run)
 	if (world->plan.is_pair)
 		return heal_core(run) && pair_lose_one(run);
 	/* That cuts a minority off for good, and counts on the voters of the file. */
-	return world->plan.dynamic.ns == 0 ? run_heal(run) : heal_core(run);
+	return world->plan.drop_voter_after.ns == 0 ? run_heal(run) : heal_core(run);
 }

@@ -12,7 +12,7 @@ void pair_draw(struct run *run, struct plan *plan)
 {
 	struct rng *rng = &run->rng;
 	plan->is_pair = true;
-	plan->dynamic = (struct span){0};
+	plan->drop_voter_after = (struct span){0};
 	plan->fence_max = rng_between(rng, 1, 3 * run->lease);
 	/* Mostly too short, so that the two race; and hosts that are back before the agent ends. */
 	plan->fence_delay.ns = rng_between(rng, 0, rng_chance(rng, 300) ? plan->fence_max : 1);

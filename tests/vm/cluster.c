@@ -171,18 +171,18 @@ static bool device_is_stopped(const void *what)
 	return platform_watchdog_look(DEVICE, &facts, NULL) == CODE_OK && !facts.is_running;
 }
 
-static void ask_alpha(const char *verb)
+static void ask_alpha(const char *action)
 {
 	pid_t pid = fork();
 	if (pid == 0) {
-		execl("/failoverd", "failoverd", verb, "web", "--run-dir", "/run/alpha",
+		execl("/failoverd", "failoverd", action, "web", "--run-dir", "/run/alpha",
 		      (char *)NULL);
 		_exit(1);
 	}
 	int status = 1;
 	waitpid(pid, &status, 0);
 	if (status != 0)
-		box_say("failed: %s web", verb);
+		box_say("failed: %s web", action);
 }
 
 /* Not even SIGKILL ends what this kind of freezer holds. */

@@ -53,7 +53,7 @@ struct happening {
 	union {
 		bool fit; /* FITNESS, OFF, FENCED */
 		struct span limit;
-		uint64_t number; /* WRITTEN: the generation; DOWN: the epoch that is answered */
+		uint64_t number; /* WRITTEN: the write_seq; DOWN: the epoch that is answered */
 		struct {
 			enum request_kind kind;
 			uint8_t target; /* index of a host, NO_MEMBER: none */

@@ -185,31 +185,32 @@ static bool another_seeks(const struct world *world, uint8_t h, uint8_t role)
 	return false;
 }
 
-void check_note(struct world *world, uint8_t h, const struct note *note)
+void check_decision(struct world *world, uint8_t h, const struct decision *decision)
 {
 	struct check *check = &world->check;
-	uint8_t role = setup_role_of(&world->setup, note->role);
+	uint8_t role = setup_role_of(&world->setup, decision->role);
 	if (role >= world->plan.role_count)
 		return;
-	if (note->kind == NOTE_RELEASING && note->detail == RELEASE_STOP &&
+	if (decision->kind == DECISION_RELEASING && decision->detail == RELEASE_STOP &&
 	    check->known[role] == KNOWN_STARTED)
 		check_violation(world, "%s is stopped on %s after an acknowledged start",
 		                story_role(world, role), story_host(world, h));
-	if (note->kind == NOTE_SEEKING) {
+	if (decision->kind == DECISION_SEEKING) {
 		remember(world, h, role);
 		check->contests[role] += another_seeks(world, h, role);
 	}
-	if (note->kind != NOTE_TAKEN)
+	if (decision->kind != DECISION_TAKEN)
 		return;
 	/* An only voter wins in the step in which it seeks, and may die within that step. */
-	const bool is_again = note->total == 1 && note->epoch == check->taken_epoch[role] &&
-	                      check->taken_by[role] == h && check->last_epoch[role] < note->epoch;
-	if (note->epoch <= check->taken_epoch[role] && !is_again && !check->forgotten[role])
+	const bool is_again = decision->total == 1 && decision->epoch == check->taken_epoch[role] &&
+	                      check->taken_by[role] == h &&
+	                      check->last_epoch[role] < decision->epoch;
+	if (decision->epoch <= check->taken_epoch[role] && !is_again && !check->forgotten[role])
 		check_violation(world,
 		                "epoch of %s does not grow: %s takes %" PRIu64 ", %s took %" PRIu64,
-		                story_role(world, role), story_host(world, h), note->epoch,
+		                story_role(world, role), story_host(world, h), decision->epoch,
 		                story_host(world, check->taken_by[role]), check->taken_epoch[role]);
-	check->taken_epoch[role] = note->epoch;
+	check->taken_epoch[role] = decision->epoch;
 	check->taken_by[role] = h;
 	check->taken_at[role] = world->now;
 	check_alone(world, h, role);

@@ -25,7 +25,7 @@
 #include <stdint.h>
 
 #include "proto/base/limits.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 #include "proto/state/effect.h"
 
 #include "tests/world/agenda.h"
@@ -88,7 +88,7 @@ void check_constraints(struct world *world, uint8_t host, uint8_t role);
 void check_together(struct world *world);
 /* A graceful release is asked for. */
 void check_stop(struct world *world, uint8_t host, uint8_t role);
-void check_note(struct world *world, uint8_t host, const struct note *note);
+void check_decision(struct world *world, uint8_t host, const struct decision *decision);
 void check_request(struct world *world, uint8_t host, const struct happening *item);
 void check_answer(struct world *world, uint8_t host, uint64_t handle, const struct answer *answer);
 void check_crash(struct world *world, uint8_t host);   /* its open commands die with it */

@@ -14,7 +14,7 @@ static void write_begin(struct world *world, uint8_t h)
 	disk->writing = true;
 	disk->again = false;
 	disk->serial++;
-	disk->next_generation = member_durable(host->member, &disk->next);
+	disk->next_write_seq = member_durable(host->member, &disk->next);
 	if (disk->full)
 		return;
 	int64_t takes = rng_between(&world->rng, disk->write_min, disk->write_max);
@@ -24,7 +24,7 @@ static void write_begin(struct world *world, uint8_t h)
 	                               .host = h,
 	                               .life = host->life,
 	                               .serial = disk->serial,
-	                               .as.number = disk->next_generation});
+	                               .as.number = disk->next_write_seq});
 }
 
 void disk_write(struct world *world, uint8_t h)
@@ -79,7 +79,7 @@ static void call_off(struct disk *disk)
 	disk->serial++;
 }
 
-/* What daemon/state/store.c makes of the generation before: a floor for numbers, and nothing to
+/* What daemon/state/store.c makes of the previous copy: a floor for numbers, and nothing to
  * vote on. */
 static void salvage(struct disk *disk)
 {

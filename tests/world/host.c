@@ -88,7 +88,7 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 		break;
 	case EFFECT_RESTART: /* no world asks for one */
 	case EFFECT_CLEAR:
-	case EFFECT_NOTE:
+	case EFFECT_DECISION:
 	case EFFECT_LEFT:
 		break;
 	}
@@ -118,13 +118,13 @@ static void apply(struct world *world, uint8_t h, const struct effects *effects,
 }
 
 /* Notes are told at once, also by a process that dies right after: the reader wants to know. */
-static void tell_notes(struct world *world, uint8_t h, const struct effects *effects)
+static void tell_decisions(struct world *world, uint8_t h, const struct effects *effects)
 {
 	for (uint16_t i = 0; i < effects->count; i++) {
-		if (effects->items[i].kind != EFFECT_NOTE)
+		if (effects->items[i].kind != EFFECT_DECISION)
 			continue;
-		story_note(world, h, &effects->items[i].as.note);
-		check_note(world, h, &effects->items[i].as.note);
+		story_decision(world, h, &effects->items[i].as.decision);
+		check_decision(world, h, &effects->items[i].as.decision);
 	}
 }
 
@@ -186,7 +186,7 @@ void host_step(struct world *world, uint8_t h, struct event *event)
 	if (world->effects.broken != NULL)
 		check_violation(world, "%s is in a state in which not \"%s\"", story_host(world, h),
 		                world->effects.broken);
-	tell_notes(world, h, &world->effects);
+	tell_decisions(world, h, &world->effects);
 	bool acts = world->effects.count > 0 || world->effects.send || world->effects.persist ||
 	            world->effects.ask_witness;
 	enum doom doom = acts ? host->doom : DOOM_NONE;

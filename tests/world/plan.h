@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What a world is made of before anything happens in it: members, roles, timing, clocks, links and
- * disks. Plain data; the same plan and the same verbs give the same run.
+ * disks. Plain data; the same plan and the same actions give the same run.
  */
 #pragma once
 
@@ -108,6 +108,6 @@ struct plan {
 	int64_t change_max;  /* the next process, which reads another, begins within this */
 	/* As in struct setup: */
 	bool voters_change, may_force, is_pair;
-	struct span dynamic, fence_delay;
-	uint8_t floor;
+	struct span drop_voter_after, fence_delay;
+	uint8_t min_voters;
 };

@@ -126,14 +126,14 @@ static void disarm(struct world *world, uint8_t h, const struct happening *item)
 {
 	struct event event = {.kind = EVENT_DISARM,
 	                      .as.disarm = {.limit = item->as.limit,
-	                                    .note = "work",
+	                                    .reason = "work",
 	                                    .holds = world->plan.work_holds}};
 	host_step(world, h, &event);
 }
 
-static void written(struct world *world, uint8_t h, uint64_t generation)
+static void written(struct world *world, uint8_t h, uint64_t write_seq)
 {
-	host_step(world, h, &(struct event){.kind = EVENT_PERSISTED, .as.generation = generation});
+	host_step(world, h, &(struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
 	if (world->hosts[h].disk.again && host_is_up(&world->hosts[h]))
 		disk_write(world, h);
 }

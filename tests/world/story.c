@@ -31,11 +31,11 @@ static void line_format(const struct world *world, const struct story_line *line
 		snprintf(when, sizeof when, "[%6" PRId64 ".%03" PRId64 "]", us / 1000, us % 1000);
 	else
 		snprintf(when, sizeof when, "[%6" PRId64 "]", us / 1000);
-	char note[NOTE_TEXT_BYTES];
+	char sentence[DECISION_TEXT_BYTES];
 	const char *text = line->text;
-	if (line->is_note) {
-		note_format(&world->setup, &line->note, note, sizeof note);
-		text = note;
+	if (line->is_decision) {
+		decision_format(&world->setup, &line->decision, sentence, sizeof sentence);
+		text = sentence;
 	}
 	snprintf(out, size, "%s %s  %s", when, story_host(world, line->host), text);
 }
@@ -52,25 +52,25 @@ static void line_told(struct world *world, const struct story_line *line)
 {
 	if (world->story.sink == NULL)
 		return;
-	if (line->is_note && note_level(&line->note) > world->story.threshold)
+	if (line->is_decision && decision_level(&line->decision) > world->story.threshold)
 		return;
 	char text[STORY_LINE_BYTES];
 	line_format(world, line, text, sizeof text);
 	world->story.sink(world->story.context, text);
 }
 
-void story_note(struct world *world, uint8_t host, const struct note *note)
+void story_decision(struct world *world, uint8_t host, const struct decision *decision)
 {
 	struct story_line *line = line_take(world, host);
-	line->is_note = true;
-	line->note = *note;
+	line->is_decision = true;
+	line->decision = *decision;
 	line_told(world, line);
 }
 
 void story_tell(struct world *world, uint8_t host, const char *format, ...)
 {
 	struct story_line *line = line_take(world, host);
-	line->is_note = false;
+	line->is_decision = false;
 	va_list args;
 	va_start(args, format);
 	vsnprintf(line->text, sizeof line->text, format, args);

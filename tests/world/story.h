@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 struct world;
 
@@ -18,8 +18,8 @@ enum { STORY_LINES = 128, STORY_TEXT_BYTES = 320, STORY_LINE_BYTES = 360 };
 struct story_line {
 	int64_t at;
 	uint8_t host; /* NO_MEMBER: the world itself */
-	bool is_note;
-	struct note note;
+	bool is_decision;
+	struct decision decision;
 	char text[STORY_TEXT_BYTES];
 };
 
@@ -27,12 +27,12 @@ struct story {
 	uint64_t count;
 	struct story_line lines[STORY_LINES]; /* line i stands at i % STORY_LINES */
 	bool fine;                            /* times with microseconds */
-	enum note_level threshold;            /* notes less important are not told to the sink */
+	enum log_level threshold; /* decisions less important are not told to the sink */
 	void (*sink)(void *context, const char *line);
 	void *context; /* borrowed while the world is open */
 };
 
-void story_note(struct world *world, uint8_t host, const struct note *note);
+void story_decision(struct world *world, uint8_t host, const struct decision *decision);
 void story_tell(struct world *world, uint8_t host, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 

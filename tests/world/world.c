@@ -117,8 +117,8 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->may_force = plan->may_force;
 	setup->is_pair = plan->is_pair;
 	setup->fence_delay = plan->fence_delay;
-	setup->dynamic = plan->dynamic;
-	setup->floor = plan->floor;
+	setup->drop_voter_after = plan->drop_voter_after;
+	setup->min_voters = plan->min_voters;
 	setup->self = self;
 	setup->keeps_step = plan->keeps_step;
 	setup_members(plan, setup, member->has_other_file);

@@ -2,7 +2,7 @@
 /*
  * A simulated cluster: the real members of proto/, with clocks, disks, links, resources and
  * operators that are not. Time is virtual, chance comes from one seed, and every promise is checked
- * as it goes. Decides nothing about what goes wrong: its driver does, with the verbs below.
+ * as it goes. Decides nothing about what goes wrong: its driver does, with the actions below.
  */
 #pragma once
 

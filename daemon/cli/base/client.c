@@ -156,7 +156,7 @@ static void start_limit(struct client *client, uint64_t ms)
  * request first. */
 static enum code greet(struct client *client, struct error *error)
 {
-	const struct control_request greeting = {.verb = "version"};
+	const struct control_request greeting = {.action = "version"};
 	cJSON *answer = NULL;
 	enum code code = client_send(client, &greeting, error);
 
@@ -385,7 +385,7 @@ enum exit_code client_fetch(const struct options *options, const struct control_
 
 enum exit_code client_status(const struct options *options, cJSON **status)
 {
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	const struct instant until = instant_plus(platform_now(), options->timeout);
 	enum exit_code result;
 
@@ -408,11 +408,11 @@ enum exit_code client_request(const struct options *options, const struct contro
 	return result;
 }
 
-enum exit_code client_command(const struct options *options, const char *verb, const char *role,
+enum exit_code client_command(const struct options *options, const char *action, const char *role,
                               const char *node)
 {
 	const struct control_request request = {
-	    .verb = verb, .role = role, .node = node, .limit = options->timeout};
+	    .action = action, .role = role, .node = node, .limit = options->timeout};
 
 	return client_request(options, &request);
 }
@@ -432,7 +432,7 @@ static bool is_status(const cJSON *answer, struct error *error)
 enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
                        void *context, struct error *error)
 {
-	const struct control_request request = {.verb = "watch"};
+	const struct control_request request = {.action = "watch"};
 	/* The client adds two seconds. */
 	const struct span limit = span_ms(WATCHERS_REPEAT_MS);
 	struct client *client = NULL;

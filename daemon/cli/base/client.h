@@ -47,7 +47,7 @@ enum exit_code client_status(const struct options *options, cJSON **status);
 /* Sends a request that has one reply, prints that, and returns the exit code. */
 enum exit_code client_request(const struct options *options, const struct control_request *request);
 /* The same for a role or a node, with options->timeout. */
-enum exit_code client_command(const struct options *options, const char *verb, const char *role,
+enum exit_code client_command(const struct options *options, const char *action, const char *role,
                               const char *node);
 
 /* The exit code and the message for a failure of the above. */

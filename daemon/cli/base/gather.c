@@ -78,7 +78,7 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error)
 {
-	const struct control_request ask = {.verb = "ask",
+	const struct control_request ask = {.action = "ask",
 	                                    .document = question->document,
 	                                    .members = question->members,
 	                                    .limit = question->limit};
@@ -116,5 +116,5 @@ enum exit_code gather(const struct options *options, const struct gather_questio
 
 	return gather_quietly(options->run_dir, question, found, &error) == CODE_OK
 	           ? EXIT_DONE
-	           : client_failed(question->verb, &error);
+	           : client_failed(question->action, &error);
 }

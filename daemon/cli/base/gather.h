@@ -10,7 +10,7 @@
 #include "proto/base/clock.h"
 
 struct gather_question {
-	const char *verb; /* of the command line, for messages */
+	const char *action; /* of the command line, for messages */
 	const char *document;
 	const char *members; /* NULL: all */
 	struct span limit;

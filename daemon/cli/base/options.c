@@ -162,9 +162,9 @@ struct span option_span(const struct options *options, const struct cli_option *
 	return span;
 }
 
-enum note_level options_log_level(const struct options *options)
+enum log_level options_log_level(const struct options *options)
 {
-	return (enum note_level)find_level(option_text(options, &option_log_level));
+	return (enum log_level)find_level(option_text(options, &option_log_level));
 }
 
 /* --- parsing */

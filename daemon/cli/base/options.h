@@ -13,7 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 /* Documented in failoverd(8), for all commands alike. */
 enum exit_code {
@@ -91,7 +91,7 @@ bool option_is_set(const struct options *options, const struct cli_option *optio
 const char *option_text(const struct options *options, const struct cli_option *option);
 /* The same as a duration, for an option that is checked as one; 0 without a default. */
 struct span option_span(const struct options *options, const struct cli_option *option);
-enum note_level options_log_level(const struct options *options);
+enum log_level options_log_level(const struct options *options);
 
 /* For cli_option.place: the default path of the secret key. */
 const char *options_key_place(void);

@@ -195,7 +195,7 @@ static uint8_t role_of(const struct plan *plan, const char *name)
 
 static void note_act(void *context, uint8_t role, const char *resource, enum preview_change what)
 {
-	static const char *const verbs[] = {
+	static const char *const actions[] = {
 	    [PREVIEW_RESTARTED] = "restarts",
 	    [PREVIEW_STARTED] = "starts",
 	    [PREVIEW_STOPPED] = "stops",
@@ -204,7 +204,7 @@ static void note_act(void *context, uint8_t role, const char *resource, enum pre
 	struct buffer *acts = &plan->acts[role];
 
 	if (what != PREVIEW_KEPT)
-		buffer_add(acts, "%s%s %s", acts->length > 0 ? ", " : "", verbs[what], resource);
+		buffer_add(acts, "%s%s %s", acts->length > 0 ? ", " : "", actions[what], resource);
 }
 
 static bool is_here(const struct plan *plan, const cJSON *role)
@@ -477,7 +477,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, struct error *error)
 {
-	const struct control_request request = {.verb = "status"};
+	const struct control_request request = {.action = "status"};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	enum code code = client_open(&client, options->run_dir, options->timeout, error);

@@ -18,10 +18,10 @@
 
 enum { LOOK_EVERY_MS = 20 };
 
-static enum code ask(const struct options *options, const char *verb, cJSON **answer,
+static enum code ask(const struct options *options, const char *action, cJSON **answer,
                      struct error *error)
 {
-	const struct control_request request = {.verb = verb};
+	const struct control_request request = {.action = action};
 
 	return client_query(options->run_dir, options->timeout, &request, answer, error);
 }

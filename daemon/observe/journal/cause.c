@@ -65,7 +65,7 @@ static const char *after_name(const char *text)
  * that it names, NULL: any; `asked_on`: the member where it was run, "": any. */
 static const struct journal_entry *command_before(const struct incident *incident,
                                                   const struct journal_entry *entry,
-                                                  const char *verb, const char *about,
+                                                  const char *action, const char *about,
                                                   const char *asked_on)
 {
 	const struct journal_entry *at = entry, *end = incident->entries + incident->count;
@@ -73,7 +73,7 @@ static const struct journal_entry *command_before(const struct incident *inciden
 		at++;
 	for (; at > incident->entries && at[-1].time_ms >= entry->time_ms - COMMAND_MS; at--) {
 		const struct journal_entry *command = at - 1;
-		if (entry_is(command, "command") && strcmp(command->reason, verb) == 0 &&
+		if (entry_is(command, "command") && strcmp(command->reason, action) == 0 &&
 		    (asked_on[0] == '\0' || strcmp(command->member, asked_on) == 0) &&
 		    (about == NULL || strcmp(command->role, about) == 0 ||
 		     strcmp(command->peer, about) == 0))
@@ -84,10 +84,10 @@ static const struct journal_entry *command_before(const struct incident *inciden
 
 /* "moved by root, on w1"; `asked`: the entry that the command caused; the rest as above. */
 static void say_who(struct cause *cause, const struct incident *incident, const char *did,
-                    const struct journal_entry *asked, const char *verb, const char *about)
+                    const struct journal_entry *asked, const char *action, const char *about)
 {
 	const struct journal_entry *command =
-	    command_before(incident, asked, verb, about, asked->asked_on);
+	    command_before(incident, asked, action, about, asked->asked_on);
 	cause->command = command;
 	cause->asked_on = command != NULL ? command->member : asked->asked_on;
 	say(cause, "%s by %s", did,

@@ -53,7 +53,7 @@ static const struct field {
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };
 
-const char *journal_level_word(enum note_level level)
+const char *journal_level_word(enum log_level level)
 {
 	return level_words[level];
 }
@@ -180,7 +180,7 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 		entry->epoch = epoch;
 	for (unsigned i = 0; i < LEVELS; i++)
 		if (strcmp(level_words[i], json_string(json, "level", "")) == 0)
-			entry->level = (enum note_level)i;
+			entry->level = (enum log_level)i;
 	const cJSON *number;
 	cJSON_ArrayForEach(number, json_get(json, "evidence")) journal_add_number(
 	    entry, number->string, number_of(json_get(json, "evidence"), number->string));

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "proto/base/limits.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 enum {
 	/* Raised when a reader of this version would misread a line; new keys do not raise it. */
@@ -37,7 +37,7 @@ struct journal_entry {
 	int64_t incarnation;
 	int64_t epoch; /* of the role */
 	int64_t wsfc;  /* ID of the equivalent event of a Windows failover cluster */
-	enum note_level level;
+	enum log_level level;
 	char member[NAME_BYTES]; /* that wrote the line */
 	char event[JOURNAL_WORD_BYTES];
 	char role[NAME_BYTES];
@@ -51,7 +51,7 @@ struct journal_entry {
 	struct journal_number numbers[JOURNAL_NUMBERS_MAX];
 };
 
-const char *journal_level_word(enum note_level level);
+const char *journal_level_word(enum log_level level);
 /* Copies what fits, and makes it printable. */
 void journal_set(char *field, size_t size, const char *value);
 void journal_add_number(struct journal_entry *entry, const char *name, int64_t value);

@@ -15,7 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "proto/base/quorum.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 /* --- context: what the member knew when it decided. Only `why` needs it, so it is neither in the
  * log nor in recordings. */
@@ -102,17 +102,17 @@ static void list_votes(struct journal_entry *entry, const struct member *member,
 
 /* `role`: role_count of the setup if the decision has none. */
 static void write_context(struct journal *journal, const struct member *member,
-                          const struct note *note, uint8_t role)
+                          const struct decision *decision, uint8_t role)
 {
 	struct journal_entry entry = {.level = LEVEL_INFO};
-	if (note->kind == NOTE_PEER_SILENT) {
-		list_paths(&entry, member, note->peer);
+	if (decision->kind == DECISION_PEER_SILENT) {
+		list_paths(&entry, member, decision->peer);
 	} else if (role < member->setup->role_count) {
-		entry.epoch = (int64_t)note->epoch;
+		entry.epoch = (int64_t)decision->epoch;
 		journal_set(entry.role, sizeof entry.role, member->setup->roles[role].name);
-		if (note->kind == NOTE_SEEKING || note->kind == NOTE_RELEASING)
+		if (decision->kind == DECISION_SEEKING || decision->kind == DECISION_RELEASING)
 			list_candidates(&entry, member, role);
-		else if (note->kind == NOTE_LEASE_OVER)
+		else if (decision->kind == DECISION_LEASE_OVER)
 			list_votes(&entry, member, role);
 	}
 	if (entry.event[0] != '\0')
@@ -121,35 +121,35 @@ static void write_context(struct journal *journal, const struct member *member,
 
 /* --- decisions */
 
-static const char *word_of_release(const struct note *note)
+static const char *word_of_release(const struct decision *decision)
 {
-	return release_word((enum release_reason)note->detail);
+	return release_word((enum release_reason)decision->detail);
 }
 
-static const char *word_of_refusal(const struct note *note)
+static const char *word_of_refusal(const struct decision *decision)
 {
-	return refused_vote_word((enum refusal_reason)note->detail);
+	return refused_vote_word((enum refusal_reason)decision->detail);
 }
 
-static const char *word_of_unfit(const struct note *note)
+static const char *word_of_unfit(const struct decision *decision)
 {
-	return unfit_word((enum unfit)note->detail);
+	return unfit_word((enum unfit)decision->detail);
 }
 
-static const char *word_of_obstacle(const struct note *note)
+static const char *word_of_obstacle(const struct decision *decision)
 {
-	return note->detail == OBSTACLE_UNFIT ? unfit_word((enum unfit)note->count)
-	                                      : obstacle_word((enum obstacle)note->detail);
+	return decision->detail == OBSTACLE_UNFIT ? unfit_word((enum unfit)decision->count)
+	                                          : obstacle_word((enum obstacle)decision->detail);
 }
 
-static const char *word_of_wanted(const struct note *note)
+static const char *word_of_wanted(const struct decision *decision)
 {
-	return wanted_word((enum wanted)note->detail);
+	return wanted_word((enum wanted)decision->detail);
 }
 
-static const char *word_of_verdict(const struct note *note)
+static const char *word_of_verdict(const struct decision *decision)
 {
-	return verdict_word((enum verdict)note->detail);
+	return verdict_word((enum verdict)decision->detail);
 }
 
 /* The equivalent events of a Windows failover cluster. */
@@ -166,61 +166,63 @@ enum wsfc {
 /* NULL: the decision has no such number, or no reason. */
 static const struct evidence {
 	const char *count, *total, *span;
-	const char *(*reason)(const struct note *note);
+	const char *(*reason)(const struct decision *decision);
 	enum wsfc wsfc;
 	bool is_asked;       /* its peer is where an operator ran the command */
 	bool is_incarnation; /* its epoch is an incarnation */
-} evidence[NOTES] = {
-    [NOTE_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
-    [NOTE_RELEARNED] = {.count = "members"},
-    [NOTE_PEER_HEARD] = {.is_incarnation = true},
-    [NOTE_PEER_SILENT] = {.span = "silent_ms", .wsfc = WSFC_MEMBER_LOST, .is_incarnation = true},
-    [NOTE_PEER_ONE_WAY] = {.is_incarnation = true},
-    [NOTE_QUORUM_SEEN] = {.count = "heard", .total = "voters"},
-    [NOTE_QUORUM_LOST] = {.count = "heard", .total = "voters", .wsfc = WSFC_QUORUM_LOST},
-    [NOTE_SEEKING] = {.count = "better_nodes"},
-    [NOTE_WITHDRAWN] = {.count = "votes", .total = "voters"},
-    [NOTE_TAKEN] = {.count = "votes", .total = "voters", .span = "lease_ms"},
-    [NOTE_UP] = {.span = "start_ms", .wsfc = WSFC_ROLE_UP},
-    [NOTE_GRANTED] = {.span = "promise_ms"},
-    [NOTE_REFUSED] = {.reason = word_of_refusal},
-    [NOTE_LEASE_OVER] = {.span = "silent_ms"},
-    [NOTE_STALLED] = {.span = "silent_ms"},
-    [NOTE_LEASE_SHORT] = {.span = "retry_ms"},
-    [NOTE_FLAPS] = {.count = "failovers", .span = "wait_ms"},
-    [NOTE_QUARANTINED] = {.count = "dropouts", .span = "wait_ms"},
-    [NOTE_TOO_FAR] = {.span = "lease_ms"},
-    [NOTE_PROMISE_LAPSED] = {.span = "promise_ms"},
-    [NOTE_RELEASING] = {.reason = word_of_release},
-    [NOTE_DEFERRED] = {.reason = word_of_release},
-    [NOTE_RELEASED] = {.span = "stop_ms", .wsfc = WSFC_ROLE_DOWN},
-    [NOTE_FAILED_HERE] = {.count = "failures", .span = "retry_ms", .wsfc = WSFC_ROLE_FAILED},
-    [NOTE_UNFIT] = {.reason = word_of_unfit},
-    [NOTE_WANTED] = {.reason = word_of_wanted, .is_asked = true},
-    [NOTE_PAUSED] = {.is_asked = true},
-    [NOTE_RESUMED] = {.is_asked = true},
-    [NOTE_RESTARTING] = {.is_asked = true},
-    [NOTE_CLEARED] = {.is_asked = true},
-    [NOTE_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},
-    [NOTE_INCARNATION_TAKEN] = {.is_incarnation = true},
-    [NOTE_INCARNATION_DISBELIEVED] = {.is_incarnation = true},
-    [NOTE_PAUSE_NOTICED] = {.span = "pause_ms"},
-    [NOTE_UNOWNED] = {.span = "down_ms", .reason = word_of_obstacle},
-    [NOTE_FENCING] = {.span = "limit_ms", .is_incarnation = true},
-    [NOTE_FENCED] = {.span = "fence_ms", .is_incarnation = true},
-    [NOTE_FENCE_FAILED] = {.count = "failures", .span = "retry_ms"},
-    [NOTE_CLOCK_STOOD] = {.span = "pause_ms"},
-    [NOTE_FOUND_OFF] = {.span = "silent_ms", .is_incarnation = true},
-    [NOTE_STATUS_WORKS] = {.span = "fence_ms"},
-    [NOTE_CLOCK_SLEWED] = {.count = "ppm"},
-    [NOTE_PATH_SILENT] = {.count = "path", .span = "silent_ms", .wsfc = WSFC_INTERFACE_FAILED},
-    [NOTE_PATH_HEARD] = {.count = "path"},
-    [NOTE_MAY_RUN] = {.span = "overdue_ms"},
-    [NOTE_TOO_MANY_ROLES] = {.count = "roles"},
-    [NOTE_WAITS] = {.span = "limit_ms"},
-    [NOTE_WAITED] = {.span = "limit_ms"},
-    [NOTE_DISARMED] = {.span = "limit_ms", .is_asked = true},
-    [NOTE_ARMED] = {.is_asked = true},
+} evidence[DECISIONS] = {
+    [DECISION_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
+    [DECISION_RELEARNED] = {.count = "members"},
+    [DECISION_PEER_HEARD] = {.is_incarnation = true},
+    [DECISION_PEER_SILENT] = {.span = "silent_ms",
+                              .wsfc = WSFC_MEMBER_LOST,
+                              .is_incarnation = true},
+    [DECISION_PEER_ONE_WAY] = {.is_incarnation = true},
+    [DECISION_QUORUM_SEEN] = {.count = "heard", .total = "voters"},
+    [DECISION_QUORUM_LOST] = {.count = "heard", .total = "voters", .wsfc = WSFC_QUORUM_LOST},
+    [DECISION_SEEKING] = {.count = "better_nodes"},
+    [DECISION_WITHDRAWN] = {.count = "votes", .total = "voters"},
+    [DECISION_TAKEN] = {.count = "votes", .total = "voters", .span = "lease_ms"},
+    [DECISION_UP] = {.span = "start_ms", .wsfc = WSFC_ROLE_UP},
+    [DECISION_GRANTED] = {.span = "promise_ms"},
+    [DECISION_REFUSED] = {.reason = word_of_refusal},
+    [DECISION_LEASE_OVER] = {.span = "silent_ms"},
+    [DECISION_STALLED] = {.span = "silent_ms"},
+    [DECISION_LEASE_SHORT] = {.span = "retry_ms"},
+    [DECISION_FLAPS] = {.count = "failovers", .span = "wait_ms"},
+    [DECISION_QUARANTINED] = {.count = "dropouts", .span = "wait_ms"},
+    [DECISION_TOO_FAR] = {.span = "lease_ms"},
+    [DECISION_PROMISE_LAPSED] = {.span = "promise_ms"},
+    [DECISION_RELEASING] = {.reason = word_of_release},
+    [DECISION_DEFERRED] = {.reason = word_of_release},
+    [DECISION_RELEASED] = {.span = "stop_ms", .wsfc = WSFC_ROLE_DOWN},
+    [DECISION_FAILED_HERE] = {.count = "failures", .span = "retry_ms", .wsfc = WSFC_ROLE_FAILED},
+    [DECISION_UNFIT] = {.reason = word_of_unfit},
+    [DECISION_WANTED] = {.reason = word_of_wanted, .is_asked = true},
+    [DECISION_PAUSED] = {.is_asked = true},
+    [DECISION_RESUMED] = {.is_asked = true},
+    [DECISION_RESTARTING] = {.is_asked = true},
+    [DECISION_CLEARED] = {.is_asked = true},
+    [DECISION_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},
+    [DECISION_INCARNATION_TAKEN] = {.is_incarnation = true},
+    [DECISION_INCARNATION_DISBELIEVED] = {.is_incarnation = true},
+    [DECISION_PAUSE_NOTICED] = {.span = "pause_ms"},
+    [DECISION_UNOWNED] = {.span = "down_ms", .reason = word_of_obstacle},
+    [DECISION_FENCING] = {.span = "limit_ms", .is_incarnation = true},
+    [DECISION_FENCED] = {.span = "fence_ms", .is_incarnation = true},
+    [DECISION_FENCE_FAILED] = {.count = "failures", .span = "retry_ms"},
+    [DECISION_CLOCK_STOOD] = {.span = "pause_ms"},
+    [DECISION_FOUND_OFF] = {.span = "silent_ms", .is_incarnation = true},
+    [DECISION_STATUS_WORKS] = {.span = "fence_ms"},
+    [DECISION_CLOCK_SLEWED] = {.count = "ppm"},
+    [DECISION_PATH_SILENT] = {.count = "path", .span = "silent_ms", .wsfc = WSFC_INTERFACE_FAILED},
+    [DECISION_PATH_HEARD] = {.count = "path"},
+    [DECISION_MAY_RUN] = {.span = "overdue_ms"},
+    [DECISION_TOO_MANY_ROLES] = {.count = "roles"},
+    [DECISION_WAITS] = {.span = "limit_ms"},
+    [DECISION_WAITED] = {.span = "limit_ms"},
+    [DECISION_DISARMED] = {.span = "limit_ms", .is_asked = true},
+    [DECISION_ARMED] = {.is_asked = true},
 };
 
 static const char *member_name(const struct setup *setup, uint8_t member)
@@ -228,22 +230,22 @@ static const char *member_name(const struct setup *setup, uint8_t member)
 	return member < setup->member_count ? setup->members[member].name : "";
 }
 
-static void add_evidence(struct journal_entry *entry, const struct note *note)
+static void add_evidence(struct journal_entry *entry, const struct decision *decision)
 {
-	const struct evidence *known = &evidence[note->kind];
+	const struct evidence *known = &evidence[decision->kind];
 	if (known->count != NULL)
-		journal_add_number(entry, known->count, note->count);
+		journal_add_number(entry, known->count, decision->count);
 	if (known->total != NULL)
-		journal_add_number(entry, known->total, note->total);
+		journal_add_number(entry, known->total, decision->total);
 	if (known->span != NULL)
 		journal_add_number(entry, known->span,
-		                   note->span.ns > 0 ? note->span.ns / NS_PER_MS : 0);
+		                   decision->span.ns > 0 ? decision->span.ns / NS_PER_MS : 0);
 	if (known->is_incarnation)
-		journal_add_number(entry, "incarnation", (int64_t)note->epoch);
+		journal_add_number(entry, "incarnation", (int64_t)decision->epoch);
 	else
-		entry->epoch = (int64_t)note->epoch;
+		entry->epoch = (int64_t)decision->epoch;
 	if (known->reason != NULL)
-		journal_set(entry->reason, sizeof entry->reason, known->reason(note));
+		journal_set(entry->reason, sizeof entry->reason, known->reason(decision));
 }
 
 static bool reports_up(const struct member *member, uint8_t peer, uint8_t role)
@@ -253,38 +255,41 @@ static bool reports_up(const struct member *member, uint8_t peer, uint8_t role)
 	       heard->report.phase == PHASE_UP;
 }
 
-void journal_note(struct journal *journal, const struct member *member, const struct note *note,
-                  const char *text)
+void journal_decision(struct journal *journal, const struct member *member,
+                      const struct decision *decision, const char *text)
 {
 	const struct setup *setup = member->setup;
-	const uint8_t role = note->role == 0 ? setup->role_count : setup_role_of(setup, note->role);
-	const struct evidence *known = &evidence[note->kind];
-	struct journal_entry entry = {.level = note_level(note), .wsfc = known->wsfc};
+	const uint8_t role =
+	    decision->role == 0 ? setup->role_count : setup_role_of(setup, decision->role);
+	const struct evidence *known = &evidence[decision->kind];
+	struct journal_entry entry = {.level = decision_level(decision), .wsfc = known->wsfc};
 	if (entry.level == LEVEL_DEBUG)
 		return;
-	if (note->kind == NOTE_JOINED || note->kind == NOTE_INCARNATION_TAKEN)
-		journal_set_incarnation(journal, (uint32_t)note->epoch);
-	if (note->kind == NOTE_RELEASING)
-		journal_set(entry.asked_on, sizeof entry.asked_on, member_name(setup, note->other));
-	journal_set(entry.event, sizeof entry.event, note_word(note->kind));
+	if (decision->kind == DECISION_JOINED || decision->kind == DECISION_INCARNATION_TAKEN)
+		journal_set_incarnation(journal, (uint32_t)decision->epoch);
+	if (decision->kind == DECISION_RELEASING)
+		journal_set(entry.asked_on, sizeof entry.asked_on,
+		            member_name(setup, decision->other));
+	journal_set(entry.event, sizeof entry.event, decision_word(decision->kind));
 	if (role < setup->role_count)
 		journal_set(entry.role, sizeof entry.role, setup->roles[role].name);
-	else if (note->role != 0) /* as in the log */
-		(void)snprintf(entry.role, sizeof entry.role, "role-%016" PRIx64, note->role);
+	else if (decision->role != 0) /* as in the log */
+		(void)snprintf(entry.role, sizeof entry.role, "role-%016" PRIx64, decision->role);
 	if (known->is_asked)
-		journal_set(entry.asked_on, sizeof entry.asked_on, member_name(setup, note->peer));
+		journal_set(entry.asked_on, sizeof entry.asked_on,
+		            member_name(setup, decision->peer));
 	else
-		journal_set(entry.peer, sizeof entry.peer, member_name(setup, note->peer));
+		journal_set(entry.peer, sizeof entry.peer, member_name(setup, decision->peer));
 	journal_set(entry.text, sizeof entry.text, text);
-	add_evidence(&entry, note);
-	if (note->kind == NOTE_OWNER_SEEN && role < setup->role_count &&
-	    !reports_up(member, note->peer, role))
+	add_evidence(&entry, decision);
+	if (decision->kind == DECISION_OWNER_SEEN && role < setup->role_count &&
+	    !reports_up(member, decision->peer, role))
 		journal_set(entry.reason, sizeof entry.reason, "not-up");
-	if (note->kind == NOTE_PEER_SILENT || note->kind == NOTE_FOUND_OFF ||
-	    note->kind == NOTE_LEASE_OVER)
+	if (decision->kind == DECISION_PEER_SILENT || decision->kind == DECISION_FOUND_OFF ||
+	    decision->kind == DECISION_LEASE_OVER)
 		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / NS_PER_MS);
 	journal_write(journal, &entry);
-	write_context(journal, member, note, role);
+	write_context(journal, member, decision, role);
 }
 
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
@@ -346,7 +351,7 @@ void journal_resource(struct journal *journal, const struct config *config,
 {
 	static const struct {
 		const char *word, *span;
-		enum note_level level;
+		enum log_level level;
 		enum wsfc wsfc;
 	} kinds[] = {
 	    [CHANGE_UP] = {"resource-up", "start_ms", LEVEL_INFO, 0},

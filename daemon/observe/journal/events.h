@@ -16,8 +16,8 @@ void journal_begin(struct journal *journal, const struct config *config, bool is
 void journal_end(struct journal *journal, const char *reason, const char *text);
 
 /* A decision of the member; `text` is its line of the log. */
-void journal_note(struct journal *journal, const struct member *member, const struct note *note,
-                  const char *text);
+void journal_decision(struct journal *journal, const struct member *member,
+                      const struct decision *decision, const char *text);
 /* A heartbeat of a later incarnation of `peer` has arrived; call this before the member sees it. */
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
                      bool has_lost_memory);

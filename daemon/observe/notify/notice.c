@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 static const char ROLE[] = "FAILOVERD_ROLE=";
 
@@ -19,42 +19,47 @@ static const struct event {
 	enum event_id id; /* 0: no notice */
 	enum subject subject;
 	bool is_back;
-} events[NOTES] = {
-    [NOTE_UP] = {.id = EVENT_ID_UP},
-    [NOTE_RELEASED] = {.id = EVENT_ID_RELEASED},
-    [NOTE_FAILED_HERE] = {.id = EVENT_ID_FAILED},
-    [NOTE_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER},
-    [NOTE_MAY_RUN] = {.id = EVENT_ID_MAY_RUN},
-    [NOTE_UNOWNED] = {.id = EVENT_ID_UNOWNED},
-    [NOTE_FENCED] = {.id = EVENT_ID_FENCED},
-    [NOTE_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
-    [NOTE_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .subject = SUBJECT_QUORUM},
-    [NOTE_QUORUM_SEEN] = {.id = EVENT_ID_QUORUM_BACK, .subject = SUBJECT_QUORUM, .is_back = true},
-    [NOTE_PEER_SILENT] = {.id = EVENT_ID_MEMBER_LOST, .subject = SUBJECT_MEMBER},
-    [NOTE_PEER_LEAVING] = {.id = EVENT_ID_MEMBER_LEAVING, .subject = SUBJECT_MEMBER},
-    [NOTE_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK, .subject = SUBJECT_MEMBER, .is_back = true},
-    [NOTE_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
-    [NOTE_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
-    [NOTE_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
-    [NOTE_FORCED] = {.id = EVENT_ID_QUORUM_FORCED},
-    [NOTE_DISARMED] = {.id = EVENT_ID_DISARMED},
-    [NOTE_ARMED] = {.id = EVENT_ID_ARMED},
+} events[DECISIONS] = {
+    [DECISION_UP] = {.id = EVENT_ID_UP},
+    [DECISION_RELEASED] = {.id = EVENT_ID_RELEASED},
+    [DECISION_FAILED_HERE] = {.id = EVENT_ID_FAILED},
+    [DECISION_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER},
+    [DECISION_MAY_RUN] = {.id = EVENT_ID_MAY_RUN},
+    [DECISION_UNOWNED] = {.id = EVENT_ID_UNOWNED},
+    [DECISION_FENCED] = {.id = EVENT_ID_FENCED},
+    [DECISION_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
+    [DECISION_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .subject = SUBJECT_QUORUM},
+    [DECISION_QUORUM_SEEN] = {.id = EVENT_ID_QUORUM_BACK,
+                              .subject = SUBJECT_QUORUM,
+                              .is_back = true},
+    [DECISION_PEER_SILENT] = {.id = EVENT_ID_MEMBER_LOST, .subject = SUBJECT_MEMBER},
+    [DECISION_PEER_LEAVING] = {.id = EVENT_ID_MEMBER_LEAVING, .subject = SUBJECT_MEMBER},
+    [DECISION_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK,
+                             .subject = SUBJECT_MEMBER,
+                             .is_back = true},
+    [DECISION_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
+    [DECISION_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
+    [DECISION_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
+    [DECISION_FORCED] = {.id = EVENT_ID_QUORUM_FORCED},
+    [DECISION_DISARMED] = {.id = EVENT_ID_DISARMED},
+    [DECISION_ARMED] = {.id = EVENT_ID_ARMED},
 };
 
-enum event_id notice_id(enum note_kind kind)
+enum event_id notice_id(enum decision_kind kind)
 {
 	return events[kind].id != 0 ? events[kind].id : EVENT_ID_OTHER;
 }
 
 /* A member that starts hears every other one for the first time, which is not a recovery. */
-static bool needs_notice(struct notice_past *past, const struct note *note)
+static bool needs_notice(struct notice_past *past, const struct decision *decision)
 {
-	const struct event *event = &events[note->kind];
+	const struct event *event = &events[decision->kind];
 	if (event->subject == SUBJECT_NONE)
 		return event->id != 0;
-	if (event->subject == SUBJECT_MEMBER && note->peer >= MEMBERS_MAX)
+	if (event->subject == SUBJECT_MEMBER && decision->peer >= MEMBERS_MAX)
 		return false;
-	bool *lost = event->subject == SUBJECT_QUORUM ? &past->quorum : &past->members[note->peer];
+	bool *lost =
+	    event->subject == SUBJECT_QUORUM ? &past->quorum : &past->members[decision->peer];
 	const bool was_lost = *lost;
 	*lost = !event->is_back;
 	return was_lost || !event->is_back;
@@ -86,33 +91,35 @@ static void finish(struct notice *notice, int64_t time, const char *text)
 }
 
 /* A failure and the end of a lease are noted before the release that they cause. */
-static const char *reason_of(const struct notice_past *past, const struct note *note, uint8_t role)
+static const char *reason_of(const struct notice_past *past, const struct decision *decision,
+                             uint8_t role)
 {
-	if (note->kind == NOTE_FAILED_HERE || note->kind == NOTE_LEASE_OVER)
-		return note_word(note->kind);
+	if (decision->kind == DECISION_FAILED_HERE || decision->kind == DECISION_LEASE_OVER)
+		return decision_word(decision->kind);
 	return past->reasons[role];
 }
 
-bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
-                 const char *text, int64_t time, struct notice *notice)
+bool notice_make(const struct config *config, struct notice_past *past,
+                 const struct decision *decision, const char *text, int64_t time,
+                 struct notice *notice)
 {
 	const struct setup *setup = &config->setup;
-	const uint8_t role = note->role != 0 ? setup_role_of(setup, note->role) : ROLES_MAX;
+	const uint8_t role = decision->role != 0 ? setup_role_of(setup, decision->role) : ROLES_MAX;
 	char number[24];
-	if (!needs_notice(past, note))
+	if (!needs_notice(past, decision))
 		return false;
-	begin(notice, config, note_word(note->kind));
+	begin(notice, config, decision_word(decision->kind));
 	if (role < setup->role_count) {
 		add(notice, ROLE, setup->roles[role].name);
-		(void)snprintf(number, sizeof number, "%" PRIu64, note->epoch);
+		(void)snprintf(number, sizeof number, "%" PRIu64, decision->epoch);
 		add(notice, "FAILOVERD_EPOCH=", number);
 	}
-	if (role < setup->role_count && note->kind != NOTE_UNOWNED) {
-		add(notice, "FAILOVERD_REASON=", reason_of(past, note, role));
+	if (role < setup->role_count && decision->kind != DECISION_UNOWNED) {
+		add(notice, "FAILOVERD_REASON=", reason_of(past, decision, role));
 		add(notice, "FAILOVERD_PREVIOUS_OWNER=", past->previous_owners[role]);
 	}
-	if (note->peer < setup->member_count)
-		add(notice, "FAILOVERD_MEMBER=", setup->members[note->peer].name);
+	if (decision->peer < setup->member_count)
+		add(notice, "FAILOVERD_MEMBER=", setup->members[decision->peer].name);
 	finish(notice, time, text);
 	return true;
 }

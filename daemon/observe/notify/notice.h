@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/host_log.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 enum { NOTICE_BYTES = 1024, NOTICE_WORDS_MAX = 16 };
 
@@ -30,12 +30,13 @@ struct notice_past {
 };
 
 /* The event's ID in the host's log; EVENT_ID_OTHER if it has none. */
-enum event_id notice_id(enum note_kind kind);
+enum event_id notice_id(enum decision_kind kind);
 
-/* Fills in *notice; false: the note needs none. `text` is the line of the log, `time` in seconds
+/* Fills in *notice; false: the decision needs none. `text` is the log line, `time` in seconds
  * since 1970. */
-bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
-                 const char *text, int64_t time, struct notice *notice);
+bool notice_make(const struct config *config, struct notice_past *past,
+                 const struct decision *decision, const char *text, int64_t time,
+                 struct notice *notice);
 
 /* A resource was found on this host without a claim to its role, or is gone again. */
 struct stray_notice {

@@ -239,14 +239,14 @@ static void submit(struct notifier *notifier, const struct notice *notice)
 		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
 }
 
-void notifier_tell(struct notifier *notifier, const struct note *note, const char *text)
+void notifier_tell(struct notifier *notifier, const struct decision *decision, const char *text)
 {
 	struct notice notice;
 	uv_timeval64_t now = {0};
 	if (notifier == NULL)
 		return;
 	(void)uv_gettimeofday(&now);
-	if (notice_make(notifier->settings.config, &notifier->past, note, text, now.tv_sec,
+	if (notice_make(notifier->settings.config, &notifier->past, decision, text, now.tv_sec,
 	                &notice))
 		submit(notifier, &notice);
 }

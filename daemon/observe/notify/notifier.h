@@ -13,7 +13,7 @@
 #include "daemon/io/log.h"
 #include "daemon/observe/notify/notice.h"
 #include "proto/base/error.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 struct notifier_backlog {
 	unsigned count; /* that wait */
@@ -40,7 +40,7 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 void notifier_explain(struct notifier *notifier, uint8_t role, const char *reason,
                       const char *previous_owner);
 /* `text`: the line of the log. Does not block. Accepts NULL. */
-void notifier_tell(struct notifier *notifier, const struct note *note, const char *text);
+void notifier_tell(struct notifier *notifier, const struct decision *decision, const char *text);
 /* Likewise. */
 void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray);
 /* Accepts NULL. */

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "proto/base/bytes.h"
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 /* --- chunks. The head is 8 bytes of magic, 4 of length, 4 that flag an image, and an 8-byte
  * checksum of those two fields and of the body. */
@@ -188,7 +188,7 @@ static void pack_watchdog(struct codec *codec, struct entry_history *history, st
 static void pack_persisted(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)history;
-	varint_u64(codec, &entry->event.as.generation);
+	varint_u64(codec, &entry->event.as.write_seq);
 }
 
 static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
@@ -233,16 +233,16 @@ static void pack_status(struct codec *codec, struct entry_history *history, stru
 	entry->event.as.status.power = power;
 }
 
-static void pack_note(struct codec *codec, struct entry_history *history, const char **note)
+static void pack_reason(struct codec *codec, struct entry_history *history, const char **reason)
 {
 	if (!codec->is_reading) {
-		memset(history->note, 0, sizeof history->note);
-		memcpy(history->note, *note, strnlen(*note, sizeof history->note - 1));
+		memset(history->reason, 0, sizeof history->reason);
+		memcpy(history->reason, *reason, strnlen(*reason, sizeof history->reason - 1));
 	}
-	varint_bytes(codec, history->note, sizeof history->note);
-	history->note[sizeof history->note - 1] = '\0';
+	varint_bytes(codec, history->reason, sizeof history->reason);
+	history->reason[sizeof history->reason - 1] = '\0';
 	if (codec->is_reading)
-		*note = history->note;
+		*reason = history->reason;
 }
 
 static void pack_force(struct codec *codec, struct entry_history *history, struct entry *entry)
@@ -252,12 +252,12 @@ static void pack_force(struct codec *codec, struct entry_history *history, struc
 	varint_u64(codec, &voters);
 	entry->event.as.force.voters = (uint16_t)voters;
 	pack_flag(codec, &entry->event.as.force.others_are_off);
-	pack_note(codec, history, &entry->event.as.force.note);
+	pack_reason(codec, history, &entry->event.as.force.reason);
 }
 
 static void pack_disarm(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	pack_note(codec, history, &entry->event.as.disarm.note);
+	pack_reason(codec, history, &entry->event.as.disarm.reason);
 	varint_i64(codec, &entry->event.as.disarm.limit.ns);
 	pack_flag(codec, &entry->event.as.disarm.holds);
 }
@@ -461,21 +461,21 @@ static uint64_t mix_text(uint64_t digest, const char *text)
 	return digest;
 }
 
-/* By its word, which does not change when a kind of note is added. */
-static uint64_t mix_note(uint64_t digest, const struct note *note)
+/* By its word, which does not change when a kind of decision is added. */
+static uint64_t mix_decision(uint64_t digest, const struct decision *decision)
 {
-	const uint64_t values[] = {note->role,
-	                           note->epoch,
-	                           note->peer,
-	                           note->other,
-	                           note->detail,
-	                           note->count,
-	                           note->total,
-	                           (uint64_t)note->span.ns,
-	                           note->constraint.kind,
-	                           note->constraint.role};
+	const uint64_t values[] = {decision->role,
+	                           decision->epoch,
+	                           decision->peer,
+	                           decision->other,
+	                           decision->detail,
+	                           decision->count,
+	                           decision->total,
+	                           (uint64_t)decision->span.ns,
+	                           decision->constraint.kind,
+	                           decision->constraint.role};
 
-	digest = mix_text(mix_text(digest, note_word(note->kind)), note->text);
+	digest = mix_text(mix_text(digest, decision_word(decision->kind)), decision->text);
 	return mix_all(digest, values, sizeof values / sizeof *values);
 }
 
@@ -507,8 +507,8 @@ static uint64_t mix_effect(uint64_t digest, const struct effect *effect)
 		return mix_resources(digest, effect);
 	case EFFECT_ANSWER:
 		return mix_answer(digest, effect->as.answer.handle, &effect->as.answer.answer);
-	case EFFECT_NOTE:
-		return mix_note(digest, &effect->as.note);
+	case EFFECT_DECISION:
+		return mix_decision(digest, &effect->as.decision);
 	case EFFECT_FENCE:
 	case EFFECT_FENCE_CANCEL:
 		digest = mix(mix(digest, effect->as.fence.member), effect->as.fence.role);

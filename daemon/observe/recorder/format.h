@@ -52,7 +52,7 @@ enum entry_kind {
 	ENTRY_STEP,    /* member_step */
 };
 
-enum { ENTRY_NOTE_BYTES = 128, ENTRY_VERSION_BYTES = 32 };
+enum { ENTRY_REASON_BYTES = 128, ENTRY_VERSION_BYTES = 32 };
 
 struct entry {
 	enum entry_kind kind;
@@ -91,7 +91,7 @@ struct entry_history {
 	uint16_t minute;
 	struct stamp twins[MEMBERS_MAX];
 	struct entry_body bodies[MEMBERS_MAX]; /* the last of each member */
-	char note[ENTRY_NOTE_BYTES];
+	char reason[ENTRY_REASON_BYTES];
 	struct witness_votes votes;
 };
 

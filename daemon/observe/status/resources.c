@@ -353,14 +353,14 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
  * --- maintenance
  *
  * The owner's report of a role says whether it is in maintenance, and the reports of its resources
- * carry the notes. Only the owner shows a note at full length.
+ * carry the reasons. Only the owner shows a reason at full length.
  */
 
-static void warn(cJSON *risks, const char *name, struct span left, const char *note)
+static void warn(cJSON *risks, const char *name, struct span left, const char *reason)
 {
 	json_sentence(
 	    risks, "%s is in maintenance for another %s: failures have no consequences%s%s", name,
-	    health_seconds((struct span){left.ns - 1}).text, note[0] != '\0' ? ": " : "", note);
+	    health_seconds((struct span){left.ns - 1}).text, reason[0] != '\0' ? ": " : "", reason);
 }
 
 static void warn_of_resources(cJSON *risks, const struct status_sources *from,
@@ -376,24 +376,24 @@ static void warn_of_resources(cJSON *risks, const struct status_sources *from,
 		    seen.report.maintenance_s != 0)
 			warn(risks, from->config->resources[role->resources[i]].name,
 			     span_ms(seen.report.maintenance_s * INT64_C(1000)),
-			     is_here ? runner_maintenance(from->runner, view->setup_role, i)->note
-			             : seen.report.note);
+			     is_here ? runner_maintenance(from->runner, view->setup_role, i)->reason
+			             : seen.report.reason);
 	}
 }
 
-static const char *note_of_role(const struct status_sources *from, const struct role_view *view,
-                                struct instant now)
+static const char *reason_of_role(const struct status_sources *from, const struct role_view *view,
+                                  struct instant now)
 {
 	const struct config_role *role = &from->config->roles[view->setup_role];
 
 	if (view->owner == from->config->setup.self)
-		return runner_maintenance(from->runner, view->setup_role, MAINTENANCE_ROLE)->note;
+		return runner_maintenance(from->runner, view->setup_role, MAINTENANCE_ROLE)->reason;
 	for (uint8_t i = 0; i < role->resource_count; i++) {
 		const struct resource_heard *heard =
 		    resource_news_find(from->resource_news, role->resources[i], view->owner, now);
 
 		if (heard != NULL && heard->report.maintenance_s == 0)
-			return heard->report.note;
+			return heard->report.reason;
 	}
 	return "";
 }
@@ -430,7 +430,7 @@ void status_maintenance(cJSON *to, const struct status_health *health,
 		return;
 	if (view->maintenance_left.ns > 0)
 		warn(health->risks, setup->roles[view->setup_role].name, view->maintenance_left,
-		     note_of_role(from, view, now));
+		     reason_of_role(from, view, now));
 	if (view->in_maintenance)
 		warn_of_resources(health->risks, from, view, now);
 	if (view->defers_failure)

@@ -81,11 +81,11 @@ static void add_disarmed(cJSON *to, const struct status_health *health, const st
 	json = cJSON_AddObjectToObject(to, "disarmed");
 	json_ms(json, "left_ms", view->disarmed_for);
 	json_member(json, "by", setup, view->disarmed_by);
-	json_text(json, "note", view->disarmed_note, true);
+	json_text(json, "note", view->disarmed_reason, true);
 	json_bool(json, "hold", view->disarm_holds);
 	json_sentence(health->outages, "disarmed for another %s: no failover%s%s",
 	              health_seconds(view->disarmed_for).text,
-	              view->disarmed_note[0] != '\0' ? ": " : "", view->disarmed_note);
+	              view->disarmed_reason[0] != '\0' ? ": " : "", view->disarmed_reason);
 }
 
 static void add_self(cJSON *json, const struct status_health *health,

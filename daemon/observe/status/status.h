@@ -78,7 +78,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now);
 /* --- parts of it that answers to commands also use */
 
 /* A resource as its owner last reported it, or as it is now if this node is the owner (then without
- * the note). False: not known. */
+ * the reason). False: not known. */
 bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
                             struct instant now, struct resource_heard *seen);
 /* If a passive witness has no vote, adds a sentence that says how to restore it. */

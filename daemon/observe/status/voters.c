@@ -178,14 +178,14 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	json_number(json, "number", view.succession->id.number);
 	json_number(json, "forced", view.succession->id.force);
 	add_name(json, "forced_on", setup, view.succession->forcing.maker);
-	json_text(json, "forced_note", view.succession->forcing.note, true);
+	json_text(json, "forced_note", view.succession->forcing.reason, true);
 	json_bool(json, "open", !view.is_closed);
 	json_bool(json, "joining", view.succession->is_joining);
 	json_bool(json, "refuses_forced", view.refuses_forced);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
-	json_ms(json, "drop_voter_after_ms", setup->dynamic);
-	json_number(json, "min_voters", setup_floor(setup));
+	json_ms(json, "drop_voter_after_ms", setup->drop_voter_after);
+	json_number(json, "min_voters", setup_min_voters(setup));
 	json_text(json, "pair", pair_states[view.pair].word, true);
 	if (pair_states[view.pair].text != NULL)
 		json_sentence(view.pair == PAIR_FORMING ? health->outages : health->risks, "%s",

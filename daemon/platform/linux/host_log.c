@@ -12,7 +12,7 @@
 /* A line of the log and the fields around it. */
 enum { ENTRY_BYTES = 1024 };
 
-void host_log_write(enum event_id id, enum note_level level, const char *line)
+void host_log_write(enum event_id id, enum log_level level, const char *line)
 {
 	(void)id;
 	(void)level;

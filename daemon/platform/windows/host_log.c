@@ -65,7 +65,7 @@ static bool has_source(void)
 
 struct event {
 	enum event_id id;
-	enum note_level level;
+	enum log_level level;
 	char line[LINE_BYTES];
 };
 
@@ -143,7 +143,7 @@ static bool take_place(const struct teller *teller, DWORD ms)
 	return teller->free != NULL && WaitForSingleObject(teller->free, ms) == WAIT_OBJECT_0;
 }
 
-void host_log_write(enum event_id id, enum note_level level, const char *line)
+void host_log_write(enum event_id id, enum log_level level, const char *line)
 {
 	if (id == EVENT_ID_OTHER && level > LEVEL_WARNING)
 		return;

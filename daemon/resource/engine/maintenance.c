@@ -21,7 +21,7 @@ static const struct keyvalue_field fields[] = {
     {"boot", KEYVALUE_BYTES, offsetof(struct saved, boot.bytes), sizeof(struct boot)},
     {"epoch", KEYVALUE_NUMBER, offsetof(struct saved, maintenance.epoch), 8},
     {"until", KEYVALUE_NUMBER, offsetof(struct saved, maintenance.until.ns), 8},
-    {"note", KEYVALUE_TEXT, offsetof(struct saved, maintenance.note), MAINTENANCE_NOTE_BYTES},
+    {"note", KEYVALUE_TEXT, offsetof(struct saved, maintenance.reason), MAINTENANCE_REASON_BYTES},
 };
 static const struct keyvalue_format format = {"failoverd-maintenance 1", fields, 4, 4};
 
@@ -39,7 +39,7 @@ struct maintenance maintenance_find(const char *run_dir, const struct boot *boot
 	if (!run_file_load(run_dir, name, &format, &saved) ||
 	    memcmp(&saved.boot, boot, sizeof *boot) != 0)
 		return (struct maintenance){.until = INSTANT_PAST};
-	plain_make(saved.maintenance.note);
+	plain_make(saved.maintenance.reason);
 	return saved.maintenance;
 }
 

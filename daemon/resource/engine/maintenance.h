@@ -13,7 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-enum { MAINTENANCE_NOTE_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
+enum { MAINTENANCE_REASON_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
 enum { MAINTENANCE_SUBJECT_BYTES = 2 * NAME_BYTES + 8 };
 
 /* The scope of a maintenance is the place of one resource in its role, or the whole role. */
@@ -22,7 +22,7 @@ enum { MAINTENANCE_ROLE = CONFIG_ROLE_RESOURCES_MAX, MAINTENANCE_SCOPES };
 struct maintenance {
 	struct instant until; /* INSTANT_PAST: there is none */
 	uint64_t epoch;       /* of the role; filled in by runner_maintain */
-	char note[MAINTENANCE_NOTE_BYTES];
+	char reason[MAINTENANCE_REASON_BYTES];
 };
 
 /* Loads what an earlier worker saved during this boot. Blocks for a read from a memory file system.

@@ -223,7 +223,7 @@ void role_maintain(struct local_role *role, uint8_t scope, const struct maintena
 		log_write(site->log, LEVEL_WARNING,
 		          "%s %s: in maintenance for %s: failures have no consequences%s%s",
 		          scope_kind(scope), scope_name(role, scope), span,
-		          maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
+		          maintenance->reason[0] != '\0' ? ": " : "", maintenance->reason);
 	role->maintenance[scope] = *maintenance;
 	role->maintenance[scope].epoch = role->group.epoch;
 	role->pending.proven = role->pending.maintenance = true;

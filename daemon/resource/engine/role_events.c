@@ -218,7 +218,7 @@ static void log_failure(const struct local_role *role, struct resource *resource
 	const struct group_slot *slot = &role->group.slots[resource->slot];
 	const char *why = resource->detail;
 	char text[MESSAGE_BYTES];
-	enum note_level level = LEVEL_ERROR;
+	enum log_level level = LEVEL_ERROR;
 	snprintf(resource->last_failure, sizeof resource->last_failure, "%s", why);
 	if (slot->state == SLOT_BROKEN) {
 		snprintf(text, sizeof text, "resource %s: %s; role %s fails on this node", name,

@@ -409,10 +409,10 @@ static void view_maintenance(const struct local_role *role, uint8_t slot,
 	const uint8_t scope = role_is_maintained(role, slot) ? slot : MAINTENANCE_ROLE;
 	const struct maintenance *maintenance = &role->maintenance[scope];
 	view->maintenance_s = 0;
-	view->note[0] = '\0';
+	view->reason[0] = '\0';
 	if (!role_is_maintained(role, scope))
 		return;
-	memcpy(view->note, maintenance->note, sizeof view->note);
+	memcpy(view->reason, maintenance->reason, sizeof view->reason);
 	const struct span left = instant_since(maintenance->until, platform_now());
 	if (scope == slot && left.ns > 0)
 		view->maintenance_s = (uint32_t)(left.ns / span_ms(1000).ns + 1);

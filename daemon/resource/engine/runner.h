@@ -60,7 +60,7 @@ struct resource_view {
 	struct stop_time stop_time; /* of a script */
 	struct repairs repairs;
 	uint32_t maintenance_s; /* left of its own maintenance, rounded up; 0: there is none */
-	char note[MAINTENANCE_NOTE_BYTES]; /* of that, or else of the maintenance of its role */
+	char reason[MAINTENANCE_REASON_BYTES]; /* of that, or else of the maintenance of its role */
 };
 
 /* Watches what the resources of roles owned by setup.self need; starts nothing. */

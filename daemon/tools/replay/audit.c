@@ -132,7 +132,7 @@ static enum code look_at_role(struct command_look *look, uint8_t r, struct ackno
 	const struct member *m = &look->player->member;
 	const struct role *role = &m->roles[r];
 	const char *name = look->player->setup.roles[r].name;
-	const char *verb = request_word(known->wanted.request.kind);
+	const char *action = request_word(known->wanted.request.kind);
 	const bool owns = role->claim.state == CLAIM_HOLDING && !role->claim.is_held &&
 	                  instant_before(m->now, role->claim.lease_end);
 
@@ -146,10 +146,10 @@ static enum code look_at_role(struct command_look *look, uint8_t r, struct ackno
 	if (owns)
 		return error_set(look->error, CODE_INVALID,
 		                 "%s owns %s and does not know of \"%s %s\"", own_name(look), name,
-		                 verb, name);
+		                 action, name);
 	if (!may_be_known(look, known))
 		return error_set(look->error, CODE_INVALID, "no member knows of \"%s %s\" any more",
-		                 verb, name);
+		                 action, name);
 	return CODE_OK;
 }
 
@@ -406,17 +406,17 @@ static void answered(struct look *look, uint64_t handle, enum verdict verdict)
 
 /* --- steps */
 
-static void look_at_note(struct look *look, const struct note *note)
+static void look_at_decision(struct look *look, const struct decision *decision)
 {
 	const struct setup *setup = &look->player->setup;
-	const uint8_t r = setup_role_of(setup, note->role);
+	const uint8_t r = setup_role_of(setup, decision->role);
 	struct audit_role *role =
 	    r < setup->role_count ? role_at(look->audit, &setup->roles[r]) : NULL;
 
-	if (role != NULL && note->kind == NOTE_TAKEN)
-		taken(look, role, note->epoch);
+	if (role != NULL && decision->kind == DECISION_TAKEN)
+		taken(look, role, decision->epoch);
 	/* The recording of the member where it was typed may be missing. */
-	if (role != NULL && note->kind == NOTE_WANTED && note->detail == WANTED_STARTED)
+	if (role != NULL && decision->kind == DECISION_WANTED && decision->detail == WANTED_STARTED)
 		role->is_stopped = false;
 }
 
@@ -431,8 +431,8 @@ static void look_at_effect(struct look *look, const struct effect *effect)
 		role = role_at(look->audit, &setup->roles[effect->as.resources.role]);
 		if (role != NULL)
 			started(look, role, effect->as.resources.epoch);
-	} else if (effect->kind == EFFECT_NOTE) {
-		look_at_note(look, &effect->as.note);
+	} else if (effect->kind == EFFECT_DECISION) {
+		look_at_decision(look, &effect->as.decision);
 	}
 }
 

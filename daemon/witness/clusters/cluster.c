@@ -134,9 +134,10 @@ static void cluster_write_state(struct cluster *cluster)
 }
 
 /* Every cluster notices a pause of this process; it is logged once. */
-static bool is_logged(struct cluster_site *site, const struct note *note, struct instant now)
+static bool is_logged(struct cluster_site *site, const struct decision *decision,
+                      struct instant now)
 {
-	if (note->kind != NOTE_PAUSE_NOTICED)
+	if (decision->kind != DECISION_PAUSE_NOTICED)
 		return false;
 	if (instant_since(now, site->pause_logged_at).ns < span_ms(PAUSE_LOG_MS).ns)
 		return true;
@@ -147,18 +148,20 @@ static bool is_logged(struct cluster_site *site, const struct note *note, struct
 static void apply(struct cluster *cluster)
 {
 	const struct effects *effects = &cluster->site->effects;
-	char text[NOTE_TEXT_BYTES];
+	char text[DECISION_TEXT_BYTES];
 
 	for (uint16_t i = 0; i < effects->count; i++) {
 		const struct effect *effect = &effects->items[i];
 
 		/* A witness has nothing to start, release or fence, and takes no commands. */
-		if (effect->kind != EFFECT_NOTE ||
-		    is_logged(cluster->site, &effect->as.note, cluster->incarnation->member.now))
+		if (effect->kind != EFFECT_DECISION ||
+		    is_logged(cluster->site, &effect->as.decision,
+		              cluster->incarnation->member.now))
 			continue;
-		note_format(&cluster->incarnation->setup, &effect->as.note, text, sizeof text);
-		log_write(cluster->site->log, note_level(&effect->as.note), "%s: %s", cluster->name,
-		          text);
+		decision_format(&cluster->incarnation->setup, &effect->as.decision, text,
+		                sizeof text);
+		log_write(cluster->site->log, decision_level(&effect->as.decision), "%s: %s",
+		          cluster->name, text);
 	}
 	if (effects->persist)
 		cluster_write_state(cluster);
@@ -264,7 +267,7 @@ static void written(void *context, uint64_t write_seq)
 		recall_has_joined(directory);
 	cluster->is_asked_to_join = false;
 	cluster->has_begun = true;
-	event.as.generation = write_seq - cluster->earlier_writes;
+	event.as.write_seq = write_seq - cluster->earlier_writes;
 	step(cluster, event);
 }
 
@@ -421,7 +424,7 @@ static bool restart(struct cluster *cluster)
 	incarnation->setup = cluster->incarnation->setup;
 	incarnation->admission = cluster->incarnation->admission;
 	memcpy(incarnation->peers, cluster->incarnation->peers, sizeof incarnation->peers);
-	cluster->earlier_writes += cluster->incarnation->member.generation;
+	cluster->earlier_writes += cluster->incarnation->member.write_seq;
 	begin_incarnation(cluster, incarnation, remembered ? &cluster->site->durable : NULL, NULL);
 	return true;
 }
@@ -613,7 +616,7 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 	}
 	leave_ports(cluster->ports);
 	use_ports(cluster, config, ports);
-	cluster->earlier_writes += cluster->incarnation->member.generation;
+	cluster->earlier_writes += cluster->incarnation->member.write_seq;
 	begin_incarnation(cluster, incarnation, remembered ? &site->durable : NULL,
 	                  cluster->is_broken ? NULL : &site->kept);
 	return CODE_OK;

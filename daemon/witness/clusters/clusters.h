@@ -30,7 +30,7 @@ struct clusters_settings {
 	const char *state_dir, *run_dir;
 	const struct secret_key *secret; /* copied; the caller wipes its own */
 	const struct public_key *public; /* copied */
-	enum note_level log_level;
+	enum log_level log_level;
 	struct shared_memory *memory; /* borrowed until clusters_close */
 	struct guard_channel *guard;  /* owned from now on */
 };

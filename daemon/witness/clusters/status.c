@@ -284,9 +284,9 @@ static void take_line(void *context, struct control_client *client, const char *
 
 	if (request_parse(line, length, &request, &error) != CODE_OK)
 		control_refuse(client, error.text);
-	else if (strcmp(request.verb, "version") == 0)
+	else if (strcmp(request.action, "version") == 0)
 		control_done(client, failoverd_version);
-	else if (strcmp(request.verb, "status") == 0)
+	else if (strcmp(request.action, "status") == 0)
 		answer_status(console, client, &request);
 	else
 		control_refuse(client, "this host is a witness of many clusters and answers only "

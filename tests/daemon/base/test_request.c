@@ -26,7 +26,7 @@ START_TEST(a_whole_request_is_understood)
 	                       "\"timeout_ms\":1500}",
 	                       &request, NULL),
 	                 CODE_OK);
-	ck_assert_str_eq(request.verb, "move");
+	ck_assert_str_eq(request.action, "move");
 	ck_assert_str_eq(request.role, "ledger");
 	ck_assert_str_eq(request.node, "beta");
 	ck_assert_int_eq(request.limit.ns, span_ms(1500).ns);
@@ -47,14 +47,14 @@ END_TEST
 START_TEST(what_a_client_formats_the_daemon_parses)
 {
 	const struct control_request sent = {
-	    .verb = "disarm", .note = "new switches", .limit = span_ms(1500), .holds = true};
+	    .action = "disarm", .reason = "new switches", .limit = span_ms(1500), .holds = true};
 	struct control_request got;
 	char *line = request_format(&sent);
 
 	ck_assert_int_eq(parse(line, &got, NULL), CODE_OK);
 	cJSON_free(line);
-	ck_assert_str_eq(got.verb, sent.verb);
-	ck_assert_str_eq(got.note, sent.note);
+	ck_assert_str_eq(got.action, sent.action);
+	ck_assert_str_eq(got.reason, sent.reason);
 	ck_assert_str_eq(got.role, "");
 	ck_assert_int_eq(got.limit.ns, sent.limit.ns);
 	ck_assert(got.holds && !got.reloads && !got.others_are_off);
@@ -87,13 +87,13 @@ static const struct garbage {
 
 START_TEST(garbage_gets_a_sentence_that_names_it)
 {
-	struct control_request request = {.verb = "same"};
+	struct control_request request = {.action = "same"};
 	struct error error;
 
 	ck_assert_int_eq(parse(garbage[_i].line, &request, &error), CODE_INVALID);
 	ck_assert_msg(strstr(error.text, garbage[_i].says) != NULL, "%s: %s", garbage[_i].line,
 	              error.text);
-	ck_assert_str_eq(request.verb, "same");
+	ck_assert_str_eq(request.action, "same");
 }
 END_TEST
 

@@ -131,7 +131,7 @@ START_TEST(a_write_torn_at_any_byte_leaves_the_last_whole_one)
 }
 END_TEST
 
-START_TEST(a_damaged_generation_does_not_make_a_worker_write_over_the_whole_one)
+START_TEST(a_damaged_copy_does_not_make_a_worker_write_over_the_whole_one)
 {
 	struct bench bench = bench_open();
 	const struct memory_owner owner = {1, 2};
@@ -321,7 +321,7 @@ int main(void)
 	    the_file_is_for_its_owner_only,
 	    damage_of_any_byte_of_the_newest_leaves_the_older_one,
 	    a_write_torn_at_any_byte_leaves_the_last_whole_one,
-	    a_damaged_generation_does_not_make_a_worker_write_over_the_whole_one,
+	    a_damaged_copy_does_not_make_a_worker_write_over_the_whole_one,
 	    a_file_of_garbage_of_any_length_is_made_anew,
 	    the_worker_of_another_layout_is_known_and_cannot_write_here,
 	    another_owner_forgets_what_is_kept_and_not_what_is_up,

@@ -99,7 +99,7 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	host.abandoned++;
 }
 
-static void say(void *context, enum note_level level, const char *line)
+static void say(void *context, enum log_level level, const char *line)
 {
 	static const char *const words[] = {[LEVEL_ERROR] = "error",
 	                                    [LEVEL_WARNING] = "warning",

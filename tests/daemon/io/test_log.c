@@ -24,7 +24,7 @@ struct reader {
 	char text[512 * 1024];
 };
 
-static struct reader *open_reader(enum note_level threshold, bool journal)
+static struct reader *open_reader(enum log_level threshold, bool journal)
 {
 	struct reader *reader = calloc(1, sizeof *reader);
 	struct error error;

@@ -217,8 +217,8 @@ def test_local_times_are_understood(tmp_path):
 
 
 def test_the_manual_lists_every_event():
-    sources = (ROOT / "proto" / "explain" / "note.c").read_text()
-    words = re.findall(r'\[NOTE_\w+\] = {"([\w-]+)"', sources)
+    sources = (ROOT / "proto" / "explain" / "decision.c").read_text()
+    words = re.findall(r'\[DECISION_\w+\] = {"([\w-]+)"', sources)
     for file in [*(ROOT / "daemon/observe/journal").glob("*.c"),
                  ROOT / "daemon/control/command_log.c"]:
         text = file.read_text()

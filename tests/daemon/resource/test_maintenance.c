@@ -15,7 +15,7 @@
 static void maintain(struct stage *stage, unsigned ms)
 {
 	struct maintenance maintenance = {.until = instant_plus(platform_now(), span_ms(ms))};
-	(void)snprintf(maintenance.note, sizeof maintenance.note, "new disks \033[31m");
+	(void)snprintf(maintenance.reason, sizeof maintenance.reason, "new disks \033[31m");
 	runner_maintain(stage->runner, 0, MAINTENANCE_ROLE, &maintenance);
 }
 
@@ -133,7 +133,7 @@ START_TEST(the_next_daemon_goes_on_with_it)
 	stage_adopt(stage, 0, 1);
 	const struct maintenance *found = runner_maintenance(stage->runner, 0, MAINTENANCE_ROLE);
 	ck_assert_int_eq(found->until.ns, until.ns);
-	ck_assert_str_eq(found->note, "new disks ?[31m");
+	ck_assert_str_eq(found->reason, "new disks ?[31m");
 	stage_release(stage, 0, 9, false);
 	stage_close(stage);
 }

@@ -24,12 +24,12 @@ struct bench {
 	unsigned writes, troubles, recoveries;
 };
 
-static void on_written(void *context, uint64_t generation)
+static void on_written(void *context, uint64_t write_seq)
 {
 	struct bench *bench = context;
 
-	ck_assert_uint_gt(generation, bench->written);
-	bench->written = generation;
+	ck_assert_uint_gt(write_seq, bench->written);
+	bench->written = write_seq;
 	bench->writes++;
 }
 
@@ -81,7 +81,7 @@ static void close_bench(struct bench *bench)
 	ck_assert_int_eq(rmdir(bench->directory), 0);
 }
 
-/* Writes two generations, of incarnations 1 and 2. */
+/* Writes two copies, of incarnations 1 and 2. */
 static void write_two(struct bench *bench)
 {
 	struct durable first = durable_sample(1), second = durable_sample(2);
@@ -126,7 +126,7 @@ START_TEST(a_directory_without_state_is_a_first_start)
 }
 END_TEST
 
-START_TEST(the_newest_generation_is_found_and_the_one_before_is_kept)
+START_TEST(the_newest_copy_is_found_and_the_one_before_is_kept)
 {
 	struct bench bench;
 	struct durable durable, expected = durable_sample(2);
@@ -147,7 +147,7 @@ START_TEST(the_newest_generation_is_found_and_the_one_before_is_kept)
 END_TEST
 
 /* Fault 24: the newest state is damaged. */
-START_TEST(a_damaged_newest_generation_leaves_only_a_lower_bound)
+START_TEST(a_damaged_newest_copy_leaves_only_a_lower_bound)
 {
 	struct bench bench;
 	struct durable durable, old = durable_sample(1);
@@ -166,7 +166,7 @@ START_TEST(a_damaged_newest_generation_leaves_only_a_lower_bound)
 }
 END_TEST
 
-START_TEST(a_missing_newest_generation_leaves_only_a_lower_bound)
+START_TEST(a_missing_newest_copy_leaves_only_a_lower_bound)
 {
 	struct bench bench;
 	struct durable durable;
@@ -185,7 +185,7 @@ START_TEST(a_missing_newest_generation_leaves_only_a_lower_bound)
 END_TEST
 
 /* Fault 24: all state is damaged. */
-START_TEST(two_damaged_generations_are_lost_state)
+START_TEST(two_damaged_copies_are_lost_state)
 {
 	struct bench bench;
 	struct durable durable;
@@ -330,10 +330,10 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_directory_without_state_is_a_first_start,
-	    the_newest_generation_is_found_and_the_one_before_is_kept,
-	    a_damaged_newest_generation_leaves_only_a_lower_bound,
-	    a_missing_newest_generation_leaves_only_a_lower_bound,
-	    two_damaged_generations_are_lost_state,
+	    the_newest_copy_is_found_and_the_one_before_is_kept,
+	    a_damaged_newest_copy_leaves_only_a_lower_bound,
+	    a_missing_newest_copy_leaves_only_a_lower_bound,
+	    two_damaged_copies_are_lost_state,
 	    a_damaged_file_set_aside_does_not_push_out_the_good_old_one,
 	    the_state_of_another_member_or_cluster_is_refused,
 	    many_writes_at_once_become_few_and_the_last_one_wins,

@@ -130,7 +130,7 @@ def test_damaged_state_is_told_and_learned_again(cluster, damage):
     assert (cluster.alpha.state.parent / "state.damaged").exists() == (damage != damage_remove)
 
 
-def test_state_damaged_in_both_generations_starts_as_new(cluster):
+def test_state_damaged_in_both_copies_starts_as_new(cluster):
     cluster.start().owned("alpha")
     cluster.alpha.end()
     damage_flip(cluster.alpha.state)

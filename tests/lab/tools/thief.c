@@ -132,8 +132,9 @@ void __wrap_member_step(struct member *m, const struct event *event, struct effe
 	__real_member_step(m, event, out);
 	for (uint16_t i = 0; i < out->count; i++) {
 		const char *name = getenv("THIEF_LIE");
-		if (out->items[i].kind == EFFECT_NOTE && name != NULL && strcmp(name, "notes") == 0)
-			out->items[i].as.note.epoch++;
+		if (out->items[i].kind == EFFECT_DECISION && name != NULL &&
+		    strcmp(name, "notes") == 0)
+			out->items[i].as.decision.epoch++;
 	}
 }
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verbs that make something go wrong, or right again.
+ * Actions that make something go wrong, or right again.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 
 /* --- links */
 
@@ -53,22 +53,22 @@ static bool set_links(struct stage *stage, const struct words *words, bool value
 	return true;
 }
 
-bool verb_cut(struct stage *stage, const struct words *words)
+bool action_cut(struct stage *stage, const struct words *words)
 {
 	return set_links(stage, words, true, net_cut);
 }
 
-bool verb_unplug(struct stage *stage, const struct words *words)
+bool action_unplug(struct stage *stage, const struct words *words)
 {
 	return set_links(stage, words, true, net_cut_second);
 }
 
-bool verb_clog(struct stage *stage, const struct words *words)
+bool action_clog(struct stage *stage, const struct words *words)
 {
 	return set_links(stage, words, true, net_clog);
 }
 
-bool verb_heal(struct stage *stage, const struct words *words)
+bool action_heal(struct stage *stage, const struct words *words)
 {
 	if (words->count > 1)
 		return set_links(stage, words, false, net_cut);
@@ -84,7 +84,7 @@ static bool percent_of(const char *word, unsigned *permille)
 	return end != word && strcmp(end, "%") == 0 && percent <= 100;
 }
 
-bool verb_loss(struct stage *stage, const struct words *words)
+bool action_loss(struct stage *stage, const struct words *words)
 {
 	struct net *net = &stage->world->net;
 	unsigned permille;
@@ -104,7 +104,7 @@ bool verb_loss(struct stage *stage, const struct words *words)
 	return true;
 }
 
-bool verb_replay(struct stage *stage, const struct words *words)
+bool action_replay(struct stage *stage, const struct words *words)
 {
 	for (unsigned i = 1; i < words->count; i++) {
 		uint8_t host;
@@ -176,7 +176,7 @@ static bool crash_both(struct stage *stage, uint8_t h, bool flagged)
 	return crash_guard(stage, h, flagged) && crash_one(stage, h, false);
 }
 
-bool verb_crash(struct stage *stage, const struct words *words)
+bool action_crash(struct stage *stage, const struct words *words)
 {
 	const char *last = words->word[words->count - 1];
 	if (strcmp(last, "guard") == 0)
@@ -186,7 +186,7 @@ bool verb_crash(struct stage *stage, const struct words *words)
 	return for_each(stage, words, "power", crash_one);
 }
 
-bool verb_boot(struct stage *stage, const struct words *words)
+bool action_boot(struct stage *stage, const struct words *words)
 {
 	return for_each(stage, words, "forget", boot_one);
 }
@@ -207,7 +207,7 @@ static bool freeze(struct stage *stage, uint8_t h, int64_t span, const char *wha
 	return stage_now(stage);
 }
 
-bool verb_freeze(struct stage *stage, const struct words *words)
+bool action_freeze(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	int64_t span;
@@ -219,7 +219,7 @@ bool verb_freeze(struct stage *stage, const struct words *words)
 	return freeze(stage, h, span, words->count == 4 ? words->word[3] : "");
 }
 
-bool verb_thaw(struct stage *stage, const struct words *words)
+bool action_thaw(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	if (words->count != 2 || !stage_host(stage, words->word[1], &h))
@@ -239,7 +239,7 @@ static bool take_rate(struct stage *stage, const struct words *words, uint8_t *h
 	return *end == '\0' && labs(*ppm) <= 100000;
 }
 
-bool verb_slew(struct stage *stage, const struct words *words)
+bool action_slew(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	long ppm;
@@ -251,7 +251,7 @@ bool verb_slew(struct stage *stage, const struct words *words)
 	return true;
 }
 
-bool verb_drift(struct stage *stage, const struct words *words)
+bool action_drift(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	long ppm;
@@ -263,7 +263,7 @@ bool verb_drift(struct stage *stage, const struct words *words)
 	return true;
 }
 
-bool verb_disk(struct stage *stage, const struct words *words)
+bool action_disk(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	if (words->count != 3 || !stage_host(stage, words->word[1], &h))
@@ -383,7 +383,7 @@ static bool change(const struct target *target, const char *word)
 	return change_time(&world->hosts[target->host].stubs[target->role], word);
 }
 
-bool verb_resource(struct stage *stage, const struct words *words)
+bool action_resource(struct stage *stage, const struct words *words)
 {
 	struct target target = {.stage = stage};
 	if (words->count < 4 || !stage_host(stage, words->word[1], &target.host) ||
@@ -395,7 +395,7 @@ bool verb_resource(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_version(struct stage *stage, const struct words *words)
+bool action_version(struct stage *stage, const struct words *words)
 {
 	uint8_t host;
 	if (words->count != 3 || !stage_host(stage, words->word[1], &host))

@@ -1,35 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verbs that let time pass, and the one that looks.
+ * Actions that let time pass, and the one that looks.
  */
 #include <inttypes.h>
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 #include "tests/world/show.h"
 
 static const int64_t patience = INT64_C(60000000000);
 
-bool verb_run(struct stage *stage, const struct words *words)
+bool action_run(struct stage *stage, const struct words *words)
 {
 	int64_t span;
 	return words->count == 2 && word_duration(words->word[1], &span) &&
 	       stage_run(stage, stage->world->now + span);
 }
 
-bool verb_skip(struct stage *stage, const struct words *words)
+bool action_skip(struct stage *stage, const struct words *words)
 {
 	stage->silent = true;
-	bool done = verb_run(stage, words);
+	bool done = action_run(stage, words);
 	stage->silent = false;
 	return done;
 }
 
-bool verb_record(struct stage *stage, const struct words *words)
+bool action_record(struct stage *stage, const struct words *words)
 {
 	struct plan_network *network = &stage->world->net.plan;
 	network->record_permille = 1000;
-	bool done = verb_skip(stage, words);
+	bool done = action_skip(stage, words);
 	network->record_permille = 0;
 	return done;
 }
@@ -122,7 +122,7 @@ static const struct condition {
     {"quiet", 0, 0, is_quiet},  {"silent", 2, 2, is_silent},  {"told", 1, 1, is_told},
 };
 
-bool verb_until(struct stage *stage, const struct words *words)
+bool action_until(struct stage *stage, const struct words *words)
 {
 	struct words rest = *words;
 	int64_t limit = patience;
@@ -145,12 +145,13 @@ bool verb_until(struct stage *stage, const struct words *words)
 	return false;
 }
 
-bool verb_ask(struct stage *stage, const struct words *words)
+bool action_ask(struct stage *stage, const struct words *words)
 {
-	return verb_request(stage, words) && stage_await(stage, is_last_answered, words, patience);
+	return action_request(stage, words) &&
+	       stage_await(stage, is_last_answered, words, patience);
 }
 
-bool verb_settle(struct stage *stage, const struct words *words)
+bool action_settle(struct stage *stage, const struct words *words)
 {
 	struct world *world = stage->world;
 	if (words->count != 1)
@@ -174,7 +175,7 @@ static void show_line(void *context, const char *line)
 	stage_say(context, "%s", line);
 }
 
-bool verb_show(struct stage *stage, const struct words *words)
+bool action_show(struct stage *stage, const struct words *words)
 {
 	for (unsigned i = 1; i < words->count; i++) {
 		uint8_t host;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The journal's word, the level and the sentence of each note. A sentence is a template, or a
+ * The journal's word, the level and the sentence of each decision. A sentence is a template, or a
  * function where it has variants.
  */
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -15,16 +15,16 @@
 #include "proto/base/setup.h"
 #include "proto/state/effect.h"
 
-/* The parts of a note as text. */
+/* The parts of a decision as text. */
 struct words {
-	const struct note *note;
+	const struct decision *decision;
 	char role[NAME_BYTES + 8];
 	const char *peer, *other;
 	char constraint[CONSTRAINT_TEXT_BYTES];
 	char span[32];
 };
 
-static const char *note_refusal_text(uint8_t reason)
+static const char *refusal_text(uint8_t reason)
 {
 	static const char *const texts[REFUSAL_REASONS] = {
 	    [REFUSED_PROMISED] = "this vote is promised to another node",
@@ -38,7 +38,7 @@ static const char *note_refusal_text(uint8_t reason)
 	return reason < REFUSAL_REASONS ? texts[reason] : "?";
 }
 
-static const char *note_release_text(uint8_t reason)
+static const char *release_text(uint8_t reason)
 {
 	static const char network[] =
 	    "no member hears this node on the network of its address, where another node is heard; "
@@ -90,183 +90,187 @@ const char *obstacle_text(enum obstacle obstacle)
 	return texts[obstacle];
 }
 
-static void note_seeking(const struct words *w, char *out, size_t size)
+static void write_seeking(const struct words *w, char *out, size_t size)
 {
 	char higher[48];
-	snprintf(higher, sizeof higher, "%" PRIu32 " higher-ranked candidate%s", w->note->count,
-	         w->note->count == 1 ? "" : "s");
+	snprintf(higher, sizeof higher, "%" PRIu32 " higher-ranked candidate%s", w->decision->count,
+	         w->decision->count == 1 ? "" : "s");
 	snprintf(out, size, "%s: requesting votes at epoch %" PRIu64 ": no owner; %s", w->role,
-	         w->note->epoch, w->note->count == 0 ? "highest-ranked candidate" : higher);
+	         w->decision->epoch, w->decision->count == 0 ? "highest-ranked candidate" : higher);
 }
 
-static void note_deferred(const struct words *w, char *out, size_t size)
+static void write_deferred(const struct words *w, char *out, size_t size)
 {
-	const bool is_known = w->note->detail < RELEASE_REASONS;
+	const bool is_known = w->decision->detail < RELEASE_REASONS;
 	snprintf(out, size, "%s: release at epoch %" PRIu64 " deferred during maintenance: %s",
-	         w->role, w->note->epoch,
-	         is_known ? release_word((enum release_reason)w->note->detail) : "?");
+	         w->role, w->decision->epoch,
+	         is_known ? release_word((enum release_reason)w->decision->detail) : "?");
 }
 
-static void note_refused(const struct words *w, char *out, size_t size)
+static void write_refused(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: no vote for %s at epoch %" PRIu64 ": %s", w->role, w->peer,
-	         w->note->epoch, note_refusal_text(w->note->detail));
+	         w->decision->epoch, refusal_text(w->decision->detail));
 }
 
-static void note_releasing(const struct words *w, char *out, size_t size)
+static void write_releasing(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "%s: releasing at epoch %" PRIu64 ": %s%s%s", w->role, w->note->epoch,
-	         w->constraint[0] != '\0' ? w->constraint : note_release_text(w->note->detail),
-	         w->note->peer == NO_MEMBER ? "" : "; next is ",
-	         w->note->peer == NO_MEMBER ? "" : w->peer);
+	snprintf(out, size, "%s: releasing at epoch %" PRIu64 ": %s%s%s", w->role,
+	         w->decision->epoch,
+	         w->constraint[0] != '\0' ? w->constraint : release_text(w->decision->detail),
+	         w->decision->peer == NO_MEMBER ? "" : "; next is ",
+	         w->decision->peer == NO_MEMBER ? "" : w->peer);
 }
 
-static void note_released(const struct words *w, char *out, size_t size)
+static void write_released(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "%s: released epoch %" PRIu64 " after %s%s%s", w->role, w->note->epoch,
-	         w->span, w->note->peer == NO_MEMBER ? "" : ", for ",
-	         w->note->peer == NO_MEMBER ? "" : w->peer);
+	snprintf(out, size, "%s: released epoch %" PRIu64 " after %s%s%s", w->role,
+	         w->decision->epoch, w->span, w->decision->peer == NO_MEMBER ? "" : ", for ",
+	         w->decision->peer == NO_MEMBER ? "" : w->peer);
 }
 
-static void note_failed_here(const struct words *w, char *out, size_t size)
+static void write_failed_here(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
 	         "%s: failed on this node at epoch %" PRIu64 " (%" PRIu32 " time%s); will not be "
 	         "retried here for %s",
-	         w->role, w->note->epoch, w->note->count, w->note->count == 1 ? "" : "s", w->span);
+	         w->role, w->decision->epoch, w->decision->count,
+	         w->decision->count == 1 ? "" : "s", w->span);
 }
 
-static void note_unfit(const struct words *w, char *out, size_t size)
+static void write_unfit(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: this node cannot own it: %s", w->role,
-	         unfit_word((enum unfit)w->note->detail));
+	         unfit_word((enum unfit)w->decision->detail));
 }
 
-static void note_wanted(const struct words *w, char *out, size_t size)
+static void write_wanted(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: wanted %s, requested on %s", w->role,
-	         wanted_word((enum wanted)w->note->detail), w->peer);
+	         wanted_word((enum wanted)w->decision->detail), w->peer);
 }
 
-static void note_restarting(const struct words *w, char *out, size_t size)
+static void write_restarting(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: %s in place, requested on %s", w->role,
-	         w->note->detail != 0 ? "reload" : "restart", w->peer);
+	         w->decision->detail != 0 ? "reload" : "restart", w->peer);
 }
 
-static void note_unowned(const struct words *w, char *out, size_t size)
+static void write_unowned(const struct words *w, char *out, size_t size)
 {
-	bool is_unfit = w->note->detail == OBSTACLE_UNFIT;
+	bool is_unfit = w->decision->detail == OBSTACLE_UNFIT;
 	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s%s", w->role,
 	         w->span,
 	         w->constraint[0] != '\0' ? w->constraint
-	                                  : obstacle_text((enum obstacle)w->note->detail),
-	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->note->count) : "",
-	         w->note->total > 0 ? "; otherwise it would have failed over to this node" : "");
+	                                  : obstacle_text((enum obstacle)w->decision->detail),
+	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->decision->count) : "",
+	         w->decision->total > 0 ? "; otherwise it would have failed over to this node"
+	                                : "");
 }
 
-static void note_generation(const struct words *w, char *out, size_t size)
+static void write_generation(const struct words *w, char *out, size_t size)
 {
-	const struct note *note = w->note;
-	const char *who = note->peer == NO_MEMBER ? "a former member" : w->peer;
-	const char *what = note->total != 0 ? " has no vote for now (dynamic)" : " has no vote";
-	if (note->detail == CHANGE_ADD)
+	const struct decision *decision = w->decision;
+	const char *who = decision->peer == NO_MEMBER ? "a former member" : w->peer;
+	const char *what = decision->total != 0 ? " has no vote for now (dynamic)" : " has no vote";
+	if (decision->detail == CHANGE_ADD)
 		what = " has a vote";
-	if (note->detail == CHANGE_ADD && note->peer == NO_MEMBER)
+	if (decision->detail == CHANGE_ADD && decision->peer == NO_MEMBER)
 		who = "a member that this file does not name";
-	if (note->detail != CHANGE_ADD && note->detail != CHANGE_REMOVE) {
+	if (decision->detail != CHANGE_ADD && decision->detail != CHANGE_REMOVE) {
 		who = "";
-		what =
-		    note->detail == CHANGE_RENEW ? "the voters stay" : "caught up with the others";
+		what = decision->detail == CHANGE_RENEW ? "the voters stay"
+		                                        : "caught up with the others";
 	}
 	snprintf(out, size, "generation %" PRIu64 ": %s%s; a majority is %" PRIu32 " of %" PRIu32,
-	         note->epoch, who, what, note->count / 2 + 1, note->count);
+	         decision->epoch, who, what, decision->count / 2 + 1, decision->count);
 }
 
-static void note_forced(const struct words *w, char *out, size_t size)
+static void write_forced(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "quorum was forced on %s%s: %s",
-	         w->note->peer == NO_MEMBER ? "a former member" : w->peer,
-	         w->note->detail != 0 ? ", with no other member running" : "",
-	         w->note->text == NULL ? "" : w->note->text);
+	         w->decision->peer == NO_MEMBER ? "a former member" : w->peer,
+	         w->decision->detail != 0 ? ", with no other member running" : "",
+	         w->decision->text == NULL ? "" : w->decision->text);
 }
 
-static void note_clock_slewed(const struct words *w, char *out, size_t size)
+static void write_clock_slewed(const struct words *w, char *out, size_t size)
 {
-	const uint32_t ppm = w->note->count;
+	const uint32_t ppm = w->decision->count;
 
 	snprintf(out, size,
 	         "the clock of this host runs %u.%u %% %s, more than the %d %% that promises allow "
 	         "for: a time daemon slews it (chrony: maxslewrate); %s meanwhile",
-	         ppm / 10000, ppm / 1000 % 10, w->note->detail == 1 ? "fast" : "slow",
+	         ppm / 10000, ppm / 1000 % 10, w->decision->detail == 1 ? "fast" : "slow",
 	         DRIFT_PER_MILLE / 10,
-	         w->note->detail == 1 ? "promises are longer" : "leases are shorter");
+	         w->decision->detail == 1 ? "promises are longer" : "leases are shorter");
 }
 
-static void note_fencing(const struct words *w, char *out, size_t size)
+static void write_fencing(const struct words *w, char *out, size_t size)
 {
-	const bool is_pair = w->note->role == 0;
+	const bool is_pair = w->decision->role == 0;
 	snprintf(out, size, "%s%sfencing %s (incarnation %" PRIu64 ", at most %s): %s", w->role,
-	         is_pair ? "" : ": ", w->peer, w->note->epoch, w->span,
+	         is_pair ? "" : ": ", w->peer, w->decision->epoch, w->span,
 	         is_pair ? "this node continues alone once it is off"
 	                 : "it may still run the role, without quorum for a lease");
 }
 
-static void note_alone_not_stored(const struct words *w, char *out, size_t size)
+static void write_alone_unstored(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
 	         "cannot continue without %s: the state is not stored; %s until a write succeeds",
-	         w->peer, w->note->detail != 0 ? "silent" : "waiting");
+	         w->peer, w->decision->detail != 0 ? "silent" : "waiting");
 }
 
-static void note_fence_failed(const struct words *w, char *out, size_t size)
+static void write_fence_failed(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
 	         "%s could not be fenced (%" PRIu32
 	         " time%s in a row); not taking over its roles, retrying in %s",
-	         w->peer, w->note->count, w->note->count == 1 ? "" : "s", w->span);
+	         w->peer, w->decision->count, w->decision->count == 1 ? "" : "s", w->span);
 }
 
-static void note_freed_by_off(const struct words *w, char *out, size_t size)
+static void write_freed_by_off(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " is free: %s %s", w->role, w->peer,
-	         w->note->epoch, w->other,
-	         w->note->count != 0 ? "reports that node powered off" : "had that node fenced");
+	         w->decision->epoch, w->other,
+	         w->decision->count != 0 ? "reports that node powered off"
+	                                 : "had that node fenced");
 }
 
-static void note_status_fails(const struct words *w, char *out, size_t size)
+static void write_status_fails(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
-	         w->note->count != 0
+	         w->decision->count != 0
 	             ? "the fence agent of %s reports it off, although it was heard just before: "
 	               "check the agent, then reload"
 	             : "the fence agent of %s reports no status: fencing with it is likely to fail",
 	         w->peer);
 }
 
-static void note_may_run(const struct words *w, char *out, size_t size)
+static void write_may_run(const struct words *w, char *out, size_t size)
 {
-	if (w->note->peer == NO_MEMBER && w->note->span.ns < 0)
+	if (w->decision->peer == NO_MEMBER && w->decision->span.ns < 0)
 		snprintf(out, size,
 		         "%s: epoch %" PRIu64 " may still run here: a stop has failed; keeping the "
 		         "lease until it succeeds or an operator clears it",
-		         w->role, w->note->epoch);
-	else if (w->note->peer == NO_MEMBER)
+		         w->role, w->decision->epoch);
+	else if (w->decision->peer == NO_MEMBER)
 		snprintf(out, size,
 		         "%s: epoch %" PRIu64
 		         " may still run here: not confirmed down %s after its lease expired; "
 		         "other nodes may start it; repeating the stop",
-		         w->role, w->note->epoch, w->span);
+		         w->role, w->decision->epoch, w->span);
 	else
 		snprintf(out, size,
 		         "%s: may still run on %s, too: epoch %" PRIu64
 		         " is not confirmed down there",
-		         w->role, w->peer, w->note->epoch);
+		         w->role, w->peer, w->decision->epoch);
 }
 
-static void note_witness_empty(const struct words *w, char *out, size_t size)
+static void write_witness_empty(const struct words *w, char *out, size_t size)
 {
-	const char *why = w->note->count == 0
+	const char *why = w->decision->count == 0
 	                      ? "has no votes yet"
 	                      : "has lost votes, as when a backup or an empty disk takes its place";
 
@@ -292,26 +296,27 @@ static const char *name_of(const struct setup *setup, uint8_t member)
 	return member < setup->member_count ? setup->members[member].name : "nobody";
 }
 
-static void words_of(const struct setup *setup, const struct note *note, struct words *words)
+static void words_of(const struct setup *setup, const struct decision *decision,
+                     struct words *words)
 {
-	words->note = note;
-	uint8_t role = setup_role_of(setup, note->role);
-	if (note->role == 0)
+	words->decision = decision;
+	uint8_t role = setup_role_of(setup, decision->role);
+	if (decision->role == 0)
 		words->role[0] = '\0';
 	else if (role < setup->role_count)
 		snprintf(words->role, sizeof words->role, "%s", setup->roles[role].name);
 	else
-		snprintf(words->role, sizeof words->role, "role-%016" PRIx64, note->role);
-	words->peer = name_of(setup, note->peer);
-	words->other = name_of(setup, note->other);
-	span_words(note->span, words->span, sizeof words->span);
-	constraint_text(setup, note->constraint, words->constraint);
+		snprintf(words->role, sizeof words->role, "role-%016" PRIx64, decision->role);
+	words->peer = name_of(setup, decision->peer);
+	words->other = name_of(setup, decision->other);
+	span_words(decision->span, words->span, sizeof words->span);
+	constraint_text(setup, decision->constraint, words->constraint);
 }
 
 static void joined(const struct words *w, char *out, size_t size)
 {
-	bool waits = w->note->span.ns > 0;
-	snprintf(out, size, "joined as incarnation %" PRIu64 "; %s%s%s", w->note->epoch,
+	bool waits = w->decision->span.ns > 0;
+	snprintf(out, size, "joined as incarnation %" PRIu64 "; %s%s%s", w->decision->epoch,
 	         waits ? "grants no new votes for " : "continues with the promises ",
 	         waits ? w->span : "and roles of its previous incarnation",
 	         waits ? ", because its earlier promises are unknown" : "");
@@ -319,39 +324,39 @@ static void joined(const struct words *w, char *out, size_t size)
 
 static void relearned(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "recovered its state from %" PRIu32 " other member%s", w->note->count,
-	         w->note->count == 1 ? "" : "s");
+	snprintf(out, size, "recovered its state from %" PRIu32 " other member%s",
+	         w->decision->count, w->decision->count == 1 ? "" : "s");
 }
 
 static void path_silent(const struct words *w, char *out, size_t size)
 {
-	if (w->note->peer == NO_MEMBER)
+	if (w->decision->peer == NO_MEMBER)
 		snprintf(out, size,
 		         "network %" PRIu32 " is silent: no member heard on it for %s, while "
 		         "others work; check its cable and switch",
-		         w->note->count, w->span);
+		         w->decision->count, w->span);
 	else
 		snprintf(out, size,
 		         "network %" PRIu32 " to %s is silent: nothing heard on it for %s",
-		         w->note->count, w->peer, w->span);
+		         w->decision->count, w->peer, w->span);
 }
 
 static void path_heard(const struct words *w, char *out, size_t size)
 {
-	bool is_all = w->note->peer == NO_MEMBER;
-	snprintf(out, size, "network %" PRIu32 "%s%s works again", w->note->count,
+	bool is_all = w->decision->peer == NO_MEMBER;
+	snprintf(out, size, "network %" PRIu32 "%s%s works again", w->decision->count,
 	         is_all ? "" : " to ", is_all ? "" : w->peer);
 }
 
 static void disarmed(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "disarmed for %s, requested on %s: no failover in the cluster%s%s",
-	         w->span, w->peer, w->note->text[0] != '\0' ? ": " : "", w->note->text);
+	         w->span, w->peer, w->decision->text[0] != '\0' ? ": " : "", w->decision->text);
 }
 
 static void armed(const struct words *w, char *out, size_t size)
 {
-	bool typed = w->note->peer != NO_MEMBER;
+	bool typed = w->decision->peer != NO_MEMBER;
 	snprintf(out, size, "armed%s%s: failover is possible again",
 	         typed ? ", requested on " : ", as the time has passed", typed ? w->peer : "");
 }
@@ -359,208 +364,209 @@ static void armed(const struct words *w, char *out, size_t size)
 static void request_refused(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s%s%s requested on %s refused: %s", w->role,
-	         w->role[0] == '\0' ? "" : ": ", request_word((enum request_kind)w->note->count),
-	         w->peer, verdict_word((enum verdict)w->note->detail));
+	         w->role[0] == '\0' ? "" : ": ",
+	         request_word((enum request_kind)w->decision->count), w->peer,
+	         verdict_word((enum verdict)w->decision->detail));
 }
 
 static void incarnation_taken(const struct words *w, char *out, size_t size)
 {
 	/* Once or twice is a disk that was lost or put back. */
-	if (w->note->count > 2)
+	if (w->decision->count > 2)
 		snprintf(
 		    out, size,
 		    "another machine uses the key and the address of this member: stop one of the "
 		    "two, and give a clone a key of its own; continuing as incarnation %" PRIu64,
-		    w->note->epoch);
+		    w->decision->epoch);
 	else
 		snprintf(out, size,
 		         "peers have seen a later incarnation of this member: continuing as "
 		         "incarnation %" PRIu64,
-		         w->note->epoch);
+		         w->decision->epoch);
 }
 
-/* One row for each note. failoverd-status(5) lists the words under JOURNAL. */
+/* One row for each decision. failoverd-status(5) lists the words under JOURNAL. */
 /* clang-format off */
 static const struct sentence {
 	const char *word;
-	enum note_level level;
+	enum log_level level;
 	const char *text; /* for expand(); NULL: `write` makes it */
 	void (*write)(const struct words *words, char *out, size_t size);
-} sentences[NOTES] = {
-    [NOTE_JOINED] = {"joined", LEVEL_INFO, .write = joined},
-    [NOTE_STATE_LOST] = {"state-lost", LEVEL_WARNING, .text =
+} sentences[DECISIONS] = {
+    [DECISION_JOINED] = {"joined", LEVEL_INFO, .write = joined},
+    [DECISION_STATE_LOST] = {"state-lost", LEVEL_WARNING, .text =
 	"no usable state is stored here: does not vote until epochs and commands are recovered "
 	"from enough other members"},
-    [NOTE_RELEARNED] = {"state-recovered", LEVEL_INFO, .write = relearned},
-    [NOTE_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
+    [DECISION_RELEARNED] = {"state-recovered", LEVEL_INFO, .write = relearned},
+    [DECISION_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
 	"may vote: every promise given before the start has expired"},
-    [NOTE_PEER_HEARD] = {"member-back", LEVEL_INFO, .text =
+    [DECISION_PEER_HEARD] = {"member-back", LEVEL_INFO, .text =
 	"{peer} is reachable (incarnation {epoch})"},
-    [NOTE_PEER_SILENT] = {"member-lost", LEVEL_WARNING, .text =
+    [DECISION_PEER_SILENT] = {"member-lost", LEVEL_WARNING, .text =
 	"{peer} is unreachable: no heartbeat for {span}"},
-    [NOTE_PEER_LEAVING] = {"member-leaving", LEVEL_INFO, .text = "{peer} is shutting down"},
-    [NOTE_PEER_ONE_WAY] = {"member-one-way", LEVEL_WARNING, .text =
+    [DECISION_PEER_LEAVING] = {"member-leaving", LEVEL_INFO, .text = "{peer} is shutting down"},
+    [DECISION_PEER_ONE_WAY] = {"member-one-way", LEVEL_WARNING, .text =
 	"{peer} is heard but does not hear this member: check the network from here to {peer}"},
-    [NOTE_VOTERS_DIFFER] = {"voters-differ", LEVEL_ERROR, .text =
+    [DECISION_VOTERS_DIFFER] = {"voters-differ", LEVEL_ERROR, .text =
 	"{peer} has a different voter set: its votes do not count here, nor ours there"},
-    [NOTE_CONFIG_DIFFERS] = {"config-differs", LEVEL_WARNING, .text =
+    [DECISION_CONFIG_DIFFERS] = {"config-differs", LEVEL_WARNING, .text =
 	"{peer} has a different configuration: deploy the same file"},
-    [NOTE_FILE_VOTERS_DIFFER] = {"file-voters-differ", LEVEL_ERROR, .text =
+    [DECISION_FILE_VOTERS_DIFFER] = {"file-voters-differ", LEVEL_ERROR, .text =
 	"the configuration file has a different voter set than this cluster was started with; "
 	"keeping the old one (to change it: voters set)"},
-    [NOTE_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
+    [DECISION_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
 	"quorum: {count} of {total} voters are reachable"},
-    [NOTE_QUORUM_LOST] = {"quorum-lost", LEVEL_ERROR, .text =
+    [DECISION_QUORUM_LOST] = {"quorum-lost", LEVEL_ERROR, .text =
 	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
-    [NOTE_SEEKING] = {"seeking", LEVEL_INFO, .write = note_seeking},
-    [NOTE_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
+    [DECISION_SEEKING] = {"seeking", LEVEL_INFO, .write = write_seeking},
+    [DECISION_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
 	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes"},
-    [NOTE_TAKEN] = {"acquired", LEVEL_WARNING, .text =
+    [DECISION_TAKEN] = {"acquired", LEVEL_WARNING, .text =
 	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
-    [NOTE_UP] = {"up", LEVEL_WARNING, .text =
+    [DECISION_UP] = {"up", LEVEL_WARNING, .text =
 	"{role}: up at epoch {epoch}, {span} after it was acquired"},
-    [NOTE_GRANTED] = {"vote-granted", LEVEL_INFO, .text =
+    [DECISION_GRANTED] = {"vote-granted", LEVEL_INFO, .text =
 	"{role}: vote granted to {peer} at epoch {epoch}, promised for {span}"},
-    [NOTE_REFUSED] = {"vote-refused", LEVEL_INFO, .write = note_refused},
-    [NOTE_LEASE_OVER] = {"lease-over", LEVEL_ERROR, .text =
+    [DECISION_REFUSED] = {"vote-refused", LEVEL_INFO, .write = write_refused},
+    [DECISION_LEASE_OVER] = {"lease-over", LEVEL_ERROR, .text =
 	"{role}: lease expired at epoch {epoch}: no quorum for {span}; forcing release"},
-    [NOTE_STALLED] = {"stalled", LEVEL_ERROR, .text =
+    [DECISION_STALLED] = {"stalled", LEVEL_ERROR, .text =
 	"{role}: lease expired at epoch {epoch}: its resources have not answered for {span}; "
 	"forcing release"},
-    [NOTE_LEASE_SHORT] = {"lease-short", LEVEL_WARNING, .text =
+    [DECISION_LEASE_SHORT] = {"lease-short", LEVEL_WARNING, .text =
 	"{role}: lease of epoch {epoch} expired soon after it was acquired; not retried here for "
 	"{span}; is the lease long enough for the round trips and losses to the voters?"},
-    [NOTE_TOO_FAR] = {"voters-too-slow", LEVEL_ERROR, .text =
+    [DECISION_TOO_FAR] = {"voters-too-slow", LEVEL_ERROR, .text =
 	"this node cannot own roles: the round trip to a majority of the voters is longer than "
 	"half the lease of {span}; configure a longer lease"},
-    [NOTE_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
+    [DECISION_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
 	"a majority of the voters answers fast enough for the lease again"},
-    [NOTE_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
+    [DECISION_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
 	"every longer promise has expired: after a reboot this member abstains for {span}"},
-    [NOTE_RELEASING] = {"releasing", LEVEL_WARNING, .write = note_releasing},
-    [NOTE_RELEASED] = {"released", LEVEL_WARNING, .write = note_released},
-    [NOTE_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = note_failed_here},
-    [NOTE_UNFIT] = {"unfit", LEVEL_WARNING, .write = note_unfit},
-    [NOTE_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
-    [NOTE_WANTED] = {"wanted", LEVEL_WARNING, .write = note_wanted},
-    [NOTE_PAUSED] = {"paused", LEVEL_WARNING, .text =
+    [DECISION_RELEASING] = {"releasing", LEVEL_WARNING, .write = write_releasing},
+    [DECISION_RELEASED] = {"released", LEVEL_WARNING, .write = write_released},
+    [DECISION_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = write_failed_here},
+    [DECISION_UNFIT] = {"unfit", LEVEL_WARNING, .write = write_unfit},
+    [DECISION_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
+    [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
+    [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
 	"paused, requested on {peer}: acquires no roles"},
-    [NOTE_RESUMED] = {"resumed", LEVEL_WARNING, .text = "resumed, requested on {peer}"},
-    [NOTE_RESTARTING] = {"restarting", LEVEL_INFO, .write = note_restarting},
-    [NOTE_CLEARED] = {"cleared", LEVEL_WARNING, .text =
+    [DECISION_RESUMED] = {"resumed", LEVEL_WARNING, .text = "resumed, requested on {peer}"},
+    [DECISION_RESTARTING] = {"restarting", LEVEL_INFO, .write = write_restarting},
+    [DECISION_CLEARED] = {"cleared", LEVEL_WARNING, .text =
 	"{role}: failures cleared, requested on {peer}: will be retried"},
-    [NOTE_REQUEST_REFUSED] = {"request-refused", LEVEL_WARNING, .write = request_refused},
-    [NOTE_INCARNATION_TAKEN] = {"incarnation-taken", LEVEL_WARNING, .write = incarnation_taken},
-    [NOTE_EPOCHS_RESERVED] = {"epochs-reserved", LEVEL_DEBUG, .text =
+    [DECISION_REQUEST_REFUSED] = {"request-refused", LEVEL_WARNING, .write = request_refused},
+    [DECISION_INCARNATION_TAKEN] = {"incarnation-taken", LEVEL_WARNING, .write = incarnation_taken},
+    [DECISION_EPOCHS_RESERVED] = {"epochs-reserved", LEVEL_DEBUG, .text =
 	"reserving epochs up to {epoch} on disk"},
-    [NOTE_SHARED] = {"resource-shared", LEVEL_WARNING, .text =
+    [DECISION_SHARED] = {"resource-shared", LEVEL_WARNING, .text =
 	"{role}: a resource that this configuration adds may still be up in another role, as "
 	"configured on another node: it starts when that node has reloaded"},
-    [NOTE_OWNER_SEEN] = {"owner-seen", LEVEL_WARNING, .text =
+    [DECISION_OWNER_SEEN] = {"owner-seen", LEVEL_WARNING, .text =
 	"{role}: {peer} owns it at epoch {epoch}"},
-    [NOTE_PAUSE_NOTICED] = {"process-paused", LEVEL_WARNING, .text =
+    [DECISION_PAUSE_NOTICED] = {"process-paused", LEVEL_WARNING, .text =
 	"this process was not scheduled for {span}; starting nothing until a majority confirms"},
-    [NOTE_UNOWNED] = {"unowned", LEVEL_ERROR, .write = note_unowned},
-    [NOTE_FENCING] = {"fencing", LEVEL_WARNING, .write = note_fencing},
-    [NOTE_FENCED] = {"fenced", LEVEL_WARNING, .text =
+    [DECISION_UNOWNED] = {"unowned", LEVEL_ERROR, .write = write_unowned},
+    [DECISION_FENCING] = {"fencing", LEVEL_WARNING, .write = write_fencing},
+    [DECISION_FENCED] = {"fenced", LEVEL_WARNING, .text =
 	"{peer} fenced, power-off confirmed after {span}: votes for its incarnations up to "
 	"{epoch} are free"},
-    [NOTE_FENCE_FAILED] = {"fence-failed", LEVEL_ERROR, .write = note_fence_failed},
-    [NOTE_FENCE_CANCELLED] = {"fence-cancelled", LEVEL_WARNING, .text =
+    [DECISION_FENCE_FAILED] = {"fence-failed", LEVEL_ERROR, .write = write_fence_failed},
+    [DECISION_FENCE_CANCELLED] = {"fence-cancelled", LEVEL_WARNING, .text =
 	"{peer} need not be fenced any more; its agent may have powered it off already"},
-    [NOTE_FREED_BY_OFF] = {"vote-freed", LEVEL_WARNING, .write = note_freed_by_off},
-    [NOTE_NOT_OFF] = {"fence-disproved", LEVEL_ERROR, .text =
+    [DECISION_FREED_BY_OFF] = {"vote-freed", LEVEL_WARNING, .write = write_freed_by_off},
+    [DECISION_NOT_OFF] = {"fence-disproved", LEVEL_ERROR, .text =
 	"{peer} was not fenced: its fence agent reported success but the node is alive, or it "
 	"controls another host; fencing protects no role until that is repaired"},
-    [NOTE_CALLED_OFF] = {"fence-missed", LEVEL_ERROR, .text =
+    [DECISION_CALLED_OFF] = {"fence-missed", LEVEL_ERROR, .text =
 	"{peer} reports that this host was fenced, but it is alive: the fence agent for this host"
 	" had no effect, or controls another host; fencing protects no role until that is "
 	"repaired"},
-    [NOTE_CLOCK_STOOD] = {"clock-stood", LEVEL_WARNING, .text =
+    [DECISION_CLOCK_STOOD] = {"clock-stood", LEVEL_WARNING, .text =
 	"the clock of this host stopped for {span}, as in a paused virtual machine; every lease "
 	"expires that much earlier"},
-    [NOTE_CLOCK_SLEWED] = {"clock-slewed", LEVEL_WARNING, .write = note_clock_slewed},
-    [NOTE_CLOCK_STEADY] = {"clock-steady", LEVEL_INFO, .text =
+    [DECISION_CLOCK_SLEWED] = {"clock-slewed", LEVEL_WARNING, .write = write_clock_slewed},
+    [DECISION_CLOCK_STEADY] = {"clock-steady", LEVEL_INFO, .text =
 	"the clock of this host runs at its own rate again"},
-    [NOTE_PATH_SILENT] = {"network-lost", LEVEL_WARNING, .write = path_silent},
-    [NOTE_PATH_HEARD] = {"network-back", LEVEL_INFO, .write = path_heard},
-    [NOTE_MAY_RUN] = {"may-run", LEVEL_ERROR, .write = note_may_run},
-    [NOTE_PROVEN_DOWN] = {"confirmed-down", LEVEL_WARNING, .text =
+    [DECISION_PATH_SILENT] = {"network-lost", LEVEL_WARNING, .write = path_silent},
+    [DECISION_PATH_HEARD] = {"network-back", LEVEL_INFO, .write = path_heard},
+    [DECISION_MAY_RUN] = {"may-run", LEVEL_ERROR, .write = write_may_run},
+    [DECISION_PROVEN_DOWN] = {"confirmed-down", LEVEL_WARNING, .text =
 	"{role}: confirmed down on {peer}, where it might still have run"},
-    [NOTE_DISBELIEVED] = {"epoch-disbelieved", LEVEL_ERROR, .text =
+    [DECISION_DISBELIEVED] = {"epoch-disbelieved", LEVEL_ERROR, .text =
 	"{peer} reports epoch {epoch}, which is not believed: far beyond what this member knows, "
 	"or rising too fast; the key of {peer} may be compromised"},
-    [NOTE_INCARNATION_DISBELIEVED] = {"incarnation-disbelieved", LEVEL_ERROR, .text =
+    [DECISION_INCARNATION_DISBELIEVED] = {"incarnation-disbelieved", LEVEL_ERROR, .text =
 	"{peer} reports incarnation {epoch} of this member, which no second member confirms: not "
 	"believed"},
-    [NOTE_RECORD_DISBELIEVED] = {"commands-disbelieved", LEVEL_ERROR, .text =
+    [DECISION_RECORD_DISBELIEVED] = {"commands-disbelieved", LEVEL_ERROR, .text =
 	"{role}: {peer} reports new commands all the time: only one a second is believed; "
 	"the key of {peer} may be compromised"},
-    [NOTE_FOUND_OFF] = {"found-off", LEVEL_WARNING, .text =
+    [DECISION_FOUND_OFF] = {"found-off", LEVEL_WARNING, .text =
 	"{peer} is powered off: no heartbeat for {span}, and its fence agent confirms it to "
 	"{other}"},
-    [NOTE_STATUS_WORKS] = {"fence-status-works", LEVEL_INFO, .text =
+    [DECISION_STATUS_WORKS] = {"fence-status-works", LEVEL_INFO, .text =
 	"the fence agent of {peer} reports it on after {span}"},
-    [NOTE_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = note_status_fails},
-    [NOTE_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
+    [DECISION_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = write_status_fails},
+    [DECISION_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
 	"{peer} changes what it reports all the time: only one line a second about it is logged; "
 	"the key of {peer} may be compromised"},
-    [NOTE_UNLISTED] = {"claim-ignored", LEVEL_ERROR, .text =
+    [DECISION_UNLISTED] = {"claim-ignored", LEVEL_ERROR, .text =
 	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
 	" second member has: ignored"},
-    [NOTE_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
+    [DECISION_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
 	"{peer} claims more than {count} roles that no other member has: the others get no vote "
 	"here until a second node or this member has read the same configuration"},
-    [NOTE_WAITS] = {"waiting", LEVEL_INFO, .text =
+    [DECISION_WAITS] = {"waiting", LEVEL_INFO, .text =
 	"{role}: {constraint}: waiting for at most {span}"},
-    [NOTE_WAITED] = {"waited", LEVEL_WARNING, .text =
+    [DECISION_WAITED] = {"waited", LEVEL_WARNING, .text =
 	"{role}: {constraint}; waited for {span}: starting without it"},
-    [NOTE_DEFERRED] = {"deferred", LEVEL_WARNING, .write = note_deferred},
-    [NOTE_HELD] = {"held", LEVEL_ERROR, .text =
+    [DECISION_DEFERRED] = {"deferred", LEVEL_WARNING, .write = write_deferred},
+    [DECISION_HELD] = {"held", LEVEL_ERROR, .text =
 	"{role}: held without a majority at epoch {epoch}, as requested: another node may run it,"
 	" too"},
-    [NOTE_FLAPS] = {"failover-limit", LEVEL_WARNING, .text =
+    [DECISION_FLAPS] = {"failover-limit", LEVEL_WARNING, .text =
 	"{role}: failed over as often as failover_limit allows ({count}): not again for {span}"},
-    [NOTE_QUARANTINED] = {"quarantined", LEVEL_WARNING, .text =
+    [DECISION_QUARANTINED] = {"quarantined", LEVEL_WARNING, .text =
 	"{peer} has dropped out {count} times: in quarantine for {span}; it acquires only roles "
 	"that no other node can"},
-    [NOTE_QUARANTINE_CLEARED] = {"quarantine-cleared", LEVEL_INFO, .text =
+    [DECISION_QUARANTINE_CLEARED] = {"quarantine-cleared", LEVEL_INFO, .text =
 	"{peer} is out of quarantine: cleared by an operator"},
-    [NOTE_DISARMED] = {"disarmed", LEVEL_WARNING, .write = disarmed},
-    [NOTE_ARMED] = {"armed", LEVEL_WARNING, .write = armed},
-    [NOTE_WITNESS_NEEDED] = {"witness-needed", LEVEL_WARNING, .text =
+    [DECISION_DISARMED] = {"disarmed", LEVEL_WARNING, .write = disarmed},
+    [DECISION_ARMED] = {"armed", LEVEL_WARNING, .write = armed},
+    [DECISION_WITNESS_NEEDED] = {"witness-needed", LEVEL_WARNING, .text =
 	"{role}: its lease needs the vote of {peer}: too few other members answer"},
-    [NOTE_WITNESS_SPARE] = {"witness-spare", LEVEL_INFO, .text =
+    [DECISION_WITNESS_SPARE] = {"witness-spare", LEVEL_INFO, .text =
 	"{role}: members alone are a majority again; {peer} is not needed"},
-    [NOTE_WITNESS_EMPTY] = {"witness-empty", LEVEL_WARNING, .write = note_witness_empty},
-    [NOTE_WITNESS_VOTES] = {"witness-votes", LEVEL_INFO, .text = "{peer} votes"},
-    [NOTE_GENERATION] = {"voters-changed", LEVEL_WARNING, .write = note_generation},
-    [NOTE_GENERATION_DOUBTED] = {"generation-disbelieved", LEVEL_ERROR, .text =
+    [DECISION_WITNESS_EMPTY] = {"witness-empty", LEVEL_WARNING, .write = write_witness_empty},
+    [DECISION_WITNESS_VOTES] = {"witness-votes", LEVEL_INFO, .text = "{peer} votes"},
+    [DECISION_GENERATION] = {"voters-changed", LEVEL_WARNING, .write = write_generation},
+    [DECISION_GENERATION_DOUBTED] = {"generation-disbelieved", LEVEL_ERROR, .text =
 	"{peer} alone says that the voters have changed, which is not believed; if the quorum was"
 	" forced there, start this member again with run --join"},
-    [NOTE_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = note_forced},
-    [NOTE_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
+    [DECISION_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = write_forced},
+    [DECISION_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
 	"the forced quorum is open: all its voters were heard, and their earlier promises are "
 	"over"},
-    [NOTE_FORCE_REFUSED] = {"force-refused", LEVEL_ERROR, .text =
+    [DECISION_FORCE_REFUSED] = {"force-refused", LEVEL_ERROR, .text =
 	"refusing the forced quorum of {peer}: the other members may have a majority that it does"
 	" not know of; switch them off and force it again"},
-    [NOTE_JOINING] = {"joining", LEVEL_WARNING, .text =
+    [DECISION_JOINING] = {"joining", LEVEL_WARNING, .text =
 	"joining: no vote until the running cluster is heard"},
-    [NOTE_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
-    [NOTE_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
+    [DECISION_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
+    [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
 	"fencing {peer} in {span}: if it is only cut off, it fences this node first"},
-    [NOTE_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =
+    [DECISION_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =
 	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
 	"off and stays off: force-quorum --others-are-off)"},
-    [NOTE_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
+    [DECISION_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
 	"{peer} has lost its state and may have run alone before: skipping epochs; commands given"
 	" there meanwhile are lost, check status"},
-    [NOTE_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = note_alone_not_stored},
+    [DECISION_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = write_alone_unstored},
 };
 /* clang-format on */
 
-/* Copies `text`, with each {name} replaced by that part of the note. */
+/* Copies `text`, with each {name} replaced by that part of the decision. */
 static void expand(const char *text, const struct words *w, char *out, size_t size)
 {
 	char epoch[24], count[12], total[12];
@@ -571,9 +577,9 @@ static void expand(const char *text, const struct words *w, char *out, size_t si
 	             {"{epoch}", epoch},    {"{count}", count},
 	             {"{total}", total},    {"{constraint}", w->constraint}};
 	size_t used = 0;
-	snprintf(epoch, sizeof epoch, "%" PRIu64, w->note->epoch);
-	snprintf(count, sizeof count, "%" PRIu32, w->note->count);
-	snprintf(total, sizeof total, "%" PRIu32, w->note->total);
+	snprintf(epoch, sizeof epoch, "%" PRIu64, w->decision->epoch);
+	snprintf(count, sizeof count, "%" PRIu32, w->decision->count);
+	snprintf(total, sizeof total, "%" PRIu32, w->decision->total);
 	while (*text != '\0' && used < size) {
 		const int plain = (int)strcspn(text, "{");
 		const char *next = text + plain, *value = "";
@@ -590,27 +596,28 @@ static void expand(const char *text, const struct words *w, char *out, size_t si
 	}
 }
 
-enum note_level note_level(const struct note *note)
+enum log_level decision_level(const struct decision *decision)
 {
-	assert((unsigned)note->kind < NOTES);
-	return sentences[note->kind].level;
+	assert((unsigned)decision->kind < DECISIONS);
+	return sentences[decision->kind].level;
 }
 
-void note_format(const struct setup *setup, const struct note *note, char *out, size_t size)
+void decision_format(const struct setup *setup, const struct decision *decision, char *out,
+                     size_t size)
 {
 	struct words words;
-	assert((unsigned)note->kind < NOTES);
-	words_of(setup, note, &words);
-	const struct sentence *sentence = &sentences[note->kind];
+	assert((unsigned)decision->kind < DECISIONS);
+	words_of(setup, decision, &words);
+	const struct sentence *sentence = &sentences[decision->kind];
 	if (sentence->text != NULL)
 		expand(sentence->text, &words, out, size);
 	else
 		sentence->write(&words, out, size);
 }
 
-const char *note_word(enum note_kind kind)
+const char *decision_word(enum decision_kind kind)
 {
-	assert((unsigned)kind < NOTES);
+	assert((unsigned)kind < DECISIONS);
 	return sentences[kind].word;
 }
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verbs about voters that change while the cluster runs.
+ * Actions about voters that change while the cluster runs.
  */
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 
 static bool hosts_named(struct stage *stage, const char *list, uint16_t *hosts)
 {
@@ -24,7 +24,7 @@ static bool hosts_named(struct stage *stage, const char *list, uint16_t *hosts)
 	return *hosts != 0;
 }
 
-bool verb_push(struct stage *stage, const struct words *words)
+bool action_push(struct stage *stage, const struct words *words)
 {
 	struct world *world = stage->world;
 	uint16_t votes;
@@ -38,7 +38,7 @@ bool verb_push(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_force(struct stage *stage, const struct words *words)
+bool action_force(struct stage *stage, const struct words *words)
 {
 	static const char *const verdicts[FORCE_VERDICTS] = {
 	    [FORCE_SAFE] = "safe by itself",
@@ -65,7 +65,7 @@ bool verb_force(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_join(struct stage *stage, const struct words *words)
+bool action_join(struct stage *stage, const struct words *words)
 {
 	for (unsigned i = 1; i < words->count; i++) {
 		uint8_t h;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verbs of people: they build a cluster, edit files and type commands.
+ * Actions of people: they build a cluster, edit files and type commands.
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "tests/scenario/actions.h"
 #include "tests/scenario/constraints.h"
-#include "tests/scenario/verbs.h"
 
 enum {
 	MS = 1000000,
@@ -174,11 +174,11 @@ static bool take_limit(struct draft *draft, const char *value)
 	       word_duration(value + length + 1, &draft->failover_window);
 }
 
-static bool take_floor(struct draft *draft, const char *value)
+static bool take_min_voters(struct draft *draft, const char *value)
 {
-	uint64_t floor = 0;
-	const bool is_good = word_number(value, &floor) && floor <= MEMBERS_MAX;
-	draft->plan.floor = (uint8_t)floor;
+	uint64_t min_voters = 0;
+	const bool is_good = word_number(value, &min_voters) && min_voters <= MEMBERS_MAX;
+	draft->plan.min_voters = (uint8_t)min_voters;
 	return is_good;
 }
 
@@ -200,9 +200,9 @@ static bool take_word(struct draft *draft, const char *word)
 	if ((value = word_value(word, "boot_wait")) != NULL)
 		return word_duration(value, &draft->plan.boot_wait.ns);
 	if ((value = word_value(word, "drop_voter_after")) != NULL)
-		return word_duration(value, &draft->plan.dynamic.ns);
+		return word_duration(value, &draft->plan.drop_voter_after.ns);
 	if ((value = word_value(word, "min_voters")) != NULL)
-		return take_floor(draft, value);
+		return take_min_voters(draft, value);
 	if ((value = word_value(word, "delay")) != NULL)
 		return word_duration(value, &draft->plan.network.delay);
 	if ((value = word_value(word, "off")) != NULL)
@@ -287,7 +287,7 @@ static void begin(struct stage *stage, const struct draft *draft)
 	}
 }
 
-bool verb_cluster(struct stage *stage, const struct words *words)
+bool action_cluster(struct stage *stage, const struct words *words)
 {
 	struct draft draft = {
 	    .nodes = NODES_DEFAULT,
@@ -327,7 +327,7 @@ static bool kind_of(const char *word, enum request_kind *kind)
 	return false;
 }
 
-bool verb_request(struct stage *stage, const struct words *words)
+bool action_request(struct stage *stage, const struct words *words)
 {
 	uint8_t host, role = 0, target = NO_MEMBER;
 	enum request_kind kind;
@@ -350,7 +350,7 @@ bool verb_request(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_leave(struct stage *stage, const struct words *words)
+bool action_leave(struct stage *stage, const struct words *words)
 {
 	uint8_t host;
 	if (words->count != 2 || !stage_host(stage, words->word[1], &host))
@@ -361,7 +361,7 @@ bool verb_leave(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_disarm(struct stage *stage, const struct words *words)
+bool action_disarm(struct stage *stage, const struct words *words)
 {
 	uint8_t host;
 	int64_t limit;
@@ -373,7 +373,7 @@ bool verb_disarm(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_maintenance(struct stage *stage, const struct words *words)
+bool action_maintenance(struct stage *stage, const struct words *words)
 {
 	static const char *const scopes[] = {[MAINTAINED_NOTHING] = "off",
 	                                     [MAINTAINED_RESOURCES] = "resource",
@@ -400,7 +400,7 @@ bool verb_maintenance(struct stage *stage, const struct words *words)
 
 /* --- files */
 
-bool verb_timing(struct stage *stage, const struct words *words)
+bool action_timing(struct stage *stage, const struct words *words)
 {
 	uint8_t host;
 	struct timing timing;
@@ -413,7 +413,7 @@ bool verb_timing(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
-bool verb_voters(struct stage *stage, const struct words *words)
+bool action_voters(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	if (words->count != 3 || !stage_host(stage, words->word[1], &h))

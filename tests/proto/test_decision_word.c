@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/explain/note.c: every decision and every reason has a word of its own.
+ * proto/explain/decision.c: every decision and every reason has a word of its own.
  */
-#include "proto/explain/note.h"
+#include "proto/explain/decision.h"
 
 #include "proto/state/effect.h"
 
@@ -11,9 +11,9 @@
 
 #include "tests/suite.h"
 
-static const char *word_of_note(int i)
+static const char *word_of_decision(int i)
 {
-	return note_word((enum note_kind)i);
+	return decision_word((enum decision_kind)i);
 }
 
 static const char *word_of_release(int i)
@@ -35,7 +35,7 @@ static const struct {
 	int count;
 	const char *(*word)(int i);
 } lists[] = {
-    {NOTES, word_of_note},
+    {DECISIONS, word_of_decision},
     {RELEASE_REASONS, word_of_release},
     {REFUSAL_REASONS, word_of_refusal},
     {OBSTACLES, word_of_obstacle},
@@ -56,7 +56,7 @@ END_TEST
 int main(void)
 {
 	const struct suite suite = {
-	    .name = "note_word",
+	    .name = "decision_word",
 	    .loops = {{each_has_a_word_of_its_own, sizeof lists / sizeof *lists}},
 	};
 	return suite_run(&suite, NULL);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verbs about switching hosts off, and about machines that are paused as a whole.
+ * Actions about switching hosts off, and about machines that are paused as a whole.
  */
 #include <string.h>
 
-#include "tests/scenario/verbs.h"
+#include "tests/scenario/actions.h"
 
 static bool set_agent(struct agent *agent, const char *word)
 {
@@ -19,7 +19,7 @@ static bool set_agent(struct agent *agent, const char *word)
 	return agent->fails || agent->says_off || strcmp(word, "works") == 0;
 }
 
-bool verb_agent(struct stage *stage, const struct words *words)
+bool action_agent(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	if (words->count < 3 || !stage_host(stage, words->word[1], &h))
@@ -30,7 +30,7 @@ bool verb_agent(struct stage *stage, const struct words *words)
 	return true;
 }
 
-bool verb_halt(struct stage *stage, const struct words *words)
+bool action_halt(struct stage *stage, const struct words *words)
 {
 	uint8_t h;
 	int64_t span;
