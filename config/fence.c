@@ -103,7 +103,7 @@ static bool fence_turn_is_missing(const struct subject *on, struct evidence *evi
 	const struct config *config = on->draft->config;
 	const struct config_fence *fence = &config->fences[on->a->index];
 	unsigned before = fence->turn - 1U;
-	char name[FENCE_NAME_BYTES + 8];
+	char name[FENCE_NAME_BYTES + 16];
 	if (before == 0 || has_fence(config, fence->member, before))
 		return false;
 	const char *node = config->setup.members[fence->member].name;

@@ -95,7 +95,8 @@ static struct scene *enter(enum config_use use)
 	struct config *config = &scene->config;
 	ck_assert_ptr_nonnull(scene);
 	gate_fixture_enter(&scene->lab, false);
-	(void)snprintf(config->cluster, sizeof config->cluster, "%s", scene->lab.name);
+	ck_assert_int_lt(snprintf(config->cluster, sizeof config->cluster, "%s", scene->lab.name),
+	                 sizeof config->cluster);
 	config->gate = use;
 	config->setup.role_count = ROLES;
 	for (uint8_t r = 0; r < ROLES; r++) {
