@@ -86,14 +86,30 @@ lanes() {
 	done
 }
 
+# The commit and every change to it; nothing outside a repository.
+state_of_sources() {
+	git rev-parse HEAD &>/dev/null || return 0
+	{
+		git rev-parse HEAD
+		git diff --binary HEAD
+		git ls-files -z --others --exclude-standard | xargs -0 -r sha256sum
+	} | sha256sum | cut -d ' ' -f 1
+}
+
+# passed_with STATE PART: prints the counts of the part if it has passed in this state of the
+# sources, and fails otherwise. An empty STATE matches nothing.
+passed_with() {
+	local known counts
+	[ -n "$1" ] && read -r known counts 2>/dev/null <"$logs/$2.passed" && [ "$known" = "$1" ] &&
+		printf '%s\n' "$counts"
+}
+
 # resume STATE PART...: one at a time, but for those that have passed in this state of the sources.
-# An empty STATE matches nothing.
 resume() {
-	local state=$1 part before known counts
+	local state=$1 part before counts
 	shift
 	for part in "$@"; do
-		if [ -n "$state" ] && read -r known counts 2>/dev/null <"$logs/$part.passed" &&
-			[ "$known" = "$state" ]; then
+		if counts=$(passed_with "$state" "$part"); then
 			printf '%-15s passed earlier with these sources\n' "$part"
 			# shellcheck disable=SC2086 # three numbers
 			add $counts

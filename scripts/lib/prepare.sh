@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by scripts/demo, scripts/test and scripts/bench: what must be installed, and building. To be
+# Shared by the scripts that test, measure and release: what must be installed, and building. To be
 # sourced with $root set to the top of the tree.
 # shellcheck shell=bash disable=SC2034,SC2154
 
@@ -8,7 +8,7 @@ packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-
 	check)
 packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
 packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
-packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils)
+packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils git)
 # The agent for file systems wants kmod, which its package does not depend on.
 packages_test=(tmux openipmi ipmitool
 	resource-agents kmod curl openssl fish zsh bind9 bind9-dnsutils
