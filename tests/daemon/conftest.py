@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster for each test that asks for one; nothing of it is left afterwards."""
+import contextlib
 import sys
 from pathlib import Path
 
@@ -31,22 +32,33 @@ def pytest_runtest_makereport(item):
     verdict.keep_report(item, outcome.get_result(), OPEN_CLUSTERS)
 
 
-def lend_cluster(path):
-    cluster = Cluster(path)
+@contextlib.contextmanager
+def lent(cluster):
     OPEN_CLUSTERS.append(cluster)
-    yield cluster
-    OPEN_CLUSTERS.remove(cluster)
-    cluster.close()
+    try:
+        yield cluster
+    finally:
+        OPEN_CLUSTERS.remove(cluster)
+        cluster.close()
     if violations := cluster.violations():
         pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(violations), pytrace=False)
 
 
 @pytest.fixture(name="cluster")
 def make_cluster(tmp_path):
-    yield from lend_cluster(tmp_path)
+    with lent(Cluster(tmp_path)) as cluster:
+        yield cluster
+
+
+@pytest.fixture(name="adopt")
+def make_adopt():
+    """Gives a cluster that the test makes itself the same ending as `cluster`."""
+    with contextlib.ExitStack() as stack:
+        yield lambda cluster: stack.enter_context(lent(cluster))
 
 
 @pytest.fixture(name="shared", scope="module")
 def make_shared_cluster(tmp_path_factory):
     """One for all tests of a file that leave it as they found it."""
-    yield from lend_cluster(tmp_path_factory.mktemp("cluster"))
+    with lent(Cluster(tmp_path_factory.mktemp("cluster"))) as cluster:
+        yield cluster

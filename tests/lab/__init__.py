@@ -2,7 +2,7 @@
 """The lab for all tests of real daemons, the demonstration and the benchmark.
 
 A Cluster runs on machines that are network namespaces, watched by the programs of tools/.
-loopback.py has a smaller one that needs no privileges.
+loopback.py has a smaller one that needs no privileges; both extend the classes of base.py.
 """
 
 from .cluster import Cluster, NO_GATE, Role, WAIT

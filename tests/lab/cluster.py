@@ -11,13 +11,13 @@ import shutil
 import signal
 import subprocess
 
-from . import paths, recordings
+from . import base, paths, recordings
 from .daemon import Daemon
 from .faults import Faults
 from .host import LabError, boottime
 from .network import Switch
 from .observe import PERIOD_US, Prober, RESPONDER_PORT, Watch
-from .status import ask, faults_of
+from .status import ask
 
 NODE_NAMES = ("alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa",
               "lambda", "mu", "nu", "xi", "omicron", "pi")
@@ -74,9 +74,10 @@ def section(kind, name, values):
     return "\n".join([head, *(f"{key} = {value}" for key, value in values.items())]) + "\n\n"
 
 
-class Member:
+class Member(base.Member):
     def __init__(self, name, kind, index, directory, program):
-        self.name, self.kind, self.index, self.directory = name, kind, index, directory
+        super().__init__(name, kind, directory, directory / "failoverd.ini", directory / "node.key")
+        self.index = index
         self.host = None
         self.daemon = None
         self.lives = []     # every daemon that ever ran
@@ -86,7 +87,7 @@ class Member:
         self.is_honest = True   # what it recorded counts
         self.is_current = True  # its status follows the schema of this version
         for part in ("state", "run"):
-            (directory / part).mkdir(parents=True)
+            (directory / part).mkdir()
         self.install(program)
 
     def install(self, program=paths.FAILOVERD):
@@ -99,13 +100,8 @@ class Member:
         tools.symlink_to(paths.FAILOVERD.resolve().with_name(tools.name))
         self.is_current = program == paths.FAILOVERD
 
-    def options(self, *names):
-        places = {"config": self.directory / "failoverd.ini", "key": self.directory / "node.key",
-                  "state-dir": self.directory / "state", "run-dir": self.directory / "run"}
-        return [word for name in names for word in (f"--{name}", str(places[name]))]
 
-
-class Cluster(Faults):
+class Cluster(Faults, base.Cluster):
     def __init__(self, lab, nodes=2, witnesses=1, networks=1, timing="fast", roles=(),
                  settings=None, sections=None, program=paths.FAILOVERD):
         self.lab, self.timing, self.roles = lab, timing, list(roles)
@@ -117,17 +113,16 @@ class Cluster(Faults):
         self.watch = Watch(self.switch)
         self.probers = {}
         self.probe_us = PERIOD_US   # how often those of the next probe() ask
-        self.seen = {}      # the last status document of each member
         self.started_with = set()   # the text of each file with which a daemon was started
         self.client = None
         self._idle = None
-        self.is_sabotaged = False   # a test of the lab itself: violations are what it wants
         # A gate keeps an address silent where nothing is left that could remove it.
         self.may_stand_in_silence = False
         names = [(name, "node") for name in NODE_NAMES[:nodes]]
         names += [(f"w{i + 1}", "witness") for i in range(witnesses)]
         self.members = {name: Member(name, kind, 11 + i, lab.directory / name, program)
                         for i, (name, kind) in enumerate(names)}
+        super().__init__(self.members.values())
         self.nodes = [name for name, kind in names if kind == "node"]
         for member in self.members.values():
             self._power_on(member)
@@ -166,12 +161,8 @@ class Cluster(Faults):
 
     def make_key(self, name, file="node.key"):
         """Makes a secret key for the member; the public one."""
-        out = str(self.members[name].directory / file)
-        done = subprocess.run([paths.FAILOVERD, "keygen", "--out", out], capture_output=True,
-                              text=True)
-        if done.returncode != 0:
-            raise LabError(f"keygen: {done.stderr}")
-        return done.stdout.strip()
+        member = self.members[name]
+        return member.make_key(member.directory / file)
 
     # machines
 
@@ -242,8 +233,8 @@ class Cluster(Faults):
             member = self.members[name]
             self.started_with.add((member.directory / "failoverd.ini").read_text())
             member.daemon = Daemon(member.host, name, member.directory / "run", [
-                member.binary, "run", "--log-level", "debug", *words,
-                *member.options("config", "key", "state-dir", "run-dir")], member.settings)
+                member.binary, "run", "--log-level", "debug", *words, *member.options()],
+                member.settings)
             member.lives.append(member.daemon)
 
     def boot(self):
@@ -299,8 +290,7 @@ class Cluster(Faults):
                     "reload": ("config", "key", "run-dir"),
                     "key": ("config", "key", "run-dir"),
                     "why": ("state-dir", "run-dir")}.get(words[0], ("run-dir",))
-        done = subprocess.run([paths.FAILOVERD, *words, *member.options(*accepted)],
-                              capture_output=True, text=True, timeout=timeout)
+        done = member.command(*words, *member.options(*accepted), timeout=timeout)
         return done.returncode, done.stdout, done.stderr
 
     def must(self, name, *words, timeout=60):
@@ -314,7 +304,7 @@ class Cluster(Faults):
         """What this member sees; None when its daemon does not answer."""
         status = ask(self.members[name].directory / "run")
         if status is not None and self.members[name].is_current:
-            self.seen[name] = status
+            self.members[name].seen = status
         return status
 
     # waiting
@@ -409,15 +399,13 @@ class Cluster(Faults):
         return [member.directory / "state" for member in self.members.values() if member.is_honest]
 
     def violations(self):
-        """In words, everything that must never happen; a test that finds any fails."""
         found = [dual for prober in self.probers.values() for dual in prober.duals()]
         silenced = [name for name in self.nodes if self._is_gated(name)]
         found += [overlap for role in self.roles if not self.may_stand_in_silence
                   for address in role.addresses
                   for overlap in self.watch.overlaps(address, silenced)]
         found += recordings.violations(self.audited())
-        found += [fault for name, status in self.seen.items() for fault in faults_of(name, status)]
-        return found + self.complaints()
+        return found + super().violations() + self.complaints()
 
     def complaints(self):
         """The part of it that no measurement can be about."""
@@ -429,9 +417,7 @@ class Cluster(Faults):
         return found
 
     def report(self):
-        """Everything that helps to understand a failure."""
-        parts = ["== configuration\n" + self.configuration]
-        parts += [f"== log of {name}\n" + self.log(name) for name in self.members]
+        parts = [super().report()]
         parts += [f"== prober of {role}\n" + prober.program.text()
                   for role, prober in self.probers.items()]
         for role in self.roles:

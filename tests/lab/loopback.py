@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three real daemons on the loopback interface. Nothing here needs privileges.
-
-Like the cluster of cluster.py, it ends with a verdict, and leaves a report if its test fails.
-"""
+"""Three real daemons on the loopback interface. Nothing here needs privileges."""
 import contextlib
 import os
 import pathlib
@@ -13,9 +10,9 @@ import time
 
 import pytest
 
-from . import paths, stalls
+from . import base, paths, stalls
 from .daemon import has_ended, read
-from .status import Status, faults_of
+from .status import Status
 
 BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
@@ -25,7 +22,6 @@ PATIENCE = 20.0 # s; only a failing test waits that long
 #: Between two looks, of what a look takes: it starts a program, which must not cost more than the
 #: daemons that it asks.
 REST = 4
-CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
 
 
 def free_port(kind=socket.SOCK_DGRAM):
@@ -50,14 +46,15 @@ def runs(pid):
     return not has_ended(pid)
 
 
-class Member:
-    def __init__(self, cluster, name, address):
-        self.cluster, self.name, self.address = cluster, name, address
-        self.path = cluster.path / name
-        self.path.mkdir()
+class Member(base.Member):
+    def __init__(self, cluster, name, address, kind="node"):
+        self.cluster, self.address, self.path = cluster, address, cluster.path / name
+        super().__init__(name, kind, self.path, cluster.config, self.path / "key")
         self.process = None
-        self.seen = None    # its last status
-        self.public = self.command("keygen", "--out", self.path / "key").stdout.strip()
+        self.public = self.make_key(self.places["key"])
+
+    def section(self):
+        return f"[{self.kind} {self.name}]\naddress = {self.address}\nkey = {self.public}\n"
 
     @property
     def state(self):
@@ -67,24 +64,13 @@ class Member:
     def log(self):
         return (self.path / "log").read_text()
 
-    def command(self, *words):
-        done = subprocess.run([BINARY, *map(str, words)], capture_output=True, text=True,
-                              timeout=60, check=False)
-        if -done.returncode in CRASH_SIGNALS:
-            self.cluster.crashes.append(f"{done.args} ended by signal {-done.returncode}")
-        return done
-
     def ask(self, *words):
-        return self.command(*words, "--run-dir", self.path / "run")
-
-    def options(self):
-        return ["--config", self.cluster.config, "--key", self.path / "key", "--state-dir",
-                self.path / "state", "--run-dir", self.path / "run"]
+        return self.command(*words, *self.options("run-dir"))
 
     def start(self):
         with open(self.path / "log", "a", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                [BINARY, "run", *map(str, self.options()), "--log-level", "debug"], stderr=log,
+                [paths.FAILOVERD, "run", *self.options(), "--log-level", "debug"], stderr=log,
                 stdout=log, start_new_session=True)
         return self
 
@@ -137,20 +123,20 @@ class Member:
             return client.makefile("rb").read().decode()
 
 
-class Cluster:
-    def __init__(self, path):
+class Cluster(base.Cluster):
+    def __init__(self, path, name="local", witness=None):
+        """With `witness`, the cluster uses that one, and neither starts nor stops it."""
         self.path, self.config = path, path / "failoverd.ini"
-        self.crashes = []           # of commands; those of the daemons are in their logs
-        self.is_sabotaged = False   # the test crashes a daemon on purpose
-        port = free_port()
-        self.members = [Member(self, "alpha", "127.0.0.1"), Member(self, "beta", "127.0.0.2"),
-                        Member(self, "w1", "127.0.0.3")]
-        self.alpha, self.beta, self.w1 = self.members
-        sections = "".join(f"[{'witness' if m is self.w1 else 'node'} {m.name}]\n"
-                           f"address = {m.address}\nkey = {m.public}\n" for m in self.members)
+        self.alpha = Member(self, "alpha", "127.0.0.1")
+        self.beta = Member(self, "beta", "127.0.0.2")
+        self.w1 = witness or Member(self, "w1", "127.0.0.3", "witness")
+        self.nodes = [self.alpha, self.beta]
+        self.members = self.nodes + ([] if witness else [self.w1])
+        super().__init__(self.members)
+        sections = "".join(member.section() for member in (*self.nodes, self.w1))
         self.config.write_text(f"""[cluster]
-name = local
-port = {port}
+name = {name}
+port = {free_port()}
 heartbeat = 50ms
 lease = 1500ms
 release = 200ms
@@ -169,7 +155,7 @@ command = /bin/sleep 1000
 
     def owned(self, by=None):
         def owner():
-            role = (self.members[2].status() or {"roles": [{}]})["roles"][0]
+            role = (self.w1.status() or {"roles": [{}]})["roles"][0]
             return role.get("phase") == "up" and role["owner"] == (by or role["owner"])
         until(owner, f"web is up on {by or 'some node'}")
         return self
@@ -196,25 +182,20 @@ command = /bin/sleep 1000
                 process.kill()
                 raise
 
-    def logs(self):
-        return {member.name: member.log for member in self.members
-                if (member.path / "log").is_file()}
+    @property
+    def configuration(self):
+        return read(self.config).decode(errors="replace")
+
+    def log(self, name):
+        return read(self.path / name / "log").decode(errors="replace")
 
     def violations(self):
-        """In words, everything that must never happen; a test that finds any fails."""
-        crashes = self.crashes + stalls.crashes("\n".join(self.logs().values()))
-        return ([] if self.is_sabotaged else crashes) + [
-            fault for member in self.members if member.seen is not None
-            for fault in faults_of(member.name, member.seen)]
-
-    def report(self):
-        """Everything that helps to understand a failure."""
-        return "\n".join(["== configuration\n" + read(self.config).decode(errors="replace"),
-                          *(f"== log of {name}\n{log}" for name, log in self.logs().items())])
+        logs = "\n".join(self.log(member.name) for member in self.members)
+        return ([] if self.is_sabotaged else stalls.crashes(logs)) + super().violations()
 
 
 def owner_of(cluster):
     """Who has the role, and the node that has not."""
     cluster.owned()
     name = cluster.w1.status()["roles"][0]["owner"]
-    return sorted((cluster.alpha, cluster.beta), key=lambda node: node.name != name)
+    return sorted(cluster.nodes, key=lambda node: node.name != name)

@@ -409,7 +409,7 @@ def test_a_daemon_without_a_guard_is_degraded_on_every_member(cluster, manager):
 
 
 def reload(member):
-    return member.command("reload", *member.options()[:4], "--run-dir", member.path / "run")
+    return member.command("reload", *member.options("config", "key", "run-dir"))
 
 
 def test_reload_replaces_the_worker_and_keeps_the_guard(alpha):
@@ -434,7 +434,7 @@ def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):
 def copied_program(tmp_path, monkeypatch):
     program = tmp_path / "failoverd"
     shutil.copy2(BINARY, program)
-    monkeypatch.setattr("lab.loopback.BINARY", str(program))
+    monkeypatch.setattr("lab.paths.FAILOVERD", str(program))
     return program
 
 
@@ -495,7 +495,7 @@ def test_a_reload_ends_for_the_manager_when_the_program_cannot_be_run(program, c
     alpha = cluster.alpha.start().ready()
     manager.hear_until("READY=1")
     replace_file(program, b"no program")
-    monkeypatch.setattr("lab.loopback.BINARY", BINARY) # who asks is another file
+    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY) # who asks is another file
     reload(alpha)
     of_reload(manager.hear_until("READY=1"))
 
@@ -504,7 +504,7 @@ def test_a_program_that_cannot_be_run_leaves_the_old_one(program, cluster, monke
     alpha = cluster.alpha.start().ready()
     first = alpha.worker
     replace_file(program, b"no program")
-    monkeypatch.setattr("lab.loopback.BINARY", BINARY) # who asks is another file
+    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY) # who asks is another file
     reload(alpha)
     until(lambda: "continuing with the old program" in alpha.log, "the guard says so")
     answers(alpha, another_worker(alpha, first))

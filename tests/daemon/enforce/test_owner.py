@@ -58,7 +58,7 @@ def start(alpha, *drop):
     owner = NOBODY.pw_uid if drop else 0
     os.chown(alpha.path / "key", owner, -1)
     log = (alpha.path / "log").open("ab")
-    alpha.process = subprocess.Popen([*drop, BINARY, "run", *map(str, alpha.options())],
+    alpha.process = subprocess.Popen([*drop, BINARY, "run", *alpha.options()],
                                      stderr=log, stdout=log, cwd="/")
     until(lambda: alpha.status() or alpha.process.poll() is not None, "the daemon answers or ends")
     assert alpha.process.poll() is None, alpha.log
@@ -130,7 +130,7 @@ def test_a_credential_of_systemd_is_the_key_where_none_is_named(alpha, monkeypat
     handed.mkdir(mode=0o700)
     shutil.move(alpha.path / "key", handed / "node.key")
     (handed / "node.key").chmod(0o440)  # as systemd's list of who may read makes it look
-    options = [word for word in alpha.options() if word not in ("--key", alpha.path / "key")]
+    options = alpha.options("config", "state-dir", "run-dir")
     monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(handed))
     result = alpha.command("check", *options)
     assert "is alpha of cluster local" in result.stdout, result.stderr
@@ -147,7 +147,7 @@ def check_with_accounts(alpha, *names):
     accounts.write_text("\n".join(ours + others) + "\n")
     return subprocess.run(
         ["unshare", "-m", "sh", "-c", 'mount --bind "$1" /etc/passwd && shift && exec "$@"', "sh",
-         str(accounts), BINARY, "check", *map(str, alpha.options())],
+         str(accounts), BINARY, "check", *alpha.options()],
         capture_output=True, text=True, check=False, timeout=60)
 
 

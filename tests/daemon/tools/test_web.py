@@ -148,7 +148,8 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
     text = re.sub(r"\[witness w1\]\n.*\n.*\n", "", cluster.config.read_text())
     text += f"[witness share]\ntype = directory\npath = {share}\n{USER}"
     cluster.config.write_text(text)
-    made = cluster.alpha.command("witness", "init", "share", *cluster.alpha.options()[:4])
+    made = cluster.alpha.command("witness", "init", "share",
+                                 *cluster.alpha.options("config", "key"))
     cluster.config.write_text(text + re.search(r"^id +=.*\n", made.stdout, re.M)[0])
     cluster.alpha.start()
     web = Web(cluster.alpha)

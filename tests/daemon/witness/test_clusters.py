@@ -11,9 +11,7 @@ import time
 
 import pytest
 
-from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, Member, free_port, until
-
-FAST = "heartbeat = 50ms\nlease = 1500ms\nrelease = 200ms\n"
+from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, Cluster, Member, free_port, until
 
 
 def name_id(name):
@@ -30,15 +28,15 @@ def head_of(cluster, sender):
 class Witness(Member):
     """A member of no cluster in particular."""
     def __init__(self, path):
-        self.path = path
-        super().__init__(self, "w1", "127.0.0.3")
-        self.directory = self.path / "clusters"
-        self.directory.mkdir()
+        self.path, self.config = path, None
+        super().__init__(self, "w1", "127.0.0.3", "witness")
+        del self.places["config"]
+        self.places["clusters"] = self.path / "clusters"
+        self.places["clusters"].mkdir()
         self.port = free_port()
 
-    def options(self):
-        return ["--clusters", self.directory, "--key", self.path / "key", "--state-dir",
-                self.path / "state", "--run-dir", self.path / "run"]
+    def section(self):
+        return f"{super().section()}port = {self.port}\n"
 
     def all(self):
         """{cluster: (state, reason)}"""
@@ -51,43 +49,18 @@ class Witness(Member):
         return json.loads(result.stdout)
 
 
-class Pair:
+class Pair(Cluster):
     """Two nodes whose third vote is the witness."""
     def __init__(self, path, name, witness):
-        self.path, self.name, self.witness = path / name, name, witness
-        self.path.mkdir()
-        self.config = self.path / "failoverd.ini"
-        self.nodes = [Member(self, "alpha", "127.0.0.1"), Member(self, "beta", "127.0.0.2")]
-        self.alpha, self.beta = self.nodes
-        sections = "".join(f"[node {node.name}]\naddress = {node.address}\nkey = {node.public}\n"
-                           for node in self.nodes)
-        self.text = f"""[cluster]
-name = {name}
-port = {free_port()}
-{FAST}{sections}[witness w1]
-address = {witness.address}
-port = {witness.port}
-key = {witness.public}
-[role web]
-nodes = alpha, beta
-resources = app
-[resource app]
-type = process
-command = /bin/sleep 1000
-{USER}"""
-        self.config.write_text(self.text)
-        self.file = witness.directory / f"{name}.ini"
+        super().__init__(path / name, name, witness)
+        self.name, self.witness, self.text = name, witness, self.configuration
+        self.file = witness.places["clusters"] / f"{name}.ini"
 
     def join(self):
         """The witness gets the file, in one piece."""
         fresh = self.file.with_suffix(".new")
         fresh.write_text(self.text)
         fresh.rename(self.file)
-
-    def start(self):
-        for node in self.nodes:
-            node.start()
-        return self
 
     def owner(self):
         return self.witness.one(self.name)["roles"][0]["owner"]
@@ -98,31 +71,19 @@ command = /bin/sleep 1000
             return role["owner"] == by and role["phase"] == "up"
         until(is_up, f"{self.name}: web is up on {by}")
 
-    def end(self):
-        for node in self.nodes:
-            if node.process is not None:
-                node.end()
-
 
 @pytest.fixture(name="witness")
 def _witness(tmp_path):
-    (tmp_path / "w").mkdir()
     witness = Witness(tmp_path / "w")
     yield witness
     if witness.process is not None:
         assert witness.end() == 0, witness.log
+    assert not witness.crashes
 
 
 @pytest.fixture(name="pair")
-def _pair(tmp_path, witness):
-    made = []
-
-    def make(name):
-        made.append(Pair(tmp_path, name, witness))
-        return made[-1]
-    yield make
-    for each in made:
-        each.end()
+def _pair(tmp_path, witness, adopt):
+    return lambda name: adopt(Pair(tmp_path, name, witness))
 
 
 def test_two_clusters_get_the_votes_of_one_process(witness, pair):
@@ -196,7 +157,7 @@ def test_files_that_come_change_and_go(witness, pair):
     until(lambda: witness.all()["red"][0] == "healthy", "red is right again")
     assert (red.owner(), witness.one("red")["roles"][0]["epoch"]) == (owner, epoch)
     # The same cluster twice.
-    copy = witness.directory / "copy.conf"
+    copy = witness.places["clusters"] / "copy.conf"
     copy.write_text(blue.text)
     until(lambda: witness.all().get("copy.conf", ("", ""))[0] == "unhealthy", "it is refused")
     blue.file.unlink()
