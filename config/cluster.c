@@ -10,7 +10,8 @@
 
 enum {
 	MIN_VOTERS_DEFAULT = 3,
-	LEASE_HEARTBEATS = 4, /* so that three heartbeats in a row may be lost */
+	TIMEOUT_DEFAULT_MS = 60000, /* a printed configuration has it, also without a command */
+	LEASE_HEARTBEATS = 4,       /* so that three heartbeats in a row may be lost */
 	SHORT_LEASE_MS = 200,
 };
 
@@ -185,6 +186,28 @@ static bool lease_is_long(const struct subject *on, struct evidence *evidence)
 	return lease.ns > span_ms(LONG_LEASE_MS).ns;
 }
 
+static bool hook_timeout_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (config->roles[r].hook.word_count > 0)
+			return false;
+	return config->hook.word_count == 0 &&
+	       config->hook_timeout.ns != span_ms(TIMEOUT_DEFAULT_MS).ns;
+}
+
+static bool notify_timeout_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (config->roles[r].notify.word_count > 0)
+			return false;
+	return config->notify.word_count == 0 &&
+	       config->notify_timeout.ns != span_ms(TIMEOUT_DEFAULT_MS).ns;
+}
+
 const struct rule cluster_rules[] = {
     {RULE_ERROR | RULE_COUNTS, has_no_cluster,
      .sentence = "there is no section [cluster]; expected one, with a key 'name'"},
@@ -254,5 +277,13 @@ const struct rule cluster_rules[] = {
               {SECTION_CLUSTER, "heartbeat"}},
      .sentence = "the lease of {x} is longer than a minute; a takeover waits for it, and so does "
                  "the vote of every member that reboots"},
+    {RULE_WARNING | RULE_COUNTS, hook_timeout_is_idle,
+     .keys = {{SECTION_CLUSTER, "hook_timeout"}, {SECTION_CLUSTER, "hook"}, {SECTION_ROLE, "hook"}},
+     .sentence = "hook_timeout has no effect without the key 'hook'"},
+    {RULE_WARNING | RULE_COUNTS, notify_timeout_is_idle,
+     .keys = {{SECTION_CLUSTER, "notify_timeout"},
+              {SECTION_CLUSTER, "notify"},
+              {SECTION_ROLE, "notify"}},
+     .sentence = "notify_timeout has no effect without the key 'notify'"},
     {.sentence = NULL},
 };

@@ -149,9 +149,14 @@ void subject_miss(struct check_subject *on, const char *what, const char *path, 
 		report(on, what, path, why, true);
 }
 
+static const char *user_key(const struct check_subject *on)
+{
+	return on->user_key != NULL ? on->user_key : "user";
+}
+
 void subject_lacks_user(struct check_subject *on, const char *name, const struct error *error)
 {
-	report(on, "user", name, error->text, error->code != CODE_SYSTEM);
+	report(on, user_key(on), name, error->text, error->code != CODE_SYSTEM);
 }
 
 static void subject_find(const struct check_subject *on, const char *what, const char *path)
@@ -627,7 +632,8 @@ static void check_not_daemon_user(const struct check_subject *on, const char *us
 	    strcmp(self.name, user) == 0)
 		check_warning(on->check, on->resource,
 		              "it runs as the user of the daemon, who can read the secret key: set "
-		              "another `user`");
+		              "another `%s`",
+		              user_key(on));
 }
 
 bool subject_user(struct check_subject *on, const char *name, struct user *user)
@@ -639,7 +645,7 @@ bool subject_user(struct check_subject *on, const char *name, struct user *user)
 		return false;
 	}
 	on->user = user;
-	subject_find(on, "user", name);
+	subject_find(on, user_key(on), name);
 	return true;
 }
 

@@ -13,6 +13,7 @@ enum { REPORTED_BYTES = 4096 };
 struct check_subject {
 	struct check *check;
 	const char *resource;
+	const char *user_key;          /* the key that names the user; NULL: "user" */
 	const struct user *user;       /* NULL: that of the daemon */
 	char reported[REPORTED_BYTES]; /* the facts, each terminated by NUL */
 	size_t reported_length;

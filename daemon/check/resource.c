@@ -439,23 +439,35 @@ static void check_curl(struct check *check, const char *program)
 	check_warning(check, "notify", "%s needs curl, which is not installed", program);
 }
 
+static void check_notify_of(struct check_subject *on, const struct command *notify,
+                            const struct command *hook)
+{
+	check_command(on, "notify", notify);
+	check_command(on, "hook", hook);
+	if (notify->word_count > 0)
+		check_curl(on->check, notify->words);
+}
+
 void check_notify(struct check *check)
 {
 	const struct config *config = check->config;
-	struct config_resource as = {.type = RESOURCE_PROCESS, .name = "notify"};
+	struct check_subject on = {
+	    .check = check, .resource = "cluster", .user_key = "notify_user"};
+	struct config_resource as = {.type = RESOURCE_PROCESS};
+	unsigned words = (unsigned)config->notify.word_count + config->hook.word_count;
+	struct user user;
 
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		words +=
+		    (unsigned)config->roles[r].notify.word_count + config->roles[r].hook.word_count;
+	if (words == 0)
+		return;
+	/* It has no commands, so this checks only the user, which all of them share. */
 	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
-	for (uint8_t r = 0; r <= config->setup.role_count; r++) {
-		const struct command *command =
-		    r == config->setup.role_count ? &config->notify : &config->roles[r].notify;
-
-		as.start = r == config->setup.role_count ? config->hook : config->roles[r].hook;
-		if (as.start.word_count > 0)
-			check_program(check, &as, "hook");
-		as.start = *command;
-		if (command->word_count == 0)
-			continue;
-		check_program(check, &as, "notify");
-		check_curl(check, command->words);
+	check_commands(&on, &as, "notify", &user);
+	check_notify_of(&on, &config->notify, &config->hook);
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		on.resource = config->setup.roles[r].name;
+		check_notify_of(&on, &config->roles[r].notify, &config->roles[r].hook);
 	}
 }

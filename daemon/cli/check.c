@@ -20,7 +20,8 @@
 #include "daemon/platform/platform.h"
 #include "proto/base/limits.h"
 
-static const struct cli_option all_option = {.name = "--all", .help = "all members"};
+static const struct cli_option all_option = {.name = "--all",
+                                             .help = "all members, not only this one"};
 static const struct cli_option html_option = {.name = "--html",
                                               .help = "print a page for a browser"};
 static const struct cli_option timing_option = {
@@ -238,6 +239,43 @@ static bool would_refuse_reload(const struct check *check, const cJSON *status,
 	       reload_is_too_early(check->run_dir, check->config, status, why);
 }
 
+/* The same document as that of check_host, with a row for each fault of the two files. */
+static cJSON *report_unusable(struct check *check, const struct host *host)
+{
+	cJSON *result = cJSON_CreateObject();
+	char line[FINDING_BYTES + FILE_PATH_BYTES];
+
+	(void)cJSON_AddNullToObject(result, "cluster");
+	(void)cJSON_AddNullToObject(result, "self");
+	check->rows = cJSON_AddArrayToObject(result, "rows");
+	check->name = "files";
+	if (host->key_error.code != CODE_OK)
+		check_missing(check, "key", "%s", host->key_error.text);
+	if (host->config_error.code != CODE_OK)
+		check_missing(check, "configuration", "%s", host->config_error.text);
+	for (unsigned i = 0; i < host->findings.count && i < FINDINGS_MAX; i++) {
+		const struct finding *finding = &host->findings.items[i];
+
+		finding_format(finding, check->options->config, line, sizeof line);
+		(finding->is_error ? check_missing : check_warning)(check, "configuration", "%s",
+		                                                    line);
+	}
+	(void)cJSON_AddNumberToObject(result, "missing", check->missing);
+	(void)cJSON_AddNumberToObject(result, "warnings", check->warnings);
+	(void)cJSON_AddNullToObject(result, "takeover_ms");
+	return result;
+}
+
+/* Deletes `found`. As text, it has been printed already. */
+static void print_document(cJSON *found, enum check_format format)
+{
+	if (format == CHECK_HTML)
+		check_host_html(found);
+	else if (format == CHECK_JSON)
+		print_json(found);
+	cJSON_Delete(found);
+}
+
 static enum exit_code check_here(const struct options *options, enum check_format format)
 {
 	struct check check = {.options = options,
@@ -251,17 +289,13 @@ static enum exit_code check_here(const struct options *options, enum check_forma
 		return code >= 0 ? (enum exit_code)code : EXIT_REFUSED;
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE) {
-		cJSON *found = check_host(&check, &host->config, host->findings.warnings);
-
-		if (format == CHECK_HTML)
-			check_host_html(found);
-		else if (format == CHECK_JSON)
-			print_json(found);
-		cJSON_Delete(found);
+		print_document(check_host(&check, &host->config, host->findings.warnings), format);
 		check_update_daemon(&check);
 		result = check.missing > 0 ? EXIT_REFUSED : EXIT_DONE;
 	} else {
 		(void)fputs("failoverd: check: this configuration or key cannot be used\n", stderr);
+		if (host != NULL && format != CHECK_TEXT)
+			print_document(report_unusable(&check, host), format);
 	}
 	host_close(host);
 	return result;

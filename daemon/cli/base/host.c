@@ -67,8 +67,10 @@ static enum code read_key(struct host *host, const char *path)
 		code = key_read(path, host->secret, &host->public, &error);
 	if (code == CODE_DENIED)
 		explain_key_denied(path, &error);
-	if (code != CODE_OK)
+	if (code != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: %s\n", error.text);
+		host->key_error = error;
+	}
 	return code;
 }
 
@@ -116,11 +118,12 @@ static enum code read_config(struct host *host, const struct options *options, b
 	size_t length = 0;
 	enum code code = CODE_SYSTEM;
 
-	if (text == NULL)
+	if (text == NULL) {
 		(void)fprintf(stderr, "failoverd: out of memory\n");
-	else if ((code = read_text(path, text, &length, &error)) != CODE_OK)
+	} else if ((code = read_text(path, text, &length, &error)) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: configuration: %s\n", error.text);
-	else {
+		host->config_error = error;
+	} else {
 		code = (options->may_lack_id ? config_load_without_id : config_load_into_zeroes)(
 		    (const char *)text, length, has_key ? &host->public : NULL, &host->config,
 		    &host->findings);

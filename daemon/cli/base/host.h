@@ -11,6 +11,7 @@
 struct host {
 	struct config config;
 	struct findings findings;
+	struct error key_error, config_error; /* why a file was not read; CODE_OK: it was */
 	struct public_key public;
 	struct secret_key *secret; /* owned, in locked memory; NULL: not read */
 };

@@ -412,3 +412,36 @@ def test_check_notices_state_that_cannot_be_used(host):
     result = host.check()
     assert result.code == DONE and "damaged" in result.out
     assert sorted(p.name for p in (host.path / "state").iterdir()) == ["state"]
+
+
+def test_the_user_of_notify_commands_and_hooks_has_one_row_under_its_key(host):
+    host.write(host.good().replace("port = 7399", "port = 7399\nnotify = /bin/true\n"
+                                   "hook = /bin/true\nnotify_user = no-such-user")
+               .replace("resources = app", "resources = app\nnotify = /bin/echo"))
+    rows = [line for line in host.check().out.splitlines() if "no-such-user" in line]
+    assert len(rows) == 1 and rows[0].startswith("MISSING  cluster notify_user: no-such"), rows
+
+
+@pytest.mark.parametrize("key", ["hook", "notify"])
+def test_a_timeout_without_its_command_is_reported(host, key):
+    says = f"warning: {key}_timeout has no effect without the key '{key}'"
+    text = host.good().replace("port = 7399", f"port = 7399\n{key}_timeout = 5s")
+    host.write(text)
+    assert says in host.check().err
+    for section in ("[cluster]", "[role web]"):
+        host.write(text.replace(section, f"{section}\n{key} = /bin/true"))
+        assert says not in host.check().err
+
+
+@pytest.mark.parametrize("fault, says", [("mistake", "failoverd.ini:3: error: "),
+                                         ("config", "failoverd.ini: "), ("key", "node.key: ")])
+def test_files_that_cannot_be_used_are_reported_in_json_and_html_too(host, fault, says):
+    host.write(host.good().replace("port", "prot") if fault == "mistake" else host.good())
+    if fault != "mistake":
+        getattr(host, fault).unlink()
+    document, page = (failoverd("check", *host.options(), word) for word in ("--json", "--html"))
+    assert document.code == page.code == CONFIG
+    result = json.loads(document.out)
+    row, = result["rows"]
+    assert result["missing"] == 1 and row["verdict"] == "missing" and says in row["text"]
+    assert says in page.out

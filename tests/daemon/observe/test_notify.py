@@ -118,7 +118,7 @@ def test_check_looks_at_the_command(told):
     assert told.alpha.command("check", *told.alpha.options()).returncode == DONE
     (told.path / "tell").unlink()
     result = told.alpha.command("check", *told.alpha.options())
-    assert "MISSING  notify " in result.stdout, result.stdout
+    assert "MISSING  cluster notify: " in result.stdout, result.stdout
 
 
 @pytest.fixture(name="posts")
