@@ -66,9 +66,8 @@ static const struct subcommand import = {
     .children = import_commands,
 };
 static const struct subcommand *const config_commands[] = {
-    &command_config_diff,    &command_config_push,    &command_config_rollback,
-    &command_config_polkit,  &command_config_receive, &command_config_switch,
-    &command_config_discard, &command_config_send,    NULL};
+    &command_config_diff, &command_config_push, &command_config_rollback, &command_config_polkit,
+    NULL};
 static const struct subcommand config = {
     .name = "config",
     .summary = "compare, distribute or restore the configuration",
@@ -82,12 +81,20 @@ static const struct subcommand service = {
     .summary = "manage the daemon as a Windows service",
     .children = service_commands,
 };
-static const struct subcommand *const internal_commands[] = {
-    &command_certificate,   &command_unit,     &command_dns, &command_probe,
-    &command_witness_store, &complete_command, NULL};
+static const struct subcommand *const internal_commands[] = {&command_certificate,
+                                                             &command_unit,
+                                                             &command_dns,
+                                                             &command_probe,
+                                                             &command_witness_store,
+                                                             &command_config_receive,
+                                                             &command_config_switch,
+                                                             &command_config_discard,
+                                                             &command_config_send,
+                                                             &complete_command,
+                                                             NULL};
 static const struct subcommand internal = {
     .name = "internal",
-    .summary = "what the daemon and the shells run",
+    .summary = "what failoverd itself and the shells run",
     .is_hidden = true,
     .children = internal_commands,
 };
@@ -187,6 +194,27 @@ static void print_help(const struct subcommand *command)
 	}
 }
 
+/* The command that reverses `command`; NULL: there is none. */
+static const char *opposite_of(const char *command)
+{
+	static const char *const opposites[][2] = {
+	    {"drain", "resume"}, {"stop", "start"}, {"maintenance", "maintenance --end"}};
+
+	for (size_t i = 0; i < sizeof opposites / sizeof opposites[0]; i++)
+		if (strcmp(command, opposites[i][0]) == 0)
+			return opposites[i][1];
+	return NULL;
+}
+
+/* The nearest name to "undrain" is the very command that is not meant. */
+static const char *suggestion(const struct subcommand *parent, const char *word,
+                              const char *nearest)
+{
+	if (strncmp(word, "un", 2) == 0 && find(parent, word + 2) != NULL)
+		return opposite_of(find(parent, word + 2)->name);
+	return nearest[0] != '\0' ? find(parent, nearest)->name : NULL;
+}
+
 /* Suggests the nearest command. At the top, that may be the one with such a subcommand. */
 static enum exit_code refuse_unknown(const struct subcommand *parent, const char *word)
 {
@@ -195,7 +223,7 @@ static enum exit_code refuse_unknown(const struct subcommand *parent, const char
 	for (const struct subcommand *const *child = parent->children; *child != NULL; child++) {
 		const struct subcommand *below = find(*child, word);
 
-		if (below != NULL) {
+		if (below != NULL && is_listed(*child)) {
 			(void)fprintf(stderr, "failoverd: unknown command %s; did you mean `%s`?\n",
 			              word, below->name);
 			return EXIT_USAGE;
@@ -204,12 +232,13 @@ static enum exit_code refuse_unknown(const struct subcommand *parent, const char
 			guess_offer(&guess, last_word(*child));
 	}
 	const char *blank = parent == &root ? "" : " ";
+	const char *meant = suggestion(parent, word, guess.best);
 
 	(void)fprintf(stderr, "failoverd: %s command %s%s%s; ",
 	              word[0] != '\0' ? "unknown" : "incomplete", parent->name,
 	              word[0] != '\0' ? blank : "", word);
-	if (guess.best[0] != '\0')
-		(void)fprintf(stderr, "did you mean `%s`?\n", find(parent, guess.best)->name);
+	if (meant != NULL)
+		(void)fprintf(stderr, "did you mean `%s`?\n", meant);
 	else if (parent != &root)
 		(void)fprintf(stderr, "expected %s; see `failoverd help %s`\n", guess.list,
 		              parent->name);

@@ -13,8 +13,6 @@
 
 static const struct cli_option voters_option = {
     .name = "--voters", .value = "MEMBER,...", .help = "the members that are to vote"};
-static const struct cli_option reason_option = {
-    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
 static const struct cli_option others_are_off_option = {
     .name = "--others-are-off", .help = "you have made sure that the other members are off"};
 
@@ -80,7 +78,7 @@ static struct control_request request_of(const struct options *options, const ch
 {
 	return (struct control_request){.action = action,
 	                                .members = option_text(options, &voters_option),
-	                                .reason = option_text(options, &reason_option),
+	                                .reason = option_text(options, &option_reason),
 	                                .others_are_off =
 	                                    option_is_set(options, &others_are_off_option)};
 }
@@ -130,7 +128,7 @@ static enum exit_code run_force_quorum(const struct options *options)
 
 const struct subcommand command_force_quorum = {
     .name = "force-quorum",
-    .options = {&voters_option, &reason_option, &others_are_off_option, &option_dry_run,
+    .options = {&voters_option, &option_reason, &others_are_off_option, &option_dry_run,
                 CLIENT_OPTIONS},
     .run = run_force_quorum,
     .summary = "declare the voters when most of them are lost",

@@ -19,10 +19,6 @@
 
 static const struct cli_option watch_option = {.name = "--watch",
                                                .help = "follow the changes until interrupted"};
-static const struct cli_option cluster_option = {
-    .name = "--cluster",
-    .value = "NAME",
-    .help = "which cluster, if this host is a witness of many"};
 
 /* --- a witness of many clusters: a line for each, worst first, or one cluster in detail */
 
@@ -91,7 +87,7 @@ static void print_one(const cJSON *status, const struct paint *paint)
 	}
 }
 
-/* Prints every cluster in the answer: all of them, or only that of --cluster. */
+/* Prints every cluster in the answer: all of them, or only that of --cluster-name. */
 static void status_clusters_print(const cJSON *status, const struct paint *paint)
 {
 	if (json_get(status, "clusters") != NULL)
@@ -149,7 +145,7 @@ static enum exit_code ask_once(const struct options *options)
 	const struct control_request request = {
 	    .action = "status",
 	    .document = is_overview ? STATUS_OVERVIEW : NULL,
-	    .cluster = option_text(options, &cluster_option),
+	    .cluster = option_text(options, &option_cluster_name),
 	};
 	cJSON *status = NULL;
 	enum exit_code result = client_fetch(options, &request, &status);
@@ -219,11 +215,12 @@ const struct subcommand command_status = {
     .name = "status",
     .operands = "[ROLE|MEMBER]",
     .most = 1,
-    .options = {&option_json, &watch_option, &cluster_option, CLIENT_OPTIONS},
+    .options = {&option_json, &watch_option, &option_cluster_name, CLIENT_OPTIONS},
     .run = run_status,
     .summary = "show problems, members and roles, or one of them in detail",
     .details = "Shows the cluster as this member sees it. With ROLE, also which node would acquire "
-	       "it next, and why the others would not.\nExit code 0: there is a quorum and every "
+	       "it next, and why the others would not. On a witness of many clusters, "
+               "--cluster-name selects one.\nExit code 0: there is a quorum and every "
 	       "wanted role is up; 6: all are up, but something needs attention; 3: not healthy; "
 	       "4: the daemon is not running.",
 };

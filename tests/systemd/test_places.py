@@ -109,15 +109,15 @@ READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear
            "force-quorum --voters alpha --reason none",
            "import keepalived /dev/null", "import wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
-         "digest=$(failoverd config send --config /root/made/new.ini | awk '{print $2; exit}')\n"
-         "failoverd config receive $digest </root/made/new.ini\n")
+         "digest=$(failoverd internal send --config /root/made/new.ini | awk '{print $2; exit}')\n"
+         "failoverd internal receive $digest </root/made/new.ini\n")
 #: Typed while it runs, and each succeeds: they write files, or may. `config push` types `receive`
 #: and `switch` on each member.
 WRITERS = {
     "key rotate": "failoverd key rotate\n"
                   "runuser -u failoverd -- test -r /etc/failoverd/node.key.new",
-    "config push": STAGE + "failoverd config switch $digest",
-    "config rollback": STAGE + "failoverd config switch $digest\nfailoverd config rollback",
+    "config push": STAGE + "failoverd internal switch $digest",
+    "config rollback": STAGE + "failoverd internal switch $digest\nfailoverd config rollback",
     "bundle": "failoverd bundle /root/made/running.tar",
     "witness init": "install -d -o failoverd-services /srv/failoverd-witness\n"
                     "failoverd witness init /srv/failoverd-witness",

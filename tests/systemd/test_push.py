@@ -22,12 +22,12 @@ def test_a_member_switches_to_a_file_and_back(container):
         return container.must("sh", "-ec", script)
     before = shell(f"cat {CONFIGURATION}")
     shell(f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} > /tmp/new.ini")
-    digest = shell("failoverd config send --config /tmp/new.ini").split()[1]
+    digest = shell("failoverd internal send --config /tmp/new.ini").split()[1]
 
-    told = shell(f"failoverd config receive {digest} < /tmp/new.ini")
+    told = shell(f"failoverd internal receive {digest} < /tmp/new.ini")
     assert f"staged {digest}" in told and "sleep 7777" in told, told
     assert shell(f"cat {CONFIGURATION}") == before
-    assert f"switched {digest}" in shell(f"failoverd config switch {digest}")
+    assert f"switched {digest}" in shell(f"failoverd internal switch {digest}")
     assert "sleep 7777" in shell(f"cat {CONFIGURATION}")
     assert "sleep 7777" in container.run("failoverd", "config", "diff", "alpha")[1]
 

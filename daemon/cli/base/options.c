@@ -109,6 +109,10 @@ const struct cli_option option_log_level = {.name = "--log-level",
                                             .check = check_level};
 const struct cli_option option_without = {
     .name = "--without", .value = "MEMBER,...", .help = "leave these members out"};
+const struct cli_option option_cluster_name = {
+    .name = "--cluster-name", .value = "NAME", .help = "name of the cluster"};
+const struct cli_option option_reason = {
+    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
 const struct cli_option option_json = {.name = "--json",
                                        .help = "print JSON; see failoverd-status(5)"};
 const struct cli_option option_dry_run = {.name = "--dry-run",

@@ -468,39 +468,35 @@ enum exit_code config_rollback_here(const struct options *options)
 }
 
 const struct subcommand command_config_receive = {
-    .name = "config receive",
+    .name = "internal receive",
     .operands = "DIGEST",
     .least = 1,
     .most = 1,
     .options = {&option_force, HOST_OPTIONS, &option_timeout},
     .run = run_config_receive,
-    .is_hidden = true,
     .summary = "check and stage the configuration on standard input",
 };
 
 const struct subcommand command_config_switch = {
-    .name = "config switch",
+    .name = "internal switch",
     .operands = "DIGEST [back]",
     .least = 1,
     .most = 2,
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_switch,
-    .is_hidden = true,
     .summary = "switch to the staged configuration",
 };
 
 const struct subcommand command_config_discard = {
-    .name = "config discard",
+    .name = "internal discard",
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_discard,
-    .is_hidden = true,
     .summary = "remove the staged configuration",
 };
 
 const struct subcommand command_config_send = {
-    .name = "config send",
+    .name = "internal send",
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_send,
-    .is_hidden = true,
     .summary = "print the configuration with its digest",
 };

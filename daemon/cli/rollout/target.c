@@ -38,8 +38,8 @@ static void ask(const struct target_site *site, const struct target *target, con
 	const bool has_input = strcmp(action, "receive") == 0;
 	const char *more =
 	    has_input ? (site->is_forced ? "--force" : NULL) : (site->is_back ? SWITCH_BACK : NULL);
-	const char *const words[] = {"failoverd", "config", action, "--timeout",
-	                             timeout,     digest,   more,   NULL};
+	const char *const words[] = {"failoverd", "internal", action, "--timeout",
+	                             timeout,     digest,     more,   NULL};
 	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
 	                                      .length = has_input ? site->version->length : 0,
 	                                      .output = &talk->output,

@@ -13,8 +13,6 @@
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
 
-static const struct cli_option cluster_option = {
-    .name = "--cluster", .value = "NAME", .help = "name of the new cluster"};
 static const struct cli_option members_option = {
     .name = "--members",
     .value = "NUMBER",
@@ -26,7 +24,7 @@ static const struct cli_option virtual_address_option = {
 static const struct cli_option interface_option = {
     .name = "--interface", .value = "NAME", .help = "network interface of that address"};
 static const struct cli_option role_option = {
-    .name = "--role", .value = "NAME", .help = "name of the first role (web)"};
+    .name = "--role-name", .value = "NAME", .help = "name of the first role (web)"};
 
 struct answers_of_init {
 	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];
@@ -66,7 +64,7 @@ static enum code ask(const struct options *options, struct answers_of_init *answ
 	char name[ANSWER_BYTES], address[ANSWER_BYTES];
 	propose_name(name);
 	propose_address(address);
-	enum code code = get(option_text(options, &cluster_option), "Name of the cluster",
+	enum code code = get(option_text(options, &option_cluster_name), "Name of the cluster",
 	                     "cluster", answer_is_name, answers->cluster, error);
 	if (code == CODE_OK)
 		code = get(option_text(options, &name_option), "Name of this host", name,
@@ -148,7 +146,7 @@ static enum exit_code run_init(const struct options *options)
 
 const struct subcommand command_init = {
     .name = "init",
-    .options = {&cluster_option, &members_option, &preset_option, &virtual_address_option,
+    .options = {&option_cluster_name, &members_option, &preset_option, &virtual_address_option,
                 &interface_option, &role_option, FIRST_START_OPTIONS},
     .run = run_init,
     .summary = "create a cluster on this host, and let the others join",

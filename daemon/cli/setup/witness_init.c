@@ -17,12 +17,8 @@
 #include "daemon/state/store.h"
 #include "daemon/witness/trial.h"
 
-static const struct cli_option cluster_option = {
-    .name = "--cluster",
-    .value = "NAME",
-    .help = "name of the cluster (that of the configuration)"};
 static const struct cli_option user_option = {
-    .name = "--user",
+    .name = "--store-user",
     .value = "NAME",
     .help = "account that accesses the store (failoverd-services)"};
 
@@ -60,7 +56,7 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 	uint8_t found = NO_MEMBER;
 
 	source.may_lack_key = source.may_lack_id = source.only_errors = true;
-	if (!is_path || option_text(options, &cluster_option) == NULL)
+	if (!is_path || option_text(options, &option_cluster_name) == NULL)
 		result = host_open(&plan->host, &source);
 	if (result == EXIT_DONE && plan->host != NULL) {
 		memcpy(config->cluster, plan->host->config.cluster, sizeof config->cluster);
@@ -76,9 +72,9 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 		return fail(
 		    "the configuration has no such witness without a host; expected its name, "
 		    "or the absolute path of a directory");
-	if (option_text(options, &cluster_option) != NULL)
+	if (option_text(options, &option_cluster_name) != NULL)
 		(void)snprintf(config->cluster, sizeof config->cluster, "%s",
-		               option_text(options, &cluster_option));
+		               option_text(options, &option_cluster_name));
 	if (is_path) {
 		member->type = WITNESS_DIRECTORY;
 		(void)snprintf(member->store.path, sizeof member->store.path, "%s", named);
@@ -232,7 +228,7 @@ const struct subcommand command_witness_init = {
     .operands = "NAME|DIRECTORY",
     .least = 1,
     .most = 1,
-    .options = {&cluster_option, &user_option, FILE_OPTIONS},
+    .options = {&option_cluster_name, &user_option, FILE_OPTIONS},
     .run = run_witness_init,
     .summary = "make a directory, an etcd or a bucket a witness",
     .details = "Gives the store an identity if it has none, tests whether it is safe to use, "

@@ -64,6 +64,17 @@ def test_every_command_and_each_of_its_options_is_in_the_manual():
         assert options - common == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
 
 
+def test_an_option_means_the_same_in_every_command():
+    """Its value and its description are the same; only a default, in parentheses, may differ."""
+    meanings = {}
+    for name in [*commands(), "internal"]:
+        for option, text in re.findall(r"^  (--[\w-]+)(.*(?:\n   .*)*)",
+                                       failoverd("help", name).out, re.M):
+            meanings.setdefault(option, set()).add(re.sub(r" \(.*\)$", "", " ".join(text.split())))
+    assert len(meanings) > 40
+    assert {option: texts for option, texts in meanings.items() if len(texts) > 1} == {}
+
+
 @pytest.mark.parametrize("words", [["help", "move"], ["move", "--help"]])
 def test_help_of_a_command_tells_its_operands_and_options(words):
     result = failoverd(*words)
@@ -77,7 +88,7 @@ def test_help_of_a_command_tells_its_operands_and_options(words):
 def test_a_subcommand_has_its_own_help(words):
     result = failoverd(*words)
     assert result.code == DONE and "usage: failoverd config push [OPTIONS] --" in result.out
-    assert "config receive" not in result.out
+    assert "receive" not in result.out
 
 
 @pytest.mark.parametrize("words", [["version"], ["--version"], ["-V"]])
@@ -92,6 +103,12 @@ def test_version_names_version_and_protocol(words):
     (["help", "dance"], "unknown command dance"),
     (["stauts"], "unknown command stauts; did you mean `status`?"),
     (["rollback"], "did you mean `config rollback`?"),
+    (["undrain"], "did you mean `resume`?"),
+    (["unstop"], "did you mean `start`?"),
+    (["unmove"], "unknown command unmove; see `failoverd help`"),
+    (["switch"], "unknown command switch; see `failoverd help`"),
+    (["config", "receive"], "unknown command config receive"),
+    (["internal", "receive"], "expected DIGEST"),
     (["config", "psuh"], "did you mean `config push`?"),
     (["service"], "expected install, uninstall, start, stop"),
     (["stop"], "expected ROLE"),

@@ -14,7 +14,7 @@ from typed import BINARY, DONE, REFUSED, USAGE, failoverd
 
 #: Of the first host; no other test uses it.
 ADDRESS = "127.0.73.1"
-FIRST = ["--cluster", "ledger", "--name", "alpha", "--address", ADDRESS]
+FIRST = ["--cluster-name", "ledger", "--name", "alpha", "--address", ADDRESS]
 
 
 def files(directory):
@@ -46,7 +46,7 @@ def invite(tmp_path):
 def test_three_hosts_get_one_file(invite, tmp_path):
     first = files(tmp_path / "alpha")
     process, (one, two) = invite("init", *first, *FIRST, "--virtual-address", "10.0.0.100/24",
-                                 "--interface", "eth0", "--role", "db")
+                                 "--interface", "eth0", "--role-name", "db")
     beta = subprocess.Popen([BINARY, *one, *map(str, files(tmp_path / "beta")), "--name", "beta",
                              "--address", "127.0.73.2"], stdout=subprocess.PIPE, text=True)
     assert "words" in beta.stdout.readline()
@@ -187,7 +187,7 @@ def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path,
     alpha, beta = tmp_path / "alpha", tmp_path / "beta"
     with Terminal(alpha, [BINARY, "init", *files(alpha), *FIRST, "--members", "2", "--preset",
                           "lan", "--virtual-address", "10.0.0.100/24", "--interface", "eth0",
-                          "--role", "db"]) as first:
+                          "--role-name", "db"]) as first:
         until(lambda: "Waiting" in first.shown(), "it waits")
         line = re.search(r"failoverd (join .*)", first.shown())[1]
         with Terminal(beta, [BINARY, line, *files(beta), "--name", "beta",

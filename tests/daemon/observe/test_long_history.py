@@ -46,7 +46,7 @@ USES = [
     Use("internal probe file /"), Use("internal witness-store here"),
     Use("invite", (-signal.SIGTERM,), ends_at="failoverd join"),
     # What a running member refuses, or this host cannot do.
-    Use("run", (REFUSED,)), Use("init --cluster other", (REFUSED,)),
+    Use("run", (REFUSED,)), Use("init --cluster-name other", (REFUSED,)),
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
     Use("voters set", (REFUSED,)), Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),

@@ -45,7 +45,7 @@ class Witness(Member):
                 for row in (status or {"clusters": []})["clusters"]}
 
     def one(self, name):
-        result = self.ask("status", "--cluster", name, "--json")
+        result = self.ask("status", "--cluster-name", name, "--json")
         return json.loads(result.stdout)
 
 
@@ -106,7 +106,7 @@ def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     lines = result.stdout.splitlines()
     assert lines[0] == "witness of 2 clusters: 0 unhealthy, 1 degraded"
     assert re.match(rf"red +degraded +{owners[red]} is unreachable", lines[1]), lines
-    assert witness.ask("status", "--cluster", "green").returncode == REFUSED
+    assert witness.ask("status", "--cluster-name", "green").returncode == REFUSED
 
 
 def test_nodes_let_the_witness_leave_signatures_out(witness, pair):
