@@ -157,11 +157,12 @@ struct role_view {
 	uint8_t leader; /* the role that it is with: index in setup.roles; ROLES_MAX: none */
 	uint8_t owner;  /* NO_MEMBER: no owner is known */
 	enum role_phase owner_phase;
-	bool is_phase_unknown;        /* only a vote shows the owner; owner_phase is void */
-	uint8_t shown_by;             /* then: the member whose vote that is */
-	bool is_held;                 /* by this member, without a majority, as configured */
-	bool placed;                  /* an operator moved it there: no failback */
-	bool in_maintenance;          /* the role or one of its resources is, on its owner */
+	bool is_phase_unknown; /* only a vote shows the owner; owner_phase is void */
+	uint8_t shown_by;      /* then: the member whose vote that is */
+	bool is_held;          /* by this member, without a majority, as configured */
+	uint8_t held_by;     /* an unreachable node that --hold may let keep it; NO_MEMBER: none */
+	bool placed;         /* an operator moved it there: no failback */
+	bool in_maintenance; /* the role or one of its resources is, on its owner */
 	struct span maintenance_left; /* of the whole role; 0: it is not in maintenance */
 	bool defers_failure; /* maintenance, also of a follower, keeps it there if it fails */
 	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */

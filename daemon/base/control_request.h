@@ -32,6 +32,7 @@ struct control_request {
 	const char *cluster;  /* on a witness of many clusters */
 	bool reloads;         /* restart --reload */
 	bool holds;           /* maintenance --hold */
+	bool ends;            /* maintenance --end */
 	bool others_are_off;  /* force-quorum --others-are-off */
 	char storage[REQUEST_STORAGE_BYTES];
 };

@@ -30,6 +30,8 @@ static void print_answer(const cJSON *role, const char *self)
 		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
 		(void)printf("no: it is %s here\n", json_string(role, "phase", "not up"));
+	else if (json_string(role, "held_by", NULL) != NULL)
+		(void)printf("no: it may still run on %s\n", json_string(role, "held_by", "?"));
 	else if (json_is(role, "owner_unknown"))
 		(void)printf("no: no quorum here; the owner is unknown\n");
 	else if (owner[0] == '\0')
@@ -75,12 +77,9 @@ static enum exit_code run_am_i(const struct options *options)
 	enum exit_code result = client_fetch(options, &request, &status);
 	const cJSON *role = json_named(json_get(status, "roles"), name);
 
-	if (result == EXIT_DONE && role == NULL) {
-		(void)fprintf(stderr,
-		              "failoverd: am-i: unknown role %s; `failoverd status` lists them\n",
-		              name);
-		result = EXIT_USAGE;
-	}
+	if (result == EXIT_DONE && role == NULL)
+		result =
+		    command_fail(options, "unknown role %s; `failoverd status` lists them", name);
 	(void)snprintf(self, sizeof self, "%s", json_string(status, "self", ""));
 	if (result == EXIT_DONE && !option_is_set(options, &watch_option)) {
 		print_answer(role, self);

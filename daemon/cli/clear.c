@@ -69,7 +69,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 			result = code;
 	}
 	if (count == 0)
-		(void)printf("%s has no failures on any node\n", name);
+		(void)printf("%s has no failures on any reachable node\n", name);
 	return result;
 }
 

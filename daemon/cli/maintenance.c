@@ -13,6 +13,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "proto/wire/heartbeat.h"
 
 static const struct cli_option cluster_option = {.name = "--cluster", .help = "the whole cluster"};
 static const struct cli_option for_option = {.name = "--for",
@@ -20,8 +21,6 @@ static const struct cli_option for_option = {.name = "--for",
                                              .help = "for how long",
                                              .fallback = "30m",
                                              .check = option_check_limit};
-static const struct cli_option reason_option = {
-    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
 static const struct cli_option hold_option = {
     .name = "--hold", .help = "with --cluster: owners keep their roles without a quorum"};
 static const struct cli_option end_option = {.name = "--end", .help = "end it now"};
@@ -139,7 +138,7 @@ static enum exit_code maintain_cluster(const struct options *options)
 	const struct control_request arm = {.action = "arm"};
 	const struct control_request disarm = {.action = "disarm",
 	                                       .limit = option_span(options, &for_option),
-	                                       .reason = option_text(options, &reason_option),
+	                                       .reason = option_text(options, &option_reason),
 	                                       .holds = option_is_set(options, &hold_option)};
 
 	return option_is_set(options, &end_option) ? ask(options, &arm, false)
@@ -148,13 +147,11 @@ static enum exit_code maintain_cluster(const struct options *options)
 
 static enum exit_code maintain_role(const struct options *options)
 {
-	/* Each maintenance replaces the previous one, so the shortest ends it. */
 	const struct control_request request = {.action = "maintenance",
 	                                        .role = options->operands[0],
-	                                        .limit = option_is_set(options, &end_option)
-	                                                     ? span_ms(1)
-	                                                     : option_span(options, &for_option),
-	                                        .reason = option_text(options, &reason_option)};
+	                                        .limit = option_span(options, &for_option),
+	                                        .ends = option_is_set(options, &end_option),
+	                                        .reason = option_text(options, &option_reason)};
 
 	return client_request(options, &request);
 }
@@ -163,6 +160,9 @@ static enum exit_code run_maintenance(const struct options *options)
 {
 	const bool is_cluster = option_is_set(options, &cluster_option);
 	const bool holds = option_is_set(options, &hold_option);
+	const char *reason = option_text(options, &option_reason);
+	const size_t most =
+	    (is_cluster ? (size_t)DISARM_REASON_BYTES : (size_t)REQUEST_REASON_BYTES) - 1;
 
 	if (is_cluster == (options->operand_count > 0))
 		return command_misused(options, "expected one of ROLE, RESOURCE and --cluster");
@@ -170,6 +170,11 @@ static enum exit_code run_maintenance(const struct options *options)
 		return command_misused(options, "--hold needs --cluster");
 	if (option_is_set(options, &end_option) && (holds || option_is_set(options, &for_option)))
 		return command_misused(options, "--end takes neither --for nor --hold");
+	if (reason != NULL && strlen(reason) > most)
+		return command_fail(options,
+		                    "the reason has %zu bytes, and at most %zu are allowed; "
+		                    "letters beyond ASCII take two or more",
+		                    strlen(reason), most);
 	return is_cluster ? maintain_cluster(options) : maintain_role(options);
 }
 
@@ -177,13 +182,13 @@ const struct subcommand command_maintenance = {
     .name = "maintenance",
     .operands = "[ROLE|RESOURCE]",
     .most = 1,
-    .options = {&cluster_option, &for_option, &reason_option, &hold_option, &end_option,
+    .options = {&cluster_option, &for_option, &option_reason, &hold_option, &end_option,
                 CLIENT_OPTIONS},
     .run = run_maintenance,
     .summary = "suspend failover of a role, a resource or the whole cluster",
     .details = "For a role or a resource, run it on the role's owner. Failures are ignored until "
 	       "the end, and dealt with then.\nWith --cluster, run it on any member, for instance "
-	       "before work on the network. The cluster is disarmed: roles stay with their owners, "
+	       "before work on the network. Roles stay with their owners, "
 	       "or return to them. At the end, roles without an owner are acquired at once. A "
 	       "cluster with a passive witness refuses --hold.",
 };

@@ -196,8 +196,9 @@ static void print_votes(const cJSON *status)
 static void print_head(const struct paint *paint, const cJSON *status)
 {
 	if (cJSON_IsObject(json_get(status, "disarmed")))
-		(void)printf("The cluster is disarmed: no failover until `failoverd maintenance "
-		             "--cluster --end`.\n\n");
+		(void)printf(
+		    "The cluster is in maintenance: no failover until `failoverd maintenance "
+		    "--cluster --end`.\n\n");
 	paint_cell(paint, PAINT_HEAD, "MEMBER", NAME_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "KIND", KIND_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "VOTE", VOTE_WIDTH);

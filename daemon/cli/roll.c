@@ -461,7 +461,7 @@ static enum exit_code plan(struct roll *roll)
 	}
 	if (result == EXIT_DONE &&
 	    !turns_leave_out(&roll->turns, status, "roll", roll->options->without))
-		result = EXIT_USAGE;
+		result = EXIT_REFUSED;
 	turns_put_first(&roll->turns, roll->progress.turn);
 	cJSON_Delete(status);
 	return result;

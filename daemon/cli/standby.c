@@ -43,9 +43,9 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 
 	if (node == NULL)
 		return "the role does not list this host";
-	if (json_equals(role, "owner", json_string(node, "member", "?")) &&
-	    json_equals(role, "phase", "up"))
-		return NULL;
+	if (json_equals(role, "owner", json_string(node, "member", "?")))
+		return json_equals(role, "phase", "up") ? NULL
+		                                        : "this host owns it, but it is not up";
 	if (strcmp(reason, "constraint") == 0 && json_string(role, "with", NULL) != NULL &&
 	    no_takeover == NULL)
 		return obstacle_of_follower(status, role, json_string(node, "member", "?"));
@@ -54,7 +54,9 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	if (no_takeover != NULL)
 		return json_is(node, "ready") ? json_string(node, "detail", no_takeover)
 		                              : no_takeover;
-	return cJSON_IsObject(json_get(status, "disarmed")) ? "failover is disarmed" : NULL;
+	return cJSON_IsObject(json_get(status, "disarmed"))
+	           ? "the cluster is in maintenance until `failoverd maintenance --cluster --end`"
+	           : NULL;
 }
 
 /* Why the role would stay down on a node that acquires it; NULL: it would start. The text belongs
@@ -110,12 +112,9 @@ static enum exit_code run_standby(const struct options *options)
 	enum exit_code result = client_fetch(options, &request, &status);
 
 	if (result == EXIT_DONE && name != NULL &&
-	    json_named(json_get(status, "roles"), name) == NULL) {
-		(void)fprintf(
-		    stderr, "failoverd: standby: unknown role %s; `failoverd status` lists them\n",
-		    name);
-		result = EXIT_USAGE;
-	}
+	    json_named(json_get(status, "roles"), name) == NULL)
+		result =
+		    command_fail(options, "unknown role %s; `failoverd status` lists them", name);
 	if (result == EXIT_DONE && !print_readiness(options, status, name))
 		result = EXIT_REFUSED;
 	cJSON_Delete(status);

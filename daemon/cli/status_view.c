@@ -99,21 +99,51 @@ static const struct {
     {"problems", PAINT_BAD, '!'}, {"risks", PAINT_WARN, '!'}, {"warnings", PAINT_PLAIN, '-'}};
 enum { LISTS = sizeof lists / sizeof lists[0] };
 
-/* What is wrong with the role or member of this name, or soon could be. */
-static void view_sentences_about(const cJSON *status, const char *name, const struct paint *paint)
+static bool begins_with_name(const char *text, const char *name)
 {
 	const size_t length = strlen(name);
-	const cJSON *item;
+
+	return strncmp(text, name, length) == 0 && strchr(" :", text[length]) != NULL;
+}
+
+/* Whether the sentence is about this role or member, or about a resource of the role. */
+static bool is_about(const char *text, const cJSON *subject)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(subject, "resources"))
+	{
+		if (begins_with_name(text, json_string(resource, "name", "?")))
+			return true;
+	}
+	return begins_with_name(text, json_string(subject, "name", "?"));
+}
+
+/* What is wrong with a role or member, or soon could be. The exit code is that of the whole
+ * cluster, so its reasons follow if they lie elsewhere. */
+static void view_sentences_about(const cJSON *status, const cJSON *subject,
+                                 const struct paint *paint)
+{
+	const size_t worst = json_is(status, "healthy") ? 1 : 0;
+	const cJSON *reasons = json_get(status, lists[worst].name), *item;
+	bool is_explained = cJSON_GetArraySize(reasons) == 0;
 
 	for (size_t i = 0; i < LISTS; i++) {
 		cJSON_ArrayForEach(item, json_get(status, lists[i].name))
 		{
 			const char *text = cJSON_GetStringValue(item);
 
-			if (strncmp(text, name, length) == 0 && strchr(" :", text[length]) != NULL)
-				paint_sentence(paint, lists[i].colour, lists[i].mark, text);
+			if (!is_about(text, subject))
+				continue;
+			paint_sentence(paint, lists[i].colour, lists[i].mark, text);
+			is_explained |= i == worst;
 		}
 	}
+	if (is_explained)
+		return;
+	paint_text(paint, "the cluster is %s\n", verdict_text(status));
+	cJSON_ArrayForEach(item, reasons) paint_sentence(
+	    paint, lists[worst].colour, lists[worst].mark, cJSON_GetStringValue(item));
 }
 
 /* As many as there is room for, and how many are left out. */
@@ -468,6 +498,8 @@ static void print_owner(const cJSON *role, const struct paint *paint)
 	if (owner != NULL)
 		paint_text(paint, "%s on %s%s", json_string(role, "phase", "?"), owner,
 		           json_is(role, "placed") ? ", moved there by an operator" : "");
+	else if (json_string(role, "held_by", NULL) != NULL)
+		paint_text(paint, "may be held by %s", json_string(role, "held_by", "?"));
 	else
 		paint_text(paint, "%s",
 		           json_is(role, "owner_unknown") ? "owner unknown: no quorum here"
@@ -513,7 +545,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	print_owner(role, paint);
 	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
 	           json_string(role, "epoch_text", "unknown"));
-	view_sentences_about(status, json_string(role, "name", "?"), paint);
+	view_sentences_about(status, role, paint);
 	if (strcmp(json_string(role, "claim", "none"), "none") != 0) {
 		view_ms(json_get(role, "lease_left_ms"), span);
 		paint_text(paint, "claim of this node: %s, lease %s left\n",
@@ -651,7 +683,7 @@ static void print_member_detail(const cJSON *status, const cJSON *member, const 
 		paint_text(paint, "failoverd %s, wall clock %+.1f s\n",
 		           json_string(member, "version", "?"),
 		           json_double(member, "clock_off_ms") / 1000);
-	view_sentences_about(status, json_string(member, "name", "?"), paint);
+	view_sentences_about(status, member, paint);
 	cJSON_ArrayForEach(path, json_get(member, "paths")) print_path(path, paint);
 	print_store(json_get(member, "witness"), paint);
 	print_refused(member, paint);

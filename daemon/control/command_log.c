@@ -33,8 +33,12 @@ static const char *command_of(const char *action)
 /* The request as the journal shows it: "move web beta". */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
-	const char *const words[] = {request->role, request->node, request->members,
+	const char *const words[] = {request->role,
+	                             request->node,
+	                             request->members,
 	                             request->reloads ? "--reload" : "",
+	                             request->holds ? "--hold" : "",
+	                             request->ends ? "--end" : "",
 	                             request->others_are_off ? "--others-are-off" : ""};
 	(void)snprintf(text, size, "%s", command_of(request->action));
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)

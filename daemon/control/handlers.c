@@ -130,7 +130,9 @@ static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
 
 	status_forecast_reason(setup, role, reason);
 	if (forecast->is_disarmed && role->next == NO_MEMBER && reason[0] == '\0')
-		(void)snprintf(reason, sizeof reason, "the cluster is disarmed");
+		(void)snprintf(
+		    reason, sizeof reason,
+		    "the cluster is in maintenance until `failoverd maintenance --cluster --end`");
 	(void)cJSON_AddItemToArray(list, json);
 	(void)cJSON_AddStringToObject(json, "name", setup->roles[r].name);
 	json_text(json, "with", leader == ROLES_MAX ? "" : setup->roles[leader].name, true);
@@ -545,61 +547,120 @@ static uint32_t scopes_of(const struct config *config, uint8_t role, const char 
 	return scopes;
 }
 
-static void reply_maintenance(const struct call *call, uint8_t owner)
+/* What a request has found in the roles that its name stands for. */
+struct maintenance_survey {
+	bool is_known;       /* there is such a role or resource */
+	bool is_here;        /* it is up on this node */
+	bool was_on;         /* it was in maintenance */
+	const char *remains; /* its role, or a resource of it, that is in maintenance; or NULL */
+	char elsewhere[ERROR_TEXT_BYTES / 2]; /* where it is, if not here */
+};
+
+static bool is_in_maintenance(const struct call *call, uint8_t role, uint8_t scope)
+{
+	return instant_before(platform_now(),
+	                      runner_maintenance(call_sources(call).runner, role, scope)->until);
+}
+
+static void maintain_here(const struct call *call, uint8_t r, uint32_t scopes,
+                          struct maintenance_survey *found)
+{
+	const struct control_request *request = call->request;
+	const struct config *config = call->daemon->config;
+	const bool is_role = scopes == 1U << MAINTENANCE_ROLE;
+	/* Each maintenance replaces the previous one, so the shortest ends it. */
+	struct maintenance maintenance = {
+	    .until = instant_plus(platform_now(), request->ends ? span_ms(1) : request->limit)};
+
+	(void)snprintf(maintenance.reason, sizeof maintenance.reason, "%.*s",
+	               MAINTENANCE_REASON_BYTES - 1, request->reason);
+	found->is_here = true;
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
+		if ((scopes >> scope & 1) == 0)
+			continue;
+		const bool was_on = is_in_maintenance(call, r, scope);
+
+		found->was_on |= was_on;
+		if (was_on || !request->ends)
+			call->daemon->hooks.maintain(call->daemon->hooks.context, r, scope,
+			                             &maintenance);
+	}
+	if (!is_role && is_in_maintenance(call, r, MAINTENANCE_ROLE))
+		found->remains = config->setup.roles[r].name;
+	for (uint8_t i = 0; is_role && i < config->roles[r].resource_count; i++)
+		if (is_in_maintenance(call, r, i))
+			found->remains = config->resources[config->roles[r].resources[i]].name;
+}
+
+static void say_where(const struct call *call, const struct role_view *view, char *out, size_t size)
+{
+	const struct setup *setup = call->setup;
+	struct member_view self;
+
+	member_view(call->daemon->member, platform_now(), &self);
+	if (view->owner == setup->self)
+		(void)snprintf(out, size, "its resources have not been started yet");
+	else if (view->owner != NO_MEMBER)
+		(void)snprintf(out, size, "ask its owner, %s", setup->members[view->owner].name);
+	else if (view->held_by != NO_MEMBER)
+		(void)snprintf(out, size, "it may still run on %s, which is unreachable",
+		               setup->members[view->held_by].name);
+	else
+		(void)snprintf(out, size, "%s",
+		               self.quorum ? "it has no owner"
+		                           : "its owner is unknown: no quorum here");
+}
+
+static void reply_maintenance(const struct call *call, const struct maintenance_survey *found)
 {
 	const struct control_request *request = call->request;
 	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	const bool remains = request->ends && found->remains != NULL;
 
-	if (owner != call->setup->self) {
-		call_refuse(call, "%s is not up on this node: %s%s", request->role,
-		            owner == NO_MEMBER ? "it is not started on any node"
-		                               : "ask its owner, ",
-		            owner == NO_MEMBER ? "" : call->setup->members[owner].name);
-		return;
-	}
 	span_text(request->limit, limit);
-	(void)snprintf(text, sizeof text,
-	               request->limit.ns > span_ms(1).ns
-	                   ? "failures of %s have no consequences for %s"
-	                   : "the maintenance of %s ends now",
-	               request->role, limit);
-	control_done(call->client, text);
+	if (!request->ends)
+		(void)snprintf(text, sizeof text, "failures of %s have no consequences for %s",
+		               request->role, limit);
+	else if (found->was_on)
+		(void)snprintf(text, sizeof text, "the maintenance of %s ends now", request->role);
+	else
+		(void)snprintf(text, sizeof text, "%s %s", request->role,
+		               remains ? "has no maintenance of its own" : "is not in maintenance");
+	if (remains)
+		text_append(text, sizeof text,
+		            "; that of %s lasts until `failoverd maintenance %s --end`",
+		            found->remains, found->remains);
+	if (remains && !found->was_on)
+		control_refuse(call->client, text);
+	else
+		control_done(call->client, text);
 }
 
 void handle_maintenance(const struct call *call)
 {
-	const struct control_request *request = call->request;
-	const struct setup *setup = call->setup;
-	struct maintenance maintenance = {.until = instant_plus(platform_now(), request->limit)};
-	uint8_t nearest = NO_MEMBER;
-	bool is_known = false;
+	const char *name = call->request->role;
+	struct maintenance_survey found = {0};
 
-	(void)snprintf(maintenance.reason, sizeof maintenance.reason, "%.*s",
-	               MAINTENANCE_REASON_BYTES - 1, request->reason);
-	for (uint8_t r = 0; r < setup->role_count; r++) {
-		const uint32_t scopes = scopes_of(call->daemon->config, r, request->role);
+	for (uint8_t r = 0; r < call->setup->role_count; r++) {
+		const uint32_t scopes = scopes_of(call->daemon->config, r, name);
+		struct role_view view;
 
 		if (scopes == 0)
 			continue;
-		struct role_view view;
-
 		member_view_role(call->daemon->member, r, platform_now(), &view);
 		/* Until its resources start, the runner has no epoch for the maintenance. */
-		const bool waits = view.owner == setup->self && view.owner_phase == PHASE_DOWN;
-		const uint8_t owner = waits ? NO_MEMBER : view.owner;
-		is_known = true;
-		if (owner == setup->self || nearest == NO_MEMBER)
-			nearest = owner;
-		for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
-			if (owner == setup->self && (scopes >> scope & 1) != 0)
-				call->daemon->hooks.maintain(call->daemon->hooks.context, r, scope,
-				                             &maintenance);
+		if (view.owner == call->setup->self && view.owner_phase != PHASE_DOWN)
+			maintain_here(call, r, scopes, &found);
+		else if (!found.is_known || view.owner != NO_MEMBER)
+			say_where(call, &view, found.elsewhere, sizeof found.elsewhere);
+		found.is_known = true;
 	}
-	if (is_known) {
-		reply_maintenance(call, nearest);
-		return;
-	}
-	call_refuse(call, "unknown role or resource %s", request->role);
+	if (found.is_here)
+		reply_maintenance(call, &found);
+	else if (found.is_known)
+		call_refuse(call, "%s is not up on this node: %s", name, found.elsewhere);
+	else
+		call_refuse(call, "unknown role or resource %s", name);
 }
 
 void handle_disarm(const struct call *call)

@@ -45,7 +45,7 @@ const char *escalation_objection(const struct stuck_role *role)
 		bool holds;
 		const char *text;
 	} rows[] = {
-	    {role->is_disarmed, "the cluster is disarmed"},
+	    {role->is_disarmed, "the cluster is in maintenance"},
 	    {!role->is_wanted, "the role is to be stopped, not taken over"},
 	    {!role->has_other_node, "no other node is ready for the role"},
 	    {!role->has_vote_to_spare, "the others would lose quorum"},

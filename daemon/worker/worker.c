@@ -356,7 +356,8 @@ static void hand_over(struct daemon *daemon)
 		shutdown_soon(&daemon->shutdown);
 		return;
 	}
-	log_write(daemon->log, LEVEL_WARNING, "the cluster is disarmed: no role is handed over");
+	log_write(daemon->log, LEVEL_WARNING,
+	          "the cluster is in maintenance: no role is handed over");
 	uv_stop(&daemon->loop);
 }
 

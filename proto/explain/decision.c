@@ -63,7 +63,7 @@ const char *obstacle_text(enum obstacle obstacle)
 	static const char *const texts[OBSTACLES] = {
 	    [OBSTACLE_NONE] = "nothing",
 	    [OBSTACLE_UNWANTED] = "stopped by an operator",
-	    [OBSTACLE_DISARMED] = "the cluster is disarmed, and another node owned it last",
+	    [OBSTACLE_DISARMED] = "the cluster is in maintenance, and another node owned it last",
 	    [OBSTACLE_UNFIT] = "it is not ready",
 	    [OBSTACLE_CONSTRAINT] = "another role does not allow it here",
 	    [OBSTACLE_DISK] = "it has not stored on disk what a claim needs",
@@ -350,14 +350,16 @@ static void path_heard(const struct words *w, char *out, size_t size)
 
 static void disarmed(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "disarmed for %s, requested on %s: no failover in the cluster%s%s",
+	snprintf(out, size,
+	         "cluster maintenance for %s, requested on %s: no failover until `failoverd "
+	         "maintenance --cluster --end`%s%s",
 	         w->span, w->peer, w->decision->text[0] != '\0' ? ": " : "", w->decision->text);
 }
 
 static void armed(const struct words *w, char *out, size_t size)
 {
 	bool typed = w->decision->peer != NO_MEMBER;
-	snprintf(out, size, "armed%s%s: failover is possible again",
+	snprintf(out, size, "cluster maintenance ended%s%s: failover is possible again",
 	         typed ? ", requested on " : ", as the time has passed", typed ? w->peer : "");
 }
 

@@ -189,6 +189,24 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 		view_unheard_owner(m, r, view);
 }
 
+/* Under --hold, the silence of an owner does not show that its lease has ended. Nor does a later
+ * epoch: a node acquires one merely to store a stop. */
+static uint8_t unheard_keeper(const struct member *m, uint8_t r, struct instant now)
+{
+	if (r >= m->setup->role_count ||
+	    !((m->disarm.said.holds && disarm_is_on(m, now)) || disarm_binds(m, now)))
+		return NO_MEMBER;
+	for (uint8_t i = 0; i < m->setup->roles[r].node_count; i++) {
+		const uint8_t p = m->setup->roles[r].nodes[i];
+		const struct peer_role_report *heard = &m->peers[p].roles[r];
+		if (p != m->setup->self && !peer_is_fresh(m, p, now) && !m->peers[p].leaving &&
+		    (!heard->known || heard->report.claim == CLAIM_HOLDING ||
+		     heard->report.claim == CLAIM_SEEKING))
+			return p;
+	}
+	return NO_MEMBER;
+}
+
 const char *owner_phase_word(const struct role_view *view)
 {
 	return view->is_phase_unknown ? "unknown" : phase_word(view->owner_phase);
@@ -308,6 +326,7 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->setup_role = r < m->setup->role_count ? r : m->setup->role_count;
 	view->wanted = role->record.wanted;
 	view_owner(m, r, now, view);
+	view->held_by = unheard_keeper(m, r, now);
 	view->defers_failure =
 	    view->owner != NO_MEMBER && maintenance_blocks(m, r, view->owner, RELEASE_FAILED);
 	if (view->owner != NO_MEMBER && view->owner_phase == PHASE_DOWN && r < m->setup->role_count)

@@ -133,7 +133,7 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
     table = asked.must("alpha", "what-if")
     assert table.startswith("MEMBER ") and out.endswith(table)
     asked.must("alpha", "maintenance", "--cluster", "--for", "1m")
-    assert "The cluster is disarmed" in asked.command("alpha", "quorum")[1]
+    assert "The cluster is in maintenance" in asked.command("alpha", "quorum")[1]
     asked.must("alpha", "maintenance", "--cluster", "--end")
     asked.power_off("gamma")
 

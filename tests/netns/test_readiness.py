@@ -96,7 +96,7 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     wait_reason(cluster, "beta", None)
     assert standby(cluster, "beta") == standby(cluster, "alpha", "web") == (0, "ready")
     assert standby(cluster, "w1") == (1, "not ready: no role lists this host")
-    assert cluster.command("beta", "standby", "nothing")[0] == 2
+    assert cluster.command("beta", "standby", "nothing")[0] == 1
     cut(cluster, "beta", "w1")
     cluster.wait_for(lambda: screens(cluster, "w1", "alpha")[2:] == (True,) * 3, "w1 warns")
     lose_as_forecast(cluster, "alpha", None, cluster.nodes)

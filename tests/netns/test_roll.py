@@ -229,7 +229,7 @@ def test_a_roll_is_refused_while_another_host_rolls_and_not_after_its_end(roll, 
     roll.kill_in("beta", "command")
     roll.hold(False)
     other.options = ["--without", "alfa"]
-    assert other.finish()[0] == 2
+    assert other.finish()[0] == 1
 
     other.options = ["--without", "alpha"]
     code, text = other.finish()

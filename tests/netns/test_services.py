@@ -125,7 +125,7 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
     (tmp_path / "hangs-on-alpha").touch()
     cluster.wait_for(lambda: any(line.startswith("web may still run on alpha") for line
                                  in cluster.status("w1").json["problems"]), "w1 reports it", 30)
-    cluster.wait_for(lambda: "not rebooting: the cluster is disarmed"
+    cluster.wait_for(lambda: "not rebooting: the cluster is in maintenance"
                      in cluster.log("alpha"), "alpha holds still", 30)
     cluster.must("w1", "drain", "--keep-roles", "beta")
     cluster.must("w1", "maintenance", "--cluster", "--end")

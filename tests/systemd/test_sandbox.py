@@ -135,9 +135,9 @@ def test_a_key_of_root_and_a_program_in_a_private_directory_are_not_missing(host
 
 
 def test_they_block_neither_roll_nor_config_push(hosts):
-    digest = hosts.shell("beta", "failoverd config send").split()[1]
+    digest = hosts.shell("beta", "failoverd internal send").split()[1]
     assert f"staged {digest}" in hosts.shell(
-        "beta", f"failoverd config receive {digest} <{CONFIGURATION}; failoverd config discard")
+        "beta", f"failoverd internal receive {digest} <{CONFIGURATION}; failoverd internal discard")
     hosts.wait_for(lambda: hosts.command("alpha", "status")[0] == 0, "healthy", PATIENCE)
     code, out, err = hosts.command("alpha", "roll", "--", "true", timeout=2 * PATIENCE)
     assert code == 0, out + err
@@ -240,7 +240,8 @@ def test_mail_reaches_postfix_as_the_manual_says_even_if_that_starts_late(hosts)
 
         def mail():
             box = hosts.containers["alpha"].run("cat", "/var/mail/root")[1]
-            return "\nalpha: armed, " in box and box
+            return "\nalpha: cluster maintenance ended, " in box and box
         box = hosts.wait_for(mail, "root has mail", 2 * PATIENCE)
-    assert re.search(r"^Subject: \[\S+\] alpha: disarmed .*\n(.+\n)*\nalpha: disarmed for ", box,
+    assert re.search(r"^Subject: \[\S+\] alpha: disarmed .*\n(.+\n)*\n"
+                     "alpha: cluster maintenance for ", box,
                      re.M), box

@@ -90,7 +90,7 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 			          setup->members[i].is_node);
 	if (result == EXIT_DONE &&
 	    !turns_leave_out(&turns, status, "config", push->site.options->without))
-		result = EXIT_USAGE;
+		result = EXIT_REFUSED;
 	for (unsigned i = 0; i < turns.count; i++)
 		add_target(push, &turns.items[i], status);
 	if (result == EXIT_DONE)

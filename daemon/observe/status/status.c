@@ -83,7 +83,10 @@ static void add_disarmed(cJSON *to, const struct status_health *health, const st
 	json_member(json, "by", setup, view->disarmed_by);
 	json_text(json, "note", view->disarmed_reason, true);
 	json_bool(json, "hold", view->disarm_holds);
-	json_sentence(health->outages, "disarmed for another %s: no failover%s%s",
+	json_sentence(health->outages,
+	              "the cluster is in maintenance%s for another %s, or until `failoverd "
+	              "maintenance --cluster --end`: no failover%s%s",
+	              view->disarm_holds ? " with --hold" : "",
 	              health_seconds(view->disarmed_for).text,
 	              view->disarmed_reason[0] != '\0' ? ": " : "", view->disarmed_reason);
 }

@@ -212,7 +212,7 @@ static const struct metric metrics[] = {
     {OF_OWNED, "failoverd_role_resource_up", "The resource is up on the owner of its role.",
      .member = "state", .word = "up"},
     {OF_ROLES, "failoverd_role_owner_unknown",
-     "Without a quorum this member cannot know the owner.", .member = "owner_unknown"},
+     "There may be an owner that this member cannot reach.", .member = "owner_unknown"},
     {OF_ROLES, "failoverd_role_epoch", "Grows with each new owner.", .member = "epoch"},
     {OF_ROLES, "failoverd_role_lease_left_seconds",
      "Until the lease of this member expires; 0 when it has none.", .member = "lease_left_ms",

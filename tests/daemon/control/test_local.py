@@ -224,7 +224,8 @@ def test_what_would_happen_if_members_failed(cluster):
     assert result.returncode == REFUSED and "unknown member alhpa" in result.stderr
     assert cluster.w1.ask("maintenance", "--cluster").returncode == DONE
     result = cluster.w1.ask("what-if", "alpha")
-    assert result.returncode == UNHEALTHY and "web: down: the cluster is disarmed" in result.stdout
+    assert result.returncode == UNHEALTHY
+    assert "web: down: the cluster is in maintenance" in result.stdout
 
 
 def test_a_node_with_another_file_is_a_standby_all_the_same(cluster):
@@ -302,10 +303,10 @@ def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     assert status["disarmed"]["by"] == "w1" and status["disarmed"]["note"] == "new switches"
     assert status["degraded"] and any("no failover: new switches" in r for r in status["risks"])
     cluster.alpha.kill()
-    until(lambda: "the cluster is disarmed" in cluster.beta.log, "beta says why it waits")
+    until(lambda: "the cluster is in maintenance" in cluster.beta.log, "beta says why it waits")
     status = cluster.beta.status()
     assert status["roles"][0]["owner"] is None
-    assert any("no owner: the cluster is disarmed" in p for p in status["problems"]), status
+    assert any("no owner: the cluster is in maintenance" in p for p in status["problems"]), status
     text = cluster.beta.ask("status", "web").stdout
     assert "! web is down: it has no owner: the cluster is" in text, text
     result = cluster.beta.ask("maintenance", "--cluster", "--end")
@@ -438,3 +439,20 @@ def test_configurations_that_differ_only_in_a_secret_are_not_the_same(cluster):
                    "beta answers")
     assert result.returncode == REFUSED and "a value that is hidden" in result.stdout
     assert "secret-of" not in result.stdout
+
+
+def test_an_unknown_name_fails_alike_in_every_command(cluster):
+    alpha = cluster.start().owned("alpha").alpha
+    commands = [[name, "nothing"] for name in ("status", "standby", "am-i", "move", "stop", "start",
+                                               "restart", "clear", "maintenance", "drain")]
+    commands.append(["roll", "--state-dir", alpha.path / "state", "--without", "nothing", "true"])
+    assert [words[0] for words in commands if alpha.ask(*words).returncode != REFUSED] == []
+
+
+def test_a_reason_that_is_too_long_is_refused_with_its_limit(cluster):
+    alpha = cluster.start().owned("alpha").alpha
+    for words, says in ((["maintenance", "web"], "the reason has 200 bytes, and at most 127"),
+                        (["maintenance", "--cluster"], "the reason has 200 bytes, and at most 55"),
+                        (["force-quorum", "--voters", "alpha"], "reason")):
+        result = alpha.ask(*words, "--reason", "x" * 200)
+        assert result.returncode == REFUSED and says in result.stderr, result

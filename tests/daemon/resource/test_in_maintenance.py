@@ -3,7 +3,7 @@
 import os
 import signal
 
-from lab.loopback import DONE, runs, until
+from lab.loopback import DEGRADED, DONE, REFUSED, runs, until
 
 
 def role(member):
@@ -81,3 +81,88 @@ def test_a_reload_does_not_start_what_was_stopped_for_a_maintenance(cluster):
         assert warned(cluster.alpha, "web") and pid_of_app(cluster.alpha) is None
     assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
     until(lambda: pid_of_app(cluster.alpha) not in (None, pid), "app is restarted")
+
+
+def test_the_end_of_a_maintenance_names_those_that_remain(cluster):
+    alpha = cluster.start().owned("alpha").alpha
+    for name, other in (("app", "web"), ("web", "app")):
+        assert alpha.ask("maintenance", name).returncode == DONE
+        result = alpha.ask("maintenance", other, "--end")
+        assert result.returncode == REFUSED and warned(alpha, name), result
+        assert f"{other} has no maintenance of its own" in result.stderr
+        assert f"`failoverd maintenance {name} --end`" in result.stderr
+        assert alpha.ask("maintenance", other).returncode == DONE
+        result = alpha.ask("maintenance", other, "--end")
+        assert result.returncode == DONE and f"maintenance {name} --end`" in result.stdout, result
+        assert alpha.ask("maintenance", name, "--end").stdout == (
+            f"the maintenance of {name} ends now\n")
+    result = alpha.ask("maintenance", "web", "--end")
+    assert (result.returncode, result.stdout) == (DONE, "web is not in maintenance\n")
+
+
+def test_the_history_has_the_options_that_change_what_a_maintenance_does(cluster):
+    alpha = cluster.start().owned("alpha").alpha
+    for words in ("web", "web --end", "--cluster --hold", "--cluster --end"):
+        assert alpha.ask("maintenance", *words.split()).returncode == DONE
+        until(lambda w=words: any(
+            line.partition("command: ")[2].partition(" (by")[0] == f"maintenance {w}" for line
+            in alpha.command("history", "--state-dir", alpha.path / "state").stdout.splitlines()),
+            f"the history has {words}")
+
+
+def test_a_node_without_quorum_does_not_say_that_a_role_runs_nowhere(cluster):
+    cluster.start().owned("alpha")
+    cluster.alpha.kill()
+    cluster.w1.kill()
+    until(lambda: role(cluster.beta)["owner_unknown"], "beta has no quorum")
+    result = cluster.beta.ask("maintenance", "web")
+    assert result.returncode == REFUSED and "owner is unknown: no quorum here" in result.stderr
+    assert cluster.beta.ask("clear", "web").stdout == "web has no failures on any reachable node\n"
+
+
+def test_an_owner_whose_resource_is_down_is_not_ready(cluster):
+    alpha = cluster.start().owned("alpha").all_ready().alpha
+    assert alpha.ask("maintenance", "app").returncode == DONE
+    assert alpha.ask("standby").returncode == DONE
+    os.kill(pid_of_app(alpha), signal.SIGKILL)
+    until(lambda: role(alpha)["phase"] == "down", "its end is noticed")
+    result = alpha.ask("standby")
+    assert (result.returncode, result.stdout) == (
+        REFUSED, "not ready for web: this host owns it, but it is not up\n")
+
+
+def test_the_status_of_one_role_or_member_gives_the_reason_for_its_exit_code(cluster):
+    alpha = cluster.start().owned("alpha").all_ready().alpha
+    for scope, says in (("app", "app is in maintenance"),
+                        ("--cluster", "`failoverd maintenance --cluster --end`")):
+        assert alpha.ask("maintenance", scope).returncode == DONE
+        for name in ("web", "beta"):
+            result = alpha.ask("status", name)
+            assert result.returncode == DEGRADED and says in " ".join(result.stdout.split()), result
+        assert alpha.ask("maintenance", scope, "--end").returncode == DONE
+
+
+def test_a_role_that_an_unreachable_node_may_hold_is_not_called_down_or_stopped(cluster):
+    beta = cluster.start().owned("alpha").all_ready().beta
+    assert beta.ask("maintenance", "--cluster", "--hold").returncode == DONE
+    cluster.alpha.kill()    # to the others, the same as a partition
+    until(lambda: "web: no owner for" in beta.log and role(cluster.w1)["owner"] is None,
+          "alpha is missed")
+    says = "web may still run on alpha"
+    for member in (beta, cluster.w1):
+        assert role(member)["owner_unknown"] and role(member)["held_by"] == "alpha"
+        for words in (["status"], ["status", "web"],
+                      ["why", "web", "--state-dir", member.path / "state"]):
+            text = " ".join(member.ask(*words).stdout.split())
+            assert says in text and "--hold" in text, text
+            assert "is down" not in text and "been down" not in text, text
+    for _ in range(2):
+        result = beta.ask("stop", "web")
+        assert result.returncode == REFUSED and "may still run on alpha" in result.stderr, result
+    until(lambda: role(beta)["owner"] is None, "beta has stored it")
+    status = beta.status()
+    assert status["roles"][0]["wanted"] == "stopped"
+    assert any(says in line for line in status["problems"]), status
+    assert says in beta.ask("why", "web", "--state-dir", beta.path / "state").stdout
+    cluster.alpha.start()
+    until(lambda: beta.ask("stop", "web").returncode == DONE, "alpha is heard again")
