@@ -307,8 +307,7 @@ struct agent {
 	struct error why;
 	struct agent_stdin *input;
 	struct fence_commands commands;
-	struct user self;   /* whose rights it has; name "": not known */
-	bool is_other_user; /* than the daemon */
+	struct account account; /* its `user` is the daemon's own if no other; name "": not known */
 };
 
 static enum code find_user(struct agent *agent)
@@ -316,13 +315,11 @@ static enum code find_user(struct agent *agent)
 	struct user self;
 	if (platform_self(&self, NULL) != CODE_OK)
 		self.name[0] = '\0';
-	enum code code = CODE_OK;
-	if (agent->fence.user[0] != '\0')
-		code = account_become(agent->fence.user, self.name[0] != '\0' ? &self : NULL,
-		                      &agent->self, &agent->is_other_user, &agent->why);
-	if (!agent->is_other_user)
-		agent->self = self;
-	return code;
+	account_choose(&agent->account, agent->fence.user, &self);
+	if (!agent->account.is_other)
+		agent->account.user = self;
+	agent->why = agent->account.error;
+	return agent->why.code;
 }
 
 static void prepare(uv_work_t *work)
@@ -436,12 +433,12 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	agent->last_line[0] = '\0';
 	redact_init(&agent->mask, take_masked, agent);
 	output_lines_init(&agent->lines, show_line, agent);
-	fill_environment(&environment, &agent->self, stage);
+	fill_environment(&environment, &agent->account.user, stage);
 	struct child_options options = {
 	    .command = stage == STAGE_STATUS ? &agent->commands.status : &agent->commands.off,
 	    .environment = environment.words,
 	    .directory = "",
-	    .user = agent->is_other_user ? &agent->self : NULL,
+	    .user = account_user(&agent->account),
 	    .name = "fence",
 	    .input = METADATA_INPUT,
 	    .input_length = strlen(METADATA_INPUT),

@@ -14,7 +14,6 @@
 #include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/resource/tracking.h"
-#include "daemon/run/account.h"
 #include "daemon/run/output_lines.h"
 #include "proto/base/backoff.h"
 
@@ -121,15 +120,14 @@ struct task {
 	struct span look_again;
 };
 
-void task_user(struct resource *resource, struct user *user, bool *has_user)
+void task_account(struct resource *resource, struct account *account)
 {
-	struct error why;
-	bool is_known = account_become(resource->config->user, resource->site->self, user, has_user,
-	                               &why) == CODE_OK;
-	if (is_known && !platform_child_knows(resource->config->stop_signal))
-		is_known = error_set(&why, CODE_UNSUPPORTED, "this host has no signal %s",
-		                     resource->config->stop_signal) == CODE_OK;
-	resource_set_fit(resource, is_known, is_known ? "" : why.text);
+	account_choose(account, resource->config->user, resource->site->self);
+	struct error why = account->error;
+	if (why.code == CODE_OK && !platform_child_knows(resource->config->stop_signal))
+		error_set(&why, CODE_UNSUPPORTED, "this host has no signal %s",
+		          resource->config->stop_signal);
+	resource_set_fit(resource, why.code == CODE_OK, why.text);
 }
 
 static void show_line(void *context, const char *line, uint64_t left_out)

@@ -12,6 +12,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_record.h"
+#include "daemon/run/account.h"
 
 /* --- task_environment:
  * The environment of a resource's command: what the configuration gives it, whose rights it has,
@@ -91,7 +92,7 @@ struct task_options {
 
 /* Looks up the user whose rights the resource's commands have, when it is opened: a name service
  * may let one wait. Without such a user this host is not fit for the resource. */
-void task_user(struct resource *resource, struct user *user, bool *has_user);
+void task_account(struct resource *resource, struct account *account);
 
 enum code task_start(struct task **task, const struct task_options *options,
                      const struct task_events *events, struct error *error);

@@ -75,9 +75,14 @@ enum code account_find(const char *name, struct user *user, struct error *error)
 	           : code;
 }
 
-enum code account_become(const char *name, const struct user *self, struct user *user,
-                         bool *is_other, struct error *error)
+void account_choose(struct account *account, const char *name, const struct user *self)
 {
-	*is_other = name[0] != '\0' && (self == NULL || strcmp(name, self->name) != 0);
-	return *is_other ? account_find(name, user, error) : CODE_OK;
+	account->is_other = name[0] != '\0' && (self == NULL || strcmp(name, self->name) != 0);
+	account->error.code =
+	    account->is_other ? account_find(name, &account->user, &account->error) : CODE_OK;
+}
+
+const struct user *account_user(const struct account *account)
+{
+	return account->is_other ? &account->user : NULL;
 }

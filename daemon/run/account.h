@@ -19,8 +19,16 @@ const char *account_of_probe(const struct config_resource *resource);
 
 /* As platform_user, but the error also says what to do. */
 enum code account_find(const char *name, struct user *user, struct error *error);
-/* The same of whose rights commands get, unless those are the ones that this process, which is
- * `self`, has already: to become who one is takes rights that it may lack. `self` NULL: not known.
- * *is_other false: nothing has to be done, and there is no `user`. */
-enum code account_become(const char *name, const struct user *self, struct user *user,
-                         bool *is_other, struct error *error);
+
+/* Whose rights commands get. All zero: those of this process. */
+struct account {
+	bool is_other; /* false: those of this process, and `user` is not set */
+	struct user user;
+	struct error error; /* CODE_OK, or why no command may run */
+};
+
+/* Looks up `name`, unless it is "" or that of this process, which is `self`: to become who one is
+ * takes rights that it may lack. `self` NULL: not known. May block on a name service. */
+void account_choose(struct account *account, const char *name, const struct user *self);
+/* For struct child_options; borrowed from the account. NULL: as this process. */
+const struct user *account_user(const struct account *account);

@@ -111,7 +111,7 @@ static void on_ended(void *context, const struct program_end *end)
 static void start(struct monitor *monitor, struct instant now)
 {
 	struct resource *resource = monitor->settings.resource;
-	const struct user *user = monitor->settings.user;
+	const struct user *user = account_user(monitor->settings.account);
 	const struct program_events events = {
 	    .context = monitor, .line = on_line, .cut = on_cut, .ended = on_ended};
 	struct command command = resource->config->status;
@@ -213,12 +213,8 @@ struct basis {
 	bool is_sought;
 	struct program *program; /* owned; NULL: none runs */
 	uv_fs_t request;
-	bool is_closed; /* freed when the request ends */
-
-	/* Of a command: */
-	struct user user;
-	bool has_user;      /* false: as the daemon */
-	struct error error; /* CODE_OK, or why it has no user */
+	bool is_closed;         /* freed when the request ends */
+	struct account account; /* of a command */
 };
 
 bool basis_is_command(const struct basis *basis)
@@ -325,16 +321,17 @@ static void run_command(struct basis *basis)
 {
 	const struct resource *resource = basis->resource;
 	struct task_environment environment;
-	struct error error = basis->error;
+	struct error error = basis->account.error;
+	const struct user *user = account_user(&basis->account);
 	const struct child_options options = {.command = &resource->config->standby,
 	                                      .environment = environment.words,
 	                                      .directory = resource->config->directory,
-	                                      .user = basis->has_user ? &basis->user : NULL,
+	                                      .user = user,
 	                                      .name = "standby"};
 	const struct program_events events = {.context = basis, .ended = on_command};
 
 	task_environment_fill(&environment, resource, "standby",
-	                      basis->has_user ? &basis->user : resource->site->self);
+	                      user != NULL ? user : resource->site->self);
 	if (error.code != CODE_OK || program_start(&basis->program, resource->site->loop, &options,
 	                                           PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
 		refuse(basis, error.text);
@@ -421,8 +418,7 @@ struct basis *basis_open(const struct resource *resource)
 	basis->resource = resource;
 	basis->due = INSTANT_PAST;
 	if (basis_is_command(basis))
-		basis->error.code = account_become(resource->config->user, resource->site->self,
-		                                   &basis->user, &basis->has_user, &basis->error);
+		account_choose(&basis->account, resource->config->user, resource->site->self);
 	return basis;
 }
 

@@ -23,7 +23,7 @@ struct monitor;
 
 struct monitor_settings {
 	struct resource *resource; /* this and the next: borrowed until closed */
-	const struct user *user;   /* NULL: as the daemon */
+	const struct account *account;
 	void *context;
 	/* From the loop, for each answer, and so repeatedly for the same. */
 	void (*found)(void *context, enum finding finding);

@@ -50,8 +50,7 @@ struct subject {
 	struct standby *standby;
 	struct resource resource;
 	uint8_t index; /* in config->resources */
-	struct user user;
-	bool has_user; /* false: as the daemon */
+	struct account account;
 	uint64_t bars; /* the roles for which this node is not ready without it */
 	unsigned rank; /* greater than that of the resources before it in any role */
 	bool is_claimed;
@@ -90,11 +89,6 @@ static uint64_t roles_of(const struct subject *subject)
 static bool is_unit(const struct subject *subject)
 {
 	return subject->resource.ops->basis == BASIS_UNIT;
-}
-
-static const struct user *user_of(const struct subject *subject)
-{
-	return subject->has_user ? &subject->user : NULL;
 }
 
 /* Whether `a` comes after `b` in a role. */
@@ -324,7 +318,7 @@ static void begin_stop(struct subject *subject)
 	subject->episode.attempts++;
 	subject->episode.stop_at = INSTANT_NEVER;
 	monitor_reset(subject->monitor, INSTANT_NEVER);
-	if (!stray_stop_begin(&subject->stop, &subject->resource, user_of(subject),
+	if (!stray_stop_begin(&subject->stop, &subject->resource, account_user(&subject->account),
 	                      is_cleared ? &clear : NULL))
 		on_stopped(subject);
 }
@@ -676,7 +670,6 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	const struct setup_role *role =
 	    &settings->config->setup.roles[settings->strays->of[index].role];
 	struct subject *subject = &standby->subjects[standby->count++];
-	struct error error;
 
 	subject->standby = standby;
 	subject->index = index;
@@ -694,13 +687,14 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	subject->stop.done = on_stopped;
 	if (subject->bars != 0 && (subject->basis = basis_open(&subject->resource)) == NULL)
 		return false;
+	if (!can_stray(settings, index))
+		return true;
+	account_choose(&subject->account, config->user, standby->site.self);
 	/* Without its user, its commands must not run as the daemon's instead. */
-	if (!can_stray(settings, index) ||
-	    account_become(config->user, standby->site.self, &subject->user, &subject->has_user,
-	                   &error) != CODE_OK)
+	if (subject->account.error.code != CODE_OK)
 		return true;
 	subject->monitor = monitor_open(&(struct monitor_settings){.resource = &subject->resource,
-	                                                           .user = user_of(subject),
+	                                                           .account = &subject->account,
 	                                                           .context = subject,
 	                                                           .found = on_found});
 	if (subject->monitor != NULL && settings->runner != NULL)

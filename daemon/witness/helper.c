@@ -151,9 +151,7 @@ struct helper {
 	struct helper_settings settings;
 	struct command command;
 	struct store_place place;
-	struct user user;
-	bool is_other;        /* it runs as `user` */
-	struct error no_user; /* it cannot be found */
+	struct account account;
 	struct process processes[PROCESSES_MAX];
 	struct process *current; /* NULL: none that could answer */
 	bool has_answered;       /* the current one */
@@ -236,14 +234,14 @@ static enum code start(struct helper *helper, struct error *error)
 	    .command = &helper->command,
 	    .environment = (const char *const[]){"LC_ALL=C", NULL},
 	    .directory = "",
-	    .user = helper->is_other ? &helper->user : NULL,
+	    .user = account_user(&helper->account),
 	    .name = "witness",
 	    .listens = true,
 	};
 	struct process *process = find_place(helper);
 
-	if (helper->no_user.code != CODE_OK) {
-		*error = helper->no_user;
+	if (helper->account.error.code != CODE_OK) {
+		*error = helper->account.error;
 		return error->code;
 	}
 	if (process == NULL)
@@ -281,10 +279,10 @@ enum code helper_open(struct helper **helper, const struct helper_settings *sett
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
 	const bool is_known = platform_self(&self, NULL) == CODE_OK;
-	(void)account_become(member->user, is_known ? &self : NULL, &made->user, &made->is_other,
-	                     &made->no_user);
+	account_choose(&made->account, member->user, is_known ? &self : NULL);
 	/* Like all that has no user: `check` runs beside the daemon without this right. */
-	made->is_other = made->is_other && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
+	made->account.is_other =
+	    made->account.is_other && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
 	command_begin_self(&made->command, "witness-store", witness_place(&member->store));
 	made->place = (struct store_place){.type = member->type,
 	                                   .at = member->store,

@@ -620,16 +620,15 @@ static void command_ended(void *context, const struct match_content *content)
 static void run_one(struct matcher *matcher, struct match_item *item, bool reads_certificate,
                     struct instant now)
 {
-	const bool has_user = !reads_certificate && item->match->user[0] != '\0';
-	struct error error = has_user ? item->no_user : (struct error){0};
+	const struct user *user = reads_certificate ? NULL : account_user(&item->account);
+	struct error error = user != NULL ? item->account.error : (struct error){0};
 
 	*(reads_certificate ? &item->certificate.due : &item->due) =
 	    instant_plus(now, item->match->interval);
 	matcher->running = (uint8_t)(item - matcher->items);
 	matcher->run.reads_certificate = reads_certificate;
 	if (error.code == CODE_OK &&
-	    match_run_start(&matcher->run, item->match, reads_certificate,
-	                    has_user ? &item->user : NULL, &error) == CODE_OK)
+	    match_run_start(&matcher->run, item->match, reads_certificate, user, &error) == CODE_OK)
 		return;
 	struct match_content content = {.state = MATCH_UNREADABLE, .ends_ms = INT64_MAX};
 	(void)snprintf(content.problem, sizeof content.problem, "%s", error.text);
@@ -690,8 +689,8 @@ static void open_item(struct matcher *matcher, uint8_t index)
 	item->certificate.file.state = MATCH_MISSING;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		item->heard[i].at = INSTANT_PAST;
-	if (item->is_ours && (is_command(item) || has_key(item)) && item->match->user[0] != '\0')
-		(void)account_find(item->match->user, &item->user, &item->no_user);
+	if (item->is_ours && (is_command(item) || has_key(item)))
+		account_choose(&item->account, item->match->user, NULL);
 }
 
 enum code matcher_open(struct matcher **matcher, const struct matcher_settings *settings,

@@ -15,6 +15,7 @@
 #include "daemon/io/log.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/platform.h"
+#include "daemon/run/account.h"
 #include "proto/member.h"
 #include "proto/wire/admission.h"
 #include "proto/wire/heartbeat.h"
@@ -40,8 +41,7 @@ struct match_item {
 	struct match_content content;
 	char key_problem[ERROR_TEXT_BYTES]; /* of the private key; "": none */
 	struct instant due;                 /* the next run of a command */
-	struct user user;                   /* that runs it; without a name, that of this process */
-	struct error no_user;
+	struct account account;             /* that runs it */
 	/* The scanner only notices that the file of a certificate changed; a child reads it. */
 	struct {
 		struct match_content file, content;

@@ -35,9 +35,7 @@ struct notifier {
 	bool is_first_started;      /* its command runs or has run */
 	unsigned lost;              /* since the queue was last empty */
 
-	struct user user; /* as whom commands run */
-	bool has_user;    /* false: as this process */
-	struct error no_user;
+	struct account account;
 	struct program *program; /* owned; NULL: none runs */
 	struct timer *retry;     /* owned */
 	struct span delay;       /* before the next try */
@@ -140,8 +138,8 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	struct notice scratch;
 	const char *words[NOTICE_WORDS_MAX + 2];
 	char path[PATH_VARIABLE_BYTES];
-	if (notifier->no_user.code != CODE_OK) {
-		*error = notifier->no_user;
+	if (notifier->account.error.code != CODE_OK) {
+		*error = notifier->account.error;
 		return error->code;
 	}
 	notice_words(notice, &scratch, words + 1);
@@ -150,7 +148,7 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	const struct child_options options = {.command = command,
 	                                      .environment = words,
 	                                      .directory = "",
-	                                      .user = notifier->has_user ? &notifier->user : NULL,
+	                                      .user = account_user(&notifier->account),
 	                                      .name = "notify"};
 	const struct program_events events = {
 	    .context = notifier, .line = on_line, .ended = on_ended};
@@ -210,9 +208,7 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 		notifier_close(made);
 		return code;
 	}
-	made->has_user = settings->config->notify_user[0] != '\0';
-	if (made->has_user)
-		(void)account_find(settings->config->notify_user, &made->user, &made->no_user);
+	account_choose(&made->account, settings->config->notify_user, NULL);
 	made->queue = spool_queue(made->spool);
 	if (made->queue->count > 0)
 		timer_set(made->retry, (struct span){0});

@@ -217,9 +217,7 @@ struct hook {
 	struct hook_options options;
 	struct config_resource config; /* has only a name */
 	struct resource resource;
-	struct user user;
-	bool has_user;        /* false: as the daemon */
-	struct error no_user; /* CODE_OK, or why no run is possible */
+	struct account account;
 
 	struct hook_debt debt;
 	bool is_due;     /* the role is down since that start */
@@ -377,12 +375,12 @@ static void run(struct hook *hook, enum hook_event event)
 	    .what = hook_parts[event].what,
 	    .event = hook_parts[event].what,
 	    .command = hook_command(hook->options.site->config, hook->options.role),
-	    .user = hook->has_user ? &hook->user : NULL,
+	    .user = account_user(&hook->account),
 	    .add_variables = add_variables,
 	    .context = hook,
 	};
 	const struct task_events events = {.context = hook, .ended = on_ended, .gone = on_gone};
-	struct error error = hook->no_user;
+	struct error error = hook->account.error;
 	hook->event = event;
 	hook->is_over = hook->is_unbegun = false;
 	hook->resource.epoch = hook->debt.epoch;
@@ -482,8 +480,8 @@ const char *hook_obstacle(const struct hook *hook)
 {
 	if (hook == NULL)
 		return NULL;
-	if (hook->no_user.code != CODE_OK)
-		return hook->no_user.text;
+	if (hook->account.error.code != CODE_OK)
+		return hook->account.error.text;
 	return has_failed(hook) ? hook->failure : NULL;
 }
 
@@ -499,8 +497,7 @@ static void make_resource(struct hook *hook)
 	                                   .ops = &ops,
 	                                   .role = role->name,
 	                                   .role_id = role->id};
-	hook->no_user.code = account_become(site->config->notify_user, site->self, &hook->user,
-	                                    &hook->has_user, &hook->no_user);
+	account_choose(&hook->account, site->config->notify_user, site->self);
 }
 
 enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error)

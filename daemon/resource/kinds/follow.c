@@ -17,8 +17,7 @@
 
 struct follow {
 	struct resource *resource;
-	struct user user; /* of the command */
-	bool has_user;
+	struct account account;  /* of the command */
 	struct program *program; /* owned, as is the timer; NULL: none runs */
 	struct timer *next;
 	unsigned late; /* consecutive runs that timed out */
@@ -101,14 +100,15 @@ static void on_ended(void *context, const struct program_end *end)
 static void run_command(struct follow *follow)
 {
 	const struct config_resource *config = follow->resource->config;
+	const struct user *user = account_user(&follow->account);
 	struct task_environment environment;
 	struct error error;
 	task_environment_fill(&environment, follow->resource, "status",
-	                      follow->has_user ? &follow->user : follow->resource->site->self);
+	                      user != NULL ? user : follow->resource->site->self);
 	const struct child_options options = {.command = &config->start,
 	                                      .environment = environment.words,
 	                                      .directory = config->directory,
-	                                      .user = follow->has_user ? &follow->user : NULL,
+	                                      .user = user,
 	                                      .name = config->name};
 	const struct program_events events = {.context = follow, .ended = on_ended};
 	if (program_start(&follow->program, follow->resource->site->loop, &options,
@@ -178,7 +178,7 @@ static enum code follow_open(struct resource *resource, struct error *error)
 		follow_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
-	task_user(resource, &follow->user, &follow->has_user);
+	task_account(resource, &follow->account);
 	if (resource->is_fit)
 		timer_set(follow->next, (struct span){0});
 	return CODE_OK;

@@ -22,8 +22,7 @@
 struct process {
 	struct resource *resource;
 	struct task *task; /* owned; NULL: nothing is left of it */
-	struct user user;
-	bool has_user;
+	struct account account;
 	bool is_ready;
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
@@ -175,7 +174,7 @@ static struct task_options options_of(struct process *process)
 	    .event = "start",
 	    .keeps_record = true,
 	    .command = &process->resource->config->start,
-	    .user = process->has_user ? &process->user : NULL,
+	    .user = account_user(&process->account),
 	    .limits = limits_of(process->resource->config),
 	    .add_variables = add_variables,
 	    .context = process,
@@ -335,7 +334,7 @@ static enum code process_open(struct resource *resource, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	process->resource = resource;
 	resource->kind = process;
-	task_user(resource, &process->user, &process->has_user);
+	task_account(resource, &process->account);
 	if (resource->config->ready_delay.ns == 0)
 		return CODE_OK;
 	process->delay = timer_open(resource->site->loop, come_up, process);

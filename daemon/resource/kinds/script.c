@@ -507,13 +507,12 @@ enum code script_open(struct resource *resource, struct error *error)
 		script_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
-	bool has_user;
-	task_user(resource, &script->user, &has_user);
+	task_account(resource, &script->account);
 	script->has_account = resource->is_fit;
 	for (int i = 0; i < COMMANDS; i++)
 		script->commands[i] = (struct script_task){.resource = resource,
 		                                           .which = (enum script_action)i,
-		                                           .user = has_user ? &script->user : NULL,
+		                                           .user = account_user(&script->account),
 		                                           .ended = on_command_ended,
 		                                           .gone = on_command_gone,
 		                                           .context = script};

@@ -64,7 +64,7 @@ struct script {
 	struct timer *next;          /* owned: the next status, or the next stop */
 	struct timer *limit;         /* owned: for the status or the stop under way */
 	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
-	struct user user;
+	struct account account;
 	struct action_times reported; /* of the kind `service`: the time-outs of its unit */
 	struct advice *advice;        /* owned by the kind `ocf`; else NULL */
 };

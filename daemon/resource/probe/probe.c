@@ -44,22 +44,15 @@ static const struct span FIRST_PAUSE = {100 * 1000000LL};
 
 enum { REASON_BYTES = 128 };
 
-/* Whose rights a run gets. */
-struct probe_rights {
-	struct user user;
-	bool is_other;    /* false: those of this process */
-	struct error why; /* CODE_OK, or why no run is possible */
-};
-
 struct probe_users {
-	struct probe_rights own, common; /* of the resource's commands, and of those without user */
-	struct probe_rights local;       /* of `exec` and `file` */
+	struct account own, common; /* of the resource's commands, and of those without user */
+	struct account local;       /* of `exec` and `file` */
 };
 
 struct probe_run_options {
 	struct resource *resource; /* this and the others: borrowed until probe_run_close */
 	const struct config_probe *probe;
-	const struct probe_rights *rights;
+	const struct account *account;
 	const char *what; /* of its record: one of probe_parts */
 	/* From the loop: a run has ended, `reason` NULL: with success. Both may call
 	 * probe_run_begin and probe_run_end. */
@@ -137,7 +130,6 @@ static void on_task_gone(void *context)
 
 static enum code start(struct probe_run *run, struct error *error)
 {
-	const struct probe_rights *rights = run->options.rights;
 	struct command command;
 	probe_command(run->options.probe, &command);
 	const struct task_options options = {
@@ -145,13 +137,13 @@ static enum code start(struct probe_run *run, struct error *error)
 	    .what = run->options.what,
 	    .event = "probe",
 	    .command = &command,
-	    .user = rights->is_other ? &rights->user : NULL,
+	    .user = account_user(run->options.account),
 	    .is_quiet = true,
 	    /* Built-in probes take absolute paths, and their account may not be allowed there. */
 	    .ignores_directory = run->options.probe->kind != PROBE_EXEC,
 	};
 	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_task_gone};
-	*error = rights->why;
+	*error = run->options.account->error;
 	return error->code == CODE_OK ? task_start(&run->task, &options, &events, error)
 	                              : error->code;
 }
@@ -247,33 +239,31 @@ static void probe_run_close(struct probe_run *run)
 
 /* Network probes need no privileges, and read untrusted input. A private key must be usable by the
  * resource itself. */
-static const struct probe_rights *probe_rights_of(const struct probe_users *users,
-                                                  enum probe_kind kind)
+static const struct account *probe_account(const struct probe_users *users, enum probe_kind kind)
 {
 	if (kind == PROBE_EXEC || kind == PROBE_FILE)
 		return &users->local;
-	return kind == PROBE_KEY || users->common.why.code != CODE_OK ? &users->own
-	                                                              : &users->common;
+	return kind == PROBE_KEY || users->common.error.code != CODE_OK ? &users->own
+	                                                                : &users->common;
 }
 
-/* Leaves `rights` as they are for "". */
-static void find_rights(struct probe_rights *rights, const char *name, const struct user *self)
+/* Leaves the account as it is for "". */
+static void choose_if_named(struct account *account, const char *name, const struct user *self)
 {
 	if (name[0] != '\0')
-		rights->why.code =
-		    account_become(name, self, &rights->user, &rights->is_other, &rights->why);
+		account_choose(account, name, self);
 }
 
 /* Looks up the accounts; may block on a name service. */
-static void probe_rights_find(struct probe_users *users, const struct resource *resource)
+static void probe_users_find(struct probe_users *users, const struct resource *resource)
 {
 	const struct user *self = resource->site->self;
 	/* Without the right to run programs as other users all run as this process. */
 	if (platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
-		find_rights(&users->common, platform_common_account(), self);
+		choose_if_named(&users->common, platform_common_account(), self);
 	users->own = users->local = users->common;
-	find_rights(&users->own, resource->config->user, self);
-	find_rights(&users->local, account_of_probe(resource->config), self);
+	choose_if_named(&users->own, resource->config->user, self);
+	choose_if_named(&users->local, account_of_probe(resource->config), self);
 }
 
 enum { TIMES_BYTES = 32 };
@@ -295,7 +285,7 @@ struct probing {
 	const struct resource_ops *kind;          /* the original ones */
 	const struct resource_listener *listener; /* the real listener */
 	struct resource_listener between;         /* a copy that intercepts some calls */
-	struct probe_users rights;
+	struct probe_users users;
 	bool is_on;
 	bool is_confirmed;              /* the listener knows that it is up */
 	bool is_standby;                /* it is down here, and could it be up? */
@@ -687,7 +677,7 @@ static enum code open_entries(struct probing *probing, uint8_t index, struct err
 		entry->run = probe_run_open(&(struct probe_run_options){
 		    .resource = probing->resource,
 		    .probe = probe,
-		    .rights = probe_rights_of(&probing->rights, probe->kind),
+		    .account = probe_account(&probing->users, probe->kind),
 		    .what = probe_parts[probing->count].what,
 		    .answered = on_answered,
 		    .gone = on_gone,
@@ -731,7 +721,7 @@ enum code probing_open(struct resource *resource, struct error *error)
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->resource = resource;
-	probe_rights_find(&made->rights, resource);
+	probe_users_find(&made->users, resource);
 	enum code code = open_entries(made, index, error);
 	if (code == CODE_OK) {
 		step_between(made);
