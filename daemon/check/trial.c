@@ -125,26 +125,27 @@ static const char *role_of(const struct config *config, const struct config_reso
 }
 
 static enum code run(const struct check_subject *on, const struct config_resource *config,
-                     const char *event, struct child_options options, struct span limit,
+                     const char *event, const struct command *command, struct span limit,
                      struct program_result *result, struct error *error)
 {
 	const struct setup *setup = &on->check->config->setup;
-	const struct resource_site site = {.node = setup->members[setup->self].name};
+	struct resource_site site = {.node = setup->members[setup->self].name};
 	const struct resource resource = {
 	    .config = config, .site = &site, .role = role_of(on->check->config, config)};
-	struct task_environment environment;
+	struct task_call call;
 	struct user self;
 
 	if (on->check->trials.ns >= span_ms(ALL_MS).ns)
 		return error_set(error, CODE_TIMEOUT, "not run: other commands took too long");
 	if (!subject_can_act(on))
 		return error_set(error, CODE_DENIED, "not run: this check cannot become its user");
-	const bool is_self = on->user == NULL && platform_self(&self, NULL) == CODE_OK;
-	task_environment_fill(&environment, &resource, event, is_self ? &self : on->user);
-	options.environment = environment.words;
+	if (on->user == NULL && platform_self(&self, NULL) == CODE_OK)
+		site.self = &self;
+	task_call_fill(&call, &resource, event, command, on->user);
+	call.options.name = "trial";
 	const struct instant began = platform_now();
 	const enum code code = program_run(
-	    &options, limit.ns < span_ms(ONE_MS).ns ? limit : span_ms(ONE_MS), result, error);
+	    &call.options, limit.ns < span_ms(ONE_MS).ns ? limit : span_ms(ONE_MS), result, error);
 	on->check->trials = span_plus(on->check->trials, instant_since(platform_now(), began));
 	return code;
 }
@@ -154,10 +155,6 @@ static enum code run(const struct check_subject *on, const struct config_resourc
 static void subject_try(struct check_subject *on, const struct config_resource *resource,
                         const char *event, const struct command *command, struct span limit)
 {
-	const struct child_options options = {.command = command,
-	                                      .directory = resource->directory,
-	                                      .user = on->user,
-	                                      .name = "trial"};
 	char row[ROW_BYTES], output[OUTPUT_BYTES] = "";
 	struct program_result result = {.text = output, .size = sizeof output - 1};
 	struct check *check = on->check;
@@ -172,7 +169,7 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 	const bool is_busy = strcmp(event, "status") == 0 ? !check_is_down(check, resource) : is_up;
 	if (is_busy && (check->is_periodic || check_is_file_in_use(check)))
 		check_ok(on->check, row, "the daemon runs it here");
-	else if (run(on, resource, event, options, limit, &result, &error) != CODE_OK)
+	else if (run(on, resource, event, command, limit, &result, &error) != CODE_OK)
 		check_unknown(on->check, row, "%s", error.text);
 	else
 		judge(on, row, command->words, &result, is_up);

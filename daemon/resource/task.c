@@ -61,8 +61,9 @@ static void add_user(struct task_environment *environment, const struct user *us
 	task_environment_add(environment, "SHELL=%s", user->shell);
 }
 
-void task_environment_fill(struct task_environment *environment, const struct resource *resource,
-                           const char *event, const struct user *user)
+/* `user` NULL: not known. */
+static void fill_environment(struct task_environment *environment, const struct resource *resource,
+                             const char *event, const struct user *user)
 {
 	const struct occasion *occasion = &resource->occasion;
 	char mark[LEDGER_MARK_BYTES];
@@ -81,6 +82,18 @@ void task_environment_fill(struct task_environment *environment, const struct re
 	task_environment_add(environment, "PATH=%s", CHILD_PATH);
 	if (user != NULL && user->name[0] != '\0')
 		add_user(environment, user);
+}
+
+void task_call_fill(struct task_call *call, const struct resource *resource, const char *event,
+                    const struct command *command, const struct user *user)
+{
+	fill_environment(&call->environment, resource, event,
+	                 user != NULL ? user : resource->site->self);
+	call->options = (struct child_options){.command = command,
+	                                       .environment = call->environment.words,
+	                                       .directory = resource->config->directory,
+	                                       .user = user,
+	                                       .name = resource->config->name};
 }
 
 enum {
@@ -274,27 +287,22 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 {
 	const struct resource *resource = task->resource;
 	char output[FILE_PATH_BYTES];
-	struct task_environment environment;
-	task_environment_fill(&environment, resource, options->event,
-	                      options->user != NULL ? options->user : resource->site->self);
+	struct task_call call;
+	task_call_fill(&call, resource, options->event, options->command, options->user);
 	if (options->add_variables != NULL)
-		options->add_variables(options->context, &environment);
+		options->add_variables(options->context, &call.environment);
 	const enum code code =
 	    task->is_waiting ? CODE_OK : tracking_output_path(resource, task->what, output, error);
 	if (code != CODE_OK)
 		return code;
-	const struct child_options child = {
-	    .command = options->command,
-	    .environment = environment.words,
-	    .directory = options->ignores_directory ? "" : resource->config->directory,
-	    .user = options->user,
-	    .name = resource->config->name,
-	    .output_path = task->is_waiting ? NULL : output,
-	    .listens = task->is_waiting,
-	    .limits = options->limits,
-	};
+	if (options->ignores_directory)
+		call.options.directory = "";
+	call.options.output_path = task->is_waiting ? NULL : output;
+	call.options.listens = task->is_waiting;
+	call.options.limits = options->limits;
 	const struct child_events events = child_events_of(task);
-	return platform_child_start(&task->child, resource->site->loop, &child, &events, error);
+	return platform_child_start(&task->child, resource->site->loop, &call.options, &events,
+	                            error);
 }
 
 /* Recorded while it is held: a daemon that dies between the two leaves either a process that ends

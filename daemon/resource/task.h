@@ -3,6 +3,10 @@
  * One command of one resource as a child process: its environment, its lines in the log, its record
  * for a later incarnation of the daemon, and killing it until nothing is left. Knows neither what
  * the command means nor how long it may take.
+ *
+ * A task is not a program (run/program.h), whose rules are the opposite ones. What a task started
+ * runs on after its end and after task_close; its output has no bound; and it is killed for as long
+ * as that takes, because a release waits for the proof that nothing is left.
  */
 #pragma once
 
@@ -14,10 +18,9 @@
 #include "daemon/resource/run_record.h"
 #include "daemon/run/account.h"
 
-/* --- task_environment:
- * The environment of a resource's command: what the configuration gives it, whose rights it has,
- * and what it is run for. Nothing of the daemon's own is in it.
- */
+/* --- how a resource's command is called, whether as a task or as a program. Its environment has
+ * what the configuration gives it, whose rights it has, and what it is run for; nothing of the
+ * daemon's own. */
 
 enum {
 	TASK_VARIABLES_OURS = 12, /* of every task */
@@ -36,11 +39,15 @@ struct task_environment {
 	size_t length;
 };
 
-/* `event`: "start", "stop", "status", "probe", or that of a hook. `user`: whose rights it has;
- * NULL: not known, nothing is said of it. The words borrow from the resource's configuration and
- * from *environment, which must not move. */
-void task_environment_fill(struct task_environment *environment, const struct resource *resource,
-                           const char *event, const struct user *user);
+struct task_call {
+	struct task_environment environment;
+	struct child_options options; /* in the resource's directory, and under its name */
+};
+
+/* `event`: "start", "stop", "status", "probe", or that of a hook. `user` NULL: as the daemon. The
+ * options borrow from the arguments and from *call, which must not move. */
+void task_call_fill(struct task_call *call, const struct resource *resource, const char *event,
+                    const struct command *command, const struct user *user);
 /* Adds "NAME=value", unless the name is set already. */
 void task_environment_add(struct task_environment *environment, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
@@ -66,7 +73,7 @@ struct task_events {
 struct task_options {
 	const struct resource *resource; /* borrowed until task_close */
 	const char *what;                /* "process", "start", ...: one task of each at a time */
-	const char *event;               /* as for task_environment_fill */
+	const char *event;               /* as for task_call_fill */
 	const struct command *command;
 	const struct user *user; /* NULL: as the daemon */
 	struct child_limits limits;

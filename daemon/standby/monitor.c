@@ -111,28 +111,22 @@ static void on_ended(void *context, const struct program_end *end)
 static void start(struct monitor *monitor, struct instant now)
 {
 	struct resource *resource = monitor->settings.resource;
-	const struct user *user = account_user(monitor->settings.account);
 	const struct program_events events = {
 	    .context = monitor, .line = on_line, .cut = on_cut, .ended = on_ended};
 	struct command command = resource->config->status;
-	struct task_environment environment;
+	struct task_call call;
 	struct error error;
 
 	if (has_unit(monitor)) {
 		command_begin_self(&command, "unit", "standby");
 		command_add(&command, resource->config->unit);
 	}
-	script_task_probe_environment(&environment, resource, user);
-	const struct child_options options = {.command = &command,
-	                                      .environment = environment.words,
-	                                      .directory = resource->config->directory,
-	                                      .user = user,
-	                                      .name = "standby"};
-
+	script_probe_call(&call, resource, &command, account_user(monitor->settings.account));
+	call.options.name = "standby";
 	monitor->is_discarded = false;
 	monitor->limit = instant_plus(now, has_unit(monitor) ? span_ms(UNIT_SILENT_MS)
 	                                                     : resource_times(resource).status);
-	if (program_start(&monitor->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	if (program_start(&monitor->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
 	                  &events, &error) != CODE_OK)
 		conclude(monitor, FINDING_UNKNOWN);
 }
@@ -320,20 +314,16 @@ static void on_command(void *context, const struct program_end *end)
 static void run_command(struct basis *basis)
 {
 	const struct resource *resource = basis->resource;
-	struct task_environment environment;
-	struct error error = basis->account.error;
-	const struct user *user = account_user(&basis->account);
-	const struct child_options options = {.command = &resource->config->standby,
-	                                      .environment = environment.words,
-	                                      .directory = resource->config->directory,
-	                                      .user = user,
-	                                      .name = "standby"};
 	const struct program_events events = {.context = basis, .ended = on_command};
+	struct error error = basis->account.error;
+	struct task_call call;
 
-	task_environment_fill(&environment, resource, "standby",
-	                      user != NULL ? user : resource->site->self);
-	if (error.code != CODE_OK || program_start(&basis->program, resource->site->loop, &options,
-	                                           PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
+	task_call_fill(&call, resource, "standby", &resource->config->standby,
+	               account_user(&basis->account));
+	call.options.name = "standby";
+	if (error.code != CODE_OK ||
+	    program_start(&basis->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
+	                  &events, &error) != CODE_OK)
 		refuse(basis, error.text);
 }
 

@@ -100,18 +100,12 @@ static void on_ended(void *context, const struct program_end *end)
 static void run_command(struct follow *follow)
 {
 	const struct config_resource *config = follow->resource->config;
-	const struct user *user = account_user(&follow->account);
-	struct task_environment environment;
+	struct task_call call;
 	struct error error;
-	task_environment_fill(&environment, follow->resource, "status",
-	                      user != NULL ? user : follow->resource->site->self);
-	const struct child_options options = {.command = &config->start,
-	                                      .environment = environment.words,
-	                                      .directory = config->directory,
-	                                      .user = user,
-	                                      .name = config->name};
+	task_call_fill(&call, follow->resource, "status", &config->start,
+	               account_user(&follow->account));
 	const struct program_events events = {.context = follow, .ended = on_ended};
-	if (program_start(&follow->program, follow->resource->site->loop, &options,
+	if (program_start(&follow->program, follow->resource->site->loop, &call.options,
 	                  config->status_timeout, &events, &error) == CODE_OK)
 		return;
 	timer_set(follow->next, config->status_interval);

@@ -20,50 +20,34 @@
 
 /* --- queries */
 
-struct ocf_question {
-	const struct config_resource *config;
-	const char *action;
-	const struct user *user;
-};
-
-/* `options` points into the rest. */
-struct call {
-	struct task_environment environment;
+/* The call points to the command. */
+struct query {
 	struct command command;
-	struct child_options options;
+	struct task_call call;
 };
 
-static void prepare(struct call *call, const struct ocf_question *question)
+static void prepare(struct query *query, const struct config_resource *config, const char *action,
+                    const struct user *user)
 {
-	const struct config_resource *config = question->config;
 	const struct resource_site site = {.node = ""};
 	struct resource resource = {.config = config, .site = &site, .ops = &ocf_ops, .role = ""};
-	const struct script_task task = {
-	    .resource = &resource, .which = COMMAND_STATUS, .is_probe = true};
-	struct command *command = &call->command;
+	struct command *command = &query->command;
 	*command = (struct command){.word_count = 2};
 	command->length = (uint16_t)(snprintf(command->words, sizeof command->words, "%s%c%s",
-	                                      config->start.words, '\0', question->action) +
+	                                      config->start.words, '\0', action) +
 	                             1);
-	task_environment_fill(&call->environment, &resource, "status", question->user);
-	ocf_ops.dialect->add_variables(&call->environment, &task);
-	call->options = (struct child_options){.command = command,
-	                                       .environment = call->environment.words,
-	                                       .directory = config->directory,
-	                                       .user = question->user,
-	                                       .name = config->name};
+	script_probe_call(&query->call, &resource, command, user);
 }
 
 enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
                   struct ocf_answer *answer, struct error *error)
 {
-	const struct ocf_question question = {config, action, user};
 	struct program_result result = {.text = answer->text, .size = sizeof answer->text};
-	struct call call;
+	struct query query;
 	memset(answer, 0, sizeof *answer);
-	prepare(&call, &question);
+	prepare(&query, config, action, user);
 	const enum code code =
-	    program_run(&call.options, span_ms(OCF_ASK_S * 1000), &result, error);
+	    program_run(&query.call.options, span_ms(OCF_ASK_S * 1000), &result, error);
 	answer->end = result.end.child;
 	answer->length = result.length;
 	if (code == CODE_TIMEOUT)
@@ -131,14 +115,13 @@ static bool advice_ask(struct advice *advice)
 	if (advice->program != NULL)
 		return true;
 	const struct resource *resource = advice->resource;
-	const struct ocf_question question = {resource->config, "meta-data", advice->user};
 	const struct program_events events = {
 	    .context = advice, .output = on_output, .ended = on_ended};
 	struct error error; /* a start meets the same, and reports it */
-	struct call call;
-	prepare(&call, &question);
-	if (program_start(&advice->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
-	                  &events, &error) != CODE_OK)
+	struct query query;
+	prepare(&query, resource->config, "meta-data", advice->user);
+	if (program_start(&advice->program, resource->site->loop, &query.call.options,
+	                  PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
 		return false;
 	timer_set(advice->timer, span_ms(OCF_ASK_S * 1000));
 	return true;

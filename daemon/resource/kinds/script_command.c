@@ -98,14 +98,13 @@ static void add_variables(void *context, struct task_environment *environment)
 		dialect->add_variables(environment, task);
 }
 
-void script_task_probe_environment(struct task_environment *environment, struct resource *resource,
-                                   const struct user *user)
+void script_probe_call(struct task_call *call, struct resource *resource,
+                       const struct command *command, const struct user *user)
 {
 	struct script_task probe = {
 	    .resource = resource, .which = COMMAND_STATUS, .is_probe = true};
-	task_environment_fill(environment, resource, names[COMMAND_STATUS],
-	                      user != NULL ? user : resource->site->self);
-	add_variables(&probe, environment);
+	task_call_fill(call, resource, names[COMMAND_STATUS], command, user);
+	add_variables(&probe, &call->environment);
 }
 
 static struct task_options options_of(struct script_task *task)

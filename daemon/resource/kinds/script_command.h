@@ -95,10 +95,10 @@ enum code script_task_adopt(struct script_task *task, struct error *error);
 bool script_task_kill(struct script_task *task);
 void script_task_close(struct script_task *task);
 
-/* That of a `status` of a resource that should be down, for one that is run without a task. As
- * task_environment_fill; `user` NULL: as the daemon. */
-void script_task_probe_environment(struct task_environment *environment, struct resource *resource,
-                                   const struct user *user);
+/* As task_call_fill, for a `status` of a resource that should be down, or a command in its place,
+ * that is run without a task. */
+void script_probe_call(struct task_call *call, struct resource *resource,
+                       const struct command *command, const struct user *user);
 
 enum script_moment { SCRIPT_BEGINS, SCRIPT_IS_UP, SCRIPT_ENDS };
 
