@@ -66,7 +66,7 @@ struct advice {
 	struct resource *resource; /* borrowed, as is the next */
 	const struct user *user;
 	void (*done)(struct resource *resource, const char *problem);
-	struct timer *timer;     /* owned */
+	struct timer *timer;     /* owned: for the first question */
 	struct program *program; /* owned; NULL: none runs */
 	struct buffer answer;    /* empty unless one runs */
 	struct action_times times;
@@ -92,11 +92,14 @@ static void on_ended(void *context, const struct program_end *end)
 {
 	struct advice *advice = context;
 	const char *problem = end->problem;
-	if (end->is_late)
+	if (end->is_late) {
+		/* Treat it as advising nothing, so that no takeover waits for it again. */
+		advice->resource->advised = &advice->times;
 		log_write(advice->resource->site->log, LEVEL_WARNING,
 		          "resource %s: meta-data took longer than %d s; set its time-outs and "
 		          "status_interval in the configuration",
 		          advice->resource->config->name, OCF_ASK_S);
+	}
 	if (problem[0] == '\0' && end->child.exited)
 		take_answer(advice);
 	timer_stop(advice->timer);
@@ -120,23 +123,13 @@ static bool advice_ask(struct advice *advice)
 	struct error error; /* a start meets the same, and reports it */
 	struct query query;
 	prepare(&query, resource->config, "meta-data", advice->user);
-	if (program_start(&advice->program, resource->site->loop, &query.call.options,
-	                  PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
-		return false;
-	timer_set(advice->timer, span_ms(OCF_ASK_S * 1000));
-	return true;
+	return program_start(&advice->program, resource->site->loop, &query.call.options,
+	                     span_ms(OCF_ASK_S * 1000), &events, &error) == CODE_OK;
 }
 
 static void on_timer(void *context)
 {
-	struct advice *advice = context;
-	if (advice->program == NULL) {
-		(void)advice_ask(advice);
-		return;
-	}
-	/* Treat it as advising nothing, so that no takeover waits for it again. */
-	advice->resource->advised = &advice->times;
-	program_kill(advice->program);
+	(void)advice_ask(context);
 }
 
 /* Asks soon, so that a takeover need not wait for it. `done` is called from the loop after each
