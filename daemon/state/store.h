@@ -3,6 +3,10 @@
  * The state file: loaded at startup, and written by a thread whenever the member's durable state
  * changes. At most one write is under way; a newer state replaces one that is waiting. A failed
  * write is retried until it succeeds, and nothing that depends on it happens before.
+ *
+ * It shares file_replace with the writer of other small files (io/writer.h), but none of its rules.
+ * The store allocates nothing for a write, tests the disk between writes, drops a waiting state
+ * when it is closed, and reports when its last write has ended.
  */
 #pragma once
 

@@ -5,6 +5,9 @@
  *
  * Whatever must be on disk before it is sent waits in the member for EVENT_PERSISTED. This file
  * need only ensure that the event never names a write that has not reached the disk.
+ *
+ * The worker has a loop of its own (worker/events.c). It exits on a broken invariant, and orders
+ * the effects for a short outage; here one cluster must neither end nor delay the others.
  */
 #include "daemon/witness/clusters/cluster.h"
 
