@@ -373,7 +373,7 @@ enum {
 	/* All members have to be well for this long. */
 	SETTLED_MS = 5000,
 	FACTS_MS = 2000,
-	/* A daemon ends the check of its host after a minute; an older one does not answer. */
+	/* A daemon ends the check of its host after a minute. */
 	CHECK_MS = 65000,
 	LACK_BYTES = 256,
 };

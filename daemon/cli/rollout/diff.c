@@ -119,15 +119,12 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 }
 
 /* The lines hide secrets, and have what each host makes of the file: its own values and default
- * users. So the digests of the files decide; an older version sends none. */
-static bool are_same(const cJSON *here, const cJSON *there, const cJSON *lines)
+ * users. So the digests of the files decide. */
+static bool are_same(const cJSON *here, const cJSON *there)
 {
 	const char *ours = json_string(json_get(here, "document"), "digest", NULL);
-	const char *theirs = json_string(json_get(there, "document"), "digest", NULL);
 
-	if (ours == NULL || theirs == NULL)
-		return cJSON_GetArraySize(lines) == 0;
-	return strcmp(ours, theirs) == 0;
+	return json_equals(json_get(there, "document"), "digest", ours);
 }
 
 /* `found` has both members, in any order. */
@@ -145,7 +142,7 @@ static enum exit_code compare(const cJSON *found, const char *name)
 		return EXIT_REFUSED;
 	}
 	lines = config_diff(json_get(here, "document"), json_get(there, "document"));
-	const bool is_same = are_same(here, there, lines);
+	const bool is_same = are_same(here, there);
 	if (is_same)
 		(void)printf("%s and %s have the same configuration\n", self, name);
 	else

@@ -273,9 +273,6 @@ static bool is_vote_at_stake(const cJSON *status, const struct setup_member *mem
 {
 	const cJSON *quorum = json_get(status, "quorum");
 
-	/* An older daemon reports only what its file says. */
-	if (json_get(status, "generation") == NULL)
-		return member->votes || json_is(status, "file_voters_differ");
 	return json_is(json_named(json_get(status, "members"), member->name), "votes") &&
 	       (!member->is_passive ||
 	        json_double(quorum, "voters_heard") <= json_double(quorum, "votes_needed"));

@@ -22,11 +22,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/linux/loop.h"
 
-/*
- * The descriptor numbers are passed across exec in an environment variable. Older versions keep the
- * variable and the descriptors, so the sockets survive a downgrade and a later upgrade.
- */
-
+/* The descriptor numbers are passed across exec in this environment variable. */
 static const char NAME[] = "FAILOVERD_PACKET_SOCKETS";
 
 enum { NUMBER_BYTES = 12, NO_PACKET_SOCKET = -1 };

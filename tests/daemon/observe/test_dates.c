@@ -28,7 +28,7 @@ static const struct {
       {7000, 2000, 1, 2, 7000}}},
     {"and was set before the host booted",
      {{HOUR_MS + 5000, 10, 1, 1, 5000}, {6000, 1010, 1, 1, 6000}, {99000, 2000, 2, 2, 99000}}},
-    {"earlier versions did not name the boot, and the host may have booted",
+    {"the boot was not known, and the host may have booted",
      {{5000, 10, 0, 1, 5000}, {99000, 2000, 0, 2, 99000}, {100000, 3000, 1, 3, 100000}}},
 };
 
