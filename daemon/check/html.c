@@ -5,9 +5,9 @@
  */
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/base/utc.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/check/check.h"
 #include "daemon/check/cluster.h"
 
@@ -58,10 +58,8 @@ static void print_element(const char *tag, const char *text)
 static void print_head(const cJSON *result, const char *summary)
 {
 	char when[UTC_BYTES], text[NAMES_BYTES];
-	uv_timeval64_t now = {0};
 
-	(void)uv_gettimeofday(&now);
-	utc_format(now.tv_sec * 1000, when);
+	utc_format(wall_clock_s() * 1000, when);
 	(void)snprintf(text, sizeof text, "Cluster %s", json_string(result, "cluster", "?"));
 	(void)fputs(HEAD, stdout);
 	print_text(text);

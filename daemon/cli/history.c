@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "daemon/base/json.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/observe/journal/merge.h"
@@ -288,7 +289,7 @@ static enum exit_code print_own(struct history *history, const struct options *o
 static enum exit_code print_members(struct history *history, const struct options *options)
 {
 	const struct gather_question question = {"history", "journal", NULL, span_ms(LIMIT_MS)};
-	const int64_t asked_ms = moment_now();
+	const int64_t asked_ms = wall_clock_ms();
 	const cJSON *member;
 	cJSON *found = NULL;
 	enum exit_code result;
@@ -323,7 +324,7 @@ static enum exit_code run_history(const struct options *options)
 	struct error error;
 	int64_t since_ms = 0;
 
-	if (since != NULL && moment_parse(since, moment_now(), &since_ms, &error) != CODE_OK) {
+	if (since != NULL && moment_parse(since, wall_clock_ms(), &since_ms, &error) != CODE_OK) {
 		(void)command_fail(options, "--since: %s", error.text);
 		return EXIT_USAGE;
 	}

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
@@ -59,14 +60,6 @@ enum {
 
 static const char *const steps[ROLL_STEPS] = {
     [ROLL_DRAIN] = "drain", [ROLL_COMMAND] = "command", [ROLL_SETTLE] = "settle"};
-
-static int64_t seconds_now(void)
-{
-	uv_timeval64_t now = {0};
-
-	(void)uv_gettimeofday(&now);
-	return now.tv_sec;
-}
 
 static void digest_plan(const struct options *options, char members[MEMBERS_MAX][NAME_BYTES],
                         unsigned count, char out[ROLL_DIGEST_BYTES])
@@ -124,7 +117,7 @@ static bool take(struct roll_progress *progress, const cJSON *json)
 /* NULL: it can be continued. */
 static const char *why_not(const struct roll_progress *progress, const cJSON *json, bool is_whole)
 {
-	const double age_s = (double)seconds_now() - json_double(json, "at");
+	const double age_s = (double)wall_clock_s() - json_double(json, "at");
 
 	if (!is_whole)
 		return "it is damaged, or of another version";
@@ -198,7 +191,7 @@ static enum code write_progress(const struct roll_progress *progress, struct err
 	(void)cJSON_AddNumberToObject(json, "format", FORMAT);
 	(void)cJSON_AddStringToObject(json, "plan", progress->plan);
 	(void)cJSON_AddStringToObject(json, "boot", progress->boot);
-	(void)cJSON_AddNumberToObject(json, "at", (double)seconds_now());
+	(void)cJSON_AddNumberToObject(json, "at", (double)wall_clock_s());
 	(void)cJSON_AddStringToObject(json, "turn", progress->turn);
 	(void)cJSON_AddStringToObject(json, "step", steps[progress->step]);
 	for (unsigned i = 0; i < progress->done_count; i++)

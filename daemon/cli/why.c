@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
@@ -99,7 +100,7 @@ static void ask_for_owner(struct inquiry *inquiry)
 
 static bool find_outage(struct inquiry *inquiry)
 {
-	inquiry->query.now_ms = moment_now();
+	inquiry->query.now_ms = wall_clock_ms();
 	return why_explain(inquiry->entries.items, inquiry->entries.count, &inquiry->query,
 	                   &inquiry->why);
 }
@@ -176,9 +177,9 @@ static enum exit_code run_why(const struct options *options)
 
 	inquiry.query.self = inquiry.self;
 	inquiry.query.at_ms = INT64_MAX;
-	inquiry.asked_ms = moment_now();
+	inquiry.asked_ms = wall_clock_ms();
 	if (option_text(options, &at_option) != NULL &&
-	    moment_parse(option_text(options, &at_option), moment_now(), &inquiry.query.at_ms,
+	    moment_parse(option_text(options, &at_option), wall_clock_ms(), &inquiry.query.at_ms,
 	                 &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);
 		return EXIT_USAGE;

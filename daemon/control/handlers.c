@@ -17,6 +17,7 @@
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/version.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/observe/self_check.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
@@ -251,12 +252,10 @@ static bool make_reason(struct control_client *client, const char *given,
                         char reason[FORCE_REASON_BYTES])
 {
 	char user[USER_BYTES], when[UTC_BYTES], text[ERROR_TEXT_BYTES];
-	uv_timeval64_t now = {0};
 	size_t used;
 
 	control_user(client, user, sizeof user);
-	(void)uv_gettimeofday(&now);
-	utc_format(now.tv_sec * 1000, when);
+	utc_format(wall_clock_s() * 1000, when);
 	used = (size_t)snprintf(reason, FORCE_REASON_BYTES, "user %.*s at %.*sZ: ", USER_SHOWN,
 	                        user + (strlen(user) > USER_SHOWN ? strlen(user) - USER_SHOWN : 0),
 	                        UTC_MINUTE_BYTES, when);

@@ -11,10 +11,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <uv.h>
 
 #include "config/text.h"
+#include "daemon/base/utc.h"
+#include "daemon/base/wall_clock.h"
 
 enum {
 	/* A decision with its evidence fits; an error text with its prefix, too. */
@@ -85,20 +86,12 @@ static bool is_journal(int fd)
 /* Writes the head of a line; returns its length. */
 static size_t write_head(bool journal, enum log_level level, char *out, size_t size)
 {
-	uv_timeval64_t wall;
-	const struct tm *utc;
-	char date[32];
-	int written;
+	char date[UTC_BYTES];
 
 	if (journal)
 		return (size_t)snprintf(out, size, "%s", journal_prefix[level]);
-	(void)uv_gettimeofday(&wall);
-	utc = gmtime(&(time_t){(time_t)wall.tv_sec});
-	if (utc == NULL || strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", utc) == 0)
-		date[0] = '\0';
-	written =
-	    snprintf(out, size, "%s.%03dZ %s ", date, (int)wall.tv_usec / 1000, level_word[level]);
-	return (size_t)written;
+	utc_format(wall_clock_ms(), date);
+	return (size_t)snprintf(out, size, "%s %s ", date, level_word[level]);
 }
 
 size_t log_head(int fd, enum log_level level, char *out, size_t size)

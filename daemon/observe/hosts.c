@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/match.h"
 #include "daemon/base/version.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/version_skew.h"
 #include "proto/wire/match.h"
@@ -25,14 +25,6 @@ enum {
 	MAJORITY_CLOCKS = 3,
 };
 static const struct span STALE = {10 * 1000000000LL};
-
-static int64_t wall_ms(void)
-{
-	uv_timeval64_t now = {0};
-
-	(void)uv_gettimeofday(&now);
-	return now.tv_sec * 1000 + now.tv_usec / 1000;
-}
 
 static struct span warn_from(const struct config *config)
 {
@@ -70,7 +62,7 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 	uint8_t members[MEMBERS_MAX], count = 0;
 	const struct span allowed = warn_from(hosts->settings.config);
 
-	hosts->heard[setup->self].origin_ms = origin_of(wall_ms(), now);
+	hosts->heard[setup->self].origin_ms = origin_of(wall_clock_ms(), now);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (hosts_find(hosts, i, now) == NULL) {
 			hosts->heard[i].strikes = 0;
@@ -256,7 +248,7 @@ void hosts_fill_page(const struct hosts *hosts, struct heartbeat *page)
 
 void host_fill_page(const struct host_report *own, struct heartbeat *page)
 {
-	const int64_t now = wall_ms();
+	const int64_t now = wall_clock_ms();
 
 	if (now <= 0 || page->fenced_count > 0)
 		return;

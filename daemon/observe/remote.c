@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
@@ -265,15 +266,12 @@ static bool begin_edition(struct fetch *fetch, const struct reply_piece *piece)
 static void measure(struct fetch *fetch, const struct reply_piece *piece, struct instant now)
 {
 	const struct span round_trip = instant_since(now, fetch->asked_at);
-	uv_timeval64_t here;
 
 	if (piece->seq != fetch->asked.stamp.seq || fetch->is_answered ||
 	    (fetch->round_trip.ns != 0 && round_trip.ns >= fetch->round_trip.ns))
 		return;
-	(void)uv_gettimeofday(&here);
 	fetch->round_trip = round_trip;
-	fetch->ahead_us = (int64_t)piece->utc_us + round_trip.ns / 2000 -
-	                  (here.tv_sec * INT64_C(1000000) + here.tv_usec);
+	fetch->ahead_us = (int64_t)piece->utc_us + round_trip.ns / 2000 - wall_clock_us();
 }
 
 static_assert(FETCH_PIECES_MAX * REPLY_PIECE_BYTES >= REPLY_BYTES_MAX,
@@ -486,11 +484,9 @@ static void send_piece(struct remote *remote, const struct answers_way *way,
 {
 	const struct remote_hooks *hooks = &remote->settings.hooks;
 	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
-	uv_timeval64_t now = {0};
 	size_t length;
 
-	(void)uv_gettimeofday(&now);
-	piece->utc_us = (uint64_t)(now.tv_sec * INT64_C(1000000) + now.tv_usec);
+	piece->utc_us = (uint64_t)wall_clock_us();
 	if (way->member == remote->settings.config->setup.self) {
 		take_piece(remote, way->member, piece, platform_now());
 		return;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/wall_clock.h"
 #include "daemon/io/log.h"
 
 enum { NS_PER_MS = 1000000, FILE_BYTES = ROLES_MAX * (NAME_BYTES + 48) };
@@ -66,10 +67,7 @@ enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *set
 
 void rehearsals_note(struct rehearsals *rehearsals, uint8_t role, struct span longest)
 {
-	uv_timeval64_t now = {0};
-
-	(void)uv_gettimeofday(&now);
-	rehearsals->roles[role] = (struct rehearsal_record){now.tv_sec, longest};
+	rehearsals->roles[role] = (struct rehearsal_record){wall_clock_s(), longest};
 	writer_save(rehearsals->writer);
 }
 

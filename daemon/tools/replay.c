@@ -13,6 +13,7 @@
 #include "config/text.h"
 #include "daemon/base/utc.h"
 #include "daemon/base/version.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/cli/tools.h"
 #include "daemon/observe/recorder/recorder.h"
@@ -292,7 +293,7 @@ static bool play(struct replay *replay, struct error *error)
 static enum code parse_times(struct replay *replay, struct error *error)
 {
 	const struct options *options = replay->options;
-	const int64_t now = moment_now();
+	const int64_t now = wall_clock_ms();
 	int64_t since = 0, until = INT64_MAX / NS_PER_MS - 1;
 
 	if (option_text(options, &replay_since) != NULL &&

@@ -8,19 +8,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include <uv.h>
 
 #include "config/value.h"
 #include "daemon/base/utc.h"
 
 enum { NS_PER_MS = 1000000 };
-
-int64_t moment_now(void)
-{
-	uv_timeval64_t now = {0};
-	(void)uv_gettimeofday(&now);
-	return now.tv_sec * 1000 + now.tv_usec / 1000;
-}
 
 static struct tm local_time(int64_t ms)
 {

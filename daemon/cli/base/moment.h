@@ -10,9 +10,6 @@
 
 enum { MOMENT_BYTES = 32, ZONE_BYTES = 64 };
 
-/* Since 1970. */
-int64_t moment_now(void);
-
 /* Parses "10m" (ago); "03:12" or "03:12:30" (the last such time); "2026-12-20", with or without a
  * time; or what `history --json` prints. `now` and *ms: since 1970. CODE_INVALID with a
  * sentence. */

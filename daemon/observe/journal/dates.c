@@ -6,8 +6,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
+#include "daemon/base/wall_clock.h"
 #include "daemon/platform/platform.h"
 
 /* The two clocks of an entry are not read at the same instant. */
@@ -29,10 +29,7 @@ int64_t dates_boot(void)
 
 void dates_stamp(struct journal_entry *entry, int64_t boot)
 {
-	uv_timeval64_t now = {0};
-
-	(void)uv_gettimeofday(&now);
-	entry->time_ms = now.tv_sec * 1000 + now.tv_usec / 1000;
+	entry->time_ms = wall_clock_ms();
 	entry->clock_ms = platform_now().ns / 1000000;
 	entry->boot = boot;
 }

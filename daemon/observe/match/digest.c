@@ -19,6 +19,7 @@
 #include "config/match.h"
 #include "config/probe.h"
 #include "config/text.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/service_check.h"
@@ -252,7 +253,6 @@ void match_look_at(struct match_look *look)
 	struct round round = {.look = look};
 	struct match_content *content = &look->content;
 	struct error error = {0};
-	uv_timeval64_t now = {0};
 	if (match_is_of_windows(look->match)) {
 		look_at_windows(look);
 		return;
@@ -261,12 +261,12 @@ void match_look_at(struct match_look *look)
 	if (code == CODE_OK && look->is_settled &&
 	    memcmp(look->mark, round.mark, CONTENT_BYTES) == 0)
 		return;
-	(void)uv_gettimeofday(&now);
+	const int64_t now_s = wall_clock_s();
 	memcpy(look->mark, round.mark, CONTENT_BYTES);
 	content->ends_ms = INT64_MAX;
 	if (code == CODE_OK)
 		code = read_all(&round, &error);
-	look->is_settled = code == CODE_OK && now.tv_sec - round.newest_s > SETTLED_S;
+	look->is_settled = code == CODE_OK && now_s - round.newest_s > SETTLED_S;
 	memcpy(content->digest, round.digest, CONTENT_BYTES);
 	conclude(content, code, &error);
 }

@@ -13,6 +13,7 @@
 #include "config/match.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/observe/match/scanner.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
@@ -47,12 +48,9 @@ static const int64_t DAY_MS = 24LL * 60 * 60 * 1000;
 
 static uint16_t days_until(int64_t ends_ms)
 {
-	uv_timeval64_t now = {0};
-
 	if (ends_ms == INT64_MAX)
 		return MATCH_DAYS_NONE;
-	(void)uv_gettimeofday(&now);
-	const int64_t left = ends_ms - now.tv_sec * 1000;
+	const int64_t left = ends_ms - wall_clock_s() * 1000;
 	const int64_t days = left <= 0 ? 0 : (left + DAY_MS - 1) / DAY_MS;
 	return days < MATCH_DAYS_NONE ? (uint16_t)days : MATCH_DAYS_NONE - 1;
 }

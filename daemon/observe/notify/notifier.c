@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/observe/notify/spool.h"
 #include "daemon/platform/platform.h"
 #include "daemon/run/account.h"
@@ -238,11 +239,9 @@ static void submit(struct notifier *notifier, const struct notice *notice)
 void notifier_tell(struct notifier *notifier, const struct decision *decision, const char *text)
 {
 	struct notice notice;
-	uv_timeval64_t now = {0};
 	if (notifier == NULL)
 		return;
-	(void)uv_gettimeofday(&now);
-	if (notice_make(notifier->settings.config, &notifier->past, decision, text, now.tv_sec,
+	if (notice_make(notifier->settings.config, &notifier->past, decision, text, wall_clock_s(),
 	                &notice))
 		submit(notifier, &notice);
 }
@@ -250,11 +249,9 @@ void notifier_tell(struct notifier *notifier, const struct decision *decision, c
 void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray)
 {
 	struct notice notice;
-	uv_timeval64_t now = {0};
 	if (notifier == NULL)
 		return;
-	(void)uv_gettimeofday(&now);
-	notice_make_stray(notifier->settings.config, stray, now.tv_sec, &notice);
+	notice_make_stray(notifier->settings.config, stray, wall_clock_s(), &notice);
 	submit(notifier, &notice);
 }
 

@@ -15,6 +15,7 @@
 #include <uv.h>
 
 #include "daemon/base/version.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/recorder/format.h"
 #include "daemon/platform/platform.h"
@@ -182,12 +183,10 @@ static void put_image(struct recorder *recorder)
 {
 	struct chunk_buffer *buffer = recorder->filling;
 	struct entry entry = {.kind = ENTRY_IMAGE, .now = recorder->settings.member->now};
-	uv_timeval64_t wall;
 	/* entry_pack moves the image to its place after the head of the entry. */
 	uint8_t *room = buffer->bytes + CHUNK_HEAD_BYTES + sizeof entry.version + 32;
 
-	(void)uv_gettimeofday(&wall);
-	entry.utc_ns = (uint64_t)wall.tv_sec * 1000000000 + (uint64_t)wall.tv_usec * 1000 -
+	entry.utc_ns = (uint64_t)wall_clock_us() * 1000 -
 	               (uint64_t)instant_since(platform_now(), entry.now).ns;
 	(void)snprintf(entry.version, sizeof entry.version, "%s", failoverd_version);
 	entry.image = room;

@@ -8,6 +8,7 @@
 
 #include "config/print.h"
 #include "daemon/base/json.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
@@ -376,17 +377,15 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct rehearsal_record *record = &from->rehearsals->roles[role];
-	uv_timeval64_t now = {0};
 	cJSON *json;
 
 	if (role >= from->config->setup.role_count || record->at == 0) {
 		json_null(to, "rehearsed");
 		return;
 	}
-	(void)uv_gettimeofday(&now);
+	const int64_t now_s = wall_clock_s();
 	json = cJSON_AddObjectToObject(to, "rehearsed");
-	json_number(json, "seconds_ago",
-	            now.tv_sec > record->at ? (uint64_t)(now.tv_sec - record->at) : 0);
+	json_number(json, "seconds_ago", now_s > record->at ? (uint64_t)(now_s - record->at) : 0);
 	json_ms(json, "longest_ms", record->longest);
 }
 

@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "daemon/base/wall_clock.h"
 #include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/process.h"
@@ -67,16 +68,15 @@ static enum code probe_ask_tcp(const struct probe_question *question, struct err
 static enum code probe_ask_file(const struct probe_question *question, struct error *error)
 {
 	char age[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
-	uv_timeval64_t now;
 	uv_fs_t request;
 	const int failed = uv_fs_stat(NULL, &request, question->path, NULL);
 	const int64_t changed = (int64_t)request.statbuf.st_mtim.tv_sec;
 	uv_fs_req_cleanup(&request);
 	if (failed != 0)
 		return error_set(error, CODE_NOT_FOUND, "%s", uv_strerror(failed));
-	if (question->newer.ns == 0 || uv_gettimeofday(&now) != 0)
+	if (question->newer.ns == 0)
 		return CODE_OK;
-	const struct span since = {(now.tv_sec - changed) * 1000000000};
+	const struct span since = {(wall_clock_s() - changed) * 1000000000};
 	if (since.ns <= question->newer.ns)
 		return CODE_OK;
 	span_text(since, age);
