@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/text.h"
 
 static void remove_at(struct findings *findings, unsigned at)
 {
@@ -90,9 +91,8 @@ void finding_format(const struct finding *finding, const char *file, char *out, 
 void evidence_add(struct evidence *evidence, char slot, const char *item)
 {
 	char *text = evidence->text[slot - 'x'];
-	size_t used = strlen(text);
-	if (used + strlen(item) + 2 < EVIDENCE_BYTES)
-		snprintf(text + used, EVIDENCE_BYTES - used, "%s%s", used == 0 ? "" : ", ", item);
+	if (strlen(text) + strlen(item) + 2 < EVIDENCE_BYTES)
+		text_append_item(text, EVIDENCE_BYTES, ", ", item);
 }
 
 void evidence_number(struct evidence *evidence, char slot, unsigned number)

@@ -10,6 +10,7 @@
 
 #include "config/print.h"
 #include "config/suggest.h"
+#include "config/text.h"
 #include "config/value.h"
 #include "config/vip.h"
 
@@ -114,9 +115,9 @@ bool format_cpus(const void *at, const struct config *config, struct text *out)
 			continue;
 		while (last + 1 < CONFIG_CPUS && (cpus >> (last + 1) & 1) != 0)
 			last++;
-		int length = snprintf(text, sizeof text, "%u", i);
+		(void)snprintf(text, sizeof text, "%u", i);
 		if (last > i)
-			(void)snprintf(text + length, sizeof text - (size_t)length, "-%u", last);
+			text_append(text, sizeof text, "-%u", last);
 		text_add_item(out, start, text);
 		i = last;
 	}

@@ -33,8 +33,8 @@ void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES])
 	if (disk == NULL || used >= CHECK_DISK_BYTES)
 		(void)snprintf(out, CHECK_DISK_BYTES, "unknown");
 	else if (cJSON_IsNumber(json_get(disk, "free_mib")))
-		(void)snprintf(out + used, CHECK_DISK_BYTES - (size_t)used, ", %.0f MiB free",
-		               json_double(disk, "free_mib"));
+		text_append(out, CHECK_DISK_BYTES, ", %.0f MiB free",
+		            json_double(disk, "free_mib"));
 }
 
 const char *check_disk_warning(const cJSON *member)

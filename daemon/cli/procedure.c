@@ -7,6 +7,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/text.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
@@ -24,8 +25,7 @@ void procedure_add_step(struct procedure *procedure, const char *node)
 {
 	const size_t used = strlen(procedure->steps);
 
-	(void)snprintf(procedure->steps + used, sizeof procedure->steps - used, "%s%s",
-	               used > 0 ? "," : "", node);
+	text_append_item(procedure->steps, sizeof procedure->steps, ",", node);
 	procedure->last = procedure->steps + used + (procedure->steps[used] == ',');
 }
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/text.h"
 #include "daemon/cli/base/document.h"
 
 /*
@@ -248,7 +249,6 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
 	char reasons[REST_BYTES] = "";
 	const cJSON *node;
-	size_t used = 0, told = 0;
 
 	out[0] = '\0';
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
@@ -262,19 +262,19 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 		if (strcmp(name, owner) == 0)
 			continue;
 		/* The next one need not be ready for a planned move. */
-		if ((is_ready || strcmp(name, next) == 0) && used < REST_BYTES)
-			used += (size_t)snprintf(out + used, REST_BYTES - used, "%s%s",
-			                         used > 0 ? ", " : "", name);
-		else if (told < sizeof reasons)
-			told += (size_t)snprintf(
-			    reasons + told, sizeof reasons - told, "%s%s %s", told > 0 ? ", " : "",
+		if (is_ready || strcmp(name, next) == 0)
+			text_append_item(out, REST_BYTES, ", ", name);
+		else
+			text_append(
+			    reasons, sizeof reasons, "%s%s %s", reasons[0] != '\0' ? ", " : "",
 			    name,
 			    json_string(node, "reason", no_takeover != NULL ? no_takeover : "?"));
 	}
 	if (json_is(role, "owner_unknown"))
 		(void)snprintf(out, REST_BYTES, "unknown");
-	else if (used == 0)
-		(void)snprintf(out, REST_BYTES, "none%s%.200s", told > 0 ? ": " : "", reasons);
+	else if (out[0] == '\0')
+		(void)snprintf(out, REST_BYTES, "none%s%.200s", reasons[0] != '\0' ? ": " : "",
+		               reasons);
 }
 
 static void print_roles(const cJSON *status, const struct paint *paint)

@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "config/text.h"
 #include "daemon/witness/cell_store.h"
 #include "daemon/witness/etcd_answer.h"
 
@@ -154,18 +155,18 @@ static void write_put_request(struct etcd *etcd)
 	    "\"failure\":[{\"request_range\":{\"key\":\"%s\"}}]}";
 	const struct cell *known = &etcd->base.cell;
 	const char *key = etcd->key;
-	char *at = etcd->request;
-	const char *end = at + sizeof etcd->request;
+	char *out = etcd->request;
+	const size_t size = sizeof etcd->request;
 
 	encode(known, etcd->known);
 	encode(&etcd->base.next, etcd->next);
-	at += snprintf(at, (size_t)(end - at), "{\"compare\":[");
+	(void)snprintf(out, size, "{\"compare\":[");
 	if (known->tag[0] != '\0')
-		at += snprintf(at, (size_t)(end - at), same, key, known->tag, key, etcd->known);
+		text_append(out, size, same, key, known->tag, key, etcd->known);
 	else
-		at += snprintf(at, (size_t)(end - at), none, key);
-	at += snprintf(at, (size_t)(end - at), rest, key, etcd->next, key);
-	assert(at < end);
+		text_append(out, size, none, key);
+	text_append(out, size, rest, key, etcd->next, key);
+	assert(strlen(out) + 1 < size);
 }
 
 static enum code get(struct cell_store *base, struct error *error)

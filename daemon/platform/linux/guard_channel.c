@@ -19,6 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "config/text.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/linux/loop.h"
 
@@ -39,13 +40,11 @@ static int protocol_of(int fd)
 
 void packet_sockets_hand_on(const struct packet_sockets *sockets)
 {
-	char text[PACKET_SOCKETS_MAX * NUMBER_BYTES + 1];
-	size_t length = 0;
+	char text[PACKET_SOCKETS_MAX * NUMBER_BYTES + 1] = "";
 	for (unsigned i = 0; i < sockets->count; i++)
 		if (fcntl(sockets->fds[i], F_SETFD, 0) == 0)
-			length += (size_t)snprintf(text + length, sizeof text - length, " %d",
-			                           sockets->fds[i]);
-	if (length > 0)
+			text_append(text, sizeof text, " %d", sockets->fds[i]);
+	if (text[0] != '\0')
 		(void)setenv(NAME, text, 1);
 }
 

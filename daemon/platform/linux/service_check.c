@@ -15,6 +15,7 @@
 
 #include "config/command.h"
 #include "config/config.h"
+#include "config/text.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/service_check.h"
 
@@ -170,15 +171,12 @@ static bool runs_program(const char *line, const char *program)
 
 static bool runs_command(const char *line, const struct command *command)
 {
-	static const char words_key[] = " argv[]=";
-	char expected[CONFIG_COMMAND_BYTES + 32];
+	char expected[CONFIG_COMMAND_BYTES + 32] = " argv[]=";
 	if (interpreter_of(command->words) == INTERPRETER_NONE)
 		return runs_program(line, command->words);
-	int length = snprintf(expected, sizeof expected, "%s", words_key);
 	for (unsigned i = 0; i < command->word_count; i++)
-		length += snprintf(expected + length, sizeof expected - (size_t)length, "%s ",
-		                   word_of(command, i));
-	(void)snprintf(expected + length, sizeof expected - (size_t)length, ";");
+		text_append(expected, sizeof expected, "%s ", word_of(command, i));
+	text_append(expected, sizeof expected, ";");
 	return strstr(line, expected) != NULL;
 }
 

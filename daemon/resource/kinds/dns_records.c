@@ -12,6 +12,7 @@
 
 #include "config/address.h"
 #include "config/dns.h"
+#include "config/text.h"
 
 enum { LINE_BYTES = 1024, FIELDS = 5 };
 
@@ -143,15 +144,9 @@ bool dns_records_equal(const struct dns_records *one, const struct dns_records *
 
 void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES])
 {
-	size_t used = 0;
-	(void)snprintf(out, DNS_TEXT_BYTES, "nothing");
-	for (unsigned i = 0; i < records->count && i < DNS_RECORDS_MAX; i++) {
-		const int length = snprintf(out + used, DNS_TEXT_BYTES - used, "%s%s",
-		                            i > 0 ? ", " : "", records->records[i]);
-		if ((size_t)length >= DNS_TEXT_BYTES - used)
-			return;
-		used += (size_t)length;
-	}
+	(void)snprintf(out, DNS_TEXT_BYTES, "%s", records->count == 0 ? "nothing" : "");
+	for (unsigned i = 0; i < records->count && i < DNS_RECORDS_MAX; i++)
+		text_append_item(out, DNS_TEXT_BYTES, ", ", records->records[i]);
 }
 
 /* An update (RFC 2136) deletes the name's address and alias records, and adds the wanted ones. */
@@ -166,16 +161,14 @@ void dns_update_write(const char *name, const struct dns_records *wanted, struct
 	static const char *const types[] = {"A", "AAAA", "CNAME"};
 	char address[ADDRESS_TEXT_BYTES];
 	address_format(server, address);
-	int used = snprintf(out, DNS_UPDATE_BYTES, "server %s %u\n", address, port);
+	(void)snprintf(out, DNS_UPDATE_BYTES, "server %s %u\n", address, port);
 	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
-		used += snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used,
-		                 "update delete %s. %s\n", name, types[i]);
+		text_append(out, DNS_UPDATE_BYTES, "update delete %s. %s\n", name, types[i]);
 	for (unsigned i = 0; i < wanted->count; i++)
-		used += snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used,
-		                 "update add %s. %" PRId64 " %s%s\n", name,
-		                 ttl.ns / span_ms(1000).ns, wanted->records[i],
-		                 strncmp(wanted->records[i], "CNAME", 5) == 0 ? "." : "");
-	(void)snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used, "send\n");
+		text_append(out, DNS_UPDATE_BYTES, "update add %s. %" PRId64 " %s%s\n", name,
+		            ttl.ns / span_ms(1000).ns, wanted->records[i],
+		            strncmp(wanted->records[i], "CNAME", 5) == 0 ? "." : "");
+	text_append(out, DNS_UPDATE_BYTES, "send\n");
 }
 
 /* The last line has the reason: "update failed: REFUSED". */

@@ -173,7 +173,7 @@ static void format_network(struct address address, unsigned bits, char out[NETWO
 	for (unsigned i = bits; i < BITS_V4; i++)
 		address.bytes[i / 8] &= (uint8_t) ~(0x80U >> i % 8);
 	address_format(&address, out);
-	(void)snprintf(out + strlen(out), 4, "/%u", bits % 100);
+	text_append(out, NETWORK_BYTES, "/%u", bits);
 }
 
 /* An interface can be named by an IPv4 network in which it has an address. */

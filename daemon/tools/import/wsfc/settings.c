@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "config/redact.h"
+#include "config/text.h"
 
 /* A state, an identity, or translated elsewhere. */
 static const char EVERY[] = "*";
@@ -270,13 +271,12 @@ void known_remark(struct sheet *sheet, const char *subject, const char *of,
 
 void known_list(const char *of, const struct wsfc_setting *settings, char out[SETTINGS_BYTES])
 {
-	size_t used = 0;
 	*out = '\0';
-	for (; settings != NULL && used < SETTINGS_BYTES; settings = settings->next)
+	for (; settings != NULL; settings = settings->next)
 		if (!needs_nothing(find(of, settings->name), settings->text))
-			used += (size_t)snprintf(out + used, SETTINGS_BYTES - used,
-			                         "%s%.100s = %.200s", used == 0 ? " It had " : ", ",
-			                         settings->name, shown(settings));
-	if (used > 0 && used < SETTINGS_BYTES - 1)
-		memcpy(out + used, ".", sizeof ".");
+			text_append(out, SETTINGS_BYTES, "%s%.100s = %.200s",
+			            *out == '\0' ? " It had " : ", ", settings->name,
+			            shown(settings));
+	if (*out != '\0')
+		text_append(out, SETTINGS_BYTES, ".");
 }
