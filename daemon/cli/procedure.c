@@ -231,14 +231,7 @@ static bool is_any_under_way(const cJSON *status)
 
 static bool has_failed_on(const cJSON *role, const char *name)
 {
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", name) && json_equals(node, "reason", "failed-here"))
-			return true;
-	}
-	return false;
+	return json_equals(view_node(role, name), "reason", "failed-here");
 }
 
 bool procedure_is_disarmed(const struct options *options)

@@ -9,26 +9,13 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
 
-/* NULL: the role does not list this host. */
-static const cJSON *own_node(const cJSON *role, const char *self)
-{
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", self))
-			return node;
-	}
-	return NULL;
-}
-
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node);
 
 /* A follower can go where its leader goes, if it fits there. */
 static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, const char *self)
 {
 	const cJSON *leader = json_named(json_get(status, "roles"), json_string(role, "with", ""));
-	const char *why = obstacle(status, leader, own_node(leader, self));
+	const char *why = obstacle(status, leader, view_node(leader, self));
 
 	if (why == NULL && json_equals(leader, "next", self) && !json_equals(role, "next", self))
 		return "it could not run here beside the role that it is with";
@@ -85,7 +72,7 @@ static bool print_readiness(const struct options *options, const cJSON *status, 
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
 		const char *its_name = json_string(role, "name", "?");
-		const cJSON *node = own_node(role, json_string(status, "self", ""));
+		const cJSON *node = view_node(role, json_string(status, "self", ""));
 		const char *why = obstacle(status, role, node);
 		cJSON *forecast = NULL;
 

@@ -86,6 +86,18 @@ const char *view_missing(const cJSON *role)
 	return json_string(role, "missing", NULL);
 }
 
+const cJSON *view_node(const cJSON *role, const char *member)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		if (json_equals(node, "member", member))
+			return node;
+	}
+	return NULL;
+}
+
 bool view_in_maintenance(const cJSON *role)
 {
 	const cJSON *resource;

@@ -26,6 +26,8 @@ void view_store(const cJSON *member, char *out, unsigned size);
 /* The name of the first critical resource that is not up on the owner, borrowed from the object of
  * a role or from a line of `follow`; NULL: there is none. */
 const char *view_missing(const cJSON *role);
+/* What the object of a role says of this node; NULL: the role does not list it. */
+const cJSON *view_node(const cJSON *role, const char *member);
 /* Whether the role, or one of its resources, is in maintenance. */
 bool view_in_maintenance(const cJSON *role);
 

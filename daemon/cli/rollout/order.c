@@ -31,13 +31,7 @@ struct delay {
 /* Its definition of the role differs from this daemon's, so it has reloaded first. */
 static bool has_read_another(const cJSON *role, const char *member)
 {
-	const cJSON *node;
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", member))
-			return json_is(node, "config_differs");
-	}
-	return false;
+	return json_is(view_node(role, member), "config_differs");
 }
 
 static void look(const struct setup *file, const struct setup *after, const cJSON *status,

@@ -27,18 +27,6 @@
  * out: a constraint is left to the scheduler, and a node whose resources are in doubt comes last.
  */
 
-static const cJSON *report_of(const cJSON *role, const char *node)
-{
-	const cJSON *report;
-
-	cJSON_ArrayForEach(report, json_get(role, "nodes"))
-	{
-		if (json_equals(report, "member", node))
-			return report;
-	}
-	return NULL;
-}
-
 static bool reports(const cJSON *report, enum unfit unfit)
 {
 	return json_equals(report, "reason", unfit_word(unfit));
@@ -88,14 +76,14 @@ static void observe_role(struct schedule *s, uint8_t r, const cJSON *status)
 		const char *name = s->setup->members[node].name;
 
 		observe_node(&s->candidates[r], node, json_named(json_get(status, "members"), name),
-		             report_of(seen, name));
+		             view_node(seen, name));
 		if (json_equals(seen, "owner", name))
 			s->nodes[r] = node;
 	}
 	if (s->nodes[r] == NO_MEMBER)
 		return;
 	s->stickiness.claimed |= role_bit(r);
-	if (!json_equals(report_of(seen, json_string(seen, "owner", "")), "phase", "down"))
+	if (!json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "down"))
 		s->stickiness.up |= role_bit(r);
 	s->stickiness.pinned |= view_in_maintenance(seen) ? role_bit(r) : 0;
 }
@@ -145,14 +133,14 @@ bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
 	/* Also while one of its resources is stopped by hand. */
 	return made->schedule.nodes[r] == NO_MEMBER && reload_schedule_stops(made, r) &&
 	       (json_equals(seen, "phase", "up") ||
-	        json_equals(report_of(seen, json_string(seen, "owner", "")), "phase", "up"));
+	        json_equals(view_node(seen, json_string(seen, "owner", "")), "phase", "up"));
 }
 
 /* Of a role that gets a node, appends a clause if that is not ready with the present file. */
 static void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct buffer *out)
 {
 	const char *next = made->schedule.setup->members[made->schedule.nodes[r]].name;
-	const char *doubt = doubt_of(report_of(role_seen(made, r), next));
+	const char *doubt = doubt_of(view_node(role_seen(made, r), next));
 
 	if (doubt != NULL)
 		buffer_add(out, "; it may stay down, since %s is not ready now: %s", next, doubt);
@@ -172,7 +160,7 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 
 		if ((made->schedule.candidates[r].ready & member_bit(node)) == 0)
 			buffer_add(out, "; %s: %s", name,
-			           obstacle_of(member, report_of(role_seen(made, r), name)));
+			           obstacle_of(member, view_node(role_seen(made, r), name)));
 	}
 }
 

@@ -100,14 +100,7 @@ static const cJSON *role_in(const cJSON *status, const char *name)
 /* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
 static const cJSON *own_report(const cJSON *status, const char *role)
 {
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role_in(status, role), "nodes"))
-	{
-		if (json_equals(node, "member", json_string(status, "self", "?")))
-			return node;
-	}
-	return NULL;
+	return view_node(role_in(status, role), json_string(status, "self", "?"));
 }
 
 /* The document of the owner, else that of this member. */
@@ -202,15 +195,8 @@ static const cJSON *find_left_down(const cJSON *status, const struct watched *ro
 /* Its start has ended on its owner, whatever has become of its resources since. */
 static bool has_come_up(const cJSON *role)
 {
-	const cJSON *node;
-
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		if (json_equals(node, "member", json_string(role, "owner", "")) &&
-		    json_equals(node, "phase", "up"))
-			return true;
-	}
-	return json_equals(role, "phase", "up");
+	return json_equals(view_node(role, json_string(role, "owner", "")), "phase", "up") ||
+	       json_equals(role, "phase", "up");
 }
 
 /* Whether a role starts or stops anywhere; another one may be waiting for that. */
