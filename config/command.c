@@ -28,6 +28,14 @@ void command_add(struct command *command, const char *word)
 	command->word_count++;
 }
 
+const char *command_word(const struct command *command, unsigned number)
+{
+	const char *word = command->words;
+	while (number-- > 0)
+		word += strlen(word) + 1;
+	return word;
+}
+
 void command_begin_self(struct command *command, const char *helper, const char *action)
 {
 	memset(command, 0, sizeof *command);

@@ -13,6 +13,8 @@
 void command_begin_self(struct command *command, const char *helper, const char *action);
 /* Appends a word. The caller ensures that it fits. */
 void command_add(struct command *command, const char *word);
+/* The word at this index, which must exist; 0 is the program. Borrowed from the command. */
+const char *command_word(const struct command *command, unsigned number);
 
 /* Parses words separated by blanks; '...' and "..." quote, and a backslash quotes the next
  * character. The first word must be an absolute path. */

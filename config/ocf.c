@@ -116,11 +116,8 @@ static const struct config_resource *resource_of(const struct subject *on)
 static bool has_parameter(const struct config_resource *resource, const char *wanted,
                           const char *wanted_value)
 {
-	const char *name = NULL, *value;
-	while (option_next(&resource->parameters, &name, &value))
-		if (strcmp(name, wanted) == 0 && strcmp(value, wanted_value) == 0)
-			return true;
-	return false;
+	const char *value = option_find(&resource->parameters, wanted, NULL);
+	return value != NULL && strcmp(value, wanted_value) == 0;
 }
 
 static bool needs_promotion(const struct subject *on, struct evidence *evidence)

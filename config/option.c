@@ -36,6 +36,17 @@ bool option_next(const struct agent_options *options, const char **name, const c
 	return true;
 }
 
+const char *option_find(const struct agent_options *options, const char *wanted,
+                        const char *otherwise)
+{
+	const char *name = NULL, *value = NULL;
+
+	while (option_next(options, &name, &value))
+		if (strcmp(name, wanted) == 0)
+			return value;
+	return otherwise;
+}
+
 static enum code check_name(const char *name, struct error *error)
 {
 	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"

@@ -25,3 +25,6 @@ enum code option_add_fence(struct agent_options *options, const char *name, cons
 /* Advances *name and *value to the next option, or to the first if *name is NULL. False after the
  * last. */
 bool option_next(const struct agent_options *options, const char **name, const char **value);
+/* The value of the option with this name, borrowed from `options`; else `otherwise`. */
+const char *option_find(const struct agent_options *options, const char *wanted,
+                        const char *otherwise);

@@ -276,23 +276,15 @@ enum code probe_parse(const char *text, struct config_probe *probe, struct error
 	return CODE_OK;
 }
 
-static void add_word(struct command *command, const char *word)
-{
-	const size_t size = strlen(word) + 1;
-	memcpy(command->words + command->length, word, size);
-	command->length = (uint16_t)(command->length + size);
-	command->word_count++;
-}
-
 void probe_command(const struct config_probe *probe, struct command *command)
 {
 	memset(command, 0, sizeof *command);
 	if (probe->kind != PROBE_EXEC) {
-		add_word(command, COMMAND_SELF);
-		add_word(command, "internal");
-		add_word(command, "probe");
-		add_word(command, "--"); /* a text to match may begin with a dash */
-		add_word(command, probe_word(probe->kind));
+		command_add(command, COMMAND_SELF);
+		command_add(command, "internal");
+		command_add(command, "probe");
+		command_add(command, "--"); /* a text to match may begin with a dash */
+		command_add(command, probe_word(probe->kind));
 	}
 	assert(command->length + probe->words.length <= CONFIG_COMMAND_BYTES);
 	memcpy(command->words + command->length, probe->words.words, probe->words.length);

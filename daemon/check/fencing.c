@@ -245,17 +245,6 @@ static void run_agent(const struct config_fence *fence, struct agent_order order
 	(void)uv_loop_close(&loop);
 }
 
-static const char *option_of(const struct config_fence *fence, const char *wanted,
-                             const char *otherwise)
-{
-	const char *name = NULL, *value = NULL;
-
-	while (option_next(&fence->options, &name, &value))
-		if (strcmp(name, wanted) == 0)
-			return value;
-	return otherwise;
-}
-
 /* Runs the reader like the `is_off` of a section, with the user and the time-out of this one. */
 static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
                         const char *device, int length, struct error *why)
@@ -266,8 +255,8 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 
 	memcpy(as.user, fence->user, sizeof as.user);
 	(void)snprintf(command, sizeof command, "'%s' %s '%.*s'",
-	               option_of(fence, reader->option, reader->program), reader->arguments, length,
-	               device);
+	               option_find(&fence->options, reader->option, reader->program),
+	               reader->arguments, length, device);
 	if (option_add(&as.options, "is_off", command, why) != CODE_OK)
 		return false;
 	run_agent(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
@@ -284,7 +273,7 @@ static bool is_reserved(const struct config_fence *fence, const struct reader *r
 /* Sets `text` in either case. */
 static bool are_disks_reserved(const struct config_fence *fence, struct error *text)
 {
-	const char *const all = option_of(fence, "devices", "");
+	const char *const all = option_find(&fence->options, "devices", "");
 
 	(void)error_set(text, CODE_OK, "%s: this node is unfenced", metadata_agent_name(fence));
 	for (size_t i = 0; i < sizeof readers / sizeof *readers; i++) {

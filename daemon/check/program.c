@@ -50,13 +50,12 @@ static void place_of_unit(const char *unit, char place[FILE_PATH_BYTES])
  * resource. */
 static void find_place(const struct config_resource *resource, char place[FILE_PATH_BYTES])
 {
-	const char *name = NULL, *value, *word = resource->start.words;
+	const char *word = resource->start.words;
 
 	place[0] = '\0';
-	while (ends_with(resource->agent, ":Filesystem") &&
-	       option_next(&resource->parameters, &name, &value))
-		if (strcmp(name, "directory") == 0)
-			(void)snprintf(place, FILE_PATH_BYTES, "%s", value);
+	if (ends_with(resource->agent, ":Filesystem"))
+		(void)snprintf(place, FILE_PATH_BYTES, "%s",
+		               option_find(&resource->parameters, "directory", ""));
 	for (uint8_t i = 1; i < resource->start.word_count; i++) {
 		word += strlen(word) + 1;
 		if (word[0] == '/' && ends_with(resource->start.words, "/mount"))

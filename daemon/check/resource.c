@@ -108,15 +108,6 @@ static bool is_installed(struct agent *agent)
 	return false;
 }
 
-static bool is_set(const struct agent *agent, const char *wanted)
-{
-	const char *name = NULL, *value;
-	while (option_next(&agent->resource->parameters, &name, &value))
-		if (strcmp(name, wanted) == 0)
-			return true;
-	return false;
-}
-
 static bool has_parameter(const struct ocf_metadata *metadata, const char *name)
 {
 	for (unsigned i = 0; i < metadata->parameter_count; i++)
@@ -142,7 +133,8 @@ static void check_parameters(struct agent *agent)
 	}
 	for (unsigned i = 0; i < metadata->parameter_count; i++) {
 		name = metadata->parameters[i].name;
-		if (!metadata->parameters[i].is_required || is_set(agent, name))
+		if (!metadata->parameters[i].is_required ||
+		    option_find(&agent->resource->parameters, name, NULL) != NULL)
 			continue;
 		check_warning(agent->check, agent->row, "the agent requires a parameter '%s'",
 		              name);
@@ -249,13 +241,10 @@ static void check_validation(struct agent *agent)
 /* Two hosts that both mount a shared disk at boot destroy its data. */
 static void check_fstab(struct agent *agent)
 {
-	const char *name = NULL, *value, *directory = "";
+	const char *directory = option_find(&agent->resource->parameters, "directory", "");
 	char line[LINE_BYTES * 4], place[LINE_BYTES], options[LINE_BYTES];
 	if (strcmp(agent->resource->agent, "ocf:heartbeat:Filesystem") != 0)
 		return;
-	while (option_next(&agent->resource->parameters, &name, &value))
-		if (strcmp(name, "directory") == 0)
-			directory = value;
 	FILE *table = fopen("/etc/fstab", "re");
 	while (table != NULL && fgets(line, sizeof line, table) != NULL) {
 		if (sscanf(line, " %*[^# \t] %159s %*s %159s", place, options) != 2 ||

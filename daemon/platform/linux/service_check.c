@@ -139,14 +139,6 @@ static const char OWN_UNIT[] = "failoverd.service";
 
 /* What a unit runs. */
 
-static const char *word_of(const struct command *command, unsigned number)
-{
-	const char *word = command->words;
-	while (number-- > 0)
-		word += strlen(word) + 1;
-	return word;
-}
-
 /* By whatever path: /bin may be /usr/bin, and a program may have links. */
 static bool is_same_file(const char *one, const char *other)
 {
@@ -175,7 +167,7 @@ static bool runs_command(const char *line, const struct command *command)
 	if (interpreter_of(command->words) == INTERPRETER_NONE)
 		return runs_program(line, command->words);
 	for (unsigned i = 0; i < command->word_count; i++)
-		text_append(expected, sizeof expected, "%s ", word_of(command, i));
+		text_append(expected, sizeof expected, "%s ", command_word(command, i));
 	text_append(expected, sizeof expected, ";");
 	return strstr(line, expected) != NULL;
 }
@@ -330,7 +322,7 @@ static bool runs_now(const char *pid, const struct command *command)
 		return false;
 	const ssize_t length = read(fd, text, sizeof text);
 	(void)close(fd);
-	const char *last = word_of(command, command->word_count - 1U);
+	const char *last = command_word(command, command->word_count - 1U);
 	const size_t expected = (size_t)(last - command->words) + strlen(last) + 1;
 	/* Before the words of a script the system puts those of its interpreter. */
 	const size_t before =

@@ -9,20 +9,13 @@
 #include <windows.h>
 #include <wchar.h>
 
+#include "config/command.h"
 #include "config/service.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/system.h"
 
 enum { CONFIG_BYTES = 8 * 1024 /* the limit of QueryServiceConfigW */ };
-
-static const char *word_of(const struct command *command, unsigned number)
-{
-	const char *word = command->words;
-	while (number-- > 0)
-		word += strlen(word) + 1;
-	return word;
-}
 
 /* One service. */
 
@@ -124,11 +117,11 @@ static const char *name_in(const struct command *command)
 	const char *last = strrchr(program, '\\');
 	const unsigned verb = strcmp(program, COMMAND_SELF) == 0 ? 3 : 1;
 	program = last == NULL ? program : last + 1;
-	if (command->word_count < verb + 2 || strcmp(word_of(command, verb), "start") != 0)
+	if (command->word_count < verb + 2 || strcmp(command_word(command, verb), "start") != 0)
 		return NULL;
 	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++)
 		if (_stricmp(program, programs[i]) == 0)
-			return word_of(command, verb + 1);
+			return command_word(command, verb + 1);
 	return NULL;
 }
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/command.h"
 #include "config/option.h"
 #include "config/service.h"
 #include "config/text.h"
@@ -77,17 +78,13 @@ static void add(void *context, const char *unit)
 /* The directory that ocf:heartbeat:Filesystem or mount(8) mounts; NULL: it is neither. */
 static const char *mount_point(const struct config_resource *resource)
 {
-	const char *name = NULL, *value, *last = resource->start.words;
-	const char *program = strrchr(last, '/');
-	if (strcmp(resource->agent, "ocf:heartbeat:Filesystem") == 0)
-		while (option_next(&resource->parameters, &name, &value))
-			if (strcmp(name, "directory") == 0)
-				return value;
+	const char *directory = option_find(&resource->parameters, "directory", NULL);
+	const char *program = strrchr(resource->start.words, '/');
+	if (directory != NULL && strcmp(resource->agent, "ocf:heartbeat:Filesystem") == 0)
+		return directory;
 	if (resource->start.word_count < 2 || program == NULL || strcmp(program, "/mount") != 0)
 		return NULL;
-	for (uint8_t i = 1; i < resource->start.word_count; i++)
-		last += strlen(last) + 1;
-	return last;
+	return command_word(&resource->start, resource->start.word_count - 1U);
 }
 
 static void add_indirect(struct listing *listing, const struct config_resource *resource)
