@@ -13,6 +13,7 @@
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/io/file.h"
+#include "daemon/observe/match/digest.h"
 #include "daemon/platform/files.h"
 #include "daemon/tools/import/keepalived/import.h"
 #include "daemon/tools/import/wsfc/cluster.h"
@@ -26,27 +27,6 @@ enum { DEPTH_MAX = 8, FILES_MAX = 256 };
 
 static const char BLANKS[] = " \t\r";
 static const char HERE[] = "${_PWD}/"; /* the directory of this file */
-
-/* '*' matches any text, '?' any character. */
-static bool matches_pattern(const char *pattern, const char *name)
-{
-	const char *star = NULL, *from = name;
-	while (*name != '\0') {
-		if (*pattern == '*') {
-			star = pattern++;
-			from = name;
-		} else if (*pattern == '?' || *pattern == *name) {
-			pattern++;
-			name++;
-		} else if (star != NULL) {
-			pattern = star + 1;
-			name = ++from;
-		} else {
-			return false;
-		}
-	}
-	return pattern[strspn(pattern, "*")] == '\0';
-}
 
 static enum code add_file(struct included *out, const char *path, unsigned depth,
                           struct error *error);
@@ -78,7 +58,7 @@ static enum code add_matching(struct included *out, const char *directory, const
 	(void)uv_fs_scandir(NULL, &request, directory, 0, NULL);
 	while (code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
 		if (entry.name[0] == '.' || entry.type == UV_DIRENT_DIR ||
-		    !matches_pattern(pattern, entry.name))
+		    !match_name_fits(pattern, entry.name))
 			continue;
 		code = file_path(path, directory, entry.name, error);
 		if (code == CODE_OK)

@@ -15,6 +15,7 @@
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/dates.h"
 #include "daemon/observe/journal/reader.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sockets.h"
 
@@ -55,13 +56,6 @@ static enum code fail(struct journal *journal, const char *what, int failed)
 {
 	return error_set(&journal->error, CODE_SYSTEM, "%s: %s: %s", journal->path, what,
 	                 uv_strerror(failed));
-}
-
-static void close_file(int file)
-{
-	uv_fs_t request;
-	(void)uv_fs_close(NULL, &request, file, NULL);
-	uv_fs_req_cleanup(&request);
 }
 
 static bool is_full(int file)
@@ -124,7 +118,7 @@ static void write_in_thread(uv_work_t *work)
 	}
 	int file = file_open_to_append(journal->path, 0600);
 	if (file >= 0 && is_full(file)) {
-		close_file(file);
+		file_close(file);
 		if (file_set_aside(journal->path, ".old", &journal->error) != CODE_OK)
 			return;
 		file = file_open_to_append(journal->path, 0600);
@@ -136,7 +130,7 @@ static void write_in_thread(uv_work_t *work)
 	int failed = write_entries(journal, file);
 	if (failed == 0)
 		failed = sync_file(file);
-	close_file(file);
+	file_close(file);
 	if (failed != 0)
 		(void)fail(journal, "write", failed);
 }
