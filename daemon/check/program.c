@@ -16,6 +16,7 @@
 #include "config/resource_type.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 
@@ -380,8 +381,7 @@ static void read_start(struct file_info *file_info)
 		return;
 	(void)uv_fs_read(NULL, &request, fd, &buffer, 1, -1, NULL);
 	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(fd);
 }
 
 static void read_info(void *data)

@@ -151,8 +151,7 @@ static enum code append(struct list *list, size_t from, struct error *error)
 		return file_failure(error, list->path, "open", fd);
 	const int written = uv_fs_write(NULL, &request, fd, &bytes, 1, -1, NULL);
 	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(fd);
 	return written < 0 ? file_failure(error, list->path, "write", written) : CODE_OK;
 }
 

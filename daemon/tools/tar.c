@@ -103,8 +103,7 @@ enum code tar_close(struct tar *tar, struct error *error)
 
 	if (tar->is_output)
 		return code;
-	(void)uv_fs_close(NULL, &request, tar->file, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(tar->file);
 	if (tar->has_failed) {
 		(void)uv_fs_unlink(NULL, &request, tar->path, NULL);
 		uv_fs_req_cleanup(&request);

@@ -11,6 +11,7 @@
 
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/dates.h"
+#include "daemon/platform/files.h"
 
 enum {
 	BUFFER_BYTES = 32 * 1024,
@@ -35,11 +36,9 @@ struct journal_reader {
 
 static void close_file(int *file)
 {
-	uv_fs_t request;
 	if (*file < 0)
 		return;
-	(void)uv_fs_close(NULL, &request, *file, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(*file);
 	*file = CLOSED;
 }
 

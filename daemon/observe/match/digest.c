@@ -22,6 +22,7 @@
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/service_check.h"
 
 enum {
@@ -127,7 +128,6 @@ static enum code digest_file(struct round *round, const char *path, struct error
 	const char *name = strrchr(path, '/');
 	uint8_t digest[CONTENT_BYTES];
 	crypto_generichash_state state;
-	uv_fs_t request;
 	const uv_file file = file_open_named(path);
 	if (file < 0)
 		return explain(file, path, error);
@@ -136,8 +136,7 @@ static enum code digest_file(struct round *round, const char *path, struct error
 	(void)crypto_generichash_update(&state, (const uint8_t *)name, strlen(name) + 1);
 	const enum code code = read_pieces(file, path, &state, error);
 	(void)crypto_generichash_final(&state, digest, sizeof digest);
-	(void)uv_fs_close(NULL, &request, file, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(file);
 	if (code == CODE_OK)
 		add_up(round->digest, digest);
 	return code;

@@ -18,6 +18,7 @@
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/recorder/format.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "proto/record/image.h"
 
@@ -84,8 +85,7 @@ static enum code append(const char *path, const uint8_t *bytes, size_t length, s
 		return error_set(error, CODE_SYSTEM, "%s: %s", path, uv_strerror(fd));
 	written = uv_fs_write(NULL, &request, fd, &buffer, 1, -1, NULL);
 	uv_fs_req_cleanup(&request);
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
+	file_close(fd);
 	if (written < 0)
 		return error_set(error, CODE_SYSTEM, "%s: %s", path, uv_strerror(written));
 	if ((size_t)written < length)
