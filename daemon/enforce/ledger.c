@@ -398,19 +398,6 @@ void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char
 		atomic_store(&entry->state, LEDGER_FREE);
 }
 
-const struct ledger_entry *ledger_find(const struct shared_memory *memory, enum ledger_kind kind,
-                                       const char *resource)
-{
-	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
-		const struct ledger_entry *entry = &memory->entries[i];
-		uint32_t state = atomic_load(&entry->state);
-		if ((state == LEDGER_UP || state == LEDGER_RELEASED) &&
-		    entry->kind == (uint32_t)kind && strcmp(entry->resource, resource) == 0)
-			return entry;
-	}
-	return NULL;
-}
-
 bool ledger_is_used(const struct shared_memory *memory)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)

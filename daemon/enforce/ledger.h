@@ -156,9 +156,6 @@ struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct i
 bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry);
 /* Worker: the resource is down. Does nothing if it has no entry. */
 void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char *resource);
-/* NULL: not there. */
-const struct ledger_entry *ledger_find(const struct shared_memory *memory, enum ledger_kind kind,
-                                       const char *resource);
 /* Guard: takes a consistent copy of entry `i`, which the worker may be writing. False: nothing
  * there may be up. */
 bool ledger_read(const struct shared_memory *memory, size_t i, struct ledger_entry *entry);

@@ -16,6 +16,7 @@
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "tests/daemon/fixtures/net_fixture.h"
+#include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 
