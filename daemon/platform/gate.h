@@ -74,8 +74,6 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
                                uint64_t slots, struct error *error);
 /* The slot whose lease end counts for the address; false: it is not guarded. */
 bool gate_slot_of(const struct gate *gate, const struct address *address, unsigned *slot);
-/* The address passes again. CODE_OK even if it was not guarded. */
-enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error);
 /* Releases addresses and interfaces that only an earlier worker guarded, and interfaces that are
  * gone. Call it after everything in the present configuration is guarded and covered. */
 enum code gate_forget_rest(struct gate *gate, struct error *error);

@@ -61,13 +61,6 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
 	return absent(error);
 }
 
-enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error)
-{
-	(void)gate;
-	(void)address;
-	return absent(error);
-}
-
 enum code gate_forget_rest(struct gate *gate, struct error *error)
 {
 	(void)gate;

@@ -297,15 +297,6 @@ static enum code take_address(struct gate *gate, const struct gate_key *key, str
 	                 strerror(errno));
 }
 
-enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error)
-{
-	const struct gate_key key = key_of(address);
-	size_t place = place_of(gate, &key);
-	if (place < gate->guarded_count)
-		gate->guarded[place] = gate->guarded[--gate->guarded_count];
-	return take_address(gate, &key, error);
-}
-
 static enum code forget_addresses(struct gate *gate, struct error *error)
 {
 	struct gate_key kept, key;

@@ -80,9 +80,6 @@ START_TEST(what_the_present_configuration_lacks_is_let_go)
 	ck_assert_int_eq(gate_forget_rest(gate, NULL), CODE_OK);
 	ck_assert(is_covered(&lab, "left0") && !is_covered(&lab, "right0"));
 	ck_assert(gate_fixture_answers_all(&lab, four) && gate_fixture_answers_none(&lab, six));
-	ck_assert_int_eq(gate_unguard(gate, &address.address, NULL), CODE_OK);
-	ck_assert_int_eq(gate_unguard(gate, &address.address, NULL), CODE_OK);
-	ck_assert(gate_fixture_answers_all(&lab, six));
 	gate_fixture_end(&lab, gate);
 }
 END_TEST
@@ -358,16 +355,6 @@ START_TEST(refusals_say_why)
 		ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_OK);
 	}
 	address.address.bytes[2] = 1;
-	for (int life = 0; life < 2; life++) {
-		/* Room that was given back is room. */
-		ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_TOO_LARGE);
-		const struct network_address first = gate_fixture_address("10.9.0.0");
-		ck_assert_int_eq(gate_unguard(gate, &first.address, NULL), CODE_OK);
-		ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_OK);
-		ck_assert_int_eq(gate_unguard(gate, &address.address, NULL), CODE_OK);
-		struct network_address again = first;
-		ck_assert_int_eq(gate_guard(gate, &again, 0, &error), CODE_OK);
-	}
 	ck_assert_int_eq(gate_guard(gate, &address, 0, &error), CODE_TOO_LARGE);
 	ck_assert_str_eq(
 	    error.text,
