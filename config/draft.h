@@ -18,7 +18,6 @@ struct section {
 	enum section_kind kind;
 	uint8_t index; /* in members, roles, resources, fences or matches of the config */
 	uint8_t variant;
-	bool has_variant;
 	bool stray; /* its header was refused: keys are checked, but not required */
 	bool refused[ROWS_MAX];
 	unsigned line;

@@ -18,7 +18,6 @@ bool format_match_role(const void *at, const struct config *config, struct text 
 
 /* What is compared of a certificate. */
 enum match_part { COMPARE_FINGERPRINT, COMPARE_SUBJECT, COMPARE_ISSUER, COMPARE_PUBLIC_KEY };
-enum { COMPARES = COMPARE_PUBLIC_KEY + 1 };
 
 enum code parse_registry(const char *text, char *at, struct error *error);
 enum code parse_windows_service(const char *text, char *at, struct error *error);

@@ -20,8 +20,6 @@
 #include "daemon/platform/run_as.h"
 #include "daemon/state/store.h"
 
-enum { COST_BYTES = 512 };
-
 /* What the resources of this host need. */
 struct needs {
 	bool has_any;

@@ -418,7 +418,7 @@ static void ask_one(const struct config *config, struct remote *remote,
                     struct control_client *client, uint8_t member, enum query_subject document,
                     struct span limit)
 {
-	struct fetch_result result = {.member = member, .document = (uint8_t)document};
+	struct fetch_result result = {.member = member};
 	struct error error;
 
 	control_keep(client, true);

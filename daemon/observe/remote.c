@@ -225,7 +225,6 @@ static void end(struct remote *remote, struct fetch *fetch, const char *why)
 {
 	const struct fetch_result result = {
 	    .member = fetch->member,
-	    .document = fetch->document,
 	    .text = why == NULL ? fetch->bytes : NULL,
 	    .length = fetch->length,
 	    .why = why,

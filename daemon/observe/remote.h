@@ -63,7 +63,6 @@ enum {
 /* The outcome of one query to one member. */
 struct fetch_result {
 	uint8_t member;
-	uint8_t document;
 	const char *text; /* with a NUL, borrowed for the call; NULL: see `why` */
 	size_t length;
 	const char *why;

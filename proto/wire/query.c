@@ -9,7 +9,7 @@
 
 #include "proto/base/bytes.h"
 
-enum { QUERY_BYTES = 29, PIECE_HEAD_BYTES = 31 };
+enum { PIECE_HEAD_BYTES = 31 };
 
 static const uint8_t magic[4] = {'F', 'O', 'V', 'Q'};
 

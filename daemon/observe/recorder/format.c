@@ -127,7 +127,6 @@ static void pack_heartbeat(struct codec *codec, struct entry_history *history, s
 		entry->body = before->bytes;
 	varint_delta(codec, (uint8_t *)(uintptr_t)entry->body, before->bytes,
 	             (size_t)entry->body_length);
-	before->length = entry->body_length;
 	if (!codec->is_reading)
 		memcpy(before->bytes, entry->body, (size_t)entry->body_length);
 }

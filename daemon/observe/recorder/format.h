@@ -80,7 +80,6 @@ struct entry {
 };
 
 struct entry_body {
-	uint64_t length;
 	uint8_t bytes[WIRE_BODY_BYTES];
 };
 

@@ -50,7 +50,6 @@ struct link {
 /* Ethernet frames as bytes. */
 
 enum {
-	ETHERNET_BYTES = 14,
 	TYPE_ARP = 0x0806,
 	TYPE_IPV6 = 0x86dd,
 	ARP_REQUEST = 1,

@@ -91,13 +91,8 @@ static void leave_own(char path[CHILD_PATH_BYTES])
 }
 
 /* Where those of children are made, in the hierarchy of version 2, or in that of this controller of
- * version 1. False: there is none. */
-static bool cgroup_directory(const char *controller, char path[CHILD_PATH_BYTES])
-{
-	return cgroup_directory_of(0, controller, path);
-}
-
-bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+ * version 1, by the daemon `pid` (0: this one). False: there is none. */
+static bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
 {
 	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
 	if (!group_of(pid, controller, own) || !mount_point(controller, root, mount))
@@ -120,7 +115,7 @@ bool cgroup_top(char path[CHILD_PATH_BYTES])
 {
 	char root[CHILD_PATH_BYTES];
 	static const char slice[] = ".slice";
-	if (!cgroup_directory("", path))
+	if (!cgroup_directory_of(0, "", path))
 		return false;
 	for (char *at = path; at != NULL; at = strchr(at, '/')) {
 		size_t length = strcspn(++at, "/"), end = sizeof slice - 1;
@@ -137,7 +132,7 @@ void cgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
 {
 	char directory[CHILD_PATH_BYTES];
 	path[0] = '\0';
-	if (!cgroup_directory("", directory))
+	if (!cgroup_directory_of(0, "", directory))
 		return;
 	char made[CHILD_GROUP_BYTES];
 	int length = snprintf(made, sizeof made, "%s/failoverd.%s.%d.%" PRIx64, directory, name,
@@ -167,7 +162,7 @@ bool cgroup_is_possible(void)
 uint64_t cgroup_share(void)
 {
 	char directory[CHILD_PATH_BYTES], path[CHILD_PATH_BYTES + 16], line[32] = "";
-	if (!cgroup_directory("", directory))
+	if (!cgroup_directory_of(0, "", directory))
 		return 0;
 	snprintf(path, sizeof path, "%s/pids.max", directory);
 	FILE *file = fopen(path, "re");
@@ -234,7 +229,7 @@ static void cgroup_pass_on(const char *controller)
 {
 	char directory[CHILD_PATH_BYTES], text[32];
 	(void)snprintf(text, sizeof text, "+%s", controller);
-	if (cgroup_directory("", directory))
+	if (cgroup_directory_of(0, "", directory))
 		(void)cgroup_write(directory, "cgroup.subtree_control", text);
 }
 
@@ -316,7 +311,7 @@ static bool twin_of(const char *group, const struct controller *controller,
 {
 	char directory[CHILD_PATH_BYTES];
 	const char *name = strrchr(group, '/');
-	if (name == NULL || !cgroup_directory(controller->name, directory))
+	if (name == NULL || !cgroup_directory_of(0, controller->name, directory))
 		return false;
 	const int length = snprintf(path, CHILD_GROUP_BYTES, "%s%s", directory, name);
 	return length > 0 && length < CHILD_GROUP_BYTES;

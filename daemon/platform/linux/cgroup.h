@@ -25,8 +25,6 @@ bool cgroup_is_possible(void);
 /* How many processes and threads a child may bring its user to, so that the daemon can still start
  * others in the group that all of them share; 0: that group has no limit. */
 uint64_t cgroup_share(void);
-/* The same for the children of another daemon. */
-bool cgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES]);
 /* The caller joins. Safe between fork and exec. */
 bool cgroup_join(const char *path);
 /* True for "" and for a group that does not exist any more. */

@@ -13,7 +13,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-enum { MAINTENANCE_REASON_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
+enum { MAINTENANCE_REASON_BYTES = 128 };
 enum { MAINTENANCE_SUBJECT_BYTES = 2 * NAME_BYTES + 8 };
 
 /* The scope of a maintenance is the place of one resource in its role, or the whole role. */

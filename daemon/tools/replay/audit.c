@@ -313,8 +313,7 @@ static void started(struct look *look, struct audit_role *role, uint64_t epoch)
 	if (role->is_stopped)
 		violated(look, "a command was lost: %s starts on %s after it was stopped",
 		         role->name, look->audit->names[look->member]);
-	*reign = (struct audit_reign){
-	    .may_be_up = true, .epoch = epoch, .since_ns = look->now_ns, .until_ns = look->now_ns};
+	*reign = (struct audit_reign){.may_be_up = true, .epoch = epoch, .until_ns = look->now_ns};
 }
 
 /* The member is still running and has not released the role. */

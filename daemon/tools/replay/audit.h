@@ -46,7 +46,6 @@ struct audit_reign {
 	bool is_held;   /* without a majority, as configured: then two owners are possible */
 	bool is_gated;  /* its lease rests on the packet gate */
 	uint64_t epoch;
-	int64_t since_ns;
 	int64_t until_ns;         /* by then its lease and `release` are over */
 	int64_t ungated_until_ns; /* and not before this, since it ceased to rest on the gate */
 	/* Another member started it before that. A recording may lack its end, so only this
