@@ -33,7 +33,7 @@ def main():
         now = time.clock_gettime(time.CLOCK_BOOTTIME)
         print(json.dumps({"event": "load", "t": now, "node": name}), flush=True)
         due = max(due + PERIOD, time.monotonic())
-        time.sleep(due - time.monotonic() if due > time.monotonic() else 0)
+        time.sleep(max(0, due - time.monotonic()))
 
 
 main()

@@ -105,9 +105,8 @@ class Show:
         self.cluster.wait_up("web", "beta")
         self.wait_page("beta")
         tell(self.outage(since, "beta"))
-        tell(f"Promised to alpha were {self.cluster.promise * 1000:.0f} ms (preset fast): before "
-             "that nobody else may take over,")
-        tell("because alpha might still be alive. What beta wrote meanwhile:")
+        tell(f"No other node may take over for {self.cluster.promise * 1000:.0f} ms (preset fast),")
+        tell("because alpha might still be alive. The log of beta:")
         for when, line in self.cluster.members["beta"].daemon.lines:
             if when >= since and "debug" not in line.lower():
                 tell(paint(line, "grey"))
