@@ -10,6 +10,8 @@
 
 #include "daemon/base/json.h"
 #include "daemon/base/wall_clock.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
 #include "daemon/observe/journal/merge.h"
@@ -157,6 +159,7 @@ struct cursor {
 
 struct history {
 	const char *role; /* NULL: all */
+	bool has_role;    /* some journal shows that it exists, or did */
 	int64_t since;
 	bool is_summary;
 	struct summary summary;
@@ -165,7 +168,7 @@ struct history {
 	struct cursor cursors[MEMBERS_MAX];
 };
 
-static void advance(const struct history *history, struct cursor *cursor)
+static void advance(struct history *history, struct cursor *cursor)
 {
 	cursor->has_entry = false;
 	while (cursor->line != NULL && !cursor->has_entry) {
@@ -177,6 +180,11 @@ static void advance(const struct history *history, struct cursor *cursor)
 		cursor->entry.time_ms =
 		    dates_find(&cursor->dates, &cursor->entry) - cursor->ahead_ms;
 		cursor->text = text;
+		/* A command is journaled with whatever name was typed. */
+		history->has_role |= history->role != NULL &&
+		                     strcmp(cursor->entry.role, history->role) == 0 &&
+		                     !entry_is(&cursor->entry, "command") &&
+		                     !entry_is(&cursor->entry, "command-refused");
 		cursor->has_entry =
 		    journal_is_about(&cursor->entry, history->role, &cursor->is_known) &&
 		    cursor->entry.time_ms >= history->since;
@@ -246,7 +254,21 @@ static void print_entry(const struct cursor *cursor, int width, bool is_first)
 	(void)printf(entry->user[0] != '\0' ? "%s (by %s)\n" : "%s%s\n", entry->text, entry->user);
 }
 
-static void print_all(struct history *history, const struct options *options)
+/* A role to which nothing has happened for long is in no journal. */
+static bool daemon_has_role(const struct options *options, const char *role)
+{
+	const struct control_request request = {.action = "status"};
+	cJSON *status = NULL;
+	struct error error;
+	const bool has_role = client_query(options->run_dir, span_ms(LIMIT_MS), &request, &status,
+	                                   &error) == CODE_OK &&
+	                      json_named(json_get(status, "roles"), role) != NULL;
+
+	cJSON_Delete(status);
+	return has_role;
+}
+
+static enum exit_code print_all(struct history *history, const struct options *options)
 {
 	struct summary *summary = &history->summary;
 
@@ -259,8 +281,13 @@ static void print_all(struct history *history, const struct options *options)
 			print_entry(next, history->width, summary->count == 0);
 		summary->entries[summary->count++ % SHOWN_MAX] = next->entry;
 	}
+	if (history->role != NULL && !history->has_role && !daemon_has_role(options, history->role))
+		return command_fail(
+		    options, "unknown role %s: neither the journal nor a running daemon has it",
+		    history->role);
 	if (summary->count == 0)
 		(void)command_fail(options, "no matching entries");
+	return EXIT_DONE;
 }
 
 /* --- the command */
@@ -278,12 +305,12 @@ static enum exit_code print_own(struct history *history, const struct options *o
 
 	journal_reader_close(reader);
 	add_journal(history, NULL, document, 0);
-	print_all(history, options);
+	const enum exit_code result = print_all(history, options);
 	if (damaged > 0)
 		(void)command_fail(options, "%u damaged line%s skipped", damaged,
 		                   damaged == 1 ? "" : "s");
 	cJSON_Delete(document);
-	return EXIT_DONE;
+	return result;
 }
 
 static enum exit_code print_members(struct history *history, const struct options *options)
@@ -313,9 +340,9 @@ static enum exit_code print_members(struct history *history, const struct option
 			            merge_ahead_ms(member));
 	}
 	history->is_summary = !option_is_set(options, &verbose_option);
-	print_all(history, options);
+	result = print_all(history, options);
 	cJSON_Delete(found);
-	return EXIT_DONE;
+	return result;
 }
 
 static enum exit_code run_history(const struct options *options)

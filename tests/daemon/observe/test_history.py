@@ -141,6 +141,17 @@ def test_a_dead_daemon_leaves_its_history(cluster):
     assert events(cluster.alpha)[-1]["event"] == "daemon-ended"
 
 
+def test_a_role_is_unknown_if_neither_journal_nor_daemon_has_it(cluster, tmp_path):
+    cluster.start().owned("alpha")
+    assert cluster.alpha.ask("stop", "typo").returncode == REFUSED
+    until(lambda: "stop: refused" in history(cluster.alpha).stdout, "the answer is written")
+    for words in ["zz"], ["zz", "--all"], ["zz", "--json"], ["typo"]:
+        result = cluster.alpha.ask("history", *words, "--state-dir", cluster.alpha.path / "state")
+        assert result.returncode == REFUSED and f"unknown role {words[0]}" in result.stderr
+    (tmp_path / "journal.jsonl").touch()
+    assert cluster.alpha.ask("history", "web", "--state-dir", tmp_path).returncode == DONE
+
+
 # --- the command line
 
 
@@ -167,11 +178,11 @@ def test_the_history_of_a_role_has_its_causes(tmp_path):
     assert any("acquired at epoch" in line for line in lines)
 
 
-@pytest.mark.parametrize("words", [["nosuch"], ["--since", "0s"]])
+@pytest.mark.parametrize("words", [["web", "--since", "0s"], ["--since", "0s"]])
 def test_a_history_without_entries_is_told(words, tmp_path):
     (tmp_path / "journal.jsonl").write_text((STORIES / "alpha.jsonl").read_text())
     result = failoverd("history", *words, "--state-dir", tmp_path)
-    assert result.out == "" and "no matching entries" in result.err
+    assert (result.code, result.out) == (DONE, "") and "no matching entries" in result.err
 
 
 @pytest.mark.parametrize("command", ["replay", "replay --audit"])
