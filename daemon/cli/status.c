@@ -118,6 +118,23 @@ static enum exit_code exit_code_of(const cJSON *status)
 	return json_is(status, "degraded") ? EXIT_DEGRADED : EXIT_DONE;
 }
 
+/* Fails if the command line names something that the status does not have. */
+static enum exit_code check_names(const struct options *options, const cJSON *status)
+{
+	const char *cluster = option_text(options, &option_cluster_name);
+	const char *own = json_string(status, "cluster", NULL);
+	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
+
+	if (cluster != NULL && own != NULL && strcmp(cluster, own) != 0)
+		return command_fail(options, "unknown cluster %s; this host is a member of %s",
+		                    cluster, own);
+	if (name != NULL && json_named(json_get(status, "roles"), name) == NULL &&
+	    json_named(json_get(status, "members"), name) == NULL)
+		return command_fail(
+		    options, "unknown role or member %s; `failoverd status` lists them", name);
+	return EXIT_DONE;
+}
+
 static enum exit_code show(const struct options *options, const cJSON *status)
 {
 	const struct paint paint = paint_stdout();
@@ -125,6 +142,8 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 
 	if (cJSON_IsFalse(json_get(status, "ok")))
 		return client_print("status", status);
+	if (check_names(options, status) != EXIT_DONE)
+		return EXIT_REFUSED;
 	if (options->json) {
 		if (print_json(status, option_is_set(options, &watch_option)) != EXIT_DONE)
 			return EXIT_REFUSED;
@@ -132,9 +151,8 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 		status_clusters_print(status, &paint);
 	} else if (name == NULL) {
 		view_overview(status, &paint);
-	} else if (!view_detail(status, name, &paint)) {
-		return command_fail(
-		    options, "unknown role or member %s; `failoverd status` lists them", name);
+	} else {
+		(void)view_detail(status, name, &paint);
 	}
 	return exit_code_of(status);
 }
@@ -203,10 +221,28 @@ static enum exit_code watch_on_screen(const struct options *options)
 	return result;
 }
 
+/* Without a daemon the names cannot be checked, and a watch waits for one. */
+static bool can_watch(const struct options *options)
+{
+	const struct control_request request = {.action = "status"};
+	cJSON *status = NULL;
+	struct error error;
+
+	if (options->operand_count > 0 || option_is_set(options, &option_cluster_name))
+		(void)client_query(options->run_dir, options->timeout, &request, &status, &error);
+	const bool can =
+	    json_get(status, "roles") == NULL || check_names(options, status) == EXIT_DONE;
+
+	cJSON_Delete(status);
+	return can;
+}
+
 static enum exit_code run_status(const struct options *options)
 {
 	if (!option_is_set(options, &watch_option))
 		return ask_once(options);
+	if (!can_watch(options))
+		return EXIT_REFUSED;
 	return !options->json && status_screen_is_possible() ? watch_on_screen(options)
 	                                                     : watch(options);
 }
@@ -220,7 +256,7 @@ const struct subcommand command_status = {
     .summary = "show problems, members and roles, or one of them in detail",
     .details = "Shows the cluster as this member sees it. With ROLE, also which node would acquire "
 	       "it next, and why the others would not. On a witness of many clusters, "
-               "--cluster-name selects one.\nExit code 0: there is a quorum and every "
+	       "--cluster-name selects one.\nExit code 0: there is a quorum and every "
 	       "wanted role is up; 6: all are up, but something needs attention; 3: not healthy; "
 	       "4: the daemon is not running.",
 };

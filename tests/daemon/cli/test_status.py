@@ -240,3 +240,13 @@ def test_the_status_of_8_roles_fits_80_columns_and_24_rows(cluster, tmp_path, fa
     for name in ["web", *(f"shop-number-{i}" for i in range(1, 8))]:
         assert any(line.startswith(name + " ") for line in lines), lines
     assert ("\033[1;31m" in colours or "\033[1m\033[31m" in colours) == fault
+
+
+def test_an_unknown_name_is_refused_in_every_form(cluster):
+    cluster.start().owned("alpha")
+    for name in ["zz"], ["--cluster-name", "zz"]:
+        for form in [], ["--json"], ["--watch"]:
+            result = cluster.alpha.ask("status", *name, *form)
+            assert (result.returncode, result.stdout) == (REFUSED, ""), result
+            assert "unknown " in result.stderr
+    assert cluster.alpha.ask("status", "web", "--json", "--cluster-name", "local").stdout != ""
