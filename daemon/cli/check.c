@@ -307,6 +307,11 @@ static enum exit_code run_check(const struct options *options)
 	                                 : options->json                      ? CHECK_JSON
 	                                                                      : CHECK_TEXT;
 
+	if (format == CHECK_HTML && options->json)
+		return command_misused(options, "--json excludes --html");
+	if (option_is_set(options, &timing_option) &&
+	    (format != CHECK_TEXT || option_is_set(options, &all_option)))
+		return command_misused(options, "--timing excludes --all, --json and --html");
 	if (option_is_set(options, &timing_option))
 		return check_timing(options, option_span(options, &timing_option));
 	return option_is_set(options, &all_option) ? check_all(options, format)

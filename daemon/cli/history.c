@@ -351,6 +351,8 @@ static enum exit_code run_history(const struct options *options)
 	struct error error;
 	int64_t since_ms = 0;
 
+	if (option_is_set(options, &verbose_option) && !option_is_set(options, &all_option))
+		return command_misused(options, "--verbose needs --all");
 	if (since != NULL && moment_parse(since, wall_clock_ms(), &since_ms, &error) != CODE_OK) {
 		(void)command_fail(options, "--since: %s", error.text);
 		return EXIT_USAGE;
