@@ -74,6 +74,10 @@ enum code platform_become(const char *program, const char *const argv[], struct 
  * commands. Returns the previous setting. */
 bool platform_outlive_readers(bool outlive);
 
+/* Asks a child that has not been collected to end, and those descendants that can be found.
+ * For a child without a process group of its own. Does not wait. */
+void platform_end_family(int pid);
+
 /* The user as which this process acts, as uv_fs_stat numbers the owner of a file. */
 uint64_t platform_own_user(void);
 

@@ -12,7 +12,6 @@
 enum {
 	STREAMS = 3,
 	CHUNK_BYTES = 4096,
-	ASK_TO_END = 15, /* for uv_process_kill, on every system */
 };
 
 struct run {
@@ -55,7 +54,7 @@ static void on_late(uv_timer_t *timer)
 	struct run *run = timer->data;
 
 	run->is_late = true;
-	(void)uv_process_kill(&run->process, ASK_TO_END);
+	platform_end_family(run->process.pid);
 	for (int i = 0; i < STREAMS; i++)
 		if (run->pipes[i].data != NULL)
 			close_once((uv_handle_t *)&run->pipes[i]);

@@ -2,6 +2,7 @@
 /*
  * This process on Linux: prctl, lock files, mlockall, a bounded real-time policy, and pages.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <link.h>
@@ -11,6 +12,7 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -20,6 +22,7 @@
 #include <uv.h>
 
 #include "daemon/platform/files.h"
+#include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/process.h"
 
@@ -64,6 +67,28 @@ void platform_keep_from_children(void *bytes, size_t size)
 bool platform_outlive_readers(bool outlive)
 {
 	return signal(SIGPIPE, outlive ? SIG_IGN : SIG_DFL) == SIG_IGN;
+}
+
+/* Children are found before their parent ends and orphans them, and are signalled after it, so that
+ * a shell does not go on to its next command. */
+void platform_end_family(int pid)
+{
+	enum { FAMILY_MAX = 256 };
+	pid_t family[FAMILY_MAX] = {pid};
+	size_t count = 1;
+	for (size_t i = 0; i < count; i++) {
+		DIR *all = opendir("/proc");
+		const struct dirent *entry;
+		struct process seen;
+		while (all != NULL && count < FAMILY_MAX && (entry = readdir(all)) != NULL)
+			if (procfs_look(strtoll(entry->d_name, NULL, 10), &seen) &&
+			    seen.parent == family[i])
+				family[count++] = (pid_t)seen.pid;
+		if (all != NULL)
+			closedir(all);
+	}
+	for (size_t i = 0; i < count; i++)
+		(void)kill(family[i], SIGTERM);
 }
 
 uint64_t platform_own_user(void)

@@ -48,11 +48,12 @@ bool procfs_look(int64_t pid, struct process *process)
 	/* "pid (name) state parent group session ... flags(9) ... started(22) ..."; a name may
 	 * contain anything. */
 	const char *rest = strrchr(text, ')');
-	if (rest == NULL || sscanf(rest,
-	                           ") %c %*d %*d %" SCNd64
-	                           " %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d "
-	                           "%*d %" SCNu64,
-	                           &seen.state, &seen.session, &flags, &seen.started) != 4)
+	if (rest == NULL ||
+	    sscanf(rest,
+	           ") %c %" SCNd64 " %*d %" SCNd64
+	           " %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d "
+	           "%*d %" SCNu64,
+	           &seen.state, &seen.parent, &seen.session, &flags, &seen.started) != 5)
 		return false;
 	seen.is_only_forked = (flags & FLAG_ONLY_FORKED) != 0;
 	*process = seen;

@@ -10,6 +10,7 @@
 
 struct process {
 	int64_t pid;
+	int64_t parent;
 	int64_t session;
 	uint64_t started;    /* ticks since boot */
 	char state;          /* 'Z': dead, not yet collected by its parent */

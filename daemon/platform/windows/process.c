@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/platform/process.h"
 #include "daemon/platform/windows/host_log.h"
@@ -109,6 +110,11 @@ bool platform_outlive_readers(bool outlive)
 {
 	(void)outlive;
 	return true;
+}
+
+void platform_end_family(int pid)
+{
+	(void)uv_kill(pid, SIGTERM);
 }
 
 /* libuv gives every file the owner 0. */

@@ -10,7 +10,7 @@ import tarfile
 
 import pytest
 
-from lab.loopback import BINARY, DONE, REFUSED, USAGE
+from lab.loopback import BINARY, DONE, REFUSED, USAGE, runs, until
 
 
 @pytest.fixture(name="bundle")
@@ -104,3 +104,13 @@ def test_a_command_that_reaches_the_same_host_for_all_is_refused(bundle, tmp_pat
     result = bundle("--", "ssh", "alpha")
     assert result.returncode == USAGE and "%m" in result.stderr
     assert not (tmp_path / "incident.tar").exists()
+
+
+def test_a_command_that_takes_too_long_is_ended_with_its_descendants(bundle, cluster, tmp_path):
+    script = f"(sleep 100 & echo $! >>{tmp_path}/pids; wait); touch {tmp_path}/went-on"
+    result = bundle("--key", cluster.alpha.path / "key", "--timeout", "1s",
+                    "--", "sh", "-c", script, "%m")
+    assert "took too long and was ended" in result.stderr
+    pids = (tmp_path / "pids").read_text().split()
+    until(lambda: not any(runs(int(pid)) for pid in pids), "they have ended")
+    assert not (tmp_path / "went-on").exists()
