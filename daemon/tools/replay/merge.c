@@ -6,6 +6,7 @@
 #include "daemon/tools/replay/merge.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "daemon/io/file.h"
 #include "daemon/observe/recorder/format.h"
@@ -150,15 +151,20 @@ static enum code read_through(struct player *player, struct clocks *clocks, stru
 	return code;
 }
 
-static enum code compare_clocks(struct merge *merge, struct error *error)
+static enum code compare_clocks(struct merge *merge, const char *const *paths, struct error *error)
 {
 	struct clocks *clocks = merge->clocks = calloc(1, sizeof *clocks);
-	uint64_t *members = merge->members;
+	uint64_t *members = merge->members, clusters[MERGE_FILES_MAX];
 	enum code code = clocks == NULL ? error_set(error, CODE_SYSTEM, "out of memory") : CODE_OK;
 
 	for (unsigned i = 0; code == CODE_OK && i < merge->count; i++) {
 		code = read_through(merge->players[i], clocks, error);
 		members[i] = merge->players[i]->member.self_id;
+		clusters[i] = merge->players[i]->setup.cluster_id;
+		if (code == CODE_OK && clusters[i] != clusters[0])
+			code = error_set(error, CODE_INVALID,
+			                 "%s and %s are recordings of different clusters", paths[0],
+			                 paths[i]);
 		if (code == CODE_OK)
 			code = player_rewind(merge->players[i], error);
 	}
@@ -182,6 +188,11 @@ static enum code open_file(struct player **player, const char *path, struct erro
 	return code;
 }
 
+static bool is_same(const struct player *a, const struct player *b)
+{
+	return a->length == b->length && memcmp(a->bytes, b->bytes, a->length) == 0;
+}
+
 enum code merge_open(struct merge *merge, const char *const *paths, unsigned count,
                      struct error *error)
 {
@@ -194,9 +205,14 @@ enum code merge_open(struct merge *merge, const char *const *paths, unsigned cou
 	for (unsigned i = 0; code == CODE_OK && i < count; i++) {
 		code = open_file(&merge->players[i], paths[i], error);
 		merge->count += code == CODE_OK;
+		for (unsigned j = 0; code == CODE_OK && j < i; j++)
+			if (is_same(merge->players[j], merge->players[i]))
+				code = error_set(error, CODE_INVALID,
+				                 "%s and %s are the same recording", paths[j],
+				                 paths[i]);
 	}
 	if (code == CODE_OK)
-		code = compare_clocks(merge, error);
+		code = compare_clocks(merge, paths, error);
 	if (code != CODE_OK)
 		merge_close(merge);
 	return code;

@@ -121,3 +121,15 @@ def test_a_time_without_decisions_is_told():
     assert f"nothing was decided in that time; the recordings begin at {minute}" in result.err
     result = failoverd("replay", "--since", "1m", "--until", "2m", *RECORDINGS)
     assert result.code == USAGE and "--until is before --since" in result.err
+
+
+def test_a_recording_that_is_given_twice_is_refused(tmp_path):
+    result = failoverd("replay", "--audit", *RECORDINGS, shutil.copy(RECORDINGS[1], tmp_path))
+    assert (result.code, result.out) == (REFUSED, "") and "the same recording" in result.err
+
+
+def test_recordings_of_different_clusters_are_refused(cluster):
+    cluster.start().owned("alpha")
+    cluster.alpha.end()
+    result = failoverd("replay", "--audit", *RECORDINGS, cluster.alpha.path / "state/recording")
+    assert (result.code, result.out) == (REFUSED, "") and "different clusters" in result.err
