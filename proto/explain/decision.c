@@ -172,7 +172,8 @@ static void write_generation(const struct words *w, char *out, size_t size)
 {
 	const struct decision *decision = w->decision;
 	const char *who = decision->peer == NO_MEMBER ? "a former member" : w->peer;
-	const char *what = decision->total != 0 ? " has no vote for now (dynamic)" : " has no vote";
+	const char *what =
+	    decision->total != 0 ? " has no vote for now (drop_voter_after)" : " has no vote";
 	if (decision->detail == CHANGE_ADD)
 		what = " has a vote";
 	if (decision->detail == CHANGE_ADD && decision->peer == NO_MEMBER)
