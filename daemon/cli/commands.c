@@ -212,6 +212,8 @@ static const char *suggestion(const struct subcommand *parent, const char *word,
 {
 	if (strncmp(word, "un", 2) == 0 && find(parent, word + 2) != NULL)
 		return opposite_of(find(parent, word + 2)->name);
+	if (strchr(nearest, ' ') != NULL)
+		return nearest;
 	return nearest[0] != '\0' ? find(parent, nearest)->name : NULL;
 }
 
@@ -230,6 +232,9 @@ static enum exit_code refuse_unknown(const struct subcommand *parent, const char
 		}
 		if (parent == &root || is_listed(*child))
 			guess_offer(&guess, last_word(*child));
+		for (const struct subcommand *const *its = (*child)->children;
+		     is_listed(*child) && its != NULL && *its != NULL; its++)
+			guess_offer(&guess, (*its)->name);
 	}
 	const char *blank = parent == &root ? "" : " ";
 	const char *meant = suggestion(parent, word, guess.best);

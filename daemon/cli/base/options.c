@@ -201,13 +201,18 @@ static enum code refuse_option(const struct subcommand *command, const char *wor
                                struct error *error)
 {
 	struct guess guess = guess_of(word);
+	const char *meant = guess.best;
 
-	for (int i = 0; i < count_options(command); i++)
-		guess_offer(&guess, command->options[i]->name);
-	if (guess.best[0] == '\0')
+	for (int i = 0; i < count_options(command); i++) {
+		const char *name = command->options[i]->name;
+
+		guess_offer(&guess, name);
+		if (strncmp(name, word, strcspn(word, "=")) == 0)
+			meant = name; /* only its beginning was typed */
+	}
+	if (meant[0] == '\0')
 		return error_set(error, CODE_INVALID, "unknown option %s", word);
-	return error_set(error, CODE_INVALID, "unknown option %s (did you mean %s?)", word,
-	                 guess.best);
+	return error_set(error, CODE_INVALID, "unknown option %s (did you mean %s?)", word, meant);
 }
 
 /* Takes the option at argv[*at], and advances *at to its value if that is the next word. */
