@@ -116,6 +116,8 @@ static void unknown_key(struct pass *pass, unsigned line, const char *key)
 	}
 	offer_keys(&guess, pass->section->kind);
 	guess_sentence(&guess, sentence);
+	if (strstr(sentence, "...") != NULL) /* too many for one line */
+		snprintf(sentence, sizeof sentence, "failoverd.ini(5) lists the keys");
 	draft_title(pass->draft, pass->section, title);
 	findings_error(pass->draft->findings, line, "there is no key '%s' in %s; %s", key, title,
 	               sentence);
