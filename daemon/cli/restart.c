@@ -9,14 +9,17 @@ static const struct cli_option reload_option = {.name = "--reload",
                                                 .help = "only have the resource reread its files"};
 
 /* The time-outs of the resources end a restart, and so does the loss of the owner. */
-enum { RESTART_WAIT_MS = 3600 * 1000 };
+static const struct cli_option timeout_option = {.name = "--timeout",
+                                                 .value = "TIME",
+                                                 .help = "give up after this time",
+                                                 .fallback = "1h",
+                                                 .check = option_check_limit};
 
 static enum exit_code run_restart(const struct options *options)
 {
 	struct options own = *options;
 
-	if (!options->has_timeout)
-		own.timeout = span_ms(RESTART_WAIT_MS);
+	own.timeout = option_span(options, &timeout_option);
 	const struct control_request request = {.action = "restart",
 	                                        .role = options->operands[0],
 	                                        .limit = own.timeout,
@@ -29,9 +32,9 @@ const struct subcommand command_restart = {
     .operands = "ROLE|RESOURCE",
     .least = 1,
     .most = 1,
-    .options = {&reload_option, CLIENT_OPTIONS},
+    .options = {&reload_option, &option_run_dir, &timeout_option},
     .run = run_restart,
     .summary = "restart a role or a resource on the node where it runs",
     .details = "Dependent resources stop before it and start after it. Succeeds when all are up "
-	       "again. Without --timeout, waits for up to an hour.",
+	       "again.",
 };

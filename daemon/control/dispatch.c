@@ -58,6 +58,9 @@ static enum code resolve_resource(const struct status_sources *from, const char 
 			other = owner;
 		}
 	}
+	if (about->resource == NULL && setup_role_of(setup, name_id(name)) < setup->role_count)
+		return error_set(error, CODE_INVALID,
+		                 "%s is a role; --reload needs one of its resources", name);
 	if (about->resource == NULL)
 		return error_set(error, CODE_INVALID, "unknown %s %s",
 		                 about->kind == REQUEST_RELOAD ? "resource" : "role or resource",

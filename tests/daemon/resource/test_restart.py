@@ -73,7 +73,8 @@ def test_a_restart_that_moves_the_role_has_failed(cluster):
 def test_a_restart_that_cannot_be_done_is_refused_with_the_reason(cluster):
     begin(cluster, "app", script(cluster, "app"))
     for words, reason in ((("nosuch",), "unknown role or resource nosuch"),
-                          (("web", "--reload"), "unknown resource web"),
+                          (("web", "--reload"), "web is a role"),
+                          (("nosuch", "--reload"), "unknown resource nosuch"),
                           (("app", "--reload"), "app has no way to reload")):
         result = cluster.beta.ask("restart", *words)
         assert result.returncode == REFUSED and reason in result.stderr, result
@@ -233,3 +234,7 @@ def test_a_role_with_only_shared_resources_names_the_one_to_restart(cluster):
     assert cluster.w1.ask("stop", "mail").returncode == DONE
     until(lambda: cluster.w1.ask("restart", "web").returncode == DONE, "web alone has it")
     assert acts(cluster) == ["stop db", "start db"]
+
+
+def test_the_help_of_restart_has_its_own_time_out(cluster):
+    assert "give up after this time (1h)" in cluster.alpha.command("help", "restart").stdout
