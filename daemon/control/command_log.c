@@ -94,9 +94,11 @@ static void write_answer(struct journal *journal, struct journal_entry *entry, c
 	cJSON *json = cJSON_Parse(reply);
 	const bool is_done = json_is(json, "ok");
 	const char *says = json_string(json, is_done ? "text" : "error", NULL);
-	const char *verdict = json_string(json, "verdict", NULL);
-	const bool has_failed =
-	    verdict != NULL && strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
+	const char *verdict = json_string(json, "verdict", "");
+	const bool is_cut_short = strcmp(entry->reason, "restart") == 0 &&
+	                          (strcmp(verdict, verdict_word(VERDICT_SUPERSEDED)) == 0 ||
+	                           strcmp(verdict, verdict_word(VERDICT_TIMEOUT)) == 0);
+	const bool has_failed = is_cut_short || strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
 	const char *outcome = is_done ? "done" : has_failed ? "failed" : "refused";
 	char text[JOURNAL_TEXT_BYTES];
 	(void)snprintf(text, sizeof text, "%s: %s: %s", command_of(entry->reason), outcome,

@@ -117,6 +117,8 @@ def test_a_restart_is_not_waited_for_when_the_worker_of_the_owner_is_killed(clus
             os.kill(cluster.alpha.worker, signal.SIGKILL)
             assert typed.wait(PATIENCE) == REFUSED
             assert "before the result was known" in typed.stderr.read()
+            until(lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout,
+                  "the journal has it")
         finally:
             typed.kill()
             (cluster.path / "app.start.waits").unlink()
