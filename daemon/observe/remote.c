@@ -135,6 +135,8 @@ static enum code check_peer(const struct remote *remote, uint8_t member, struct 
 
 	if (peer.is_expected)
 		return CODE_OK;
+	if (!peer.is_heard && peer.is_leaving)
+		return error_set(error, CODE_NOT_FOUND, "it was shut down");
 	if (!peer.is_heard && was_refused(remote, member))
 		return error_set(
 		    error, CODE_NOT_FOUND,

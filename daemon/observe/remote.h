@@ -99,6 +99,7 @@ struct fetch {
 /* What must be known of a member to query it. */
 struct remote_peer {
 	bool is_heard;
+	bool is_leaving;   /* it has announced its shutdown */
 	bool is_reachable; /* heard, and it hears this member */
 	bool is_expected;  /* not reachable, but it is too early to know: queries wait */
 	uint32_t incarnation;

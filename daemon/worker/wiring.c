@@ -358,6 +358,7 @@ static struct remote_peer find_peer(void *context, uint8_t member)
 
 	member_view_peer(&daemon->member, member, platform_now(), &view);
 	return (struct remote_peer){.is_heard = view.heard,
+	                            .is_leaving = view.leaving,
 	                            .is_reachable = view.fresh,
 	                            .is_expected = view.expected,
 	                            .incarnation = view.incarnation};
