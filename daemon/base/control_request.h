@@ -30,6 +30,7 @@ struct control_request {
 	const char *reason;   /* --reason */
 	const char *document; /* of ask and status */
 	const char *cluster;  /* on a witness of many clusters */
+	bool keeps_roles;     /* drain --keep-roles; only for the journal */
 	bool reloads;         /* restart --reload */
 	bool holds;           /* maintenance --hold */
 	bool ends;            /* maintenance --end */

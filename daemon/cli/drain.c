@@ -150,13 +150,15 @@ static enum exit_code run_drain(const struct options *options)
 {
 	const char *node = options->operands[0];
 	struct procedure procedure = {.target = options->operands[1]};
+	const struct control_request pause = {
+	    .action = "pause", .node = node, .limit = options->timeout, .keeps_roles = true};
 	bool was_paused;
 
 	if (option_is_set(options, &keep_roles_option))
 		return procedure.target != NULL || options->dry_run
 		           ? command_misused(options,
 		                             "--keep-roles takes neither TARGET nor --dry-run")
-		           : client_command(options, "pause", NULL, node);
+		           : client_request(options, &pause);
 	if (procedure.target != NULL && strcmp(procedure.target, node) == 0) {
 		(void)fprintf(
 		    stderr, "failoverd: drain: the target has to be another node than %s\n", node);

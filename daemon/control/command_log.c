@@ -36,6 +36,7 @@ static void describe(const struct control_request *request, char *text, size_t s
 	const char *const words[] = {request->role,
 	                             request->node,
 	                             request->members,
+	                             request->keeps_roles ? "--keep-roles" : "",
 	                             request->reloads ? "--reload" : "",
 	                             request->holds ? "--hold" : "",
 	                             request->ends ? "--end" : "",

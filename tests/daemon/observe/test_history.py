@@ -159,6 +159,13 @@ def test_a_member_that_was_shut_down_is_not_blamed_on_the_network(cluster):
           "the reason is given")
 
 
+def test_a_drain_is_recorded_as_it_was_typed(cluster):
+    cluster.start().owned("alpha").all_ready()
+    for typed in "drain beta --keep-roles", "drain beta":
+        assert cluster.alpha.ask(*typed.split()).returncode == DONE
+        until(lambda t=typed: f"command: {t} (by" in history(cluster.alpha).stdout, typed)
+
+
 # --- the command line
 
 
