@@ -33,11 +33,10 @@ enum {
 	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused */
 	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
 	CONFIG_LINE_BYTES = 2048,       /* the longest command, fully quoted */
-	CONFIG_PORT_DEFAULT = 7360,
-	CONFIG_FENCES_MAX = 32,       /* fence agents of all nodes together */
-	CONFIG_NODE_FENCES_MAX = 4,   /* of one node, tried one after the other */
-	CONFIG_OPTIONS_BYTES = 1024,  /* names and values for one agent, with their zeros */
-	CONFIG_FENCE_SECRETS_MAX = 4, /* options that are read from a file */
+	CONFIG_FENCES_MAX = 32,         /* fence agents of all nodes together */
+	CONFIG_NODE_FENCES_MAX = 4,     /* of one node, tried one after the other */
+	CONFIG_OPTIONS_BYTES = 1024,    /* names and values for one agent, with their zeros */
+	CONFIG_FENCE_SECRETS_MAX = 4,   /* options that are read from a file */
 	FENCE_NAME_BYTES = NAME_BYTES + 2,
 	CONFIG_LOCALS_MAX = 128,        /* per-node values */
 	CONFIG_LOCAL_BYTES = 8 * 1024,  /* of their texts, all together */

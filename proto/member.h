@@ -198,7 +198,6 @@ struct member_view {
 	uint32_t incarnation;
 	bool quorum; /* fresh voters of our set, this member included, are a majority */
 	uint8_t voters_heard, voters_total, votes_needed;
-	uint64_t voters_id; /* digest of the voter set */
 	int64_t slow_ppm; /* the recent rate of the clock against its oscillator; negative: fast */
 	bool relearning;
 	bool abstaining;

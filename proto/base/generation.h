@@ -67,7 +67,6 @@ enum chain_word {
 	CHAIN_QUIET,   /* it has nothing to say: it is settled, and has accepted nothing */
 	CHAIN_SAID,    /* a page of this heartbeat has it */
 };
-enum { CHAIN_WORDS = CHAIN_SAID + 1 };
 
 /* The section itself. */
 struct generation_report {

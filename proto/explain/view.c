@@ -382,7 +382,6 @@ void member_view(const struct member *m, struct instant now, struct member_view 
 	    .voters_heard = heard,
 	    .voters_total = m->voters.count,
 	    .votes_needed = quorum_of(m->voters.count),
-	    .voters_id = m->voters_id,
 	    .slow_ppm = m->slew.ppm,
 	    .relearning = m->relearning,
 	    .abstaining = m->abstaining,
