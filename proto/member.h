@@ -157,12 +157,11 @@ struct role_view {
 	uint8_t leader; /* the role that it is with: index in setup.roles; ROLES_MAX: none */
 	uint8_t owner;  /* NO_MEMBER: no owner is known */
 	enum role_phase owner_phase;
-	bool is_phase_unknown; /* only a vote shows the owner; owner_phase is void */
-	uint8_t shown_by;      /* then: the member whose vote that is */
-	bool is_held;          /* by this member, without a majority, as configured */
-	uint8_t held_by;     /* an unreachable node that --hold may let keep it; NO_MEMBER: none */
-	bool placed;         /* an operator moved it there: no failback */
-	bool in_maintenance; /* the role or one of its resources is, on its owner */
+	bool is_phase_unknown;        /* only a vote shows the owner; owner_phase is void */
+	uint8_t shown_by;             /* then: the member whose vote that is */
+	bool is_held;                 /* by this member, without a majority, as configured */
+	bool placed;                  /* an operator moved it there: no failback */
+	bool in_maintenance;          /* the role or one of its resources is, on its owner */
 	struct span maintenance_left; /* of the whole role; 0: it is not in maintenance */
 	bool defers_failure; /* maintenance, also of a follower, keeps it there if it fails */
 	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */
@@ -205,7 +204,6 @@ struct member_view {
 	bool paused;
 	bool file_voters_differ;     /* the file names other voters than the remembered set */
 	struct span disarmed_for;    /* failover is suspended for so long; 0: it is not */
-	bool disarm_holds;           /* owners keep their roles without a majority meanwhile */
 	uint8_t disarmed_by;         /* the member where that was typed; NO_MEMBER: not known */
 	const char *disarmed_reason; /* borrowed */
 	const struct margin *margin; /* likewise */
@@ -219,9 +217,6 @@ bool member_may_act(const struct member *m, uint8_t role, struct instant now);
 /* Lease end of role for the guard, as the clock will show it at the rate it runs now; INSTANT_PAST
  * when this member has no lease. */
 struct instant member_lease_end(const struct member *m, uint8_t role);
-/* The same for the watchdog: later while `maintenance --cluster --hold` keeps other nodes from the
- * role. */
-struct instant member_watchdog_end(const struct member *m, uint8_t role);
 /* How long after that lease end the resources may take to be down: what was declared by the
  * heartbeats that it rests on. */
 struct span member_release_limit(const struct member *m, uint8_t role);

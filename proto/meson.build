@@ -60,6 +60,7 @@ proto_sources = files(
   'record/image.c',
   'record/varint.c',
   'record/witness_votes.c',
+  'state/disarm.c',
   'state/listed.c',
   'state/margin.c',
   'state/peers.c',

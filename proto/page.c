@@ -7,7 +7,6 @@
 
 #include "proto/fence/fence.h"
 #include "proto/lease/gated.h"
-#include "proto/lease/hold.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/timing.h"
@@ -16,6 +15,7 @@
 #include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/readiness.h"
+#include "proto/state/disarm.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"

@@ -13,7 +13,6 @@
 #include "proto/lease/epochs.h"
 #include "proto/lease/freshness.h"
 #include "proto/lease/gated.h"
-#include "proto/lease/hold.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/lease/record.h"
 #include "proto/lease/recovery.h"
@@ -27,6 +26,7 @@
 #include "proto/policy/readiness.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
+#include "proto/state/disarm.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
@@ -235,9 +235,7 @@ static void hear_requests(struct step *step, uint8_t sender, const struct heartb
 	peer->requests_from = page->stamp;
 	peer->request_count = page->request_count;
 	/* Said on the first page, like requests. */
-	peer->disarmed = page->disarm.left_ms > 0 ? page->disarm.counter : 0;
-	peer->disarm_counter = page->disarm.counter;
-	peer->disarmed_by = page->disarm.by;
+	peer->disarmed = page->disarm.left_ms > 0;
 	for (uint8_t i = 0; i < page->request_count; i++)
 		peer->requests[i] = page->requests[i];
 	if (instant_before(step->now, peer->fresh_until))

@@ -32,7 +32,6 @@ struct control_request {
 	const char *cluster;  /* on a witness of many clusters */
 	bool keeps_roles;     /* drain --keep-roles; only for the journal */
 	bool reloads;         /* restart --reload */
-	bool holds;           /* maintenance --hold */
 	bool ends;            /* maintenance --end */
 	bool others_are_off;  /* force-quorum --others-are-off */
 	char storage[REQUEST_STORAGE_BYTES];

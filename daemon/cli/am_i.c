@@ -30,8 +30,6 @@ static void print_answer(const cJSON *role, const char *self)
 		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
 		(void)printf("no: it is %s here\n", json_string(role, "phase", "not up"));
-	else if (json_string(role, "held_by", NULL) != NULL)
-		(void)printf("no: it may still run on %s\n", json_string(role, "held_by", "?"));
 	else if (json_is(role, "owner_unknown"))
 		(void)printf("no: no quorum here; the owner is unknown\n");
 	else if (owner[0] == '\0')

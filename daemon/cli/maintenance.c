@@ -21,8 +21,6 @@ static const struct cli_option for_option = {.name = "--for",
                                              .help = "for how long",
                                              .fallback = "30m",
                                              .check = option_check_limit};
-static const struct cli_option hold_option = {
-    .name = "--hold", .help = "with --cluster: owners keep their roles without a quorum"};
 static const struct cli_option end_option = {.name = "--end", .help = "end it now"};
 
 /* The members confirm with their next heartbeat. The daemon reports no event for that. */
@@ -34,17 +32,10 @@ static bool is_late(const cJSON *member, bool disarmed)
 	return turns_is_up(member) && json_is(member, "disarmed") != disarmed;
 }
 
-/* ... those that cannot, ... */
+/* ... and those that cannot. */
 static bool learns_later(const cJSON *member, bool disarmed)
 {
 	return !turns_is_up(member) && json_is(member, "disarmed") != disarmed;
-}
-
-/* ... and those that may own a role without knowing what the others do. */
-static bool may_own_alone(const cJSON *member, bool disarmed)
-{
-	(void)disarmed;
-	return !turns_is_up(member) && json_equals(member, "kind", "node");
 }
 
 /* Lists the names; returns how many there are. A passive witness learns of nothing. */
@@ -66,13 +57,8 @@ static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *,
 	return count;
 }
 
-static enum exit_code wait_for_others(const struct options *options, bool disarmed, bool was_held)
+static enum exit_code wait_for_others(const struct options *options, bool disarmed)
 {
-	const char *until_then = was_held ? "; until then, or until the old --hold ends, other "
-	                                    "nodes do not take over its roles"
-	                         : option_is_set(options, &hold_option)
-	                             ? "; until then, an owner that loses quorum releases its roles"
-	                             : "";
 	const uint64_t end = uv_hrtime() + (uint64_t)PATIENCE_MS * 1000000;
 	char names[512];
 
@@ -94,43 +80,18 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 			              names);
 		else if (result == EXIT_DONE &&
 		         list_members(status, learns_later, disarmed, names, sizeof names) > 0)
-			(void)printf("not reachable now, will learn of it later: %s%s\n", names,
-			             until_then);
+			(void)printf("not reachable now, will learn of it later: %s\n", names);
 		cJSON_Delete(status);
 		return late > 0 ? EXIT_REFUSED : result;
 	}
 }
 
-/* An unreachable member that was told to hold its roles keeps them until it hears otherwise, so
- * other nodes must not take them. */
-static enum exit_code refuse_second_owners(const struct options *options, bool *is_held)
-{
-	char names[512];
-	cJSON *status = NULL;
-	enum exit_code result = client_status(options, &status);
-
-	*is_held = json_is(json_get(status, "disarmed"), "hold");
-	if (result == EXIT_DONE && *is_held &&
-	    list_members(status, may_own_alone, true, names, sizeof names) > 0)
-		result = command_fail(
-		    options,
-		    "refused: %s cannot be reached and may still run its roles. If failover "
-		    "resumed now, other nodes would start them a second time. Reconnect it first. "
-		    "If it is off, start each role that is down: failoverd start ROLE",
-		    names);
-	cJSON_Delete(status);
-	return result;
-}
-
 static enum exit_code ask(const struct options *options, const struct control_request *request,
                           bool disarmed)
 {
-	bool was_held;
-	enum exit_code result = refuse_second_owners(options, &was_held);
+	const enum exit_code result = client_request(options, request);
 
-	if (result == EXIT_DONE)
-		result = client_request(options, request);
-	return result == EXIT_DONE ? wait_for_others(options, disarmed, was_held) : result;
+	return result == EXIT_DONE ? wait_for_others(options, disarmed) : result;
 }
 
 static enum exit_code maintain_cluster(const struct options *options)
@@ -138,8 +99,7 @@ static enum exit_code maintain_cluster(const struct options *options)
 	const struct control_request arm = {.action = "arm"};
 	const struct control_request disarm = {.action = "disarm",
 	                                       .limit = option_span(options, &for_option),
-	                                       .reason = option_text(options, &option_reason),
-	                                       .holds = option_is_set(options, &hold_option)};
+	                                       .reason = option_text(options, &option_reason)};
 
 	return option_is_set(options, &end_option) ? ask(options, &arm, false)
 	                                           : ask(options, &disarm, true);
@@ -159,17 +119,14 @@ static enum exit_code maintain_role(const struct options *options)
 static enum exit_code run_maintenance(const struct options *options)
 {
 	const bool is_cluster = option_is_set(options, &cluster_option);
-	const bool holds = option_is_set(options, &hold_option);
 	const char *reason = option_text(options, &option_reason);
 	const size_t most =
 	    (is_cluster ? (size_t)DISARM_REASON_BYTES : (size_t)REQUEST_REASON_BYTES) - 1;
 
 	if (is_cluster == (options->operand_count > 0))
 		return command_misused(options, "expected one of ROLE, RESOURCE and --cluster");
-	if (holds && !is_cluster)
-		return command_misused(options, "--hold needs --cluster");
-	if (option_is_set(options, &end_option) && (holds || option_is_set(options, &for_option)))
-		return command_misused(options, "--end takes neither --for nor --hold");
+	if (option_is_set(options, &end_option) && option_is_set(options, &for_option))
+		return command_misused(options, "--end cannot be combined with --for");
 	if (reason != NULL && strlen(reason) > most)
 		return command_fail(options,
 		                    "the reason has %zu bytes, and at most %zu are allowed; "
@@ -182,13 +139,11 @@ const struct subcommand command_maintenance = {
     .name = "maintenance",
     .operands = "[ROLE|RESOURCE]",
     .most = 1,
-    .options = {&cluster_option, &for_option, &option_reason, &hold_option, &end_option,
-                CLIENT_OPTIONS},
+    .options = {&cluster_option, &for_option, &option_reason, &end_option, CLIENT_OPTIONS},
     .run = run_maintenance,
     .summary = "suspend failover of a role, a resource or the whole cluster",
     .details = "For a role or a resource, run it on the role's owner. Failures are ignored until "
 	       "the end, and dealt with then.\nWith --cluster, run it on any member, for instance "
 	       "before work on the network. Roles stay with their owners, "
-	       "or return to them. At the end, roles without an owner are acquired at once. A "
-	       "cluster with a passive witness refuses --hold.",
+	       "or return to them. At the end, roles without an owner are acquired at once.",
 };

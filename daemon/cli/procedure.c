@@ -244,7 +244,7 @@ bool procedure_is_disarmed(const struct options *options)
 	return is;
 }
 
-/* A node that is not heard may keep the role: see `maintenance --cluster --hold`. */
+/* An unreachable node may be the owner, and in maintenance its role must not move. */
 static bool are_all_heard(const cJSON *status, const cJSON *role)
 {
 	const cJSON *node;

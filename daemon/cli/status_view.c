@@ -498,8 +498,6 @@ static void print_owner(const cJSON *role, const struct paint *paint)
 	if (owner != NULL)
 		paint_text(paint, "%s on %s%s", json_string(role, "phase", "?"), owner,
 		           json_is(role, "placed") ? ", moved there by an operator" : "");
-	else if (json_string(role, "held_by", NULL) != NULL)
-		paint_text(paint, "may be held by %s", json_string(role, "held_by", "?"));
 	else
 		paint_text(paint, "%s",
 		           json_is(role, "owner_unknown") ? "owner unknown: no quorum here"

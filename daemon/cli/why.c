@@ -88,10 +88,7 @@ static void ask_for_owner(struct inquiry *inquiry)
 	const cJSON *role = json_named(json_get(status, "roles"), inquiry->query.role);
 	const char *phase = json_string(role, "phase", "");
 
-	(void)snprintf(inquiry->owner, sizeof inquiry->owner, "%s",
-	               json_string(role, "owner", json_string(role, "held_by", "")));
-	if (json_string(role, "held_by", NULL) != NULL)
-		inquiry->query.held_by = inquiry->owner;
+	(void)snprintf(inquiry->owner, sizeof inquiry->owner, "%s", json_string(role, "owner", ""));
 	inquiry->query.is_unheard = strcmp(phase, "unknown") == 0;
 	if (inquiry->query.is_unheard || strcmp(phase, "up") == 0)
 		inquiry->query.owner = inquiry->owner;

@@ -38,7 +38,6 @@ static void describe(const struct control_request *request, char *text, size_t s
 	                             request->members,
 	                             request->keeps_roles ? "--keep-roles" : "",
 	                             request->reloads ? "--reload" : "",
-	                             request->holds ? "--hold" : "",
 	                             request->ends ? "--end" : "",
 	                             request->others_are_off ? "--others-are-off" : ""};
 	(void)snprintf(text, size, "%s", command_of(request->action));

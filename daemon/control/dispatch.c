@@ -138,24 +138,6 @@ static const char *restart_given_up(const struct status_sources *from, uint8_t r
 
 /* --- commands */
 
-/* Explains why a stop that is stored may not have taken effect. False: it has, or will at once. */
-static bool stop_is_unheard(const struct status_sources *from, uint8_t role,
-                            char out[ANSWER_TEXT_BYTES])
-{
-	const struct setup *setup = &from->config->setup;
-	struct role_view view;
-
-	member_view_role(from->member, role, platform_now(), &view);
-	if (view.held_by == NO_MEMBER)
-		return false;
-	(void)snprintf(out, ANSWER_TEXT_BYTES,
-	               "the stop is stored, but %s may still run on %s, which is unreachable: "
-	               "`maintenance --cluster --hold` lets it keep its roles. Reconnect that "
-	               "node, or shut down its daemon",
-	               setup->roles[role].name, setup->members[view.held_by].name);
-	return true;
-}
-
 static void reply_answer(struct dispatcher *dispatcher, struct control_client *client,
                          const struct answer_about *about, const struct answer *answer)
 {
@@ -182,13 +164,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	known.is_unowned = about->kind == REQUEST_START &&
 	                   role_locate(dispatcher->settings.member, about->role).owner == NO_MEMBER;
 	verdict_text(setup, &known, answer, text);
-	const bool is_unheard =
-	    done && about->kind == REQUEST_STOP && stop_is_unheard(&sources, about->role, text);
-
-	done = done && !is_unheard;
 	(void)cJSON_AddBoolToObject(json, "ok", done);
-	(void)cJSON_AddStringToObject(json, "verdict",
-	                              verdict_word(is_unheard ? VERDICT_FAILED : answer->verdict));
+	(void)cJSON_AddStringToObject(json, "verdict", verdict_word(answer->verdict));
 	if (target != NO_MEMBER)
 		(void)cJSON_AddStringToObject(json, "target", setup->members[target].name);
 	(void)cJSON_AddStringToObject(json, done ? "text" : "error", text);

@@ -601,9 +601,6 @@ static void say_where(const struct call *call, const struct role_view *view, cha
 		(void)snprintf(out, size, "its resources have not been started yet");
 	else if (view->owner != NO_MEMBER)
 		(void)snprintf(out, size, "ask its owner, %s", setup->members[view->owner].name);
-	else if (view->held_by != NO_MEMBER)
-		(void)snprintf(out, size, "it may still run on %s, which is unreachable",
-		               setup->members[view->held_by].name);
 	else
 		(void)snprintf(out, size, "%s",
 		               self.quorum ? "it has no owner"
@@ -666,8 +663,6 @@ void handle_disarm(const struct call *call)
 {
 	const struct control_request *request = call->request;
 	const bool disarms = strcmp(request->action, "disarm") == 0;
-	const struct setup *setup = call->setup;
-	const uint8_t passive = setup_passive(setup);
 	struct event event = {.kind = EVENT_DISARM};
 	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 
@@ -678,16 +673,8 @@ void handle_disarm(const struct call *call)
 		            strlen(request->reason), DISARM_REASON_BYTES - 1);
 		return;
 	}
-	if (disarms && request->holds && passive != NO_MEMBER) {
-		call_refuse(call,
-		            "--hold is not safe here: %s is a passive witness, and would vote for "
-		            "a second owner after a reboot; omit --hold",
-		            setup->members[passive].name);
-		return;
-	}
 	event.as.disarm.limit = disarms ? request->limit : (struct span){0};
 	event.as.disarm.reason = request->reason;
-	event.as.disarm.holds = request->holds;
 	call->daemon->hooks.step(call->daemon->hooks.context, &event);
 	span_text(request->limit, limit);
 	(void)snprintf(text, sizeof text, "%s%s", disarms ? "no failover for " : "failover is on",

@@ -17,8 +17,7 @@ struct log;
 /* Indexed like the roles of the configuration. */
 struct leases {
 	uint8_t count;
-	struct instant end[ROLES_MAX];          /* INSTANT_PAST: this host has no claim */
-	struct instant watchdog_end[ROLES_MAX]; /* the lease end that the watchdog enforces */
+	struct instant end[ROLES_MAX];  /* INSTANT_PAST: this host has no claim */
 	struct span release[ROLES_MAX]; /* how long the release may take after the lease end */
 };
 

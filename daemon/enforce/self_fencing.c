@@ -11,7 +11,6 @@ void leases_read(struct leases *leases, const struct member *member, uint8_t rol
 	leases->count = role_count;
 	for (uint8_t r = 0; r < role_count; r++) {
 		leases->end[r] = member_lease_end(member, r);
-		leases->watchdog_end[r] = member_watchdog_end(member, r);
 		leases->release[r] = member_release_limit(member, r);
 	}
 }

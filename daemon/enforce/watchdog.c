@@ -367,8 +367,7 @@ void watchdog_layer_follow(struct watchdog_layer *layer)
 	if (!layer->is_open)
 		return; /* closed: the loop ends */
 	for (uint8_t r = 0; r < leases->count; r++)
-		watchdog_feeder_follow(&layer->feeder, r, leases->watchdog_end[r],
-		                       leases->release[r]);
+		watchdog_feeder_follow(&layer->feeder, r, leases->end[r], leases->release[r]);
 	watchdog_feeder_turn(&layer->feeder);
 	schedule(layer);
 }

@@ -8,10 +8,10 @@
 
 #include <string.h>
 
-#include "proto/lease/hold.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/scheduler.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
 #include "proto/witness/passive.h"

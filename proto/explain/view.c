@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "proto/explain/silent_paths.h"
-#include "proto/lease/hold.h"
 #include "proto/lease/voter.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
@@ -17,6 +16,7 @@
 #include "proto/policy/readiness.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/scheduler.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/voters/membership.h"
@@ -110,7 +110,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->disk_fails = view->heard && peer->readiness.disk_fails;
 	view->witness_refuses = view->heard && peer->readiness.witness_refuses;
 	view->lacks_guard = view->heard && peer->readiness.lacks_guard;
-	view->disarmed = peer->disarmed != 0;
+	view->disarmed = peer->disarmed;
 	view->quarantine = quarantine_left(m, member, now);
 	view->voters_differ = peer->voters_differ && !membership_is_passing(m, member, now);
 	view->config_differs = peer->config_differs;
@@ -187,24 +187,6 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 	}
 	if (view->owner != NO_MEMBER)
 		view_unheard_owner(m, r, view);
-}
-
-/* Under --hold, the silence of an owner does not show that its lease has ended. Nor does a later
- * epoch: a node acquires one merely to store a stop. */
-static uint8_t unheard_keeper(const struct member *m, uint8_t r, struct instant now)
-{
-	if (r >= m->setup->role_count ||
-	    !((m->disarm.said.holds && disarm_is_on(m, now)) || disarm_binds(m, now)))
-		return NO_MEMBER;
-	for (uint8_t i = 0; i < m->setup->roles[r].node_count; i++) {
-		const uint8_t p = m->setup->roles[r].nodes[i];
-		const struct peer_role_report *heard = &m->peers[p].roles[r];
-		if (p != m->setup->self && !peer_is_fresh(m, p, now) && !m->peers[p].leaving &&
-		    (!heard->known || heard->report.claim == CLAIM_HOLDING ||
-		     heard->report.claim == CLAIM_SEEKING))
-			return p;
-	}
-	return NO_MEMBER;
 }
 
 const char *owner_phase_word(const struct role_view *view)
@@ -326,7 +308,6 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->setup_role = r < m->setup->role_count ? r : m->setup->role_count;
 	view->wanted = role->record.wanted;
 	view_owner(m, r, now, view);
-	view->held_by = unheard_keeper(m, r, now);
 	view->defers_failure =
 	    view->owner != NO_MEMBER && maintenance_blocks(m, r, view->owner, RELEASE_FAILED);
 	if (view->owner != NO_MEMBER && view->owner_phase == PHASE_DOWN && r < m->setup->role_count)
@@ -389,7 +370,6 @@ void member_view(const struct member *m, struct instant now, struct member_view 
 	    .paused = m->paused,
 	    .file_voters_differ = m->file_voters_differ,
 	    .disarmed_for = until(now, m->disarm.until),
-	    .disarm_holds = m->disarm.said.holds,
 	    .disarmed_by = member_index(m, m->disarm.said.by),
 	    .disarmed_reason = m->disarm.said.reason,
 	    .margin = &m->margin,

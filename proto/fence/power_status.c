@@ -33,8 +33,8 @@
 #include <assert.h>
 
 #include "proto/fence/fence.h"
-#include "proto/lease/hold.h"
 #include "proto/lease/voter.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 
 enum {

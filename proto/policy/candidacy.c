@@ -9,7 +9,6 @@
 
 #include "proto/fence/fence.h"
 #include "proto/lease/claim.h"
-#include "proto/lease/hold.h"
 #include "proto/lease/sharing.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
@@ -19,6 +18,7 @@
 #include "proto/policy/request.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/scheduler.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/voters/two_node.h"
@@ -90,13 +90,18 @@ static bool owns_its_leader(const struct member *m, uint8_t r)
 	return leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING;
 }
 
+/* A host forgets this when it reboots. */
+static bool was_last_owner(const struct role *role)
+{
+	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
+}
+
 /* While failover is suspended, only the last owner acquires a role, or a successor that it
  * named. */
 static bool disarm_holds_back(const struct step *step, uint8_t r)
 {
-	return (disarm_is_on(step->m, step->now) || disarm_binds(step->m, step->now)) &&
-	       !disarm_owned_last(&step->m->roles[r]) && !fitness_is_successor(step, r) &&
-	       !owns_its_leader(step->m, r);
+	return disarm_is_on(step->m, step->now) && !was_last_owner(&step->m->roles[r]) &&
+	       !fitness_is_successor(step, r) && !owns_its_leader(step->m, r);
 }
 
 /* Someone wants an owner: to run the role, or to write down what an operator decided. */

@@ -10,7 +10,6 @@
 
 #include "proto/base/backoff.h"
 #include "proto/lease/claim.h"
-#include "proto/lease/hold.h"
 #include "proto/policy/candidacy.h"
 #include "proto/policy/failback.h"
 #include "proto/policy/fitness.h"
@@ -22,6 +21,7 @@
 #include "proto/policy/request.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/split_vote.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 

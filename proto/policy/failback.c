@@ -7,12 +7,12 @@
  */
 #include "proto/policy/failback.h"
 
-#include "proto/lease/hold.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/scheduler.h"
+#include "proto/state/disarm.h"
 
 enum {
 	/* A node that loses the role again so soon after it got it back ... */

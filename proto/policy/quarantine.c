@@ -13,7 +13,7 @@
 
 #include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
-#include "proto/lease/hold.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/wire/wire.h"
 

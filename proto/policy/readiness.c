@@ -8,7 +8,6 @@
 
 #include "proto/lease/claim.h"
 #include "proto/lease/epochs.h"
-#include "proto/lease/hold.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/pace.h"
 #include "proto/policy/rank.h"
@@ -215,7 +214,7 @@ enum readiness readiness_to_keep(const struct member *m, uint8_t r, uint8_t owne
 		return READINESS_UNHEARD;
 	const uint8_t votes = readiness_votes(m, owner, down);
 	if (votes >= quorum_of(m->voters.count) || m->peers[owner].readiness.may_go_alone ||
-	    m->setup->roles[r].holds || disarm_keeps(m, now))
+	    m->setup->roles[r].holds)
 		return READY;
 	return judge_votes(m, owner, (unsigned)votes + count_renewers(m, r, owner, down, now),
 	                   down);

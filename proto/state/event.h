@@ -106,7 +106,6 @@ struct event {
 		struct {
 			struct span limit;  /* at most DISARM_MAX_MS; 0: resumed */
 			const char *reason; /* why; borrowed for the step, what fits is kept */
-			bool holds;         /* owners keep their roles without a majority */
 		} disarm;
 		struct {
 			uint64_t id; /* of the request */

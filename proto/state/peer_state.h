@@ -107,10 +107,9 @@ struct peer {
 	uint64_t voters, config;
 	uint64_t roles_id; /* as it last said */
 	bool paused, relearning, abstaining, leaving, stray;
-	uint64_t disarm_counter; /* of the last command that it knows, even if that has ended */
-	uint64_t disarmed, disarmed_by; /* counter and by of the suspension that it confirms */
-	uint64_t unsure_epoch;          /* as page->unsure_epoch */
-	uint64_t needed_epoch;          /* the same as far as it is believed */
+	bool disarmed;         /* it reports that failover is suspended */
+	uint64_t unsure_epoch; /* as page->unsure_epoch */
+	uint64_t needed_epoch; /* the same as far as it is believed */
 	uint32_t
 	    remembers; /* the latest incarnation of this member, if later than the present one */
 	struct instant credit_full_at, disbelieved_until; /* see peer_limits.c */

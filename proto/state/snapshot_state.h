@@ -75,9 +75,7 @@ struct kept_peer {
 struct disarm {
 	struct disarm_report said;
 	struct instant until;
-	struct instant holds_until; /* this member may keep a role without a majority */
-	struct instant binds_until; /* of a hold that was replaced; see disarm_binds */
-	bool is_on;                 /* its end was not noticed yet */
+	bool is_on; /* its end was not noticed yet */
 };
 
 struct kept {

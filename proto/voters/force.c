@@ -77,7 +77,7 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
  * may force itself. */
 static bool may_be_held(const struct member *m)
 {
-	bool holds = m->setup->is_pair || (m->disarm.is_on && m->disarm.said.holds);
+	bool holds = m->setup->is_pair;
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		holds |= m->setup->roles[r].holds;
 	return holds;

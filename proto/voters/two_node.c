@@ -30,7 +30,7 @@
 #include "proto/voters/two_node.h"
 
 #include "proto/lease/epochs.h"
-#include "proto/lease/hold.h"
+#include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
 #include "proto/voters/force.h"

@@ -60,7 +60,6 @@ void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
 	writer_put(writer, disarm->counter, 8);
 	writer_put(writer, disarm->by, 8);
 	writer_put(writer, disarm->left_ms, 4);
-	writer_put(writer, disarm->holds, 1);
 	wire_put_text(writer, disarm->reason, sizeof disarm->reason);
 }
 
@@ -70,7 +69,6 @@ enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, st
 	(void)error;
 	disarm.by = reader_take(reader, 8);
 	disarm.left_ms = (uint32_t)reader_take(reader, 4);
-	disarm.holds = reader_take(reader, 1) != 0;
 	wire_get_text(reader, disarm.reason, sizeof disarm.reason);
 	if (disarm.counter != 0) /* else nothing was ever typed */
 		heartbeat->disarm = disarm;

@@ -56,7 +56,7 @@ struct dropout_report {
 	uint32_t ago_ms;  /* since `count` last changed, rounded down */
 };
 
-/* A suspension of failover; see hold.c. */
+/* A suspension of failover; see disarm.c. */
 
 enum { DISARM_REASON_BYTES = 56, DISARM_MAX_MS = 24 * 3600 * 1000 };
 
@@ -64,7 +64,6 @@ struct disarm_report {
 	uint64_t counter;                 /* orders what was said; 0: nothing was */
 	uint64_t by;                      /* the member where it was typed */
 	uint32_t left_ms;                 /* 0: it is over */
-	bool holds;                       /* owners keep their roles without a majority */
 	char reason[DISARM_REASON_BYTES]; /* why; see byte_of_text */
 };
 

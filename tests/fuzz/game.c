@@ -264,7 +264,6 @@ static void disarm(struct game *g, struct heartbeat *page)
 	page->disarm = (struct disarm_report){.counter = game_take(g, 8),
 	                                      .by = take_member(g),
 	                                      .left_ms = (uint32_t)game_take(g, 4),
-	                                      .holds = game_take(g, 1) % 2 != 0,
 	                                      .reason = "work"};
 	/* Members pass both on in the same way. The same bytes serve, so the corpus stays valid. */
 	page->dropouts = (struct dropout_report){.member = page->disarm.by,

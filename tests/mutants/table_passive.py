@@ -196,9 +196,4 @@ PASSIVE = [
         "|| has_rebooted(m, r) ||", "|| (has_rebooted(m, r) && 0) ||",
         "an owner that has rebooted does not delay the request to the witness",
         killers=("proto/passive_wait",)),
-    Mutant(
-        "witness-need-not-confirm-hold", "proto/lease/hold.c",
-        "if (p != m->setup->self &&", "if (p != m->setup->self && p != setup_passive(m->setup) &&",
-        "no owner holds a role while a passive witness can vote for a node that has rebooted",
-        killers=("scenario/passive-disarm-hold",)),
 ]

@@ -39,9 +39,4 @@ POLICY = [
         "votes >= quorum_of(m->voters.count)", "votes > 0",
         "one bad link is no dropout",
         killers=("scenario/quarantine-excused",)),
-    Mutant(
-        "disarmed-watchdog-for-ever", "proto/lease/hold.c",
-        "!disarm_keeps(m, m->now)", "!m->disarm.said.holds",
-        "the watchdog resets a host whose release hangs before failover resumes",
-        killers=("scenario/disarm-watchdog",)),
 ]

@@ -407,8 +407,4 @@ VOTES = [
         "policy-releases-while-it-starts", "proto/lease/claim.c",
         " || set_has(step->started, r)", "",
         "one step both starts and stops the resources", ("sim:random-policy",)),
-    Mutant(
-        "hold-ends-unconfirmed", "proto/lease/hold.c", "if (disarm->said.holds)", "if (false)",
-        "others acquire a role whose owner has not heard that its hold was ended",
-        ("scenario/disarm-hold-ended-early",)),
 ]

@@ -187,6 +187,8 @@ def test_roles_return_at_their_time_and_one_outlasts_the_majority(make):
     cluster.power_off("w1")
     cluster.wait_for(lambda: cluster.owner("later", "beta") is None, "its lease ends")
     assert cluster.status("beta").process("held-app") is not None
+    assert any("held is held without a majority" in line
+               for line in cluster.status("beta").json["problems"])
 
 
 @pytest.mark.ci

@@ -311,10 +311,13 @@ def test_a_roll_runs_no_command_if_a_link_broke_during_the_drain(make, tmp_path)
     assert not (tmp_path / "seen").exists() and paused(cluster) == []
 
 
-def test_two_voters_roll_only_while_their_roles_are_held(make, tmp_path):
+def test_two_voters_do_not_roll(make, tmp_path):
     cluster = make(witnesses=0, timing="lan", roles=[role("web", A, B)]).boot()
     assert_roll_refused(cluster, tmp_path, "web: stops: alpha")
-    cluster.must(A, "maintenance", "--cluster", "--hold", "--for", "10m")
+
+
+def test_two_voters_roll_if_their_roles_are_held(make, tmp_path):
+    cluster = make(witnesses=0, timing="lan", roles=[role("web", A, B, no_quorum="hold")]).boot()
     roll = Roll(cluster, tmp_path)
     roll.options = ["--dry-run"]
     assert roll.finish() == (0, "beta\nalpha\n")

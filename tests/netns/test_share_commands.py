@@ -25,12 +25,6 @@ def test_disarm_does_not_wait_for_the_witness(share):
     assert "share" not in cluster.must("alpha", "maintenance", "--cluster", "--end")
 
 
-def test_disarm_refuses_to_hold(share):
-    code, _, err = share.cluster.command("alpha", "maintenance", "--cluster", "--hold")
-    assert code == 1 and "share is a passive witness" in err, err
-    assert share.cluster.status("alpha").json["disarmed"] is None
-
-
 def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
     cluster = share.cluster
     cluster.isolate("alpha")

@@ -205,7 +205,6 @@ static struct disarm_report some_disarm(struct random *random)
 	return (struct disarm_report){.counter = some_id(random),
 	                              .by = some_id(random),
 	                              .left_ms = (uint32_t)random_upto(random, 9),
-	                              .holds = random_upto(random, 1) != 0,
 	                              .reason = "new switches"};
 }
 
@@ -390,7 +389,7 @@ static bool dropouts_equal(const struct dropout_report *a, const struct dropout_
 static bool disarm_equal(const struct disarm_report *a, const struct disarm_report *b)
 {
 	return a->counter == b->counter && a->by == b->by && a->left_ms == b->left_ms &&
-	       a->holds == b->holds && strcmp(a->reason, b->reason) == 0;
+	       strcmp(a->reason, b->reason) == 0;
 }
 
 static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)

@@ -16,7 +16,6 @@ const struct action actions[] = {
      "failover_limit=2/10m          of all roles\n"
      "boot_wait=15s                 of the cluster\n"
      "no_quorum=hold                of all roles\n"
-     "disarm=hold                   as disarm --hold does\n"
      "r2.never_with=r1              this key of the configuration, for r2; likewise avoid, with,\n"
      "                              after, after_timeout, load, priority, failback_between\n"
      "n1.capacity=2                 likewise, for n1\n"

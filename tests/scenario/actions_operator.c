@@ -195,8 +195,6 @@ static bool take_word(struct draft *draft, const char *word)
 		return take_limit(draft, value);
 	if (strcmp(word, "no_quorum=hold") == 0)
 		return draft->holds = true;
-	if (strcmp(word, "disarm=hold") == 0)
-		return draft->plan.work_holds = true;
 	if ((value = word_value(word, "boot_wait")) != NULL)
 		return word_duration(value, &draft->plan.boot_wait.ns);
 	if ((value = word_value(word, "drop_voter_after")) != NULL)

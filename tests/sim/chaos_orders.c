@@ -38,14 +38,10 @@ void chaos_leave(struct run *run)
 
 void chaos_disarm(struct run *run)
 {
-	const bool holds = run->world->plan.work_holds;
 	uint8_t h = chaos_host(run);
 	/* Fewer than one: it ends now. */
-	int64_t leases = rng_between(&run->rng, holds ? 4 : -3, holds ? 30 : 8);
+	int64_t leases = rng_between(&run->rng, -3, 8);
 	struct span limit = {leases < 0 ? 0 : leases * run->lease};
-	/* Another one is how an operator ends it early. */
-	if (holds && chaos_disarm_wait(run->world) > 0)
-		return;
 	if (run->world->hosts[h].state == HOST_RUNNING)
 		world_plan(
 		    run->world, 0,

@@ -267,10 +267,9 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->profile = profile != NULL ? profile : draw_profile(rng);
 	run->changes =
 	    run->profile->edit_permille > 0 || run->profile->is_pair ? run->profile : NULL;
-	/* Constraints between roles, and the hold of a suspension, are promises of policy. */
+	/* Constraints between roles are promises of policy. */
 	run->has_random_policy = run->profile->has_random_policy;
-	while (run->has_random_policy &&
-	       (run->profile->borrows || run->profile->has_constraints || run->profile->work_holds))
+	while (run->has_random_policy && (run->profile->borrows || run->profile->has_constraints))
 		run->profile = draw_profile(rng);
 	/* Those two have their own ways to other voters. */
 	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters ||
@@ -304,7 +303,6 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 		plan->write_max = rng_between(rng, run->lease, 3 * run->lease);
 	plan->slew_max = run->profile->faults[FAULT_SLEW] > 0 ? SLEW_MAX : 0;
 	plan->tells_early = run->profile->tells_early;
-	plan->work_holds = run->profile->work_holds;
 	plan->timer_late_max = rng_between(rng, 0, MS);
 	chaos_draw_fencing(run, plan);
 	chaos_draw_gates(run, plan);

@@ -351,12 +351,15 @@ const struct profile run_profiles[] = {
                    [FAULT_DISK_LOST] = 1,  [FAULT_LOSS] = 1},
     },
     {
-	/* Operators only suspend failover, and no host loses its memory of that. */
+	/* Operators suspend failover, and work on the network. */
 	.name = "network-work",
 	.weight = 8,
 	.has_watchdog = true,
-	.work_holds = true,
 	.faults = {[FAULT_DISARM] = 20,
+                   [FAULT_POWER] = 3,
+                   [FAULT_MOVE] = 2,
+                   [FAULT_STOP] = 1,
+                   [FAULT_START] = 3,
                    [FAULT_PARTITION] = 10,
                    [FAULT_CUTS] = 6,
                    [FAULT_ONE_WAY] = 10,

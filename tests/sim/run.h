@@ -81,7 +81,6 @@ struct profile {
 	int64_t ppm_max;           /* 0: the bound that is promised */
 	bool fences;           /* owners are switched off before somebody takes over from them */
 	bool has_proofs;       /* each role has any of the three values of `fence` */
-	bool work_holds;       /* as plan.work_holds; no operator ends that early */
 	bool lies;             /* planted fault: disks that forget what they said is written */
 	enum lack lack;        /* planted fault */
 	bool is_copied_unseen; /* planted fault: old copies of which nobody can know */

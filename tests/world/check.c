@@ -106,7 +106,7 @@ static bool is_excused(const struct world *world, uint8_t h, uint8_t role)
 	       (layers_excuse(world, h, role) || is_overdue(world, h, role));
 }
 
-/* `no_quorum = hold` allows a second owner; `maintenance --cluster --hold` does not. */
+/* `no_quorum = hold` allows a second owner. */
 static bool is_held(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];

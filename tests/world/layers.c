@@ -20,7 +20,6 @@ void layers_reset(struct layers *layers)
 	for (uint8_t r = 0; r < WORLD_ROLES_MAX; r++)
 		layers->roles[r] = (struct layer_role){.lease_end = INSTANT_PAST,
 		                                       .gate_end = INSTANT_PAST,
-		                                       .fed_for = INSTANT_PAST,
 		                                       .guard_at = INT64_MAX,
 		                                       .watchdog_at = INT64_MAX};
 }
@@ -39,7 +38,6 @@ void layers_follow(struct world *world, uint8_t h, uint8_t roles)
 	for (uint8_t r = 0; r < roles; r++) {
 		struct layer_role *role = &host->layers.roles[r];
 		role->lease_end = role->gate_end = member_lease_end(host->member, r);
-		role->fed_for = member_watchdog_end(host->member, r);
 		role->limit = host->member->roles[r].claim.release_limit;
 	}
 }
@@ -112,7 +110,7 @@ static void plan_look(struct world *world, uint8_t h, uint8_t role, enum happeni
 
 static struct instant reset_by(const struct layer_role *layer)
 {
-	return instant_plus(layer->fed_for, span_divided(layer->limit, WATCHDOG_SHARE));
+	return instant_plus(layer->lease_end, span_divided(layer->limit, WATCHDOG_SHARE));
 }
 
 void layers_watch(struct world *world, uint8_t h, uint8_t role)

@@ -27,7 +27,6 @@ enum guard_state {
 struct layer_role {
 	struct instant lease_end; /* as the worker wrote it last: what the guard enforces */
 	struct instant gate_end;  /* packets of the address pass until then */
-	struct instant fed_for;   /* the lease end that the watchdog counts with */
 	struct span limit;        /* for a release from the lease end on */
 	int64_t guard_at;         /* the guard looks then; INT64_MAX: it does not */
 	int64_t watchdog_at;

@@ -69,7 +69,6 @@ struct plan {
 	uint8_t role_count;
 	struct plan_role roles[WORLD_ROLES_MAX];
 	bool has_constraints;  /* of some roles */
-	bool work_holds;       /* while failover is suspended, owners keep their roles */
 	struct span boot_wait; /* as setup.boot_wait */
 	bool keeps_step;       /* as setup.keeps_step */
 	uint8_t path_count;

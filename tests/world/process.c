@@ -125,9 +125,7 @@ static void leave(struct world *world, uint8_t h)
 static void disarm(struct world *world, uint8_t h, const struct happening *item)
 {
 	struct event event = {.kind = EVENT_DISARM,
-	                      .as.disarm = {.limit = item->as.limit,
-	                                    .reason = "work",
-	                                    .holds = world->plan.work_holds}};
+	                      .as.disarm = {.limit = item->as.limit, .reason = "work"}};
 	host_step(world, h, &event);
 }
 

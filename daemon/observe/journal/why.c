@@ -254,8 +254,6 @@ static bool has_stayed(const struct incident *incident, const struct why_query *
 static bool is_surely_down(const struct incident *incident, const struct why_query *query)
 {
 	const struct journal_entry *last = incident->next != NULL ? incident->next : incident->loss;
-	if (query->held_by != NULL)
-		return false;
 	if (query->is_majority)
 		return true;
 	if (!query->is_running || last == NULL || strcmp(entry_owner(last), query->self) != 0)
@@ -272,13 +270,6 @@ static void write_cause(const struct incident *incident, const struct why_query 
                         const struct cause *cause, char *out)
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
-	if (!incident->is_over && query->held_by != NULL) {
-		say(out,
-		    "%s may still run on %s, which is unreachable: `maintenance --cluster --hold` "
-		    "lets it keep its roles",
-		    role, query->held_by);
-		return;
-	}
 	if (has_stayed(incident, query)) {
 		say(out,
 		    "%s is still on %s as far as %s knows, which cannot reach it: no outage is "

@@ -28,7 +28,6 @@ struct why_query {
 	bool is_running;       /* its daemon has answered, so its journal is up to date */
 	bool is_majority;      /* most members have sent their journals, so none misses an owner */
 	const char *owner;     /* where the status says that the role is up; NULL: it does not */
-	const char *held_by;   /* an unreachable node that --hold may let keep it; NULL: none */
 	bool is_unheard;       /* only the passive witness shows that owner */
 };
 

@@ -415,13 +415,6 @@ static void judge_role(const struct status_health *health, const struct status_s
 	if (view->is_held)
 		json_sentence(health->problems,
 		              "%s is held without a majority: another node may run it, too", name);
-	if (view->owner == NO_MEMBER && view->held_by != NO_MEMBER) {
-		json_sentence(health->consequences,
-		              "%s may still run on %s, which is unreachable: `maintenance "
-		              "--cluster --hold` lets it keep its roles",
-		              name, setup->members[view->held_by].name);
-		return;
-	}
 	if (view->wanted != WANTED_STARTED) {
 		/* A stop that has not finished is a problem, too. */
 		if (stopping_on(from, view) != NO_MEMBER)
@@ -477,10 +470,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	json_bool(json, "configured", configured);
 	(void)cJSON_AddStringToObject(json, "wanted", wanted_word(view->wanted));
 	json_member(json, "owner", &from->config->setup, view->owner);
-	json_bool(json, "owner_unknown",
-	          view->owner == NO_MEMBER &&
-	              (!outlook->self.quorum || view->held_by != NO_MEMBER));
-	json_member(json, "held_by", setup, view->owner == NO_MEMBER ? view->held_by : NO_MEMBER);
+	json_bool(json, "owner_unknown", view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
 	json_member(json, "next", setup,
 	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);

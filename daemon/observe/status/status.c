@@ -82,11 +82,9 @@ static void add_disarmed(cJSON *to, const struct status_health *health, const st
 	json_ms(json, "left_ms", view->disarmed_for);
 	json_member(json, "by", setup, view->disarmed_by);
 	json_text(json, "note", view->disarmed_reason, true);
-	json_bool(json, "hold", view->disarm_holds);
 	json_sentence(health->outages,
-	              "the cluster is in maintenance%s for another %s, or until `failoverd "
+	              "the cluster is in maintenance for another %s, or until `failoverd "
 	              "maintenance --cluster --end`: no failover%s%s",
-	              view->disarm_holds ? " with --hold" : "",
 	              health_seconds(view->disarmed_for).text,
 	              view->disarmed_reason[0] != '\0' ? ": " : "", view->disarmed_reason);
 }

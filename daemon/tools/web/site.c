@@ -218,9 +218,7 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 		buffer_add(text, "up here\n");
 		return OK;
 	}
-	if (json_string(role, "held_by", NULL) != NULL)
-		buffer_add(text, "may still run on %s\n", json_string(role, "held_by", "?"));
-	else if (json_is(role, "owner_unknown"))
+	if (json_is(role, "owner_unknown"))
 		buffer_add(text, "owner unknown: no quorum here\n");
 	else if (owner[0] == '\0')
 		buffer_add(text, "no owner\n");

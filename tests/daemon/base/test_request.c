@@ -47,7 +47,7 @@ END_TEST
 START_TEST(what_a_client_formats_the_daemon_parses)
 {
 	const struct control_request sent = {
-	    .action = "disarm", .reason = "new switches", .limit = span_ms(1500), .holds = true};
+	    .action = "disarm", .reason = "new switches", .limit = span_ms(1500), .ends = true};
 	struct control_request got;
 	char *line = request_format(&sent);
 
@@ -57,7 +57,7 @@ START_TEST(what_a_client_formats_the_daemon_parses)
 	ck_assert_str_eq(got.reason, sent.reason);
 	ck_assert_str_eq(got.role, "");
 	ck_assert_int_eq(got.limit.ns, sent.limit.ns);
-	ck_assert(got.holds && !got.reloads && !got.others_are_off);
+	ck_assert(got.ends && !got.reloads && !got.others_are_off);
 }
 END_TEST
 

@@ -76,7 +76,7 @@ def test_status_has_exactly_the_documented_members(cluster):
     # without agents, "witness" of a host, "disarmed" while failover is on, "change" of voters at
     # rest; and "matches" of a file without any.
     elsewhere = {"gate", "gate_error", "dropped", "lifetime", "running", "last", "off", "took_ms",
-                 "text", "left_ms", "by", "note", "seconds_ago", "longest_ms", "hold",
+                 "text", "left_ms", "by", "note", "seconds_ago", "longest_ms",
                  "agrees", "days_left", "path", "health", "why", "answered_ms", "took_99_ms",
                  "needed_by", "holders", "release", "accepted", "needed", "failing"}
     assert found | elsewhere == documented | elsewhere
@@ -324,21 +324,6 @@ def test_people_write_in_their_language_and_steer_no_terminal(cluster):
         until(lambda m=member: m.status()["disarmed"]["note"] == "Köln: 停電 ?[2J???",
               f"{member.name} says it")
         until(lambda m=member: "Köln: 停電 ?[2J???" in m.log, "so does the log")
-
-
-def test_a_disarmed_owner_that_keeps_its_roles_gets_no_second_one(cluster):
-    cluster.start().owned("alpha")
-    assert cluster.beta.ask("maintenance", "--cluster", "--hold").returncode == DONE
-    assert cluster.alpha.status()["disarmed"]["hold"]
-    alone = cluster.alpha
-    for other in (cluster.beta, cluster.w1):
-        other.kill()
-    until(lambda: "web: held without a majority" in alone.log, "alpha keeps it")
-    assert any("web is held without a majority" in line for line in alone.status()["problems"])
-    until(lambda: "beta is unreachable" in alone.log, "beta is missed")
-    result = alone.ask("maintenance", "--cluster", "--end")
-    assert result.returncode == REFUSED and "refused: beta cannot be" in result.stderr, result
-    assert alone.status()["roles"][0]["owner"] == "alpha"
 
 
 def test_a_program_learns_at_once_that_its_node_is_not_the_owner_any_more(cluster):

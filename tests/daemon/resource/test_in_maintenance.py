@@ -102,7 +102,7 @@ def test_the_end_of_a_maintenance_names_those_that_remain(cluster):
 
 def test_the_history_has_the_options_that_change_what_a_maintenance_does(cluster):
     alpha = cluster.start().owned("alpha").alpha
-    for words in ("web", "web --end", "--cluster --hold", "--cluster --end"):
+    for words in ("web", "web --end", "--cluster", "--cluster --end"):
         assert alpha.ask("maintenance", *words.split()).returncode == DONE
         until(lambda w=words: any(
             line.partition("command: ")[2].partition(" (by")[0] == f"maintenance {w}" for line
@@ -140,29 +140,3 @@ def test_the_status_of_one_role_or_member_gives_the_reason_for_its_exit_code(clu
             result = alpha.ask("status", name)
             assert result.returncode == DEGRADED and says in " ".join(result.stdout.split()), result
         assert alpha.ask("maintenance", scope, "--end").returncode == DONE
-
-
-def test_a_role_that_an_unreachable_node_may_hold_is_not_called_down_or_stopped(cluster):
-    beta = cluster.start().owned("alpha").all_ready().beta
-    assert beta.ask("maintenance", "--cluster", "--hold").returncode == DONE
-    cluster.alpha.kill()    # to the others, the same as a partition
-    until(lambda: "web: no owner for" in beta.log and role(cluster.w1)["owner"] is None,
-          "alpha is missed")
-    says = "web may still run on alpha"
-    for member in (beta, cluster.w1):
-        assert role(member)["owner_unknown"] and role(member)["held_by"] == "alpha"
-        for words in (["status"], ["status", "web"],
-                      ["why", "web", "--state-dir", member.path / "state"]):
-            text = " ".join(member.ask(*words).stdout.split())
-            assert says in text and "--hold" in text, text
-            assert "is down" not in text and "been down" not in text, text
-    for _ in range(2):
-        result = beta.ask("stop", "web")
-        assert result.returncode == REFUSED and "may still run on alpha" in result.stderr, result
-    until(lambda: role(beta)["owner"] is None, "beta has stored it")
-    status = beta.status()
-    assert status["roles"][0]["wanted"] == "stopped"
-    assert any(says in line for line in status["problems"]), status
-    assert says in beta.ask("why", "web", "--state-dir", beta.path / "state").stdout
-    cluster.alpha.start()
-    until(lambda: beta.ask("stop", "web").returncode == DONE, "alpha is heard again")

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Planned work on the network: SUSPENDED FAILOVER in failoverd-safety(7)."""
+
+import pytest
+
+from lab import Role
+
+pytestmark = pytest.mark.ci
+TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms"}
+
+
+@pytest.fixture
+def cluster(make):
+    return make(timing="lan", settings=TIMING, roles=[Role("web", "10.77.0.100/24")]).boot()
+
+
+def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
+    def role():
+        return cluster.status("alpha").json["roles"][0]
+
+    def set_lease(lease):
+        for name, member in cluster.members.items():
+            (member.directory / "failoverd.ini").write_text(
+                cluster.configuration.replace("lease = 1s", f"lease = {lease}"))
+            cluster.must(name, "reload")
+
+    epoch = role()["epoch"]
+    set_lease("5m")
+    cluster.wait_for(lambda: role()["lease_left_ms"] > 240_000, "the long lease is granted")
+    for name in cluster.members:
+        cluster.isolate(name)
+    cluster.pass_time(2 * cluster.promise)
+    cluster.heal()
+    set_lease("1s")
+    cluster.wait_all_agree()
+    assert (role()["owner"], role()["phase"], role()["epoch"]) == ("alpha", "up", epoch)
