@@ -122,6 +122,7 @@ static bool is_notable(const struct summary *summary, const struct journal_entry
 		                  NULL);
 		return last == NULL || !entry_is(last, entry->event) ||
 		       strcmp(last->member, entry->member) == 0 ||
+		       strcmp(last->asked_on, entry->asked_on) != 0 ||
 		       entry->time_ms - last->time_ms > ECHO_MS;
 	}
 	/* After each attempt a node repeats why it cannot acquire the role. */

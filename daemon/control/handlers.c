@@ -675,6 +675,7 @@ void handle_disarm(const struct call *call)
 	}
 	event.as.disarm.limit = disarms ? request->limit : (struct span){0};
 	event.as.disarm.reason = request->reason;
+	event.as.disarm.wall_ms = (uint64_t)wall_clock_ms();
 	call->daemon->hooks.step(call->daemon->hooks.context, &event);
 	span_text(request->limit, limit);
 	(void)snprintf(text, sizeof text, "%s%s", disarms ? "no failover for " : "failover is on",

@@ -47,14 +47,22 @@ static void adopt(struct step *step, const struct disarm_report *said)
 		                                 .text = disarm->said.reason});
 }
 
+/* A hybrid logical clock: a command follows all that this member knows of, and by the wall clock
+ * those that were given on the other side of a partition. */
+static uint64_t next_counter(uint64_t last, uint64_t wall_ms)
+{
+	if (wall_ms > last && wall_ms - last < UINT64_C(1) << 63)
+		return wall_ms;
+	return last == UINT64_MAX ? 1 : last + 1;
+}
+
 void disarm_requested(struct step *step, const struct event *event)
 {
 	const struct member *m = step->m;
 	assert(event->as.disarm.limit.ns >= 0 &&
 	       event->as.disarm.limit.ns <= span_ms(DISARM_MAX_MS).ns);
-	uint64_t counter = m->disarm.said.counter + 1;
 	struct disarm_report said = {
-	    .counter = counter == 0 ? 1 : counter,
+	    .counter = next_counter(m->disarm.said.counter, event->as.disarm.wall_ms),
 	    .by = m->self_id,
 	    .left_ms = (uint32_t)(event->as.disarm.limit.ns / 1000000),
 	};

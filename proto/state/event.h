@@ -106,6 +106,7 @@ struct event {
 		struct {
 			struct span limit;  /* at most DISARM_MAX_MS; 0: resumed */
 			const char *reason; /* why; borrowed for the step, what fits is kept */
+			uint64_t wall_ms;   /* since 1970; orders commands across a partition */
 		} disarm;
 		struct {
 			uint64_t id; /* of the request */

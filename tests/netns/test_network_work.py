@@ -3,7 +3,7 @@
 
 import pytest
 
-from lab import Role
+from lab import Role, boottime
 
 pytestmark = pytest.mark.ci
 TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms"}
@@ -34,3 +34,20 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
     set_lease("1s")
     cluster.wait_all_agree()
     assert (role()["owner"], role()["phase"], role()["epoch"]) == ("alpha", "up", epoch)
+
+
+def test_the_last_maintenance_counts_across_a_partition(cluster):
+    def given_on():
+        return {(cluster.status(name).json["disarmed"] or {}).get("by") for name in cluster.members}
+
+    since = boottime()
+    cluster.isolate("beta")
+    for name, peer in ("alpha", "beta"), ("beta", "alpha"), ("beta", "w1"):
+        cluster.wait_log(name, f"{peer} is unreachable", since)
+    cluster.must("beta", "maintenance", "--cluster")
+    cluster.must("beta", "maintenance", "--cluster", "--end")
+    cluster.must("alpha", "maintenance", "--cluster")
+    cluster.heal()
+    cluster.wait_for(lambda: len(given_on()) == 1, "all know the same command")
+    assert given_on() == {"alpha"}
+    assert "requested on alpha" in cluster.must("alpha", "history", "--all")

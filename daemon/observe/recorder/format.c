@@ -258,6 +258,7 @@ static void pack_disarm(struct codec *codec, struct entry_history *history, stru
 {
 	pack_reason(codec, history, &entry->event.as.disarm.reason);
 	varint_i64(codec, &entry->event.as.disarm.limit.ns);
+	varint_u64(codec, &entry->event.as.disarm.wall_ms);
 }
 
 static void pack_witness(struct codec *codec, struct entry_history *history, struct entry *entry)
