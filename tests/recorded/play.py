@@ -15,6 +15,8 @@ import subprocess
 import sys
 
 EXPECTED = "decisions.txt"
+#: Recorded by a version that wrote its state more often. The audit must refuse it, and not crash.
+FOREIGN = "another-version"
 
 
 def play(failoverd, directory, is_update):
@@ -31,9 +33,10 @@ def play(failoverd, directory, is_update):
         expected.splitlines(True), told.splitlines(True), str(file), "told now"))
     audit = subprocess.run([failoverd, "replay", "--audit", *recordings], capture_output=True,
                            text=True, check=False)
-    if audit.returncode != 0:
+    code = 1 if directory.name == FOREIGN else 0
+    if audit.returncode != code:
         print(f"{directory.name}: {audit.stdout}{audit.stderr}")
-    return told == expected and audit.returncode == 0
+    return told == expected and audit.returncode == code
 
 
 def main(words):

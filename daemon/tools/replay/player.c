@@ -193,6 +193,9 @@ static void play_step(struct player *player)
 		event->as.heartbeat.page = player->next_heard;
 	if (player->only_reads)
 		return;
+	/* Another version may have written its state more often than this one does. */
+	if (event->kind == EVENT_PERSISTED && event->as.write_seq > player->member.write_seq)
+		event->as.write_seq = player->member.write_seq;
 	member_step(&player->member, event, &player->effects);
 	compare(player, entry_step_outcome(member_deadline(&player->member), &player->effects));
 }
