@@ -243,7 +243,7 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING | RULE_COUNTS, voter_is_single, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "there is only one voter; without it nothing can run or fail over"},
     {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
-     .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
+     .sentence = "{x} voters are an even number; when {y} of them are lost, the rest have no "
                  "quorum: {z}"},
     {RULE_WARNING | RULE_COUNTS, drop_voter_after_is_idle,
      .keys = {{SECTION_CLUSTER, "drop_voter_after"},
@@ -262,7 +262,7 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING | RULE_COUNTS, min_voters_is_one,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence =
-         "with min_voters = 1 the last vote is that of one member; if that one fails, no other "
+         "with min_voters = 1 the last vote belongs to one member; if that one fails, no other "
          "can take over"},
     {RULE_WARNING, lease_is_risky,
      .keys = {{SECTION_CLUSTER, "lease"},

@@ -238,7 +238,7 @@ static void doubt_word(const struct scan *scan, const char *word, struct error *
 		                "every member; let the program read it from a file of its own");
 	else if (scan->lookalike != NULL)
 		(void)error_set(doubt, CODE_INVALID,
-		                "'%s' contains a character that looks like %s but is another; put "
+		                "'%s' contains a character that looks like %s but is not; put "
 		                "the word in quotes if that is intended",
 		                excerpt_of(word).text, scan->lookalike);
 	else if (scan->suspect != NULL)

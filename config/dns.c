@@ -112,7 +112,7 @@ static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], st
 	if (*target != '\0' && (!is_address || !begins_with_address(target)))
 		return error_set(
 		    error, CODE_INVALID,
-		    "'%s' is too much: expected addresses, or one name and nothing else",
+		    "'%s' is one too many: expected addresses, or one name and nothing else",
 		    excerpt_of(text).text);
 	if (!is_address && !is_host(text))
 		return error_set(error, CODE_INVALID,
@@ -305,17 +305,17 @@ const struct rule dns_rules[] = {
      .sentence = "{a} and {b} have the same record {x}"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
-     .sentence = "{a} is in the roles {x}; a name can lead to the owner of only one role"},
+     .sentence = "{a} is in the roles {x}; a name can point to the owner of only one role"},
     {RULE_ERROR, leads_to_itself, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "target"}, {SECTION_RESOURCE, "record"}},
-     .sentence = "{a}: {x} would lead to itself"},
+     .sentence = "{a}: {x} would point to itself"},
     {RULE_ERROR, is_too_long, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"},
               {SECTION_RESOURCE, "target"},
               {SECTION_RESOURCE, "tsig_key"},
               {SECTION_RESOURCE, "keytab"}},
      .sentence = "{a}: record, target and key file have {x} characters together; at most {y} are "
-                 "possible"},
+                 "allowed"},
     {RULE_ERROR, has_two_keys, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "keytab"}, {SECTION_RESOURCE, "tsig_key"}},
      .sentence = "{a}: an update is signed with tsig_key or with keytab, not with both"},

@@ -155,7 +155,7 @@ static bool proof_is_missing(const struct subject *on, struct evidence *evidence
 
 const struct rule fence_rules[] = {
     {RULE_ERROR, fence_turn_is_missing, .a = IN_FENCE,
-     .sentence = "there is no section [fence {x}] before {a}; agents are counted without a gap"},
+     .sentence = "there is no section [fence {x}] before {a}; agents are numbered without gaps"},
     {RULE_ERROR | RULE_COUNTS, fence_is_missing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "fence"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} has fence = before-takeover, but there is no section [fence NODE] for {x}"},

@@ -420,7 +420,7 @@ static enum code take_hours(const struct field *field, void *at, const char *tex
 	if (is_right)
 		return CODE_OK;
 	role->failback_from = role->failback_to = 0;
-	return error_set(error, CODE_INVALID, "'%s' is no time of the day, such as 22:00-04:30",
+	return error_set(error, CODE_INVALID, "'%s' is not a time of day, such as 22:00-04:30",
 	                 excerpt_of(text).text);
 }
 
@@ -509,32 +509,32 @@ static const struct kind {
     [VALUE_RESOURCES] = {"list of 1 to 16 resources", take_role_resource, format_role_resources,
                          .is_list = true},
     [VALUE_FAILBACK] = {"never or a duration", take_failback, format_failback, .is_list = false},
-    [VALUE_HOURS] = {"time of the day", take_hours, format_hours, .is_list = false},
+    [VALUE_HOURS] = {"time of day", take_hours, format_hours, .is_list = false},
     [VALUE_FAILOVERS] = {"number/duration or none", take_failovers, format_failovers,
                          .is_list = false},
     [VALUE_FENCES] = {NULL, take_fences, .get = get_fences},
     [VALUE_TYPE] = {NULL, take_type, format_type, .is_list = false},
     [VALUE_RESTART] = {"number/duration or none", take_restart, format_restart, .is_list = false},
     [VALUE_NEEDS] = {"none, or list of resources", take_need, format_needs, .is_list = true},
-    [VALUE_PROBE] = {"tcp, http, tls, exec or file, and what to ask", .take = take_probe},
+    [VALUE_PROBE] = {"tcp, http, tls, exec or file, and what to check", .take = take_probe},
     [VALUE_NETWORKS] = {"list of 1 to 8 address/length", take_network, format_networks,
                         .is_list = true},
     [VALUE_INTERFACE] = {"interface name", .parse = value_interface},
     [VALUE_ENVIRONMENT] = {"list of NAME=value", take_environment, format_command,
                            .is_list = false},
-    [VALUE_SIGNAL] = {"name of a signal", .parse = value_signal},
+    [VALUE_SIGNAL] = {"signal name", .parse = value_signal},
     [VALUE_OCF_AGENT] = {"ocf:PROVIDER:NAME", .parse = ocf_agent},
     [VALUE_PARAMETER] = {.what = "text"},
-    [VALUE_UNIT] = {"name of a unit", .parse = unit_parse},
+    [VALUE_UNIT] = {"unit name", .parse = unit_parse},
     [VALUE_HOST] = {"full host name", .parse = dns_host},
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
     [VALUE_SERVER] = {"address, or address:port", take_server, format_server, .is_list = false},
     [VALUE_AGENT] = {"program name or absolute path", .parse = value_agent},
-    [VALUE_OWNED_ROLE] = {"name of a role", take_match_role, format_match_role, .is_list = false},
+    [VALUE_OWNED_ROLE] = {"role name", take_match_role, format_match_role, .is_list = false},
     [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,
                        .is_list = true},
-    [VALUE_REGISTRY] = {"value of the registry", .parse = parse_registry},
-    [VALUE_WINDOWS_SERVICE] = {"name of a service", .parse = parse_windows_service},
+    [VALUE_REGISTRY] = {"registry value", .parse = parse_registry},
+    [VALUE_WINDOWS_SERVICE] = {"service name", .parse = parse_windows_service},
 };
 
 static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 8 &&

@@ -75,8 +75,7 @@ static void keep(struct draft *draft, struct config_local local, const char *val
 		return;
 	if (config->local_count == CONFIG_LOCALS_MAX ||
 	    config->local_length + text.length + 1 > sizeof config->local_values) {
-		findings_error(draft->findings, local.line,
-		               "there are too many values for single nodes");
+		findings_error(draft->findings, local.line, "there are too many per-node values");
 		return;
 	}
 	local.value = config->local_length;

@@ -41,7 +41,7 @@ enum code parse_registry(const char *text, char *at, struct error *error)
 	if (strncmp(text, hive, sizeof hive - 1) != 0 ||
 	    strchr(text + sizeof hive - 1, '\\') == NULL)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a value of the registry; expected HKLM\\KEY\\NAME",
+		                 "'%s' is not a registry value; expected HKLM\\KEY\\NAME",
 		                 excerpt_of(text).text);
 	if (strlen(text) >= CONFIG_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE, "'%s' is longer than %d characters",
@@ -141,7 +141,7 @@ const struct rule match_rules[] = {
      .sentence = "{a} compares nothing; expected one of file, glob, command, version, certificate, "
                  "registry and service_account"},
     {RULE_ERROR, match_has_many_subjects, .a = IN_MATCH, .keys = MATCH_SUBJECTS,
-     .sentence = "{a} has {x}; only one of these is possible in a section"},
+     .sentence = "{a} has {x}; only one of these is allowed in a section"},
     {RULE_ERROR, match_lacks_certificate, .a = IN_MATCH,
      .keys = {{SECTION_MATCH, "compare"},
               {SECTION_MATCH, "private_key"},

@@ -235,7 +235,7 @@ const struct rule member_rules[] = {
          "path {x} between {a} and {b} would lead from {y} to {z}; expected two IPv4 or two IPv6 "
          "addresses"},
     {RULE_ERROR, keys_are_shared, .a = IN_MEMBER, .b = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
-     .sentence = "{a} and {b} share a key; expected a key pair of its own for each member"},
+     .sentence = "{a} and {b} share a key; expected a separate key pair for each member"},
     {RULE_ERROR, key_is_secret, .a = IN_MEMBER, .keys = {{SECTION_NODE, "key"}},
      .sentence = "{a} has a secret key here, which is no longer secret: generate a new pair, and "
                  "write here what `failoverd keygen` prints"},

@@ -195,7 +195,7 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 	config_write(config, &(struct sink){.write = buffer_write, .context = &buffer});
 	if (buffer.length >= size)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "the printed configuration has %zu bytes, %zu are at hand",
+		                 "the printed configuration has %zu bytes, %zu are available",
 		                 buffer.length, size);
 	out[buffer.length] = '\0';
 	*length = buffer.length;

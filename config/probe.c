@@ -57,8 +57,7 @@ static enum code take_place(const char *text, uint16_t port, struct probe_questi
 	memcpy(question->host, begin, length);
 	question->host[length] = '\0';
 	if (!is_host(question->host, has_brackets))
-		return error_set(error, CODE_INVALID,
-		                 "'%s' is neither an address nor the name of a host",
+		return error_set(error, CODE_INVALID, "'%s' is neither an address nor a host name",
 		                 excerpt_of(question->host).text);
 	if (*rest != '\0' && *rest != ':')
 		return error_set(error, CODE_INVALID, "'%s' follows the host; expected a port",
@@ -131,8 +130,7 @@ static enum code take_name(const char *text, struct probe_question *question, st
 	if (*text != '\0' && strspn(text, name_signs) == strlen(text) &&
 	    strlen(text) < PROBE_HOST_BYTES)
 		return CODE_OK;
-	return error_set(error, CODE_INVALID, "'%s' is not the name of a host",
-	                 excerpt_of(text).text);
+	return error_set(error, CODE_INVALID, "'%s' is not a host name", excerpt_of(text).text);
 }
 
 static enum code take_days(const char *text, struct probe_question *question, struct error *error)
@@ -201,7 +199,7 @@ enum code probe_find(const char *word, enum probe_kind *kind, struct error *erro
 		return CODE_OK;
 	}
 	guess_sentence(&guess, sentence);
-	return error_set(error, CODE_NOT_FOUND, "there is no probe '%s'; %s", excerpt_of(word).text,
+	return error_set(error, CODE_NOT_FOUND, "unknown probe '%s'; %s", excerpt_of(word).text,
 	                 sentence);
 }
 
@@ -387,7 +385,7 @@ static enum code add_probe(struct config *config, const struct config_probe *pro
 	}
 	if (count == CONFIG_RESOURCE_PROBES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "there are more than %d probes of one resource",
+		                 "there are more than %d probes for one resource",
 		                 CONFIG_RESOURCE_PROBES_MAX);
 	if (config->probe_count == CONFIG_PROBES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
@@ -420,7 +418,7 @@ const struct rule probe_rules[] = {
               {SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"}},
      .sentence = "with probe_lease = yes, a probe_interval of {x} is too long for a lease of {y}; "
-                 "at most {z} is possible"},
+                 "at most {z} is allowed"},
     {RULE_WARNING, probe_outlasts_lease, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_timeout"},
               {SECTION_CLUSTER, "lease"},

@@ -547,7 +547,7 @@ static bool needs_are_impossible(const struct subject *on, struct evidence *evid
 		                 : name_at(config, role, find_opposite(config, on->a->index, i)));
 		evidence_add(evidence, 'z',
 		             foreign != NULL
-		                 ? "which is none of its resources"
+		                 ? "which is not one of its resources"
 		                 : "which needs it; one without a key 'needs' needs all "
 		                   "that precede it");
 		return true;
@@ -563,17 +563,17 @@ const struct rule role_rules[] = {
      .sentence = "{a} needs itself, by way of {x}; remove one of these keys"},
     {RULE_ERROR, roles_follow_and_exclude, .a = IN_ROLE, .b = IN_ROLE,
      .keys = {{SECTION_ROLE, "never_with"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} and {b} never share a node, and both are on that of '{x}'; remove with or "
-                 "never_with"},
+     .sentence = "{a} and {b} never share a node, and both are on the node of '{x}'; remove with "
+                 "or never_with"},
     {RULE_ERROR, role_cannot_follow, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
-     .sentence = "{a} is only with '{x}', and has none of its nodes; expected {y}"},
+     .sentence = "{a} runs only with '{x}', and has none of its nodes; expected {y}"},
     {RULE_ERROR, role_has_no_home, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} has failback, but prefers no node; add the key nodes, best first"},
     {RULE_ERROR, role_outranks_leader, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "priority"}, {SECTION_ROLE, "with"}},
-     .sentence = "{a} is only with '{x}', and has a higher priority; expected at most {y}"},
+     .sentence = "{a} runs only with '{x}', and has a higher priority; expected at most {y}"},
     {RULE_ERROR, role_fits_nowhere, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "load"}, {SECTION_ROLE, "nodes"}, {SECTION_NODE, "capacity"}},
      .sentence = "{a} has a load of {x}, and none of its nodes a capacity above {y}"},
@@ -589,7 +589,7 @@ const struct rule role_rules[] = {
               {SECTION_RESOURCE, "type"}},
      .sentence = "{a} cannot have release_mode = gate: {x}"},
     {RULE_WARNING, node_is_single, .a = IN_ROLE, .keys = {{SECTION_ROLE, "nodes"}},
-     .sentence = "{a} has the only node '{x}'; it cannot fail over"},
+     .sentence = "{a} has only the node '{x}'; it cannot fail over"},
     {RULE_WARNING, role_is_held, .a = IN_ROLE, .keys = {{SECTION_ROLE, "no_quorum"}},
      .sentence = "{a} has no_quorum = hold: after a partition two nodes may run it at the same "
                  "time"},

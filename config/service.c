@@ -47,7 +47,7 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 	const size_t length = strlen(text);
 	if (length == 0 || strspn(text, allowed) != length || text[0] == '-' || text[0] == '@')
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a name of a unit, such as nginx.service",
+		                 "'%s' is not a unit name, such as nginx.service",
 		                 excerpt_of(text).text);
 	if (is_of_other_kind(text))
 		return error_set(error, CODE_INVALID,
@@ -58,11 +58,11 @@ enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct erro
 	    snprintf(found, sizeof found, "%s%s", text, ends_in(text, SERVICE) ? "" : SERVICE);
 	if (written >= (int)sizeof found)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "'%s' has %zu characters; a name of a unit has at most %zu",
+		                 "'%s' has %zu characters; a unit name has at most %zu",
 		                 excerpt_of(text).text, length, sizeof found - sizeof SERVICE);
 	if (ends_in(found, "@.service"))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is a template; add the instance behind the @, as in "
+		                 "'%s' is a template; add the instance after the @, as in "
 		                 "postgresql@15-main",
 		                 excerpt_of(text).text);
 	if (strcmp(found, "failoverd.service") == 0)

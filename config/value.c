@@ -167,10 +167,10 @@ enum code value_account(const char *text, char name[NAME_BYTES], struct error *e
 {
 	if (!is_word(text, "_", "-_."))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a name of a user or group; expected letters, digits, "
+		                 "'%s' is not a user or group name; expected letters, digits, "
 		                 "'-', '_' or '.'",
 		                 excerpt_of(text).text);
-	return copy(name, NAME_BYTES, text, "name of a user or group", error);
+	return copy(name, NAME_BYTES, text, "user or group name", error);
 }
 
 /* One file serves Linux and Windows. Windows names an interface "Ethernet 2", by a GUID in braces,
@@ -179,9 +179,9 @@ enum code value_interface(const char *text, char name[CONFIG_INTERFACE_BYTES], s
 {
 	if (!is_word(text, "_{", "-_.@+ (){}#*/"))
 		return error_set(error, CODE_INVALID,
-		                 "'%s' is not a name of a network interface, such as eth0",
+		                 "'%s' is not a network interface name, such as eth0",
 		                 excerpt_of(text).text);
-	return copy(name, CONFIG_INTERFACE_BYTES, text, "name of a network interface", error);
+	return copy(name, CONFIG_INTERFACE_BYTES, text, "network interface name", error);
 }
 
 bool value_is_absolute(const char *text)
@@ -222,20 +222,20 @@ enum code value_times(const char *text, uint8_t *times, struct span *window, str
 	if (length == 0 || text[length] != '/' || text[length + 1] == '\0')
 		return error_set(
 		    error, CODE_INVALID,
-		    "'%s' is not a number within a time; expected something like 3/15m, or "
+		    "'%s' is not a count per period; expected something like 3/15m, or "
 		    "none",
 		    excerpt_of(text).text);
 	int64_t count = length <= 3 ? number_of(text, length) : 0;
 	if (count < 1 || count > CONFIG_TIMES_MAX)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' must allow 1 to %d within the time, or be none",
+		                 "'%s' must allow 1 to %d per period, or be none",
 		                 excerpt_of(text).text, CONFIG_TIMES_MAX);
 	struct span within;
 	enum code code = value_span(text + length + 1, &within, error);
 	if (code != CODE_OK)
 		return code;
 	if (within.ns < span_ms(1000).ns || within.ns > span_ms(3600 * 1000).ns * WINDOW_HOURS_MAX)
-		return error_set(error, CODE_INVALID, "'%s' must count within 1s to %dh",
+		return error_set(error, CODE_INVALID, "'%s' must have a period of 1s to %dh",
 		                 excerpt_of(text).text, WINDOW_HOURS_MAX);
 	*times = (uint8_t)count;
 	*window = within;
@@ -328,7 +328,7 @@ static const char *needs_interface(const struct address *address)
 {
 	return address->family == ADDRESS_IPV6 && address->bytes[0] == 0xfe &&
 	               (address->bytes[1] & 0xc0) == 0x80
-	           ? "is a link-local address, which can be another host on each interface"
+	           ? "is a link-local address, which can be a different host on each interface"
 	           : NULL;
 }
 

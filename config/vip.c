@@ -251,7 +251,7 @@ static bool follows_nothing(const struct subject *on, struct evidence *evidence)
 const struct rule follow_rules[] = {
     {RULE_ERROR, follows_nothing, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "command"}, {SECTION_RESOURCE, "address"}},
-     .sentence = "{a} follows an address or what a command finds; expected one of both keys"},
+     .sentence = "{a} follows an address or what a command finds; expected one of the two keys"},
     {.sentence = NULL},
 };
 
@@ -281,17 +281,17 @@ const struct rule address_rules[] = {
      .sentence = "{a} and {b} share the address {x}; expected each address in one role"},
     {RULE_ERROR, list_name_is_too_long, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "the name of {a}, which has several addresses, is too long; at most {x} "
-                 "characters are possible"},
+                 "characters are allowed"},
     {RULE_ERROR, list_name_is_taken, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "{a} has several addresses, and one of them is called '{x}': rename the other "
                  "resource of that name"},
     {RULE_ERROR, list_role_has_too_many, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "address"}},
      .sentence = "{a} has {x} resources, because each address counts as one; at most {y} are "
-                 "possible"},
+                 "allowed"},
     {RULE_ERROR, list_are_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "there are too many resources, because each address counts as one; at most {x} "
-                 "are possible"},
+                 "are allowed"},
     {.sentence = NULL},
 };
 

@@ -54,7 +54,7 @@ static enum code refuse_timeout(struct span timeout, struct span longest, struct
 	span_text(longest, most);
 	return error_set(error, CODE_INVALID,
 	                 "a time-out of %s resets a host too late, when another may have started; "
-	                 "at most %s (lease + release/2 - heartbeat) is possible",
+	                 "at most %s (lease + release/2 - heartbeat) is allowed",
 	                 text, most);
 }
 

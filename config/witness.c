@@ -205,9 +205,10 @@ bool format_witness_urls(const void *at, const struct config *config, struct tex
 enum code parse_login(const char *text, char *at, struct error *error)
 {
 	if (strlen(text) >= CONFIG_LOGIN_BYTES || text[strcspn(text, " \t")] != '\0')
-		return error_set(error, CODE_INVALID,
-		                 "'%s' is no name; expected at most %d characters without blanks",
-		                 excerpt_of(text).text, CONFIG_LOGIN_BYTES - 1);
+		return error_set(
+		    error, CODE_INVALID,
+		    "'%s' is not a name; expected at most %d characters without blanks",
+		    excerpt_of(text).text, CONFIG_LOGIN_BYTES - 1);
 	memcpy(at, text, strlen(text) + 1);
 	return CODE_OK;
 }
@@ -231,16 +232,16 @@ const struct rule witness_rules[] = {
      .sentence = "{a} has type = {y} and no vote; remove the section, or votes = 0"},
     {RULE_ERROR, passive_witnesses_are_many, .a = IN_WITNESS, .b = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} and {b} are both no hosts; only one such witness is possible"},
+     .sentence = "{a} and {b} are both passive; only one such witness is allowed"},
     {RULE_ERROR, promise_is_long_for_witness, .a = IN_WITNESS,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "release"},
               {SECTION_CLUSTER, "timing"},
               {SECTION_WITNESS, "type"}},
-     .sentence = "lease and release have {x} together, which is too long for {a} with "
-                 "type = {y}; less than {z} is possible"},
+     .sentence = "lease and release add up to {x}, which is too long for {a} with "
+                 "type = {y}; less than {z} is required"},
     {RULE_WARNING, witness_password_is_open, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
-     .sentence = "{a} sends its password to {x}, where others can read it on the way; use https"},
+     .sentence = "{a} sends its password to {x}, where others can read it in transit; use https"},
     {RULE_WARNING, witness_is_idle, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "votes"}},
      .sentence = "{a} has no vote, and a witness does nothing else"},
     {.sentence = NULL},

@@ -248,10 +248,10 @@ static void judge_check(const struct judge *judge, const char *name, const cJSON
 
 	if (cJSON_IsNull(json_get(check, "ago_ms")))
 		add(judge->warnings, name,
-		    "the host has not been checked yet: type `failoverd check` there");
+		    "the host has not been checked yet: run `failoverd check` there");
 	else if (json_double(check, "ago_ms") > CHECK_WARNS_MS)
 		add(judge->warnings, name,
-		    "the host was not checked just now, but earlier: type `failoverd check` there");
+		    "the host was not checked just now, but earlier: run `failoverd check` there");
 	cJSON_ArrayForEach(item, json_get(check, "missing"))
 	{
 		if (cJSON_IsString(item))

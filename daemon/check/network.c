@@ -164,7 +164,7 @@ static void check_place(struct check *check, const struct config_resource *resou
 		return;
 	case PLACE_ELSEWHERE:
 		check_ok(check, resource->name,
-		         "%s, which has its own addresses in other networks than %s/%u",
+		         "%s, which has its own addresses in networks other than %s/%u",
 		         resource->interface, text, resource->prefix);
 		return;
 	case PLACE_RESERVED:

@@ -282,7 +282,7 @@ static void check_privilege(struct check_subject *on, const char *path, enum pri
 	static const char *const texts[] = {
 	    [PRIVILEGE_USER] = "cannot become another user in the sandbox of the unit, where "
 			       "set-user-ID bits have no effect; use the key 'user' instead",
-	    [PRIVILEGE_GROUP] = "cannot take another group in the sandbox of the unit, where "
+	    [PRIVILEGE_GROUP] = "cannot switch to another group in the sandbox of the unit, where "
 				"set-group-ID bits have no effect; add its user to that group",
 	    [PRIVILEGE_CAPABILITIES] = "does not get its file capabilities in the sandbox of the "
 				       "unit; if it needs them, set user or probe_user to root",
@@ -537,7 +537,7 @@ static void check_interpreter(struct check_subject *on, const char *path, char *
 	struct error error;
 
 	if (strchr(header, '\r') != NULL) {
-		subject_miss(on, "script", path, "it has the line ends of Windows: run dos2unix");
+		subject_miss(on, "script", path, "it has Windows line endings: run dos2unix");
 		return;
 	}
 	if (*rest != '\0')

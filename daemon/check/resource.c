@@ -234,7 +234,7 @@ static void check_validation(struct agent *agent)
 	check_warning(
 	    agent->check, agent->row,
 	    "validate-all exited with status %d (%s): %.160s; ignore this if the agent works, "
-	    "or what it misses is there only with the role",
+	    "or what it lacks is there only with the role",
 	    status, *meaning(status) == '\0' ? "unknown" : meaning(status), lines.last);
 }
 
@@ -292,7 +292,7 @@ static void check_ocf(struct check *check, const struct config_resource *resourc
 	if (strcmp(resource->user, "root") == 0 && platform_root_is_limited(check->guard))
 		check_warning(
 		    check, agent.row,
-		    "most agents need all rights of root, which the unit denies: install its "
+		    "most agents need full root privileges, which the unit denies: install its "
 		    "drop-in ocf.conf, see failoverd-security(7)");
 	check_stop_time(check, resource);
 	check_fstab(&agent);
@@ -325,7 +325,7 @@ static void check_server(struct check *check, const struct config_resource *conf
 	const enum code code = dns_ask(name, &found, &error);
 	if (code == CODE_OK) {
 		dns_records_text(&found, is);
-		check_ok(check, row, "%s leads to %s", config->record, is);
+		check_ok(check, row, "%s points to %s", config->record, is);
 	} else if (code == CODE_INVALID) {
 		check_missing(check, row, "%s", error.text);
 	} else {

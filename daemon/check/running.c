@@ -203,7 +203,7 @@ void check_status(struct check *check)
 enum { READS = 10, RACES = 3, SLOW_PART = 4 };
 
 /* What a race has shown, and what it cannot show. */
-static const char promises[] = "; of two who write at the same time one succeeds; it must never "
+static const char promises[] = "; of two concurrent writes, one succeeds; it must never "
 			       "forget a write that it has confirmed";
 
 static enum code try_store(const struct config *config, uint8_t witness, bool races,

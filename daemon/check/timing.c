@@ -242,7 +242,7 @@ static void print(const struct sample *sample, const struct pauses *pauses, stru
 	(void)printf("\n  timing   lease    would have been lost\n");
 	for (unsigned i = 0; i < PRESETS; i++)
 		print_preset(sample, pauses, i);
-	(void)printf("\nThe shortest to recommend here: lease = %.0fms, heartbeat = %.0fms\n",
+	(void)printf("\nThe shortest recommended here: lease = %.0fms, heartbeat = %.0fms\n",
 	             (double)shortest.ns / 1e6, (double)heartbeat_for(shortest).ns / 1e6);
 }
 

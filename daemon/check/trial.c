@@ -310,7 +310,7 @@ static void try_command(struct check *check, const char *what, const struct conf
 	if (run_once(match, &content))
 		report(check, what, &content);
 	else
-		check_unknown(check, what, "no process could be made to try it");
+		check_unknown(check, what, "no process could be created to try it");
 }
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)

@@ -160,8 +160,8 @@ static enum exit_code run_drain(const struct options *options)
 		                             "--keep-roles takes neither TARGET nor --dry-run")
 		           : client_request(options, &pause);
 	if (procedure.target != NULL && strcmp(procedure.target, node) == 0) {
-		(void)fprintf(
-		    stderr, "failoverd: drain: the target has to be another node than %s\n", node);
+		(void)fprintf(stderr, "failoverd: drain: the target must be a node other than %s\n",
+		              node);
 		return EXIT_REFUSED;
 	}
 	enum exit_code result = look_up(options, node, &was_paused);

@@ -40,7 +40,7 @@ static void print_plan(const cJSON *plan, bool are_off)
 		    others);
 	else
 		(void)printf(
-		    "The others are no majority without them.\n"
+		    "The others are not a majority without them.\n"
 		    "Guaranteed: no role has two owners, and no command is lost.\n"
 		    "Not guaranteed: either, if quorum is forced on another side as well.\n");
 	if (risk != NULL)
@@ -95,7 +95,7 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 		return EXIT_DONE;
 	if (!json_is(plan, "safe") && !request.others_are_off) {
 		(void)fprintf(
-		    stderr, "failoverd: %s: refused: switch them off, then say --others-are-off\n",
+		    stderr, "failoverd: %s: refused: switch them off, then add --others-are-off\n",
 		    ACTION);
 		return EXIT_REFUSED;
 	}

@@ -74,8 +74,8 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 		}
 		if (late > 0)
 			(void)fprintf(stderr,
-			              "failoverd: maintenance: not confirmed by %s: does an older "
-			              "version run "
+			              "failoverd: maintenance: not confirmed by %s: is an older "
+			              "version running "
 			              "there?\n",
 			              names);
 		else if (result == EXIT_DONE &&
@@ -130,7 +130,7 @@ static enum exit_code run_maintenance(const struct options *options)
 	if (reason != NULL && strlen(reason) > most)
 		return command_fail(options,
 		                    "the reason has %zu bytes, and at most %zu are allowed; "
-		                    "letters beyond ASCII take two or more",
+		                    "non-ASCII characters take two or more",
 		                    strlen(reason), most);
 	return is_cluster ? maintain_cluster(options) : maintain_role(options);
 }

@@ -167,7 +167,7 @@ static void print_drop_voter_after(const cJSON *generation)
 	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f\n", after,
 	    json_double(generation, "min_voters"));
 	if (json_double(generation, "min_voters") == 1)
-		(void)printf("The last vote is that of one member: if that one fails, no other can "
+		(void)printf("The last vote belongs to one member: if that one fails, no other can "
 		             "take over.\n");
 }
 
@@ -313,8 +313,8 @@ const struct subcommand command_quorum = {
     .options = {CLIENT_OPTIONS},
     .run = run_quorum,
     .summary = "show the votes, and which failures the cluster would survive",
-    .details =
-	"Exit code 0: any one member may fail; 6: not so, but there is a quorum; 3: there is none.",
+    .details = "Exit code 0: any one member may fail; 6: not every one may, but there is a quorum; "
+               "3: there is none.",
 };
 
 const struct subcommand command_what_if = {

@@ -120,9 +120,9 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 	const double age_s = (double)wall_clock_s() - json_double(json, "at");
 
 	if (!is_whole)
-		return "it is damaged, or of another version";
+		return "it is damaged, or from another version";
 	if (!json_equals(json, "plan", progress->plan))
-		return "it had another command or other members";
+		return "it had a different command or different members";
 	/* A host without a clock of its own begins in the past. */
 	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
 }
@@ -153,7 +153,8 @@ static enum code roll_progress_read(struct roll_progress *progress, const struct
 
 	*progress = (struct roll_progress){0};
 	if (sodium_init() < 0)
-		return error_set(error, CODE_SYSTEM, "libsodium does not start on this host");
+		return error_set(error, CODE_SYSTEM,
+		                 "libsodium cannot be initialized on this host");
 	digest_plan(options, members, count, progress->plan);
 	name_boot(progress->boot);
 	code = file_path(progress->path, options->state_dir, "roll", error);
@@ -352,12 +353,13 @@ static bool roll_is_alone(const struct options *options, const char *absent, boo
 			break;
 		uv_sleep(RIVAL_POLL_MS);
 	}
-	(void)fprintf(stderr,
-	              finding == UNKNOWN
-	                  ? "failoverd: roll: %s does not answer, and another roll may run there\n"
-	                  : "failoverd: roll: another roll runs on %s; type this again when that "
-	                    "has ended\n",
-	              search.name);
+	(void)fprintf(
+	    stderr,
+	    finding == UNKNOWN
+		? "failoverd: roll: %s does not answer, and another roll may be running there\n"
+		: "failoverd: roll: another roll is running on %s; try again when it "
+		  "has finished\n",
+	    search.name);
 	return false;
 }
 
@@ -498,7 +500,7 @@ static bool wait_until_well(const struct options *options, const char *member)
 		uv_sleep(ASK_AGAIN_MS);
 	}
 	(void)fprintf(stderr,
-	              "failoverd: roll: not all members are well again after %s; see "
+	              "failoverd: roll: not all members are healthy again after %s; see "
 	              "`failoverd status`\n",
 	              member);
 	return false;
@@ -665,7 +667,7 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	one.operand_count = 1;
 	(void)printf("== %s\n", turn->name);
 	if (turn->is_self)
-		(void)puts("if the command reboots this host, type the same `failoverd roll` again "
+		(void)puts("if the command reboots this host, run the same `failoverd roll` again "
 		           "when it is up");
 	(void)fflush(stdout); /* before the command prints, and before this process may be lost */
 	const bool is_ready =
@@ -679,7 +681,7 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 			(void)fprintf(
 			    stderr,
 			    "failoverd: roll: %s stays paused; `failoverd resume %s` when it "
-			    "is well, or type the same command to continue\n",
+			    "is healthy, or run the same command to continue\n",
 			    turn->name, turn->name);
 		return EXIT_REFUSED;
 	}

@@ -64,7 +64,8 @@ static enum exit_code run_service_install(const struct options *options)
 	const enum code code = platform_install(&installation, &error);
 
 	if (code == CODE_OK && installation.lacking[0] != '\0')
-		(void)fprintf(stderr, "failoverd: service install: this host does without: %s\n",
+		(void)fprintf(stderr,
+		              "failoverd: service install: not available on this host: %s\n",
 		              installation.lacking);
 	const enum exit_code result =
 	    finish(code, &error, options,
@@ -88,7 +89,7 @@ static enum exit_code run_service_start(const struct options *options)
 	struct error error;
 
 	return finish(platform_start_service(options->timeout, &error), &error, options,
-	              "the daemon of this host runs");
+	              "the daemon of this host is running");
 }
 
 static enum exit_code run_service_stop(const struct options *options)

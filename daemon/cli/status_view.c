@@ -400,7 +400,7 @@ static void print_kernel(const cJSON *kernel, const struct paint *paint)
 	else
 		paint_text(paint, ", %.0f packets dropped", json_double(kernel, "dropped"));
 	if (release != NULL)
-		paint_text(paint, "; release = %s here", release);
+		paint_text(paint, "; release_mode = %s here", release);
 	paint_text(paint, "; addresses %s\n",
 	           json_is(kernel, "lifetime") ? "expire" : "do not expire");
 }

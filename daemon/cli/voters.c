@@ -109,10 +109,10 @@ const struct subcommand command_voters_set = {
     .options = {HOST_OPTIONS},
     .run = run_voters_set,
     .summary = "make the file's voters those of this stopped member",
-    .details =
-	"Seldom needed: the voters of a running cluster follow its file. To replace them all at "
-	"once, stop every member, copy the new file to each, run this on each, and start them. "
-	"Never do it while any member runs: two members with different voters could each find a "
-	"majority.\nAlso lets a member that lost its state vote again when the members that it "
-	"should recover from are gone for good. Commands that only they had stored are then lost.",
+    .details = "Seldom needed: the voters of a running cluster follow its file. To replace them "
+               "all at once, stop every member, copy the new file to each, run this on each, and "
+               "start them. Never do it while any member runs: two members with different voters "
+               "could each find a majority.\nAlso lets a member that lost its state vote again "
+               "when the members that it should recover from are permanently gone. Commands that "
+               "only they had stored are then lost.",
 };

@@ -615,7 +615,7 @@ static void reply_maintenance(const struct call *call, const struct maintenance_
 
 	span_text(request->limit, limit);
 	if (!request->ends)
-		(void)snprintf(text, sizeof text, "failures of %s have no consequences for %s",
+		(void)snprintf(text, sizeof text, "failures of %s are ignored for %s",
 		               request->role, limit);
 	else if (found->was_on)
 		(void)snprintf(text, sizeof text, "the maintenance of %s ends now", request->role);
@@ -668,8 +668,8 @@ void handle_disarm(const struct call *call)
 
 	if (strlen(request->reason) >= DISARM_REASON_BYTES) {
 		call_refuse(call,
-		            "the reason has %zu bytes, and at most %d are allowed; letters beyond "
-		            "ASCII take two or more",
+		            "the reason has %zu bytes, and at most %d are allowed; non-ASCII "
+		            "characters take two or more",
 		            strlen(request->reason), DISARM_REASON_BYTES - 1);
 		return;
 	}

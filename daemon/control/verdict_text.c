@@ -56,7 +56,7 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_UNLISTED] = "{target} is not among the nodes of {role}",
     [VERDICT_PAUSED] =
 	"{target} is paused; `failoverd resume {target}` first, or choose another node",
-    [VERDICT_UNREACHABLE] = "{target} is unreachable for the owner of {role}; nothing was stopped",
+    [VERDICT_UNREACHABLE] = "{target} is unreachable from the owner of {role}; nothing was stopped",
     [VERDICT_UNFIT] = "{target} cannot acquire {role}: {why}",
     [VERDICT_MISMATCH] = "{target} has a different definition of {role}; deploy the same "
 			 "configuration to both and reload the daemon with the older one",

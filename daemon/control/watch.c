@@ -93,7 +93,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 	struct follower *follower = find_follower(followers, NULL);
 
 	if (find_follower(followers, client) != NULL) {
-		control_refuse(client, "this connection watches a role already");
+		control_refuse(client, "this connection is already watching a role");
 	} else if (follower == NULL) {
 		control_refuse(client, "too many clients watch roles");
 	} else {

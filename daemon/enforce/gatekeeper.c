@@ -354,7 +354,7 @@ static void remove_gates(struct gatekeeper *keeper, const char *keep)
 	enum code code = gate_remove_others(keeper->settings.run_dir, keep, &removed, &error);
 	if (removed > 0)
 		log_write(keeper->settings.log, LEVEL_INFO,
-		          "packet gate: removed the one of an earlier configuration");
+		          "packet gate: removed the gate left by an earlier configuration");
 	if (code != CODE_OK && code != CODE_DENIED && code != CODE_UNSUPPORTED)
 		log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", error.text);
 }

@@ -64,7 +64,7 @@ struct worker_id validate_worker(const char *run_dir, struct shared_memory *memo
 	    platform_child_is_genuine(&id, NULL, "", run_dir))
 		return (struct worker_id){id.pid, id.started};
 	guard_log(LEVEL_WARNING,
-	          "not killing process %lld: it is recorded as a worker, but is none",
+	          "not killing process %lld: it is recorded as a worker, but is not one",
 	          (long long)id.pid);
 	atomic_store(&memory->worker_pid, 0);
 	return (struct worker_id){0, 0};

@@ -392,7 +392,7 @@ static void on_cut(void *context)
 	end_output(agent);
 	agent->last_line[0] = '\0'; /* it was not the last */
 	agent->metadata.has_failed |= agent->stage == STAGE_METADATA;
-	agent->events.said(agent->events.context, "further output is left out", 0);
+	agent->events.said(agent->events.context, "further output is omitted", 0);
 }
 
 enum { ENVIRONMENT_WORDS = 6, ENVIRONMENT_WORD_BYTES = 8 + USER_PATH_BYTES };

@@ -205,11 +205,11 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 {
 	const struct setup_member *member = &config->setup.members[index];
 	if (fence_is_running(fence, member->id))
-		return error_set(error, CODE_EXISTS, "%s is being fenced already", member->name);
+		return error_set(error, CODE_EXISTS, "%s is already being fenced", member->name);
 	size_t place = find_run(fence, 0);
 	if (place == MEMBERS_MAX)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%u nodes are being fenced already, some of them no longer in the "
+		                 "%u nodes are already being fenced, some of them no longer in the "
 		                 "configuration",
 		                 MEMBERS_MAX);
 	struct run *run = &fence->runs[place];

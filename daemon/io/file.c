@@ -24,7 +24,7 @@ enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const cha
 
 	if (length < 0 || length >= FILE_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%s: the path is too long; at most %d characters are possible",
+		                 "%s: the path is too long; at most %d characters are allowed",
 		                 directory, FILE_PATH_BYTES - (int)strlen(name) - 2);
 	return CODE_OK;
 }

@@ -112,7 +112,7 @@ static void take_message(struct guest *guest, uint8_t *message, size_t length)
 		plain_make(why);
 		fail(guest, CODE_DENIED, why);
 	} else {
-		fail(guest, CODE_UNSUPPORTED, "it has another version of failoverd");
+		fail(guest, CODE_UNSUPPORTED, "it runs a different version of failoverd");
 	}
 }
 
@@ -138,7 +138,7 @@ static void ended(void *context, const char *why)
 	else
 		(void)snprintf(
 		    text, sizeof text,
-		    "%s; does `failoverd init` wait there, and does the firewall let TCP "
+		    "%s; is `failoverd init` waiting there, and does the firewall let TCP "
 		    "port %u through?",
 		    why, guest->settings.port);
 	fail(guest, CODE_DENIED, text);

@@ -189,8 +189,8 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 	if (before != NULL) {
 		char why[ERROR_TEXT_BYTES];
 		(void)snprintf(why, sizeof why,
-		               "%s has used this token; if that is not the host you expect, end "
-		               "the command that printed the token, and begin again",
+		               "%s has used this token; if that is not the host you expect, stop "
+		               "the command that printed the token, and try again",
 		               before->guest.name);
 		refuse(visitor, why);
 		return;

@@ -99,7 +99,7 @@ static enum code code_of(int failed)
 enum code file_failure(struct error *error, const char *path, const char *what, int failed)
 {
 	if (failed == UV_EFTYPE)
-		return error_set(error, CODE_INVALID, "%s: this is no regular file", path);
+		return error_set(error, CODE_INVALID, "%s: not a regular file", path);
 	if (failed == UV_ELOOP)
 		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
 		                 path);

@@ -337,7 +337,7 @@ static void report(struct subject *subject)
 	if (!episode->is_open)
 		detail = subject->outcome;
 	else if (episode->is_doubtful)
-		detail = "its stop failed, so it may still run: end it, then clear the role on "
+		detail = "its stop failed, so it may still run: stop it, then clear the role on "
 			 "that node";
 	else if (holds_up_release(subject))
 		detail = "stopping it again";

@@ -51,7 +51,7 @@ enum code key_write(const char *path, const struct secret_key *secret, struct er
 	sodium_memzero(text, sizeof text);
 	if (code == CODE_EXISTS)
 		return error_set(error, code,
-		                 "%s exists already and is not overwritten; choose another file or "
+		                 "%s already exists and is not overwritten; choose another file or "
 		                 "move that one away",
 		                 path);
 	return code;

@@ -233,7 +233,7 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	       (flags & ~(uint64_t)(FLAG_PAUSED | FLAG_RELEARNING)) == 0 && !body.truncated &&
 	       body.left == 0;
 	if (!good)
-		return damaged(error, "a value is out of its range");
+		return damaged(error, "a value is out of range");
 	found.longest_promise = (struct span){(int64_t)promise};
 	found.paused = (flags & FLAG_PAUSED) != 0;
 	found.relearning = (flags & FLAG_RELEARNING) != 0;

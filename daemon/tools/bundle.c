@@ -139,7 +139,7 @@ static enum code load_config(const char *path, struct lines *lines, struct confi
 
 	if (code == CODE_OK && config_load(lines->text, length, NULL, config, findings) != CODE_OK)
 		code = error_set(error, CODE_INVALID,
-		                 "%s: it has mistakes, so secrets in it cannot be recognised; "
+		                 "%s: it has errors, so secrets in it cannot be recognised; "
 		                 "`failoverd check` lists them",
 		                 path);
 	return code;
@@ -306,7 +306,7 @@ static enum exit_code send_here(const struct options *options)
 	struct bundle bundle = {.options = options};
 
 	if (options->operand_count > 1)
-		return refuse_usage("a command needs a file to collect in, not -");
+		return refuse_usage("a command needs a file to write to, not -");
 	if (uv_guess_handle(1) == UV_TTY)
 		return refuse_usage("an archive is not written to a terminal");
 	tar_open_output(&bundle.tar);

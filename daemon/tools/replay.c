@@ -85,8 +85,8 @@ static bool audit_all(struct merge *merge, struct audit *audit, struct error *er
 			return false;
 		if (player->differs) {
 			(void)snprintf(audit->violation, sizeof audit->violation,
-			               "%s decided otherwise than failoverd %s does: it ran %s, or "
-			               "a changed program",
+			               "%s decided differently than failoverd %s does: it ran %s, "
+			               "or a changed program",
 			               player->setup.members[player->setup.self].name,
 			               failoverd_version, player->version);
 			return false;
@@ -229,10 +229,10 @@ static void add_entry(struct replay *replay, const struct player *player)
 	char text[DECISION_TEXT_BYTES];
 
 	if (player->entry.kind == ENTRY_IMAGE && player->has_gap)
-		add_line(replay, player, "(the recording lacks what was before this)", true);
+		add_line(replay, player, "(the recording lacks what happened before this)", true);
 	if (player->differs) {
 		(void)snprintf(text, sizeof text,
-		               "(from here on failoverd %s decides otherwise than %s did)",
+		               "(from here on failoverd %s decides differently than %s did)",
 		               FAILOVERD_VERSION, player->version);
 		add_line(replay, player, text, true);
 	}

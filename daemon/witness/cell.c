@@ -94,7 +94,7 @@ enum code cell_read(const struct cell *cell, const struct store_place *place,
 				 place->cluster);
 	if (!read_number(cell, place, &value->mark.number, &head))
 		return error_set(error, CODE_INVALID,
-		                 "it has another identity than `id` in the configuration");
+		                 "it has a different identity from `id` in the configuration");
 	if (value->mark.number == 0)
 		return CODE_OK;
 	if (cell->length - head <= sizeof value->bytes) {

@@ -75,9 +75,10 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	(void)identity_write(expected, place->at.id, place->cluster);
 	return strcmp(found, expected) == 0
 	           ? CODE_OK
-	           : error_set(error, CODE_INVALID,
-	                       "it has another identity than `id` in the configuration: another "
-	                       "directory is mounted there, or it belongs to another cluster");
+	           : error_set(
+			 error, CODE_INVALID,
+			 "it has a different identity from `id` in the configuration: another "
+	                 "directory is mounted there, or it belongs to another cluster");
 }
 
 static enum code enter(const struct store_place *place, struct error *error)

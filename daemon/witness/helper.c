@@ -247,7 +247,7 @@ static enum code start(struct helper *helper, struct error *error)
 	if (process == NULL)
 		return error_set(
 		    error, CODE_TIMEOUT,
-		    "%s: %d processes hang there and cannot be ended: is its server down?",
+		    "%s: %d processes hang there and cannot be killed: is its server down?",
 		    witness_place(&helper->place.at), PROCESSES_MAX);
 	const struct child_events events = {
 	    .context = process, .began = on_began, .output = on_output, .ended = on_ended};

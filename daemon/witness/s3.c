@@ -104,7 +104,7 @@ static enum code get(struct cell_store *base, struct error *error)
 		return fail(s3, error);
 	if (answer->tag[0] == '\0' || answer->length > CELL_BYTES)
 		return error_set(error, CODE_DAMAGED,
-		                 "the object has no ETag, or is no vote of a witness");
+		                 "the object has no ETag, or is not a witness's vote");
 	memcpy(base->cell.tag, answer->tag, sizeof base->cell.tag);
 	memcpy(base->cell.bytes, answer->body, answer->length + 1);
 	base->cell.length = answer->length;

@@ -89,7 +89,7 @@ enum code witness_unseal(const struct config *config, uint8_t witness, const uin
                          size_t length, struct witness_votes *votes, struct error *error)
 {
 	if (length < HEAD_BYTES + crypto_sign_BYTES)
-		return error_set(error, CODE_DAMAGED, "its newest file is not whole");
+		return error_set(error, CODE_DAMAGED, "its newest file is incomplete");
 	const uint8_t writer = find_writer(config, witness, sealed);
 	const size_t end = length - crypto_sign_BYTES;
 	if (writer == NO_MEMBER || !is_signed(&config->members[writer], sealed, end))
@@ -97,8 +97,8 @@ enum code witness_unseal(const struct config *config, uint8_t witness, const uin
 		                 "its newest file was signed by no member of this cluster");
 	if (!witness_read_unverified(config, witness, sealed, length, votes))
 		return error_set(error, CODE_DAMAGED,
-		                 "its newest file, of %s, cannot be understood: is that member of "
-		                 "another version?",
+		                 "its newest file, from %s, cannot be understood: does that member "
+		                 "run another version?",
 		                 config->setup.members[writer].name);
 	return CODE_OK;
 }

@@ -85,7 +85,7 @@ static enum code load_with_role(struct work *work, const struct config *config, 
 	const uint8_t r = setup_role_of(before, role);
 	return r < before->role_count && setup_role_lists(&before->roles[r], self)
 	           ? CODE_OK
-	           : error_set(error, CODE_NOT_FOUND, "it was in no configuration");
+	           : error_set(error, CODE_NOT_FOUND, "it was not in any configuration");
 }
 
 /* Leaves the text that defines the role in `work`. */

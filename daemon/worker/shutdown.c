@@ -182,7 +182,7 @@ static void limit_reached(uv_timer_t *timer)
 	if (leave->stage == LEAVE_STRAYS && wait_for_strays(leave))
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
-		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown takes too long");
+		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown is taking too long");
 	advance(leave);
 }
 

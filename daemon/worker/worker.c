@@ -338,7 +338,7 @@ static void note_end(struct daemon *daemon)
 {
 	if (daemon->guard_link.is_replacing)
 		journal_end(daemon->journal, "replaced",
-		            "this process ends; another takes over what runs here");
+		            "this process is exiting; another takes over what runs here");
 	else if (daemon->shutdown.stage == LEAVE_DONE)
 		journal_end(daemon->journal, "shutdown", "the daemon ended; no role is up here");
 	else

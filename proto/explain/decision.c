@@ -361,7 +361,7 @@ static void armed(const struct words *w, char *out, size_t size)
 {
 	bool typed = w->decision->peer != NO_MEMBER;
 	snprintf(out, size, "cluster maintenance ended%s%s: failover is possible again",
-	         typed ? ", requested on " : ", as the time has passed", typed ? w->peer : "");
+	         typed ? ", requested on " : ", as its time ran out", typed ? w->peer : "");
 }
 
 static void request_refused(const struct words *w, char *out, size_t size)

@@ -46,8 +46,8 @@ static enum code check_echo(const struct heartbeat *heartbeat, uint8_t index, st
 	const struct echo *echo = &heartbeat->echoes[index];
 
 	if (echo->member == 0 || echo->member == heartbeat->sender)
-		return error_set(error, CODE_INVALID, "echo %u: of nobody or of the sender itself",
-		                 index);
+		return error_set(error, CODE_INVALID,
+		                 "echo %u: of no member or of the sender itself", index);
 	if (!is_incarnation(echo->stamp.incarnation))
 		return error_set(error, CODE_INVALID, "echo %u: incarnation %u", index,
 		                 echo->stamp.incarnation);
@@ -103,7 +103,7 @@ static enum code check_answer(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct answer *answer = &heartbeat->answers[index];
 
 	if (answer->requester == 0 || answer->request == 0)
-		return error_set(error, CODE_INVALID, "answer %u: to nobody or to request 0",
+		return error_set(error, CODE_INVALID, "answer %u: to no member or to request 0",
 		                 index);
 	if ((unsigned)answer->verdict >= VERDICTS)
 		return error_set(error, CODE_INVALID, "answer %u: unknown verdict %u", index,
@@ -179,7 +179,7 @@ static enum code check_role(const struct heartbeat *heartbeat, uint8_t index, st
 		                 index);
 	if (report->holder == 0 && (report->granted != 0 || report->by.incarnation != 0 ||
 	                            report->by.seq != 0 || report->endless))
-		return error_set(error, CODE_INVALID, "role %u: grant to nobody", index);
+		return error_set(error, CODE_INVALID, "role %u: grant to no member", index);
 	if (report->record.wanted != WANTED_STARTED && report->record.wanted != WANTED_STOPPED)
 		return error_set(error, CODE_INVALID, "role %u: unknown wanted %u", index,
 		                 (unsigned)report->record.wanted);
@@ -196,7 +196,7 @@ static enum code check_fenced(const struct heartbeat *heartbeat, uint8_t index, 
 	const struct fenced *fenced = &heartbeat->fenced[index];
 
 	if (fenced->member == 0 || fenced->member == heartbeat->sender)
-		return error_set(error, CODE_INVALID, "fenced %u: nobody or the sender itself",
+		return error_set(error, CODE_INVALID, "fenced %u: no member or the sender itself",
 		                 index);
 	if (!is_incarnation(fenced->incarnation))
 		return error_set(error, CODE_INVALID, "fenced %u: incarnation %u", index,

@@ -682,7 +682,7 @@ static enum code get_head(struct reader *reader, size_t length, struct heartbeat
                           struct error *error)
 {
 	if (reader_take(reader, 4) != MAGIC)
-		return error_set(error, CODE_INVALID, "head: no page of this protocol");
+		return error_set(error, CODE_INVALID, "head: not a page of this protocol");
 	uint8_t major = (uint8_t)reader_take(reader, 1);
 	if (major != WIRE_MAJOR)
 		return error_set(error, CODE_INVALID, "head: major version %u, this is %d", major,
@@ -690,7 +690,7 @@ static enum code get_head(struct reader *reader, size_t length, struct heartbeat
 	heartbeat->minor = (uint8_t)reader_take(reader, 1);
 	reader_part(reader, 2); /* flags */
 	if (reader_take(reader, 2) != length)
-		return error_set(error, CODE_INVALID, "head: another length than the body's %zu",
+		return error_set(error, CODE_INVALID, "head: length differs from the body's %zu",
 		                 length);
 	heartbeat->cluster = reader_take(reader, 8);
 	heartbeat->sender = reader_take(reader, 8);

@@ -315,7 +315,7 @@ START_TEST(one_role_and_one_resource_too_many_are_reported_before_any_warning)
 	ck_assert_uint_eq(load->findings.errors, 3);
 	ck_assert(tells(load, "there are more than 64 roles"));
 	ck_assert(tells(load, "there are more than 128 resources"));
-	ck_assert(tells(load, "[role r0] has the only node 'alpha'; it cannot fail over"));
+	ck_assert(tells(load, "[role r0] has only the node 'alpha'; it cannot fail over"));
 	free(load);
 }
 END_TEST
@@ -329,7 +329,7 @@ START_TEST(print_says_how_much_room_it_needs)
 	ck_assert_int_eq(config_print(&load->config, small, sizeof small, &length, &error),
 	                 CODE_TOO_LARGE);
 	ck_assert_uint_eq(length, 77);
-	ck_assert_ptr_nonnull(strstr(error.text, "100 are at hand"));
+	ck_assert_ptr_nonnull(strstr(error.text, "100 are available"));
 	free(load);
 }
 END_TEST

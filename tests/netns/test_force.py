@@ -97,7 +97,7 @@ def test_half_of_the_voters_are_forced_while_the_others_live(make):
 
     code, out, err = force(cluster, "beta", "beta")
 
-    assert code == 0 and "The others are no majority without them." in out, out + err
+    assert code == 0 and "The others are not a majority without them." in out, out + err
     cluster.probe("web").wait_owner("beta")
     cluster.heal()
     cluster.wait_voters(*cluster.nodes)

@@ -105,7 +105,7 @@ def test_a_drain_gives_the_last_room_to_one_role(make):
     cluster = boot(make, role("db", A, B, C), role("web", A, B, C), beta=1)
     assert cluster.must(C, "drain", A, "--dry-run") == "db: beta\nweb: gamma\n"
     assert_refused(cluster, "drain", A, B, naming="web: stays")
-    assert_refused(cluster, "drain", A, A, naming="another node")
+    assert_refused(cluster, "drain", A, A, naming="a node other than")
 
     cluster.must(C, "drain", A)
 

@@ -130,7 +130,7 @@ def test_an_audit_finds_a_member_with_a_changed_program(make):
 
     code, text = run("replay", "--audit", *files_of(cluster, "alpha", "beta", "gamma"))
 
-    assert code == 1 and "gamma decided otherwise" in text
+    assert code == 1 and "gamma decided differently" in text
     assert run("replay", "--audit", *files_of(cluster, "alpha", "beta"))[0] == 0
 
 
@@ -143,7 +143,7 @@ def test_an_audit_compares_what_was_decided_in_full(make):
 
     code, text = run("replay", "--audit", *files_of(cluster, "alpha", "beta", "w1"))
 
-    assert code == 1 and "w1 decided otherwise" in text, text
+    assert code == 1 and "w1 decided differently" in text, text
 
 
 def test_a_damaged_recording_replays_from_the_next_image_on(make):

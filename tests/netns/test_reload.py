@@ -120,7 +120,7 @@ def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
                  "role new: added",
                  "[cluster] lease: 2s -> 10s",
                  "[witness w2] added",
-                 "voters: the file has other voters than the cluster"):
+                 "voters: the file and the cluster have different voters"):
         assert line in text, text
 
 

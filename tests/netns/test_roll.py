@@ -121,14 +121,14 @@ def test_another_command_starts_over(roll):
     roll.begin()
     roll.wait_for_command()
     code, text = roll.finish()
-    assert code == 1 and "another roll runs on this host" in text
+    assert code == 1 and "another roll is running on this host" in text
     roll.kill_in("beta", "command")
     roll.hold(False)
 
     code, text = roll.finish(f'test "$1" = beta && exit 3; {COMMAND}')
 
     assert code == 1
-    assert "it had another command or other members" in text
+    assert "it had a different command or different members" in text
     assert "beta may still be paused" in text and "exit code 3" in text
     roll.file.write_text("{")
     code, text = roll.finish()
@@ -143,7 +143,7 @@ def test_a_roll_continues_after_the_reboot_of_its_own_host(roll):
     first = alpha.host.start("roll", roll.words(command))
     cluster.wait_for(lambda: (roll.directory / "seen").exists() and "alpha" in roll.seen(),
                      "the turn of alpha", 60)
-    assert "type the same `failoverd roll` again" in first.text()
+    assert "run the same `failoverd roll` again" in first.text()
     cluster.power_off("alpha")
     cluster.power_on("alpha", start=False)
     boot = roll.directory / "boot_id"
@@ -211,7 +211,7 @@ def test_of_two_rolls_that_begin_together_one_ends(make, tmp_path):
 
     assert not (tmp_path / "met").exists(), first + second
     assert [roll.process.returncode for roll in rolls] == [0, 1], first + second
-    assert "another roll runs on alpha" in second
+    assert "another roll is running on alpha" in second
     assert sorted(rolls[0].seen()) == ["alpha", "beta", "w1"]
     rolls[0].assert_over()
 
@@ -224,7 +224,7 @@ def test_a_roll_is_refused_while_another_host_rolls_and_not_after_its_end(roll, 
     (tmp_path / "other").mkdir()
     other = Roll(roll.cluster, tmp_path / "other", "gamma")
     code, text = other.finish()
-    assert code == 1 and "another roll runs on alpha" in text, text
+    assert code == 1 and "another roll is running on alpha" in text, text
     assert not other.file.exists(), "it has not begun"
     roll.kill_in("beta", "command")
     roll.hold(False)

@@ -72,7 +72,7 @@ def test_checks_on_both_nodes_at_once_leave_the_store_as_it_was(directory, calm)
     with calm(cluster, seconds=0), ThreadPoolExecutor() as pool:
         directory.make_needed()
         for _, out, _ in pool.map(lambda name: cluster.command(name, "check"), 2 * cluster.nodes):
-            assert "of two who write at the same time one succeeds" in out, out
+            assert "of two concurrent writes, one succeeds" in out, out
     assert list(path.glob("trial*")) == []
 
 

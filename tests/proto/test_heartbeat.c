@@ -258,9 +258,9 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	page.roles[0].placed = false;
 	believed(&page);
 	page.roles[0].holder = 0;
-	refused(&page, "role 0: grant to nobody");
+	refused(&page, "role 0: grant to no member");
 	page.roles[0].granted = 0;
-	refused(&page, "role 0: grant to nobody");
+	refused(&page, "role 0: grant to no member");
 	page.roles[0].by = (struct stamp){0, 0};
 	believed(&page);
 }

@@ -148,10 +148,10 @@ START_TEST(a_section_of_the_fenced_that_makes_no_sense_is_refused)
 	body_refused(&body, "fenced: cut short");
 	body = whole;
 	memset(body.bytes + first, 0, 8);
-	body_refused(&body, "fenced 0: nobody");
+	body_refused(&body, "fenced 0: no member");
 	body = whole;
 	memcpy(body.bytes + first, "\0\0\0\0\0\0\0\2", 8);
-	body_refused(&body, "fenced 0: nobody or the sender");
+	body_refused(&body, "fenced 0: no member or the sender");
 	body = whole;
 	memset(body.bytes + first + 8, 0, 4);
 	body_refused(&body, "fenced 0: incarnation 0");
@@ -200,13 +200,13 @@ START_TEST(another_magic_or_major_version_or_length_is_refused)
 	struct body body = body_of(&page);
 
 	body.bytes[0] ^= 1;
-	body_refused(&body, "head: no page");
+	body_refused(&body, "head: not a page");
 	body = body_of(&page);
 	body.bytes[4] = WIRE_MAJOR + 1;
 	body_refused(&body, "head: major version 2");
 	body = body_of(&page);
 	body.bytes[9]++;
-	body_refused(&body, "head: another length");
+	body_refused(&body, "head: length differs");
 }
 END_TEST
 

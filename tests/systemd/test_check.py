@@ -287,7 +287,7 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
 
 @pytest.mark.parametrize("line, told", [
     ("BindPaths=/nowhere", "its mounts cannot be set up here (226/NAMESPACE)"),
-    ("SupplementaryGroups=nobodys", "a group of it does not exist (216/GROUP)"),
+    ("SupplementaryGroups=nobodys", "one of its groups does not exist (216/GROUP)"),
     ("WorkingDirectory=/nowhere", "systemd ends it with status 200")])
 def test_check_says_that_the_unit_cannot_be_started(web, line, told):
     web.systemctl("beta", "stop", UNIT)
@@ -338,7 +338,7 @@ def test_check_tries_a_file_that_only_root_can_read(web):
 
 @pytest.mark.parametrize("address, told", [
     ("10.77.0.131", "ok       other: eth0"),
-    ("10.88.9.9", "ok       other: eth0, which has its own addresses in other networks than "
+    ("10.88.9.9", "ok       other: eth0, which has its own addresses in networks other than "
      "10.88.9.9/24"),
     ("10.99.0.127", "MISSING  other: 10.99.0.127 is the first or the last address of the network "
      "on interface eth0, which no host can have")])

@@ -111,7 +111,8 @@ def test_a_script_need_not_wait(hosts):
     close_udp(hosts, "beta", "alpha")
 
     for code, text in begin(hosts, "beta", options="--no-wait").values():
-        assert code == 0 and "The daemon runs" in text and "quorum" not in text.splitlines()[-2]
+        assert code == 0 and "The daemon is running" in text
+        assert "quorum" not in text.splitlines()[-2]
 
 
 def test_a_single_member_is_its_own_quorum(hosts):

@@ -80,6 +80,7 @@ def test_a_slow_stop_is_not_cut_short_by_a_shutdown(cluster):
     cluster.systemctl("beta", "stop", UNIT, timeout=PATIENCE)
     cluster.containers["beta"].must("ls", "/run/done-long", "/run/done-endless",
                                     "/run/done-extended")
-    assert "killing" not in cluster.log("beta") and "takes too long" not in cluster.log("beta")
+    assert "killing" not in cluster.log("beta")
+    assert "is taking too long" not in cluster.log("beta")
     for unit in UNITS:
         cluster.wait_up(unit, "alpha", seen_by="alpha", timeout=PATIENCE)

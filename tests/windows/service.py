@@ -147,7 +147,7 @@ def main(program, web=None):
         run(program, "service", "start")
         assert "healthy" in run(program, "status")
         assert "alpha of cluster ledger" in (place / "failoverd.log").read_text()
-        assert "it runs" in run(program, "service", "uninstall", expected=REFUSED)
+        assert "it is running" in run(program, "service", "uninstall", expected=REFUSED)
         if web is not None:
             look_at_pages(program, web)
         run(program, "service", "stop")

@@ -99,10 +99,10 @@ def test_init_gives_a_server_its_identity_once(kind, node, tmp_path, password_fi
         assert identity in again.stdout, again.stdout + again.stderr
         checked = node.run("check").stdout
         assert "witness cloud: answers within " in checked
-        assert "of two who write at the same time one succeeds" in checked
+        assert "of two concurrent writes, one succeeds" in checked
         node.write({**witness, "id": "0" * 32})
         other = node.init()
-        assert other.returncode == 1 and "another identity" in other.stderr
+        assert other.returncode == 1 and "a different identity" in other.stderr
 
 
 def test_init_refuses_a_store_that_ignores_conditions(node, password_file):

@@ -125,7 +125,7 @@ static enum code explain(const struct client *client, struct error *error)
 	/* UV_EAGAIN: the daemon is not accepting, and its backlog is full. */
 	if (client->expired || client->failed == UV_EAGAIN)
 		return error_set(error, CODE_TIMEOUT,
-		                 "%s: the daemon has answered nothing for %" PRIu64
+		                 "%s: the daemon has not answered for %" PRIu64
 		                 " s: it hangs, or this host is overloaded",
 		                 client->path, client->limit_ms / 1000);
 	if (client->failed == UV_EACCES || client->failed == UV_EPERM)

@@ -75,7 +75,7 @@ int transport_run(const struct transport *transport, const char *member, const c
 		result = foreground_run(argv, pipes != NULL ? &streams : NULL, limit);
 	if (result == UV_ETIMEDOUT)
 		(void)fprintf(stderr,
-		              "failoverd: %s: the command for %s took too long and was ended; see "
+		              "failoverd: %s: the command for %s took too long and was killed; see "
 		              "--timeout\n",
 		              transport->caller, member);
 	else if (result < 0)

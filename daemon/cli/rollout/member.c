@@ -321,7 +321,7 @@ static enum code find_staged(const struct versions *versions, const char *digest
 		return CODE_OK;
 	return error_set(error, CODE_NOT_FOUND,
 	                 "%s is not the file that was sent: another `failoverd config` has "
-	                 "replaced or discarded it; begin again",
+	                 "replaced or discarded it; try again",
 	                 versions->staged);
 }
 
@@ -430,7 +430,7 @@ static enum code refuse_edited(const struct options *options, const struct versi
 	if (is_in_use(options, versions->file) || is_in_use(options, versions->previous))
 		return CODE_OK;
 	return error_set(error, CODE_DENIED,
-	                 "%s was edited and is not in use; to return to what is in use, type "
+	                 "%s was edited and is not in use; to return to what is in use, run "
 	                 "`failoverd config rollback -- ssh root@%%m`",
 	                 versions->file);
 }

@@ -228,7 +228,7 @@ bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *st
 		    why, RELOAD_WHY_BYTES,
 		    "roles %s on %s and %s on %s exchange resources, and each node would "
 		    "have to switch first: `failoverd move %s %s`, so that one node has "
-		    "both, and begin again",
+		    "both, and try again",
 		    delay.role, members[stuck].name, delay.wait.moves->name,
 		    members[delay.wait.owner].name, delay.wait.moves->name, members[stuck].name);
 	free(running);

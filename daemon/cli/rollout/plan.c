@@ -413,7 +413,7 @@ static void add_rest(struct plan *plan, const cJSON *facts)
 	if (!is_digest(facts, "voters", voters_digest(&file)))
 		buffer_add(
 		    plan->lines,
-		    "voters: the file has other voters than the cluster: they change one at a "
+		    "voters: the file and the cluster have different voters: they change one at a "
 		    "time once every member has it, see `failoverd quorum`\n");
 }
 

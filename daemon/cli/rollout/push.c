@@ -169,7 +169,7 @@ static void print_left_out(const struct push *push)
 {
 	if (push->site.options->without == NULL)
 		return;
-	(void)printf("\nLeft out: %s. To bring them the file when they are back:\n\n",
+	(void)printf("\nLeft out: %s. To send them the file when they are back:\n\n",
 	             push->site.options->without);
 	print_command(push, "push", NULL, stdout);
 }
@@ -287,7 +287,7 @@ static void go_back(struct push *push, const struct version *before,
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
 		discard_all(push);
 		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
-		            "--all` shows which differ. When the cause is removed:\n\n",
+		            "--all` shows which differ. When the cause is fixed:\n\n",
 		            stderr);
 		print_command(push, has_switched_here(push) ? "push" : "rollback",
 		              push->site.options->without, stderr);
@@ -512,7 +512,7 @@ const struct subcommand command_config_push = {
     .most = OPERANDS_MAX,
     .options = {&option_dry_run, &option_force, &option_without, HOST_OPTIONS, &option_timeout},
     .run = run_config_push,
-    .summary = "bring the file of this host to all members, or to none",
+    .summary = "send this host's file to all members, or to none",
     .details = "COMMAND reaches a member, with %m replaced by its name: -- ssh root@%m. All "
 	       "members check the file first, and then switch one after the other.",
 };

@@ -81,7 +81,7 @@ static void print_failure(const struct target *target, const char *what, const s
 		(void)fprintf(stderr, ": exit code %d", talk->code);
 	else if (talk->code == 0)
 		(void)fputs(": the command succeeded, but failoverd did not answer there; it has "
-		            "to run the words behind it on that member, as ssh does",
+		            "to run the words after it on that member, as ssh does",
 		            stderr);
 	(void)fputc('\n', stderr);
 }

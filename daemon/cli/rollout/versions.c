@@ -142,7 +142,7 @@ static enum code wait_for_lock(const char *lock, struct span patience, struct er
 		uv_sleep(ASK_AGAIN_MS);
 	return code == CODE_EXISTS
 	           ? error_set(error, code,
-	                       "another command changes the configuration now: process %lld",
+	                       "another command is changing the configuration: process %lld",
 	                       (long long)platform_lock_holder(lock))
 	           : code;
 }
@@ -211,7 +211,7 @@ enum code config_file_is_missing(const char *path, struct error *error)
 	if (file_read(path, &first, sizeof first, &length, NULL) == CODE_NOT_FOUND)
 		return CODE_OK;
 	return error_set(error, CODE_EXISTS,
-	                 "%s exists already and is not overwritten; remove it to start over", path);
+	                 "%s already exists and is not overwritten; remove it to start over", path);
 }
 
 /* Too large for the stack. */

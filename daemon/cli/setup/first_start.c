@@ -108,7 +108,7 @@ static void print_closed(const struct wait *wait, struct end from, struct end to
 	              from.name);
 	if (!is_running)
 		(void)fprintf(stderr,
-		              "the daemon of %s does not run with this configuration yet, or ",
+		              "the daemon of %s is not running with this configuration yet, or ",
 		              from.name);
 	(void)fprintf(stderr,
 	              "UDP port %u is closed from %s (%s) to %s (%s); open it both ways, in the "
@@ -125,7 +125,7 @@ static void print_member(const struct wait *wait, const cJSON *member, const cJS
 	if (is_in_state(member, "never-heard") &&
 	    cJSON_GetArraySize(json_get(member, "refused")) > 0) {
 		(void)fprintf(stderr,
-		              "failoverd: %s: datagrams of %s arrive, but are refused: see "
+		              "failoverd: %s: datagrams from %s arrive, but are refused: see "
 		              "`failoverd status %s`\n",
 		              wait->caller, name, name);
 		return;
@@ -203,8 +203,8 @@ static enum exit_code print_result(const struct wait *wait)
 		return EXIT_DONE;
 	}
 	(void)fprintf(stderr,
-	              "failoverd: %s: no quorum yet: %.0f of %.0f voters are reached. This host is "
-	              "a member and its daemon keeps trying: see `failoverd status`\n",
+	              "failoverd: %s: no quorum yet: %.0f of %.0f voters are reachable. This host "
+	              "is a member and its daemon keeps trying: see `failoverd status`\n",
 	              wait->caller, heard, total);
 	return EXIT_UNHEALTHY;
 }
@@ -221,7 +221,7 @@ static enum exit_code first_quorum(const struct options *options, const char *ca
 	quiet.only_errors = true;
 	enum exit_code result = host_open(&host, &quiet);
 	if (result == EXIT_DONE) {
-		(void)puts("The daemon runs; waiting for a quorum");
+		(void)puts("The daemon is running; waiting for a quorum");
 		(void)fflush(stdout);
 		wait.config = &host->config;
 		result = poll_status(&wait);
@@ -295,7 +295,7 @@ enum exit_code first_start(const struct options *options, const char *caller, co
 	    start(options, caller)) {
 		if (!option_is_set(options, &no_wait_option))
 			return first_quorum(options, caller);
-		(void)puts("The daemon runs; `failoverd status` shows the cluster");
+		(void)puts("The daemon is running; `failoverd status` shows the cluster");
 		return EXIT_DONE;
 	}
 	(void)fprintf(stderr,

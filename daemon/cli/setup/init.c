@@ -98,7 +98,7 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	if (code == CODE_OK && first_start_is_witness_only(options))
 		code = error_set(error, CODE_DENIED,
 		                 "this host is installed as a witness, and the first member is a "
-		                 "node: type this on a node, and `failoverd join` here");
+		                 "node: run this on a node, and `failoverd join` here");
 	if (code == CODE_OK)
 		code = ask(options, answers, error);
 	if (code == CODE_OK)

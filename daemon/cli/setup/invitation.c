@@ -27,7 +27,7 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 	for (size_t i = 0; i < guest->address_count; i++)
 		if (guest->addresses[i].family != ADDRESS_IPV4 &&
 		    guest->addresses[i].family != ADDRESS_IPV6)
-			return error_set(error, CODE_INVALID, "an address of no known kind");
+			return error_set(error, CODE_INVALID, "an address of an unknown kind");
 	return value_identifier(guest->name, name, error);
 }
 
@@ -143,7 +143,7 @@ static const char *complete(void *context, const struct inviter_guests *guests, 
 	struct waiting *waiting = context;
 	if (!prompt_confirm("Does each of these hosts show its words?")) {
 		(void)fprintf(stderr,
-		              "failoverd: %s: not confirmed; nothing was written: begin again, and "
+		              "failoverd: %s: not confirmed; nothing was written: try again, and "
 		              "keep the new tokens secret\n",
 		              waiting->invitation->command);
 		return NULL;
@@ -184,8 +184,9 @@ static void print_commands(const struct invitation *invitation, const struct inv
 		(void)printf("    failoverd join %s %s%s\n", address, token,
 		             invitation->starts ? " --start" : "");
 	}
-	(void)printf("\nWaiting for them on TCP port %u. Nothing is written before all are here.\n",
-	             invitation->port);
+	(void)printf(
+	    "\nWaiting for them on TCP port %u. Nothing is written until all have joined.\n",
+	    invitation->port);
 	(void)fflush(stdout);
 }
 
@@ -211,9 +212,9 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	(void)uv_run(&waiting->loop, UV_RUN_DEFAULT);
 	if (waiting->end == INVITER_EXPIRED)
 		(void)fprintf(stderr,
-		              "failoverd: %s: not all hosts came within %d minutes; nothing was "
+		              "failoverd: %s: not all hosts joined within %d minutes; nothing was "
 		              "written: make sure that they reach TCP port %u of this host, and "
-		              "begin again\n",
+		              "try again\n",
 		              invitation->command, JOIN_MINUTES, invitation->port);
 	return waiting->end == INVITER_DONE ? EXIT_DONE : EXIT_REFUSED;
 }

@@ -49,7 +49,7 @@ static void print_what_remains(const struct join_guest *guest, bool is_pushed)
 		             "remove `votes = 0` if it is to vote.\n",
 		             guest->name);
 	if (!is_pushed || !guest->is_witness)
-		(void)puts("Bring the file to all members:\n\n    " CONFIG_PUSH_EXAMPLE);
+		(void)puts("Send the file to all members:\n\n    " CONFIG_PUSH_EXAMPLE);
 	if (!is_pushed)
 		(void)printf("\nThen on %s:\n\n    %s\n", guest->name, PLATFORM_START);
 }
@@ -60,7 +60,7 @@ static enum exit_code finish(const struct options *options, const struct join_gu
 	if (pushes && config_push(options, guest->name) != EXIT_DONE)
 		return command_fail(options,
 		                    "%s has joined, but members without the new file do not hear "
-		                    "it: remove the cause, then `failoverd config push`",
+		                    "it: fix the cause, then `failoverd config push`",
 		                    guest->name);
 	print_what_remains(guest, pushes);
 	return EXIT_DONE;

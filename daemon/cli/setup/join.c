@@ -30,8 +30,8 @@ static void accepted(void *context, const char *words)
 	struct joining *joining = context;
 	(void)printf("Accepted. The other host must show the words %s\n", words);
 	if (!prompt_confirm("Does it show them?")) {
-		(void)fputs("failoverd: join: not confirmed; somebody else may have the token: end "
-		            "the command that printed it, and begin again\n",
+		(void)fputs("failoverd: join: not confirmed; someone else may have the token: stop "
+		            "the command that printed it, and try again\n",
 		            stderr);
 		guest_close(joining->guest);
 		return;
@@ -45,7 +45,7 @@ static enum code store(void *context, const char *text, size_t length, struct er
 {
 	const struct joining *joining = context;
 	if (config_file_try(text, length, &joining->key, error) != CODE_OK)
-		return error_wrap(error, "the configuration that came cannot be used here");
+		return error_wrap(error, "the received configuration cannot be used here");
 	return config_file_create(joining->options->config, (const uint8_t *)text, length, error);
 }
 
@@ -71,8 +71,8 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 		code = value_address(options->operands[0], &settings->address, error);
 	if (code == CODE_OK && !join_token_read(options->operands[1], &settings->token))
 		code = error_set(error, CODE_INVALID,
-		                 "this is no token; expected %d digits and letters from a to f, as "
-		                 "`failoverd init` prints them",
+		                 "this is not a token; expected %d digits and letters from a to f, "
+		                 "as `failoverd init` prints them",
 		                 JOIN_TOKEN_TEXT_BYTES - 1);
 	if (code == CODE_OK)
 		code = value_identifier(option_text(options, &name_option) != NULL

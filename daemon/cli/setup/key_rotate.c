@@ -112,7 +112,7 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 			              json_string(member, "error", "no answer"));
 		else if (lists(json_get(member, "document"), key) != is_wanted)
 			(void)fprintf(stderr,
-			              "failoverd: key: %s %s: bring it the configuration, and "
+			              "failoverd: key: %s %s: send it the configuration, and "
 			              "repeat this command\n",
 			              name,
 			              is_wanted ? "does not know the new key"
@@ -158,7 +158,7 @@ static void print_next(const struct rotation *rotation, const char *what)
 {
 	(void)puts(what);
 	if (!pushes(rotation->options))
-		(void)puts("\nBring it to all members, then take the next step:\n\n"
+		(void)puts("\nSend it to all members, then take the next step:\n\n"
 		           "    " CONFIG_PUSH_EXAMPLE "\n    failoverd key rotate");
 }
 

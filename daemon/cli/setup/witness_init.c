@@ -69,9 +69,8 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 	if (result != EXIT_DONE)
 		return result;
 	if (!is_path && found == NO_MEMBER)
-		return fail(
-		    "the configuration has no such witness without a host; expected its name, "
-		    "or the absolute path of a directory");
+		return fail("the configuration has no such passive witness; expected its name, "
+		            "or the absolute path of a directory");
 	if (option_text(options, &option_cluster_name) != NULL)
 		(void)snprintf(config->cluster, sizeof config->cluster, "%s",
 		               option_text(options, &option_cluster_name));
@@ -130,7 +129,7 @@ static enum exit_code try_store(const struct config *config)
 	span_text(span_ms(took.usual.ns / 1000000 + 1), usual);
 	span_text(span_ms(took.longest.ns / 1000000 + 1), longest);
 	span_text(span_ms((took.longest.ns / 1000000 + 1) * LEASE_ANSWERS), lease);
-	(void)printf("Of two who write at the same time one succeeds, in %d of %d trials.\n"
+	(void)printf("Of two concurrent writes, one succeeds, in %d of %d trials.\n"
 	             "A write takes %s, at most %s: enough for leases of %s and longer.\n",
 	             RACES, RACES, usual, longest, lease);
 	return EXIT_DONE;
@@ -190,7 +189,7 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	if (trial_identify(config, 0, &is_new, &error) != CODE_OK)
 		return explain(member, &error);
 	if (configured[0] != '\0' && strcmp(member->store.id, configured) != 0)
-		result = fail("the store has another identity than the configuration: another "
+		result = fail("the store has a different identity from the configuration: another "
 		              "directory is mounted there, or it was emptied");
 	if (result == EXIT_DONE) {
 		(void)printf("%s has the vote of a witness in cluster %s.\n",

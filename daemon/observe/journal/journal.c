@@ -196,8 +196,8 @@ static void on_written(uv_work_t *work, int status)
 		keep_unwritten(journal);
 	if (has_failed && !journal->is_failing)
 		log_write(journal->settings.log, LEVEL_WARNING,
-		          "journal: %s; events are missing in `failoverd history` until it can be "
-		          "written",
+		          "journal: %s; events are missing from `failoverd history` until it can "
+		          "be written",
 		          journal->error.text);
 	if (!has_failed && journal->is_failing)
 		log_write(journal->settings.log, LEVEL_INFO, "journal: writable again");

@@ -319,7 +319,7 @@ static void take_certificate(const char *line, struct match_content *content)
 		return;
 	*content = (struct match_content){.state = MATCH_UNREADABLE,
 	                                  .ends_ms = INT64_MAX,
-	                                  .problem = "the reader of certificates gave no answer"};
+	                                  .problem = "the certificate reader gave no answer"};
 }
 
 static void on_ended(void *context, const struct program_end *end)

@@ -61,7 +61,7 @@ static void count_loss(struct notifier *notifier)
 	if (notifier->lost++ == 0)
 		log_write(log_of(notifier), LEVEL_ERROR,
 		          "notifications: the queue is full with %u events: dropping the oldest; "
-		          "repair the command of notify",
+		          "fix the notify command",
 		          notifier->queue->count);
 }
 

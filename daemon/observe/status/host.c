@@ -235,8 +235,8 @@ static void warn_of_notices(const struct status_health *health, const struct sta
 
 	if (backlog.why[0] != '\0' || backlog.is_half_full)
 		json_sentence(backlog.is_half_full ? health->problems : health->warnings,
-		              "notifications: %u wait, because the command %s", backlog.count,
-		              backlog.why[0] != '\0' ? backlog.why : "does not keep up");
+		              "notifications: %u waiting, because the command %s", backlog.count,
+		              backlog.why[0] != '\0' ? backlog.why : "cannot keep up");
 	if (backlog.lost > 0)
 		json_sentence(health->problems,
 		              "notifications: the queue was full; events dropped: %u",

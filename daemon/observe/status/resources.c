@@ -358,9 +358,9 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 
 static void warn(cJSON *risks, const char *name, struct span left, const char *reason)
 {
-	json_sentence(
-	    risks, "%s is in maintenance for another %s: failures have no consequences%s%s", name,
-	    health_seconds((struct span){left.ns - 1}).text, reason[0] != '\0' ? ": " : "", reason);
+	json_sentence(risks, "%s is in maintenance for another %s: failures are ignored%s%s", name,
+	              health_seconds((struct span){left.ns - 1}).text,
+	              reason[0] != '\0' ? ": " : "", reason);
 }
 
 static void warn_of_resources(cJSON *risks, const struct status_sources *from,

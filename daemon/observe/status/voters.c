@@ -20,7 +20,7 @@ static const struct {
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
     [HINDRANCE_OLD_PEER] = {"old-member", "runs a version that cannot follow a change"},
-    [HINDRANCE_FILES] = {"files-differ", "has a configuration with other voters"},
+    [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
     [HINDRANCE_LAST_MAN] = {"last-man",

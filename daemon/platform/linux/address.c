@@ -330,7 +330,7 @@ enum code network_add(struct network *network, const struct network_address *add
 	if (reason != 0)
 		return failure(address, "add", reason, error);
 	reason = form.address.family == AF_INET ? set_route(network, address, index, is_new) : 0;
-	return reason == 0 ? CODE_OK : failure(address, "make a route for", reason, error);
+	return reason == 0 ? CODE_OK : failure(address, "add a route for", reason, error);
 }
 
 bool network_expires(void)
@@ -493,8 +493,8 @@ static const struct obstacle {
 	bool is_for_apart;
 	const char *expected;
 } obstacles[] = {
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "0, 1 or 2 serve"},
-    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "0 or 2 serve"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "expected 0, 1 or 2"},
+    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "expected 0 or 2"},
 };
 
 enum code network_answers(struct network *network, const struct network_address *address,

@@ -144,7 +144,7 @@ static enum code cannot_make(const char *directory, struct error *error)
 {
 	int reason = errno;
 	bool denied = reason == EPERM || reason == EACCES || reason == EROFS;
-	return error_set(error, denied ? CODE_DENIED : CODE_SYSTEM, "cannot make %s: %s%s%s",
+	return error_set(error, denied ? CODE_DENIED : CODE_SYSTEM, "cannot create %s: %s%s%s",
 	                 directory, strerror(reason),
 	                 denied ? "; it needs root, or a directory owned by its user at " : "",
 	                 denied ? home : "");

@@ -273,7 +273,8 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 		_exit(127);
 	}
 	if (made < 0)
-		return error_set(error, CODE_SYSTEM, "guard: no new process: %s", strerror(errno));
+		return error_set(error, CODE_SYSTEM, "guard: cannot create a process: %s",
+		                 strerror(errno));
 	*pid = made;
 	return CODE_OK;
 }

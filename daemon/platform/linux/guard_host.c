@@ -292,7 +292,8 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct w
 	close(ends[1]);
 	if (pid < 0) {
 		close(ends[0]);
-		return error_set(error, CODE_SYSTEM, "guard: no new process: %s", strerror(errno));
+		return error_set(error, CODE_SYSTEM, "guard: cannot create a process: %s",
+		                 strerror(errno));
 	}
 	share_priority(pid);
 	if (host->channel >= 0)

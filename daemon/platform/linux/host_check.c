@@ -80,7 +80,7 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	address_format(address, text);
 	int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
-		return error_set(error, CODE_SYSTEM, "cannot make a UDP socket: %s",
+		return error_set(error, CODE_SYSTEM, "cannot create a UDP socket: %s",
 		                 strerror(errno));
 	struct sockaddr_storage storage;
 	socklen_t length = sockaddr_fill(address, port, &storage);

@@ -31,8 +31,7 @@ bool platform_is_witness_only(void)
 static enum code advise(const char *what, struct error *error)
 {
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "the daemon of this host is a unit of systemd: systemctl %s failoverd",
-	                 what);
+	                 "the daemon of this host is a systemd unit: systemctl %s failoverd", what);
 }
 
 enum code platform_install(struct installation *installation, struct error *error)

@@ -229,7 +229,7 @@ enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, u
 		return CODE_OK;
 	}
 	host_requests_close(made);
-	return error_set(error, CODE_SYSTEM, "cannot listen to signals: %s", uv_strerror(failed));
+	return error_set(error, CODE_SYSTEM, "cannot listen for signals: %s", uv_strerror(failed));
 }
 
 void host_requests_close(struct host_requests *requests)

@@ -36,9 +36,10 @@ enum code platform_open_standard(struct error *error)
 			continue;
 		/* The lowest free number is this one: those below are open. */
 		if (open("/dev/null", O_RDWR) != fd)
-			return error_set(error, CODE_SYSTEM,
-			                 "descriptor %d is closed, and /dev/null does not open: %s",
-			                 fd, strerror(errno));
+			return error_set(
+			    error, CODE_SYSTEM,
+			    "descriptor %d is closed, and /dev/null cannot be opened: %s", fd,
+			    strerror(errno));
 	}
 	return CODE_OK;
 }

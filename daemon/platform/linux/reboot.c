@@ -132,7 +132,7 @@ enum code platform_reboot_now(struct error *error)
 	if (code == CODE_TIMEOUT)
 		return error_set(
 		    error, CODE_SYSTEM,
-		    "this host does not reboot, and /proc/sysrq-trigger is not writable");
+		    "this host failed to reboot, and /proc/sysrq-trigger is not writable");
 	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
 	                 "this host cannot be rebooted: %s%s", strerror(reason),
 	                 reason == EPERM ? " (the daemon needs CAP_SYS_BOOT)" : "");

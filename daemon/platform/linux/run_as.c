@@ -158,7 +158,7 @@ enum code platform_become_daemon(int64_t guard, struct error *text)
 	limit_rights(guard);
 	(void)error_set(text, CODE_OK, "the rest is checked as user %s%s", UNIT_USER,
 	                guard <= 0     ? ", outside the sandbox of the unit, which is not running"
-	                : sees_sandbox ? ", in the sandbox of the daemon that runs"
+	                : sees_sandbox ? ", in the sandbox of the running daemon"
 	                               : "");
 	return CODE_OK;
 }
@@ -473,7 +473,7 @@ static const struct {
 	int code;
 	const char *why;
 } failures[] = {
-    {216, "a group of it does not exist (216/GROUP): see SupplementaryGroups= in its drop-ins"},
+    {216, "one of its groups does not exist (216/GROUP): see SupplementaryGroups= in its drop-ins"},
     {217, "its user does not exist (217/USER)"},
     {218, "this host does not grant its capabilities (218/CAPABILITIES)"},
     {226, "its mounts cannot be set up here (226/NAMESPACE); a directory of a drop-in that may be "

@@ -174,7 +174,7 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 	if (manager->api.error_has_name(refusal, SD_BUS_ERROR_ACCESS_DENIED))
 		return error_set(error, CODE_DENIED,
 		                 "%s: systemd lets only root start it, as polkit is not "
-		                 "installed or does not run: set user = root, or install polkitd",
+		                 "installed or not running: set user = root, or install polkitd",
 		                 manager->unit);
 	if (manager->api.error_has_name(refusal, "org.freedesktop.systemd1.JobTypeNotApplicable"))
 		return error_set(error, CODE_UNSUPPORTED, "%s: systemd refuses: %s", manager->unit,
@@ -261,7 +261,7 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
 		result = subscribe(made);
 	enum code code = CODE_OK;
 	if (made->api.error_has_name(&refusal, SD_BUS_ERROR_INVALID_ARGS))
-		code = error_set(error, CODE_INVALID, "%s: no unit can have this name", name);
+		code = error_set(error, CODE_INVALID, "%s: invalid unit name", name);
 	else if (result < 0)
 		code = fail(made, result, error);
 	made->api.error_free(&refusal);

@@ -9,10 +9,10 @@
 
 static enum code absent(struct error *error)
 {
-	return error_set(error, CODE_UNSUPPORTED,
-	                 "this program was built without libsystemd, which starts and stops "
-	                 "services: use type = script with systemctl, or install a package of the "
-	                 "distribution");
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "this program was built without libsystemd, which starts and stops services: use type "
+	    "= script with systemctl, or install a package from the distribution");
 }
 
 enum code service_manager_open(struct service_manager **manager, const char *name,

@@ -223,7 +223,7 @@ static enum code make_socket(int family, int receive_bytes, int *fd, struct erro
 		return CODE_OK;
 	}
 	enum code code =
-	    error_set(error, CODE_SYSTEM, "cannot make a UDP socket: %s", strerror(errno));
+	    error_set(error, CODE_SYSTEM, "cannot create a UDP socket: %s", strerror(errno));
 	if (made >= 0)
 		close(made);
 	return code;
@@ -386,7 +386,7 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 
 	if (strlen(path) > SOCKET_PATH_BYTES)
 		return error_set(error, CODE_TOO_LARGE,
-		                 "%s: too long for a socket; at most %d characters are possible: "
+		                 "%s: too long for a socket; at most %d characters are allowed: "
 		                 "choose a shorter --run-dir",
 		                 path, SOCKET_PATH_BYTES);
 	(void)unlink(path);

@@ -445,7 +445,8 @@ static enum code failure(const struct network_address *address, const char *kind
 		if (advice[i].reason == reason)
 			text = advice[i].text;
 	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
-	                 "cannot make a %s interface above %s: %s", kind, address->interface, text);
+	                 "cannot create a %s interface on top of %s: %s", kind, address->interface,
+	                 text);
 }
 
 enum code netlink_make_place(struct network *network, const struct network_address *address,
@@ -541,7 +542,7 @@ enum code network_clear(struct network *network, const struct network_address *a
 	if (reason == 0)
 		return CODE_OK;
 	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
-	                 "cannot remove an interface above %s: %s", address->interface,
+	                 "cannot remove an interface on top of %s: %s", address->interface,
 	                 strerror(reason));
 }
 

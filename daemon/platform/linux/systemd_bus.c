@@ -48,7 +48,7 @@ enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 	                 sizeof functions / sizeof functions[0]))
 		return CODE_OK;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "libsystemd is missing on this host, which starts and stops services: "
+	                 "libsystemd, which starts and stops services, is missing on this host: "
 	                 "install libsystemd0 (Debian) or systemd-libs (Fedora)");
 }
 

@@ -100,7 +100,7 @@ struct phrase {
 static const struct phrase loads[] = {
     {"not-found", "no such unit on this host"},
     {"masked", "masked: run systemctl unmask"},
-    {"bad-setting", "its unit file has a mistake: see systemd-analyze verify"},
+    {"bad-setting", "its unit file has an error: see systemd-analyze verify"},
     {"error", "its unit file cannot be read"},
     {NULL, "cannot be loaded"},
 };
@@ -111,8 +111,8 @@ static const struct phrase results[] = {
     {"start-limit-hit", "it was started too often"},
     {"exec-condition", "its ExecCondition= forbids a start"},
     {"protocol", "it ended before it was ready"},
-    {"oom-kill", "it was killed for want of memory"},
-    {"resources", "systemd lacked something to start it"},
+    {"oom-kill", "it was killed for lack of memory"},
+    {"resources", "systemd lacked the resources to start it"},
     {NULL, "a command of its unit failed"},
 };
 
@@ -134,7 +134,7 @@ static const char *reason_of_status(int status)
 	    {203, ": its program cannot be run"},
 	    {216, ": its group does not exist"},
 	    {217, ": its user does not exist"},
-	    {226, ": its sandbox cannot be made"},
+	    {226, ": its sandbox cannot be set up"},
 	};
 	for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
 		if (reasons[i].status == status)

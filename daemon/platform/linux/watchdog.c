@@ -37,7 +37,7 @@ static enum code fail(struct error *error, const char *path, const char *what)
 	                                                                         : CODE_SYSTEM;
 	const char *hint = "";
 	if (code == CODE_NOT_FOUND)
-		hint = "; load the driver of the watchdog, or of softdog where there is none";
+		hint = "; load the watchdog's driver, or softdog if there is none";
 	if (code == CODE_EXISTS)
 		hint = "; another program has it, such as systemd (RuntimeWatchdogSec=) or "
 		       "watchdogd";
@@ -64,7 +64,7 @@ static enum code find_directory(const char *path, char directory[DIRECTORY_BYTES
 	target[length < 0 ? 0 : length] = '\0';
 	if (length < 0 && number == MISC_MAJOR && minor == MISC_WATCHDOG)
 		return error_set(error, CODE_NOT_FOUND,
-		                 "%s: no driver of a watchdog is loaded (or sysfs is not mounted)",
+		                 "%s: no watchdog driver is loaded (or sysfs is not mounted)",
 		                 path);
 	if (length < 0 || strstr(target, "/watchdog") == NULL)
 		return error_set(error, CODE_INVALID, "%s is not a watchdog", path);
@@ -144,11 +144,11 @@ static enum code check_abilities(const struct watchdog_device *device, struct er
 {
 	struct watchdog_info info = {0};
 	if (ioctl((int)device->handle, WDIOC_GETSUPPORT, &info) != 0)
-		return fail(error, device->path, "cannot ask what it supports");
+		return fail(error, device->path, "cannot query what it supports");
 	if ((info.options & WDIOF_MAGICCLOSE) == 0)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "%s: this watchdog (%.31s) stops when its user is killed, so it "
-		                 "protects from nothing",
+		                 "offers no protection",
 		                 device->path, (const char *)info.identity);
 	return CODE_OK;
 }

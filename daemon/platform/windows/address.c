@@ -157,8 +157,8 @@ static enum code wait_until_usable(struct network *network, const struct network
 		}
 		if (instant_reached(platform_now(), until))
 			return error_set(error, CODE_TIMEOUT,
-			                 "Windows still looks for other hosts that have %s: netsh "
-			                 "interface ipv4 set interface %u dadtransmits=0",
+			                 "Windows is still looking for other hosts that have %s: "
+			                 "netsh interface ipv4 set interface %u dadtransmits=0",
 			                 text, index);
 		Sleep(PAUSE_MS);
 	}
@@ -172,7 +172,8 @@ enum code network_add(struct network *network, const struct network_address *add
 	if (network_has_subinterface(address))
 		return network_can_make_subinterface(network, address, error);
 	if (seconds != NETWORK_FOR_EVER)
-		return error_set(error, CODE_UNSUPPORTED, "Windows removes no address by itself");
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "Windows does not remove addresses by itself");
 	const unsigned index = place_of(network, address);
 	if (index == 0)
 		return interface_missing(address, error);
@@ -205,7 +206,8 @@ enum code network_extend(struct network *network, const struct network_address *
 		return error_set(error, CODE_NOT_FOUND, "the address is not on this host");
 	return seconds == NETWORK_FOR_EVER
 	           ? CODE_OK
-	           : error_set(error, CODE_UNSUPPORTED, "Windows removes no address by itself");
+	           : error_set(error, CODE_UNSUPPORTED,
+	                       "Windows does not remove addresses by itself");
 }
 
 /* Removing and looking. */

@@ -62,7 +62,7 @@ static enum code announce_v4(const struct network *network, const struct network
 	if (QueueUserWorkItem(ask, question, WT_EXECUTELONGFUNCTION))
 		return CODE_OK;
 	free(question);
-	return system_failure(error, GetLastError(), "no thread for an announcement");
+	return system_failure(error, GetLastError(), "cannot start a thread for an announcement");
 }
 
 struct advertisement {
@@ -174,7 +174,7 @@ enum code network_conflicts_open(struct network_conflicts **rivals, struct netwo
 	(void)address;
 	(void)hooks;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "programs cannot hear others who claim an address on Windows; it logs "
+	                 "programs cannot detect address conflicts on Windows; it logs "
 	                 "them itself (event 4199 of Tcpip)");
 }
 

@@ -51,8 +51,8 @@ static const struct {
     {0xC0000005, NULL, "access violation"},
     {0xC00000FD, NULL, "stack overflow"},
     {0xC0000135, NULL, "a DLL is missing"},
-    {0xC0000139, NULL, "a DLL is of another version"},
-    {0xC0000142, NULL, "a DLL could not begin"},
+    {0xC0000139, NULL, "a DLL has the wrong version"},
+    {0xC0000142, NULL, "a DLL failed to initialize"},
     {0xC0000374, NULL, "damaged heap"},
     {0xC0000409, NULL, "damaged stack, or abort"},
 };
@@ -358,11 +358,10 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	while (!child_strike(id, &is_denied)) {
 		*was_there = true;
 		if (is_denied)
-			return error_set(
-			    error, CODE_DENIED,
-			    "process %lld, which an earlier daemon started, may not be "
-			    "ended by this user: stop it by hand",
-			    (long long)id->pid);
+			return error_set(error, CODE_DENIED,
+			                 "process %lld, which an earlier daemon started, cannot be "
+			                 "killed by this user: stop it by hand",
+			                 (long long)id->pid);
 		if (instant_reached(platform_now(), until))
 			return error_set(error, CODE_TIMEOUT,
 			                 "process %lld, which an earlier daemon started, or one of "

@@ -89,7 +89,7 @@ enum code output_make(struct output **output, uv_loop_t *loop, const char *path,
 {
 	HANDLE reader;
 	if (!make_pipe(&reader, writer))
-		return system_failure(error, GetLastError(), "cannot make a pipe");
+		return system_failure(error, GetLastError(), "cannot create a pipe");
 	*output = open_output(loop, reader, events);
 	if (*output == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -93,7 +93,7 @@ enum code dns_client_ask(const struct dns_place *place, struct dns_records *foun
 		const DNS_STATUS status = ask_for(&kinds[i], place, &records);
 		if (status == DNS_ERROR_RCODE_REFUSED)
 			return error_set(error, CODE_INVALID,
-			                 "REFUSED: it must be one of the zone of %s",
+			                 "REFUSED: it must be a server for the zone of %s",
 			                 place->record);
 		if (status != NO_ERROR)
 			return error_set(error, CODE_SYSTEM, "%s", text_reason((DWORD)status).text);

@@ -289,7 +289,7 @@ static enum code refuse(const char *path, PSID who, const char *what, struct err
 static enum code judge_list(const char *path, PACL list, struct error *error)
 {
 	if (list == NULL)
-		return error_set(error, CODE_DENIED, "%s: everybody can read and replace it", path);
+		return error_set(error, CODE_DENIED, "%s: everyone can read and replace it", path);
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;

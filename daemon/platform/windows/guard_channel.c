@@ -130,7 +130,7 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 	free(guard);
 	launch_end(&launch);
 	if (!is_made)
-		return system_failure(error, reason, "guard: no new process");
+		return system_failure(error, reason, "guard: cannot create a process");
 	CloseHandle(made.hThread);
 	CloseHandle(made.hProcess);
 	*pid = made.dwProcessId;
@@ -182,7 +182,7 @@ enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, u
 		return CODE_OK;
 	}
 	free(made);
-	return error_set(error, CODE_SYSTEM, "cannot listen to requests: %s", uv_strerror(failed));
+	return error_set(error, CODE_SYSTEM, "cannot listen for requests: %s", uv_strerror(failed));
 }
 
 void host_requests_close(struct host_requests *requests)

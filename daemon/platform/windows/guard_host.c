@@ -211,7 +211,7 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct w
 		(void)ResetEvent(host->shared[i]);
 	host->is_ready = false;
 	if (!spawn(host, argv, &made))
-		return system_failure(error, GetLastError(), "guard: no new process");
+		return system_failure(error, GetLastError(), "guard: cannot create a process");
 	CloseHandle(made.hThread);
 	host->worker = made.hProcess;
 	*worker = (struct worker_id){made.dwProcessId, child_time_of(made.hProcess)};

@@ -270,7 +270,7 @@ enum code platform_install(struct installation *installation, struct error *erro
 	if (!make_line(installation->words, line))
 		return error_set(error, CODE_TOO_LARGE, "the paths are too long for a service");
 	if (installation->user != NULL && !name_account(installation->user, account))
-		return error_set(error, CODE_INVALID, "'%s' cannot be the name of a user",
+		return error_set(error, CODE_INVALID, "'%s' is not a valid user name",
 		                 installation->user);
 	enum code code = open_manager(&service, SC_MANAGER_CREATE_SERVICE, what, error);
 	if (code == CODE_OK)
@@ -301,7 +301,7 @@ enum code platform_uninstall(struct error *error)
 	struct service service;
 	enum code code = open_service(&service, DELETE | SERVICE_QUERY_STATUS, what, error);
 	if (code == CODE_OK && state_of(&service) != SERVICE_STOPPED)
-		code = error_set(error, CODE_EXISTS, "it runs: failoverd service stop");
+		code = error_set(error, CODE_EXISTS, "it is running: failoverd service stop");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)

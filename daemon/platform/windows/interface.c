@@ -65,10 +65,10 @@ bool ip_api_is_complete(const struct ip_api *api)
 
 enum code ip_api_refuse(struct error *error)
 {
-	return error_set(error, CODE_UNSUPPORTED,
-	                 "this system cannot add or remove addresses: it lacks "
-	                 "CreateUnicastIpAddressEntry, which Windows has since Vista; use `type = "
-	                 "dns` or another node");
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "this system cannot add or remove addresses: it lacks CreateUnicastIpAddressEntry, "
+	    "which Windows has had since Vista; use `type = dns` or another node");
 }
 
 /* An interface is named by its alias ("Ethernet 2"), its GUID in braces, its index, or a network
@@ -616,8 +616,8 @@ enum code network_can_make_subinterface(struct network *network,
 	(void)network;
 	(void)address;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "Windows cannot give an address a VLAN or a MAC address of its own: make "
-	                 "the VLAN with the tool of the network card and name its interface");
+	                 "Windows cannot give an address a VLAN or a MAC address of its own: "
+	                 "create the VLAN with the network card's tool and name its interface");
 }
 
 enum code network_clear(struct network *network, const struct network_address *address,

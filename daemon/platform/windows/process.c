@@ -54,7 +54,7 @@ enum code platform_open_standard(struct error *error)
 			made = _open("NUL", _O_RDWR | _O_BINARY);
 		if (made < 0 || (made != fd && _dup2(made, fd) != 0))
 			return error_set(error, CODE_SYSTEM,
-			                 "descriptor %d is closed, and NUL does not open", fd);
+			                 "descriptor %d is closed, and NUL cannot be opened", fd);
 		if (made != fd)
 			(void)_close(made);
 		revive(streams[fd], fd);

@@ -84,7 +84,7 @@ enum code platform_check_group(const char *name, struct error *error)
 	    LookupAccountNameW(NULL, wide, sid, &sid_size, domain, &domain_size, &kind) &&
 	    (kind == SidTypeGroup || kind == SidTypeAlias || kind == SidTypeWellKnownGroup))
 		return CODE_OK;
-	return error_set(error, CODE_NOT_FOUND, "there is no group %s", name);
+	return error_set(error, CODE_NOT_FOUND, "unknown group %s", name);
 }
 
 /* The lease clock is that of the interrupts, which no time daemon of Windows touches. */
@@ -102,7 +102,7 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 {
 	(void)call;
 	(void)exit_code;
-	return error_set(text, CODE_UNSUPPORTED, "services of Windows have no sandbox to ask");
+	return error_set(text, CODE_UNSUPPORTED, "Windows services have no sandbox to query");
 }
 
 bool sandbox_is_outdated(void)

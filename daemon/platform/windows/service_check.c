@@ -193,7 +193,7 @@ enum code services_set_manual(const char *name, struct error *error)
 	const DWORD same = SERVICE_NO_CHANGE;
 	wchar_t wide[SCM_NAME_UNITS];
 	if (!scm_name_of(name, wide))
-		return error_set(error, CODE_INVALID, "%s: no service can have this name", name);
+		return error_set(error, CODE_INVALID, "%s: invalid service name", name);
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT);
 	SC_HANDLE service =
 	    manager == NULL ? NULL : OpenServiceW(manager, wide, SERVICE_CHANGE_CONFIG);
@@ -237,7 +237,7 @@ enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, 
 
 	*length = 0;
 	if (!text_to_wide(path + sizeof HIVE - 1, key, TEXT_PATH_UNITS))
-		return error_set(error, CODE_INVALID, "%s: it is no UTF-8", path);
+		return error_set(error, CODE_INVALID, "%s: not UTF-8", path);
 	wchar_t *name = wcsrchr(key, L'\\');
 	*name++ = L'\0';
 	const LSTATUS failed =
@@ -262,7 +262,7 @@ enum code platform_service_account(const char *service, uint8_t *bytes, size_t s
 
 	*length = 0;
 	if (!text_to_wide(service, name, TEXT_PATH_UNITS))
-		return error_set(error, CODE_INVALID, "%s: it is no UTF-8", service);
+		return error_set(error, CODE_INVALID, "%s: not UTF-8", service);
 	SC_HANDLE manager = OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT);
 	SC_HANDLE handle =
 	    manager == NULL ? NULL : OpenServiceW(manager, name, SERVICE_QUERY_CONFIG);

@@ -60,7 +60,7 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	if (!scm_name_of(name, made->name)) {
 		free(made);
-		return error_set(error, CODE_INVALID, "%s: no service can have this name", name);
+		return error_set(error, CODE_INVALID, "%s: invalid service name", name);
 	}
 	made->manager =
 	    OpenSCManagerW(NULL, NULL, SC_MANAGER_CONNECT | SC_MANAGER_ENUMERATE_SERVICE);
@@ -280,8 +280,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (manager->service == NULL)
 		return error_set(error, CODE_SYSTEM, "%s: there is no such service", manager->unit);
 	if (order == ORDER_RELOAD)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "%s: services of Windows are not reloaded", manager->unit);
+		return error_set(error, CODE_UNSUPPORTED, "%s: Windows services cannot be reloaded",
+		                 manager->unit);
 	if (order == ORDER_RESET) /* no failure keeps a service from counting as down here */
 		return CODE_OK;
 	return order == ORDER_START

@@ -131,7 +131,7 @@ enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16
 		const int reason = WSAGetLastError();
 		if (made != INVALID_SOCKET)
 			(void)closesocket(made);
-		return system_failure(error, (uint32_t)reason, "cannot make a UDP socket");
+		return system_failure(error, (uint32_t)reason, "cannot create a UDP socket");
 	}
 	const int reason = bind_patiently(made, &at, length);
 	const int failed = reason == 0 ? uv_udp_open(udp, made) : 0;

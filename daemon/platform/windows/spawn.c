@@ -136,8 +136,8 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 	for (size_t i = 0; words[i] != NULL; i++) {
 		if (words[i][strcspn(words[i], NOT_FOR_BATCH)] != '\0')
 			return error_set(error, CODE_INVALID,
-			                 "%s: a batch file cannot get the word '%s': it has a "
-			                 "quotation mark, a percent sign or a line end",
+			                 "%s: a batch file cannot be passed the word '%s': it has "
+			                 "a quotation mark, a percent sign or a line break",
 			                 words[0], words[i]);
 		if (!text_to_wide(words[i], word, CONFIG_LINE_BYTES))
 			return error_set(error, CODE_INVALID, "%s: not UTF-8", words[0]);

@@ -198,7 +198,7 @@ enum code platform_user(const char *name, struct user *user, struct error *error
 	SID_NAME_USE use;
 	memset(user, 0, sizeof *user);
 	if (!spell_out(name, wide))
-		return error_set(error, CODE_INVALID, "'%s' cannot be the name of a user", name);
+		return error_set(error, CODE_INVALID, "'%s' is not a valid user name", name);
 	if (LookupAccountNameW(NULL, wide, user->identity, &sid_size, domain, &domain_size, &use))
 		return CODE_OK;
 	if (GetLastError() == ERROR_NONE_MAPPED)

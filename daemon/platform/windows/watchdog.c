@@ -100,7 +100,8 @@ enum code platform_write_before_reboot(const char *path, const char *text, struc
 	words.is_taken = CreateEventW(NULL, TRUE, FALSE, NULL);
 	HANDLE thread = CreateThread(NULL, 0, write_words, &words, 0, NULL);
 	if (words.is_taken == NULL || thread == NULL)
-		return system_failure(error, GetLastError(), "%s: no thread to write it", path);
+		return system_failure(error, GetLastError(),
+		                      "%s: cannot start a thread to write it", path);
 	(void)WaitForSingleObject(words.is_taken, INFINITE);
 	const bool is_done =
 	    WaitForSingleObject(thread, (DWORD)(limit.ns / NS_PER_MS)) == WAIT_OBJECT_0;
@@ -154,5 +155,5 @@ enum code platform_reboot_now(struct error *error)
 	if (thread != NULL)
 		(void)WaitForSingleObject(thread, PLATFORM_REBOOT_MS);
 	stop_system();
-	return error_set(error, CODE_SYSTEM, "this host does not reboot");
+	return error_set(error, CODE_SYSTEM, "this host failed to reboot");
 }

@@ -226,7 +226,7 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 	if (is_of_this_boot(cleaning, leftover))
 		return error_set(
 		    error, CODE_DAMAGED,
-		    "%s/%s: this version does not know such a record; end by hand what "
+		    "%s/%s: this version does not know such a record; stop by hand what "
 		    "resource %s has running on this host, then delete the file",
 		    cleaning->site.run_dir, name, leftover->resource);
 	run_record_remove_file(cleaning->site.run_dir, name);

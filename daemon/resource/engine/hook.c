@@ -302,7 +302,7 @@ static void after_stop_failed(struct hook *hook, const char *problem)
 	hook->not_before = instant_plus(platform_now(), hook->rest);
 	if (strcmp(failure, hook->failure) != 0) {
 		log_write(hook->options.site->log, LEVEL_ERROR,
-		          "%s: %s; the role cannot start here until a repetition succeeds",
+		          "%s: %s; the role cannot start here until a retry succeeds",
 		          hook->resource.role, failure);
 		memcpy(hook->failure, failure, sizeof failure);
 		hook->options.fitness(hook->options.context);
@@ -353,7 +353,7 @@ static void on_limit(void *context)
 	else if (hook->is_awaited && !task_is_gone(hook->task))
 		log_write(hook->options.site->log, LEVEL_ERROR,
 		          "%s: hook %s was killed and is still there: the release waits for it; "
-		          "does a disk hang?",
+		          "is a disk hung?",
 		          hook->resource.role, hook_parts[hook->event].what);
 }
 

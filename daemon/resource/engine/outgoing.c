@@ -479,7 +479,7 @@ static enum code open_entry(struct entry *entry, const struct transition_step *s
 	static const char *const reasons[] = {
 	    [FATE_DROPPED] = "its role no longer has it",
 	    [FATE_CHANGED] = "its configuration has changed",
-	    [FATE_STALE] = "it is left from an earlier ownership",
+	    [FATE_STALE] = "it is left over from an earlier ownership",
 	    [FATE_STOPPING] = "its stop was under way",
 	    [FATE_INTERRUPTED] = "the result of its start is unknown",
 	    [FATE_DEPENDENT] = "it needs a resource that stops or starts",

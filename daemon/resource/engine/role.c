@@ -221,7 +221,7 @@ void role_maintain(struct local_role *role, uint8_t scope, const struct maintena
 	span_text(span_ms((left.ns / span_ms(1000).ns + 1) * 1000), span);
 	if (left.ns > span_ms(1).ns)
 		log_write(site->log, LEVEL_WARNING,
-		          "%s %s: in maintenance for %s: failures have no consequences%s%s",
+		          "%s %s: in maintenance for %s: failures are ignored%s%s",
 		          scope_kind(scope), scope_name(role, scope), span,
 		          maintenance->reason[0] != '\0' ? ": " : "", maintenance->reason);
 	role->maintenance[scope] = *maintenance;
@@ -477,7 +477,7 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 		                 role_name(role));
 	if (role->group.awaited != 0 || role->awaits_followers || role->pending.restarted)
 		return error_set(error, CODE_EXISTS,
-		                 "a restart in role %s is under way; wait for its end",
+		                 "a restart in role %s is under way; wait for it to finish",
 		                 role_name(role));
 	log_write(role_log(role), LEVEL_INFO, "%s %s: restarting on request", scope_kind(scope),
 	          scope_name(role, scope));

@@ -73,9 +73,10 @@ static enum code run_dig(const struct dns_name *name, struct dns_records *found,
 		return code;
 	dns_answer_read(output, name->record, &answer);
 	if (answer.refusal[0] != '\0')
-		return error_set(error, CODE_INVALID,
-		                 "name server %s answers %s: it must be one of the zone of %s",
-		                 server, answer.refusal, name->record);
+		return error_set(
+		    error, CODE_INVALID,
+		    "name server %s answers %s: it must be a server for the zone of %s", server,
+		    answer.refusal, name->record);
 	if (answer.answers < QUESTIONS)
 		return error_set(error, CODE_SYSTEM, "name server %s does not answer%s%s", server,
 		                 answer.silence[0] == '\0' ? "" : ": ", answer.silence);
@@ -171,12 +172,12 @@ static enum code replace(const struct dns_name *name, const struct dns_records *
 	dns_records_text(before, was);
 	dns_records_text(&after, is);
 	if (!dns_records_equal(&after, wanted))
-		return error_set(error, CODE_DENIED, "name server %s: %s; %s leads to %s", server,
+		return error_set(error, CODE_DENIED, "name server %s: %s; %s points to %s", server,
 		                 why, name->record, is);
 	if (!dns_records_equal(before, wanted))
-		return error_set(error, CODE_OK, "%s leads to %s; before, to %s", name->record, is,
-		                 was);
-	return error_set(error, CODE_OK, "%s leads to %s", name->record, is);
+		return error_set(error, CODE_OK, "%s points to %s; previously to %s", name->record,
+		                 is, was);
+	return error_set(error, CODE_OK, "%s points to %s", name->record, is);
 }
 
 /* Updates even a correct name, as its TTL may differ. */
@@ -206,7 +207,7 @@ bool dns_status(const struct dns_name *name)
 	if (dns_ask(name, &found, &error) != CODE_OK)
 		return say(false, error.text);
 	dns_records_text(&found, text);
-	(void)error_set(&error, CODE_OK, "%s leads to %s", name->record, text);
+	(void)error_set(&error, CODE_OK, "%s points to %s", name->record, text);
 	return say(dns_records_equal(&found, &wanted), error.text);
 }
 

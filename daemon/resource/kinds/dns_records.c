@@ -196,13 +196,14 @@ void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 	} rows[] = {
 	    {"REFUSED", ": it must allow this host or key to update the name"},
 	    {"NOTAUTH(BADKEY)", ": it does not know the key"},
-	    {"NOTAUTH(BADSIG)", ": it has another secret for the key"},
+	    {"NOTAUTH(BADSIG)", ": it has a different secret for the key"},
 	    {"NOTAUTH(BADTIME)", ": its clock and that of this host differ"},
 	};
 	size_t length;
 	const char *line = last_line(output, &length), *remedy = "";
 	if (length == 0)
-		line = "it accepts the update and ignores it: has the name records of other types?";
+		line = "it accepts the update and ignores it: does the name have records of other "
+		       "types?";
 	else
 		for (size_t i = 0; i < sizeof heads / sizeof *heads; i++)
 			if (length > strlen(heads[i]) &&

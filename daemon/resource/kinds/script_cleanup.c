@@ -287,7 +287,8 @@ enum code script_clean_all(const struct cleaning *cleaning, const struct leftove
 	const int failed = all == NULL ? UV_ENOMEM : uv_loop_init(&loop);
 	if (failed != 0) {
 		free(all);
-		return error_set(error, CODE_SYSTEM, "cannot make a loop: %s", uv_strerror(failed));
+		return error_set(error, CODE_SYSTEM, "cannot create an event loop: %s",
+		                 uv_strerror(failed));
 	}
 	for (size_t i = 0; i < count; i++)
 		begin(&all[i], cleaning, &leftovers[i], &loop);

@@ -84,7 +84,7 @@ bool interface_state_is_fit(const struct interface_state *state, bool is_owner, 
 	if (link->state == LINK_ABSENT)
 		problem = "does not exist";
 	else if (link->is_part)
-		problem = "is a part of another one, which takes what arrives there";
+		problem = "is part of another interface, which receives its traffic";
 	else if (link->state == LINK_DOWN)
 		problem = "is down or has no carrier";
 	else if (!is_present && !has_grace && interface_state_waits(state, now))

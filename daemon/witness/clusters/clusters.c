@@ -39,7 +39,7 @@ static enum code first_error(const struct findings *findings, struct error *erro
 			return error_set(error, CODE_INVALID, "%s", finding->text);
 		return error_set(error, CODE_INVALID, "line %u: %s", finding->line, finding->text);
 	}
-	return error_set(error, CODE_INVALID, "it has too many mistakes");
+	return error_set(error, CODE_INVALID, "it has too many errors");
 }
 
 /* Reads the file and finds this host in it by its public key. Blocks. On failure `error` has the
@@ -122,10 +122,10 @@ static enum code begin_cluster(struct clusters *witness, struct file *file, stru
 	enum code code;
 
 	if (table_find(&witness->table, id) != NULL)
-		return error_set(error, CODE_EXISTS,
-		                 "another file here has a cluster %s, and datagrams tell clusters "
-		                 "apart by their names",
-		                 config->cluster);
+		return error_set(
+		    error, CODE_EXISTS,
+		    "another file here has a cluster %s, and datagrams identify clusters by name",
+		    config->cluster);
 	code = cluster_open(&made, &witness->site, config, error);
 	if (code != CODE_OK)
 		return code;

@@ -102,7 +102,7 @@ static enum health view_judge(const struct cluster *cluster, struct instant now,
 	if (!self.relearning && !self.abstaining)
 		return CLUSTER_GOOD;
 	(void)snprintf(reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
-	               self.relearning ? "has to learn from the others first"
+	               self.relearning ? "has to recover its state from the others first"
 	                               : "may have made promises before it started");
 	return CLUSTER_RISK;
 }
@@ -270,7 +270,7 @@ static void answer_status(const struct console *console, struct control_client *
 	}
 	cluster = table_find(console->settings.table, name_id(request->cluster));
 	if (cluster == NULL)
-		control_refuse(client, "this host is no witness of a cluster of that name; "
+		control_refuse(client, "this host is not a witness of a cluster of that name; "
 		                       "`failoverd status` lists them");
 	else
 		control_reply_json(client, view_json(cluster, now));

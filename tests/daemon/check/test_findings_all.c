@@ -97,7 +97,7 @@ END_TEST
 START_TEST(a_host_without_a_recent_check_is_named)
 {
 	finds(CHECKED "2000}}", CHECKED "null}}", "",
-	      "gamma the host has not been checked yet: type `fai|");
+	      "gamma the host has not been checked yet: run `fail|");
 	finds(CHECKED "60000}}", FINE, "", "beta the host was not checked just now, but earli|");
 }
 END_TEST

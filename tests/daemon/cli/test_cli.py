@@ -187,7 +187,7 @@ def listen_as_a_daemon(tmp_path):
 def test_a_daemon_that_hangs_is_told_soon_and_gets_no_command(words, listener, tmp_path):
     result = failoverd(*words, "--run-dir", tmp_path)
     assert result.code == NOT_RUNNING
-    assert "the daemon has answered nothing for 2 s: it hangs, or this host is" in result.err
+    assert "the daemon has not answered for 2 s: it hangs, or this host is" in result.err
     assert listener.accept()[0].recv(1000) == b"{\"verb\":\"version\"}\n"
 
 
@@ -245,7 +245,7 @@ def test_keygen_never_writes_over_anything(tmp_path, kind):
         if kind == "link":
             target.write_text("precious")
     result = failoverd("keygen", "--out", key)
-    assert result.code == REFUSED and "exists already and is not overwritten" in result.err
+    assert result.code == REFUSED and "already exists and is not overwritten" in result.err
     assert not result.out
     if kind in ("file", "link"):
         assert key.read_text() == "precious"

@@ -67,7 +67,7 @@ def test_three_hosts_get_one_file(invite, tmp_path):
     text = texts.pop()
     assert "[witness w1]" in text and "nodes     = alpha, beta\n" in text and "[role db]" in text
     again = failoverd("init", *first, *FIRST)
-    assert again.code == REFUSED and "exists already" in again.err
+    assert again.code == REFUSED and "already exists" in again.err
 
 
 def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
@@ -209,7 +209,7 @@ def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path,
 
 def test_what_is_no_token_is_told_before_anything_is_sent(tmp_path):
     result = failoverd("join", ADDRESS, "12345", *files(tmp_path))
-    assert result.code == USAGE and "this is no token" in result.err
+    assert result.code == USAGE and "this is not a token" in result.err
 
 
 @pytest.mark.parametrize("words", [["init", *FIRST], ["join", ADDRESS, "0" * 32]])

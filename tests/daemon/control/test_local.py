@@ -195,7 +195,7 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     assert result.returncode == REFUSED and "ask its owner, alpha" in result.stderr
     result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--reason", "new disks")
     assert (result.returncode, result.stdout) == (
-        DONE, "failures of web have no consequences for 1h\n")
+        DONE, "failures of web are ignored for 1h\n")
     assert any("web is in maintenance for another" in w and "new disks" in w
                for w in cluster.alpha.status()["risks"])
     assert cluster.alpha.ask("maintenance", "web", "--reason", "für Müller\x1b").returncode == DONE

@@ -197,7 +197,7 @@ def test_check_typed_by_root_asks_as_the_user_of_the_unit(alpha):
 def test_check_typed_by_root_asks_as_the_daemon_that_runs(alpha):
     start(alpha, *DROP)
     result = check_beside_a_unit(alpha)
-    assert "in the sandbox of the daemon that runs" in result.stdout, result.stdout
+    assert "in the sandbox of the running daemon" in result.stdout, result.stdout
     assert "ok       state: " in result.stdout
 
 
@@ -255,7 +255,7 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
     result = as_root(alpha, *command.split())
-    reason = "this is no regular file" if plant == "fifo" else "refusing to follow a link"
+    reason = "not a regular file" if plant == "fifo" else "refusing to follow a link"
     assert result.returncode != DONE and f"{name}: {reason}" in result.stderr
 
 

@@ -31,7 +31,7 @@ def test_a_node_without_the_watchdog_it_requires_votes_and_owns_nothing(cluster)
     node = status["roles"][0]["nodes"][0]
     assert not node["ready"] and node["reason"] == "resource-unfit"
     assert node["detail"] == "watchdog: /nowhere/dog: cannot access it: " \
-        "No such file or directory; load the driver of the watchdog, or of softdog where there " \
+        "No such file or directory; load the watchdog's driver, or softdog if there " \
         "is none"
     assert status["roles"][0]["owner"] is None
     assert cluster.alpha.log.count("watchdog: required, but cannot be used") == 1

@@ -292,7 +292,7 @@ START_TEST(a_link_in_its_place_is_refused_and_not_followed)
 	ck_assert_int_ne(access(target, F_OK), 0);
 	unlink(bench.path);
 	ck_assert_int_eq(mkfifo(bench.path, 0600), 0);
-	expect_refusal(&bench, "no regular file");
+	expect_refusal(&bench, "not a regular file");
 	unlink(bench.path);
 	rmdir(bench.directory);
 }

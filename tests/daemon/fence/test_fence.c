@@ -179,7 +179,7 @@ START_TEST(ten_megabytes_of_output_are_not_kept)
 	run(lab, BETA);
 	expect(lab, true, "powered off and verified");
 	ck_assert_uint_lt(lab->said_count, 200);
-	ck_assert_ptr_nonnull(strstr(lab->said, "further output is left out\n"));
+	ck_assert_ptr_nonnull(strstr(lab->said, "further output is omitted\n"));
 	fence_fixture_close(lab);
 }
 END_TEST

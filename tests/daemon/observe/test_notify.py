@@ -75,7 +75,7 @@ def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):
     def warnings():
         return [w for w in told.beta.status()["warnings"] if "notifications" in w]
     assert until(warnings, "the status says that the command fails") == [
-        "notifications: 2 wait, because the command exited with status 3: no mail today"]
+        "notifications: 2 waiting, because the command exited with status 3: no mail today"]
     kept = told.beta.path / "state" / "notices"
     until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "both are on disk")
     told.beta.end(signal.SIGTERM)
@@ -92,7 +92,8 @@ def test_a_queue_that_is_full_keeps_its_order_and_is_a_problem(told):
     old = [f"FAILOVERD_EVENT={number}\nFAILOVERD_TEXT=".ljust(254, "x") for number in range(16384)]
     kept.write_text("".join(f"{notice}\n\n" for notice in old))
     told.alpha.start()
-    until(lambda: "notifications: 16384 wait" in str(told.alpha.status()), "none is dropped yet")
+    until(lambda: "notifications: 16384 waiting" in str(told.alpha.status()),
+          "none is dropped yet")
     told.w1.start()
     told.beta.start()
     until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "the new event is on disk")

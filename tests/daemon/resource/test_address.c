@@ -290,12 +290,12 @@ START_TEST(an_interface_that_answers_for_no_role_says_by_which_setting)
 	}
 	set_ignored("left0", 3);
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 3; 0, 1 or 2 serve");
+	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 3; expected 0, 1 or 2");
 	ck_assert_int_eq(network_answers(network, &six, why), CODE_OK);
 	set_ignored("left0", 0);
 	set_ignored("all", 8);
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; 0, 1 or 2 serve");
+	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; expected 0, 1 or 2");
 	set_ignored("all", 0);
 	network_close(network);
 }

@@ -190,8 +190,9 @@ static bool has_vlans(struct network *network, const char *test)
 	struct error error;
 	if (network_can_make_subinterface(network, &address, &error) == CODE_OK)
 		return true;
-	ck_assert_str_eq(error.text, "cannot make a vlan interface above left0: the kernel has no "
-	                             "module for it");
+	ck_assert_str_eq(error.text,
+	                 "cannot create a vlan interface on top of left0: the kernel has no "
+	                 "module for it");
 	printf("%s: skipped: this kernel has no VLANs\n", test);
 	network_close(network);
 	return false;
@@ -270,7 +271,7 @@ START_TEST(what_cannot_be_made_is_reported)
 	net_fixture_ip("link set left0 master br0");
 	ck_assert_int_ne(network_add(network, &address, NETWORK_FOR_EVER, &error), CODE_OK);
 	ck_assert_str_eq(error.text,
-	                 "cannot make a macvlan interface above left0: the interface is "
+	                 "cannot create a macvlan interface on top of left0: the interface is "
 	                 "a port of a bridge or bond, or has macvlans of another mode");
 	ck_assert(!address_is_present(network, &address));
 	network_close(network);
@@ -287,7 +288,7 @@ START_TEST(a_setting_that_drops_its_packets_is_named)
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
 	net_fixture_write("/proc/sys/net/ipv4/conf/all/rp_filter", "1");
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.all.rp_filter is 1; 0 or 2 serve");
+	ck_assert_str_eq(why, "net.ipv4.conf.all.rp_filter is 1; expected 0 or 2");
 	network_close(network);
 }
 END_TEST

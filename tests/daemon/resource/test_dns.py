@@ -98,7 +98,7 @@ def resource(member, name):
 
 
 def until_it_leads_to(server, *records):
-    until(lambda: server.leads_to() == list(records), f"{NAME} leads to {records}")
+    until(lambda: server.leads_to() == list(records), f"{NAME} points to {records}")
 
 
 def test_the_name_follows_the_owner(cluster, server):
@@ -122,7 +122,7 @@ def test_what_somebody_else_changes_is_put_right(cluster, server):
     for line, before in ((f"update add {NAME} 30 AAAA 2001:db8::1", f"{record}, AAAA 2001:db8::1"),
                          (f"update delete {NAME}", "nothing")):
         server.update(line)
-        says = f"{NAME} leads to {record}; before, to {before}"
+        says = f"{NAME} points to {record}; previously to {before}"
         until(lambda says=says: says in owner.log, says)
         assert server.leads_to() == [("A", owner.address)]
     assert resource(owner, "name")["restarts"] == 0
@@ -185,7 +185,7 @@ def test_a_start_replaces_all_that_was_there(server, target, records):
 
 @pytest.mark.parametrize("change, says", [
     (lambda key: key.replace("ZmFp", "YmFp"),
-     "NOTAUTH(BADSIG): it has another secret for the key"),
+     "NOTAUTH(BADSIG): it has a different secret for the key"),
     (lambda key: key.replace("failover", "other"), "NOTAUTH(BADKEY): it does not know the key")])
 def test_a_wrong_key_is_told(server, tmp_path, change, says):
     server.start()
@@ -259,14 +259,15 @@ def test_an_update_is_signed_with_kerberos(server, tmp_path, monkeypatch):
 def test_a_name_with_records_of_other_types_cannot_be_an_alias(server):
     server.start()
     done = act(server, "start", "new.example.org", name="mail.example.org")
-    assert done.returncode == REFUSED and "has the name records of other types?" in done.stdout
+    assert done.returncode == REFUSED
+    assert "does the name have records of other types?" in done.stdout
 
 
 def test_a_server_of_other_zones_is_told(server):
     server.start()
     done = act(server, "start", "10.0.0.100", name="db.example.com")
     assert done.returncode == REFUSED
-    assert "answers REFUSED: it must be one of the zone of db.example.com" in done.stdout
+    assert "answers REFUSED: it must be a server for the zone of db.example.com" in done.stdout
 
 
 def test_a_server_that_is_silent_is_not_waited_for(server):
@@ -298,7 +299,7 @@ def test_check_asks_the_server(tmp_path, server):
     server.start()
     result = check(tmp_path, server, f"tsig_key = {server.key}\n")
     assert result.code == DONE, result.text
-    assert f"name server: {NAME} leads to CNAME old.example.org" in result.out
+    assert f"name server: {NAME} points to CNAME old.example.org" in result.out
     assert f"name tsig_key: {server.key}" in result.out
 
 

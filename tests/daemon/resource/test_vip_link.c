@@ -129,7 +129,7 @@ START_TEST(a_role_whose_interface_becomes_a_part_of_a_bridge_is_not_possible_her
 	net_fixture_ip("link add br0 type bridge");
 	net_fixture_ip("link set left0 master br0");
 	stage_until(stage, stage_is_unfit, "the role cannot be here");
-	ck_assert_ptr_nonnull(strstr(stage->roles[0].unfit_why, "is a part of another one"));
+	ck_assert_ptr_nonnull(strstr(stage->roles[0].unfit_why, "is part of another interface"));
 	net_fixture_ip("link set left0 nomaster");
 	stage_until(stage, stage_is_fit, "it is an interface of its own again");
 	stage_release(stage, 0, 1, false);

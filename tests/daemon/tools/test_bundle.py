@@ -36,7 +36,7 @@ def test_what_cannot_be_read_is_named(bundle, tmp_path):
     result = bundle()
     assert result.returncode == DONE
     assert f"left out: {tmp_path}/state/journal.jsonl: " in result.stderr
-    assert f"left out: {tmp_path}/failoverd.ini: it has mistakes" in result.stderr
+    assert f"left out: {tmp_path}/failoverd.ini: it has errors" in result.stderr
     assert "recording" not in result.stderr
     with tarfile.open(tmp_path / "incident.tar") as tar:
         assert tar.getnames() == ["incident/here/host.txt", "incident/here/recording"]

@@ -277,7 +277,7 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
 		write_interface(sheet, key, other);
 	}
 	if (part->has_own_mac)
-		sheet_key(sheet, "mac", "virtual ; use_vmac: it is another one than before");
+		sheet_key(sheet, "mac", "virtual ; use_vmac: not the same address as before");
 }
 
 /* --- routes */

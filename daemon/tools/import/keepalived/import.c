@@ -33,9 +33,9 @@ static const char LVS[] =
     "a proxy";
 static const char EVENTS[] = "see `failoverd history` and 'notify' in failoverd.ini(5)";
 static const char STOP[] =
-    "the command of 'stop' runs whenever the role leaves a node, also after a fault";
-static const char HOOK[] = "run it from a unit of systemd that failoverd.service is ordered after";
-static const char ASK[] = "write a command that finds it out, and use that as a probe: exec";
+    "the command of 'stop' runs whenever the role leaves a node, even after a fault";
+static const char HOOK[] = "run it from a systemd unit that failoverd.service is ordered after";
+static const char ASK[] = "write a command that checks this, and use that as a probe: exec";
 static const char SILENCE[] =
     "a lost host is noticed by its heartbeats: see TIMING in failoverd.ini(5)";
 static const char LISTS[] = "not read: write its lines out, and import the file again";
@@ -101,7 +101,7 @@ static const struct known table[] = {
      "run failoverd in that namespace: see NetworkNamespacePath= in systemd.exec(5)"},
     {"lvs_sync_daemon*", LVS},
     {"*notify_fifo*", EVENTS},
-    {"enable_snmp*", "ask `failoverd status --json`"},
+    {"enable_snmp*", "use `failoverd status --json`"},
     {"vrrp_startup_delay", "see boot_wait in failoverd.ini(5)"},
     {"vrrp_strict", NULL},
     {"enable_script_security", NULL},

@@ -278,8 +278,7 @@ static enum code open_block(struct reader *reader, struct error *error)
 	if (block == NULL)
 		return error_set(error, CODE_INVALID, "a '{' has no keyword before it");
 	if (reader->depth == DEPTH_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d blocks in each other",
-		                 DEPTH_MAX);
+		return error_set(error, CODE_TOO_LARGE, "more than %d nested blocks", DEPTH_MAX);
 	reader->open[reader->depth++] = block;
 	reader->end[reader->depth] = &block->inner;
 	reader->line = reader->last = NULL;

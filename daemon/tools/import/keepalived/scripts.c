@@ -369,9 +369,9 @@ static void track(struct keepalived *import, const struct keepalived_role *role,
 	if (!is_probe)
 		why = "it is not the same on every host; write a command that is";
 	else if (tracked->count == TRACKED_MAX || import->probe_count == CONFIG_PROBES_MAX)
-		why = "there are too many; ask several questions in one command";
+		why = "there are too many; combine several checks in one command";
 	else if (!kinds[kind].ask(import, tracked, line->words, command))
-		why = "write a command that succeeds where the role can be";
+		why = "write a command that succeeds where the role can run";
 	if (why != NULL) {
 		sheet_remark(&import->sheet,
 		             "%s %.60s of %.60s: left out: %s, and add it as a probe.",

@@ -208,9 +208,8 @@ static void write_witness(struct import *import)
 		    found != NULL ? wsfc_text(found->settings, "ResourceType") : "",
 		    found != NULL ? ")" : "");
 	} else {
-		sheet_comment(sheet,
-		              "There was no witness. Half of the nodes is no majority, so add one: "
-		              "any small machine will do.");
+		sheet_comment(sheet, "There was no witness. Half of the nodes is not a majority, "
+		                     "so add one: any small machine will do.");
 	}
 	const char *made = names_add(&import->members, host);
 	sheet_section(sheet, "witness", made);
@@ -596,7 +595,7 @@ static void write_role(struct import *import, struct wsfc_role *role)
 	if (role->is_beside)
 		sheet_comment(sheet,
 		              "SQL Server stays in the Windows cluster, and this role is always "
-		              "on the node that has its address. Remove only what stands here "
+		              "on the node that has its address. Remove only what is listed here "
 		              "from the Windows cluster, with Remove-ClusterResource.");
 	role->name = names_add_small(&import->role_names, role->group->name);
 	sheet_section(sheet, "role", role->name);

@@ -49,8 +49,8 @@ static const struct kind kinds[] = {
     {"Distributed File System", FATE_REMARK, SHARE},
     {"Scale Out File Server", FATE_REMARK, SHARE},
     {"Generic Script", FATE_REMARK,
-     "write programs that start, stop and ask for the service, and add a resource of type script"},
-    {"DHCP Service", FATE_REMARK, "DHCP servers have a failover of their own, without a cluster"},
+     "write programs that start, stop and query the service, and add a resource of type script"},
+    {"DHCP Service", FATE_REMARK, "DHCP servers have their own failover, without a cluster"},
     {"WINS Service", FATE_REMARK, "WINS servers replicate without a cluster"},
     {"Print Spooler", FATE_REMARK,
      "install the printers on each node and add a resource of type service: Spooler"},
@@ -336,7 +336,7 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 	              *description != '\0' ? ": " : "", description);
 	if (fate == FATE_NAME)
 		sheet_comment(sheet, "The nodes are in different networks, where no address can "
-		                     "follow the role. So this name leads to the address of the "
+		                     "follow the role. So this name points to the address of the "
 		                     "owner. Each node needs the programs dig and nsupdate.");
 	sheet_section(sheet, "resource", part->name);
 	if (fate == FATE_ADDRESS)
@@ -394,10 +394,9 @@ static const char *instead_of(const struct import *import, const struct wsfc_rol
 {
 	if (role->name == NULL || part->kind->fate != FATE_ADDRESS)
 		return part->kind->instead;
-	return role_reaches(import, role, part)
-	           ? "left out, as the role has too many resources"
-	           : "not every node has its network; clients have to use a name that leads to the "
-	             "owner";
+	return role_reaches(import, role, part) ? "left out, as the role has too many resources"
+	                                        : "not every node has its network; clients have to "
+	                                          "use a name that points to the owner";
 }
 
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part)

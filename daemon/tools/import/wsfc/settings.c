@@ -133,9 +133,9 @@ static const struct known table[] = {
      "failoverd does not give up; it waits longer each time"},
     {"resource", "DeadlockTimeout", "300000", "start_timeout and stop_timeout limit each call"},
     {"resource", "LooksAlivePollInterval", "5000|4294967295",
-     "the end of a process is noticed at once; a probe finds out whether it answers"},
+     "the end of a process is noticed at once; a probe checks whether it answers"},
     {"resource", "IsAlivePollInterval", "60000|4294967295",
-     "the end of a process is noticed at once; a probe finds out whether it answers"},
+     "the end of a process is noticed at once; a probe checks whether it answers"},
     {"resource", "PersistentState", "1", "it was offline and starts with its role here"},
     {"resource", "Characteristics", EVERY, NULL},
     {"resource", "Cluster", EVERY, NULL},
@@ -188,7 +188,7 @@ static const struct known table[] = {
 
     {"Generic Service", "ServiceName", EVERY, NULL},
     {"Generic Service", "StartupParameters", "",
-     "set them in the service itself: they are no part of its start here"},
+     "set them in the service itself: they are not part of its start here"},
     {"Generic Service", "UseNetworkName", "0",
      "the service sees the name of its host; set the name of the role in the service, if it needs "
      "that"},
