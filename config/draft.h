@@ -26,7 +26,7 @@ struct section {
 
 struct draft {
 	struct config *config;
-	const struct public_key *self; /* NULL: nobody in particular */
+	const struct public_key *self; /* NULL: no member in particular */
 	struct findings *findings;
 	bool may_lack_id; /* a witness */
 	bool is_partial;  /* a header was refused: skip the rules with RULE_COUNTS */

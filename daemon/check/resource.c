@@ -165,7 +165,7 @@ static void show_times(const struct agent *agent)
 	         stop, status, interval);
 }
 
-/* Only a warning: meta-data does not tell whether an agent needs promotion or merely offers it.
+/* Only a warning: meta-data does not say whether an agent needs promotion or merely offers it.
  * Those that are known to need it are refused with the configuration. */
 static void check_promotion(struct agent *agent)
 {

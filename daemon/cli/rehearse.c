@@ -297,7 +297,7 @@ static void note_displaced(struct rehearsal *rehearsal, const struct procedure *
 	}
 }
 
-/* Before anything moves, each step has to be possible, and may stop no other role for good. */
+/* Before anything moves, each step has to be possible, and may stop no other role permanently. */
 static enum exit_code plan(struct rehearsal *rehearsal)
 {
 	struct procedure procedure = {.role = rehearsal->role};

@@ -712,7 +712,7 @@ static bool is_due(const struct roll *roll, const struct member_turn *turn)
 }
 
 /* Plans the drain and the loss of each member, from where the turn before leaves the roles. A role
- * that stops for good would keep the roll waiting for a healthy cluster. */
+ * that stops permanently would keep the roll waiting for a healthy cluster. */
 static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 {
 	struct procedure procedure = {.is_unsettled = is_after_turn};

@@ -2,7 +2,7 @@
 /*
  * `failoverd voters set`: writes the set of voters of the configuration file into the stored
  * state of this stopped member. For voters that cannot change one at a time, and for a member that
- * lost its state to vote again when those it should learn from are gone for good.
+ * lost its state to vote again when those it should recover from are permanently gone.
  */
 #include <stdio.h>
 #include <string.h>
@@ -110,9 +110,9 @@ const struct subcommand command_voters_set = {
     .run = run_voters_set,
     .summary = "make the file's voters those of this stopped member",
     .details = "Seldom needed: the voters of a running cluster follow its file. To replace them "
-               "all at once, stop every member, copy the new file to each, run this on each, and "
-               "start them. Never do it while any member runs: two members with different voters "
-               "could each find a majority.\nAlso lets a member that lost its state vote again "
-               "when the members that it should recover from are permanently gone. Commands that "
-               "only they had stored are then lost.",
+	       "all at once, stop every member, copy the new file to each, run this on each, and "
+	       "start them. Never do it while any member runs: two members with different voters "
+	       "could each find a majority.\nAlso lets a member that lost its state vote again "
+	       "when the members that it should recover from are permanently gone. Commands that "
+	       "only they had stored are then lost.",
 };

@@ -34,7 +34,7 @@ struct control_hooks {
 	void (*gone)(void *context, struct control_client *client);
 	/* An answer that is on its way to the client. May be NULL. */
 	void (*replied)(void *context, struct control_client *client, const char *text);
-	/* Nobody who connects may change things. */
+	/* No client may change anything. */
 	bool is_for_readers;
 };
 

@@ -87,7 +87,7 @@ void gate_lease_end(struct gate *gate, unsigned slot, struct instant end);
 /*
  * This host has no claim to the addresses: its own packets for them (answers to neighbours,
  * connections from them) are dropped, and all others pass, including forwarded ones. If the lease
- * had expired, processes without another lease stay silenced for good. Otherwise as cheap and
+ * had expired, processes without another lease stay silenced permanently. Otherwise as cheap and
  * lock-free as gate_lease_end.
  */
 void gate_disclaim(struct gate *gate, unsigned slot);

@@ -102,7 +102,7 @@ enum {
 	QUOTED_BYTES = 100,
 };
 
-/* What is killed dies within a moment, what was asked takes its time; no event tells for what is
+/* What is killed dies within a moment, what was asked takes its time; no event reports on what is
  * not our child. Looking costs more the more processes the host has, so it is done less and less
  * often. */
 static const struct span LOOK_AGAIN_FIRST = {1000000};
@@ -181,7 +181,7 @@ static void forget_if_gone(struct task *task)
 		forget(task);
 }
 
-/* Looks whether everything is gone, and tells; else comes again. */
+/* Reports if everything is gone; otherwise checks again later. */
 static void look(void *context)
 {
 	struct task *task = context;
@@ -316,7 +316,7 @@ static bool record_child(struct task *task)
 	if (tracking_add(task->resource, task->what, &leftover, &error) == CODE_OK)
 		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
-	platform_child_kill(task->child); /* its end tells the problem */
+	platform_child_kill(task->child); /* its end reports the problem */
 	return false;
 }
 

@@ -80,10 +80,10 @@ struct task_options {
 	/* Adds what it gets besides what all tasks get. NULL: nothing. Called by task_start. */
 	void (*add_variables)(void *context, struct task_environment *environment);
 	void *context; /* of add_variables */
-	/* Lines that come again and again are told more and more rarely; of the caller, borrowed
-	 * until task_close. NULL: each of them is told. */
+	/* Lines that keep repeating are logged less and less often; of the caller, borrowed
+	 * until task_close. NULL: each of them is logged. */
 	struct log_throttle *throttle;
-	/* What an exit status means in words, "" where nobody knows; NULL for success. The function
+	/* What an exit status means in words, "" if unknown; NULL for success. The function
 	 * itself NULL: 0 is success, and nothing is known of the others. */
 	const char *(*meaning)(int status);
 	/* What it writes is not for the log: only the last line counts, if it fails. */

@@ -33,7 +33,7 @@ struct bid {
 	struct stamp by;
 	struct span promise; /* timing_promise of what that page declared */
 	bool fences;         /* the next owner has to switch the claimant off first */
-	bool is_expired;     /* its lease has, for good: see retract.c */
+	bool is_expired;     /* its lease has, irrevocably: see retract.c */
 	struct record record;
 };
 

@@ -196,7 +196,7 @@ struct constraint placement_starts_after(const struct member *m, uint8_t r)
 	                          : (struct constraint){CONSTRAINT_AFTER, other};
 }
 
-/* For a role that is down for good this one does not wait for ever, and to lose the other later is
+/* This role does not wait forever for one that stays down, and losing the other later is
  * no reason to stop it. */
 static struct constraint waits_for_others(struct step *step, uint8_t r)
 {

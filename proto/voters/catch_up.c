@@ -2,7 +2,7 @@
 /*
  * An honest member is only ever in a generation that was decided, so it is safe to follow one to a
  * later generation, over any distance. But then one stolen key could declare itself the only voter,
- * for good. So a generation is believed when
+ * permanently. So a generation is believed when
  *
  *   - two members are in it; or
  *   - the only voter is; or

@@ -86,7 +86,7 @@ static bool is_enough(const struct member *m, uint16_t members)
 }
 
 /* A voter that loses its disk may return to an earlier generation, and renew an owner there after
- * its abstention. If it was here for the whole wait, that owner's lease has ended for good. */
+ * its abstention. If it was here for the whole wait, that owner's lease has ended irrevocably. */
 static bool have_stayed(const struct member *m, struct instant now)
 {
 	uint16_t stayed = 0;

@@ -62,7 +62,7 @@ struct admission {
 
 /* Where a datagram came from. */
 struct arrival {
-	uint8_t source; /* member that has the source address; NO_MEMBER: nobody */
+	uint8_t source; /* member that has the source address; NO_MEMBER: none */
 	uint8_t path;   /* the receiving socket's index */
 	struct instant at;
 };

@@ -105,7 +105,7 @@ enum verdict {
 	VERDICT_BUSY,        /* another request for the role is under way */
 	VERDICT_SUPERSEDED,  /* another owner or command came in between */
 	VERDICT_STOPPED,     /* the role is stopped by an operator; start it first */
-	VERDICT_NO_OWNER,    /* move: nobody owns the role */
+	VERDICT_NO_OWNER,    /* move: the role has no owner */
 	VERDICT_TIMEOUT,     /* no answer in time; set by the requester */
 	VERDICT_TABLE_FULL,  /* too many requests at once, on either side */
 	VERDICT_HELD,        /* the role is held without a majority, which would have to store it */

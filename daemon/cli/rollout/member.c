@@ -145,7 +145,7 @@ static void print_reasons(const struct buffer *output, const struct buffer *prob
 	}
 }
 
-/* Runs `failoverd check` as a child, because that switches to the daemon's user for good. */
+/* Runs `failoverd check` as a child, because that switches to the daemon's user permanently. */
 static enum exit_code check(const struct options *options, const char *staged)
 {
 	const char *const words[] = {"check", NULL};

@@ -44,7 +44,7 @@ struct reload_plan {
 	struct buffer changes;      /* a line each, or "nothing changes" */
 };
 
-/* From the daemon that runs here to `after`, whose setup.self is set if the key did not tell it.
+/* From the daemon that runs here to `after`, whose setup.self is set if the key did not give it.
  * CODE_NOT_FOUND: no daemon runs. CODE_TIMEOUT, CODE_DENIED. Blocks for options->timeout at most.
  * reload_plan_clear follows in either case. */
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,

@@ -33,7 +33,7 @@ platform_sources = files(
 )
 
 # The packet gate: a program for the kernel, compiled by clang and embedded. Without clang or libbpf
-# gate_absent.c stands in its place; also on 32 bits, where a lease end could be read half-written.
+# gate_absent.c replaces it; also on 32 bits, where a lease end could be read half-written.
 mnl = dependency('libmnl')
 platform_dependencies = [mnl]
 platform_headers = []

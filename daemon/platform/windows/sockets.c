@@ -186,7 +186,7 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
  * calls the first reads as it always did.
  *
  * libuv asks Windows not to queue a completion for a read that ends at once, and works around a bug
- * of that mode: if the datagram is longer than the buffer, the result of the call does not tell
+ * of that mode: if the datagram is longer than the buffer, the result of the call does not show
  * whether one is queued (uv__wsarecv_workaround in its src/win/winsock.c). A request that completed
  * twice would corrupt the loop. libuv's read of no bytes truncates every datagram; this one
  * truncates none, so plain WSARecvFrom is safe. libuv has a workaround for WSARecvFrom, too, but
