@@ -148,7 +148,7 @@ void local_apply(struct config *config)
 			type_at(resource->type)
 			    ->add_commands(resource, &config->members[local->member]);
 	}
-	address_list_follow(config);
+	address_list_update(config);
 }
 
 const struct config_local *local_next(const struct config *config, uint8_t resource,

@@ -62,7 +62,7 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 	return true;
 }
 
-static bool tell_renamed(const char *then, const char *now, char why[CUT_OFF_WHY_BYTES])
+static bool describe_rename(const char *then, const char *now, char why[CUT_OFF_WHY_BYTES])
 {
 	(void)snprintf(why, CUT_OFF_WHY_BYTES,
 	               "%s is renamed to %s, and a member cannot keep its state or its vote under "
@@ -87,7 +87,7 @@ bool cut_off_loses_state(const struct config *before, const struct config *after
 	}
 	if (setup->self != NO_MEMBER)
 		return setup->members[setup->self].id != name_id(self) &&
-		       tell_renamed(self, setup->members[setup->self].name, why);
+		       describe_rename(self, setup->members[setup->self].name, why);
 	if (setup_member_of(setup, name_id(self)) != NO_MEMBER)
 		return false;
 	(void)snprintf(
@@ -107,7 +107,7 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 		return false;
 	for (uint8_t i = 0; i < after->setup.member_count; i++)
 		if (keeps_key(&before->members[member], &after->members[i]))
-			return tell_renamed(name, after->setup.members[i].name, why);
+			return describe_rename(name, after->setup.members[i].name, why);
 	if (stake.may_vote)
 		(void)snprintf(
 		    why, CUT_OFF_WHY_BYTES,

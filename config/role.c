@@ -112,7 +112,7 @@ static bool role_never_returns(const struct subject *on, struct evidence *eviden
 	return !role->fails_back && role->failback_from != role->failback_to;
 }
 
-static bool role_waits_for_nobody(const struct subject *on, struct evidence *evidence)
+static bool role_waits_for_nothing(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
 	return role_of(on)->after == 0 && role_of(on)->after_timeout.ns != 0;
@@ -596,7 +596,7 @@ const struct rule role_rules[] = {
     {RULE_WARNING, role_never_returns, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "failback_between"}, {SECTION_ROLE, "failback"}},
      .sentence = "{a} has failback_between, but no key 'failback', so it never returns"},
-    {RULE_WARNING, role_waits_for_nobody, .a = IN_ROLE,
+    {RULE_WARNING, role_waits_for_nothing, .a = IN_ROLE,
      .keys = {{SECTION_ROLE, "after_timeout"}, {SECTION_ROLE, "after"}},
      .sentence = "{a} has after_timeout, but no key 'after', so it waits for nothing"},
     {RULE_WARNING, role_cannot_follow_everywhere, .a = IN_ROLE,

@@ -111,7 +111,7 @@ void address_list_expand(struct config *config)
 		expand_role(config, &config->roles[r]);
 }
 
-void address_list_follow(struct config *config)
+void address_list_update(struct config *config)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (config->resources[i].turn != 0)

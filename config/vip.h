@@ -19,7 +19,7 @@ enum { ADDRESS_LIST_NAME_MAX = NAME_BYTES - 1 - 2 };
 /* Adds those resources and assigns virtual MAC addresses. The rules have checked that they fit. */
 void address_list_expand(struct config *config);
 /* Copies the settings to them again, after local_apply has changed the first. */
-void address_list_follow(struct config *config);
+void address_list_update(struct config *config);
 
 enum code take_network(const struct field *field, void *at, const char *text, struct error *error);
 

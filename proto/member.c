@@ -75,7 +75,7 @@ static void init_peers(struct member *m, uint8_t count)
 		m->peers[p].heard_at = INSTANT_PAST;
 		m->peers[p].first_heard_at = INSTANT_NEVER;
 		m->peers[p].lag.missed_at = INSTANT_PAST;
-		m->peers[p].fencing.off_at = m->peers[p].fencing.said_until = INSTANT_PAST;
+		m->peers[p].fencing.off_at = m->peers[p].fencing.reported_until = INSTANT_PAST;
 		m->peers[p].fencing.not_before = INSTANT_PAST;
 		m->peers[p].fencing.doubted_at = INSTANT_PAST;
 		m->peers[p].status.tested_at = m->peers[p].status.missed_at = INSTANT_PAST;
@@ -168,7 +168,7 @@ static void heartbeat_update(struct step *step)
 	m->pages_due = true;
 	m->first_page = true;
 	m->fenced_page = fence_has_news(m, step->now);
-	m->chain.page_due = m->chain.speaks;
+	m->membership.page_due = m->membership.speaks;
 	m->heartbeat_at = step->now;
 	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));
 	m->page_count = m->next_page_role = 0; /* the pace above went by the last count */

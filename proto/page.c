@@ -43,8 +43,8 @@ static uint8_t path_count(const struct member *m, uint8_t peer)
 	return both < PATHS_MAX ? both : PATHS_MAX;
 }
 
-static void say_path(const struct peer *peer, const struct path *path, struct instant now,
-                     struct path_echo *out)
+static void fill_path(const struct peer *peer, const struct path *path, struct instant now,
+                      struct path_echo *out)
 {
 	*out = (struct path_echo){.age_us = UINT32_MAX, .loss_percent = 100};
 	if (!path->heard || path->newest.incarnation != peer->heard.incarnation)
@@ -55,7 +55,7 @@ static void say_path(const struct peer *peer, const struct path *path, struct in
 	out->loss_percent = path_loss(path, peer->heard);
 }
 
-static void say_echoes(const struct member *m, struct instant now, struct heartbeat *page)
+static void fill_echoes(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
@@ -69,11 +69,11 @@ static void say_echoes(const struct member *m, struct instant now, struct heartb
 		    .path_count = path_count(m, p),
 		};
 		for (uint8_t i = 0; i < echo->path_count; i++)
-			say_path(peer, &peer->paths[i], now, &echo->paths[i]);
+			fill_path(peer, &peer->paths[i], now, &echo->paths[i]);
 	}
 }
 
-static void say_requests(const struct member *m, struct heartbeat *page)
+static void fill_requests(const struct member *m, struct heartbeat *page)
 {
 	page->has_requests = true;
 	for (uint8_t i = 0; i < m->request_count; i++)
@@ -92,15 +92,15 @@ static bool names_successor(const struct member *m, const struct role *role, str
 	        instant_before(now, instant_plus(role->claim.since, timing_promise(m->timing))));
 }
 
-static void say_candidate(const struct member *m, uint8_t r, struct instant now,
-                          struct role_report *report)
+static void fill_candidate(const struct member *m, uint8_t r, struct instant now,
+                           struct role_report *report)
 {
 	const struct role *role = &m->roles[r];
 	report->is_candidate = true;
 	report->claim = role->claim.state;
 	report->claim_epoch = role->claim.epoch;
 	if (role->claim.state != CLAIM_NONE)
-		report->identities = *sharing_said(m, r);
+		report->identities = *sharing_declared(m, r);
 	report->unfit = fitness_of(m, r, now);
 	if (report->unfit == UNFIT_LEASE)
 		report->unfit = UNFIT_FAILED;
@@ -116,11 +116,11 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->gated = gated_is_declared(m, r);
 	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
 	report->placed = role->claim.policy.placed;
-	maintenance_say(&role->claim, now, report);
+	maintenance_fill_report(&role->claim, now, report);
 }
 
-static bool say_role(const struct member *m, uint8_t r, struct instant now,
-                     struct role_report *report)
+static bool fill_role(const struct member *m, uint8_t r, struct instant now,
+                      struct role_report *report)
 {
 	const struct role *role = &m->roles[r];
 	*report =
@@ -132,7 +132,7 @@ static bool say_role(const struct member *m, uint8_t r, struct instant now,
 		report->endless = role->voter.endless;
 	}
 	if (member_is_candidate(m, r))
-		say_candidate(m, r, now, report);
+		fill_candidate(m, r, now, report);
 	return report->is_candidate || report->top != 0 || report->record.epoch != 0;
 }
 
@@ -144,7 +144,7 @@ static uint32_t relearned_ms(const struct member *m, struct instant now)
 	return ms < UINT32_MAX - 1 ? (uint32_t)ms : UINT32_MAX - 1;
 }
 
-static void say_sender(const struct member *m, struct instant now, struct heartbeat *page)
+static void fill_sender(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	page->minor = WIRE_MINOR;
 	page->cluster = m->setup->cluster_id;
@@ -153,7 +153,7 @@ static void say_sender(const struct member *m, struct instant now, struct heartb
 	page->timing = declared_timing(m, now);
 	page->longest_promise = m->longest_promise;
 	page->voters = m->voters_id;
-	page->chain = membership_word_of(m);
+	page->membership = membership_word_of(m);
 	page->config = m->setup->config_digest;
 	page->paused = m->paused;
 	page->pause_counter = m->pause_counter;
@@ -170,7 +170,7 @@ static void say_sender(const struct member *m, struct instant now, struct heartb
 
 /* Says which roles this member has: on the first page, for the others to know, and where brief
  * reports refer to it. Not where the page is so full that these would not have room. */
-static void say_list(const struct member *m, bool is_common, struct heartbeat *page)
+static void fill_list(const struct member *m, bool is_common, struct heartbeat *page)
 {
 	if (!m->first_page && !is_common)
 		return;
@@ -180,18 +180,18 @@ static void say_list(const struct member *m, bool is_common, struct heartbeat *p
 }
 
 /* Fills the page with the roles that come next, as many as fit. */
-static void say_roles(struct member *m, struct instant now, struct heartbeat *page)
+static void fill_roles(struct member *m, struct instant now, struct heartbeat *page)
 {
 	const bool is_common = listed_by_all(m, now);
 	uint8_t long_ones = 0;
-	say_list(m, is_common, page);
+	fill_list(m, is_common, page);
 	/* With the head of the section of identities, which no role counts as its own. */
 	size_t length = wire_bytes(page) + WIRE_SECTION_BYTES;
 	/* limits.h and wire.c see to it that this much always fits. */
 	assert(length <= WIRE_BODY_BYTES);
 	while (m->next_page_role < m->role_count && long_ones < PAGE_LONG_ROLES_MAX) {
 		struct role_report *report = &page->roles[page->role_count];
-		if (!say_role(m, m->next_page_role, now, report)) {
+		if (!fill_role(m, m->next_page_role, now, report)) {
 			m->next_page_role++;
 			continue;
 		}
@@ -218,22 +218,22 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	m->seq++;
 	m->page_count++;
 	heartbeat_clear(page);
-	say_sender(m, now, page);
-	say_echoes(m, now, page);
-	if (m->chain.page_due) {
-		membership_say(m, &page->generation);
-		m->chain.page_due = false;
+	fill_sender(m, now, page);
+	fill_echoes(m, now, page);
+	if (m->membership.page_due) {
+		membership_fill_report(m, &page->generation);
+		m->membership.page_due = false;
 	} else if (m->fenced_page) {
 		/* Before the claims that build on it. */
-		fence_say(m, now, page);
+		fence_fill_page(m, now, page);
 		m->fenced_page = false;
 	} else {
 		if (m->first_page) {
-			say_requests(m, page);
-			disarm_say(m, now, page);
-			quarantine_say(m, now, page);
+			fill_requests(m, page);
+			disarm_fill_page(m, now, page);
+			quarantine_fill_page(m, now, page);
 		}
-		say_roles(m, now, page);
+		fill_roles(m, now, page);
 		m->first_page = false;
 		m->pages_due = m->next_page_role < m->role_count;
 	}

@@ -117,7 +117,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
 	/* Its epochs must be handed on, even if only others have the role; see handover.c. */
-	if (m->chain.stored.is_unsettled && report->top != 0 && !report->is_candidate)
+	if (m->membership.stored.is_unsettled && report->top != 0 && !report->is_candidate)
 		(void)role_table_place(
 		    step, sender,
 		    &(struct role_report){.role = report->role, .claim = CLAIM_HOLDING});
@@ -152,7 +152,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	 * itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
-	else if (!is_put_off || m->chain.stored.is_unsettled)
+	else if (!is_put_off || m->membership.stored.is_unsettled)
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
 	 * have used its numbers before, and a recording of that incarnation may be newer by
@@ -261,7 +261,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	if (newest) {
 		membership_hear(step, sender, page);
 		if (page->stamp.incarnation != peer->heard.incarnation) {
-			peer->highest_said = 0;
+			peer->highest_reported = 0;
 			peer->new_with_us = false;
 		}
 		peer->heard = page->stamp;
@@ -282,7 +282,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	for (uint8_t i = 0; i < page->role_count; i++)
 		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], echoed);
 	if (instant_before(step->now, fresh_until)) {
-		if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))
+		if (is_taken_whole || (!m->relearning && !m->membership.stored.is_unsettled))
 			epochs_hear(step, sender, page, echoed);
 		disarm_hear(step, page);
 	}

@@ -222,7 +222,7 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 }
 
 /* Whether this member hears the others that answered. */
-static void judge_hearing(const struct judge *judge, const char *name, const cJSON *document)
+static void judge_reachability(const struct judge *judge, const char *name, const cJSON *document)
 {
 	const cJSON *other, *path;
 
@@ -309,7 +309,7 @@ void findings_all(cJSON *found)
 		}
 		judge_sameness(&judge, name, document, standing);
 		judge_clock(&judge, name, member, document);
-		judge_hearing(&judge, name, document);
+		judge_reachability(&judge, name, document);
 		judge_witness(&judge, name, document);
 		judge_disk(&judge, name, member);
 		judge_check(&judge, name, document);

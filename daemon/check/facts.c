@@ -90,9 +90,9 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 		json_ms(found, "ago_ms", instant_since(now, check->ended_at));
 	else
 		(void)cJSON_AddNullToObject(found, "ago_ms");
-	for (unsigned i = 0; i < check->told.count; i++)
-		json_sentence(check->told.items[i].is_lack ? missing : warnings, "%s",
-		              check->told.items[i].text);
+	for (unsigned i = 0; i < check->reported.count; i++)
+		json_sentence(check->reported.items[i].is_lack ? missing : warnings, "%s",
+		              check->reported.items[i].text);
 }
 
 /* The daemon learns such a time-out only when it starts the unit, which may extend it. */

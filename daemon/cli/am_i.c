@@ -40,7 +40,7 @@ static void print_answer(const cJSON *role, const char *self)
 }
 
 /* A line for each change, until the daemon or the reader goes away. */
-static enum exit_code follow(const struct options *options, const char *self)
+static enum exit_code watch_role(const struct options *options, const char *self)
 {
 	const struct control_request request = {.action = "follow", .role = options->operands[0]};
 	const struct span for_ever = {INT64_MAX / 4};
@@ -84,8 +84,9 @@ static enum exit_code run_am_i(const struct options *options)
 		result = is_up(role, self) ? EXIT_DONE : EXIT_REFUSED;
 	}
 	cJSON_Delete(status);
-	return result == EXIT_DONE && option_is_set(options, &watch_option) ? follow(options, self)
-	                                                                    : result;
+	return result == EXIT_DONE && option_is_set(options, &watch_option)
+	           ? watch_role(options, self)
+	           : result;
 }
 
 const struct subcommand command_am_i = {

@@ -41,7 +41,7 @@ struct cleanup {
 	struct error doubt; /* about an expired entry that was left alone; CODE_OK: none */
 };
 
-static void say(void *context, const char *line)
+static void print_line(void *context, const char *line)
 {
 	struct cleanup *cleanup = context;
 	cleanup->done++;
@@ -163,7 +163,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 			                 worker.pid);
 	(void)snprintf(line, sizeof line, "process %" PRId64 ", a worker without a guard: killed",
 	               worker.pid);
-	say(cleanup, line);
+	print_line(cleanup, line);
 	return CODE_OK;
 }
 
@@ -172,7 +172,7 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 	unsigned removed = 0;
 	enum code code = gate_remove_others(cleanup->options->run_dir, NULL, &removed, error);
 	if (removed > 0)
-		say(cleanup, "packet gate: removed");
+		print_line(cleanup, "packet gate: removed");
 	if (code == CODE_DENIED)
 		(void)fprintf(stderr,
 		              "failoverd: cleanup: the packet gate could not be removed, if there "
@@ -194,7 +194,7 @@ static enum code end_resources(struct cleanup *cleanup, struct span force_for, s
 	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
 	    .force_for = force_for,
-	    .report = say,
+	    .report = print_line,
 	    .context = cleanup,
 	};
 	const enum code code = cleanup_run(&cleaning, error);

@@ -237,8 +237,8 @@ static enum code next_answer(struct client *client, const struct move *move, cJS
 	}
 }
 
-static enum exit_code follow(struct client *client, const struct control_request *request,
-                             struct move *move)
+static enum exit_code watch_move(struct client *client, const struct control_request *request,
+                                 struct move *move)
 {
 	enum verdict_of_move verdict = MOVE_GOES_ON;
 	bool asked = false;
@@ -324,7 +324,7 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	    client_send(client, &watch, &error) != CODE_OK)
 		result = client_failed("move", &error);
 	else
-		result = follow(client, &request, &move);
+		result = watch_move(client, &request, &move);
 	client_close(client);
 	if (result == EXIT_DONE)
 		result = await_others(&move);

@@ -46,7 +46,7 @@ static cJSON *ask(struct survey *survey, const struct control_request *request)
 
 /* Lists the roles that would move ("web: beta") or go down ("web: down"). Returns whether no role
  * would go down and a quorum would remain. */
-static bool tell_failure(struct survey *survey, const char *members, char out[TEXT_BYTES])
+static bool describe_failure(struct survey *survey, const char *members, char out[TEXT_BYTES])
 {
 	const struct control_request request = {.action = "what-if", .members = members};
 	cJSON *forecast = ask(survey, &request);
@@ -83,7 +83,7 @@ static bool print_member(struct survey *survey, const cJSON *member)
 	const struct paint *paint = &survey->paint;
 	const char *name = json_string(member, "name", "?");
 	char text[TEXT_BYTES] = "it is not heard now";
-	const bool survives = !turns_is_up(member) || tell_failure(survey, name, text);
+	const bool survives = !turns_is_up(member) || describe_failure(survey, name, text);
 
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
@@ -112,7 +112,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 				continue;
 			pairs++;
 			(void)snprintf(names, sizeof names, "%s,%s", first, second);
-			if (tell_failure(survey, names, text))
+			if (describe_failure(survey, names, text))
 				continue;
 			if (++outages <= PAIRS_SHOWN)
 				text_append(fatal, sizeof fatal, "%s%s and %s",
@@ -314,7 +314,7 @@ const struct subcommand command_quorum = {
     .run = run_quorum,
     .summary = "show the votes, and which failures the cluster would survive",
     .details = "Exit code 0: any one member may fail; 6: not every one may, but there is a quorum; "
-               "3: there is none.",
+	       "3: there is none.",
 };
 
 const struct subcommand command_what_if = {

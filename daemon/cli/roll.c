@@ -692,7 +692,7 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	return roll_progress_finish(&roll->progress, &error) == CODE_OK ? EXIT_DONE : fail(&error);
 }
 
-static void tell_progress(const struct roll_progress *progress)
+static void print_progress(const struct roll_progress *progress)
 {
 	if (progress->done_count == 0 && progress->turn[0] == '\0')
 		return;
@@ -755,7 +755,7 @@ static enum exit_code run_roll(const struct options *options)
 	    !roll_is_alone(options, roll.progress.turn, false))
 		result = EXIT_REFUSED;
 	if (result == EXIT_DONE)
-		tell_progress(&roll.progress);
+		print_progress(&roll.progress);
 	if (result == EXIT_DONE)
 		result = check_turns(&roll, false);
 	for (unsigned i = 0; i < roll.turns.count && result == EXIT_DONE; i++) {

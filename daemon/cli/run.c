@@ -162,7 +162,7 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	if (code == CODE_OK)
 		code = platform_lock(path, &error);
 	if (code == CODE_OK && option_is_set(options, &join_option))
-		code = recall_ask_to_join(options->state_dir, &error);
+		code = join_flag_set(options->state_dir, &error);
 	if (code == CODE_OK)
 		validate_memory(&(struct validation){
 		    options->run_dir,

@@ -225,8 +225,8 @@ static const char *const risks[FORCE_RISKS] = {
     [RISK_FORGOTTEN] = "has lost its state, or is joining",
 };
 
-static void say(const struct setup *setup, uint8_t who, const char *text,
-                char out[ERROR_TEXT_BYTES])
+static void describe_member(const struct setup *setup, uint8_t who, const char *text,
+                            char out[ERROR_TEXT_BYTES])
 {
 	const bool is_named = who != NO_MEMBER;
 
@@ -286,8 +286,8 @@ static uint16_t make_plan(const struct call *call, struct force_plan *plan)
 	}
 	if (plan->verdict == FORCE_SAFE || plan->verdict == FORCE_IF_OFF)
 		return voters;
-	say(setup, plan->verdict >= FORCE_PASSIVE ? plan->who : NO_MEMBER, refusals[plan->verdict],
-	    text);
+	describe_member(setup, plan->verdict >= FORCE_PASSIVE ? plan->who : NO_MEMBER,
+	                refusals[plan->verdict], text);
 	control_refuse(call->client, text);
 	return 0;
 }
@@ -319,7 +319,7 @@ void handle_plan_force(const struct call *call)
 	if (voters == 0 || !make_reason(call->client, call->request->reason, reason))
 		return;
 	json = cJSON_CreateObject();
-	say(setup, plan.who, risks[plan.risk], risk);
+	describe_member(setup, plan.who, risks[plan.risk], risk);
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddBoolToObject(json, "safe", plan.verdict == FORCE_SAFE);
 	json_text(json, "risk", risk, true);
@@ -332,7 +332,7 @@ void handle_force_quorum(const struct call *call)
 {
 	struct event event = {.kind = EVENT_FORCE};
 	struct force_plan plan;
-	struct chain_view view;
+	struct membership_view view;
 	char reason[FORCE_REASON_BYTES];
 	cJSON *json;
 
@@ -344,7 +344,7 @@ void handle_force_quorum(const struct call *call)
 		               "this is safe only if the others are off: --others-are-off");
 		return;
 	}
-	member_view_chain(call->daemon->member, platform_now(), &view);
+	member_view_membership(call->daemon->member, platform_now(), &view);
 	json = cJSON_CreateObject();
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "text", "the voters are forced");
@@ -591,7 +591,8 @@ static void maintain_here(const struct call *call, uint8_t r, uint32_t scopes,
 			found->remains = config->resources[config->roles[r].resources[i]].name;
 }
 
-static void say_where(const struct call *call, const struct role_view *view, char *out, size_t size)
+static void describe_location(const struct call *call, const struct role_view *view, char *out,
+                              size_t size)
 {
 	const struct setup *setup = call->setup;
 	struct member_view self;
@@ -648,7 +649,7 @@ void handle_maintenance(const struct call *call)
 		if (view.owner == call->setup->self && view.owner_phase != PHASE_DOWN)
 			maintain_here(call, r, scopes, &found);
 		else if (!found.is_known || view.owner != NO_MEMBER)
-			say_where(call, &view, found.elsewhere, sizeof found.elsewhere);
+			describe_location(call, &view, found.elsewhere, sizeof found.elsewhere);
 		found.is_known = true;
 	}
 	if (found.is_here)

@@ -50,13 +50,13 @@ void role_location_add(cJSON *to, const struct setup *setup, const struct where 
 
 /* --- followers: after each step, a line for each followed role that has changed */
 
-static void tell_follower(const struct followers *followers, const struct follower *follower)
+static void notify_follower(const struct followers *followers, const struct follower *follower)
 {
 	cJSON *json = cJSON_CreateObject();
 
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "role", followers->setup->roles[follower->role].name);
-	role_location_add(json, followers->setup, &follower->told);
+	role_location_add(json, followers->setup, &follower->reported);
 	if (follower->missing != NULL)
 		json_text(json, "missing", follower->missing, true);
 	control_reply_json(follower->client, json);
@@ -66,14 +66,14 @@ static void tell_follower(const struct followers *followers, const struct follow
 static bool look_again(const struct followers *followers, const struct runner *runner,
                        struct follower *follower)
 {
-	const struct where told = follower->told;
+	const struct where reported = follower->reported;
 	const bool was_whole = follower->missing == NULL;
 
-	follower->told = role_locate(followers->member, follower->role);
-	follower->missing = runner != NULL && follower->told.phase == PHASE_UP
+	follower->reported = role_locate(followers->member, follower->role);
+	follower->missing = runner != NULL && follower->reported.phase == PHASE_UP
 	                        ? runner_missing(runner, follower->role)
 	                        : NULL;
-	return !role_location_equals(&told, &follower->told) ||
+	return !role_location_equals(&reported, &follower->reported) ||
 	       was_whole != (follower->missing == NULL);
 }
 
@@ -100,7 +100,7 @@ void followers_add(struct followers *followers, const struct runner *runner,
 		*follower = (struct follower){.client = client, .role = role};
 		control_keep(client, true);
 		(void)look_again(followers, runner, follower);
-		tell_follower(followers, follower);
+		notify_follower(followers, follower);
 	}
 }
 
@@ -110,7 +110,7 @@ void followers_after_step(struct followers *followers, const struct runner *runn
 		struct follower *follower = &followers->followers[i];
 
 		if (follower->client != NULL && look_again(followers, runner, follower))
-			tell_follower(followers, follower);
+			notify_follower(followers, follower);
 	}
 }
 

@@ -36,8 +36,8 @@ struct setup;
 struct follower {
 	struct control_client *client; /* borrowed until followers_forget; NULL: a free place */
 	uint8_t role;
-	struct where told;   /* last */
-	const char *missing; /* likewise, while the role is up here: see runner_missing */
+	struct where reported; /* last */
+	const char *missing;   /* likewise, while the role is up here: see runner_missing */
 };
 
 struct followers {

@@ -296,7 +296,7 @@ void address_lifetime_close(struct address_lifetime *lifetime)
 	free(lifetime);
 }
 
-void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
+void address_lifetime_update(struct address_lifetime *lifetime, uint8_t role,
                              struct lifetime_lease lease)
 {
 	const struct lifetime_lease *last = &lifetime->last[role];

@@ -64,7 +64,7 @@ struct lifetime_lease {
 };
 
 /* Call after each change, before any address is added under the lease. Does not block. */
-void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
+void address_lifetime_update(struct address_lifetime *lifetime, uint8_t role,
                              struct lifetime_lease lease);
 
 /* network_add, with a lifetime that is extended from then on. */

@@ -18,7 +18,7 @@
 #include "daemon/platform/watchdog.h"
 #include "proto/member.h"
 
-void escalation_follow(struct escalation *escalation, struct instant lease_end, bool may_be_up,
+void escalation_update(struct escalation *escalation, struct instant lease_end, bool may_be_up,
                        struct instant now)
 {
 	const bool is_killing = may_be_up && instant_reached(now, lease_end);
@@ -113,7 +113,7 @@ static enum code read_reason(struct reboot_reason *reason, const char *path)
 	return CODE_OK;
 }
 
-void reboot_reason_recall(struct reboot_reason *reason, const char *state_dir)
+void reboot_reason_load(struct reboot_reason *reason, const char *state_dir)
 {
 	char path[FILE_PATH_BYTES], told[FILE_PATH_BYTES + sizeof TOLD];
 
@@ -148,7 +148,7 @@ static void update(struct escalator *escalator, struct instant now)
 	const struct leases *leases = escalator->settings.leases;
 
 	for (uint8_t r = 0; r < leases->count; r++) {
-		escalation_follow(&escalator->roles[r], leases->end[r], leases_has_claim(leases, r),
+		escalation_update(&escalator->roles[r], leases->end[r], leases_has_claim(leases, r),
 		                  now);
 		if (!escalator->roles[r].is_killing)
 			escalator->again_at[r] = INSTANT_PAST;
@@ -234,7 +234,7 @@ enum code escalator_open(struct escalator *escalator, const struct layer_setting
 		escalator->again_at[r] = INSTANT_PAST;
 	(void)uv_timer_init(settings->loop, &escalator->timer);
 	escalator->timer.data = escalator;
-	reboot_reason_recall(&escalator->last, settings->state_dir);
+	reboot_reason_load(&escalator->last, settings->state_dir);
 	if (escalator->last.fresh)
 		log_write(settings->log, LEVEL_WARNING,
 		          "failoverd rebooted this host at %s, or tried to: %s",
@@ -242,7 +242,7 @@ enum code escalator_open(struct escalator *escalator, const struct layer_setting
 	return CODE_OK;
 }
 
-void escalator_follow(struct escalator *escalator)
+void escalator_update(struct escalator *escalator)
 {
 	const struct instant now = platform_now();
 

@@ -34,7 +34,7 @@ struct escalation {
 };
 
 /* Updates the state. `may_be_up`: the role is not confirmed to be down. */
-void escalation_follow(struct escalation *escalation, struct instant lease_end, bool may_be_up,
+void escalation_update(struct escalation *escalation, struct instant lease_end, bool may_be_up,
                        struct instant now);
 /* When to escalate if nothing changes; INSTANT_NEVER: no need. `release` is the one that was
  * promised with the lease end. */
@@ -82,7 +82,7 @@ struct reboot_reason {
 
 /* Reads the file and renames it to last-escalation.told, so that it is fresh only once. Blocks. A
  * missing or unreadable file leaves `known` false. */
-void reboot_reason_recall(struct reboot_reason *reason, const char *state_dir);
+void reboot_reason_load(struct reboot_reason *reason, const char *state_dir);
 
 /* --- escalation in the worker: logs and kills again, or reboots */
 
@@ -102,7 +102,7 @@ struct escalator {
 enum code escalator_open(struct escalator *escalator, const struct layer_settings *settings,
                          struct error *error);
 /* After each step of the member. */
-void escalator_follow(struct escalator *escalator);
+void escalator_update(struct escalator *escalator);
 /* For a stuck_role: reboots the host if that is configured and escalation_objection has none. */
 void escalator_stuck(struct escalator *escalator, uint8_t role);
 /* The handle is closed in the next turn of the loop. */

@@ -304,7 +304,7 @@ static void look_soon(struct gatekeeper *keeper)
 		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
 }
 
-void gatekeeper_follow(struct gatekeeper *keeper)
+void gatekeeper_update(struct gatekeeper *keeper)
 {
 	if (keeper->gate == NULL)
 		return;
@@ -334,7 +334,7 @@ static void take_over(struct gatekeeper *keeper)
 			gate_lease_end(keeper->gate, slot, INSTANT_PAST);
 		guard_all(keeper, 0);
 	}
-	gatekeeper_follow(keeper);
+	gatekeeper_update(keeper);
 	guard_all(keeper, 0);
 	(void)cover_others(keeper, INSTANT_NEVER);
 	if (gate_forget_rest(keeper->gate, &error) != CODE_OK)

@@ -76,7 +76,7 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings
                           struct error *error);
 /* After each step: writes the lease ends into the gate. Only writes to memory, unless a claim has
  * just ended whose lease had expired or whose role is retired. */
-void gatekeeper_follow(struct gatekeeper *keeper);
+void gatekeeper_update(struct gatekeeper *keeper);
 /* Call for each network change, before any resource acts on it. */
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change);
 /* Binds the processes of a resource to the leases of `roles`, a bit for each. False: they are not

@@ -344,7 +344,7 @@ static bool turn(struct guard *guard, int *status)
 	    guard_enforce(guard->memory, guard->network, now, guard->is_releasing_all);
 	if (atomic_load(&guard->memory->escalates))
 		next = instant_earlier(
-		    next, last_resort_follow(&guard->last_resort, guard->memory, platform_now()));
+		    next, last_resort_update(&guard->last_resort, guard->memory, platform_now()));
 	next = shared_memory_guard_sleeps(guard->memory, now, next_wake(guard, next));
 	unsigned wake = guard_host_wait(guard->host, next, &end);
 	now = platform_now();

@@ -45,7 +45,7 @@ struct layer_settings {
 
 	/* A lease ends before the guard would wake up. */
 	void (*wake_guard)(void *context);
-	/* Passes the role's lease on to address_lifetime_follow. */
+	/* Passes the role's lease on to address_lifetime_update. */
 	void (*limit_addresses)(void *context, uint8_t role, struct lifetime_lease lease);
 	/* Lists what is up of the role, for the log: "db: does not go away, app". */
 	void (*list_up)(void *context, uint8_t role, char *out, size_t size);

@@ -186,7 +186,7 @@ static void reboot_host(const struct last_resort *resort, const struct ledger_en
 		guard_log(LEVEL_ERROR, "guard: %s; retrying", error.text);
 }
 
-struct instant last_resort_follow(struct last_resort *resort, const struct shared_memory *memory,
+struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now)
 {
 	struct instant next = INSTANT_NEVER;
@@ -198,7 +198,7 @@ struct instant last_resort_follow(struct last_resort *resort, const struct share
 		if (id == 0 || lease_end.ns == INSTANT_PAST.ns)
 			continue;
 		const struct ledger_entry *entry = still_up(memory, id);
-		escalation_follow(&resort->roles[i], lease_end, entry != NULL, now);
+		escalation_update(&resort->roles[i], lease_end, entry != NULL, now);
 		struct instant due =
 		    escalation_due(&resort->roles[i], (struct span){atomic_load(&role->release)});
 		due = instant_later(due, resort->again_at);

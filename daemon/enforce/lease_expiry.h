@@ -39,5 +39,5 @@ struct last_resort {
 };
 
 /* Reboots this host if that is due; returns when to check again. */
-struct instant last_resort_follow(struct last_resort *resort, const struct shared_memory *memory,
+struct instant last_resort_update(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now);

@@ -157,7 +157,7 @@ void shared_memory_keep(struct shared_memory *memory, const struct kept *kept)
 	older->sequence = newest + 1;
 }
 
-bool shared_memory_follow(struct shared_memory *memory, const struct kept *kept,
+bool shared_memory_update(struct shared_memory *memory, const struct kept *kept,
                           const struct memory_lease *leases, size_t count)
 {
 	bool wakes = false;

@@ -123,7 +123,7 @@ struct memory_lease {
 	struct instant end;
 	struct span release;
 };
-bool shared_memory_follow(struct shared_memory *memory, const struct kept *kept,
+bool shared_memory_update(struct shared_memory *memory, const struct kept *kept,
                           const struct memory_lease *leases, size_t count);
 /* Reads the newest intact slot; false: there is none. */
 bool shared_memory_kept(const struct shared_memory *memory, struct kept *kept);

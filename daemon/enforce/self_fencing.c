@@ -16,12 +16,12 @@ void leases_read(struct leases *leases, const struct member *member, uint8_t rol
 }
 
 /* The two layers in the kernel: the packet gate and the lifetimes of addresses. */
-static void follow_addresses(struct self_fencing *self_fencing)
+static void update_addresses(struct self_fencing *self_fencing)
 {
 	const struct layer_settings *settings = &self_fencing->settings;
 	const struct leases *leases = settings->leases;
 
-	gatekeeper_follow(&self_fencing->gatekeeper);
+	gatekeeper_update(&self_fencing->gatekeeper);
 	for (uint8_t r = 0; r < leases->count; r++) {
 		const struct lifetime_lease lease = {
 		    .end = leases->end[r],
@@ -33,7 +33,7 @@ static void follow_addresses(struct self_fencing *self_fencing)
 	}
 }
 
-static void follow_memory(struct self_fencing *self_fencing)
+static void update_memory(struct self_fencing *self_fencing)
 {
 	const struct layer_settings *settings = &self_fencing->settings;
 	const struct setup *setup = &settings->config->setup;
@@ -46,7 +46,7 @@ static void follow_memory(struct self_fencing *self_fencing)
 	for (uint8_t r = 0; r < known->count; r++)
 		leases[r] = (struct memory_lease){
 		    .role = setup->roles[r].id, .end = known->end[r], .release = known->release[r]};
-	if (shared_memory_follow(self_fencing->memory, &self_fencing->kept, leases, known->count))
+	if (shared_memory_update(self_fencing->memory, &self_fencing->kept, leases, known->count))
 		settings->wake_guard(settings->context);
 }
 
@@ -64,12 +64,12 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
 	return code == CODE_OK ? gatekeeper_open(&self_fencing->gatekeeper, settings, error) : code;
 }
 
-void self_fencing_follow(struct self_fencing *self_fencing)
+void self_fencing_update(struct self_fencing *self_fencing)
 {
-	follow_memory(self_fencing);
-	follow_addresses(self_fencing);
-	watchdog_layer_follow(&self_fencing->watchdog);
-	escalator_follow(&self_fencing->escalator);
+	update_memory(self_fencing);
+	update_addresses(self_fencing);
+	watchdog_layer_update(&self_fencing->watchdog);
+	escalator_update(&self_fencing->escalator);
 }
 
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role)

@@ -44,7 +44,7 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
                             const struct layer_settings *settings, struct error *error);
 /* Passes the leases to all layers. Only writes to memory, except that a watchdog device may take
  * some milliseconds. */
-void self_fencing_follow(struct self_fencing *self_fencing);
+void self_fencing_update(struct self_fencing *self_fencing);
 /* Shows the guard that the loop is not hung. Call it in every turn. */
 void self_fencing_turn(struct self_fencing *self_fencing);
 /* Whether all required layers cover the role. Checked before each action of a start. */

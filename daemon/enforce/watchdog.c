@@ -22,10 +22,11 @@ enum {
 	SLOW_LOG_EVERY_MS = 60000,
 };
 
-static void say(const struct watchdog_feeder *feeder, enum log_level level, const char *format, ...)
-    __attribute__((format(__printf__, 3, 4)));
+static void log_message(const struct watchdog_feeder *feeder, enum log_level level,
+                        const char *format, ...) __attribute__((format(__printf__, 3, 4)));
 
-static void say(const struct watchdog_feeder *feeder, enum log_level level, const char *format, ...)
+static void log_message(const struct watchdog_feeder *feeder, enum log_level level,
+                        const char *format, ...)
 {
 	char line[LINE_BYTES];
 	va_list args;
@@ -33,7 +34,7 @@ static void say(const struct watchdog_feeder *feeder, enum log_level level, cons
 	va_start(args, format);
 	(void)vsnprintf(line, sizeof line, format, args);
 	va_end(args);
-	feeder->hooks.say(feeder->hooks.context, level, line);
+	feeder->hooks.log_message(feeder->hooks.context, level, line);
 }
 
 static void begin_trouble(struct watchdog_feeder *feeder, const struct error *error)
@@ -41,8 +42,8 @@ static void begin_trouble(struct watchdog_feeder *feeder, const struct error *er
 	if (strcmp(feeder->trouble, error->text) == 0)
 		return;
 	(void)snprintf(feeder->trouble, sizeof feeder->trouble, "%s", error->text);
-	say(feeder, feeder->required ? LEVEL_ERROR : LEVEL_WARNING, "watchdog: %s: %s",
-	    feeder->required ? "required, but cannot be used" : "not used", error->text);
+	log_message(feeder, feeder->required ? LEVEL_ERROR : LEVEL_WARNING, "watchdog: %s: %s",
+	            feeder->required ? "required, but cannot be used" : "not used", error->text);
 }
 
 static void end_trouble(struct watchdog_feeder *feeder)
@@ -51,12 +52,13 @@ static void end_trouble(struct watchdog_feeder *feeder)
 
 	span_text(feeder->policy.timeout, timeout);
 	if (!feeder->proven)
-		say(feeder, LEVEL_INFO,
+		log_message(
+		    feeder, LEVEL_INFO,
 		    "watchdog: %s (%s), resets this host %s after it was last fed; armed while "
 		    "this node owns a role",
 		    feeder->device.path, feeder->facts.identity, timeout);
 	else if (feeder->trouble[0] != '\0')
-		say(feeder, LEVEL_INFO, "watchdog: %s works again", feeder->device.path);
+		log_message(feeder, LEVEL_INFO, "watchdog: %s works again", feeder->device.path);
 	feeder->proven = true;
 	feeder->trouble[0] = '\0';
 }
@@ -101,7 +103,8 @@ void watchdog_feeder_close(struct watchdog_feeder *feeder)
 	if (!feeder->in_use || !feeder->device.is_open)
 		return;
 	if (owns_any(feeder)) {
-		say(feeder, LEVEL_WARNING,
+		log_message(
+		    feeder, LEVEL_WARNING,
 		    "watchdog: left armed, because a role may be up here: it resets this host "
 		    "unless the daemon restarts in time");
 		platform_watchdog_abandon(&feeder->device);
@@ -118,7 +121,7 @@ static bool gains(const struct watchdog_feeder *feeder, uint8_t role, struct ins
 	return gained.ns < 0 || gained.ns >= feeder->heartbeat.ns / 4;
 }
 
-void watchdog_feeder_follow(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
+void watchdog_feeder_update(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
                             struct span release)
 {
 	const bool owned = feeder->ends[role].ns != INSTANT_PAST.ns;
@@ -160,7 +163,8 @@ static void log_silence(const struct watchdog_feeder *feeder, struct span silent
 
 	span_text(span_ms(silent.ns / 1000000), passed);
 	span_text(span_ms(rest.ns < 0 ? 0 : rest.ns / 1000000), left);
-	say(feeder, LEVEL_WARNING,
+	log_message(
+	    feeder, LEVEL_WARNING,
 	    "watchdog: not fed for %s, because no majority has confirmed this owner: this host is "
 	    "reset in %s unless a majority does or all of its roles are down",
 	    passed, left);
@@ -175,9 +179,9 @@ static void log_slow(struct watchdog_feeder *feeder, struct instant after, struc
 		return;
 	feeder->slow_logged_at = after;
 	span_text(span_ms(took.ns / 1000000), text);
-	say(feeder, LEVEL_WARNING,
-	    "watchdog: %s took %s to respond, and blocked the daemon that long",
-	    feeder->device.path, text);
+	log_message(feeder, LEVEL_WARNING,
+	            "watchdog: %s took %s to respond, and blocked the daemon that long",
+	            feeder->device.path, text);
 }
 
 static void log_late(const struct watchdog_feeder *feeder, struct span late)
@@ -186,7 +190,8 @@ static void log_late(const struct watchdog_feeder *feeder, struct span late)
 
 	span_text(late, text);
 	if (late.ns > 0)
-		say(feeder, LEVEL_ERROR,
+		log_message(
+		    feeder, LEVEL_ERROR,
 		    "watchdog: fed %s late: this process was delayed, and a reset would come that "
 		    "much too late",
 		    text);
@@ -200,9 +205,9 @@ static void log_done(const struct watchdog_feeder *feeder, enum watchdog_action 
 
 	span_text(armed, timeout);
 	if (action == WATCHDOG_ARM && owns_any(feeder))
-		say(feeder, LEVEL_INFO, "watchdog: armed with %s", timeout);
+		log_message(feeder, LEVEL_INFO, "watchdog: armed with %s", timeout);
 	if (action == WATCHDOG_DISARM && feeder->feedings > 0)
-		say(feeder, LEVEL_INFO, "watchdog: disarmed: this node owns no role");
+		log_message(feeder, LEVEL_INFO, "watchdog: disarmed: this node owns no role");
 }
 
 static void obey(struct watchdog_feeder *feeder, enum watchdog_action action, struct instant before)
@@ -350,7 +355,7 @@ void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settin
 	    .device = config->watchdog_device,
 	    .timeout = config->watchdog_timeout,
 	    .timing = config->setup.timing,
-	    .hooks = {.context = settings->log, .say = log_line},
+	    .hooks = {.context = settings->log, .log_message = log_line},
 	};
 
 	layer->settings = *settings;
@@ -360,14 +365,14 @@ void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settin
 	watchdog_feeder_open(&layer->feeder, &feeder);
 }
 
-void watchdog_layer_follow(struct watchdog_layer *layer)
+void watchdog_layer_update(struct watchdog_layer *layer)
 {
 	const struct leases *leases = layer->settings.leases;
 
 	if (!layer->is_open)
 		return; /* closed: the loop ends */
 	for (uint8_t r = 0; r < leases->count; r++)
-		watchdog_feeder_follow(&layer->feeder, r, leases->end[r], leases->release[r]);
+		watchdog_feeder_update(&layer->feeder, r, leases->end[r], leases->release[r]);
 	watchdog_feeder_turn(&layer->feeder);
 	schedule(layer);
 }

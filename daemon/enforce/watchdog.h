@@ -22,7 +22,7 @@
 /* Receives each log line, without a newline. */
 struct watchdog_feeder_hooks {
 	void *context;
-	void (*say)(void *context, enum log_level level, const char *line);
+	void (*log_message)(void *context, enum log_level level, const char *line);
 };
 
 struct watchdog_feeder_settings {
@@ -57,7 +57,7 @@ void watchdog_feeder_close(struct watchdog_feeder *feeder);
 
 /* Sets the role's lease end and release; INSTANT_PAST: the role is not owned and is fully down.
  * Does not touch the device. */
-void watchdog_feeder_follow(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
+void watchdog_feeder_update(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
                             struct span release);
 /* Does what is due. The first call takes over a device that an earlier incarnation left armed, and
  * disarms it if no role is owned. That also tests the device before it is needed. */
@@ -85,6 +85,6 @@ struct watchdog_layer {
 
 void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settings *settings);
 /* After each step of the member, before its effects. May block for milliseconds. */
-void watchdog_layer_follow(struct watchdog_layer *layer);
+void watchdog_layer_update(struct watchdog_layer *layer);
 /* The handle is closed in the next turn of the loop. */
 void watchdog_layer_close(struct watchdog_layer *layer);

@@ -110,7 +110,7 @@ void fence_cancel(struct fence *fence, uint64_t member)
 		end_run(&fence->runs[place]);
 }
 
-static void on_said(void *context, const char *line, uint64_t left_out)
+static void on_output(void *context, const char *line, uint64_t left_out)
 {
 	const struct run *run = context;
 	const struct fence_events *events = &run->fence->events;
@@ -129,7 +129,7 @@ static void on_ended(void *context, const struct agent_result *result);
 
 static bool start_agent(struct run *run)
 {
-	const struct agent_events events = {.context = run, .said = on_said, .ended = on_ended};
+	const struct agent_events events = {.context = run, .said = on_output, .ended = on_ended};
 	run->order.method = fence_method_of(run->fence, &run->agents[run->turn]);
 	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], &run->order, &events);
 	return run->agent != NULL;

@@ -190,7 +190,7 @@ static void succeed(struct unfencer *unfencer)
 	end_attempt(unfencer, unfencer->waiting != 0 ? INSTANT_PAST : next);
 }
 
-static void on_said(void *context, const char *line, uint64_t left_out)
+static void on_output(void *context, const char *line, uint64_t left_out)
 {
 	const struct unfencer *unfencer = context;
 
@@ -205,7 +205,7 @@ static void on_ended(void *context, const struct agent_result *result);
 
 static void run(struct unfencer *unfencer, enum fence_purpose purpose)
 {
-	const struct agent_events events = {unfencer, on_said, on_ended};
+	const struct agent_events events = {unfencer, on_output, on_ended};
 	const struct agent_order order = {
 	    .purpose = purpose,
 	    .run_dir = unfencer->settings.run_dir,
@@ -316,7 +316,7 @@ static void on_timer(void *context)
 
 /* --- what the daemon calls */
 
-void unfencer_follow(struct unfencer *unfencer)
+void unfencer_update(struct unfencer *unfencer)
 {
 	if (unfencer == NULL || !unfencer->is_needed)
 		return;

@@ -42,7 +42,7 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 void unfencer_close(struct unfencer *unfencer);
 
 /* After each step of the member, when its effects are applied. */
-void unfencer_follow(struct unfencer *unfencer);
+void unfencer_update(struct unfencer *unfencer);
 /* The role is about to start here: unfencer_allows is false until access is confirmed. */
 void unfencer_require(struct unfencer *unfencer, uint8_t role);
 /* The role is up: one that was adopted whole has nothing to wait for. */

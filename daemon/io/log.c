@@ -46,7 +46,7 @@ struct log {
 	bool ended;
 	size_t first, length; /* of what is in `queue` */
 	uint64_t dropped;
-	uint64_t told;           /* of `dropped`, already written */
+	uint64_t logged;         /* of `dropped`, already written */
 	char queue[QUEUE_BYTES]; /* a ring of strings: of each line the resource and the text */
 };
 
@@ -156,11 +156,11 @@ static void write_lines(void *context)
 	struct line line;
 
 	uv_mutex_lock(&log->mutex);
-	while (log->length > 0 || log->told < log->dropped || !log->closing) {
+	while (log->length > 0 || log->logged < log->dropped || !log->closing) {
 		if (log->length > 0) {
 			dequeue(log, line.resource);
 			dequeue(log, line.text);
-		} else if (log->told < log->dropped) {
+		} else if (log->logged < log->dropped) {
 			const size_t head =
 			    write_head(log->journal, LEVEL_WARNING, line.text, LINE_BYTES);
 
@@ -168,8 +168,8 @@ static void write_lines(void *context)
 			(void)snprintf(line.text + head, LINE_BYTES - head,
 			               "log: %" PRIu64
 			               " lines lost: the reader of the log is too slow",
-			               log->dropped - log->told);
-			log->told = log->dropped;
+			               log->dropped - log->logged);
+			log->logged = log->dropped;
 		} else {
 			uv_cond_wait(&log->changed, &log->mutex);
 			continue;

@@ -88,7 +88,8 @@ static void finish(struct inviter *inviter, enum inviter_end end)
 	hooks->ended(hooks->context, end);
 }
 
-static void say(struct visitor *visitor, enum join_kind kind, const char *text, size_t length)
+static void send_message(struct visitor *visitor, enum join_kind kind, const char *text,
+                         size_t length)
 {
 	uint8_t *message = malloc(JOIN_SEALED_BYTES + length);
 	if (message == NULL)
@@ -100,7 +101,7 @@ static void say(struct visitor *visitor, enum join_kind kind, const char *text, 
 
 static void refuse(struct visitor *visitor, const char *why)
 {
-	say(visitor, JOIN_REFUSED, why, strlen(why));
+	send_message(visitor, JOIN_REFUSED, why, strlen(why));
 	dismiss(visitor);
 }
 
@@ -134,7 +135,7 @@ static void send_file(struct inviter *inviter)
 	if (instant_before(inviter->until, stored))
 		inviter->until = stored;
 	for (uint8_t token = 0; token < inviter->settings.count; token++)
-		say(guest_with(inviter, token), JOIN_FILE, text, length);
+		send_message(guest_with(inviter, token), JOIN_FILE, text, length);
 }
 
 static void take_hello(struct visitor *visitor, const uint8_t *message, size_t length)
@@ -201,7 +202,7 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 		return;
 	}
 	visitor->stage = VISITOR_ACCEPTED;
-	say(visitor, JOIN_ACCEPTED, "", 0);
+	send_message(visitor, JOIN_ACCEPTED, "", 0);
 	hooks->joined(hooks->context, &visitor->guest, visitor->session.words);
 	send_file(inviter);
 }

@@ -40,23 +40,23 @@ uint32_t resource_news_seconds(const struct resource_view *view, struct instant 
 	return seconds < 0 ? 0 : seconds < UINT32_MAX ? (uint32_t)seconds : UINT32_MAX - 1;
 }
 
-static bool is_due(const struct resource_said *said, const struct resource_report *report,
+static bool is_due(const struct resource_sent *sent, const struct resource_report *report,
                    struct instant now)
 {
-	return !said->is_known || said->state != report->state ||
-	       strcmp(said->detail, report->detail) != 0 ||
-	       said->in_maintenance != (report->maintenance_s != 0) ||
-	       strcmp(said->reason, report->reason) != 0 ||
-	       instant_since(now, said->at).ns >= REPEAT.ns;
+	return !sent->is_known || sent->state != report->state ||
+	       strcmp(sent->detail, report->detail) != 0 ||
+	       sent->in_maintenance != (report->maintenance_s != 0) ||
+	       strcmp(sent->reason, report->reason) != 0 ||
+	       instant_since(now, sent->at).ns >= REPEAT.ns;
 }
 
 /* False: it is due and does not fit. */
-static bool say_one(struct resource_news *news, uint8_t resource, const struct resource_view *view,
-                    struct heartbeat *page, struct instant now)
+static bool add_report(struct resource_news *news, uint8_t resource,
+                       const struct resource_view *view, struct heartbeat *page, struct instant now)
 {
-	struct resource_said *said = view->state == RESOURCE_UNFIT
-	                                 ? &news->unfit_said[news->role_of[resource]]
-	                                 : &news->said[resource];
+	struct resource_sent *sent = view->state == RESOURCE_UNFIT
+	                                 ? &news->unfit_sent[news->role_of[resource]]
+	                                 : &news->sent[resource];
 	struct resource_report *report = &page->resources[page->resource_count];
 	memset(report, 0, sizeof *report);
 	report->role = news->config->setup.roles[news->role_of[resource]].id;
@@ -66,22 +66,23 @@ static bool say_one(struct resource_news *news, uint8_t resource, const struct r
 	resource_view_text(view, report->detail, sizeof report->detail);
 	report->maintenance_s = view->maintenance_s;
 	memcpy(report->reason, view->reason, strnlen(view->reason, sizeof report->reason - 1));
-	if (!is_due(said, report, now))
+	if (!is_due(sent, report, now))
 		return true;
 	page->resource_count++;
 	if (wire_bytes(page) > WIRE_BODY_BYTES) {
 		page->resource_count--;
 		return false;
 	}
-	*said = (struct resource_said){.is_known = true, .at = now, .state = report->state};
-	memcpy(said->detail, report->detail, sizeof said->detail);
-	said->in_maintenance = report->maintenance_s != 0;
-	memcpy(said->reason, report->reason, sizeof said->reason);
+	*sent = (struct resource_sent){.is_known = true, .at = now, .state = report->state};
+	memcpy(sent->detail, report->detail, sizeof sent->detail);
+	sent->in_maintenance = report->maintenance_s != 0;
+	memcpy(sent->reason, report->reason, sizeof sent->reason);
 	return true;
 }
 
-void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
-                       const struct leases *leases, struct heartbeat *page, struct instant now)
+void resource_news_fill_page(struct resource_news *news, struct resource_source source,
+                             const struct leases *leases, struct heartbeat *page,
+                             struct instant now)
 {
 	const uint8_t count = news->config->resource_count;
 	/* A page about fenced members carries nothing else. */
@@ -90,31 +91,31 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
 		const uint8_t role = news->role_of[resource];
 		bool is_ours = role < leases->count && leases_has_claim(leases, role);
 		struct resource_view view;
-		const bool is_stray = eyes.find_stray(eyes.context, resource, &view);
+		const bool is_stray = source.find_stray(source.context, resource, &view);
 		if (is_ours && !is_stray)
-			eyes.look(eyes.context, resource, &view);
-		if ((is_ours || is_stray) && (page->resource_count == RESOURCES_SAID_MAX ||
-		                              !say_one(news, resource, &view, page, now)))
+			source.look(source.context, resource, &view);
+		if ((is_ours || is_stray) && (page->resource_count == RESOURCES_PER_PAGE ||
+		                              !add_report(news, resource, &view, page, now)))
 			return;
 		if (!is_ours && !is_stray)
-			news->said[resource].is_known = false;
+			news->sent[resource].is_known = false;
 		news->next = (uint8_t)(resource + 1);
 	}
 }
 
 /* Its end is said once; if that page is lost, the last report goes stale. */
-void resource_news_say_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
+void resource_news_add_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
                               struct heartbeat *page, struct instant now)
 {
 	const uint8_t subject = (uint8_t)(CONFIG_RESOURCES_MAX + role);
 	const bool is_any = faults.unstopped[0] != '\0' || faults.unfencing[0] != '\0';
-	if ((!is_any && news->said[subject].state != RESOURCE_FAILED) || page->fenced_count != 0 ||
-	    page->resource_count == RESOURCES_SAID_MAX)
+	if ((!is_any && news->sent[subject].state != RESOURCE_FAILED) || page->fenced_count != 0 ||
+	    page->resource_count == RESOURCES_PER_PAGE)
 		return;
 	struct resource_view view = {.state = is_any ? RESOURCE_FAILED : RESOURCE_DOWN};
 	(void)snprintf(view.detail, sizeof view.detail, "%s", faults.unstopped);
 	(void)snprintf(view.reason, sizeof view.reason, "%s", faults.unfencing);
-	(void)say_one(news, subject, &view, page, now);
+	(void)add_report(news, subject, &view, page, now);
 }
 
 struct owner_faults resource_news_faults(const struct resource_news *news, uint8_t role,
@@ -126,16 +127,16 @@ struct owner_faults resource_news_faults(const struct resource_news *news, uint8
 	                     : (struct owner_faults){"", ""};
 }
 
-void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
+void resource_news_add_why(struct resource_news *news, uint8_t role, const char *why,
                            struct heartbeat *page, struct instant now)
 {
-	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_SAID_MAX)
+	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_PER_PAGE)
 		return;
 	const int part = RESOURCE_DETAIL_BYTES - 1;
 	struct resource_view view = {.state = RESOURCE_UNFIT};
 	(void)snprintf(view.detail, sizeof view.detail, "%.*s", part, why);
 	(void)snprintf(view.reason, sizeof view.reason, "%.*s", part, why + strlen(view.detail));
-	(void)say_one(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
+	(void)add_report(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
 }
 
 const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,

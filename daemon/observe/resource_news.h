@@ -16,7 +16,7 @@
 #include "proto/wire/heartbeat.h"
 
 /* The last report that was sent about a resource. */
-struct resource_said {
+struct resource_sent {
 	bool is_known;
 	struct instant at;
 	enum resource_state state;
@@ -37,7 +37,7 @@ struct resource_heard {
 /* Of one member; any more are not named. */
 enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
 
-/* After the resources, one for each role: what resource_news_say_faults reports. */
+/* After the resources, one for each role: what resource_news_add_faults reports. */
 enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };
 
 /* Why a role cannot run on a member, as that last reported it. */
@@ -51,17 +51,17 @@ struct resource_news {
 	uint64_t ids[NEWS_SUBJECTS];
 	uint8_t role_of[NEWS_SUBJECTS]; /* ROLES_MAX: of none */
 	uint8_t next;                   /* whose turn it is to be said */
-	struct resource_said said[NEWS_SUBJECTS];
+	struct resource_sent sent[NEWS_SUBJECTS];
 	struct resource_heard heard[NEWS_SUBJECTS];
 	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
-	struct resource_said unfit_said[ROLES_MAX];
+	struct resource_sent unfit_sent[ROLES_MAX];
 	struct unfit_heard unfit[ROLES_MAX][MEMBERS_MAX];
 };
 
 /* *news is all zero before; `config` is borrowed from then on. */
 void resource_news_open(struct resource_news *news, const struct config *config);
 /* Access to the resources of this host; see runner_view. */
-struct resource_eyes {
+struct resource_source {
 	void (*look)(const void *context, uint8_t resource, struct resource_view *view);
 	/* False: it is no stray, nor was it recently, and *view is untouched. */
 	bool (*find_stray)(const void *context, uint8_t resource, struct resource_view *view);
@@ -70,8 +70,9 @@ struct resource_eyes {
 
 /* Adds to a page what is due of roles to which this host has a claim and of its strays, as far as
  * there is room. */
-void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
-                       const struct leases *leases, struct heartbeat *page, struct instant now);
+void resource_news_fill_page(struct resource_news *news, struct resource_source source,
+                             const struct leases *leases, struct heartbeat *page,
+                             struct instant now);
 /* What is wrong on the owner of a role, apart from the resources of the configuration; "" for
  * nothing. */
 struct owner_faults {
@@ -80,13 +81,13 @@ struct owner_faults {
 	const char *unfencing; /* as from unfencer_problem */
 };
 /* Likewise those. */
-void resource_news_say_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
+void resource_news_add_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
                               struct heartbeat *page, struct instant now);
 /* As the member has reported them lately. Borrowed until the next call. */
 struct owner_faults resource_news_faults(const struct resource_news *news, uint8_t role,
                                          uint8_t member, struct instant now);
 /* Likewise why the role cannot run here; nothing where `why` is "". */
-void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
+void resource_news_add_why(struct resource_news *news, uint8_t role, const char *why,
                            struct heartbeat *page, struct instant now);
 /* That reason, as the member has reported it lately, or "". Borrowed until the next call. */
 const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,

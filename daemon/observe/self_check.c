@@ -67,7 +67,7 @@ static void add_finding(struct self_check *check, bool is_lack, bool of_resource
 	finding->is_lack = is_lack;
 	finding->is_of_resource = of_resource;
 	(void)snprintf(finding->text, sizeof finding->text, "%s", text);
-	if (of_resource && !is_in(&check->told, text))
+	if (of_resource && !is_in(&check->reported, text))
 		log_write(check->settings.log, LEVEL_WARNING, "check: %s", text);
 }
 
@@ -104,8 +104,9 @@ static void on_output(void *context, const char *bytes, size_t length)
 
 static bool shows(const struct self_check *check, bool is_lack)
 {
-	for (unsigned i = 0; i < check->told.count; i++)
-		if (check->told.items[i].is_of_resource && check->told.items[i].is_lack == is_lack)
+	for (unsigned i = 0; i < check->reported.count; i++)
+		if (check->reported.items[i].is_of_resource &&
+		    check->reported.items[i].is_lack == is_lack)
 			return true;
 	return false;
 }
@@ -140,7 +141,7 @@ static void on_ended(void *context, const struct program_end *end)
 	else
 		add_finding(check, false, true,
 		            "the check of this host did not finish: see `failoverd check` there");
-	check->told = check->next;
+	check->reported = check->next;
 	if (check->is_outdated)
 		run(check, false);
 	else

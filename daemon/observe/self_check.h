@@ -49,11 +49,11 @@ struct self_check {
 	struct command command;
 	struct timer *timer;     /* owned; rings for the next run, and when one takes too long */
 	struct program *program; /* owned; NULL: none runs */
-	struct self_check_list told; /* by the last run */
-	struct instant began_at;     /* of the last run, or of the one under way */
-	bool is_asked;               /* self_check_refresh has started that one */
-	bool is_outdated;            /* another run follows it at once */
-	struct instant ended_at;     /* of the last run that ended in time; 0: there was none */
+	struct self_check_list reported; /* by the last run */
+	struct instant began_at;         /* of the last run, or of the one under way */
+	bool is_asked;                   /* self_check_refresh has started that one */
+	bool is_outdated;                /* another run follows it at once */
+	struct instant ended_at;         /* of the last run that ended in time; 0: there was none */
 	struct instant tried_at;     /* end of the last run, however it ended; 0: there was none */
 	struct instant calm_at;      /* no run begins by itself before */
 	struct self_check_list next; /* by the one under way */

@@ -21,8 +21,8 @@ enum {
 	CHILD_GROUP_BYTES = 256,
 	CHILD_MARK_BYTES = 64,
 	CHILD_CAUSE_BYTES = 32,
-	CHILD_INPUT_BYTES = 4096,    /* input that is passed at the start */
-	CHILD_SAY_BYTES = 32 * 1024, /* input that waits for a child that keeps reading */
+	CHILD_INPUT_BYTES = 4096,      /* input that is passed at the start */
+	CHILD_QUEUE_BYTES = 32 * 1024, /* input that waits for a child that keeps reading */
 };
 
 /* PATH of programs whose configuration does not say otherwise. */
@@ -153,7 +153,7 @@ const struct child_id *platform_child_id(const struct child *child);
 void platform_child_go(struct child *child);
 
 /* Sends input to a child that listens; never blocks. False: the input does not fit beside what is
- * unread (at least CHILD_SAY_BYTES do), or there is no reader. The child may then have received a
+ * unread (at least CHILD_QUEUE_BYTES do), or there is no reader. The child may then have received a
  * part, and must be ended. */
 bool platform_child_write(struct child *child, const void *bytes, size_t length);
 

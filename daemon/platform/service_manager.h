@@ -90,8 +90,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 /* During each order from now on, `busy` is called about every SERVICE_BUSY_MS for as long as the
  * manager answers and the service is within its own time-outs, extensions included. */
 enum { SERVICE_BUSY_MS = 5000 };
-void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
-                           void *context);
+void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context),
+                        void *context);
 /* Whether this user may give orders for the service; gives none. CODE_DENIED as above. */
 enum code service_may_order(struct service_manager *manager, struct error *error);
 /* The user who is stopping or restarting the service now; "": unknown. For messages only. Blocks

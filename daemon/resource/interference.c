@@ -93,7 +93,7 @@ void repairs_give_up(struct repairs *repairs)
 
 struct instant repairs_log_at(const struct repairs *repairs)
 {
-	if (repairs->total == repairs->told)
+	if (repairs->total == repairs->logged)
 		return INSTANT_NEVER;
 	return repairs->pause.ns == 0 ? INSTANT_PAST : repairs->log_at;
 }
@@ -101,7 +101,7 @@ struct instant repairs_log_at(const struct repairs *repairs)
 bool repairs_mark_logged(struct repairs *repairs, struct instant now)
 {
 	const bool is_first = repairs->pause.ns == 0;
-	repairs->told = repairs->total;
+	repairs->logged = repairs->total;
 	repairs->pause = is_first ? PAUSE_FIRST : backoff(repairs->pause, PAUSE_LIMIT, 1);
 	repairs->log_at = instant_plus(now, repairs->pause);
 	return is_first;

@@ -37,7 +37,7 @@ struct repairs {
 	struct instant gone_at;    /* of the last */
 	struct instant back_at;    /* when it was last restored */
 	char by[REPAIRS_BY_BYTES]; /* the last remover; "": unknown */
-	uint32_t total, told;      /* of all; of those the log has */
+	uint32_t total, logged;    /* of all; of those the log has */
 	int64_t second;            /* of the clock; the newest that `counts` holds */
 	uint16_t counts[REPAIRS_MINUTE_S];
 	struct instant window; /* the second over which repairs are judged */

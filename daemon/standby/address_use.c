@@ -144,7 +144,7 @@ static void conclude(const struct address_use *use, struct sought *sought)
 
 /* An answer counts only if the role was down a tick before the question and still is a tick after
  * it. So it is not that of an owner that was just leaving, or whose heartbeat was on its way. */
-static void follow(struct address_use *use, struct sought *sought)
+static void update(struct address_use *use, struct sought *sought)
 {
 	struct finding *finding = &sought->finding;
 	uint64_t epoch = 0;
@@ -169,7 +169,7 @@ static void on_tick(void *context)
 
 	timer_set(use->timer, span_ms(TICK_MS));
 	for (unsigned i = 0; i < use->count; i++)
-		follow(use, &use->sought[i]);
+		update(use, &use->sought[i]);
 }
 
 bool address_use_find(const struct address_use *use, uint8_t resource,

@@ -71,7 +71,7 @@ struct standby {
 	struct resource_site site;
 	struct user self;
 	struct timer *timer; /* owned */
-	uint64_t changes;    /* as of the last standby_follow */
+	uint64_t changes;    /* as of the last standby_update */
 	bool is_drained;
 	struct instant paused_until;
 	struct instant seek_at; /* no search for a unit or agent begins before */
@@ -254,7 +254,7 @@ static bool is_awaited(const struct standby *standby)
 	return false;
 }
 
-void standby_follow_release(struct standby *standby)
+void standby_update_release(struct standby *standby)
 {
 	if (standby != NULL && is_awaited(standby))
 		timer_set(standby->timer, (struct span){0});
@@ -577,7 +577,7 @@ static void on_turn(void *context)
 		judge(standby, r, now);
 }
 
-void standby_follow(struct standby *standby)
+void standby_update(struct standby *standby)
 {
 	if (standby == NULL || standby->changes == standby->settings.strays->changes)
 		return;
@@ -725,7 +725,7 @@ static enum code fill(struct standby *standby, struct error *error)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	rank_subjects(standby);
 	timer_set(standby->timer, span_ms(STAGGER_MS));
-	standby_follow(standby);
+	standby_update(standby);
 	check_for_unfencing(standby, false);
 	return platform_boot(&standby->site.boot, error);
 }

@@ -41,12 +41,12 @@ struct standby_settings {
 /* Leaves *standby alone if there is nothing to watch. May block to look up users. */
 enum code standby_open(struct standby **standby, const struct standby_settings *settings,
                        struct error *error);
-/* After strays_follow, and before a role is started. Writes to memory and nothing else. Accepts
+/* After strays_update, and before a role is started. Writes to memory and nothing else. Accepts
  * NULL. */
-void standby_follow(struct standby *standby);
+void standby_update(struct standby *standby);
 /* After a step of a release, which may now wait for a monitor. Writes to memory and nothing else.
  * Accepts NULL. */
-void standby_follow_release(struct standby *standby);
+void standby_update_release(struct standby *standby);
 /* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
 bool standby_allows(const struct standby *standby, uint8_t role);
 /* For a shutdown: how long the strays may take in all to have one stop each, and its result. Zero:

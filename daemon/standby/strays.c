@@ -204,7 +204,7 @@ static uint64_t claims_of(const struct leases *leases)
 	return claims;
 }
 
-void strays_follow(struct strays *strays)
+void strays_update(struct strays *strays)
 {
 	const uint64_t before = strays->claims;
 	strays->claims = claims_of(strays->settings.leases);

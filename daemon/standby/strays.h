@@ -82,7 +82,7 @@ struct strays {
 enum code strays_open(struct strays *strays, const struct strays_settings *settings,
                       struct error *error);
 /* After each step of the member: claims that came or went. Writes to memory and nothing else. */
-void strays_follow(struct strays *strays);
+void strays_update(struct strays *strays);
 /* The claim to the role no longer covers these slots (bits). Writes to memory and nothing else. */
 void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots);
 /* A change of a role's address schedules a check. */

@@ -343,40 +343,40 @@ void store_close(struct store *store, void (*closed)(void *context), void *conte
 
 /* --- loading with log messages, and the request to join */
 
-enum code recall_state(const struct recall *recall, struct durable *durable, bool *remembered,
-                       struct error *error)
+enum code state_load(const struct state_source *source, struct durable *durable, bool *remembered,
+                     struct error *error)
 {
 	enum store_origin origin = STORE_NONE;
 	struct error why;
 	enum code code =
-	    store_load(recall->directory, &recall->owner, durable, &origin, &why, error);
+	    store_load(source->directory, &source->owner, durable, &origin, &why, error);
 
 	if (code != CODE_OK)
 		return code;
 	*remembered = origin == STORE_FOUND || origin == STORE_SALVAGED;
 	if (why.code == CODE_DAMAGED)
-		store_set_aside(recall->directory);
+		store_set_aside(source->directory);
 	switch (origin) {
 	case STORE_FOUND:
-		log_write(recall->log, LEVEL_DEBUG, "%sstate: read, incarnation %" PRIu32,
-		          recall->head, durable->incarnation);
+		log_write(source->log, LEVEL_DEBUG, "%sstate: read, incarnation %" PRIu32,
+		          source->head, durable->incarnation);
 		break;
 	case STORE_SALVAGED:
-		log_write(recall->log, LEVEL_ERROR,
+		log_write(source->log, LEVEL_ERROR,
 		          "%sstate: %s; the previous copy serves only as a lower bound: this "
 		          "member votes again when it has recovered its state from the others",
-		          recall->head, why.text);
+		          source->head, why.text);
 		break;
 	case STORE_LOST:
-		log_write(recall->log, LEVEL_ERROR,
+		log_write(source->log, LEVEL_ERROR,
 		          "%sstate: %s; it cannot be used: this member starts without state, and "
 		          "votes when it has recovered it from the others",
-		          recall->head, why.text);
+		          source->head, why.text);
 		break;
 	case STORE_NONE:
-		log_write(recall->log, LEVEL_INFO,
-		          "%sstate: none in %s: this member starts without state", recall->head,
-		          recall->directory);
+		log_write(source->log, LEVEL_INFO,
+		          "%sstate: none in %s: this member starts without state", source->head,
+		          source->directory);
 		break;
 	}
 	return CODE_OK;
@@ -384,7 +384,7 @@ enum code recall_state(const struct recall *recall, struct durable *durable, boo
 
 static const char JOIN[] = "join";
 
-enum code recall_ask_to_join(const char *directory, struct error *error)
+enum code join_flag_set(const char *directory, struct error *error)
 {
 	char path[FILE_PATH_BYTES];
 	enum code code = file_make_directory(directory, 0700, error);
@@ -397,7 +397,7 @@ enum code recall_ask_to_join(const char *directory, struct error *error)
 }
 
 /* Any owner and any file type will do. */
-bool recall_is_asked_to_join(const char *directory)
+bool join_flag_is_set(const char *directory)
 {
 	char path[FILE_PATH_BYTES];
 	uv_fs_t request;
@@ -410,7 +410,7 @@ bool recall_is_asked_to_join(const char *directory)
 	return is_there;
 }
 
-void recall_has_joined(const char *directory)
+void join_flag_clear(const char *directory)
 {
 	char path[FILE_PATH_BYTES];
 

@@ -83,7 +83,7 @@ void store_close(struct store *store, void (*closed)(void *context), void *conte
 
 struct log;
 
-struct recall {
+struct state_source {
 	const char *directory; /* of the state */
 	struct state_owner owner;
 	struct log *log;
@@ -92,12 +92,12 @@ struct recall {
 
 /* store_load, which also logs the outcome and sets a damaged file aside. Blocks. `remembered`:
  * *durable is set; otherwise the member starts as new. */
-enum code recall_state(const struct recall *recall, struct durable *durable, bool *remembered,
-                       struct error *error);
+enum code state_load(const struct state_source *source, struct durable *durable, bool *remembered,
+                     struct error *error);
 
 /* A request to join is a file in the state directory until the state itself records it. So it
  * survives a crash, applies to one start rather than to each worker, and works when a service
  * manager runs the command. These functions block. */
-enum code recall_ask_to_join(const char *directory, struct error *error);
-bool recall_is_asked_to_join(const char *directory);
-void recall_has_joined(const char *directory);
+enum code join_flag_set(const char *directory, struct error *error);
+bool join_flag_is_set(const char *directory);
+void join_flag_clear(const char *directory);

@@ -138,7 +138,7 @@ void message_serve(void)
 
 enum { PROCESSES_MAX = 4, WHY_BYTES = 160 };
 
-static_assert(sizeof(struct store_place) + sizeof(struct store_message) <= CHILD_SAY_BYTES,
+static_assert(sizeof(struct store_place) + sizeof(struct store_message) <= CHILD_QUEUE_BYTES,
               "the first request fits one write");
 
 struct process {

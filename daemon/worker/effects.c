@@ -141,7 +141,7 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 	plain_make(text); /* it may contain text typed on other members */
 	log_event(daemon->log, notice_id(effect->as.decision.kind),
 	          decision_level(&effect->as.decision), "%s", text);
-	notifier_tell(daemon->notifier, &effect->as.decision, text);
+	notifier_send(daemon->notifier, &effect->as.decision, text);
 	journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
 }
 
@@ -230,7 +230,7 @@ static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
 	const struct owner_faults faults = {unstopped != NULL ? unstopped : "", unfencing};
 
 	(void)unfencer_problem(daemon->unfencer, role, unfencing, sizeof unfencing);
-	resource_news_say_faults(&daemon->resource_news, role, faults, &daemon->page, now);
+	resource_news_add_faults(&daemon->resource_news, role, faults, &daemon->page, now);
 }
 
 /* Fills the rest of the page with reports that no rule reads. */
@@ -240,14 +240,15 @@ static void add_reports(struct daemon *daemon)
 
 	hosts_fill_page(&daemon->hosts, &daemon->page);
 	matcher_fill_page(daemon->matcher, &daemon->page, now);
-	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
-	                  &daemon->leases, &daemon->page, now);
+	resource_news_fill_page(&daemon->resource_news,
+	                        (struct resource_source){look, find_stray, daemon}, &daemon->leases,
+	                        &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		add_faults(daemon, r, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		resource_news_say_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
+		resource_news_add_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
 		                      &daemon->page, now);
-	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
+	receipt_fill_page(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }
 
 /* Each page is signed once and tagged for each receiver. */

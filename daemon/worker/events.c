@@ -39,15 +39,15 @@ void events_step(struct daemon *daemon, struct event event)
 	if (daemon->effects.broken != NULL)
 		end_broken(daemon, event.kind);
 	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
-	self_fencing_follow(&daemon->self_fencing);
-	strays_follow(&daemon->strays);
-	standby_follow(daemon->standby);
+	self_fencing_update(&daemon->self_fencing);
+	strays_update(&daemon->strays);
+	standby_update(daemon->standby);
 	effects_apply(daemon);
 	if (!is_closing(daemon))
-		reannounce_follow(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
-	retire_follow(&daemon->retire);
-	unfencer_follow(daemon->unfencer);
-	realtime_follow(&daemon->realtime, &daemon->leases);
+		reannounce_update(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
+	retire_update(&daemon->retire);
+	unfencer_update(daemon->unfencer);
+	realtime_update(&daemon->realtime, &daemon->leases);
 	daemon->stepping = false;
 	followers_after_step(&daemon->dispatcher.followers,
 	                     is_closing(daemon) ? NULL : daemon->runner);
@@ -182,7 +182,7 @@ static void record_stray(void *context, uint8_t role, uint8_t resource, bool run
 	                                       .text = text};
 
 	journal_resource(daemon->journal, &daemon->config, &change);
-	notifier_tell_stray(daemon->notifier,
+	notifier_send_stray(daemon->notifier,
 	                    &(struct stray_notice){role, change.resource, runs, text});
 }
 
@@ -324,7 +324,7 @@ static void wake_up(void *context)
 
 /* Runs right before the loop sleeps, and sets the timer to the current deadline. After it has
  * fired, the timer must move forward, or the loop would spin. */
-static void follow_deadline(uv_prepare_t *prepare)
+static void arm_deadline(uv_prepare_t *prepare)
 {
 	struct daemon *daemon = prepare->data;
 
@@ -359,7 +359,7 @@ enum code events_open(struct daemon *daemon, struct error *error)
 	(void)uv_prepare_init(&daemon->loop, &daemon->prepare);
 	(void)uv_timer_init(&daemon->loop, &daemon->writers.timer);
 	daemon->prepare.data = daemon->writers.timer.data = daemon;
-	(void)uv_prepare_start(&daemon->prepare, follow_deadline);
+	(void)uv_prepare_start(&daemon->prepare, arm_deadline);
 	return wakeup_open(&daemon->wakeup, &daemon->loop, wake_up, daemon, error);
 }
 
@@ -471,9 +471,9 @@ static void stopped(void *context, uint8_t role, uint16_t slots)
 	struct daemon *daemon = context;
 
 	strays_set_stopped(&daemon->strays, role, slots);
-	standby_follow(daemon->standby);
+	standby_update(daemon->standby);
 	if (slots != 0)
-		standby_follow_release(daemon->standby);
+		standby_update_release(daemon->standby);
 }
 
 static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)

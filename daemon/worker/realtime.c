@@ -85,7 +85,7 @@ static void hold_latency(struct realtime *realtime)
 		          realtime->slow.text);
 }
 
-void realtime_follow(struct realtime *realtime, const struct leases *leases)
+void realtime_update(struct realtime *realtime, const struct leases *leases)
 {
 	bool is_owner = false;
 

@@ -37,5 +37,5 @@ void realtime_begin(struct realtime *realtime, const struct config *config);
 /* Logs what this host did not allow. `loop` and `log` are borrowed until closed. */
 void realtime_open(struct realtime *realtime, uv_loop_t *loop, struct log *log);
 /* After the effects of each step: an owner with a short lease requests low wake-up latency. */
-void realtime_follow(struct realtime *realtime, const struct leases *leases);
+void realtime_update(struct realtime *realtime, const struct leases *leases);
 void realtime_close(struct realtime *realtime);

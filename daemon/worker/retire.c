@@ -260,7 +260,7 @@ void retire_open(struct retire *retire, const struct retire_settings *settings,
 		log_write(settings->log, LEVEL_WARNING, "%s", error.text);
 }
 
-void retire_follow(struct retire *retire)
+void retire_update(struct retire *retire)
 {
 	char path[FILE_PATH_BYTES];
 	for (uint8_t r = 0; r < ROLES_MAX && retire->roles >> r != 0; r++) {

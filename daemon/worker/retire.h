@@ -19,7 +19,7 @@ struct cleanup_remains;
 struct retire_settings {
 	struct config *config; /* borrowed, as are the rest; see retire_open */
 	const char *run_dir;
-	const struct member *member;           /* not asked before retire_follow */
+	const struct member *member;           /* not asked before retire_update */
 	const struct cleanup_remains *remains; /* of roles without a claim; they are retired, too */
 	struct log *log;
 	bool is_kept; /* what is up here outlives this process: the configuration must, too */
@@ -44,7 +44,7 @@ void retire_load(struct retire *retire, const struct kept *kept);
 void retire_preview(struct config *config, const char *run_dir, uint64_t role);
 
 /* After each step: forgets the definition of a retired role that is down. */
-void retire_follow(struct retire *retire);
+void retire_update(struct retire *retire);
 
 /* Whether `role` may start: nothing it would start is a resource of a retired role that is not down
  * yet, or has the name of one. */

@@ -218,12 +218,12 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	const struct setup *setup = &daemon->config.setup;
 	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
 	const struct store_hooks hooks = events_store_hooks(daemon);
-	const bool joins = recall_is_asked_to_join(daemon->state_dir);
+	const bool joins = join_flag_is_set(daemon->state_dir);
 	bool remembered = false;
 	uint64_t seed;
-	const struct recall recall = {
+	const struct state_source source = {
 	    .directory = daemon->state_dir, .owner = owner, .log = daemon->log, .head = ""};
-	enum code code = recall_state(&recall, &daemon->durable, &remembered, error);
+	enum code code = state_load(&source, &daemon->durable, &remembered, error);
 
 	if (code == CODE_OK)
 		code = store_open(&daemon->store, &daemon->loop, daemon->state_dir, &owner, &hooks,
@@ -244,7 +244,7 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 		return error_wrap(error, "this member cannot store its promises");
 	store_watch(daemon->store);
 	if (joins)
-		recall_has_joined(daemon->state_dir);
+		join_flag_clear(daemon->state_dir);
 	return CODE_OK;
 }
 

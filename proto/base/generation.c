@@ -83,7 +83,7 @@ static bool is_none_or_change(struct change change, struct voters voters)
 bool generation_report_is_sound(const struct generation_report *report, uint64_t digest)
 {
 	return succession_is_sound(&report->succession, &report->voters) &&
-	       is_none_or_change(report->stance.wish, report->voters) &&
+	       is_none_or_change(report->stance.desired, report->voters) &&
 	       is_none_or_change(report->stance.proposal, report->voters) &&
 	       generation_digest(&report->succession, &report->voters) == digest;
 }

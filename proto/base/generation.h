@@ -56,16 +56,16 @@ struct succession {
 /* What a member says about the next change. */
 struct stance {
 	uint64_t file;          /* voters_digest of the voters that its file names */
-	struct change wish;     /* the one that it would agree to */
+	struct change desired;  /* the one that it would agree to */
 	uint64_t ballot;        /* its own, as a proposer; 0: none */
 	struct change proposal; /* in that ballot; none while it asks for promises */
 };
 
 /* What every page says of the section of generations. */
-enum chain_word {
-	CHAIN_UNKNOWN, /* the sender never sends it, and follows no change */
-	CHAIN_QUIET,   /* it has nothing to say: it is settled, and has accepted nothing */
-	CHAIN_SAID,    /* a page of this heartbeat has it */
+enum membership_word {
+	MEMBERSHIP_UNKNOWN, /* the sender never sends it, and follows no change */
+	MEMBERSHIP_QUIET,   /* it has nothing to say: it is settled, and has accepted nothing */
+	MEMBERSHIP_SENT,    /* a page of this heartbeat has it */
 };
 
 /* The section itself. */

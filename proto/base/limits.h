@@ -34,11 +34,11 @@ enum {
 	ANSWERS_MAX = 4,
 	/* Resources a page may speak of, and what it says of each with its terminating zero: they
 	 * take what room is left, and the others have their turn on the next page. */
-	RESOURCES_SAID_MAX = 6,
+	RESOURCES_PER_PAGE = 6,
 	RESOURCE_DETAIL_BYTES = 80,
 	/* Things to compare that a page may speak of, likewise in turn; and the version of a
 	 * program with its terminating zero. */
-	MATCHES_SAID_MAX = 4,
+	MATCHES_PER_PAGE = 4,
 	VERSION_BYTES = 24,
 
 	/* Send times kept to date a vote. At the fastest allowed heartbeat (2 ms) this covers 2 s

@@ -59,7 +59,7 @@ static bool is_dead(const struct member *m, const uint8_t now[MEMBERS_MAX], uint
 	return with > 1 || was_dead ? silent == with : false;
 }
 
-static void tell(struct step *step, bool silent, uint8_t path, uint8_t peer)
+static void log_change(struct step *step, bool silent, uint8_t path, uint8_t peer)
 {
 	step_log(step,
 	         (struct decision){.kind = silent ? DECISION_PATH_SILENT : DECISION_PATH_HEARD,
@@ -68,19 +68,19 @@ static void tell(struct step *step, bool silent, uint8_t path, uint8_t peer)
 	                           .span = step->m->timing.lease});
 }
 
-static void tell_path(struct step *step, const uint8_t now[MEMBERS_MAX], uint8_t path)
+static void log_path(struct step *step, const uint8_t now[MEMBERS_MAX], uint8_t path)
 {
 	struct member *m = step->m;
 	const uint8_t bit = (uint8_t)(1u << path);
 	const bool dead = is_dead(m, now, path), was_dead = (m->dead_paths & bit) != 0;
 	if (dead != was_dead)
-		tell(step, dead, path, NO_MEMBER);
+		log_change(step, dead, path, NO_MEMBER);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		/* What was said of the network was said of no single member. */
-		bool told = !was_dead && (m->peers[p].silent_paths & bit) != 0;
+		bool is_logged = !was_dead && (m->peers[p].silent_paths & bit) != 0;
 		bool is = (now[p] & bit) != 0;
-		if (!dead && is != told && is_looked_at(m, p))
-			tell(step, is, path, p);
+		if (!dead && is != is_logged && is_looked_at(m, p))
+			log_change(step, is, path, p);
 	}
 	m->dead_paths = (uint8_t)(dead ? m->dead_paths | bit : m->dead_paths & ~bit);
 }
@@ -110,7 +110,7 @@ void silent_paths_update(struct step *step)
 	if (!step_reached(step, instant_plus(m->paths_changed_at, patience)))
 		return;
 	for (uint8_t path = 0; path < PATHS_MAX; path++)
-		tell_path(step, now, path);
+		log_path(step, now, path);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		m->peers[p].silent_paths = now[p];
 	m->paths_changed_at = INSTANT_NEVER;

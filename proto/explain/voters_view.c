@@ -12,11 +12,11 @@
 #include "proto/voters/proposal.h"
 #include "proto/voters/two_node.h"
 
-static void view_members(const struct member *m, struct instant now, struct chain_view *view)
+static void view_members(const struct member *m, struct instant now, struct membership_view *view)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct chain_peer *said = &m->chain.peers[p];
+		const struct membership_peer *said = &m->membership.peers[p];
 		if (membership_is_reached(m, p, now)) {
 			view->present |= member_bit(p);
 			count++;
@@ -30,11 +30,11 @@ static void view_members(const struct member *m, struct instant now, struct chai
 }
 
 /* A member without a vote has no wish of its own. */
-static uint8_t count_wishes(const struct member *m, struct instant now, struct change *change)
+static uint8_t count_supporters(const struct member *m, struct instant now, struct change *change)
 {
 	uint8_t count = change->kind != CHANGE_NONE;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct change its = m->chain.peers[p].stance.wish;
+		const struct change its = m->membership.peers[p].stance.desired;
 		if (its.kind == CHANGE_NONE || !peer_counts(m, p, now))
 			continue;
 		if (count == 0)
@@ -56,33 +56,36 @@ static bool have_forgotten(const struct member *m, struct instant now)
 	return left < quorum_of(m->voters.count);
 }
 
-static void view_change(const struct member *m, struct instant now, struct chain_view *view)
+static void view_change(const struct member *m, struct instant now, struct membership_view *view)
 {
-	const struct wish wish = proposal_of(m, now);
+	const struct proposal desired = proposal_of(m, now);
 	const uint8_t dissenter = proposal_dissenter(m, now);
-	view->change = wish.change;
-	const uint8_t wishes = count_wishes(m, now, &view->change);
+	view->change = desired.change;
+	const uint8_t supporters = count_supporters(m, now, &view->change);
 	view->accepted = paxos_leading(m, &view->change);
-	const bool is_stuck = wish.hindrance == HINDRANCE_NO_QUORUM &&
-	                      (m->chain.stored.is_unsettled || m->chain.stored.promised != 0);
-	if (!is_stuck && (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ)))
+	const bool is_stuck =
+	    desired.hindrance == HINDRANCE_NO_QUORUM &&
+	    (m->membership.stored.is_unsettled || m->membership.stored.promised != 0);
+	if (!is_stuck && (view->accepted > 0 || (supporters == 0 && !m->file_voters_differ)))
 		return;
-	view->hindrance = is_stuck && have_forgotten(m, now) ? HINDRANCE_FORGOTTEN : wish.hindrance;
-	view->who = wish.who;
+	view->hindrance =
+	    is_stuck && have_forgotten(m, now) ? HINDRANCE_FORGOTTEN : desired.hindrance;
+	view->who = desired.who;
 	if (view->hindrance != HINDRANCE_NONE)
 		return;
 	if (dissenter != NO_MEMBER) {
 		view->hindrance = HINDRANCE_FILES;
 		view->who = dissenter;
-	} else if (wishes < view->needed) {
+	} else if (supporters < view->needed) {
 		view->hindrance = HINDRANCE_OPINIONS;
 	}
 }
 
-void member_view_chain(const struct member *m, struct instant now, struct chain_view *view)
+void member_view_membership(const struct member *m, struct instant now,
+                            struct membership_view *view)
 {
-	const struct succession *own = &m->chain.stored;
-	*view = (struct chain_view){
+	const struct succession *own = &m->membership.stored;
+	*view = (struct membership_view){
 	    .succession = own,
 	    .voters = &m->voters,
 	    .is_closed =
@@ -91,7 +94,7 @@ void member_view_chain(const struct member *m, struct instant now, struct chain_
 	    .who = NO_MEMBER,
 	    .pair = two_node_state_of(m, now),
 	};
-	if (view->is_closed && !m->chain.is_informed)
+	if (view->is_closed && !m->membership.is_informed)
 		view->awaited = handover_awaited(m, now);
 	view_members(m, now, view);
 	view_change(m, now, view);

@@ -44,7 +44,7 @@ enum pair_state {
 };
 enum { PAIR_STATES = PAIR_BARRED + 1 };
 
-struct chain_view {
+struct membership_view {
 	/* Borrowed until the next step. A voter need not be a member of this setup. */
 	const struct succession *succession;
 	const struct voters *voters;
@@ -61,7 +61,8 @@ struct chain_view {
 	enum pair_state pair;
 };
 
-void member_view_chain(const struct member *m, struct instant now, struct chain_view *view);
+void member_view_membership(const struct member *m, struct instant now,
+                            struct membership_view *view);
 /* For how long this member has not reached `member`, as `drop_voter_after` counts it; 0: it
  * does. */
 struct span member_silence(const struct member *m, uint8_t member, struct instant now);

@@ -37,7 +37,7 @@ enum {
 	 * to wait longer for the cluster to notice. */
 	AGAIN_LIMIT_S = 300,
 	/* To every voter that is reachable several heartbeats bring the news in this time. */
-	SAID_LEASES = 2,
+	REPORT_LEASES = 2,
 };
 
 /* --- whom */
@@ -205,7 +205,7 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[member].fencing;
 	/* What is still said of an earlier time would be taken for the answer to this request. */
-	fencing->said_until = INSTANT_PAST;
+	fencing->reported_until = INSTANT_PAST;
 	fencing->was_found = false;
 	fencing->asked = true;
 	fencing->asked_at = step->now;
@@ -307,10 +307,11 @@ void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation, stru
 	fencing->incarnation = incarnation;
 	fencing->asked_at = asked_at;
 	fencing->off_at = step->now;
-	fencing->said_until = instant_plus(step->now, span_times(m->timing.lease, SAID_LEASES));
+	fencing->reported_until =
+	    instant_plus(step->now, span_times(m->timing.lease, REPORT_LEASES));
 	step_changed(step);
 	fence_learn(step, &(struct fence_news){.member = member,
-	                                       .teller = m->setup->self,
+	                                       .reporter = m->setup->self,
 	                                       .incarnation = incarnation,
 	                                       .off_after = asked_at});
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
@@ -361,11 +362,11 @@ enum { DOUBT_S = 60 };
 /* --- believing */
 
 /* Only a node that could take the role itself is believed. */
-static bool may_tell(const struct member *m, uint8_t r, uint8_t teller)
+static bool may_report(const struct member *m, uint8_t r, uint8_t reporter)
 {
 	if (r < m->setup->role_count)
-		return member_is_listed(m, r, teller);
-	const struct peer_role_report *heard = &m->peers[teller].roles[r];
+		return member_is_listed(m, r, reporter);
+	const struct peer_role_report *heard = &m->peers[reporter].roles[r];
 	return heard->known && heard->report.is_candidate;
 }
 
@@ -390,11 +391,11 @@ static void end_freshness(struct step *step, const struct fence_news *news)
 	    !instant_before(peer->heard_at, news->off_after))
 		return;
 	peer->fresh_until = step->now;
-	if (news->teller != step->m->setup->self)
+	if (news->reporter != step->m->setup->self)
 		step_log_limited(
 		    step, (struct decision){.kind = DECISION_FOUND_OFF,
 		                            .peer = news->member,
-		                            .other = news->teller,
+		                            .other = news->reporter,
 		                            .epoch = news->incarnation,
 		                            .span = instant_since(step->now, peer->heard_at)});
 }
@@ -403,7 +404,7 @@ void fence_learn(struct step *step, const struct fence_news *news)
 {
 	struct member *m = step->m;
 	for (uint8_t r = 0; r < m->role_count; r++) {
-		if (!may_tell(m, r, news->teller))
+		if (!may_report(m, r, news->reporter))
 			continue;
 		if (!can_be_off(m, r, news->member))
 			continue;
@@ -427,24 +428,24 @@ void fence_learn(struct step *step, const struct fence_news *news)
 
 /* --- reporting */
 
-static bool is_said(const struct fencing *fencing, struct instant now)
+static bool is_reported(const struct fencing *fencing, struct instant now)
 {
-	return instant_before(now, fencing->said_until);
+	return instant_before(now, fencing->reported_until);
 }
 
 bool fence_has_news(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (is_said(&m->peers[p].fencing, now))
+		if (is_reported(&m->peers[p].fencing, now))
 			return true;
 	return false;
 }
 
-void fence_say(const struct member *m, struct instant now, struct heartbeat *page)
+void fence_fill_page(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct fencing *fencing = &m->peers[p].fencing;
-		if (!is_said(fencing, now))
+		if (!is_reported(fencing, now))
 			continue;
 		int64_t ago_ms = instant_since(now, fencing->asked_at).ns / 1000000 + 1;
 		page->fenced[page->fenced_count++] = (struct fenced){
@@ -464,7 +465,7 @@ bool fence_covers(const struct member *m, const struct role_report *report, stru
 	const struct fencing *fencing = &m->peers[holder].fencing;
 	/* A status query follows the last renewal so closely that a voter may not know which came
 	 * first. Waiting for that vote would delay the fencing. */
-	return is_said(fencing, now) && !fencing->was_found &&
+	return is_reported(fencing, now) && !fencing->was_found &&
 	       report->by.incarnation <= fencing->incarnation &&
 	       instant_before(since, fencing->asked_at);
 }
@@ -492,7 +493,7 @@ static void hear_incarnation(struct step *step, uint8_t sender, const struct hea
 		voter_hear_incarnation(&m->roles[r].voter, page->sender, page->stamp, until);
 	if (fencing->off_at.ns == INSTANT_PAST.ns || !instant_before(fencing->off_at, echoed_at))
 		return;
-	fencing->off_at = fencing->said_until = INSTANT_PAST;
+	fencing->off_at = fencing->reported_until = INSTANT_PAST;
 	if (page->stamp.incarnation > fencing->incarnation)
 		return;
 	m->peers[sender].status.is_disproved = true;
@@ -514,7 +515,7 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
 		                          1);
 		struct fence_news news = {
 		    .member = member_index(m, fenced->member),
-		    .teller = sender,
+		    .reporter = sender,
 		    .incarnation = fenced->incarnation,
 		    .off_after = instant_minus(echoed_at, ago),
 		};

@@ -30,7 +30,7 @@ void fence_learn(struct step *step, const struct fence_news *news);
 void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
                 struct instant echoed_at);
 bool fence_has_news(const struct member *m, struct instant now);
-void fence_say(const struct member *m, struct instant now, struct heartbeat *page);
+void fence_fill_page(const struct member *m, struct instant now, struct heartbeat *page);
 /* This member says that what the holder of `report` is promised there, unchanged since `since`,
  * is void. */
 bool fence_covers(const struct member *m, const struct role_report *report, struct instant since,

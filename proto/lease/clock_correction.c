@@ -37,7 +37,7 @@ enum {
 	/* The rate is measured over a heartbeat, and over no less than this. */
 	WINDOW_MS = 250,
 	/* So many windows in a row are not a disturbance of the measuring. */
-	WINDOWS_TOLD = 4,
+	WINDOWS_BEFORE_LOG = 4,
 	MILLION = 1000000,
 	BOUND_PPM = DRIFT_PER_MILLE * 1000,
 	/* Beyond what any kernel does: a reading like this is none. */
@@ -87,8 +87,8 @@ static void count_gained(struct member *m, struct span gained)
 		voter_prolong(&m->roles[r].voter, gained);
 	retract_note_correction(m, m->now, gained);
 	passive_count_gained(m, gained);
-	if (m->chain.is_informed)
-		m->chain.settles_at = instant_shift(m->chain.settles_at, gained.ns);
+	if (m->membership.is_informed)
+		m->membership.settles_at = instant_shift(m->membership.settles_at, gained.ns);
 	/* What was over at the step before does not come back to life. */
 	if (m->abstaining)
 		m->abstain_until = instant_shift(m->abstain_until, gained.ns);
@@ -97,13 +97,13 @@ static void count_gained(struct member *m, struct span gained)
 static void log_slew(struct step *step, struct slew *slew)
 {
 	const int64_t off = slew->ppm < 0 ? -slew->ppm : slew->ppm;
-	const bool is_beyond = off > (slew->told ? BOUND_PPM / 2 : BOUND_PPM);
+	const bool is_beyond = off > (slew->is_logged ? BOUND_PPM / 2 : BOUND_PPM);
 
-	slew->windows = is_beyond == slew->told ? 0 : slew->windows + 1;
-	if (slew->windows < WINDOWS_TOLD)
+	slew->windows = is_beyond == slew->is_logged ? 0 : slew->windows + 1;
+	if (slew->windows < WINDOWS_BEFORE_LOG)
 		return;
 	slew->windows = 0;
-	slew->told = is_beyond;
+	slew->is_logged = is_beyond;
 	step_log(step, (struct decision){.kind = is_beyond ? DECISION_CLOCK_SLEWED
 	                                                   : DECISION_CLOCK_STEADY,
 	                                 .peer = NO_MEMBER,
@@ -205,9 +205,9 @@ void slew_end_leases(struct step *step)
 {
 	for (uint8_t r = 0; r < step->m->role_count; r++) {
 		struct claim *claim = &step->m->roles[r].claim;
-		const struct instant told = slew_expected(step->m, claim);
-		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, told))
-			lease_shorten(claim, told);
+		const struct instant is_logged = slew_expected(step->m, claim);
+		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, is_logged))
+			lease_shorten(claim, is_logged);
 	}
 }
 
@@ -318,7 +318,7 @@ static void go_on_without(struct member *m, struct span missed)
 		for (uint8_t r = 0; r < m->role_count; r++)
 			count_as_earlier(&peer->roles[r].fresh_until, missed);
 		/* What it says of others who were off would be believed of too late a moment. */
-		peer->fencing.said_until = INSTANT_PAST;
+		peer->fencing.reported_until = INSTANT_PAST;
 		peer->lag.least.ns -= missed.ns;
 		peer->lag.missed_at = INSTANT_PAST;
 	}

@@ -98,7 +98,7 @@ void epochs_hear(struct step *step, uint8_t sender, const struct heartbeat *page
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
 	if (page->unsure_epoch != 0 || !listed_are_known(m, page) ||
-	    stamp_newer(m->chain.peers[sender].since, page->stamp))
+	    stamp_newer(m->membership.peers[sender].since, page->stamp))
 		return;
 	page_set_add(&peer->fresh, page->stamp, page->has_requests);
 	peer->is_learned |= page_set_is_complete(&peer->fresh);

@@ -165,7 +165,7 @@ static bool nothing_is_stored_that_was_not_asked_for(const struct member *m)
 }
 
 /* An empty set of voters has no majority. */
-static bool somebody_has_a_vote(const struct member *m)
+static bool has_a_voter(const struct member *m)
 {
 	return m->voters.count > 0 && m->voters.count <= MEMBERS_MAX;
 }
@@ -206,7 +206,7 @@ static const char *whole_check(const struct member *m)
 		return "its tables are within their limits";
 	if (!nothing_is_stored_that_was_not_asked_for(m))
 		return "nothing is stored that was not asked for";
-	if (!somebody_has_a_vote(m))
+	if (!has_a_voter(m))
 		return "somebody has a vote";
 	if (!it_abstains_until_its_promises_are_over(m))
 		return "it abstains until its promises are over";

@@ -171,7 +171,7 @@ static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, stru
 	const struct member *m = step->m;
 	if (m->roles[r].voter.by.incarnation == m->incarnation &&
 	    m->roles[r].voter.by.seq >= first_seq)
-		add_own_vote(step, r, sharing_said(m, r), support);
+		add_own_vote(step, r, sharing_declared(m, r), support);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self)
 			add_vote(m, r, p, first_seq, support);

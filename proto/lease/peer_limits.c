@@ -34,7 +34,7 @@ enum {
 	CREDIT_MS = 1000,
 	CATCH_UP_LEAPS = 1024,
 	RECORD_CREDIT = 64, /* pages: more than a heartbeat has */
-	TELL_MS = 60000,
+	LOG_INTERVAL_MS = 60000,
 	INCARNATIONS_LEAP = 100,
 	/* Long beside the 20 minutes for which a member may have to abstain each time. */
 	LONE_WORD_MS = 24 * 3600 * 1000,
@@ -52,11 +52,11 @@ static uint64_t near_epoch(const struct member *m)
 	return m->epoch_followed > reserved ? m->epoch_followed : reserved;
 }
 
-static bool majority_said(const struct member *m, uint64_t epoch)
+static bool majority_reported(const struct member *m, uint64_t epoch)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (m->peers[p].highest_said >= epoch &&
+		if (m->peers[p].highest_reported >= epoch &&
 		    voters_contain(&m->voters, m->setup->members[p].id))
 			count++;
 	return count >= quorum_of(m->voters.count);
@@ -66,18 +66,19 @@ static bool majority_said(const struct member *m, uint64_t epoch)
 static void follow_majority(struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_limits_is_ahead(m, p) && majority_said(m, m->peers[p].highest_said))
-			m->epoch_followed = m->peers[p].highest_said;
+		if (peer_limits_is_ahead(m, p) &&
+		    majority_reported(m, m->peers[p].highest_reported))
+			m->epoch_followed = m->peers[p].highest_reported;
 }
 
-static bool is_credible(struct step *step, uint8_t sender, uint64_t epoch)
+static bool is_plausible(struct step *step, uint8_t sender, uint64_t epoch)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
 	if (epoch <= near_epoch(m))
 		return true;
-	if (epoch > peer->highest_said)
-		peer->highest_said = epoch;
+	if (epoch > peer->highest_reported)
+		peer->highest_reported = epoch;
 	if (m->relearning)
 		follow_majority(m);
 	const uint64_t near = near_epoch(m);
@@ -97,15 +98,15 @@ static bool is_credible(struct step *step, uint8_t sender, uint64_t epoch)
 
 bool peer_limits_is_ahead(const struct member *m, uint8_t peer)
 {
-	return m->peers[peer].highest_said > near_epoch(m);
+	return m->peers[peer].highest_reported > near_epoch(m);
 }
 
-static void tell(struct step *step, struct decision decision)
+static void log_decision(struct step *step, struct decision decision)
 {
 	struct peer *peer = &step->m->peers[decision.peer];
 	if (instant_before(step->now, peer->disbelieved_until))
 		return;
-	peer->disbelieved_until = instant_plus(step->now, span_ms(TELL_MS));
+	peer->disbelieved_until = instant_plus(step->now, span_ms(LOG_INTERVAL_MS));
 	step_log(step, decision);
 }
 
@@ -144,9 +145,9 @@ bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarna
 		    (uint8_t)(agree + (m->peers[p].remembers >= incarnation - INCARNATIONS_LEAP));
 	if (agree >= (others < 2 ? others : 2))
 		return true;
-	tell(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
-	                             .epoch = incarnation,
-	                             .peer = sender});
+	log_decision(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
+	                                     .epoch = incarnation,
+	                                     .peer = sender});
 	return false;
 }
 
@@ -174,9 +175,9 @@ bool peer_limits_restart(struct step *step, uint8_t sender)
 		return true;
 	/* One member is always the first to report a clone. */
 	if (instant_reached(step->now, instant_plus(peer->remembers_since, m->timing.lease)))
-		tell(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
-		                             .epoch = peer->remembers,
-		                             .peer = sender});
+		log_decision(step, (struct decision){.kind = DECISION_INCARNATION_DISBELIEVED,
+		                                     .epoch = peer->remembers,
+		                                     .peer = sender});
 	return false;
 }
 
@@ -253,8 +254,8 @@ static void judge_claim(struct step *step, uint8_t sender, struct role_report *r
 	if (role == 0)
 		return;
 	if (report->claim != CLAIM_NONE)
-		tell(step,
-		     (struct decision){.kind = DECISION_UNLISTED, .role = role, .peer = sender});
+		log_decision(step, (struct decision){
+				       .kind = DECISION_UNLISTED, .role = role, .peer = sender});
 	take_out_claim(report);
 }
 
@@ -264,12 +265,12 @@ bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *rep
 	if (report->is_candidate)
 		judge_claim(step, sender, report);
 	uint64_t highest = highest_of(report);
-	if (is_credible(step, sender, highest))
+	if (is_plausible(step, sender, highest))
 		return true;
-	tell(step, (struct decision){.kind = DECISION_DISBELIEVED,
-	                             .role = report->role,
-	                             .epoch = highest,
-	                             .peer = sender});
+	log_decision(step, (struct decision){.kind = DECISION_DISBELIEVED,
+	                                     .role = report->role,
+	                                     .epoch = highest,
+	                                     .peer = sender});
 	/* As much of it as may be of this member itself, before its host restarted. */
 	report->top = m->epoch_jump > m->epoch_approached ? m->epoch_jump : m->epoch_approached;
 	report->record = (struct record){0};
@@ -295,16 +296,17 @@ bool peer_limits_record(struct step *step, uint8_t sender, uint8_t r, const stru
 	step->has_paid_for_records = rate_limit_take(&m->peers[sender].records_full_at, step->now,
 	                                             span_ms(CREDIT_MS), RECORD_CREDIT);
 	if (!step->has_paid_for_records)
-		tell(step, (struct decision){.kind = DECISION_RECORD_DISBELIEVED,
-		                             .role = role->id,
-		                             .peer = sender});
+		log_decision(step, (struct decision){.kind = DECISION_RECORD_DISBELIEVED,
+		                                     .role = role->id,
+		                                     .peer = sender});
 	return step->has_paid_for_records;
 }
 
 uint64_t peer_limits_need(struct step *step, uint8_t sender, uint64_t epoch)
 {
-	if (is_credible(step, sender, epoch))
+	if (is_plausible(step, sender, epoch))
 		return epoch;
-	tell(step, (struct decision){.kind = DECISION_DISBELIEVED, .epoch = epoch, .peer = sender});
+	log_decision(
+	    step, (struct decision){.kind = DECISION_DISBELIEVED, .epoch = epoch, .peer = sender});
 	return 0;
 }

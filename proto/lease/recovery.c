@@ -24,7 +24,7 @@ static void distrust_state(struct step *step)
 	struct member *m = step->m;
 	if (m->relearning)
 		return;
-	m->relearning = m->state_lost = m->chain.has_known = true;
+	m->relearning = m->state_lost = m->membership.has_known = true;
 	m->relearned_write_seq = 0;
 	m->relearned_at = INSTANT_NEVER;
 	/* What was heard before was not taken for more than this member knew itself. */
@@ -101,7 +101,7 @@ void recovery_update(struct step *step)
 	/* A cluster that starts for the first time has no history, so nothing can be missed unless
 	 * a majority lost its disks at once. */
 	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
-	is_enough = is_enough && (!m->chain.stored.is_unsettled || handover_is_vouched(m));
+	is_enough = is_enough && (!m->membership.stored.is_unsettled || handover_is_vouched(m));
 	all_new = all_new && handover_may_be_new(m, heard == others, step->now);
 	if (!is_enough && !all_new)
 		return;

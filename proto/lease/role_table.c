@@ -24,7 +24,7 @@ enum {
 	SHARES = 3,
 	/* A node that was not heard for so many leases, or has another file since. */
 	IDLE_LEASES = 10,
-	TELL_MS = 60000,
+	LOG_INTERVAL_MS = 60000,
 };
 
 static void clear(struct member *m, uint8_t r, uint64_t id)
@@ -106,12 +106,12 @@ static uint8_t append(struct member *m, uint64_t id)
 	return m->role_count++;
 }
 
-static void tell(struct step *step, uint8_t sender)
+static void log_decision(struct step *step, uint8_t sender)
 {
 	struct peer *peer = &step->m->peers[sender];
 	if (instant_before(step->now, peer->crowds_until))
 		return;
-	peer->crowds_until = instant_plus(step->now, span_ms(TELL_MS));
+	peer->crowds_until = instant_plus(step->now, span_ms(LOG_INTERVAL_MS));
 	step_log(step, (struct decision){.kind = DECISION_TOO_MANY_ROLES,
 	                                 .peer = sender,
 	                                 .count = share(step->m)});
@@ -129,7 +129,7 @@ static uint8_t make_place(struct step *step, uint8_t sender, const struct role_r
 	if (has_its_share(m, sender)) {
 		made = reuse(step, report->role, sender);
 		if (made == ROLES_MAX)
-			tell(step, sender);
+			log_decision(step, sender);
 		return made;
 	}
 	made = append(m, report->role);

@@ -45,7 +45,7 @@ const struct identities *sharing_heard(const struct member *m, uint8_t r, uint8_
 	return report->identities.count > 0 ? &report->identities : file_says(m, r);
 }
 
-const struct identities *sharing_said(const struct member *m, uint8_t r)
+const struct identities *sharing_declared(const struct member *m, uint8_t r)
 {
 	const struct claim *claim = &m->roles[r].claim;
 	return claim->grow_seq != 0 ? &claim->grown : &claim->covers;

@@ -11,7 +11,7 @@
 
 /* What the claim that this peer was last heard of, or that of this member, covers. */
 const struct identities *sharing_heard(const struct member *m, uint8_t role, uint8_t peer);
-const struct identities *sharing_said(const struct member *m, uint8_t role);
+const struct identities *sharing_declared(const struct member *m, uint8_t role);
 /* Another role that this vote is promised for, to another than `claimant`, and that has some of
  * `what`; ROLES_MAX: none. */
 uint8_t sharing_promised(const struct member *m, uint8_t role, uint64_t claimant,

@@ -222,8 +222,8 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
 	    .relearning = m->relearning && m->relearned_write_seq == 0,
-	    .voters = membership_is_storing(m) ? m->chain.next_voters : m->voters,
-	    .succession = m->chain.next,
+	    .voters = membership_is_storing(m) ? m->membership.next_voters : m->voters,
+	    .succession = m->membership.next,
 	    .witness_version = m->passive.highest,
 	};
 	for (uint8_t r = 0; r < m->role_count; r++) {

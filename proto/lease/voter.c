@@ -129,10 +129,10 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
  * host that really starts over has lost its kept memory, so it was usually off for longer than the
  * promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
  */
-bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
+bool voter_free(struct voter *voter, uint64_t claimant, struct stamp sent)
 {
 	assert(claimant != 0);
-	if (voter->holder != claimant || !stamp_continues(said, voter->by))
+	if (voter->holder != claimant || !stamp_continues(sent, voter->by))
 		return false;
 	voter->holder = 0;
 	return true;
@@ -147,12 +147,12 @@ static bool shorten(struct voter *voter, struct instant needed)
 	return true;
 }
 
-bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp said,
+bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp sent,
                    struct instant needed)
 {
 	assert(claimant != 0);
 	return voter->holder == claimant && voter->granted == epoch &&
-	       stamp_continues(said, voter->by) && shorten(voter, needed);
+	       stamp_continues(sent, voter->by) && shorten(voter, needed);
 }
 
 /*
@@ -175,23 +175,23 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 
 /* Not free at once: this may be the first of several pages, and a later one may report a claim. A
  * machine that lost its disk may have the same incarnation again; and a page may come late. */
-void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
+void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until)
 {
 	assert(claimant != 0);
 	if (voter->holder != claimant || !voter->endless ||
-	    said.incarnation < voter->by.incarnation || stamp_continues(said, voter->by) ||
-	    stamp_continues(voter->by, said))
+	    sent.incarnation < voter->by.incarnation || stamp_continues(sent, voter->by) ||
+	    stamp_continues(voter->by, sent))
 		return;
 	voter->endless = false;
 	voter->until = instant_later(voter->until, until);
 }
 
-bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp said,
+bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp sent,
                        struct instant needed)
 {
 	assert(claimant != 0);
-	return voter->holder == claimant && said.incarnation > voter->by.incarnation &&
+	return voter->holder == claimant && sent.incarnation > voter->by.incarnation &&
 	       shorten(voter, needed);
 }
 

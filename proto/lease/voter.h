@@ -59,12 +59,12 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
                          const struct voter_terms *terms, struct instant now,
                          enum refusal_reason *reason);
 
-/* `claimant` says on the fresh page `said` that it has no claim. True if that freed this vote. */
-bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said);
+/* `claimant` says on the fresh page `sent` that it has no claim. True if that freed this vote. */
+bool voter_free(struct voter *voter, uint64_t claimant, struct stamp sent);
 
-/* `claimant` says on the page `said` that its lease at `epoch` has expired; the renewals that it
+/* `claimant` says on the page `sent` that its lease at `epoch` has expired; the renewals that it
  * has heard of end at `needed`. See retract.c. True if that shortened the promise. */
-bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp said,
+bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp sent,
                    struct instant needed);
 
 /* `claimant` was off at some moment after `off_after`, in its incarnation `incarnation` or a later
@@ -72,14 +72,14 @@ bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struc
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after);
 
-/* `claimant` said `said`, until now without a claim: a promise without an end to an earlier
+/* `claimant` said `sent`, until now without a claim: a promise without an end to an earlier
  * incarnation of it ends at `until`. */
-void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
+void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until);
 
-/* `claimant` says on the page `said` that it has no claim; what was promised to its earlier
+/* `claimant` says on the page `sent` that it has no claim; what was promised to its earlier
  * incarnations ends at `needed`. See retract.c. True if that shortened the promise. */
-bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp said,
+bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp sent,
                        struct instant needed);
 
 /* Epochs up to here were used by owners; or at least heard of. */

@@ -171,12 +171,12 @@ void voting_self(struct step *step, uint8_t r)
 	    .fences = role_fences(m, r),
 	    .record = role->stored,
 	};
-	consider(step, r, &bid, sharing_said(m, r));
+	consider(step, r, &bid, sharing_declared(m, r));
 }
 
-bool voting_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp said)
+bool voting_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp sent)
 {
-	return voter_free(&step->m->roles[r].voter, claimant, said);
+	return voter_free(&step->m->roles[r].voter, claimant, sent);
 }
 
 bool voting_off(struct step *step, uint8_t r, const struct fence_news *news)
@@ -192,7 +192,7 @@ bool voting_off(struct step *step, uint8_t r, const struct fence_news *news)
 	                                 .epoch = epoch,
 	                                 .peer = news->member,
 	                                 .count = peer_is_heard(step->m, news->member, step->now),
-	                                 .other = news->teller});
+	                                 .other = news->reporter});
 	return true;
 }
 

@@ -20,6 +20,6 @@ bool voting_is_new_owner(const struct step *step, uint8_t role, uint8_t peer);
 uint16_t voting_update(struct step *step, uint8_t role);
 void voting_grant(struct step *step, uint8_t role, uint8_t peer);
 /* True: that has freed the vote. The caller decides whether others hear it at once. */
-bool voting_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp said);
+bool voting_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp sent);
 /* True if that freed this vote. */
 bool voting_off(struct step *step, uint8_t role, const struct fence_news *news);

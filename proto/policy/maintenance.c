@@ -32,7 +32,8 @@ void maintenance_hear(struct step *step, const struct event *event)
 	step_changed(step);
 }
 
-void maintenance_say(const struct claim *claim, struct instant now, struct role_report *report)
+void maintenance_fill_report(const struct claim *claim, struct instant now,
+                             struct role_report *report)
 {
 	report->in_maintenance = claim->policy.maintained != MAINTAINED_NOTHING;
 	if (claim->policy.maintained != MAINTAINED_ROLE)

@@ -11,7 +11,8 @@
 
 /* EVENT_MAINTENANCE; ignored unless this member holds the role at that epoch. */
 void maintenance_hear(struct step *step, const struct event *event);
-void maintenance_say(const struct claim *claim, struct instant now, struct role_report *report);
+void maintenance_fill_report(const struct claim *claim, struct instant now,
+                             struct role_report *report);
 
 /* Whether maintenance keeps `member` from releasing the role for that reason, as far as is known
  * here. Every automatic move asks this. */

@@ -106,7 +106,7 @@ void quarantine_hear(struct step *step, uint8_t sender, const struct heartbeat *
 		    instant_earlier(known->at, instant_minus(step->now, span_ms(report->ago_ms)));
 }
 
-void quarantine_say(struct member *m, struct instant now, struct heartbeat *page)
+void quarantine_fill_page(struct member *m, struct instant now, struct heartbeat *page)
 {
 	for (uint8_t i = 0; i < m->setup->member_count; i++) {
 		const uint8_t node = (uint8_t)((m->next_dropouts + i) % m->setup->member_count);

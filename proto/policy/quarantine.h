@@ -18,4 +18,4 @@ void quarantine_update(struct step *step);
 /* An operator trusts this node: its dropouts are forgotten. True: it was in quarantine. */
 bool quarantine_clear(struct step *step);
 /* Adds the report about one node, each in turn, if the page has room. */
-void quarantine_say(struct member *m, struct instant now, struct heartbeat *page);
+void quarantine_fill_page(struct member *m, struct instant now, struct heartbeat *page);

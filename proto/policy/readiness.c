@@ -138,8 +138,8 @@ void readiness_hear(struct step *step, uint8_t sender, const struct heartbeat *p
 	}
 }
 
-static enum readiness said_of_role(const struct member *m, uint8_t r, uint8_t node,
-                                   struct instant now)
+static enum readiness reported_readiness(const struct member *m, uint8_t r, uint8_t node,
+                                         struct instant now)
 {
 	return node == m->setup->self ? readiness_of_role(m, r, now)
 	                              : m->peers[node].roles[r].report.readiness;
@@ -177,7 +177,7 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 	if (node == m->setup->self ? m->abstaining || m->relearning
 	                           : peer->abstaining || peer->relearning)
 		return READINESS_MUTE;
-	const enum readiness said = said_of_role(m, r, node, now);
+	const enum readiness said = reported_readiness(m, r, node, now);
 	const enum readiness votes = judge_votes(m, node, readiness_votes(m, node, down), down);
 	const bool goes_alone = votes != READY && down != 0 && peer->readiness.may_go_alone;
 	const bool is_move = down == 0 && owner != NO_MEMBER && owner != node;
@@ -235,7 +235,7 @@ static bool lacks_quorum(const struct member *m, uint8_t node)
 enum unfit readiness_unfit(const struct member *m, uint8_t r, uint8_t node)
 {
 	if (m->peers[node].readiness.disk_fails &&
-	    said_of_role(m, r, node, m->now) == READINESS_DISK)
+	    reported_readiness(m, r, node, m->now) == READINESS_DISK)
 		return UNFIT_DISK;
 	return lacks_quorum(m, node) ? UNFIT_QUORUM : UNFIT_NOT;
 }

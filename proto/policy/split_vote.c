@@ -104,9 +104,10 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 	if (!peer_counts(m, p, step->now))
 		return false;
 	if (p == m->setup->self)
-		return m->chain.stored.is_unsettled && voter_is_free(&role->voter, step->now) &&
+		return m->membership.stored.is_unsettled &&
+		       voter_is_free(&role->voter, step->now) &&
 		       role->voter.top >= role->claim.epoch;
-	return m->chain.peers[p].is_unsettled && !m->peers[p].abstaining &&
+	return m->membership.peers[p].is_unsettled && !m->peers[p].abstaining &&
 	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
 }
 

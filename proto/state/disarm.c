@@ -78,7 +78,7 @@ void disarm_hear(struct step *step, const struct heartbeat *page)
 		adopt(step, &page->disarm);
 }
 
-void disarm_say(const struct member *m, struct instant now, struct heartbeat *page)
+void disarm_fill_page(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	struct span left = instant_since(m->disarm.until, now);
 	page->disarm = m->disarm.said;

@@ -13,6 +13,6 @@ bool disarm_is_on(const struct member *m, struct instant now);
 void disarm_requested(struct step *step, const struct event *event);
 /* Adopts what a fresh page reports if it is newer. */
 void disarm_hear(struct step *step, const struct heartbeat *page);
-void disarm_say(const struct member *m, struct instant now, struct heartbeat *page);
+void disarm_fill_page(const struct member *m, struct instant now, struct heartbeat *page);
 /* Logs its expiry. */
 void disarm_update(struct step *step);

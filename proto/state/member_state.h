@@ -25,12 +25,12 @@
 #include "proto/wire/sent.h"
 
 /* What a peer said last, in the generation that its newest page names. */
-struct chain_peer {
-	enum chain_word word;
+struct membership_peer {
+	enum membership_word word;
 	struct stamp since; /* it entered that generation, or settled there, before this page */
 	bool has_parted;    /* from the generation of this member */
 	struct instant parted_at;
-	/* Its last section, while the word is CHAIN_SAID; stamp 0: none has arrived. */
+	/* Its last section, while the word is MEMBERSHIP_SENT; stamp 0: none has arrived. */
 	struct stamp stamp;
 	struct instant fresh_until;
 	struct generation_id id;
@@ -40,10 +40,10 @@ struct chain_peer {
 	struct stance stance;
 	bool is_ahead, is_refused; /* that section names a generation that was not entered */
 	struct instant ahead_since;
-	bool is_told; /* so much was noted */
+	bool is_logged; /* so much was noted */
 };
 
-struct chain {
+struct membership {
 	struct succession stored; /* on disk: what the pages say, and the rules go by */
 	/* The same, or what is being written in its place ... */
 	struct succession next;
@@ -67,7 +67,7 @@ struct chain {
 	struct stance stance;
 	struct instant ballot_until; /* its own is given up then, or the next one begun */
 	struct instant promised_at;
-	struct chain_peer peers[MEMBERS_MAX];
+	struct membership_peer peers[MEMBERS_MAX];
 };
 
 /* See two_node.c. */
@@ -76,7 +76,7 @@ struct pair {
 	bool is_missing; /* the partner is to be fenced, */
 	bool is_due;     /* and the delay is over */
 	bool is_off;     /* it was, and no new process of it has been heard */
-	bool is_told;    /* that this node may not fence it */
+	bool is_logged;  /* that this node may not fence it */
 	bool is_gone; /* it was off or had left when the generation that is being stored was made */
 	bool is_stuck;    /* a write has taken a lease, which was logged */
 	bool has_skipped; /* the epochs that the partner may have used alone */
@@ -97,7 +97,7 @@ struct passive {
 	 * read yet. */
 	struct instant older_since;
 	struct witness_mark older;
-	bool is_told;     /* what is_known was when people last read of it */
+	bool is_logged;   /* what is_known was when people last read of it */
 	uint64_t missing; /* roles of which they say nothing that can be meant, as a set ... */
 	struct instant missing_since[ROLES_MAX]; /* ... since then */
 	uint64_t requests;                       /* made so far */
@@ -116,8 +116,8 @@ struct slew {
 	struct instant marked_at;
 	struct span marked; /* behind by this then */
 	int64_t ppm;        /* over the last window: slow by this; negative: fast */
-	unsigned windows;   /* in a row that contradict `told` */
-	bool told;          /* that it is beyond what promises allow for */
+	unsigned windows;   /* in a row that contradict `is_logged` */
+	bool is_logged;     /* that it is beyond what promises allow for */
 };
 
 /* Why an owner starts the resources. */
@@ -354,7 +354,7 @@ struct member {
 	struct owed_answer owed[ANSWERS_MAX];
 
 	/* The large tables come last: of a small cluster, all above shares a page of memory. */
-	struct chain chain;
+	struct membership membership;
 	struct role roles[ROLES_MAX]; /* those of setup first */
 	struct peer peers[MEMBERS_MAX];
 	struct passive passive;

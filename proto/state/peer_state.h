@@ -39,8 +39,8 @@ struct fencing {
 	uint8_t failures;          /* in a row */
 	struct instant not_before; /* the next time */
 	struct instant off_at; /* when it was confirmed; INSTANT_PAST: it lives since, or was not */
-	struct instant said_until; /* it is reported so long; INSTANT_PAST: nothing to report */
-	struct instant doubted_at; /* when it was last said to be off and is not */
+	struct instant reported_until; /* it is reported so long; INSTANT_PAST: nothing to report */
+	struct instant doubted_at;     /* when it was last said to be off and is not */
 };
 
 /* What this member asks the fence agent of a peer; see power_status.c. */
@@ -116,7 +116,7 @@ struct peer {
 	struct instant records_full_at, lone_word_at;     /* likewise */
 	struct instant remembers_since;
 	uint64_t
-	    highest_said; /* in its present incarnation, of the epochs that were not near then */
+	    highest_reported; /* in its present incarnation, of the epochs that were not near then */
 	struct instant log_full_at, left_out_until; /* see step_log_limited */
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */

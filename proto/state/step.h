@@ -28,7 +28,7 @@ struct step {
 
 /* `member` was off at some moment after `off_after`, in this incarnation or a later one. */
 struct fence_news {
-	uint8_t member, teller;
+	uint8_t member, reporter;
 	uint32_t incarnation;
 	struct instant off_after;
 };

@@ -24,7 +24,7 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 
 bool membership_is_closed(const struct member *m)
 {
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	return own->is_joining ||
 	       (own->is_unsettled && own->id.number == 0 && voters_include(m, m->setup->self));
 }
@@ -36,17 +36,17 @@ bool membership_is_closed(const struct member *m)
  */
 bool membership_renews(const struct member *m, uint8_t peer)
 {
-	return m->chain.previous != 0 && m->peers[peer].voters == m->chain.previous;
+	return m->membership.previous != 0 && m->peers[peer].voters == m->membership.previous;
 }
 
 bool membership_is_shared(const struct member *m, uint8_t peer)
 {
-	return m->setup->voters_change && m->chain.peers[peer].word != CHAIN_UNKNOWN;
+	return m->setup->voters_change && m->membership.peers[peer].word != MEMBERSHIP_UNKNOWN;
 }
 
 bool membership_is_storing(const struct member *m)
 {
-	return m->chain.next_write_seq != 0;
+	return m->membership.next_write_seq != 0;
 }
 
 bool two_node_can_be_current(const struct member *m)
@@ -58,16 +58,16 @@ bool two_node_can_be_current(const struct member *m)
 
 bool two_node_may_continue(const struct member *m)
 {
-	const struct change accepted = m->chain.next.change;
+	const struct change accepted = m->membership.next.change;
 	return m->pair.is_current && two_node_can_be_current(m) && m->voters.count == 2 &&
 	       (accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW) &&
-	       (m->chain.next_voters.count == 2 || two_node_is_mute(m));
+	       (m->membership.next_voters.count == 2 || two_node_is_mute(m));
 }
 
 bool two_node_is_mute(const struct member *m)
 {
-	return m->setup->is_pair && m->chain.next.id.force != m->chain.stored.id.force &&
-	       m->chain.next.forcing.maker == m->self_id;
+	return m->setup->is_pair && m->membership.next.id.force != m->membership.stored.id.force &&
+	       m->membership.next.forcing.maker == m->self_id;
 }
 
 /* --- what a member that has lost its memory may rely on */
@@ -75,10 +75,10 @@ bool two_node_is_mute(const struct member *m)
 /* Whether what is known of the peer's section is as new as its last first page. */
 static bool is_current(const struct member *m, uint8_t p)
 {
-	const struct chain_peer *said = &m->chain.peers[p];
+	const struct membership_peer *said = &m->membership.peers[p];
 	const struct stamp first = m->peers[p].requests_from;
 	/* A page of those that were fenced may be between the two. */
-	return said->word != CHAIN_SAID ||
+	return said->word != MEMBERSHIP_SENT ||
 	       (said->stamp.incarnation == first.incarnation && said->stamp.seq + 2 >= first.seq);
 }
 
@@ -86,11 +86,11 @@ static bool is_current(const struct member *m, uint8_t p)
  * this member granted before. */
 bool handover_is_vouched(const struct member *m)
 {
-	if (generation_is_first(m->chain.stored.id))
+	if (generation_is_first(m->membership.stored.id))
 		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && membership_is_shared(m, p) && peer_same_voters(m, p) &&
-		    m->peers[p].vouches && is_current(m, p) && !m->chain.peers[p].is_unsettled)
+		    m->peers[p].vouches && is_current(m, p) && !m->membership.peers[p].is_unsettled)
 			return true;
 	return false;
 }
@@ -106,7 +106,7 @@ bool handover_is_vouched(const struct member *m)
  */
 bool handover_is_untouched(const struct member *m, uint8_t peer)
 {
-	const struct chain_peer *said = &m->chain.peers[peer];
+	const struct membership_peer *said = &m->membership.peers[peer];
 	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
 }
 
@@ -130,7 +130,7 @@ static bool have_listened(const struct member *m, struct instant now)
  */
 bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
 {
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	if (!m->setup->voters_change)
 		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -140,7 +140,7 @@ bool handover_may_be_new(const struct member *m, bool has_heard_all, struct inst
 			return false;
 	if (own->is_joining || own->is_unsettled)
 		return false;
-	if (m->chain.has_known && m->voters.count == 1)
+	if (m->membership.has_known && m->voters.count == 1)
 		return true;
 	return generation_is_first(own->id) && !m->file_voters_differ &&
 	       (has_heard_all || have_listened(m, now));

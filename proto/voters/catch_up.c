@@ -22,13 +22,13 @@
 #include "proto/voters/proposal.h"
 
 /* How far one member's word leads, so that the numbers cannot be used up. */
-enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, TOLD_AFTER_PROMISES = 3 };
+enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, LOG_AFTER_PROMISES = 3 };
 
 /* Its voters are only those of its file, which may be newer than the cluster's. */
 static bool is_newcomer(const struct member *m)
 {
-	return m->relearning && m->relearned_write_seq == 0 && !m->chain.has_known &&
-	       generation_is_first(m->chain.stored.id);
+	return m->relearning && m->relearned_write_seq == 0 && !m->membership.has_known &&
+	       generation_is_first(m->membership.stored.id);
 }
 
 static bool is_witness_of(const struct member *m, uint8_t p, struct instant now)
@@ -57,7 +57,7 @@ static bool is_stranded(const struct member *m, struct instant now)
 
 static bool is_other_chain(const struct member *m, struct generation_id its)
 {
-	return its.force != m->chain.stored.id.force || its.tag != m->chain.stored.id.tag;
+	return its.force != m->membership.stored.id.force || its.tag != m->membership.stored.id.tag;
 }
 
 /*
@@ -69,7 +69,7 @@ static bool has_company(const struct member *m, struct instant now)
 {
 	uint16_t company = member_bit(m->setup->self);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct chain_peer *said = &m->chain.peers[p];
+		const struct membership_peer *said = &m->membership.peers[p];
 		const bool is_in_chain = peer_same_voters(m, p) || (said->stamp.incarnation != 0 &&
 		                                                    !is_other_chain(m, said->id));
 		if (peer_is_fresh(m, p, now) && is_in_chain && !said->is_joining)
@@ -82,34 +82,34 @@ static bool has_company(const struct member *m, struct instant now)
 void catch_up_update(struct step *step)
 {
 	if (has_company(step->m, step->now))
-		step->m->chain.company_until =
+		step->m->membership.company_until =
 		    instant_plus(step->now, timing_promise(step->m->timing));
-	if (step->m->chain.is_stranded && !is_stranded(step->m, step->now))
-		step->m->chain.is_stranded = false;
+	if (step->m->membership.is_stranded && !is_stranded(step->m, step->now))
+		step->m->membership.is_stranded = false;
 }
 
 static bool has_been_stranded(struct step *step)
 {
-	struct chain *chain = &step->m->chain;
+	struct membership *membership = &step->m->membership;
 	if (!is_stranded(step->m, step->now))
 		return false;
-	if (!chain->is_stranded)
-		chain->stranded_since = step->now;
-	chain->is_stranded = true;
+	if (!membership->is_stranded)
+		membership->stranded_since = step->now;
+	membership->is_stranded = true;
 	return instant_reached(
-	    step->now, instant_plus(chain->stranded_since, timing_promise(step->m->timing)));
+	    step->now, instant_plus(membership->stranded_since, timing_promise(step->m->timing)));
 }
 
 /* A member that is joining may come from a forced generation that a second force has replaced,
  * whatever their numbers are. */
-static uint16_t all_that_say(const struct member *m, uint8_t sender, struct instant now)
+static uint16_t agreeing_peers(const struct member *m, uint8_t sender, struct instant now)
 {
-	const bool is_forced = is_other_chain(m, m->chain.peers[sender].id);
+	const bool is_forced = is_other_chain(m, m->membership.peers[sender].id);
 	uint16_t members = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct chain_peer *said = &m->chain.peers[p];
-		const bool may_be_joining =
-		    said->word == CHAIN_SAID && (said->is_joining || said->stamp.incarnation == 0);
+		const struct membership_peer *said = &m->membership.peers[p];
+		const bool may_be_joining = said->word == MEMBERSHIP_SENT &&
+		                            (said->is_joining || said->stamp.incarnation == 0);
 		if (is_witness_of(m, p, now) && m->peers[p].voters == m->peers[sender].voters &&
 		    !(is_forced && may_be_joining))
 			members |= member_bit(p);
@@ -120,7 +120,7 @@ static uint16_t all_that_say(const struct member *m, uint8_t sender, struct inst
 static bool completes_choice(const struct member *m, uint8_t sender,
                              const struct generation_report *report)
 {
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	const struct change change = change_between(&m->voters, &report->voters);
 	struct succession next = {.id = own->id, .forcing = own->forcing};
 	uint16_t members = member_bit(sender);
@@ -130,7 +130,7 @@ static bool completes_choice(const struct member *m, uint8_t sender,
 		return false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (peer_same_voters(m, p) &&
-		    change_equal(p == m->setup->self ? own->change : m->chain.peers[p].change,
+		    change_equal(p == m->setup->self ? own->change : m->membership.peers[p].change,
 		                 change))
 			members |= member_bit(p);
 	return voters_among(m, members, &m->voters) >= quorum_of(m->voters.count);
@@ -138,7 +138,7 @@ static bool completes_choice(const struct member *m, uint8_t sender,
 
 static bool is_in_reach(const struct member *m, struct generation_id its)
 {
-	const struct generation_id own = m->chain.stored.id;
+	const struct generation_id own = m->membership.stored.id;
 	const uint32_t leap = is_newcomer(m) ? NEWCOMER_LEAP : LEAP;
 	return its.force - own.force <= leap &&
 	       its.number - (is_other_chain(m, its) ? 0 : own.number) <= leap;
@@ -160,7 +160,7 @@ static bool may_lead(const struct step *step, uint8_t sender,
 	const struct member *m = step->m;
 	const struct setup_member *who = &m->setup->members[sender];
 	if (is_newcomer(m))
-		return who->is_node && (who->votes || m->chain.stored.is_joining);
+		return who->is_node && (who->votes || m->membership.stored.is_joining);
 	if (is_other_chain(m, report->succession.id))
 		return m->setup->may_force && who->is_node && who->votes &&
 		       voters_among(m, UINT16_MAX, &report->voters) == report->voters.count &&
@@ -174,7 +174,8 @@ static bool may_lead(const struct step *step, uint8_t sender,
 static bool was_off(const struct member *m, const struct forcing *forcing, struct instant now)
 {
 	if (!forcing->others_are_off || !instant_before(now, m->abstain_until) || m->relearning ||
-	    m->chain.has_known || instant_before(now, instant_plus(m->started_at, m->timing.lease)))
+	    m->membership.has_known ||
+	    instant_before(now, instant_plus(m->started_at, m->timing.lease)))
 		return false;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -190,7 +191,7 @@ static bool was_off(const struct member *m, const struct forcing *forcing, struc
 static bool is_believed(struct step *step, uint8_t sender, const struct generation_report *report)
 {
 	const struct member *m = step->m;
-	const uint16_t members = all_that_say(m, sender, step->now);
+	const uint16_t members = agreeing_peers(m, sender, step->now);
 	if ((members & (members - 1)) != 0 || completes_choice(m, sender, report))
 		return true;
 	if (members != member_bit(sender) || !is_in_reach(m, report->succession.id))
@@ -202,31 +203,32 @@ static bool is_believed(struct step *step, uint8_t sender, const struct generati
 		return false;
 	if (!is_other_chain(m, report->succession.id))
 		return has_been_stranded(step);
-	const bool is_alone = is_newcomer(m) || instant_reached(step->now, m->chain.company_until);
+	const bool is_alone =
+	    is_newcomer(m) || instant_reached(step->now, m->membership.company_until);
 	return (has_been_stranded(step) && is_alone) ||
 	       was_off(m, &report->succession.forcing, step->now);
 }
 
-static void tell(struct step *step, uint8_t sender, enum decision_kind kind)
+static void log_decision(struct step *step, uint8_t sender, enum decision_kind kind)
 {
-	struct chain_peer *said = &step->m->chain.peers[sender];
-	if (!said->is_told)
+	struct membership_peer *said = &step->m->membership.peers[sender];
+	if (!said->is_logged)
 		step_log_limited(step, (struct decision){.kind = kind, .peer = sender});
-	said->is_told = true;
+	said->is_logged = true;
 }
 
 static void stay_behind(struct step *step, uint8_t sender)
 {
-	struct chain_peer *said = &step->m->chain.peers[sender];
-	const struct span moment = span_times(timing_promise(step->m->timing), TOLD_AFTER_PROMISES);
+	struct membership_peer *said = &step->m->membership.peers[sender];
+	const struct span moment = span_times(timing_promise(step->m->timing), LOG_AFTER_PROMISES);
 	if (!said->is_ahead)
 		said->ahead_since = step->now;
 	said->is_ahead = true;
 	if (said->is_refused)
-		tell(step, sender, DECISION_FORCE_REFUSED);
+		log_decision(step, sender, DECISION_FORCE_REFUSED);
 	else if (!said->is_joining &&
 	         instant_reached(step->now, instant_plus(said->ahead_since, moment)))
-		tell(step, sender, DECISION_GENERATION_DOUBTED);
+		log_decision(step, sender, DECISION_GENERATION_DOUBTED);
 }
 
 void catch_up_hear(struct step *step, uint8_t sender, const struct generation_report *report)
@@ -234,14 +236,14 @@ void catch_up_hear(struct step *step, uint8_t sender, const struct generation_re
 	struct member *m = step->m;
 	const struct succession *its = &report->succession;
 	if (peer_same_voters(m, sender) || m->peers[sender].relearning ||
-	    membership_is_storing(m) || generation_newer(m->chain.stored.id, its->id))
+	    membership_is_storing(m) || generation_newer(m->membership.stored.id, its->id))
 		return;
-	if (!generation_newer(its->id, m->chain.stored.id) && !is_newcomer(m)) {
-		tell(step, sender, DECISION_VOTERS_DIFFER);
+	if (!generation_newer(its->id, m->membership.stored.id) && !is_newcomer(m)) {
+		log_decision(step, sender, DECISION_VOTERS_DIFFER);
 		return;
 	}
-	m->chain.peers[sender].is_refused = force_is_refused(m, sender, report);
-	if (!m->chain.peers[sender].is_refused && is_believed(step, sender, report))
+	m->membership.peers[sender].is_refused = force_is_refused(m, sender, report);
+	if (!m->membership.peers[sender].is_refused && is_believed(step, sender, report))
 		membership_enter(step, its->id, &its->forcing, &report->voters);
 	else
 		stay_behind(step, sender);

@@ -62,8 +62,8 @@ static struct voters voters_of(const struct member *m, uint16_t members)
 
 static enum force_risk risk_of(const struct member *m, const struct voters *named, uint8_t p)
 {
-	const struct succession *own = &m->chain.next;
-	const struct chain_peer *said = &m->chain.peers[p];
+	const struct succession *own = &m->membership.next;
+	const struct membership_peer *said = &m->membership.peers[p];
 	const bool is_self = p == m->setup->self;
 	if (is_self ? m->relearning || own->is_joining : m->peers[p].relearning || said->is_joining)
 		return RISK_FORGOTTEN;
@@ -97,7 +97,7 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 	const struct voters named = voters_of(m, members);
 	if (!blocks(&named, &m->voters) || may_be_held(m))
 		plan->risk = RISK_MAJORITY;
-	else if (m->chain.next.is_unsettled)
+	else if (m->membership.next.is_unsettled)
 		plan->risk = RISK_UNSETTLED;
 	for (uint8_t p = 0; p < m->setup->member_count && plan->risk == RISK_NONE; p++) {
 		if ((members & member_bit(p)) != 0)
@@ -126,7 +126,7 @@ static enum force_verdict judge_maker(const struct member *m, uint16_t members, 
 {
 	const struct setup_member *self = &m->setup->members[m->setup->self];
 	if (!m->setup->voters_change || !m->setup->may_force ||
-	    m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
+	    m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
 		return FORCE_DISABLED;
 	if (!self->is_node || !self->votes)
 		return FORCE_NOT_NODE;
@@ -160,7 +160,7 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 bool force_is_refused(const struct member *m, uint8_t sender,
                       const struct generation_report *report)
 {
-	const struct succession *its = &report->succession, *own = &m->chain.stored;
+	const struct succession *its = &report->succession, *own = &m->membership.stored;
 	if (its->id.force == 0 || its->id.number > 0 || its->forcing.others_are_off ||
 	    !voters_contain(&report->voters, m->self_id))
 		return false;
@@ -176,10 +176,10 @@ bool force_is_refused(const struct member *m, uint8_t sender,
 
 static uint32_t next_force(const struct member *m)
 {
-	const uint32_t own = m->chain.next.id.force;
+	const uint32_t own = m->membership.next.id.force;
 	uint32_t highest = own;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const uint32_t its = m->chain.peers[p].id.force;
+		const uint32_t its = m->membership.peers[p].id.force;
 		if (its > highest && its - own < FORCE_LEAP)
 			highest = its;
 	}
@@ -203,12 +203,12 @@ static void set_reason(struct forcing *forcing, const char *reason)
 void force_continue_alone(struct step *step, const char *why)
 {
 	struct member *m = step->m;
-	if (m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
+	if (m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
 		return;
-	m->chain.next = (struct succession){
+	m->membership.next = (struct succession){
 	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
-	set_reason(&m->chain.next.forcing, why);
-	m->chain.next_voters = voters_of(m, member_bit(m->setup->self));
+	set_reason(&m->membership.next.forcing, why);
+	m->membership.next_voters = voters_of(m, member_bit(m->setup->self));
 	membership_store(step);
 }
 
@@ -227,16 +227,16 @@ void force_requested(struct step *step, const struct event *event)
 	struct forcing forcing = {.maker = m->self_id,
 	                          .others_are_off = are_off || names_all(m, &plan)};
 	if (!forcing.others_are_off)
-		forcing.basis = m->chain.stored.id;
+		forcing.basis = m->membership.stored.id;
 	set_reason(&forcing, event->as.force.reason);
 	if (plan.risk != RISK_NONE)
 		epochs_skip(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step);
-	m->chain.next.is_joining = false;
+	m->membership.next.is_joining = false;
 	membership_enter(step, id, &forcing, &voters);
 	/* It has forgotten nothing of a generation that it makes itself. */
-	recovery_end_with(m, m->chain.next_write_seq);
+	recovery_end_with(m, m->membership.next_write_seq);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -253,7 +253,7 @@ static void take_for_off(struct member *m, uint8_t p)
 void force_entered(struct step *step)
 {
 	struct member *m = step->m;
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	const bool is_named = own->id.number == 0 && voters_include(m, m->setup->self);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (is_named && own->forcing.others_are_off && !voters_include(m, p) &&
@@ -270,10 +270,10 @@ void force_entered(struct step *step)
 
 static bool has_joined(const struct member *m, uint8_t p, struct instant now)
 {
-	const struct chain_peer *said = &m->chain.peers[p];
+	const struct membership_peer *said = &m->membership.peers[p];
 	return p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
 	       !m->peers[p].relearning && !said->is_joining &&
-	       (said->word != CHAIN_SAID || said->stamp.incarnation != 0);
+	       (said->word != MEMBERSHIP_SENT || said->stamp.incarnation != 0);
 }
 
 /* All that were off are joining, and all that were named have left for the forced generation. So
@@ -281,7 +281,7 @@ static bool has_joined(const struct member *m, uint8_t p, struct instant now)
 void force_update(struct step *step)
 {
 	struct member *m = step->m;
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	if (!own->is_joining || membership_is_storing(m))
 		return;
 	uint16_t joined = 0;
@@ -298,6 +298,6 @@ void force_update(struct step *step)
 	if (!has_maker &&
 	    (count == 0 || (count < others && count + own_vote < quorum_of(m->voters.count))))
 		return;
-	m->chain.next.is_joining = false;
+	m->membership.next.is_joining = false;
 	membership_store(step);
 }

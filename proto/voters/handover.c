@@ -27,22 +27,22 @@
 void handover_hear(struct member *m, const struct heartbeat *page)
 {
 	const struct span longest = promise_capped(page->longest_promise);
-	if (m->chain.stored.is_unsettled && longest.ns > m->chain.longest.ns)
-		m->chain.longest = longest;
+	if (m->membership.stored.is_unsettled && longest.ns > m->membership.longest.ns)
+		m->membership.longest = longest;
 }
 
 /* A closed voter cannot share a promise. It need not where the holder is off by the operator's
  * word, or has won the role in the forced generation. */
 static bool is_no_threat(const struct member *m, uint8_t r, uint64_t id)
 {
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	const uint8_t holder = member_index(m, id);
 	if (own->id.number > 0)
 		return false;
 	return (own->forcing.others_are_off && !voters_contain(&m->voters, id)) ||
 	       (holder != NO_MEMBER && peer_same_voters(m, holder) &&
 	        m->peers[holder].roles[r].report.claim == CLAIM_HOLDING &&
-	        !stamp_newer(m->chain.peers[holder].since, m->peers[holder].roles[r].stamp));
+	        !stamp_newer(m->membership.peers[holder].since, m->peers[holder].roles[r].stamp));
 }
 
 /* No wait ends such a promise. It is handed on by the renewals of its holder. */
@@ -61,7 +61,7 @@ static bool shares_endless_promises(const struct member *m, uint8_t p)
 /* The operator who names a member without memory answers for what it forgot. */
 static bool has_learned_from(const struct member *m, uint8_t p)
 {
-	const bool is_forced = m->chain.stored.id.number == 0;
+	const bool is_forced = m->membership.stored.id.number == 0;
 	const struct peer *peer = &m->peers[p];
 	if (p == m->setup->self)
 		return !m->relearning || (is_forced && m->voters.count > 1);
@@ -80,7 +80,7 @@ uint16_t handover_awaited(const struct member *m, struct instant now)
 
 static bool is_enough(const struct member *m, uint16_t members)
 {
-	const bool is_forced = m->chain.stored.id.number == 0;
+	const bool is_forced = m->membership.stored.id.number == 0;
 	return voters_among(m, members, &m->voters) >=
 	       (is_forced ? m->voters.count : quorum_of(m->voters.count));
 }
@@ -93,20 +93,21 @@ static bool have_stayed(const struct member *m, struct instant now)
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (peer_is_fresh(m, p, now))
 			stayed |= member_bit(p);
-	return is_enough(m, stayed & m->chain.informed_by);
+	return is_enough(m, stayed & m->membership.informed_by);
 }
 
 static void inform(struct step *step)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
+	struct membership *membership = &m->membership;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);
-	const struct span wait =
-	    chain->longest.ns > m->longest_promise.ns ? chain->longest : m->longest_promise;
-	chain->is_informed = true;
-	chain->informed_by = (uint16_t)~handover_awaited(m, step->now);
-	chain->settles_at = instant_plus(step->now, wait);
+	const struct span wait = membership->longest.ns > m->longest_promise.ns
+	                             ? membership->longest
+	                             : m->longest_promise;
+	membership->is_informed = true;
+	membership->informed_by = (uint16_t)~handover_awaited(m, step->now);
+	membership->settles_at = instant_plus(step->now, wait);
 }
 
 /* The snapshot that says so also holds the records and the epochs. Until then a restart starts
@@ -114,16 +115,16 @@ static void inform(struct step *step)
 void handover_update(struct step *step)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
-	if (!chain->stored.is_unsettled || membership_is_storing(m))
+	struct membership *membership = &m->membership;
+	if (!membership->stored.is_unsettled || membership_is_storing(m))
 		return;
-	if (chain->is_informed && !have_stayed(m, step->now))
-		chain->is_informed = false;
-	if (!chain->is_informed && m->epoch_jump == 0 &&
+	if (membership->is_informed && !have_stayed(m, step->now))
+		membership->is_informed = false;
+	if (!membership->is_informed && m->epoch_jump == 0 &&
 	    is_enough(m, (uint16_t)~handover_awaited(m, step->now)))
 		inform(step);
-	if (!chain->is_informed || !step_reached(step, chain->settles_at))
+	if (!membership->is_informed || !step_reached(step, membership->settles_at))
 		return;
-	chain->next.is_unsettled = false;
+	membership->next.is_unsettled = false;
 	membership_store(step);
 }

@@ -29,32 +29,33 @@
 static void name_voters(struct member *m)
 {
 	const struct voters file = setup_voters(m->setup);
-	m->voters_id = generation_digest(&m->chain.stored, &m->voters);
-	m->chain.stance.file = voters_digest(&file);
-	m->file_voters_differ = m->chain.stance.file != voters_digest(&m->voters);
+	m->voters_id = generation_digest(&m->membership.stored, &m->voters);
+	m->membership.stance.file = voters_digest(&file);
+	m->file_voters_differ = m->membership.stance.file != voters_digest(&m->voters);
 }
 
 void membership_begin(struct member *m, const struct durable *durable)
 {
 	if (durable != NULL)
-		m->chain.stored = m->chain.next = durable->succession;
+		m->membership.stored = m->membership.next = durable->succession;
 	if (m->voters.count == 0)
 		m->voters = setup_voters(m->setup);
-	m->chain.next_voters = m->voters;
-	m->chain.ballot_until = m->chain.promised_at = m->chain.company_until = INSTANT_PAST;
+	m->membership.next_voters = m->voters;
+	m->membership.ballot_until = m->membership.promised_at = m->membership.company_until =
+	    INSTANT_PAST;
 	name_voters(m);
 }
 
 void member_join(struct member *m)
 {
-	m->chain.stored.is_joining = m->chain.next.is_joining = m->setup->voters_change;
+	m->membership.stored.is_joining = m->membership.next.is_joining = m->setup->voters_change;
 }
 
 /* --- which members are present */
 
 bool membership_is_passing(const struct member *m, uint8_t peer, struct instant now)
 {
-	const struct chain_peer *said = &m->chain.peers[peer];
+	const struct membership_peer *said = &m->membership.peers[peer];
 	return said->has_parted &&
 	       instant_before(now, instant_plus(said->parted_at, m->timing.lease));
 }
@@ -68,10 +69,10 @@ bool membership_is_reached(const struct member *m, uint8_t member, struct instan
 
 static bool is_present(const struct member *m, uint8_t p, struct instant now)
 {
-	const struct chain_peer *said = &m->chain.peers[p];
+	const struct membership_peer *said = &m->membership.peers[p];
 	if (p == m->setup->self)
 		return !m->relearning && !membership_is_closed(m);
-	if (said->word == CHAIN_SAID && said->stamp.incarnation == 0 && m->peers[p].abstaining)
+	if (said->word == MEMBERSHIP_SENT && said->stamp.incarnation == 0 && m->peers[p].abstaining)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
 	       !said->is_joining &&
@@ -96,16 +97,16 @@ bool membership_has_quorum(const struct member *m, struct instant now)
 /* --- hearing and saying */
 
 /* What was learned from the peer is of its time before. */
-static void learn_anew(struct member *m, uint8_t sender, struct stamp since)
+static void restart_learning(struct member *m, uint8_t sender, struct stamp since)
 {
 	epochs_doubt_peer(&m->peers[sender]);
-	m->chain.peers[sender].since = since;
+	m->membership.peers[sender].since = since;
 }
 
 /* The peer or this member is about to be in another generation. */
 static void part(struct step *step, uint8_t peer)
 {
-	struct chain_peer *said = &step->m->chain.peers[peer];
+	struct membership_peer *said = &step->m->membership.peers[peer];
 	if (!peer_same_voters(step->m, peer))
 		return;
 	said->has_parted = true;
@@ -115,26 +116,27 @@ static void part(struct step *step, uint8_t peer)
 void membership_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
 	struct member *m = step->m;
-	struct chain_peer *said = &m->chain.peers[sender];
+	struct membership_peer *said = &m->membership.peers[sender];
 	if (!m->setup->voters_change)
 		return;
 	const bool has_moved = page->voters != m->peers[sender].voters;
-	const bool may_have_settled = said->word == CHAIN_SAID && page->chain != CHAIN_SAID &&
+	const bool may_have_settled = said->word == MEMBERSHIP_SENT &&
+	                              page->membership != MEMBERSHIP_SENT &&
 	                              (said->is_unsettled || said->stamp.incarnation == 0);
-	if (has_moved || page->chain != said->word)
-		*said = (struct chain_peer){.word = page->chain,
-		                            .since = said->since,
-		                            .has_parted = said->has_parted,
-		                            .parted_at = said->parted_at};
+	if (has_moved || page->membership != said->word)
+		*said = (struct membership_peer){.word = page->membership,
+		                                 .since = said->since,
+		                                 .has_parted = said->has_parted,
+		                                 .parted_at = said->parted_at};
 	if (has_moved)
 		part(step, sender);
 	if (has_moved || (page->relearning && !m->peers[sender].relearning))
-		m->chain.informed_by &= (uint16_t)~member_bit(sender);
-	if (has_moved || (may_have_settled && !generation_is_first(m->chain.stored.id)))
-		learn_anew(m, sender, page->stamp);
-	m->chain.stirs &= (uint16_t)~member_bit(sender);
-	if (page->chain == CHAIN_SAID || page->voters != m->voters_id)
-		m->chain.stirs |= member_bit(sender);
+		m->membership.informed_by &= (uint16_t)~member_bit(sender);
+	if (has_moved || (may_have_settled && !generation_is_first(m->membership.stored.id)))
+		restart_learning(m, sender, page->stamp);
+	m->membership.stirs &= (uint16_t)~member_bit(sender);
+	if (page->membership == MEMBERSHIP_SENT || page->voters != m->voters_id)
+		m->membership.stirs |= member_bit(sender);
 	handover_hear(m, page);
 }
 
@@ -142,15 +144,15 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
                              struct instant fresh_until)
 {
 	struct member *m = step->m;
-	struct chain_peer *said = &m->chain.peers[sender];
+	struct membership_peer *said = &m->membership.peers[sender];
 	const struct succession *its = &page->generation.succession;
-	if (page->generation.voters.count == 0 || said->word != CHAIN_SAID ||
+	if (page->generation.voters.count == 0 || said->word != MEMBERSHIP_SENT ||
 	    page->voters != m->peers[sender].voters || !stamp_newer(page->stamp, said->stamp) ||
 	    !instant_before(step->now, fresh_until))
 		return;
 	if (!its->is_unsettled && !generation_is_first(its->id) &&
 	    (said->is_unsettled || said->stamp.incarnation == 0))
-		learn_anew(m, sender, page->stamp);
+		restart_learning(m, sender, page->stamp);
 	said->stamp = page->stamp;
 	said->fresh_until = fresh_until;
 	said->id = its->id;
@@ -163,24 +165,25 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	catch_up_hear(step, sender, &page->generation);
 }
 
-enum chain_word membership_word_of(const struct member *m)
+enum membership_word membership_word_of(const struct member *m)
 {
 	if (!m->setup->voters_change)
-		return CHAIN_UNKNOWN;
-	return m->chain.speaks ? CHAIN_SAID : CHAIN_QUIET;
+		return MEMBERSHIP_UNKNOWN;
+	return m->membership.speaks ? MEMBERSHIP_SENT : MEMBERSHIP_QUIET;
 }
 
-void membership_say(const struct member *m, struct generation_report *report)
+void membership_fill_report(const struct member *m, struct generation_report *report)
 {
-	*report = (struct generation_report){
-	    .voters = m->voters, .succession = m->chain.stored, .stance = m->chain.stance};
+	*report = (struct generation_report){.voters = m->voters,
+	                                     .succession = m->membership.stored,
+	                                     .stance = m->membership.stance};
 }
 
 /* --- the disk */
 
 void membership_store(struct step *step)
 {
-	step->m->chain.next_write_seq = step_persist(step);
+	step->m->membership.next_write_seq = step_persist(step);
 }
 
 static bool is_other_chain(struct generation_id a, struct generation_id b)
@@ -202,14 +205,14 @@ static void give_way(struct step *step, bool is_forced)
 void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
                       const struct voters *voters)
 {
-	struct chain *chain = &step->m->chain;
-	chain->next = (struct succession){.id = id,
-	                                  .forcing = *forcing,
-	                                  .is_unsettled = !generation_is_first(id),
-	                                  .is_joining = chain->next.is_joining};
-	chain->next_voters = *voters;
+	struct membership *membership = &step->m->membership;
+	membership->next = (struct succession){.id = id,
+	                                       .forcing = *forcing,
+	                                       .is_unsettled = !generation_is_first(id),
+	                                       .is_joining = membership->next.is_joining};
+	membership->next_voters = *voters;
 	membership_store(step);
-	if (is_other_chain(id, chain->stored.id))
+	if (is_other_chain(id, membership->stored.id))
 		give_way(step, true);
 }
 
@@ -219,7 +222,7 @@ static void note_entered(struct step *step, struct change change)
 	const uint8_t who = member_index(m, change.member);
 	step_log(step,
 	         (struct decision){.kind = DECISION_GENERATION,
-	                           .epoch = m->chain.stored.id.number,
+	                           .epoch = m->membership.stored.id.number,
 	                           .detail = (uint8_t)change.kind,
 	                           .peer = who,
 	                           .count = m->voters.count,
@@ -229,46 +232,46 @@ static void note_entered(struct step *step, struct change change)
 static void entered(struct step *step, struct generation_id before)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
-	const bool is_forced = is_other_chain(chain->stored.id, before);
-	const struct change change = change_between(&m->voters, &chain->next_voters);
+	struct membership *membership = &m->membership;
+	const bool is_forced = is_other_chain(membership->stored.id, before);
+	const struct change change = change_between(&m->voters, &membership->next_voters);
 	for (uint8_t p = 0; p < m->setup->member_count && !is_forced; p++)
 		part(step, p);
-	const bool is_next = !is_forced && chain->stored.id.number == before.number + 1;
-	chain->previous = is_next ? m->voters_id : 0;
-	m->voters = chain->next_voters;
-	chain->stance = (struct stance){0};
-	chain->ballot_until = INSTANT_PAST;
-	chain->is_informed = chain->is_stranded = false;
-	chain->longest = (struct span){0};
+	const bool is_next = !is_forced && membership->stored.id.number == before.number + 1;
+	membership->previous = is_next ? m->voters_id : 0;
+	m->voters = membership->next_voters;
+	membership->stance = (struct stance){0};
+	membership->ballot_until = INSTANT_PAST;
+	membership->is_informed = membership->is_stranded = false;
+	membership->longest = (struct span){0};
 	name_voters(m);
 	epochs_doubt(m);
 	/* Only a node of a pair enters one that is open at once; see two_node.c. */
-	give_way(step, is_forced && chain->stored.is_unsettled);
+	give_way(step, is_forced && membership->stored.is_unsettled);
 	if (is_forced)
 		force_entered(step);
-	if (!is_forced || chain->stored.id.number > 0)
+	if (!is_forced || membership->stored.id.number > 0)
 		note_entered(step, change);
 }
 
 void membership_persisted(struct step *step, bool is_first)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
-	if (is_first && chain->stored.is_joining)
+	struct membership *membership = &m->membership;
+	if (is_first && membership->stored.is_joining)
 		step_log(step, (struct decision){.kind = DECISION_JOINING, .peer = NO_MEMBER});
-	if (!membership_is_storing(m) || m->persisted < chain->next_write_seq)
+	if (!membership_is_storing(m) || m->persisted < membership->next_write_seq)
 		return;
-	const struct succession before = chain->stored;
-	chain->stored = chain->next;
-	chain->next_write_seq = 0;
+	const struct succession before = membership->stored;
+	membership->stored = membership->next;
+	membership->next_write_seq = 0;
 	step_changed(step);
-	if (generation_digest(&chain->stored, &chain->next_voters) != m->voters_id)
+	if (generation_digest(&membership->stored, &membership->next_voters) != m->voters_id)
 		entered(step, before.id);
-	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0 &&
+	else if (before.is_unsettled && !membership->stored.is_unsettled && before.id.number == 0 &&
 	         voters_include(m, m->setup->self))
 		step_log(step, (struct decision){.kind = DECISION_FORCE_OPEN, .peer = NO_MEMBER});
-	if (before.is_joining && !chain->stored.is_joining)
+	if (before.is_joining && !membership->stored.is_joining)
 		step_log(step, (struct decision){.kind = DECISION_JOIN_OVER, .peer = NO_MEMBER});
 }
 
@@ -294,7 +297,7 @@ static bool may_be_learned_from(const struct member *m, struct instant now)
 
 static bool has_own_news(const struct member *m, struct instant now)
 {
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	return own->is_unsettled || own->is_joining || own->accepted != 0 ||
 	       (own->promised != 0 && may_be_learned_from(m, now));
 }
@@ -303,34 +306,36 @@ static bool has_own_news(const struct member *m, struct instant now)
 static bool is_asked(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if ((m->chain.stirs & member_bit(p)) != 0 && membership_is_shared(m, p) &&
+		if ((m->membership.stirs & member_bit(p)) != 0 && membership_is_shared(m, p) &&
 		    peer_is_heard(m, p, now) &&
-		    (!peer_same_voters(m, p) || m->chain.peers[p].stance.wish.kind != CHANGE_NONE))
+		    (!peer_same_voters(m, p) ||
+		     m->membership.peers[p].stance.desired.kind != CHANGE_NONE))
 			return true;
 	return false;
 }
 
 static bool is_calm(const struct member *m, struct instant now)
 {
-	return !m->chain.speaks && m->chain.stirs == 0 && !has_own_news(m, now) &&
+	return !m->membership.speaks && m->membership.stirs == 0 && !has_own_news(m, now) &&
 	       !m->file_voters_differ && m->setup->drop_voter_after.ns == 0;
 }
 
 void membership_update(struct step *step)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
+	struct membership *membership = &m->membership;
 	if (!m->setup->voters_change || is_calm(m, step->now))
 		return;
 	catch_up_update(step);
 	force_update(step);
 	handover_update(step);
 	paxos_update(step);
-	const bool speaks = has_own_news(m, step->now) || chain->stance.wish.kind != CHANGE_NONE ||
+	const bool speaks = has_own_news(m, step->now) ||
+	                    membership->stance.desired.kind != CHANGE_NONE ||
 	                    is_asked(m, step->now);
-	if (speaks && !chain->speaks)
+	if (speaks && !membership->speaks)
 		step_changed(step);
-	chain->speaks = speaks;
+	membership->speaks = speaks;
 }
 
 void membership_count_reached(struct step *step)

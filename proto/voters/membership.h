@@ -19,10 +19,10 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
                              struct instant fresh_until);
 void membership_persisted(struct step *step, bool is_first);
 void membership_update(struct step *step);
-enum chain_word membership_word_of(const struct member *m);
-void membership_say(const struct member *m, struct generation_report *report);
+enum membership_word membership_word_of(const struct member *m);
+void membership_fill_report(const struct member *m, struct generation_report *report);
 
-/* Writes m->chain.next, which counts when that is done. */
+/* Writes m->membership.next, which counts when that is done. */
 void membership_store(struct step *step);
 void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
                       const struct voters *voters);

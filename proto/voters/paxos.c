@@ -29,54 +29,56 @@ enum {
 };
 
 /* What one voter says, this member or another. */
-struct voice {
+struct acceptor {
 	bool is_fresh; /* and it takes part */
 	uint64_t promised, accepted;
 	struct change change;
 	const struct stance *stance;
 };
 
-struct voices {
+struct acceptors {
 	uint8_t count;
 	uint8_t own; /* MEMBERS_MAX: this member has no vote */
-	struct voice of[MEMBERS_MAX];
+	struct acceptor of[MEMBERS_MAX];
 };
 
 /* In the order of the voters, which is the same for all. */
-static void gather(const struct member *m, struct instant now, struct voices *voices)
+static void gather(const struct member *m, struct instant now, struct acceptors *acceptors)
 {
-	const struct succession *own = &m->chain.stored;
-	voices->count = 0;
-	voices->own = MEMBERS_MAX;
+	const struct succession *own = &m->membership.stored;
+	acceptors->count = 0;
+	acceptors->own = MEMBERS_MAX;
 	for (uint8_t i = 0; i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
 		if (p == NO_MEMBER || !peer_same_voters(m, p))
 			continue;
-		const struct chain_peer *said = &m->chain.peers[p];
-		struct voice voice = {peer_is_fresh(m, p, now) && !m->peers[p].relearning &&
-		                          instant_before(now, said->fresh_until),
-		                      said->promised, said->accepted, said->change, &said->stance};
+		const struct membership_peer *said = &m->membership.peers[p];
+		struct acceptor acceptor = {peer_is_fresh(m, p, now) && !m->peers[p].relearning &&
+		                                instant_before(now, said->fresh_until),
+		                            said->promised, said->accepted, said->change,
+		                            &said->stance};
 		if (p == m->setup->self) {
-			voices->own = voices->count;
-			voice = (struct voice){true, own->promised, own->accepted, own->change,
-			                       &m->chain.stance};
+			acceptors->own = acceptors->count;
+			acceptor = (struct acceptor){true, own->promised, own->accepted,
+			                             own->change, &m->membership.stance};
 		}
-		voice.is_fresh = voice.is_fresh && voice.stance->wish.kind != CHANGE_NONE;
-		voices->of[voices->count++] = voice;
+		acceptor.is_fresh =
+		    acceptor.is_fresh && acceptor.stance->desired.kind != CHANGE_NONE;
+		acceptors->of[acceptors->count++] = acceptor;
 	}
 }
 
 /* --- the decision */
 
-static uint8_t leading(const struct voices *voices, struct change *change)
+static uint8_t leading(const struct acceptors *acceptors, struct change *change)
 {
 	uint8_t most = 0;
-	for (uint8_t i = 0; i < voices->count; i++) {
-		const struct voice *one = &voices->of[i];
+	for (uint8_t i = 0; i < acceptors->count; i++) {
+		const struct acceptor *one = &acceptors->of[i];
 		uint8_t count = 0;
-		for (uint8_t j = 0; j < voices->count && one->accepted != 0; j++)
-			if (voices->of[j].accepted == one->accepted &&
-			    change_equal(voices->of[j].change, one->change))
+		for (uint8_t j = 0; j < acceptors->count && one->accepted != 0; j++)
+			if (acceptors->of[j].accepted == one->accepted &&
+			    change_equal(acceptors->of[j].change, one->change))
 				count++;
 		if (count > most) {
 			most = count;
@@ -88,69 +90,70 @@ static uint8_t leading(const struct voices *voices, struct change *change)
 
 uint8_t paxos_leading(const struct member *m, struct change *change)
 {
-	struct voices voices;
-	gather(m, m->now, &voices);
-	return leading(&voices, change);
+	struct acceptors acceptors;
+	gather(m, m->now, &acceptors);
+	return leading(&acceptors, change);
 }
 
-static void enter_if_decided(struct step *step, const struct voices *voices)
+static void enter_if_decided(struct step *step, const struct acceptors *acceptors)
 {
 	const struct member *m = step->m;
-	struct generation_id id = m->chain.stored.id;
+	struct generation_id id = m->membership.stored.id;
 	struct voters voters = m->voters;
 	struct change change = {0};
-	const bool is_decided = leading(voices, &change) >= quorum_of(m->voters.count);
+	const bool is_decided = leading(acceptors, &change) >= quorum_of(m->voters.count);
 	if (is_decided && ++id.number != 0 && change_apply(change, &voters))
-		membership_enter(step, id, &m->chain.stored.forcing, &voters);
+		membership_enter(step, id, &m->membership.stored.forcing, &voters);
 }
 
 /* --- the acceptor */
 
-static bool is_acceptable(const struct member *m, const struct voices *voices, struct change change)
+static bool is_acceptable(const struct member *m, const struct acceptors *acceptors,
+                          struct change change)
 {
 	struct voters voters = m->voters;
 	uint8_t others = 0;
-	for (uint8_t i = 0; i < voices->count; i++)
-		if (change_equal(voices->of[i].change, change))
+	for (uint8_t i = 0; i < acceptors->count; i++)
+		if (change_equal(acceptors->of[i].change, change))
 			others++;
 	if (!change_apply(change, &voters))
 		return false;
 	/* The second voter that accepted it may be away, or have lost its memory. */
-	return change_equal(change, m->chain.stance.wish) || change.kind == CHANGE_RENEW ||
-	       change_equal(change, m->chain.stored.change) || others >= 2 ||
+	return change_equal(change, m->membership.stance.desired) || change.kind == CHANGE_RENEW ||
+	       change_equal(change, m->membership.stored.change) || others >= 2 ||
 	       (others == 1 && proposal_allows(m, &voters));
 }
 
-static const struct stance *highest_ballot(const struct voices *voices)
+static const struct stance *highest_ballot(const struct acceptors *acceptors)
 {
 	const struct stance *highest = NULL;
-	for (uint8_t i = 0; i < voices->count; i++)
-		if (voices->of[i].is_fresh &&
-		    voices->of[i].stance->ballot > (highest == NULL ? 0 : highest->ballot))
-			highest = voices->of[i].stance;
+	for (uint8_t i = 0; i < acceptors->count; i++)
+		if (acceptors->of[i].is_fresh &&
+		    acceptors->of[i].stance->ballot > (highest == NULL ? 0 : highest->ballot))
+			highest = acceptors->of[i].stance;
 	return highest;
 }
 
-static void answer(struct step *step, const struct voices *voices)
+static void answer(struct step *step, const struct acceptors *acceptors)
 {
 	struct member *m = step->m;
-	struct chain *chain = &m->chain;
-	const struct stance *asks = highest_ballot(voices);
-	const uint64_t promised = chain->stored.promised;
+	struct membership *membership = &m->membership;
+	const struct stance *asks = highest_ballot(acceptors);
+	const uint64_t promised = membership->stored.promised;
 	if (asks == NULL || asks->ballot < promised)
 		return;
 	if (asks->ballot > promised) {
-		if (!step_reached(step, instant_plus(chain->promised_at, m->timing.heartbeat)))
+		if (!step_reached(step, instant_plus(membership->promised_at, m->timing.heartbeat)))
 			return;
-		chain->promised_at = step->now;
-		chain->next.promised =
+		membership->promised_at = step->now;
+		membership->next.promised =
 		    asks->ballot - promised > BALLOT_LEAP ? promised + BALLOT_LEAP : asks->ballot;
 		membership_store(step);
-	} else if (chain->stored.accepted != asks->ballot &&
-	           is_acceptable(m, voices, asks->proposal) &&
+	} else if (membership->stored.accepted != asks->ballot &&
+	           is_acceptable(m, acceptors, asks->proposal) &&
 	           two_node_allows(step, asks->proposal)) {
-		chain->next.accepted = asks->ballot;
-		chain->next.change = asks->proposal;
+		membership->next.accepted = asks->ballot;
+		membership->next.change = asks->proposal;
 		membership_store(step);
 	}
 }
@@ -158,40 +161,41 @@ static void answer(struct step *step, const struct voices *voices)
 /* --- the proposer */
 
 /* The first of a majority with the same wish; so there is one proposer, as a rule. */
-static bool is_proposer(const struct member *m, const struct voices *voices)
+static bool is_proposer(const struct member *m, const struct acceptors *acceptors)
 {
 	uint8_t count = 0;
-	for (uint8_t i = 0; i < voices->count; i++) {
-		if (!voices->of[i].is_fresh ||
-		    !change_equal(voices->of[i].stance->wish, m->chain.stance.wish))
+	for (uint8_t i = 0; i < acceptors->count; i++) {
+		if (!acceptors->of[i].is_fresh ||
+		    !change_equal(acceptors->of[i].stance->desired, m->membership.stance.desired))
 			continue;
-		if (i < voices->own)
+		if (i < acceptors->own)
 			return false;
 		count++;
 	}
 	return count >= quorum_of(m->voters.count);
 }
 
-static uint64_t highest_promised(const struct voices *voices)
+static uint64_t highest_promised(const struct acceptors *acceptors)
 {
 	uint64_t highest = 0;
-	for (uint8_t i = 0; i < voices->count; i++)
-		if (voices->of[i].is_fresh && voices->of[i].promised > highest)
-			highest = voices->of[i].promised;
+	for (uint8_t i = 0; i < acceptors->count; i++)
+		if (acceptors->of[i].is_fresh && acceptors->of[i].promised > highest)
+			highest = acceptors->of[i].promised;
 	return highest;
 }
 
 /* Above its own promise, which is on disk before anything is proposed: none is used twice. */
-static void begin_ballot(struct step *step, const struct voices *voices)
+static void begin_ballot(struct step *step, const struct acceptors *acceptors)
 {
 	struct member *m = step->m;
-	const uint64_t reach = m->chain.stored.promised + BALLOT_LEAP / 2;
-	const uint64_t highest = highest_promised(voices);
+	const uint64_t reach = m->membership.stored.promised + BALLOT_LEAP / 2;
+	const uint64_t highest = highest_promised(acceptors);
 	uint8_t place = 0;
 	while (m->voters.ids[place] != m->self_id)
 		place++;
-	m->chain.stance.ballot = ((highest < reach ? highest : reach) / ROUND + 1) * ROUND + place;
-	m->chain.ballot_until =
+	m->membership.stance.ballot =
+	    ((highest < reach ? highest : reach) / ROUND + 1) * ROUND + place;
+	m->membership.ballot_until =
 	    instant_plus(step->now, span_times(timing_promise(m->timing), BALLOT_PROMISES));
 	step_changed(step);
 }
@@ -199,12 +203,13 @@ static void begin_ballot(struct step *step, const struct voices *voices)
 static void end_ballot(struct step *step)
 {
 	struct member *m = step->m;
-	if (m->chain.stance.ballot == 0)
+	if (m->membership.stance.ballot == 0)
 		return;
-	m->chain.stance.ballot = 0;
-	m->chain.stance.proposal = (struct change){0};
+	m->membership.stance.ballot = 0;
+	m->membership.stance.proposal = (struct change){0};
 	const struct span pause = span_times(m->timing.heartbeat, 2);
-	m->chain.ballot_until = instant_plus(step->now, span_plus(pause, step_jitter(step, pause)));
+	m->membership.ballot_until =
+	    instant_plus(step->now, span_plus(pause, step_jitter(step, pause)));
 }
 
 /*
@@ -216,64 +221,66 @@ static void end_ballot(struct step *step)
  * It waits for all that take part, not only for a majority. So fewer changes that are no longer
  * wanted have to be adopted, and no voter whose disk is full is left behind.
  */
-static void propose(struct step *step, const struct voices *voices)
+static void propose(struct step *step, const struct acceptors *acceptors)
 {
 	struct member *m = step->m;
 	const uint8_t quorum = quorum_of(m->voters.count);
-	const struct voice *last = &voices->of[voices->own];
+	const struct acceptor *last = &acceptors->of[acceptors->own];
 	const uint8_t passive = setup_passive(m->setup);
 	uint8_t promises = 0, against = passive != NO_MEMBER && voters_include(m, passive);
-	for (uint8_t i = 0; i < voices->count; i++) {
-		const struct voice *voice = &voices->of[i];
-		if (!voice->is_fresh)
+	for (uint8_t i = 0; i < acceptors->count; i++) {
+		const struct acceptor *acceptor = &acceptors->of[i];
+		if (!acceptor->is_fresh)
 			continue;
-		if (voice->promised != m->chain.stance.ballot)
+		if (acceptor->promised != m->membership.stance.ballot)
 			return;
 		promises++;
-		if (voice->accepted > last->accepted)
-			last = voice;
+		if (acceptor->accepted > last->accepted)
+			last = acceptor;
 	}
-	for (uint8_t i = 0; i < voices->count; i++)
-		if (voices->of[i].is_fresh && !change_equal(voices->of[i].change, last->change))
+	for (uint8_t i = 0; i < acceptors->count; i++)
+		if (acceptors->of[i].is_fresh &&
+		    !change_equal(acceptors->of[i].change, last->change))
 			against++;
 	if (promises < quorum)
 		return;
 	const bool may_be_decided = last->accepted != 0 && m->voters.count - against >= quorum;
-	m->chain.stance.proposal = may_be_decided ? last->change : m->chain.stance.wish;
+	m->membership.stance.proposal =
+	    may_be_decided ? last->change : m->membership.stance.desired;
 	step_changed(step);
 }
 
-static void lead(struct step *step, const struct voices *voices)
+static void lead(struct step *step, const struct acceptors *acceptors)
 {
 	const struct member *m = step->m;
-	const struct stance *own = &m->chain.stance;
-	const bool is_due = step_reached(step, m->chain.ballot_until);
-	if (!is_proposer(m, voices) || proposal_dissenter(m, step->now) != NO_MEMBER)
+	const struct stance *own = &m->membership.stance;
+	const bool is_due = step_reached(step, m->membership.ballot_until);
+	if (!is_proposer(m, acceptors) || proposal_dissenter(m, step->now) != NO_MEMBER)
 		end_ballot(step);
 	else if (own->ballot == 0 && is_due)
-		begin_ballot(step, voices);
-	else if (is_due || highest_promised(voices) > own->ballot)
+		begin_ballot(step, acceptors);
+	else if (is_due || highest_promised(acceptors) > own->ballot)
 		end_ballot(step);
 	else if (own->proposal.kind == CHANGE_NONE)
-		propose(step, voices);
+		propose(step, acceptors);
 }
 
 void paxos_update(struct step *step)
 {
 	struct member *m = step->m;
-	struct voices voices;
-	const struct change wish = proposal_of(m, step->now).change;
-	if (!change_equal(wish, m->chain.stance.wish)) {
-		m->chain.stance.wish = wish;
+	struct acceptors acceptors;
+	const struct change desired = proposal_of(m, step->now).change;
+	if (!change_equal(desired, m->membership.stance.desired)) {
+		m->membership.stance.desired = desired;
 		end_ballot(step);
 		step_changed(step);
 	}
-	if (membership_is_storing(m) || (m->chain.stirs == 0 && wish.kind == CHANGE_NONE))
+	if (membership_is_storing(m) || (m->membership.stirs == 0 && desired.kind == CHANGE_NONE))
 		return;
-	gather(m, step->now, &voices);
-	enter_if_decided(step, &voices);
-	if (membership_is_storing(m) || wish.kind == CHANGE_NONE)
+	gather(m, step->now, &acceptors);
+	enter_if_decided(step, &acceptors);
+	if (membership_is_storing(m) || desired.kind == CHANGE_NONE)
 		return;
-	lead(step, &voices);
-	answer(step, &voices);
+	lead(step, &acceptors);
+	answer(step, &acceptors);
 }

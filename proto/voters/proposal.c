@@ -17,7 +17,7 @@ struct scene {
 	const struct member *m;
 	struct instant now;
 	uint16_t present;
-	struct wish wish;
+	struct proposal desired;
 };
 
 struct span member_silence(const struct member *m, uint8_t member, struct instant now)
@@ -32,13 +32,13 @@ struct span member_silence(const struct member *m, uint8_t member, struct instan
 
 static void hinder(struct scene *scene, enum hindrance hindrance, uint8_t who)
 {
-	if (scene->wish.hindrance == HINDRANCE_NONE)
-		scene->wish = (struct wish){scene->wish.change, hindrance, who};
+	if (scene->desired.hindrance == HINDRANCE_NONE)
+		scene->desired = (struct proposal){scene->desired.change, hindrance, who};
 }
 
-static bool has_wish(const struct scene *scene)
+static bool has_proposal(const struct scene *scene)
 {
-	return scene->wish.change.kind != CHANGE_NONE;
+	return scene->desired.change.kind != CHANGE_NONE;
 }
 
 /* Only if those that are there can renew every lease afterwards. */
@@ -48,14 +48,14 @@ static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
 	const struct member *m = scene->m;
 	struct voters voters = m->voters;
 	uint16_t able = scene->present;
-	if (has_wish(scene))
+	if (has_proposal(scene))
 		return;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p == m->setup->self ? m->abstaining : m->peers[p].abstaining)
 			able &= (uint16_t)~member_bit(p);
 	if (change_apply(change, &voters) &&
 	    voters_among(m, able, &voters) >= quorum_of(voters.count))
-		scene->wish.change = change;
+		scene->desired.change = change;
 	else
 		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
 }
@@ -148,7 +148,7 @@ static void add_missing(struct scene *scene, const struct voters *file)
 	}
 }
 
-static void follow_file(struct scene *scene)
+static void propose_from_file(struct scene *scene)
 {
 	const struct voters *voters = &scene->m->voters;
 	const struct voters file = setup_voters(scene->m->setup);
@@ -191,12 +191,12 @@ bool proposal_allows(const struct member *m, const struct voters *voters)
  * worth a generation. */
 static bool is_to_renew(const struct member *m, struct instant now)
 {
-	uint8_t promises = m->chain.stored.promised != 0, learners = 0;
+	uint8_t promises = m->membership.stored.promised != 0, learners = 0;
 	bool is_accepted = false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (p == m->setup->self || !peer_is_fresh(m, p, now) || !peer_same_voters(m, p))
 			continue;
-		const struct chain_peer *said = &m->chain.peers[p];
+		const struct membership_peer *said = &m->membership.peers[p];
 		if (m->peers[p].relearning) {
 			learners++;
 		} else if (said->promised != 0 && voters_include(m, p)) {
@@ -204,7 +204,7 @@ static bool is_to_renew(const struct member *m, struct instant now)
 			is_accepted |= said->accepted != 0;
 		}
 	}
-	return m->chain.stored.accepted != 0 || (promises > 0 && learners > 0) ||
+	return m->membership.stored.accepted != 0 || (promises > 0 && learners > 0) ||
 	       (promises > 1 && is_accepted);
 }
 
@@ -221,8 +221,8 @@ uint8_t proposal_dissenter(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && peer_is_fresh(m, p, now) &&
-		    m->chain.stance.wish.kind != CHANGE_RENEW &&
-		    m->chain.peers[p].stance.file != m->chain.stance.file)
+		    m->membership.stance.desired.kind != CHANGE_RENEW &&
+		    m->membership.peers[p].stance.file != m->membership.stance.file)
 			return p;
 	return NO_MEMBER;
 }
@@ -230,7 +230,7 @@ uint8_t proposal_dissenter(const struct member *m, struct instant now)
 static void look_around(struct scene *scene)
 {
 	const struct member *m = scene->m;
-	const struct succession *own = &m->chain.stored;
+	const struct succession *own = &m->membership.stored;
 	const uint8_t old = old_peer(m, scene->now);
 	if (!m->setup->voters_change)
 		hinder(scene, HINDRANCE_OFF, NO_MEMBER);
@@ -245,21 +245,21 @@ static void look_around(struct scene *scene)
 		hinder(scene, HINDRANCE_OLD_PEER, old);
 }
 
-struct wish proposal_of(const struct member *m, struct instant now)
+struct proposal proposal_of(const struct member *m, struct instant now)
 {
 	struct scene scene = {m, now, membership_present(m, now), {.who = NO_MEMBER}};
 	look_around(&scene);
-	if (scene.wish.hindrance != HINDRANCE_NONE)
-		return scene.wish;
+	if (scene.desired.hindrance != HINDRANCE_NONE)
+		return scene.desired;
 	if (m->file_voters_differ)
-		follow_file(&scene);
+		propose_from_file(&scene);
 	drop_silent(&scene);
 	leave_one(&scene);
-	if (!has_wish(&scene) && is_to_renew(m, now))
-		scene.wish.change.kind = CHANGE_RENEW;
-	if (has_wish(&scene))
-		scene.wish = (struct wish){scene.wish.change, HINDRANCE_NONE, NO_MEMBER};
+	if (!has_proposal(&scene) && is_to_renew(m, now))
+		scene.desired.change.kind = CHANGE_RENEW;
+	if (has_proposal(&scene))
+		scene.desired = (struct proposal){scene.desired.change, HINDRANCE_NONE, NO_MEMBER};
 	if (!voters_include(m, m->setup->self))
-		scene.wish.change = (struct change){0};
-	return scene.wish;
+		scene.desired.change = (struct change){0};
+	return scene.desired;
 }

@@ -10,13 +10,13 @@
 #include "proto/explain/voters_view.h"
 #include "proto/state/step.h"
 
-struct wish {
+struct proposal {
 	struct change change;     /* none, unless this member is a settled voter */
 	enum hindrance hindrance; /* why there is none, if the file has other voters */
 	uint8_t who;
 };
 
-struct wish proposal_of(const struct member *m, struct instant now);
+struct proposal proposal_of(const struct member *m, struct instant now);
 /* Whether it could have wished for these: they are on the way from its voters to those of the file,
  * or `drop_voter_after` may have left them. */
 bool proposal_allows(const struct member *m, const struct voters *voters);

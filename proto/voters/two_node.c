@@ -55,7 +55,7 @@ void two_node_begin(struct member *m, bool was_current)
 static bool is_confirmed(const struct member *m, struct instant now)
 {
 	const uint8_t p = partner_of(m);
-	return !m->chain.stored.is_unsettled && membership_has_quorum(m, now) &&
+	return !m->membership.stored.is_unsettled && membership_has_quorum(m, now) &&
 	       (m->voters.count == 1 || (m->peers[p].vouches && membership_is_shared(m, p)));
 }
 
@@ -95,7 +95,7 @@ static bool disk_works(struct step *step)
 	return m->persisted >= m->pair.trial;
 }
 
-static void tell_if_stuck(struct step *step)
+static void log_if_stuck(struct step *step)
 {
 	struct member *m = step->m;
 	struct pair *pair = &m->pair;
@@ -206,14 +206,14 @@ static void hear_process(struct step *step)
 	pair->heard = heard;
 }
 
-static void tell_if_barred(struct step *step)
+static void log_if_barred(struct step *step)
 {
 	struct member *m = step->m;
 	const bool is_barred = two_node_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
-	if (is_barred && !m->pair.is_told)
+	if (is_barred && !m->pair.is_logged)
 		step_log(step,
 		         (struct decision){.kind = DECISION_FENCE_BARRED, .peer = partner_of(m)});
-	m->pair.is_told = is_barred;
+	m->pair.is_logged = is_barred;
 }
 
 void two_node_update(struct step *step, bool has_use)
@@ -227,8 +227,8 @@ void two_node_update(struct step *step, bool has_use)
 	pair->is_gone = pair->is_gone && two_node_is_mute(m);
 	hear_process(step);
 	cover_for_partner(step);
-	tell_if_barred(step);
-	tell_if_stuck(step);
+	log_if_barred(step);
+	log_if_stuck(step);
 	const bool may =
 	    two_node_may_continue(m) && !two_node_is_mute(m) && pair->heard.incarnation != 0;
 	if (may && (pair->is_off || has_left(m))) {

@@ -235,14 +235,14 @@ struct heartbeat {
 
 	/* A selection: a page says nothing about the other resources. */
 	uint8_t resource_count;
-	struct resource_report resources[RESOURCES_SAID_MAX];
+	struct resource_report resources[RESOURCES_PER_PAGE];
 
 	/* For people, and for what a node says of its own fitness: no rule reads them. */
 	struct host_report host;
 	uint8_t match_count;
-	struct match_report matches[MATCHES_SAID_MAX];
+	struct match_report matches[MATCHES_PER_PAGE];
 
-	enum chain_word chain;
+	enum membership_word membership;
 	struct generation_report generation;
 };
 

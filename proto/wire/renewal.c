@@ -114,8 +114,8 @@ static uint8_t first_witness(const struct setup *setup)
 	return NO_MEMBER;
 }
 
-void receipt_say(const struct admission *admission, const struct setup *setup,
-                 struct heartbeat *page, struct instant now)
+void receipt_fill_page(const struct admission *admission, const struct setup *setup,
+                       struct heartbeat *page, struct instant now)
 {
 	const uint8_t witness = first_witness(setup);
 	if (witness == NO_MEMBER || page->fenced_count > 0)

@@ -51,8 +51,8 @@ struct receipts {
 };
 
 /* Adds the receipt for the first witness to a page of this member, if there is one, and room. */
-void receipt_say(const struct admission *admission, const struct setup *setup,
-                 struct heartbeat *page, struct instant now);
+void receipt_fill_page(const struct admission *admission, const struct setup *setup,
+                       struct heartbeat *page, struct instant now);
 
 /* Call for each admitted page, before the member steps on it. */
 void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t sender,

@@ -111,7 +111,7 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 			return error_set(error, CODE_INVALID, "resource %u: cut short",
 			                 heartbeat->resource_count);
 		/* A later version may add states and fields. */
-		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_SAID_MAX)
+		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_PER_PAGE)
 			continue;
 		report.state = (enum resource_state)state;
 		heartbeat->resources[heartbeat->resource_count++] = report;
@@ -130,7 +130,7 @@ static_assert(MATCH_FIXED_BYTES + MATCH_DIGESTS_MAX * DIGEST_BYTES <= UINT8_MAX,
 
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat)
 {
-	assert(heartbeat->match_count <= MATCHES_SAID_MAX);
+	assert(heartbeat->match_count <= MATCHES_PER_PAGE);
 	for (uint8_t i = 0; i < heartbeat->match_count; i++) {
 		const struct match_report *report = &heartbeat->matches[i];
 		assert(report->digest_count <= MATCH_DIGESTS_MAX);
@@ -170,7 +170,7 @@ enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, s
 			return error_set(error, CODE_INVALID, "match %u: cut short",
 			                 heartbeat->match_count);
 		/* A later version may add states and fields. */
-		if (state >= MATCH_STATES || heartbeat->match_count == MATCHES_SAID_MAX)
+		if (state >= MATCH_STATES || heartbeat->match_count == MATCHES_PER_PAGE)
 			continue;
 		report.state = (enum match_state)state;
 		heartbeat->matches[heartbeat->match_count++] = report;

@@ -101,8 +101,8 @@ static void put_membership(struct writer *writer, const struct heartbeat *heartb
 
 	bits |= heartbeat->stray ? BIT_STRAY : 0u;
 	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
-	bits |= heartbeat->chain != CHAIN_UNKNOWN ? BIT_FOLLOWS : 0u;
-	bits |= heartbeat->chain == CHAIN_SAID ? BIT_SPEAKS : 0u;
+	bits |= heartbeat->membership != MEMBERSHIP_UNKNOWN ? BIT_FOLLOWS : 0u;
+	bits |= heartbeat->membership == MEMBERSHIP_SENT ? BIT_SPEAKS : 0u;
 	writer_put(writer, heartbeat->voters, 8);
 	writer_put(writer, heartbeat->config, 8);
 	writer_put(writer, bits, 1);
@@ -126,7 +126,8 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
 	heartbeat->stray = (bits & BIT_STRAY) != 0;
 	if ((bits & BIT_FOLLOWS) != 0)
-		heartbeat->chain = (bits & BIT_SPEAKS) != 0 ? CHAIN_SAID : CHAIN_QUIET;
+		heartbeat->membership =
+		    (bits & BIT_SPEAKS) != 0 ? MEMBERSHIP_SENT : MEMBERSHIP_QUIET;
 	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;
@@ -403,7 +404,7 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	writer_put(writer, succession->accepted, 8);
 	put_change(writer, succession->change);
 	writer_put(writer, report->stance.file, 8);
-	put_change(writer, report->stance.wish);
+	put_change(writer, report->stance.desired);
 	writer_put(writer, report->stance.ballot, 8);
 	put_change(writer, report->stance.proposal);
 	writer_put(writer, forcing->maker, 8);
@@ -432,7 +433,7 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	succession->accepted = reader_take(reader, 8);
 	succession->change = get_change(reader);
 	report->stance.file = reader_take(reader, 8);
-	report->stance.wish = get_change(reader);
+	report->stance.desired = get_change(reader);
 	report->stance.ballot = reader_take(reader, 8);
 	report->stance.proposal = get_change(reader);
 	forcing->maker = reader_take(reader, 8);
@@ -568,7 +569,7 @@ static const struct section {
 	uint8_t kind;
 	bool required;
 	const char *name;
-	bool (*is_said)(const struct heartbeat *heartbeat); /* NULL: always */
+	bool (*is_reported)(const struct heartbeat *heartbeat); /* NULL: always */
 	void (*put)(struct writer *writer, const struct heartbeat *heartbeat);
 	enum code (*get)(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 } sections[] = {
@@ -630,7 +631,7 @@ static void put_body(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	put_head(writer, heartbeat);
 	for (size_t i = 0; i < SECTIONS; i++) {
-		if (sections[i].is_said != NULL && !sections[i].is_said(heartbeat))
+		if (sections[i].is_reported != NULL && !sections[i].is_reported(heartbeat))
 			continue;
 		writer_put(writer, sections[i].kind, 1);
 		writer_put(writer, 0, 1);

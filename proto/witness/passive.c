@@ -80,7 +80,7 @@ uint8_t passive_owner(const struct member *m, uint8_t r, struct instant now)
 static bool is_shared(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
-	const struct identities *what = sharing_said(m, r);
+	const struct identities *what = sharing_declared(m, r);
 	for (uint8_t o = 0; o < m->role_count; o++) {
 		const struct peer_role_report *heard = &m->peers[w].roles[o];
 		if (o != r && heard->report.holder != 0 && heard->report.holder != m->self_id &&
@@ -168,7 +168,7 @@ static bool is_renewed(struct step *step, uint8_t w, uint8_t r)
 	       report->by.incarnation == m->incarnation && sent != NULL &&
 	       report->by.seq >= role->claim.first_seq &&
 	       !record_newer(&role->stored, &report->record) &&
-	       identities_cover(&report->identities, sharing_said(m, r)) &&
+	       identities_cover(&report->identities, sharing_declared(m, r)) &&
 	       !step_reached(step,
 	                     instant_plus(sent->at, span_divided(sent->lease, TIMES_PER_LEASE)));
 }
@@ -216,7 +216,7 @@ static bool knows_of_members(const struct member *m, uint8_t w, uint8_t r, struc
 }
 
 /* Whether this member knows what the witness forgot. */
-static bool may_start_anew(struct step *step, uint8_t w, uint8_t r, struct instant since)
+static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct instant since)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
 	if (!step_reached(step, instant_plus(since, span_ms(WITNESS_PROMISE_MS))))
@@ -236,7 +236,7 @@ static bool may_start_anew(struct step *step, uint8_t w, uint8_t r, struct insta
 static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
-	return may_start_anew(step, w, r, INSTANT_PAST) &&
+	return may_start_over(step, w, r, INSTANT_PAST) &&
 	       (m->roles[r].claim.state == CLAIM_HOLDING ||
 	        step_reached(step, m->peers[w].roles[r].vote_free_at));
 }
@@ -263,11 +263,11 @@ static bool is_due(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct passive *passive = &step->m->passive;
 	if (!passive->is_known)
-		return may_start_anew(step, w, r, passive->older_since);
+		return may_start_over(step, w, r, passive->older_since);
 	if (!peer_same_voters(step->m, w))
 		return may_change_voters(step, w, r);
 	if (passive_is_missing(step->m, r))
-		return may_start_anew(step, w, r, missing_since(step->m, w, r));
+		return may_start_over(step, w, r, missing_since(step->m, w, r));
 	if (is_left_over(step, w, r))
 		return true;
 	return is_needed(step, w, r) && may_take(step, w, r) && !is_renewed(step, w, r);
@@ -345,11 +345,11 @@ static void note_votes(struct step *step, uint8_t w)
 {
 	struct passive *passive = &step->m->passive;
 	struct span moment = span_times(span_ms(WITNESS_READ_MS), 2);
-	if (passive->is_known == passive->is_told)
+	if (passive->is_known == passive->is_logged)
 		return;
 	if (!passive->is_known && !step_reached(step, instant_plus(passive->older_since, moment)))
 		return;
-	passive->is_told = passive->is_known;
+	passive->is_logged = passive->is_known;
 	step_log(step, (struct decision){.kind = passive->is_known ? DECISION_WITNESS_VOTES
 	                                                           : DECISION_WITNESS_EMPTY,
 	                                 .count = passive->highest != 0,
@@ -485,7 +485,7 @@ static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span pr
 }
 
 /* Epochs beyond belief are as good as forgotten ones: see peer_limits.c. */
-static bool is_credible(struct step *step, uint8_t w, const struct witness_vote *vote)
+static bool is_plausible(struct step *step, uint8_t w, const struct witness_vote *vote)
 {
 	struct role_report report = report_of(vote);
 	return peer_limits_role(step, w, &report);
@@ -510,7 +510,7 @@ static void hear_votes(struct step *step, uint8_t w)
 	place_claimed(step, w);
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct witness_vote *vote = find(&m->passive.votes, m->roles[r].id);
-		bool is_there = vote != NULL && is_credible(step, w, vote);
+		bool is_there = vote != NULL && is_plausible(step, w, vote);
 		set_missing(step, r, !is_there);
 		if (is_there)
 			hear_vote(step, w, r, vote);
@@ -718,7 +718,7 @@ static struct witness_vote own_vote(const struct member *m, uint8_t r,
 	    .endless = m->setup->roles[r].fences,
 	    .top = role->claim.epoch,
 	    .record = role->stored,
-	    .identities = *sharing_said(m, r),
+	    .identities = *sharing_declared(m, r),
 	};
 	if (old->role != role->id)
 		return vote;
@@ -735,10 +735,10 @@ static struct witness_vote own_vote(const struct member *m, uint8_t r,
 static void write_votes(const struct member *m, struct witness_request *out)
 {
 	const struct passive *passive = &m->passive;
-	const bool anew = !passive->is_known;
+	const bool starts_over = !passive->is_known;
 	out->writes = true;
-	out->follows = anew ? passive->older : passive->votes.mark;
-	if (!anew)
+	out->follows = starts_over ? passive->older : passive->votes.mark;
+	if (!starts_over)
 		out->votes = passive->votes;
 	out->votes.voters = m->voters_id;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
@@ -753,7 +753,8 @@ static void write_votes(const struct member *m, struct witness_request *out)
 		                                              : own_vote(m, r, vote);
 	}
 	out->votes.mark = (struct witness_mark){
-	    .version = anew ? passive->highest + VERSION_LEAP : passive->votes.mark.version + 1,
+	    .version =
+		starts_over ? passive->highest + VERSION_LEAP : passive->votes.mark.version + 1,
 	    .writer = m->self_id,
 	    .by = {m->incarnation, passive->requests},
 	};

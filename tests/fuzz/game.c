@@ -106,7 +106,7 @@ void game_speak(struct game *g, uint8_t sender, struct heartbeat *page)
 	    .timing = g->setup.timing,
 	    .longest_promise = timing_promise(g->setup.timing),
 	    .voters = g->member->voters_id,
-	    .chain = CHAIN_QUIET,
+	    .membership = MEMBERSHIP_QUIET,
 	    .config = g->setup.config_digest,
 	    .relearned_ms = UINT32_MAX,
 	    .has_requests = true,
@@ -279,15 +279,16 @@ static struct change take_change(struct game *g, const struct voters *voters)
 	    {CHANGE_NONE, 0},
 	    {CHANGE_RENEW, 0},
 	    {voters_contain(voters, id) ? CHANGE_REMOVE : CHANGE_ADD, id},
-	    g->member->chain.stance.wish,
+	    g->member->membership.stance.desired,
 	};
 	return changes[game_take(g, 1) % 4];
 }
 
 static uint64_t take_ballot(struct game *g)
 {
-	const uint64_t own = g->member->chain.stored.promised;
-	const uint64_t known[] = {0, 1, own, own + 1, g->member->chain.stance.ballot, UINT64_MAX};
+	const uint64_t own = g->member->membership.stored.promised;
+	const uint64_t known[] = {0,         1, own, own + 1, g->member->membership.stance.ballot,
+	                          UINT64_MAX};
 	return known[game_take(g, 1) % (sizeof known / sizeof *known)];
 }
 
@@ -297,7 +298,7 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 	const struct member *m = g->member;
 	const uint8_t bits = (uint8_t)game_take(g, 1);
 	struct generation_report said = {
-	    m->voters, m->chain.stored, {.file = m->chain.stance.file}};
+	    m->voters, m->membership.stored, {.file = m->membership.stance.file}};
 	struct succession *its = &said.succession;
 	const uint32_t leap = (bits & 1) != 0 ? UINT32_MAX - its->id.number : 1;
 	if ((bits & 2) != 0) {
@@ -306,20 +307,20 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 	} else if ((bits & 4) != 0) {
 		its->id = (struct generation_id){its->id.force + leap, bits, 0};
 		its->forcing =
-		    (struct forcing){page->sender, (bits & 8) != 0, m->chain.stored.id, ""};
+		    (struct forcing){page->sender, (bits & 8) != 0, m->membership.stored.id, ""};
 	}
 	its->is_unsettled = (bits & 16) != 0 && !generation_is_first(its->id);
 	its->is_joining = (bits & 32) != 0;
 	its->promised = take_ballot(g);
 	its->change = take_change(g, &said.voters);
 	its->accepted = its->change.kind == CHANGE_NONE ? 0 : its->promised;
-	said.stance.wish = take_change(g, &said.voters);
+	said.stance.desired = take_change(g, &said.voters);
 	said.stance.ballot = take_ballot(g);
 	said.stance.proposal = take_change(g, &said.voters);
 	if (!generation_report_is_sound(&said, generation_digest(its, &said.voters)))
 		return;
 	page->voters = generation_digest(its, &said.voters);
-	page->chain = CHAIN_SAID;
+	page->membership = MEMBERSHIP_SENT;
 	page->generation = said;
 }
 

@@ -79,7 +79,7 @@ MUTANTS = [
         killers=("proto/setup", "sim")),
     Mutant(
         "another-life-frees", "proto/lease/voter.c",
-        "if (voter->holder != claimant || !stamp_continues(said, voter->by))",
+        "if (voter->holder != claimant || !stamp_continues(sent, voter->by))",
         "if (voter->holder != claimant)",
         "only the life that was promised a vote frees it before its end",
         killers=("scenario/restart-without-memory",)),
@@ -384,7 +384,7 @@ MUTANTS = [
         killers=("proto/fence",)),
     Mutant(
         "off-told-by-anybody", "proto/fence/fence.c",
-        "if (!may_tell(m, r, news->teller))", "if (r >= m->role_count)",
+        "if (!may_report(m, r, news->reporter))", "if (r >= m->role_count)",
         "only who could take the role says that its owner was off",
         killers=("proto/fence",)),
     Mutant(

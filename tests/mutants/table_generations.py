@@ -20,13 +20,13 @@ GENERATIONS = [
         "a promise binds in the next generation, too", killers=SETTLE),
     Mutant(
         "several-voters-at-once", "proto/voters/paxos.c",
-        "\t\tmembership_enter(step, id, &m->chain.stored.forcing, &voters);",
-        "\t\tmembership_enter(step, id, &m->chain.stored.forcing,\n"
+        "\t\tmembership_enter(step, id, &m->membership.stored.forcing, &voters);",
+        "\t\tmembership_enter(step, id, &m->membership.stored.forcing,\n"
         "\t\t            (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
         "seeker-goes-on", "proto/voters/membership.c",
-        "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
+        "\tgive_way(step, is_forced && membership->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
         "seeker-backs-off", "proto/lease/claim.c", "claim->policy.seek_after = step->now;",
@@ -39,7 +39,7 @@ GENERATIONS = [
         "a voter that settles does not delay a takeover", killers=SETTLE),
     Mutant(
         "owner-gives-up", "proto/voters/membership.c",
-        "\tgive_way(step, is_forced && chain->stored.is_unsettled);",
+        "\tgive_way(step, is_forced && membership->stored.is_unsettled);",
         "\tgive_way(step, true);", "an owner stays when the voters change", killers=SETTLE),
     Mutant(
         "generation-not-followed", "proto/voters/catch_up.c", "(members & (members - 1)) != 0 ||",
@@ -48,38 +48,38 @@ GENERATIONS = [
     # --- the choice
     Mutant(
         "half-decides", "proto/voters/paxos.c",
-        "leading(voices, &change) >= quorum_of(m->voters.count)",
-        "leading(voices, &change) >= (m->voters.count + 1) / 2",
+        "leading(acceptors, &change) >= quorum_of(m->voters.count)",
+        "leading(acceptors, &change) >= (m->voters.count + 1) / 2",
         "half of the voters decide nothing", killers=SUCCESSOR),
     Mutant(
         "half-proposes", "proto/voters/paxos.c", "return count >= quorum_of(m->voters.count);",
         "return count >= (m->voters.count + 1) / 2;",
         "a ballot needs a majority that takes part", killers=SUCCESSOR),
     Mutant(
-        "ballots-add-up", "proto/voters/paxos.c", "voices->of[j].accepted == one->accepted &&", "",
+        "ballots-add-up", "proto/voters/paxos.c", "acceptors->of[j].accepted == one->accepted &&", "",
         "only accepts of one ballot decide", killers=SUCCESSOR),
     Mutant(
         "no-first-phase", "proto/voters/paxos.c",
-        "if (voice->promised != m->chain.stance.ballot)", "if (false)",
+        "if (acceptor->promised != m->membership.stance.ballot)", "if (false)",
         "a proposer first has its ballot promised", killers=SUCCESSOR),
     Mutant(
         "no-adoption", "proto/voters/paxos.c", "may_be_decided ? last->change : ", "",
         "what may be decided is proposed again", killers=SUCCESSOR),
     Mutant(
-        "earlier-adopted", "proto/voters/paxos.c", "voice->accepted > last->accepted",
-        "voice->accepted != 0", "it is the change of the highest ballot", killers=SUCCESSOR),
+        "earlier-adopted", "proto/voters/paxos.c", "acceptor->accepted > last->accepted",
+        "acceptor->accepted != 0", "it is the change of the highest ballot", killers=SUCCESSOR),
     Mutant(
         "late-accept", "proto/voters/paxos.c", " || asks->ballot < promised", "",
         "no ballot below the promised one is accepted", killers=SUCCESSOR),
     Mutant(
         "ballots-forgotten", "proto/voters/membership.c", "\tif (m->voters.count == 0)\n",
-        "\tm->chain.stored.promised = m->chain.stored.accepted = 0;\n"
-        "\tm->chain.stored.change = (struct change){0};\n\tm->chain.next = m->chain.stored;\n"
+        "\tm->membership.stored.promised = m->membership.stored.accepted = 0;\n"
+        "\tm->membership.stored.change = (struct change){0};\n\tm->membership.next = m->membership.stored;\n"
         "\tif (m->voters.count == 0)\n",
         "what was promised and accepted survives a reboot", killers=SUCCESSOR),
     Mutant(
-        "ballots-said-early", "proto/voters/membership.c", ".succession = m->chain.stored,",
-        ".succession = m->chain.next,", "it is on disk before it is said", killers=SUCCESSOR),
+        "ballots-said-early", "proto/voters/membership.c", ".succession = m->membership.stored,",
+        ".succession = m->membership.next,", "it is on disk before it is said", killers=SUCCESSOR),
     Mutant(
         "change-is-no-quorum", "proto/voters/membership.c",
         "membership_is_reached(m, p, step->now)",
@@ -106,7 +106,7 @@ GENERATIONS = [
         "the wait is for the longest promise of any voter", killers=SETTLE),
     Mutant(
         "reboot-settles", "proto/voters/membership.c", "\tif (m->voters.count == 0)\n",
-        "\tm->chain.stored.is_unsettled = m->chain.next.is_unsettled = false;\n"
+        "\tm->membership.stored.is_unsettled = m->membership.next.is_unsettled = false;\n"
         "\tif (m->voters.count == 0)\n", "a restart does not end that wait", killers=SETTLE),
     Mutant(
         "settles-alone", "proto/voters/handover.c",
@@ -125,7 +125,7 @@ GENERATIONS = [
         "endless-not-handed-on", "proto/voters/handover.c", "if (its->endless &&", "if (false &&",
         "an owner that has to be fenced is not forgotten by two changes", killers=SETTLE),
     Mutant(
-        "settles-by-the-departed", "proto/voters/handover.c", "stayed & m->chain.informed_by",
+        "settles-by-the-departed", "proto/voters/handover.c", "stayed & m->membership.informed_by",
         "stayed",
         "the majority stays for the whole wait", killers=SETTLE),
     # --- lost disks
@@ -146,7 +146,7 @@ GENERATIONS = [
         "nobody relearns a generation that a forced one has replaced", killers=SETTLE),
     Mutant(
         "learns-from-unsettled", "proto/lease/recovery.c",
-        "(!m->chain.stored.is_unsettled || handover_is_vouched(m))", "true",
+        "(!m->membership.stored.is_unsettled || handover_is_vouched(m))", "true",
         "a member without memory learns of earlier generations, too", killers=SETTLE),
     Mutant(
         "second-cluster", "proto/lease/recovery.c",
@@ -159,8 +159,8 @@ GENERATIONS = [
         "false ? m->voters.count : quorum_of",
         "a forced generation opens only when all its voters are in it", killers=FORCED),
     Mutant(
-        "opens-at-once", "proto/voters/handover.c", "!step_reached(step, chain->settles_at)",
-        "(chain->stored.id.number > 0 && !step_reached(step, chain->settles_at))",
+        "opens-at-once", "proto/voters/handover.c", "!step_reached(step, membership->settles_at)",
+        "(membership->stored.id.number > 0 && !step_reached(step, membership->settles_at))",
         "it opens only a promise after that", killers=FORCED),
     Mutant(
         "opens-without-records", "proto/voters/handover.c", "is_forced ? peer->is_learned :",
@@ -179,7 +179,7 @@ GENERATIONS = [
         "any-part-forces", "proto/voters/force.c", "!blocks(&named, &m->voters) || ", "",
         "the named voters block the generation that they leave", killers=FORCED),
     Mutant(
-        "predecessor-ignored", "proto/voters/force.c", "else if (m->chain.next.is_unsettled)",
+        "predecessor-ignored", "proto/voters/force.c", "else if (m->membership.next.is_unsettled)",
         "else if (false)", "the generation before that one is over", killers=FORCED),
     Mutant(
         "accepted-ignored", "proto/voters/force.c",
@@ -213,7 +213,7 @@ GENERATIONS = [
         "a replaced forced generation does not come back", killers=FOLLOW),
     # --- liars
     Mutant(
-        "doubter-is-newcomer", "proto/voters/catch_up.c", " && !m->chain.has_known", "",
+        "doubter-is-newcomer", "proto/voters/catch_up.c", " && !m->membership.has_known", "",
         "a member that is made to doubt takes no voters from one word", killers=FOLLOW),
     Mutant(
         "one-word-is-enough", "proto/voters/catch_up.c", "(members & (members - 1)) != 0",
@@ -237,8 +237,8 @@ GENERATIONS = [
         "m->setup->may_force", "only a voting node is believed to have forced", killers=FOLLOW),
     Mutant(
         "stranded-at-once", "proto/voters/catch_up.c",
-        "instant_plus(chain->stranded_since, timing_promise(step->m->timing))",
-        "chain->stranded_since", "a member that has just started is not stranded",
+        "instant_plus(membership->stranded_since, timing_promise(step->m->timing))",
+        "membership->stranded_since", "a member that has just started is not stranded",
         killers=FOLLOW),
     Mutant(
         "reboot-is-a-return", "proto/voters/catch_up.c",
@@ -277,7 +277,7 @@ GENERATIONS = [
         "is_in_chain",
         "a majority that lost its disks can be forced when it joins", killers=FOLLOW),
     Mutant(
-        "doubt-is-a-boot", "proto/voters/catch_up.c", "m->chain.has_known ||", "",
+        "doubt-is-a-boot", "proto/voters/catch_up.c", "m->membership.has_known ||", "",
         "a member that abstains after a doubt was not off", killers=FOLLOW),
     Mutant(
         "forgotten-unsaid", "proto/explain/voters_view.c", "is_stuck && have_forgotten(m, now)",

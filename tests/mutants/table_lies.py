@@ -6,8 +6,8 @@ from mutant import Mutant
 LIES = [
     Mutant(
         "relearner-believes-all", "proto/lease/peer_limits.c",
-        "if (is_credible(step, sender, highest))",
-        "if (m->relearning || is_credible(step, sender, highest))",
+        "if (is_plausible(step, sender, highest))",
+        "if (m->relearning || is_plausible(step, sender, highest))",
         "a member that was made to relearn is not led to the last epoch",
         killers=("proto/liar_numbers",)),
     Mutant(
@@ -32,7 +32,7 @@ LIES = [
         killers=("proto/liar_numbers",)),
     Mutant(
         "learns-what-it-disbelieves", "proto/receive.c",
-        "if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))",
+        "if (is_taken_whole || (!m->relearning && !m->membership.stored.is_unsettled))",
         "if (is_taken_whole || sender != NO_MEMBER)",
         "a page that was not believed does not end the relearning",
         killers=("proto/liar_numbers",)),

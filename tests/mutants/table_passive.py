@@ -100,7 +100,7 @@ PASSIVE = [
     Mutant(
         "witness-missing-vote-counts", "proto/witness/passive.c",
         "\tif (passive_is_missing(step->m, r))\n"
-        "\t\treturn may_start_anew(step, w, r, missing_since(step->m, w, r));\n", "",
+        "\t\treturn may_start_over(step, w, r, missing_since(step->m, w, r));\n", "",
         "a role that the witness knows nothing of has no vote there",
         killers=("proto/passive_harm",)),
     Mutant(

@@ -84,7 +84,7 @@ PROOFS = [
         killers=("proto/fence_status",)),
     Mutant(
         "proof-answers-later-fencing", "proto/fence/fence.c",
-        "\tfencing->said_until = INSTANT_PAST;\n",
+        "\tfencing->reported_until = INSTANT_PAST;\n",
         "",
         "what is said of an earlier off is not dated by a later request",
         killers=("proto/fence_status",)),

@@ -77,7 +77,7 @@ struct heartbeat page_resources(void)
 {
 	struct heartbeat page = page_plain();
 	page.roles[page.role_count++] = role_largest(1);
-	for (; page.resource_count < RESOURCES_SAID_MAX; page.resource_count++) {
+	for (; page.resource_count < RESOURCES_PER_PAGE; page.resource_count++) {
 		struct resource_report *report = &page.resources[page.resource_count];
 		*report = (struct resource_report){
 		    1, 20u + page.resource_count, RESOURCE_FAILED, 7, "", 0, ""};
@@ -91,7 +91,7 @@ struct heartbeat page_matches(void)
 	struct heartbeat page = page_plain();
 	page.host = (struct host_report){1700000000000, "0.1.0"};
 	page.receipt = (struct receipt){5, 1, 2, 2000};
-	for (; page.match_count < MATCHES_SAID_MAX; page.match_count++) {
+	for (; page.match_count < MATCHES_PER_PAGE; page.match_count++) {
 		struct match_report *report = &page.matches[page.match_count];
 		*report = (struct match_report){
 		    30u + page.match_count, MATCH_READ, 7, 2, {{5, 6}, {7, 8}}};
@@ -245,7 +245,7 @@ static void add_matches(struct heartbeat *page, struct random *random)
 {
 	struct heartbeat made = *page;
 
-	for (uint64_t left = random_upto(random, MATCHES_SAID_MAX); left > 0;
+	for (uint64_t left = random_upto(random, MATCHES_PER_PAGE); left > 0;
 	     left--, made = *page) {
 		made.matches[made.match_count++] = some_match(random);
 		keep_if_valid(page, &made);
@@ -319,7 +319,7 @@ struct heartbeat page_random(struct random *random)
 		    some_id(random), some_stamp(random).incarnation, (uint32_t)random_bits(random)};
 		keep_if_valid(&page, &made);
 	}
-	for (uint64_t left = random_upto(random, RESOURCES_SAID_MAX); left > 0;
+	for (uint64_t left = random_upto(random, RESOURCES_PER_PAGE); left > 0;
 	     left--, made = page) {
 		made.resources[made.resource_count++] = some_resource(random);
 		keep_if_valid(&page, &made);
@@ -375,7 +375,7 @@ static bool generation_equal(const struct generation_report *a, const struct gen
 	       s->is_unsettled == t->is_unsettled && s->is_joining == t->is_joining &&
 	       s->promised == t->promised && s->accepted == t->accepted &&
 	       change_equal(s->change, t->change) && a->stance.file == b->stance.file &&
-	       change_equal(a->stance.wish, b->stance.wish) &&
+	       change_equal(a->stance.desired, b->stance.desired) &&
 	       a->stance.ballot == b->stance.ballot &&
 	       change_equal(a->stance.proposal, b->stance.proposal);
 }
@@ -416,7 +416,7 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->receipt.incarnation == b->receipt.incarnation &&
 	       a->receipt.seq == b->receipt.seq && a->receipt.covers_ms == b->receipt.covers_ms &&
 	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts) &&
-	       a->chain == b->chain && generation_equal(&a->generation, &b->generation);
+	       a->membership == b->membership && generation_equal(&a->generation, &b->generation);
 }
 
 static bool resource_equal(const struct resource_report *a, const struct resource_report *b)

@@ -128,7 +128,7 @@ static struct heartbeat page_of(struct puppets *p, uint8_t i)
 	    .echoes = {{.member = p->member.self_id,
 	                .stamp = {p->page.stamp.incarnation + puppet->echoes_ahead,
 	                          p->page.stamp.seq}}},
-	    .chain = puppet->is_old ? CHAIN_UNKNOWN : CHAIN_SAID,
+	    .membership = puppet->is_old ? MEMBERSHIP_UNKNOWN : MEMBERSHIP_SENT,
 	};
 }
 
@@ -187,11 +187,11 @@ void puppets_enter(struct puppets *p, unsigned members, struct succession succes
 			                               {.file = p->of[i].said.stance.file}};
 }
 
-void puppets_wish(struct puppets *p, unsigned members, struct change wish)
+void puppets_wish(struct puppets *p, unsigned members, struct change desired)
 {
 	for (uint8_t i = 0; i < PUPPETS; i++)
 		if ((members >> i & 1) != 0)
-			p->of[i].said.stance.wish = wish;
+			p->of[i].said.stance.desired = desired;
 }
 
 void puppets_silence(struct puppets *p, unsigned members, bool is_silent)

@@ -56,7 +56,7 @@ void puppets_beat(struct puppets *p, unsigned heartbeats);
 /* What these puppets say from now on. */
 void puppets_enter(struct puppets *p, unsigned members, struct succession succession,
                    unsigned voters);
-void puppets_wish(struct puppets *p, unsigned members, struct change wish);
+void puppets_wish(struct puppets *p, unsigned members, struct change desired);
 void puppets_silence(struct puppets *p, unsigned members, bool is_silent);
 void puppets_claim(struct puppets *p, uint8_t member, enum claim_state claim, uint64_t epoch);
 

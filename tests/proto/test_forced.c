@@ -143,19 +143,19 @@ END_TEST
 START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
 {
 	struct puppets *p = maker(SET_ALL, SET_B);
-	struct chain_view view;
+	struct membership_view view;
 	p->of[C].is_silent = false;
 	p->of[C].relearning = true;
 	puppets_beat(p, A_MOMENT);
 	ck_assert(force(p, SET_ABC, true));
 	puppets_enter(p, SET_B, p->disk.succession, SET_ABC);
 	puppets_beat(p, 2 * A_PROMISE);
-	member_view_chain(&p->member, p->now, &view);
+	member_view_membership(&p->member, p->now, &view);
 	ck_assert(view.is_closed && view.awaited == SET_C);
 	ck_assert(!grants(p, B));
 	puppets_enter(p, SET_C, p->disk.succession, SET_ABC);
 	puppets_beat(p, 1);
-	ck_assert(!p->member.chain.is_informed);
+	ck_assert(!p->member.membership.is_informed);
 	puppets_beat(p, A_PROMISE - A_MOMENT);
 	ck_assert(!grants(p, B));
 	puppets_beat(p, A_MOMENT);
@@ -308,8 +308,8 @@ static struct cluster *after_theft(uint32_t generation)
 
 static enum hindrance hindrance_at(const struct cluster *c, uint8_t member)
 {
-	struct chain_view view;
-	member_view_chain(&c->members[member], c->now, &view);
+	struct membership_view view;
+	member_view_membership(&c->members[member], c->now, &view);
 	return view.hindrance;
 }
 

@@ -15,7 +15,7 @@ static struct heartbeat largest(void)
 	struct heartbeat page = page_fenced();
 	struct generation_report *report = &page.generation;
 	page.fenced_count = 0;
-	page.chain = CHAIN_SAID;
+	page.membership = MEMBERSHIP_SENT;
 	for (; report->voters.count < MEMBERS_MAX; report->voters.count++)
 		report->voters.ids[report->voters.count] = 10u + report->voters.count;
 	report->succession = (struct succession){
@@ -56,7 +56,7 @@ START_TEST(a_section_that_no_member_can_say_is_refused)
 		report->succession.accepted += flaw == 2 ? 2 : 0;
 		report->succession.change.member += flaw == 3 ? 100 : 0;
 		report->succession.forcing.maker *= flaw != 4;
-		report->stance.wish.kind = flaw == 5 ? CHANGE_ADD : CHANGE_REMOVE;
+		report->stance.desired.kind = flaw == 5 ? CHANGE_ADD : CHANGE_REMOVE;
 		report->stance.proposal.kind =
 		    flaw == 6 ? (enum change_kind)CHANGE_KINDS : CHANGE_RENEW;
 		page.voters = generation_digest(&report->succession, &report->voters) + (flaw == 7);

@@ -70,7 +70,7 @@ static void node_speaks(struct scene *s, uint8_t n)
 	page.stamp.seq = ++node->seq;
 	page.timing = s->page.timing;
 	if (!node->gives_none)
-		receipt_say(&node->admission, &s->setup, &page, s->now);
+		receipt_fill_page(&node->admission, &s->setup, &page, s->now);
 	if (node->is_mute)
 		return;
 	session_heard(&s->pairs[n], 0, true, s->now);

@@ -21,7 +21,7 @@ static struct puppets *in_second(void)
 
 static bool takes_part(const struct puppets *p)
 {
-	return p->section.stance.wish.kind != CHANGE_NONE;
+	return p->section.stance.desired.kind != CHANGE_NONE;
 }
 
 START_TEST(it_takes_no_part_for_the_longest_promise_of_any_voter)

@@ -34,10 +34,10 @@ static struct puppets *acceptor(void)
 }
 
 /* A is real, and has begun a ballot for the first of those that its file adds. */
-static struct puppets *proposer(unsigned voters, unsigned file, struct change wish)
+static struct puppets *proposer(unsigned voters, unsigned file, struct change desired)
 {
 	struct puppets *p = puppets_running(A, voters, file);
-	puppets_wish(p, voters, wish);
+	puppets_wish(p, voters, desired);
 	puppets_beat(p, A_MOMENT);
 	ck_assert_uint_ne(p->section.stance.ballot, 0);
 	return p;
@@ -87,7 +87,7 @@ START_TEST(nothing_is_accepted_below_the_promise_even_after_a_reboot)
 	puppets_boot(p, true);
 	puppets_beat(p, A_PROMISE);
 	ask(p, A, 16, add_d);
-	ck_assert(change_equal(p->section.stance.wish, add_d));
+	ck_assert(change_equal(p->section.stance.desired, add_d));
 	ck_assert_uint_eq(p->section.succession.promised, 33);
 	ck_assert_uint_eq(p->section.succession.accepted, 0);
 	free(p);
@@ -156,14 +156,14 @@ START_TEST(a_promise_that_came_to_nothing_is_said_only_to_a_member_without_memor
 	p->setup.members[D].votes = false;
 	puppets_boot(p, true);
 	puppets_beat(p, A_PROMISE);
-	ck_assert_uint_eq(p->page.chain, CHAIN_QUIET);
+	ck_assert_uint_eq(p->page.membership, MEMBERSHIP_QUIET);
 	p->of[B].relearning = true;
 	puppets_beat(p, 2);
 	ck_assert_uint_eq(p->section.succession.promised, 16);
-	ck_assert_uint_eq(p->section.stance.wish.kind, CHANGE_RENEW);
+	ck_assert_uint_eq(p->section.stance.desired.kind, CHANGE_RENEW);
 	p->of[A].is_silent = true;
 	puppets_beat(p, A_PROMISE);
-	ck_assert(p->section.stance.wish.kind == CHANGE_NONE &&
+	ck_assert(p->section.stance.desired.kind == CHANGE_NONE &&
 	          p->section.succession.promised == 16);
 	member_keep(&p->member, &kept);
 	memset(&p->member, 0, sizeof p->member);
@@ -210,7 +210,7 @@ END_TEST
 START_TEST(what_may_be_decided_is_proposed_again)
 {
 	struct puppets *p = proposer(SET_ABC, SET_ABCD, add_d);
-	p->of[C].said.stance.wish = (struct change){0};
+	p->of[C].said.stance.desired = (struct change){0};
 	accept(p, B, 1, add_w);
 	promise(p, SET_B);
 	ck_assert(change_equal(p->section.stance.proposal, add_w));
@@ -244,16 +244,16 @@ END_TEST
 START_TEST(no_ballot_begins_while_a_file_differs_or_a_program_is_older)
 {
 	struct puppets *p = puppets_running(A, SET_ABC, SET_ABCD);
-	struct chain_view view;
+	struct membership_view view;
 	p->of[W].said.stance.file++;
 	puppets_beat(p, 1);
 	puppets_wish(p, SET_ABC, add_d);
 	puppets_beat(p, A_PROMISE);
-	member_view_chain(&p->member, p->now, &view);
+	member_view_membership(&p->member, p->now, &view);
 	ck_assert(view.hindrance == HINDRANCE_FILES && view.who == W);
 	p->of[W].is_old = true;
 	puppets_beat(p, A_PROMISE);
-	member_view_chain(&p->member, p->now, &view);
+	member_view_membership(&p->member, p->now, &view);
 	ck_assert(view.hindrance == HINDRANCE_OLD_PEER && view.who == W);
 	ck_assert(succession_is_blank(&p->disk.succession));
 	free(p);

@@ -93,7 +93,7 @@ static void change_program(struct run *run)
 	const uint8_t h = chaos_host(run);
 	struct host *host = &world->hosts[h];
 	if (host->state != HOST_RUNNING || world->check.lost[h] ||
-	    !succession_is_blank(&host->member->chain.next) ||
+	    !succession_is_blank(&host->member->membership.next) ||
 	    !succession_is_blank(&host->disk.now.succession))
 		return;
 	host->voters.is_old = !host->voters.is_old;
@@ -108,7 +108,7 @@ static uint8_t find_deciding(struct run *run)
 	for (uint8_t i = 0; i < world->plan.member_count; i++) {
 		const uint8_t h = (uint8_t)((first + i) % world->plan.member_count);
 		const struct host *host = &world->hosts[h];
-		if (host->state == HOST_RUNNING && host->member->chain.next.promised != 0)
+		if (host->state == HOST_RUNNING && host->member->membership.next.promised != 0)
 			return h;
 	}
 	return NO_MEMBER;
@@ -118,7 +118,7 @@ static bool is_about_to_decide(const struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];
-		if (host->state == HOST_RUNNING && host->member->chain.stance.ballot != 0)
+		if (host->state == HOST_RUNNING && host->member->membership.stance.ballot != 0)
 			return true;
 	}
 	return false;
@@ -179,11 +179,11 @@ bool changes_fault(struct run *run)
 static bool has_arrived(const struct world *world, uint8_t h, uint64_t digest)
 {
 	const struct host *host = &world->hosts[h];
-	struct chain_view view;
+	struct membership_view view;
 	if (host->state != HOST_RUNNING || host->member->voters_id != digest ||
-	    host->member->relearning || host->member->chain.speaks)
+	    host->member->relearning || host->member->membership.speaks)
 		return false;
-	member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
+	member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
 	return view.hindrance == HINDRANCE_NONE || view.hindrance == HINDRANCE_LAST_MAN;
 }
 
@@ -240,8 +240,8 @@ static void rescue(struct run *run)
 		all |= (uint16_t)(1u << h);
 		if (world->plan.members[h].is_node && host->setup.members[h].votes &&
 		    (best == NO_MEMBER ||
-		     generation_newer(host->member->chain.stored.id,
-		                      world->hosts[best].member->chain.stored.id)))
+		     generation_newer(host->member->membership.stored.id,
+		                      world->hosts[best].member->membership.stored.id)))
 			best = h;
 	}
 	story_tell(world, NO_MEMBER, "(the operator comes to the rescue)");
@@ -262,10 +262,10 @@ static bool needs_operator(const struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];
-		struct chain_view view;
+		struct membership_view view;
 		if (host->state != HOST_RUNNING)
 			continue;
-		member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
+		member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
 		if (world->check.voters.forced > 0 &&
 		    (view.ahead != 0 || view.succession->is_joining))
 			return true;

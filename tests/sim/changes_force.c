@@ -18,11 +18,11 @@ static bool is_later_chain(struct generation_id id, struct generation_id than)
 
 static bool is_on_forced_side(const struct world *world, uint8_t h)
 {
-	const struct generation_id own = world->hosts[h].member->chain.next.id;
+	const struct generation_id own = world->hosts[h].member->membership.next.id;
 	for (uint8_t i = 0; i < world->plan.member_count; i++) {
 		const struct host *host = &world->hosts[i];
 		if (is_later_chain(host->disk.now.succession.id, own) ||
-		    (host_is_up(host) && is_later_chain(host->member->chain.next.id, own)))
+		    (host_is_up(host) && is_later_chain(host->member->membership.next.id, own)))
 			return false;
 	}
 	return true;
@@ -119,7 +119,7 @@ static void type(struct run *run)
 	story_tell(world, forcing->host, "(force-quorum with the hosts 0x%x, others are off)",
 	           forcing->named);
 	forcing->is_typed |= voters_force(world, forcing->host, forcing->named, true);
-	forcing->force = host->member->chain.next.id.force;
+	forcing->force = host->member->membership.next.id.force;
 	forcing->until = world->now + OPEN_LEASES * run->lease;
 }
 

@@ -32,10 +32,10 @@ bool pair_let_agents_end(struct run *run)
 static bool is_ready(const struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
-	struct chain_view view;
+	struct membership_view view;
 	if (host->state != HOST_RUNNING)
 		return false;
-	member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
+	member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
 	return view.pair == PAIR_READY && view.present == 3;
 }
 

@@ -228,7 +228,7 @@ END_TEST
 
 START_TEST(a_child_that_does_not_read_holds_nobody_up)
 {
-	static const char bytes[CHILD_SAY_BYTES];
+	static const char bytes[CHILD_QUEUE_BYTES];
 	const struct command command = actor("sleep");
 	struct act *act = start(&command, LISTENS, NULL);
 	platform_child_go(act->child);

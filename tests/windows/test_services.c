@@ -395,7 +395,7 @@ static bool is_busy(struct service_progress *progress, DWORD checkpoint, DWORD h
 	progress->busy = count_busy;
 	progress->context = &calls;
 	progress->next = INSTANT_PAST;
-	service_progress_follow(progress, &status);
+	service_progress_update(progress, &status);
 	return calls > 0;
 }
 

@@ -20,9 +20,9 @@ static void append(char line[SHOW_LINE_BYTES], const char *word)
 
 static void show_chain(const struct member *m, struct instant now, char line[SHOW_LINE_BYTES])
 {
-	struct chain_view view;
+	struct membership_view view;
 	char text[64];
-	member_view_chain(m, now, &view);
+	member_view_membership(m, now, &view);
 	if (succession_is_blank(view.succession))
 		return;
 	snprintf(text, sizeof text, ", generation %" PRIu32 ".%" PRIu32 " of",

@@ -119,11 +119,11 @@ bool voters_force(struct world *world, uint8_t h, uint16_t voters, bool others_a
 {
 	struct host *host = &world->hosts[h];
 	const struct force_plan plan = voters_plan_force(world, h, voters);
-	const uint32_t before = host->member->chain.next.id.force;
+	const uint32_t before = host->member->membership.next.id.force;
 	host_step(world, h,
 	          &(struct event){.kind = EVENT_FORCE,
 	                          .as.force = {voters, others_are_off, "root: the site is lost"}});
-	if (host->member->chain.next.id.force == before)
+	if (host->member->membership.next.id.force == before)
 		return false;
 	world->check.voters.forced++;
 	/* Who knew of a command may be among those that are off. */

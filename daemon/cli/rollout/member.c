@@ -173,7 +173,7 @@ static enum exit_code open_staged(struct host **host, const struct options *opti
 
 /* Describes the changes; without a daemon there are none. Members switch one at a time, and must
  * stay in contact throughout. */
-static enum exit_code foresee(const struct options *options, const char *staged,
+static enum exit_code preview(const struct options *options, const char *staged,
                               struct buffer *changes)
 {
 	struct host *host = NULL;
@@ -221,7 +221,7 @@ static enum exit_code stage(const struct options *options, const struct versions
 	                            ? check(options, versions->staged)
 	                            : fail(&error);
 	if (result == EXIT_DONE)
-		result = foresee(options, versions->staged, changes);
+		result = preview(options, versions->staged, changes);
 	if (result != EXIT_DONE)
 		file_remove(versions->staged);
 	return result;

@@ -99,8 +99,8 @@ static bool has_to_wait(const struct order *order, struct delay *delay)
 	return false;
 }
 
-static void tell_no_successor(const struct config *after, const struct delay *delay,
-                              char why[RELOAD_WHY_BYTES])
+static void describe_no_successor(const struct config *after, const struct delay *delay,
+                                  char why[RELOAD_WHY_BYTES])
 {
 	(void)snprintf(why, RELOAD_WHY_BYTES,
 	               "resource %s, which is up here in role %s, would stay down until another "
@@ -109,8 +109,8 @@ static void tell_no_successor(const struct config *after, const struct delay *de
 	               delay->resource, delay->role, after->setup.members[delay->wait.owner].name);
 }
 
-static void tell_delay(const struct config *after, const struct delay *delay,
-                       char why[RELOAD_WHY_BYTES])
+static void describe_delay(const struct config *after, const struct delay *delay,
+                           char why[RELOAD_WHY_BYTES])
 {
 	const char *gets = delay->wait.gets->name, *moves = delay->wait.moves->name;
 	const char *owner = after->setup.members[delay->wait.owner].name;
@@ -156,9 +156,9 @@ bool reload_is_too_early(const char *run_dir, const struct config *after, const 
 		early = has_to_wait(&order, &delay);
 	}
 	if (early && delay.wait.moves == NULL)
-		tell_no_successor(after, &delay, why);
+		describe_no_successor(after, &delay, why);
 	else if (early)
-		tell_delay(after, &delay, why);
+		describe_delay(after, &delay, why);
 	free(running);
 	return early;
 }

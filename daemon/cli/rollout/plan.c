@@ -201,7 +201,7 @@ static bool is_here(const struct plan *plan, const cJSON *role)
 }
 
 /* The resources of the roles that stay. */
-static void foresee(struct plan *plan, const char *run_dir)
+static void preview(struct plan *plan, const char *run_dir)
 {
 	uint64_t epochs[ROLES_MAX] = {0};
 	struct config *config = calloc(1, sizeof *config);
@@ -451,7 +451,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 	    ask_self(options, "facts", plan.self, &facts, &fact) == EXIT_DONE) {
 		made->is_current = is_digest(fact, "config", after->setup.config_digest);
 		reload_schedule_make(&plan.placed, &after->setup, status);
-		foresee(&plan, options->run_dir);
+		preview(&plan, options->run_dir);
 		add_roles(&plan);
 		add_settings(&plan, config);
 		add_rest(&plan, fact);

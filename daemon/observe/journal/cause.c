@@ -16,8 +16,8 @@ enum {
 	COMPARED_MS = 20,
 };
 
-__attribute__((format(__printf__, 2, 3))) static void say(struct cause *cause, const char *format,
-                                                          ...)
+__attribute__((format(__printf__, 2, 3))) static void describe(struct cause *cause,
+                                                               const char *format, ...)
 {
 	const size_t used = strlen(cause->text);
 	va_list arguments;
@@ -83,41 +83,41 @@ static const struct journal_entry *command_before(const struct incident *inciden
 }
 
 /* "moved by root, on w1"; `asked`: the entry that the command caused; the rest as above. */
-static void say_who(struct cause *cause, const struct incident *incident, const char *did,
-                    const struct journal_entry *asked, const char *action, const char *about)
+static void describe_who(struct cause *cause, const struct incident *incident, const char *did,
+                         const struct journal_entry *asked, const char *action, const char *about)
 {
 	const struct journal_entry *command =
 	    command_before(incident, asked, action, about, asked->asked_on);
 	cause->command = command;
 	cause->asked_on = command != NULL ? command->member : asked->asked_on;
-	say(cause, "%s by %s", did,
-	    command != NULL && command->user[0] != '\0' ? command->user : "an operator");
+	describe(cause, "%s by %s", did,
+	         command != NULL && command->user[0] != '\0' ? command->user : "an operator");
 	if (cause->asked_on[0] != '\0')
-		say(cause, ", on %s", cause->asked_on);
+		describe(cause, ", on %s", cause->asked_on);
 }
 
 /* --- from the journal of its owner */
 
-static void say_move(struct cause *cause, const struct incident *incident,
-                     const struct journal_entry *loss)
+static void describe_move(struct cause *cause, const struct incident *incident,
+                          const struct journal_entry *loss)
 {
 	struct incident whole = *incident;
 	whole.first = 0; /* a node can be paused while the role starts */
 	const struct journal_entry *paused = own_last(&whole, loss, "paused");
 	if (!is_later(paused, own_last(&whole, loss, "resumed"))) {
-		say_who(cause, incident, "it was moved", loss, "move", incident->role);
+		describe_who(cause, incident, "it was moved", loss, "move", incident->role);
 		return;
 	}
-	say(cause, "%s was ", incident->from);
-	say_who(cause, incident, "drained", paused, "pause", incident->from);
+	describe(cause, "%s was ", incident->from);
+	describe_who(cause, incident, "drained", paused, "pause", incident->from);
 }
 
-static void say_stop(struct cause *cause, const struct incident *incident,
-                     const struct journal_entry *loss)
+static void describe_stop(struct cause *cause, const struct incident *incident,
+                          const struct journal_entry *loss)
 {
 	const struct journal_entry *wanted = own_last(incident, loss, "wanted");
-	say_who(cause, incident, "it was stopped", wanted == NULL ? loss : wanted, "stop",
-	        incident->role);
+	describe_who(cause, incident, "it was stopped", wanted == NULL ? loss : wanted, "stop",
+	             incident->role);
 }
 
 /* Whether its resource had failed before in the same ownership. */
@@ -131,49 +131,49 @@ static bool failed_before(const struct incident *incident, const struct journal_
 	return false;
 }
 
-static void say_failure(struct cause *cause, const struct incident *incident,
-                        const struct journal_entry *loss)
+static void describe_failure(struct cause *cause, const struct incident *incident,
+                             const struct journal_entry *loss)
 {
 	const struct journal_entry *failed = own_last(incident, loss, "resource-failed");
 	while (failed != NULL && !entry_is_failure(failed))
 		failed = own_last(incident, failed, "resource-failed");
-	say(cause, "it failed on %s", incident->from);
+	describe(cause, "it failed on %s", incident->from);
 	if (failed == NULL)
 		return;
 	if (failed_before(incident, failed))
-		say(cause, ", and its restarts were used up");
-	say(cause, ": %s", failed->text);
+		describe(cause, ", and its restarts were used up");
+	describe(cause, ": %s", failed->text);
 }
 
-static void say_unfit(struct cause *cause, const struct incident *incident,
-                      const struct journal_entry *loss)
+static void describe_unfit(struct cause *cause, const struct incident *incident,
+                           const struct journal_entry *loss)
 {
 	const struct journal_entry *unable = own_last(incident, loss, "unable");
-	say(cause, "%s cannot run it", incident->from);
+	describe(cause, "%s cannot run it", incident->from);
 	if (unable != NULL)
-		say(cause, ": %s", after_name(after_name(unable->text)));
+		describe(cause, ": %s", after_name(after_name(unable->text)));
 }
 
-static void say_shutdown(struct cause *cause, const struct incident *incident,
-                         const struct journal_entry *loss)
+static void describe_shutdown(struct cause *cause, const struct incident *incident,
+                              const struct journal_entry *loss)
 {
 	struct incident whole = *incident;
 	whole.first = 0;
 	const struct journal_entry *started = own_last(&whole, loss, "daemon-started");
 	const bool is_loop = started != NULL && strcmp(started->reason, "crash-loop") == 0;
-	say(cause, "the daemon on %s %s", incident->from,
-	    is_loop ? "kept crashing" : "was shut down");
+	describe(cause, "the daemon on %s %s", incident->from,
+	         is_loop ? "kept crashing" : "was shut down");
 }
 
 /* The reason as the log gives it. */
-static void say_reason(struct cause *cause, const struct incident *incident,
-                       const struct journal_entry *loss)
+static void describe_reason(struct cause *cause, const struct incident *incident,
+                            const struct journal_entry *loss)
 {
 	(void)incident;
-	say(cause, "%s", after_name(after_name(loss->text)));
+	describe(cause, "%s", after_name(after_name(loss->text)));
 }
 
-static void say_start(struct cause *cause, const struct journal_entry *started)
+static void describe_start(struct cause *cause, const struct journal_entry *started)
 {
 	static const struct {
 		const char *reason, *before, *after;
@@ -187,12 +187,12 @@ static void say_start(struct cause *cause, const struct journal_entry *started)
 	size_t i = 0;
 	while (starts[i].reason[0] != '\0' && strcmp(starts[i].reason, started->reason) != 0)
 		i++;
-	say(cause, "%s%s%s", starts[i].before, started->member, starts[i].after);
+	describe(cause, "%s%s%s", starts[i].before, started->member, starts[i].after);
 }
 
 /* An owner that hears the voters and gets no votes is cut off one way. */
-static void say_lease_over(struct cause *cause, const struct incident *incident,
-                           const struct journal_entry *loss)
+static void describe_lease_over(struct cause *cause, const struct incident *incident,
+                                const struct journal_entry *loss)
 {
 	const char *from = incident->from;
 	const struct journal_entry *started = incident_restart(incident);
@@ -202,62 +202,66 @@ static void say_lease_over(struct cause *cause, const struct incident *incident,
 	const struct journal_entry *lost = own_next(incident, loss, "member-lost");
 	const struct journal_entry *one_way = own_next(incident, loss, "member-one-way");
 	if (started != NULL) {
-		say_start(cause, started);
+		describe_start(cause, started);
 	} else if (paused != NULL) {
-		say(cause, "%s was frozen: %s", from, paused->text);
+		describe(cause, "%s was frozen: %s", from, paused->text);
 	} else if (incident_votes_were_late(incident)) {
-		say(cause,
+		describe(
+		    cause,
 		    "the timing is too short: votes reached %s too late for its lease of %u ms; "
 		    "see `failoverd check --timing`",
 		    from,
 		    (unsigned)journal_number(own_next(incident, loss, "last-votes"), "lease_ms"));
 	} else if (absent != NULL) {
-		say(cause, "%s lost its quorum: ", from);
-		say_start(cause, absent);
+		describe(cause, "%s lost its quorum: ", from);
+		describe_start(cause, absent);
 	} else if (one_way != NULL && (back == NULL || one_way < back)) {
-		say(cause,
+		describe(
+		    cause,
 		    "the network of %s worked one way only: the others did not hear it, although "
 		    "it heard them",
 		    from);
 	} else if (is_near(own_last(incident, loss, "member-lost"), loss, INCIDENT_NEAR_MS) ||
 	           (lost != NULL && (back == NULL || lost < back))) {
-		say(cause, "%s was cut off from the other members", from);
+		describe(cause, "%s was cut off from the other members", from);
 	} else {
-		say(cause, "%s had no quorum: the others did not hear it, or not in time", from);
+		describe(cause, "%s had no quorum: the others did not hear it, or not in time",
+		         from);
 	}
 }
 
-static void say_release(struct cause *cause, const struct incident *incident,
-                        const struct journal_entry *releasing)
+static void describe_release(struct cause *cause, const struct incident *incident,
+                             const struct journal_entry *releasing)
 {
 	static const struct {
 		const char *reason;
-		void (*say)(struct cause *cause, const struct incident *incident,
-		            const struct journal_entry *loss);
+		void (*describe)(struct cause *cause, const struct incident *incident,
+		                 const struct journal_entry *loss);
 	} releases[] = {
-	    {"move", say_move},   {"stop", say_stop},         {"failed", say_failure},
-	    {"unfit", say_unfit}, {"shutdown", say_shutdown}, {"", say_reason},
+	    {"move", describe_move},         {"stop", describe_stop},
+	    {"failed", describe_failure},    {"unfit", describe_unfit},
+	    {"shutdown", describe_shutdown}, {"", describe_reason},
 	};
 	size_t i = 0;
 	while (releases[i].reason[0] != '\0' && strcmp(releases[i].reason, releasing->reason) != 0)
 		i++;
-	releases[i].say(cause, incident, releasing);
+	releases[i].describe(cause, incident, releasing);
 }
 
 /* `entry`: the owner's decision to stop the role. */
-static void say_decision(struct cause *cause, const struct incident *incident,
-                         const struct journal_entry *entry)
+static void describe_decision(struct cause *cause, const struct incident *incident,
+                              const struct journal_entry *entry)
 {
 	if (entry_is(entry, "releasing"))
-		say_release(cause, incident, entry);
+		describe_release(cause, incident, entry);
 	else if (entry_is(entry, "restarting"))
-		say_who(cause, incident, "it was restarted", entry, "restart", NULL);
+		describe_who(cause, incident, "it was restarted", entry, "restart", NULL);
 	else if (entry_is(entry, "stalled"))
-		say(cause, "its resources on %s stopped responding", incident->from);
+		describe(cause, "its resources on %s stopped responding", incident->from);
 	else if (entry_is(entry, "lease-over"))
-		say_lease_over(cause, incident, entry);
+		describe_lease_over(cause, incident, entry);
 	else
-		say_reason(cause, incident, entry);
+		describe_reason(cause, incident, entry);
 }
 
 /* Whether the text ends a clause with "of ROLE", as in "only on the node of db; next is beta". */
@@ -325,15 +329,15 @@ static void explain_by_owner(struct cause *cause, const struct incident *inciden
 	const struct journal_entry *leader = find_leader(incident, decision);
 	struct incident its = *incident;
 	if (incident->silence != NULL && !entry_is(decision, "lease-over")) {
-		say(cause, "%s was cut off from the other members", incident->from);
+		describe(cause, "%s was cut off from the other members", incident->from);
 	} else if (leader != NULL) {
 		its.role = leader->role;
 		its.loss = leader;
 		its.epoch = leader->epoch;
-		say(cause, "it stopped with %s: ", leader->role);
-		say_decision(cause, &its, leader);
+		describe(cause, "it stopped with %s: ", leader->role);
+		describe_decision(cause, &its, leader);
 	} else {
-		say_decision(cause, incident, decision);
+		describe_decision(cause, incident, decision);
 	}
 }
 
@@ -346,23 +350,25 @@ static const struct journal_entry *seen_last(const struct incident *incident, co
 	                     (struct wanted_entry){event, NULL, incident->from});
 }
 
-static void say_silence(struct cause *cause, const struct incident *incident)
+static void describe_silence(struct cause *cause, const struct incident *incident)
 {
 	const struct journal_entry *lost = incident->silence;
 	const struct journal_entry *back =
 	    incident_next(incident, incident_index(incident, lost),
 	                  (struct wanted_entry){"member-back", lost->member, incident->from});
-	say(cause, "%s fell silent", incident->from);
+	describe(cause, "%s fell silent", incident->from);
 	if (seen_last(incident, "found-off") != NULL &&
 	    seen_last(incident, "found-off")->time_ms >= incident->began.earliest_ms)
-		say(cause, ", and its fence agent found it powered off");
+		describe(cause, ", and its fence agent found it powered off");
 	else if (back == NULL)
-		say(cause, ", and has not been heard since: it is powered off, hung or cut off");
+		describe(cause,
+		         ", and has not been heard since: it is powered off, hung or cut off");
 	else if (journal_number(back, "incarnation") == journal_number(lost, "incarnation"))
-		say(cause, "; its daemon did not end, so its network was interrupted, or the host "
-		           "was frozen");
+		describe(cause,
+		         "; its daemon did not end, so its network was interrupted, or the host "
+		         "was frozen");
 	else
-		say(cause, "; its daemon started again later, so it or its host had failed");
+		describe(cause, "; its daemon started again later, so it or its host had failed");
 }
 
 /* Whether a `candidates` entry has this word for the node: "web: nodes: alpha paused, beta
@@ -374,7 +380,7 @@ static bool calls_node(const struct journal_entry *candidates, const char *node,
 	return candidates != NULL && strstr(candidates->text, said) != NULL;
 }
 
-static void say_hand_over(struct cause *cause, const struct incident *incident)
+static void describe_hand_over(struct cause *cause, const struct incident *incident)
 {
 	static const struct {
 		const char *word, *text;
@@ -391,22 +397,22 @@ static void say_hand_over(struct cause *cause, const struct incident *incident)
 	const struct journal_entry *candidates = incident_last(
 	    incident, incident->sign, (struct wanted_entry){"candidates", NULL, NULL});
 	if (command_before(incident, sign, "pause", incident->from, "") != NULL) {
-		say(cause, "%s was ", incident->from);
-		say_who(cause, incident, "drained", sign, "pause", incident->from);
+		describe(cause, "%s was ", incident->from);
+		describe_who(cause, incident, "drained", sign, "pause", incident->from);
 		return;
 	}
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
 		if (!calls_node(candidates, incident->from, reasons[i].word))
 			continue;
 		const char *gap = strstr(reasons[i].text, "%s");
-		say(cause, "%.*s%s%s", (int)(gap - reasons[i].text), reasons[i].text,
-		    incident->from, gap + 2);
+		describe(cause, "%.*s%s%s", (int)(gap - reasons[i].text), reasons[i].text,
+		         incident->from, gap + 2);
 		return;
 	}
 	if (command_before(incident, sign, "move", incident->role, "") != NULL)
-		say_who(cause, incident, "it was moved", sign, "move", incident->role);
+		describe_who(cause, incident, "it was moved", sign, "move", incident->role);
 	else
-		say(cause, "%s released it", incident->from);
+		describe(cause, "%s released it", incident->from);
 }
 
 static void explain_by_others(struct cause *cause, const struct incident *incident)
@@ -414,27 +420,27 @@ static void explain_by_others(struct cause *cause, const struct incident *incide
 	const struct journal_entry *started = incident_restart(incident);
 	const struct journal_entry *back = seen_last(incident, "member-back");
 	if (started != NULL)
-		say_start(cause, started);
+		describe_start(cause, started);
 	else if (incident->silence != NULL)
-		say_silence(cause, incident);
+		describe_silence(cause, incident);
 	else if (is_later(seen_last(incident, "member-leaving"), back))
-		say(cause, "the daemon on %s was shut down", incident->from);
+		describe(cause, "the daemon on %s was shut down", incident->from);
 	else if (is_later(seen_last(incident, "member-one-way"), back))
-		say(cause, "%s was heard, but did not hear the others", incident->from);
+		describe(cause, "%s was heard, but did not hear the others", incident->from);
 	else
-		say_hand_over(cause, incident);
+		describe_hand_over(cause, incident);
 }
 
 /* --- the cause */
 
 /* What keeps a role down that no node is starting. */
-static void say_obstacle(struct cause *cause, const struct incident *incident)
+static void describe_obstacle(struct cause *cause, const struct incident *incident)
 {
 	const struct journal_entry *unowned =
 	    incident_last(incident, incident->end, (struct wanted_entry){"unowned", NULL, NULL});
 	if (is_later(unowned, incident->next) && strcmp(unowned->reason, "stopped") != 0)
-		say(cause, "; %s cannot acquire it: %s", unowned->member,
-		    after_name(after_name(unowned->text)));
+		describe(cause, "; %s cannot acquire it: %s", unowned->member,
+		         after_name(after_name(unowned->text)));
 }
 
 void cause_find(const struct incident *incident, struct cause *cause)
@@ -443,17 +449,17 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	    incident, incident->end, (struct wanted_entry){"fenced", NULL, incident->from});
 	*cause = (struct cause){.asked_on = ""};
 	if (incident->from[0] == '\0')
-		say(cause, "the journals show no earlier owner");
+		describe(cause, "the journals show no earlier owner");
 	else if (incident->loss != NULL)
 		explain_by_owner(cause, incident);
 	else
 		explain_by_others(cause, incident);
 	if (fenced != NULL && fenced->time_ms >= incident->began.earliest_ms)
-		say(cause, "; it was fenced");
+		describe(cause, "; it was fenced");
 	const struct journal_entry *stuck = incident_next(
 	    incident, incident->sign, (struct wanted_entry){"stop-failed", NULL, NULL});
 	if (stuck != NULL && incident_index(incident, stuck) < incident->end)
-		say(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
+		describe(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
 	if (!incident->is_over)
-		say_obstacle(cause, incident);
+		describe_obstacle(cause, incident);
 }

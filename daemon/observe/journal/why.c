@@ -204,8 +204,8 @@ enum {
 	PLACES_MAX = 8,
 };
 
-__attribute__((format(__printf__, 2, 3))) static void say(char sentence[WHY_SENTENCE_BYTES],
-                                                          const char *format, ...)
+__attribute__((format(__printf__, 2, 3))) static void describe(char sentence[WHY_SENTENCE_BYTES],
+                                                               const char *format, ...)
 {
 	const size_t used = strlen(sentence);
 	va_list arguments;
@@ -214,14 +214,14 @@ __attribute__((format(__printf__, 2, 3))) static void say(char sentence[WHY_SENT
 	va_end(arguments);
 }
 
-static void say_span(char sentence[WHY_SENTENCE_BYTES], int64_t ms)
+static void describe_span(char sentence[WHY_SENTENCE_BYTES], int64_t ms)
 {
 	if (ms < 10000)
-		say(sentence, "%" PRId64 " ms", ms < 0 ? 0 : ms);
+		describe(sentence, "%" PRId64 " ms", ms < 0 ? 0 : ms);
 	else if (ms < 600000)
-		say(sentence, "%" PRId64 ".%d s", ms / 1000, (int)(ms % 1000 / 100));
+		describe(sentence, "%" PRId64 ".%d s", ms / 1000, (int)(ms % 1000 / 100));
 	else
-		say(sentence, "%" PRId64 " min", (ms + 30000) / 60000);
+		describe(sentence, "%" PRId64 " min", (ms + 30000) / 60000);
 }
 
 static int64_t middle_of(struct window window)
@@ -271,28 +271,29 @@ static void write_cause(const struct incident *incident, const struct why_query 
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
 	if (has_stayed(incident, query)) {
-		say(out,
+		describe(
+		    out,
 		    "%s is still on %s as far as %s knows, which cannot reach it: no outage is "
 		    "known",
 		    role, from, query->self);
 		return;
 	}
 	if (is_up_elsewhere(incident, query))
-		say(out, "%s is on %s now%s; before that", role, query->owner,
-		    query->is_unheard ? ", as the witness shows" : "");
+		describe(out, "%s is on %s now%s; before that", role, query->owner,
+		         query->is_unheard ? ", as the witness shows" : "");
 	else if (!incident->is_over && is_surely_down(incident, query))
-		say(out, "%s is down", role);
+		describe(out, "%s is down", role);
 	else if (!incident->is_over)
-		say(out, "%s has no owner that %s knows of", role, query->self);
+		describe(out, "%s has no owner that %s knows of", role, query->self);
 	else if (from[0] == '\0')
-		say(out, "%s started on %s", role, to);
+		describe(out, "%s started on %s", role, to);
 	else if (incident->next == NULL)
-		say(out, "%s stayed on %s, and was interrupted", role, from);
+		describe(out, "%s stayed on %s, and was interrupted", role, from);
 	else if (strcmp(from, to) == 0)
-		say(out, "%s was interrupted on %s", role, to);
+		describe(out, "%s was interrupted on %s", role, to);
 	else
-		say(out, "%s went from %s to %s", role, from, to);
-	say(out, ": %s", cause->text);
+		describe(out, "%s went from %s to %s", role, from, to);
+	describe(out, ": %s", cause->text);
 }
 
 static void write_outage(const struct incident *incident, const struct why_query *query, char *out)
@@ -314,18 +315,18 @@ static void write_outage(const struct incident *incident, const struct why_query
 	if (is_over ? !incident->is_up
 	            : !is_surely_down(incident, query) || is_up_elsewhere(incident, query))
 		return;
-	say(out, "%s %s down for %s", incident->role, is_over ? "was" : "has been",
-	    is_known ? "" : "at least ");
-	say_span(out, middle_of(ended) - middle_of(began));
+	describe(out, "%s %s down for %s", incident->role, is_over ? "was" : "has been",
+	         is_known ? "" : "at least ");
+	describe_span(out, middle_of(ended) - middle_of(began));
 	if (doubt_ms >= DOUBT_MS) {
-		say(out, ", give or take ");
-		say_span(out, doubt_ms);
+		describe(out, ", give or take ");
+		describe_span(out, doubt_ms);
 	}
-	say(out, ": %s %s%s", is_over ? "from" : "since", onsets[incident->onset],
-	    is_known ? incident->from : "");
+	describe(out, ": %s %s%s", is_over ? "from" : "since", onsets[incident->onset],
+	         is_known ? incident->from : "");
 	if (is_over)
-		say(out, " until it was up on %s", last_owner(incident));
-	say(out, ".");
+		describe(out, " until it was up on %s", last_owner(incident));
+	describe(out, ".");
 }
 
 /* No member can know whether clients were cut off from the owner too. */
@@ -335,10 +336,10 @@ static void write_partition(const struct incident *incident, char *out)
 	if (incident->onset != ONSET_SILENCE || !incident->is_up || loss == NULL ||
 	    incident_index(incident, loss) >= incident->end || incident_pause(incident) != NULL)
 		return;
-	say(out, "\nClients that could still reach %s were served longer, and waited ",
-	    incident->from);
-	say_span(out, middle_of(incident->ended) - loss->time_ms);
-	say(out, ".");
+	describe(out, "\nClients that could still reach %s were served longer, and waited ",
+	         incident->from);
+	describe_span(out, middle_of(incident->ended) - loss->time_ms);
+	describe(out, ".");
 }
 
 /* "3 attempts to start it failed: app on beta (2 times), db on alpha." */
@@ -363,15 +364,15 @@ static void write_attempts(const struct incident *incident, char *out)
 	}
 	if (count == 0)
 		return;
-	say(out, "%u attempt%s to start it failed:", count, count == 1 ? "" : "s");
+	describe(out, "%u attempt%s to start it failed:", count, count == 1 ? "" : "s");
 	for (unsigned i = 0; i < PLACES_MAX && places[i].entry != NULL; i++) {
 		const struct journal_entry *entry = places[i].entry;
-		say(out, "%s %s on %s", i == 0 ? "" : ",",
-		    entry->resource[0] != '\0' ? entry->resource : "the hook", entry->member);
+		describe(out, "%s %s on %s", i == 0 ? "" : ",",
+		         entry->resource[0] != '\0' ? entry->resource : "the hook", entry->member);
 		if (places[i].count > 1)
-			say(out, " (%u times)", places[i].count);
+			describe(out, " (%u times)", places[i].count);
 	}
-	say(out, "%s.", places[PLACES_MAX].count > 0 ? ", and others" : "");
+	describe(out, "%s.", places[PLACES_MAX].count > 0 ? ", and others" : "");
 }
 
 static void write_more(const struct incident *incident, const struct cause *cause, char *out)
@@ -390,21 +391,21 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		for (size_t j = 0; j < i; j++)
 			is_named = is_named || strcmp(members[i], members[j]) == 0;
 		if (!is_named)
-			say(out, "%s%s",
-			    out[0] == '\0' ? "No journal could be fetched from " : " or ",
-			    members[i]);
+			describe(out, "%s%s",
+			         out[0] == '\0' ? "No journal could be fetched from " : " or ",
+			         members[i]);
 	}
 	if (out[0] != '\0')
-		say(out, ".");
+		describe(out, ".");
 	if (incident->is_over && !incident->is_up && incident->from[0] != '\0' &&
 	    entry_is(incident->next, "owner-seen") &&
 	    incident_has_journal(incident, last_owner(incident)))
-		say(out, "%sThe journal of %s lacks the start of the role there.",
-		    out[0] != '\0' ? "\n" : "", last_owner(incident));
+		describe(out, "%sThe journal of %s lacks the start of the role there.",
+		         out[0] != '\0' ? "\n" : "", last_owner(incident));
 	if (incident->onset == ONSET_UNKNOWN &&
 	    incident_is_cut(incident, incident->from, incident->first))
-		say(out, "%sOlder entries of the journal of %s are not available.",
-		    out[0] != '\0' ? "\n" : "", incident->from);
+		describe(out, "%sOlder entries of the journal of %s are not available.",
+		         out[0] != '\0' ? "\n" : "", incident->from);
 }
 
 bool why_explain(const struct journal_entry *entries, size_t count, const struct why_query *query,

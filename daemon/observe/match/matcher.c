@@ -121,7 +121,7 @@ static bool add_report(struct match_item *item, struct heartbeat *page, struct i
 {
 	if (!item->is_ours || !item->is_known || instant_since(now, item->sent_at).ns < REPEAT.ns)
 		return true;
-	if (page->match_count == MATCHES_SAID_MAX)
+	if (page->match_count == MATCHES_PER_PAGE)
 		return false;
 	page->matches[page->match_count++] = item->report;
 	if (wire_bytes(page) > WIRE_BODY_BYTES) {

@@ -236,7 +236,7 @@ static void submit(struct notifier *notifier, const struct notice *notice)
 		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
 }
 
-void notifier_tell(struct notifier *notifier, const struct decision *decision, const char *text)
+void notifier_send(struct notifier *notifier, const struct decision *decision, const char *text)
 {
 	struct notice notice;
 	if (notifier == NULL)
@@ -246,7 +246,7 @@ void notifier_tell(struct notifier *notifier, const struct decision *decision, c
 		submit(notifier, &notice);
 }
 
-void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray)
+void notifier_send_stray(struct notifier *notifier, const struct stray_notice *stray)
 {
 	struct notice notice;
 	if (notifier == NULL)

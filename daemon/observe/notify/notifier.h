@@ -40,9 +40,9 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 void notifier_explain(struct notifier *notifier, uint8_t role, const char *reason,
                       const char *previous_owner);
 /* `text`: the line of the log. Does not block. Accepts NULL. */
-void notifier_tell(struct notifier *notifier, const struct decision *decision, const char *text);
+void notifier_send(struct notifier *notifier, const struct decision *decision, const char *text);
 /* Likewise. */
-void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray);
+void notifier_send_stray(struct notifier *notifier, const struct stray_notice *stray);
 /* Accepts NULL. */
 struct notifier_backlog notifier_backlog(const struct notifier *notifier);
 /* Frees it once its file is written. Accepts NULL. */

@@ -270,6 +270,6 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
 	warn_of_notices(health, from);
-	add_findings(health, &from->self_check->told);
+	add_findings(health, &from->self_check->reported);
 	add_journal(json, from->journal);
 }

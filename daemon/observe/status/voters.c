@@ -73,12 +73,12 @@ static void add_voters(cJSON *to, const struct setup *setup, const struct voters
 			json_sentence(list, "%s", names_of_id(setup, voters->ids[i], spare));
 }
 
-static bool is_under_way(const struct chain_view *view)
+static bool is_under_way(const struct membership_view *view)
 {
 	return view->change.kind != CHANGE_NONE && view->hindrance == HINDRANCE_NONE;
 }
 
-static void describe_change(const struct setup *setup, const struct chain_view *view,
+static void describe_change(const struct setup *setup, const struct membership_view *view,
                             struct buffer *out)
 {
 	char spare[NAME_BYTES];
@@ -90,7 +90,7 @@ static void describe_change(const struct setup *setup, const struct chain_view *
 	buffer_add(out, "%u of %u accepted", view->accepted, view->needed);
 }
 
-static void describe_hindrance(const struct setup *setup, const struct chain_view *view,
+static void describe_hindrance(const struct setup *setup, const struct membership_view *view,
                                struct buffer *out)
 {
 	const uint8_t passive = setup_passive(setup);
@@ -109,7 +109,7 @@ static void describe_hindrance(const struct setup *setup, const struct chain_vie
 }
 
 /* Adds nothing while no change is pending. */
-static void describe_state(const struct setup *setup, const struct chain_view *view,
+static void describe_state(const struct setup *setup, const struct membership_view *view,
                            struct buffer *out)
 {
 	if (view->ahead != 0) {
@@ -135,7 +135,7 @@ static void describe_state(const struct setup *setup, const struct chain_view *v
 	}
 }
 
-static void add_change(cJSON *to, const struct setup *setup, const struct chain_view *view)
+static void add_change(cJSON *to, const struct setup *setup, const struct membership_view *view)
 {
 	cJSON *json;
 
@@ -151,7 +151,7 @@ static void add_change(cJSON *to, const struct setup *setup, const struct chain_
 }
 
 /* Not at a first start, when the others simply have not been started yet. */
-static void advise(cJSON *warnings, const struct member *member, const struct chain_view *view,
+static void advise(cJSON *warnings, const struct member *member, const struct membership_view *view,
                    struct instant now)
 {
 	struct member_view self;
@@ -172,9 +172,9 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	const struct setup *setup = member->setup;
 	cJSON *json = cJSON_AddObjectToObject(to, "generation");
 	struct buffer text = {0};
-	struct chain_view view;
+	struct membership_view view;
 
-	member_view_chain(member, now, &view);
+	member_view_membership(member, now, &view);
 	json_number(json, "number", view.succession->id.number);
 	json_number(json, "forced", view.succession->id.force);
 	add_name(json, "forced_on", setup, view.succession->forcing.maker);

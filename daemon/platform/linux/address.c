@@ -389,8 +389,8 @@ static int remove_one(struct network *network, const struct network_address *add
 	return reason == EADDRNOTAVAIL || reason == ENODEV ? 0 : reason;
 }
 
-static enum code tell_loss(const struct network_address *address, struct netlink_loss loss,
-                           struct error *error)
+static enum code report_loss(const struct network_address *address, struct netlink_loss loss,
+                             struct error *error)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(&address->address, text);
@@ -416,7 +416,7 @@ enum code network_remove(struct network *network, const struct network_address *
 		reason = netlink_silence(network, address);
 	if (reason != 0)
 		return failure(address, "remove", reason, error);
-	return loss.lost == 0 ? CODE_OK : tell_loss(address, loss, error);
+	return loss.lost == 0 ? CODE_OK : report_loss(address, loss, error);
 }
 
 enum code network_present(struct network *network, const struct network_address *address,
@@ -450,8 +450,8 @@ enum code network_is_in_place(struct network *network, const struct network_addr
 
 /* An IPv4 address on the loopback interface has its whole network in the table "local", which is
  * asked first. IPv6 has only the address itself there. */
-static void tell_swallowed(const struct address *address, unsigned index, uint8_t prefix,
-                           struct network_place *place)
+static void report_swallowed(const struct address *address, unsigned index, uint8_t prefix,
+                             struct network_place *place)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	struct address around = *address;
@@ -477,7 +477,7 @@ enum code network_find(struct network *network, const struct address *address,
 	if (search.count == 0 || if_indextoname(search.found[0].index, name) == NULL)
 		return error_set(error, CODE_NOT_FOUND, "%s is not on this host", text);
 	snprintf(place->interface, sizeof place->interface, "%s", name);
-	tell_swallowed(address, search.found[0].index, search.found[0].prefix, place);
+	report_swallowed(address, search.found[0].index, search.found[0].prefix, place);
 	return CODE_OK;
 }
 

@@ -135,7 +135,7 @@ static bool collect(struct child *child)
 	return true;
 }
 
-static bool is_somebody_elses(const struct child *child)
+static bool is_pid_reused(const struct child *child)
 {
 	struct process leader;
 	return child->is_adopted && procfs_look(child->id.pid, &leader) &&
@@ -150,7 +150,7 @@ static bool is_proven(const struct child *child)
 /* Number 0 only looks, and so does every other while it is not proven whom it would hit. */
 static bool signal_group(struct child *child, int number)
 {
-	if (is_somebody_elses(child))
+	if (is_pid_reused(child))
 		child->group_was_empty = true;
 	if (child->group_was_empty)
 		return false;
@@ -177,7 +177,7 @@ void platform_child_go(struct child *child)
 
 bool platform_child_has(const struct child *child, int64_t pid)
 {
-	if (pid <= 0 || is_somebody_elses(child))
+	if (pid <= 0 || is_pid_reused(child))
 		return false;
 	return getsid((pid_t)pid) == (pid_t)child->id.pid || cgroup_has(child->id.group, pid);
 }

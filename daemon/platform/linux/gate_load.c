@@ -448,8 +448,8 @@ static void leave_out_groups(struct bpf_object *object)
 	(void)bpf_map__set_autocreate(bpf_object__find_map_by_name(object, groups), false);
 }
 
-static enum code load_anew(struct gate_load *load, const char *directory, bool with_groups,
-                           struct error *error)
+static enum code load_fresh(struct gate_load *load, const char *directory, bool with_groups,
+                            struct error *error)
 {
 	struct bpf_object_open_opts options;
 	char *log = calloc(1, LOG_BYTES);
@@ -488,9 +488,9 @@ enum code gate_load(struct gate_load *load, const char *directory, struct error 
 {
 	if (directory != NULL && obtain_all(directory, load))
 		return CODE_OK;
-	const enum code code = load_anew(load, directory, true, error);
+	const enum code code = load_fresh(load, directory, true, error);
 	/* A kernel without CONFIG_CGROUP_BPF can still guard addresses. */
-	return code == CODE_UNSUPPORTED ? load_anew(load, directory, false, error) : code;
+	return code == CODE_UNSUPPORTED ? load_fresh(load, directory, false, error) : code;
 }
 
 static void drop(int *fd)

@@ -43,7 +43,7 @@ struct manager {
 };
 
 /* Does not block. What a busy manager cannot take is kept for it, except MANAGER_ALIVE. */
-static void manager_tell(struct manager *manager, enum manager_word word);
+static void manager_notify(struct manager *manager, enum manager_word word);
 
 /* sd_notify(3): datagrams to a socket that the environment names. */
 
@@ -87,7 +87,7 @@ static void manager_open(struct manager *manager)
 	manager->interval = manager->fd < 0 ? (struct span){0} : wanted_interval();
 	manager->owed_count = 0;
 	if (getenv(RELOADING_NAME) != NULL)
-		manager_tell(manager, MANAGER_RELOADING);
+		manager_notify(manager, MANAGER_RELOADING);
 	(void)unsetenv(RELOADING_NAME);
 }
 
@@ -135,7 +135,7 @@ static void manager_catch_up(struct manager *manager)
 	}
 }
 
-static void manager_tell(struct manager *manager, enum manager_word word)
+static void manager_notify(struct manager *manager, enum manager_word word)
 {
 	if (manager->fd < 0)
 		return;
@@ -468,7 +468,7 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 
 void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 {
-	manager_tell(&host->manager, word);
+	manager_notify(&host->manager, word);
 }
 
 struct span guard_host_manager_interval(const struct guard_host *host)

@@ -49,17 +49,17 @@ static enum code delegate(int (*work)(const void *what), const void *what, struc
 	*reason = child < 0 ? errno : 0;
 	close(ends[1]);
 	struct pollfd reply = {.fd = ends[0], .events = POLLIN};
-	bool told = child > 0 && poll(&reply, 1, (int)(limit.ns / NS_PER_MS)) == 1;
-	if (told && read(ends[0], &answer, sizeof answer) != (ssize_t)sizeof answer)
+	bool answered = child > 0 && poll(&reply, 1, (int)(limit.ns / NS_PER_MS)) == 1;
+	if (answered && read(ends[0], &answer, sizeof answer) != (ssize_t)sizeof answer)
 		answer = ECHILD;
 	close(ends[0]);
-	if (told) {
+	if (answered) {
 		(void)waitpid(child, NULL, 0);
 		*reason = answer;
 	}
 	if (child < 0)
 		return CODE_SYSTEM;
-	return !told ? CODE_TIMEOUT : answer != 0 ? CODE_SYSTEM : CODE_OK;
+	return !answered ? CODE_TIMEOUT : answer != 0 ? CODE_SYSTEM : CODE_OK;
 }
 
 struct words {

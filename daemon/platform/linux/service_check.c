@@ -266,8 +266,8 @@ static void finish(struct block *block, void (*found)(void *context, const struc
 	*block = (struct block){.command = block->command};
 }
 
-static void tell(char *text, const struct command *command,
-                 void (*found)(void *context, const struct service *service), void *context)
+static void describe(char *text, const struct command *command,
+                     void (*found)(void *context, const struct service *service), void *context)
 {
 	struct block block = {.command = command};
 	for (char *line = text, *end; line != NULL; line = end) {
@@ -298,7 +298,7 @@ void services_of(const struct command *command,
 		words[count++] = "*.service";
 	char *text = spawn_for_output(words, -1, SERVICES_WAIT_S, NULL);
 	if (text != NULL)
-		tell(text, named.count > 0 ? NULL : command, found, context);
+		describe(text, named.count > 0 ? NULL : command, found, context);
 	free(text);
 }
 

@@ -134,7 +134,7 @@ static int on_changed(sd_bus_message *message, void *context, sd_bus_error *erro
 	(void)error;
 	if (manager->api.message_read(message, "s", &interface) > 0 &&
 	    take_properties(manager, message) >= 0)
-		unit_follow(&manager->facts);
+		unit_update(&manager->facts);
 	manager->is_failure_known &= manager->facts.has_failed;
 	return 0;
 }
@@ -296,7 +296,7 @@ static int ask_properties(struct service_manager *manager)
 	(void)manager->api.message_unref(manager->properties);
 	manager->properties = reply;
 	manager->is_known = result >= 0;
-	unit_follow(&manager->facts);
+	unit_update(&manager->facts);
 	manager->is_failure_known = manager->facts.has_failed;
 	return result;
 }
@@ -356,8 +356,7 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	return CODE_OK;
 }
 
-void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
-                           void *context)
+void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context), void *context)
 {
 	manager->busy = busy;
 	manager->busy_context = context;
@@ -365,7 +364,7 @@ void service_follow_orders(struct service_manager *manager, void (*busy)(void *c
 
 /* systemd ends a job when its unit takes too long, so one that lasts is within its time-outs, as
  * long as systemd works. */
-static void tell_busy(struct service_manager *manager)
+static void report_busy(struct service_manager *manager)
 {
 	if (manager->busy != NULL &&
 	    manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH,
@@ -388,7 +387,7 @@ static enum code wait_for_job(struct service_manager *manager, enum service_orde
 			                                       manager->unit, manager->job) <= 0;
 		if (instant_reached(platform_now(), next)) {
 			next = instant_plus(platform_now(), span_ms(SERVICE_BUSY_MS));
-			tell_busy(manager);
+			report_busy(manager);
 		}
 		if (result >= 0)
 			result = hear(manager);

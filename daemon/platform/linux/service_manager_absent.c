@@ -49,8 +49,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	return absent(error);
 }
 
-void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
-                           void *context)
+void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context), void *context)
 {
 	(void)manager;
 	(void)busy;

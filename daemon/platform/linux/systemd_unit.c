@@ -79,7 +79,7 @@ bool unit_has_lost_commands(const struct unit_facts *facts)
 	return strcmp(facts->load_state, "loaded") != 0 && strcmp(facts->sub_state, "exited") == 0;
 }
 
-void unit_follow(struct unit_facts *facts)
+void unit_update(struct unit_facts *facts)
 {
 	const enum service_state state = unit_state(facts);
 	const bool is_up = state == SERVICE_UP;

@@ -70,7 +70,7 @@ struct unit_property {
 /* NULL: nothing follows from this one. */
 const struct unit_property *unit_property_find(const char *name);
 /* Call after each change, in the order in which systemd reports them. */
-void unit_follow(struct unit_facts *facts);
+void unit_update(struct unit_facts *facts);
 
 /* To what began as all zero, for each command in turn. */
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);

@@ -139,7 +139,7 @@ static void on_turn(void *context)
 		child->events.ended(child->events.context, child_end_of(child->process));
 }
 
-static void on_said(void *context, const char *bytes, size_t length)
+static void on_output(void *context, const char *bytes, size_t length)
 {
 	const struct child *child = context;
 	child->events.output(child->events.context, bytes, length);
@@ -148,7 +148,7 @@ static void on_said(void *context, const char *bytes, size_t length)
 /* Where its output goes. */
 static struct output_events child_output_events(struct child *child)
 {
-	return (struct output_events){.context = child, .said = on_said};
+	return (struct output_events){.context = child, .said = on_output};
 }
 
 enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error)
@@ -410,7 +410,7 @@ static HANDLE open_listener(struct child *child, SECURITY_ATTRIBUTES *inherited)
 {
 	HANDLE input;
 	DWORD mode = PIPE_NOWAIT;
-	if (!CreatePipe(&input, &child->input, inherited, 2 * CHILD_SAY_BYTES))
+	if (!CreatePipe(&input, &child->input, inherited, 2 * CHILD_QUEUE_BYTES))
 		return INVALID_HANDLE_VALUE;
 	(void)SetHandleInformation(child->input, HANDLE_FLAG_INHERIT, 0);
 	if (SetNamedPipeHandleState(child->input, &mode, NULL, NULL))

@@ -354,7 +354,7 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 
 void guard_host_notify_manager(struct guard_host *host, enum manager_word word)
 {
-	manager_tell(host->manager, word);
+	manager_notify(host->manager, word);
 }
 
 struct span guard_host_manager_interval(const struct guard_host *host)

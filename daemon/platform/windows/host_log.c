@@ -69,9 +69,9 @@ struct event {
 	char line[LINE_BYTES];
 };
 
-/* A ring. `free` and `told` count its places: each side touches only its own. */
-struct teller {
-	HANDLE free, told;
+/* A ring. `free` and `queued` count its places: each side touches only its own. */
+struct event_queue {
+	HANDLE free, queued;
 	unsigned first, next;
 	struct event events[WAITING];
 };
@@ -97,81 +97,83 @@ static void report(const struct event *event)
 
 static DWORD WINAPI report_all(void *context)
 {
-	struct teller *teller = context;
-	while (WaitForSingleObject(teller->told, INFINITE) == WAIT_OBJECT_0) {
-		report(&teller->events[teller->first]);
-		teller->first = (teller->first + 1) % WAITING;
-		(void)ReleaseSemaphore(teller->free, 1, NULL);
+	struct event_queue *event_queue = context;
+	while (WaitForSingleObject(event_queue->queued, INFINITE) == WAIT_OBJECT_0) {
+		report(&event_queue->events[event_queue->first]);
+		event_queue->first = (event_queue->first + 1) % WAITING;
+		(void)ReleaseSemaphore(event_queue->free, 1, NULL);
 	}
 	return 0;
 }
 
-static BOOL CALLBACK open_teller(PINIT_ONCE once, void *context, void **unused)
+static BOOL CALLBACK open_queue(PINIT_ONCE once, void *context, void **unused)
 {
-	struct teller *teller = context;
+	struct event_queue *event_queue = context;
 	(void)once;
 	(void)unused;
-	teller->told = CreateSemaphoreW(NULL, 0, WAITING, NULL);
+	event_queue->queued = CreateSemaphoreW(NULL, 0, WAITING, NULL);
 	HANDLE free = CreateSemaphoreW(NULL, WAITING, WAITING, NULL);
-	HANDLE thread = teller->told == NULL || free == NULL
-	                    ? NULL
-	                    : CreateThread(NULL, 0, report_all, teller, CREATE_SUSPENDED, NULL);
+	HANDLE thread =
+	    event_queue->queued == NULL || free == NULL
+		? NULL
+		: CreateThread(NULL, 0, report_all, event_queue, CREATE_SUSPENDED, NULL);
 	if (thread == NULL)
 		return TRUE; /* without a thread, no event is reported */
-	teller->free = free;
+	event_queue->free = free;
 	(void)ResumeThread(thread);
 	CloseHandle(thread);
 	return TRUE;
 }
 
 /* Of this process, until it ends. */
-static struct teller *the_teller(void)
+static struct event_queue *the_queue(void)
 {
 	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
-	static struct teller teller;
-	(void)InitOnceExecuteOnce(&once, open_teller, &teller, NULL);
-	return &teller;
+	static struct event_queue event_queue;
+	(void)InitOnceExecuteOnce(&once, open_queue, &event_queue, NULL);
+	return &event_queue;
 }
 
 void event_log_begin(void)
 {
-	(void)the_teller();
+	(void)the_queue();
 }
 
-static bool take_place(const struct teller *teller, DWORD ms)
+static bool take_place(const struct event_queue *event_queue, DWORD ms)
 {
-	return teller->free != NULL && WaitForSingleObject(teller->free, ms) == WAIT_OBJECT_0;
+	return event_queue->free != NULL &&
+	       WaitForSingleObject(event_queue->free, ms) == WAIT_OBJECT_0;
 }
 
 void host_log_write(enum event_id id, enum log_level level, const char *line)
 {
 	if (id == EVENT_ID_OTHER && level > LEVEL_WARNING)
 		return;
-	struct teller *teller = the_teller();
-	if (!take_place(teller, 0))
+	struct event_queue *event_queue = the_queue();
+	if (!take_place(event_queue, 0))
 		return;
-	struct event *event = &teller->events[teller->next];
+	struct event *event = &event_queue->events[event_queue->next];
 	event->id = id;
 	event->level = level;
 	(void)snprintf(event->line, sizeof event->line, "%s", line);
-	teller->next = (teller->next + 1) % WAITING;
-	(void)ReleaseSemaphore(teller->told, 1, NULL);
+	event_queue->next = (event_queue->next + 1) % WAITING;
+	(void)ReleaseSemaphore(event_queue->queued, 1, NULL);
 }
 
 /* Every event has been reported when all places are free. */
 void host_log_finish(void)
 {
-	const struct teller *teller = the_teller();
+	const struct event_queue *event_queue = the_queue();
 	const ULONGLONG until = GetTickCount64() + FINISH_MS;
 	LONG taken = 0;
 	for (ULONGLONG now = GetTickCount64(); taken < WAITING && now < until;
 	     now = GetTickCount64()) {
-		if (!take_place(teller, (DWORD)(until - now)))
+		if (!take_place(event_queue, (DWORD)(until - now)))
 			break;
 		taken++;
 	}
 	if (taken > 0)
-		(void)ReleaseSemaphore(teller->free, taken, NULL);
+		(void)ReleaseSemaphore(event_queue->free, taken, NULL);
 }
 
 /*
@@ -228,7 +230,7 @@ static void copy(HANDLE from, HANDLE to)
 
 /* Some program may keep others from writing to the copy. Then the file grows on, to twice its
  * length; after that, new lines count for more than old ones. */
-static void begin_anew(HANDLE file, LONGLONG size)
+static void start_over(HANDLE file, LONGLONG size)
 {
 	make_older();
 	HANDLE old = open_place(1, GENERIC_WRITE, CREATE_ALWAYS);
@@ -264,7 +266,7 @@ void host_log_trim(int out)
 	if (file == INVALID_HANDLE_VALUE)
 		return;
 	if (is_same(file, written))
-		begin_anew(file, size.QuadPart);
+		start_over(file, size.QuadPart);
 	CloseHandle(file);
 }
 

@@ -163,7 +163,7 @@ static void lack(struct installation *installation, const char *name)
 	text_append_item(text, sizeof installation->lacking, ", ", name);
 }
 
-static void wish(struct installation *installation, SC_HANDLE service)
+static void set_options(struct installation *installation, SC_HANDLE service)
 {
 	wchar_t text[] = L"Keeps roles of a cluster - addresses and services - on one of its nodes";
 	SERVICE_DESCRIPTIONW description = {text};
@@ -178,7 +178,7 @@ static void wish(struct installation *installation, SC_HANDLE service)
 		const char *name;
 		DWORD what;
 		void *value;
-	} wishes[] = {
+	} options[] = {
 	    {"description", SERVICE_CONFIG_DESCRIPTION, &description},
 	    {"restart after a failure", SERVICE_CONFIG_FAILURE_ACTIONS, &actions},
 	    {"restart after an exit code", SERVICE_CONFIG_FAILURE_ACTIONS_FLAG, &always},
@@ -187,9 +187,9 @@ static void wish(struct installation *installation, SC_HANDLE service)
 	    {"identity of its own", SERVICE_CONFIG_SERVICE_SID_INFO, &identity},
 	};
 	installation->lacking[0] = '\0';
-	for (size_t i = 0; i < sizeof wishes / sizeof *wishes; i++)
-		if (!ChangeServiceConfig2W(service, wishes[i].what, wishes[i].value))
-			lack(installation, wishes[i].name);
+	for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+		if (!ChangeServiceConfig2W(service, options[i].what, options[i].value))
+			lack(installation, options[i].name);
 	if (!event_log_add_source())
 		lack(installation, "texts in the Event Log");
 }
@@ -279,7 +279,7 @@ enum code platform_install(struct installation *installation, struct error *erro
 		const DWORD reason =
 		    enter(&service, line, installation->user != NULL ? account : NULL);
 		if (reason == ERROR_SUCCESS)
-			wish(installation, service.service);
+			set_options(installation, service.service);
 		else
 			code = failed(reason, what, error);
 	}

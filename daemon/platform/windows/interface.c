@@ -35,9 +35,9 @@ static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
 	    {"SetIpInterfaceEntry", offsetof(struct ip_api, set_interface)},
 	    {"ResolveIpNetEntry2", offsetof(struct ip_api, resolve)},
 	    {"GetBestRoute2", offsetof(struct ip_api, get_route)},
-	    {"NotifyIpInterfaceChange", offsetof(struct ip_api, tell_links)},
-	    {"NotifyUnicastIpAddressChange", offsetof(struct ip_api, tell_addresses)},
-	    {"CancelMibChangeNotify2", offsetof(struct ip_api, tell_no_more)},
+	    {"NotifyIpInterfaceChange", offsetof(struct ip_api, notify_links)},
+	    {"NotifyUnicastIpAddressChange", offsetof(struct ip_api, notify_addresses)},
+	    {"CancelMibChangeNotify2", offsetof(struct ip_api, cancel_notify)},
 	};
 	(void)once;
 	(void)unused;
@@ -349,12 +349,13 @@ static bool has_address(const struct seen *seen, const struct seen_address *addr
 
 /* Listeners. */
 
-struct ear {
+struct subscriber {
 	void (*heard)(void *context, const struct network_change *change);
 	void *context;
 };
 
-static void tell_link(const struct ear *ear, const struct network_link *link, bool is_gone)
+static void notify_link(const struct subscriber *subscriber, const struct network_link *link,
+                        bool is_gone)
 {
 	struct network_change change;
 	memset(&change, 0, sizeof change);
@@ -363,12 +364,12 @@ static void tell_link(const struct ear *ear, const struct network_link *link, bo
 	change.link = *link;
 	if (is_gone)
 		change.link.state = LINK_ABSENT;
-	ear->heard(ear->context, &change);
+	subscriber->heard(subscriber->context, &change);
 }
 
 /* What is in one picture and not in the other. */
-static void tell_addresses(const struct ear *ear, const struct seen *in, const struct seen *not_in,
-                           enum network_news news)
+static void notify_addresses(const struct subscriber *subscriber, const struct seen *in,
+                             const struct seen *not_in, enum network_news news)
 {
 	for (unsigned i = 0; i < in->address_count; i++) {
 		const struct seen_address *one = &in->addresses[i];
@@ -380,23 +381,24 @@ static void tell_addresses(const struct ear *ear, const struct seen *in, const s
 		change.index = one->index;
 		change.address = one->address;
 		change.is_own = one->is_own;
-		ear->heard(ear->context, &change);
+		subscriber->heard(subscriber->context, &change);
 	}
 }
 
-static void tell_differences(const struct ear *ear, const struct seen *last, const struct seen *now)
+static void notify_differences(const struct subscriber *subscriber, const struct seen *last,
+                               const struct seen *now)
 {
 	for (unsigned i = 0; i < last->link_count; i++)
 		if (find_link(now, last->links[i].index) == NULL)
-			tell_link(ear, &last->links[i], true);
-	tell_addresses(ear, last, now, NEWS_ADDRESS_GONE);
+			notify_link(subscriber, &last->links[i], true);
+	notify_addresses(subscriber, last, now, NEWS_ADDRESS_GONE);
 	for (unsigned i = 0; i < now->link_count; i++) {
 		const struct network_link *link = &now->links[i];
 		const struct network_link *before = find_link(last, link->index);
 		if (before == NULL || memcmp(before, link, sizeof *link) != 0)
-			tell_link(ear, link, false);
+			notify_link(subscriber, link, false);
 	}
-	tell_addresses(ear, now, last, NEWS_ADDRESS_HERE);
+	notify_addresses(subscriber, now, last, NEWS_ADDRESS_HERE);
 }
 
 void network_news_read(struct network *network,
@@ -404,7 +406,7 @@ void network_news_read(struct network *network,
                        void *context)
 {
 	struct picture *picture = network->known;
-	const struct ear ear = {heard, context};
+	const struct subscriber subscriber = {heard, context};
 	const struct instant now = platform_now();
 	if (!picture->has_changed && instant_before(now, picture->look_at))
 		return;
@@ -413,7 +415,7 @@ void network_news_read(struct network *network,
 	picture->look_at = instant_plus(now, span_ms(LOOK_EVERY_MS));
 	if (!see_links(network->api, &picture->now) || !see_addresses(network->api, &picture->now))
 		return;
-	tell_differences(&ear, &picture->last, &picture->now);
+	notify_differences(&subscriber, &picture->last, &picture->now);
 	memcpy(&picture->last, &picture->now, sizeof picture->last);
 }
 
@@ -473,12 +475,13 @@ static void on_wake(uv_async_t *async)
 static bool subscribe(struct network_listener *listener)
 {
 	const struct ip_api *api = listener->network->api;
-	if (api->tell_no_more == NULL || api->tell_links == NULL || api->tell_addresses == NULL)
+	if (api->cancel_notify == NULL || api->notify_links == NULL ||
+	    api->notify_addresses == NULL)
 		return false;
 	const DWORD links =
-	    api->tell_links(AF_UNSPEC, on_link, listener, FALSE, &listener->link_news);
+	    api->notify_links(AF_UNSPEC, on_link, listener, FALSE, &listener->link_news);
 	const DWORD addresses =
-	    api->tell_addresses(AF_UNSPEC, on_address, listener, FALSE, &listener->address_news);
+	    api->notify_addresses(AF_UNSPEC, on_address, listener, FALSE, &listener->address_news);
 	return links == NO_ERROR && addresses == NO_ERROR;
 }
 
@@ -524,9 +527,9 @@ void network_listener_close(struct network_listener *listener)
 	if (listener == NULL)
 		return;
 	if (listener->link_news != NULL)
-		(void)listener->network->api->tell_no_more(listener->link_news);
+		(void)listener->network->api->cancel_notify(listener->link_news);
 	if (listener->address_news != NULL)
-		(void)listener->network->api->tell_no_more(listener->address_news);
+		(void)listener->network->api->cancel_notify(listener->address_news);
 	uv_close((uv_handle_t *)&listener->look, on_closed);
 	uv_close((uv_handle_t *)&listener->wake, on_closed);
 }

@@ -33,14 +33,14 @@ struct ip_api {
 	DWORD(WINAPI *get_route)
 	(NET_LUID *luid, NET_IFINDEX index, const SOCKADDR_INET *from, const SOCKADDR_INET *to,
 	 ULONG options, MIB_IPFORWARD_ROW2 *route, SOCKADDR_INET *source);
-	DWORD(WINAPI *tell_links)
+	DWORD(WINAPI *notify_links)
 	(ADDRESS_FAMILY family, PIPINTERFACE_CHANGE_CALLBACK changed, void *context,
 	 BOOLEAN at_once, HANDLE *news);
-	DWORD(WINAPI *tell_addresses)
+	DWORD(WINAPI *notify_addresses)
 	(ADDRESS_FAMILY family, PUNICAST_IPADDRESS_CHANGE_CALLBACK changed, void *context,
 	 BOOLEAN at_once, HANDLE *news);
 	/* Returns when no call of `changed` is under way any more. */
-	DWORD(WINAPI *tell_no_more)(HANDLE news);
+	DWORD(WINAPI *cancel_notify)(HANDLE news);
 };
 
 /* What this system has. */

@@ -246,7 +246,7 @@ static enum code refuse(const wchar_t *name, const char *what, struct error *err
 
 /* A service that is starting or stopping has the time of its wait hint to reach its next
  * checkpoint. */
-void service_progress_follow(struct service_progress *progress,
+void service_progress_update(struct service_progress *progress,
                              const SERVICE_STATUS_PROCESS *status)
 {
 	const struct instant now = platform_now();
@@ -269,7 +269,7 @@ static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *
 	SERVICE_STATUS_PROCESS status;
 	while (scm_query(service, &status) && status.dwCurrentState == state &&
 	       !scm_has_died(&status)) {
-		service_progress_follow(progress, &status);
+		service_progress_update(progress, &status);
 		Sleep(LOOK_MS);
 	}
 }
@@ -319,7 +319,7 @@ static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *
 	SERVICE_STATUS_PROCESS status;
 	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
 	       status.dwProcessId == pid && !scm_has_died(&status)) {
-		service_progress_follow(progress, &status);
+		service_progress_update(progress, &status);
 		Sleep(LOOK_MS);
 	}
 }

@@ -52,7 +52,7 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 
 /* Of the services that an order waits for, one after the other. Begins as all zero. */
 struct service_progress {
-	void (*busy)(void *context); /* as for service_follow_orders; may be NULL */
+	void (*busy)(void *context); /* as for service_watch_jobs; may be NULL */
 	void *context;
 	SERVICE_STATUS_PROCESS last;
 	struct instant until; /* its wait hint is over */
@@ -60,7 +60,7 @@ struct service_progress {
 };
 
 /* After each look at a service that is waited for. */
-void service_progress_follow(struct service_progress *progress,
+void service_progress_update(struct service_progress *progress,
                              const SERVICE_STATUS_PROCESS *status);
 
 /* The manager starts what it needs. Returns when it has a process, which may still be starting. */

@@ -141,7 +141,7 @@ struct manager *manager_open(HANDLE asked)
 	return NULL;
 }
 
-void manager_tell(struct manager *manager, enum manager_word word)
+void manager_notify(struct manager *manager, enum manager_word word)
 {
 	if (manager == NULL)
 		return;

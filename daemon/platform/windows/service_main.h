@@ -16,7 +16,7 @@ bool manager_is_parent(void);
 /* Sets the event `asked` when it wants this process to end, or the host shuts down. Blocks until
  * the manager answers, some milliseconds. NULL: it did not start this process. Call it once. */
 struct manager *manager_open(HANDLE asked);
-void manager_tell(struct manager *manager, enum manager_word word); /* accepts NULL */
-struct span manager_interval(const struct manager *manager);        /* accepts NULL */
+void manager_notify(struct manager *manager, enum manager_word word); /* accepts NULL */
+struct span manager_interval(const struct manager *manager);          /* accepts NULL */
 /* Reports that the service has ended; this process must exit soon. Accepts NULL. */
 void manager_close(struct manager *manager);

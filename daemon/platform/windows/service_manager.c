@@ -35,7 +35,7 @@ struct service_manager {
 	bool was_ordered;
 	struct service_progress progress;
 	SERVICE_NOTIFYW notice;
-	bool is_told; /* a notice is on its way */
+	bool is_notified; /* a notice is on its way */
 };
 
 /* Connecting. */
@@ -90,7 +90,7 @@ void service_manager_close(struct service_manager *manager)
 	if (manager->process != NULL)
 		CloseHandle(manager->process);
 	/* Wine still delivers a notice that was asked for, into this memory. */
-	if (!manager->is_told)
+	if (!manager->is_notified)
 		free(manager);
 }
 
@@ -144,7 +144,7 @@ static void open_process(struct service_manager *manager, const SERVICE_STATUS_P
 }
 
 /* Outside its job a service would outlive guard and worker. */
-static void follow_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
+static void track_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
 {
 	const struct instant now = platform_now();
 	if (status->dwProcessId == 0 || manager->is_spared)
@@ -164,7 +164,7 @@ static void follow_process(struct service_manager *manager, const SERVICE_STATUS
  * Windows does not report who stopped a service. One that is stopping, or has ended without an
  * error, counts as stopped on request. One that ends with an error has failed.
  */
-static void follow_orders(struct service_manager *manager, const struct service_view *view)
+static void track_requests(struct service_manager *manager, const struct service_view *view)
 {
 	if (view->state == SERVICE_UP || view->state == SERVICE_FAILED)
 		manager->was_ordered = false;
@@ -207,9 +207,9 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	if (view->state == SERVICE_DOWN && status.dwWin32ExitCode != NO_ERROR &&
 	    status.dwWin32ExitCode != ERROR_SERVICE_NEVER_STARTED)
 		write_failure(&status, view);
-	follow_process(manager, &status);
+	track_process(manager, &status);
 	judge_process(&status, view);
-	follow_orders(manager, view);
+	track_requests(manager, view);
 	view->is_ordered = manager->was_ordered;
 	view->has_processes = !service_group_is_empty(manager->unit) ||
 	                      (status.dwProcessId != 0 && !scm_has_died(&status));
@@ -219,7 +219,7 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 static VOID CALLBACK on_notice(void *notice)
 {
 	struct service_manager *manager = ((SERVICE_NOTIFYW *)notice)->pContext;
-	manager->is_told = false;
+	manager->is_notified = false;
 }
 
 /* The notice comes once, to this thread during an alertable wait. */
@@ -228,12 +228,12 @@ static void ask_for_notice(struct service_manager *manager)
 	const DWORD changes = SERVICE_NOTIFY_STOPPED | SERVICE_NOTIFY_START_PENDING |
 	                      SERVICE_NOTIFY_STOP_PENDING | SERVICE_NOTIFY_RUNNING |
 	                      SERVICE_NOTIFY_PAUSED;
-	if (manager->is_told || manager->service == NULL)
+	if (manager->is_notified || manager->service == NULL)
 		return;
 	manager->notice = (SERVICE_NOTIFYW){.dwVersion = SERVICE_NOTIFY_STATUS_CHANGE,
 	                                    .pfnNotifyCallback = on_notice,
 	                                    .pContext = manager};
-	manager->is_told =
+	manager->is_notified =
 	    NotifyServiceStatusChangeW(manager->service, changes, &manager->notice) == NO_ERROR;
 }
 
@@ -262,14 +262,13 @@ static enum code start(struct service_manager *manager, struct error *error)
 	       view.state == SERVICE_STARTING) {
 		SERVICE_STATUS_PROCESS status;
 		if (scm_query(manager->service, &status))
-			service_progress_follow(&manager->progress, &status);
+			service_progress_update(&manager->progress, &status);
 		service_wait(manager, LOOK_AT_START);
 	}
 	return code;
 }
 
-void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
-                           void *context)
+void service_watch_jobs(struct service_manager *manager, void (*busy)(void *context), void *context)
 {
 	manager->progress = (struct service_progress){.busy = busy, .context = context};
 }

@@ -76,10 +76,10 @@ static bool set_option(SOCKET made, int level, int name, int value)
 /* Else the answer of a host whose daemon is not running would end a later read with an error. */
 static void ignore_refusals(SOCKET made)
 {
-	BOOL is_told = FALSE;
+	BOOL is_enabled = FALSE;
 	DWORD unused = 0;
-	(void)WSAIoctl(made, SIO_UDP_CONNRESET, &is_told, sizeof is_told, NULL, 0, &unused, NULL,
-	               NULL);
+	(void)WSAIoctl(made, SIO_UDP_CONNRESET, &is_enabled, sizeof is_enabled, NULL, 0, &unused,
+	               NULL, NULL);
 }
 
 /* Options whose failure leaves a worse socket, not a useless one, are not checked: Windows takes a

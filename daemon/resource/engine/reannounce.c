@@ -119,7 +119,7 @@ static void announce(struct reannounce *reannounce, struct runner *runner, uint8
 	          reannounce->settings.setup->roles[role].name, reasons[why]);
 }
 
-void reannounce_follow(struct reannounce *reannounce, const struct hints *hints,
+void reannounce_update(struct reannounce *reannounce, const struct hints *hints,
                        struct runner *runner)
 {
 	const struct member *member = reannounce->settings.member;

@@ -45,10 +45,10 @@ void reannounce_init(struct reannounce *reannounce, const struct reannounce_sett
 /* A turn of the loop came late by so much. Logged, but not each time. */
 void reannounce_late(struct reannounce *reannounce, struct instant now, struct span late);
 /* After each step of the member, when its effects have been applied. */
-void reannounce_follow(struct reannounce *reannounce, const struct hints *hints,
+void reannounce_update(struct reannounce *reannounce, const struct hints *hints,
                        struct runner *runner);
 
-/* Parts of reannounce_follow, for tests. */
+/* Parts of reannounce_update, for tests. */
 void reannounce_hear(struct reannounce *reannounce, const struct hints *hints);
 /* Why the role is to be announced now; SENSE_NOTHING: it is not. `holds`: this node claims it;
  * `may_act`: a majority has confirmed that since. */

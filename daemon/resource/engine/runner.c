@@ -344,7 +344,7 @@ void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lea
 {
 	const struct resource_site *site = &runner->site.resources;
 	struct error error;
-	address_lifetime_follow(site->lifetime, role, lease);
+	address_lifetime_update(site->lifetime, role, lease);
 	if (address_lifetime_trouble(site->lifetime, &error))
 		log_write(site->log, error.code == CODE_DAMAGED ? LEVEL_ERROR : LEVEL_WARNING,
 		          "address lifetimes: %s", error.text);

@@ -41,7 +41,7 @@ static enum code run_tool(const char *const *words, const char *input,
 
 enum { QUESTIONS = 2, PORT_BYTES = 8 };
 
-static bool say(bool result, const char *text)
+static bool print_result(bool result, const char *text)
 {
 	(void)printf("%s\n", text);
 	return result;
@@ -189,7 +189,7 @@ bool dns_start(const struct dns_name *name)
 	enum code code = dns_ask(name, &found, &error);
 	if (code == CODE_OK)
 		code = replace(name, &wanted, &found, &error);
-	return say(code == CODE_OK, error.text);
+	return print_result(code == CODE_OK, error.text);
 }
 
 bool dns_stop(const struct dns_name *name)
@@ -205,10 +205,10 @@ bool dns_status(const struct dns_name *name)
 	char text[DNS_TEXT_BYTES];
 	dns_records_wanted(name->target, &wanted);
 	if (dns_ask(name, &found, &error) != CODE_OK)
-		return say(false, error.text);
+		return print_result(false, error.text);
 	dns_records_text(&found, text);
 	(void)error_set(&error, CODE_OK, "%s points to %s", name->record, text);
-	return say(dns_records_equal(&found, &wanted), error.text);
+	return print_result(dns_records_equal(&found, &wanted), error.text);
 }
 
 bool dns_watch(const struct dns_name *name)
@@ -221,7 +221,7 @@ bool dns_watch(const struct dns_name *name)
 		return true;
 	if (code == CODE_OK)
 		code = replace(name, &wanted, &found, &error);
-	return say(code == CODE_OK, error.text);
+	return print_result(code == CODE_OK, error.text);
 }
 
 /*

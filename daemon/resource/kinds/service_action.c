@@ -120,7 +120,7 @@ static const char LOST_COMMANDS[] = "its unit file is gone or masked: restore it
 /* After a manager that does not answer. */
 enum { ASK_AGAIN_MS = 1000 };
 
-static enum service_result say(enum service_result result, const char *text)
+static enum service_result print_result(enum service_result result, const char *text)
 {
 	(void)printf("%s\n", text);
 	(void)fflush(stdout);
@@ -156,7 +156,8 @@ static enum service_result begin(struct service_manager **manager, const char *n
 		code = service_look(*manager, view, &error);
 	if (code == CODE_OK)
 		return is_of_another(name, view) ? SERVICE_IS_DOWN : SERVICE_IS_FINE;
-	return say(code == CODE_INVALID ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN, error.text);
+	return print_result(code == CODE_INVALID ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN,
+	                    error.text);
 }
 
 static enum service_result end(struct service_manager *manager, enum service_result result)
@@ -190,7 +191,7 @@ static void report(const struct service_view *view, struct span start, struct sp
 	if (made.is_up && view->has_stop_command)
 		made.mark = (struct service_mark){up_at, view->main_pid};
 	service_report_write(&made, line);
-	(void)say(SERVICE_IS_FINE, line);
+	(void)print_result(SERVICE_IS_FINE, line);
 }
 
 static void report_now(const struct service_view *view)
@@ -228,10 +229,10 @@ static enum service_result carry_out(struct service_manager *manager, enum servi
 		if (judgement == JUDGED_FINE)
 			return SERVICE_IS_FINE;
 		if (judgement == JUDGED_FAILED)
-			return say(SERVICE_IS_NOT, view->text);
+			return print_result(SERVICE_IS_NOT, view->text);
 		service_wait(manager, LOOK_AGAIN);
 	}
-	return say(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
+	return print_result(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
 }
 
 /* Its unit may have been edited since `check` passed. SERVICE_IS_DOWN: it must not be started. */
@@ -247,7 +248,7 @@ static enum service_result verify_dependencies(struct service_manager *manager, 
 	dependencies_close(dependencies);
 	if (code == CODE_OK)
 		return SERVICE_IS_FINE;
-	return say(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
+	return print_result(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
 }
 
 /* Closes `manager`, which is NULL if there is no connection yet. */
@@ -259,7 +260,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 	if (result != SERVICE_IS_FINE)
 		return end(manager, result);
 	if (view.state == SERVICE_ABSENT)
-		return end(manager, say(SERVICE_IS_DOWN, view.text));
+		return end(manager, print_result(SERVICE_IS_DOWN, view.text));
 	if (!has_right_name(name, &view))
 		return end(manager, SERVICE_IS_DOWN);
 	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE)
@@ -270,7 +271,7 @@ static enum service_result start(struct service_manager *manager, const char *na
 		             remedy);
 	}
 	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
-	service_follow_orders(manager, on_busy, &progress);
+	service_watch_jobs(manager, on_busy, &progress);
 	/* Otherwise it would start at the manager's next retry, which may be far off. */
 	if (view.state == SERVICE_RETURNING)
 		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
@@ -304,8 +305,9 @@ static enum service_result look_again(struct service_manager *manager, struct se
 {
 	struct error error;
 	service_wait(manager, limit);
-	return service_look(manager, view, &error) == CODE_OK ? SERVICE_IS_FINE
-	                                                      : say(SERVICE_IS_UNKNOWN, error.text);
+	return service_look(manager, view, &error) == CODE_OK
+	           ? SERVICE_IS_FINE
+	           : print_result(SERVICE_IS_UNKNOWN, error.text);
 }
 
 /* The manager skips the stop command if a start or a reload is interrupted, and so leaves behind
@@ -330,15 +332,15 @@ static enum service_result stop(struct service_manager *manager, struct service_
 	}
 	/* Left active, it is stopped properly once its file is back. */
 	if (result == SERVICE_IS_FINE && view->has_lost_commands)
-		return end(manager, say(SERVICE_MAY_RUN, LOST_COMMANDS));
+		return end(manager, print_result(SERVICE_MAY_RUN, LOST_COMMANDS));
 	/* A unit that the manager does not know cannot be stopped. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 	report_progress(&progress, platform_now());
-	service_follow_orders(manager, on_busy, &progress);
+	service_watch_jobs(manager, on_busy, &progress);
 	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
 	if (result == SERVICE_IS_FINE && view->may_still_run)
-		result = say(SERVICE_MAY_RUN, view->text);
+		result = print_result(SERVICE_MAY_RUN, view->text);
 	return end(manager, result);
 }
 
@@ -375,7 +377,7 @@ enum service_result service_confirm(const char *name)
 	enum service_result result = begin(&manager, name, &view);
 	while (result == SERVICE_IS_FINE && !can_run_stop_command(&view)) {
 		if (instant_reached(platform_now(), until))
-			return end(manager, say(SERVICE_MAY_RUN, doubt_of(&view)));
+			return end(manager, print_result(SERVICE_MAY_RUN, doubt_of(&view)));
 		result = look_again(manager, &view, LOOK_AWAY);
 	}
 	return stop(manager, &view, result);
@@ -401,7 +403,8 @@ enum service_result service_reload(const char *name)
 		code = service_order(manager, ORDER_RELOAD, &error);
 	if (code == CODE_OK)
 		return end(manager, SERVICE_IS_FINE);
-	return end(manager, say(code == CODE_UNSUPPORTED ? SERVICE_CANNOT_RELOAD : SERVICE_IS_NOT,
+	return end(manager,
+	           print_result(code == CODE_UNSUPPORTED ? SERVICE_CANNOT_RELOAD : SERVICE_IS_NOT,
 	                        error.text));
 }
 
@@ -417,7 +420,7 @@ enum service_result service_status(const char *name)
 		    service_judge_stop(&view) == JUDGED_FINE ? SERVICE_IS_DOWN : SERVICE_IS_NOT;
 	if (result == SERVICE_IS_DOWN && view.may_still_run)
 		result = SERVICE_MAY_RUN;
-	return end(manager, say(result, view.text));
+	return end(manager, print_result(result, view.text));
 }
 
 enum service_result service_find(const char *name)
@@ -428,7 +431,7 @@ enum service_result service_find(const char *name)
 		service_spare(manager);
 	enum service_result result = begin(&manager, name, &view);
 	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
-		result = say(SERVICE_IS_DOWN, view.text);
+		result = print_result(SERVICE_IS_DOWN, view.text);
 	else if (result == SERVICE_IS_FINE)
 		result = has_right_name(name, &view) ? verify_dependencies(manager, name)
 		                                     : SERVICE_IS_DOWN;
@@ -457,7 +460,7 @@ static void report_absence(const struct service_absence *absence)
 	char line[SERVICE_REPORT_BYTES];
 	service_absence_write(absence, line);
 	if (getenv("FAILOVERD_RESOURCE") != NULL)
-		(void)say(SERVICE_IS_FINE, line);
+		(void)print_result(SERVICE_IS_FINE, line);
 }
 
 static void note_return(struct absence *absence, const char *name, struct instant now)
@@ -524,16 +527,17 @@ enum service_result service_watch(const char *name, struct span grace)
 		if (judgement == JUDGED_FINE && instant_reached(now, until)) {
 			if (!CHILD_IS_SLOW)
 				return end(manager, SERVICE_IS_FINE);
-			(void)say(SERVICE_IS_FINE, "");
+			(void)print_result(SERVICE_IS_FINE, "");
 			until = instant_plus(now, WATCH_FOR);
 		}
 		if (judgement == JUDGED_FAILED ||
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, now)))
-			return end(manager, say(SERVICE_IS_NOT, view.text));
+			return end(manager, print_result(SERVICE_IS_NOT, view.text));
 		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : LOOK_AWAY);
 		/* The manager drops the connection when it restarts for an upgrade. */
 		if (service_look(manager, &view, &error) != CODE_OK)
-			return watch_alone(name, end(manager, say(SERVICE_IS_UNKNOWN, error.text)));
+			return watch_alone(
+			    name, end(manager, print_result(SERVICE_IS_UNKNOWN, error.text)));
 	}
 }
 
@@ -596,7 +600,8 @@ static bool print_sight(enum service_sight sight, const char *text)
 }
 
 /* For the time of one connection. */
-static enum code follow(struct service_manager *manager, const char *name, struct error *error)
+static enum code watch_connection(struct service_manager *manager, const char *name,
+                                  struct error *error)
 {
 	const struct instant began = platform_now();
 	enum service_sight said = SIGHT_UNKNOWN;
@@ -630,7 +635,7 @@ enum service_result service_standby(const char *name)
 		struct error error;
 		enum code code = service_manager_open(&manager, name, &error);
 		if (code == CODE_OK)
-			code = follow(manager, name, &error);
+			code = watch_connection(manager, name, &error);
 		service_manager_close(manager);
 		if (code == CODE_OK) {
 			pause_ms = RECONNECT_FIRST_MS;

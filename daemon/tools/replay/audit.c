@@ -276,7 +276,7 @@ static void lose_gate(struct look *look, struct audit_role *role, struct span re
 	}
 }
 
-static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
+static void track_lease(struct look *look, struct audit_role *role, uint8_t r)
 {
 	const struct member *m = &look->player->member;
 	struct audit_reign *reign = &role->reigns[look->member];
@@ -356,7 +356,7 @@ static void begun(struct look *look)
 			continue;
 		role->reigns[look->member].may_be_up = goes_on;
 		role->reigns[look->member].epoch = m->roles[r].claim.epoch;
-		follow_lease(look, role, r);
+		track_lease(look, role, r);
 	}
 }
 
@@ -460,7 +460,7 @@ static void look_at_step(struct look *look)
 		struct audit_role *role = role_at(look->audit, &player->setup.roles[r]);
 
 		if (role != NULL)
-			follow_lease(look, role, r);
+			track_lease(look, role, r);
 	}
 }
 

@@ -354,7 +354,7 @@ static cJSON *replace(struct site *site, cJSON *status)
 	return previous;
 }
 
-static void tell_browsers(struct site *site)
+static void notify_browsers(struct site *site)
 {
 	cJSON *json = cJSON_CreateObject();
 	char *text;
@@ -373,14 +373,14 @@ static void tell_browsers(struct site *site)
 void site_publish(struct site *site, cJSON *status)
 {
 	cJSON_Delete(replace(site, status));
-	tell_browsers(site);
+	notify_browsers(site);
 }
 
 void site_lose(struct site *site, const char *why)
 {
 	(void)snprintf(site->why, sizeof site->why, "%s", why);
 	cJSON_Delete(replace(site, NULL));
-	tell_browsers(site);
+	notify_browsers(site);
 }
 
 /* --- requests */

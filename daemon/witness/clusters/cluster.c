@@ -267,7 +267,7 @@ static void written(void *context, uint64_t write_seq)
 		return;
 	if (cluster->is_asked_to_join &&
 	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK)
-		recall_has_joined(directory);
+		join_flag_clear(directory);
 	cluster->is_asked_to_join = false;
 	cluster->has_begun = true;
 	event.as.write_seq = write_seq - cluster->earlier_writes;
@@ -384,7 +384,7 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
 	cluster->is_asked_to_join =
 	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK &&
-	    recall_is_asked_to_join(directory);
+	    join_flag_is_set(directory);
 	if (cluster->is_asked_to_join)
 		member_join(&incarnation->member);
 	end_incarnation(cluster->incarnation);
@@ -394,11 +394,11 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 	cluster_write_state(cluster);
 }
 
-static enum code recall(const struct cluster *cluster, const struct incarnation *incarnation,
-                        bool *remembered, struct error *error)
+static enum code load_state(const struct cluster *cluster, const struct incarnation *incarnation,
+                            bool *remembered, struct error *error)
 {
 	char directory[FILE_PATH_BYTES], head[NAME_BYTES + 2];
-	const struct recall recall = {
+	const struct state_source source = {
 	    .directory = directory,
 	    .owner = {incarnation->setup.cluster_id,
 	              incarnation->setup.members[incarnation->setup.self].id},
@@ -408,7 +408,7 @@ static enum code recall(const struct cluster *cluster, const struct incarnation 
 	const enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
 
 	(void)snprintf(head, sizeof head, "%s: ", cluster->name);
-	return code == CODE_OK ? recall_state(&recall, &cluster->site->durable, remembered, error)
+	return code == CODE_OK ? state_load(&source, &cluster->site->durable, remembered, error)
 	                       : code;
 }
 
@@ -419,7 +419,7 @@ static bool restart(struct cluster *cluster)
 	struct error error = {.text = "out of memory"};
 
 	if (incarnation == NULL ||
-	    recall(cluster, cluster->incarnation, &remembered, &error) != CODE_OK) {
+	    load_state(cluster, cluster->incarnation, &remembered, &error) != CODE_OK) {
 		platform_pages_return(incarnation, sizeof *incarnation);
 		log_write(cluster->site->log, LEVEL_ERROR, "%s: %s", cluster->name, error.text);
 		return false;
@@ -539,7 +539,7 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 		free(made);
 		return code;
 	}
-	code = recall(made, incarnation, &remembered, error);
+	code = load_state(made, incarnation, &remembered, error);
 	if (code == CODE_OK)
 		code = open_parts(made, incarnation, error);
 	if (code != CODE_OK) {
@@ -563,7 +563,7 @@ static enum code take_over(const struct cluster *cluster, const struct incarnati
 	struct cluster_site *site = cluster->site;
 
 	if (cluster->is_broken)
-		return recall(cluster, next, remembered, error);
+		return load_state(cluster, next, remembered, error);
 	(void)member_durable(&cluster->incarnation->member, &site->durable);
 	member_keep(&cluster->incarnation->member, &site->kept);
 	*remembered = true;

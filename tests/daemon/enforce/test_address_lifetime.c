@@ -60,7 +60,7 @@ static void confirm(struct lab *lab, unsigned ago_ms)
 	    .gone_by = instant_plus(lab->lease_end, lan.release),
 	    .is_silent_after = lab->has_gate,
 	};
-	address_lifetime_follow(lab->lifetime, ROLE, lease);
+	address_lifetime_update(lab->lifetime, ROLE, lease);
 }
 
 static void must_add(struct lab *lab)

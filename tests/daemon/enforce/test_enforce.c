@@ -146,20 +146,20 @@ START_TEST(a_script_is_not_released_by_the_guard_and_is_a_reason_for_a_reboot)
 	struct lab lab = lab_open();
 	struct ledger_entry script = {.kind = LEDGER_SCRIPT, .role = ROLE, .resource = "unit"};
 	struct last_resort resort = {.path = "/nowhere"};
-	ck_assert(!instant_before(last_resort_follow(&resort, lab.bench.memory, at(LEASE_MS)),
+	ck_assert(!instant_before(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)),
 	                          INSTANT_NEVER));
 	ck_assert(ledger_add(lab.bench.memory, &script));
 	lab_enforce(&lab, LEASE_MS);
 	lab_enforce(&lab, STRIKE_MS);
 	(void)guard_enforce(lab.bench.memory, lab.network, at(STRIKE_MS), true);
 	ck_assert_int_eq(lab_state(&lab, 0), LEDGER_UP);
-	ck_assert_int_eq(last_resort_follow(&resort, lab.bench.memory, at(LEASE_MS)).ns,
+	ck_assert_int_eq(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)).ns,
 	                 at(LEASE_MS + RELEASE_MS).ns);
 	ck_assert_uint_eq(reboots, 0);
-	last_resort_follow(&resort, lab.bench.memory, at(LEASE_MS + RELEASE_MS));
+	last_resort_update(&resort, lab.bench.memory, at(LEASE_MS + RELEASE_MS));
 	ck_assert_uint_eq(reboots, 1);
 	ledger_drop(lab.bench.memory, LEDGER_SCRIPT, "unit");
-	ck_assert(!instant_before(last_resort_follow(&resort, lab.bench.memory, at(LEASE_MS)),
+	ck_assert(!instant_before(last_resort_update(&resort, lab.bench.memory, at(LEASE_MS)),
 	                          INSTANT_NEVER));
 	lab_close(&lab);
 }

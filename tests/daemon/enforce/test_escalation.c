@@ -18,7 +18,7 @@ static struct instant at_ms(int64_t ms)
 START_TEST(a_role_that_is_down_is_no_reason)
 {
 	struct escalation role = {0};
-	escalation_follow(&role, INSTANT_PAST, false, at_ms(10000));
+	escalation_update(&role, INSTANT_PAST, false, at_ms(10000));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, INSTANT_NEVER.ns);
 }
 END_TEST
@@ -27,7 +27,7 @@ START_TEST(a_stop_that_takes_long_or_fails_under_a_valid_lease_is_no_reason)
 {
 	struct escalation role = {0};
 	for (int64_t ms = 0; ms < 60000; ms += 200) {
-		escalation_follow(&role, at_ms(ms + 2000), true, at_ms(ms));
+		escalation_update(&role, at_ms(ms + 2000), true, at_ms(ms));
 		ck_assert_int_eq(escalation_due(&role, RELEASE).ns, INSTANT_NEVER.ns);
 	}
 }
@@ -36,11 +36,11 @@ END_TEST
 START_TEST(what_is_still_up_when_the_others_may_start_is_a_reason)
 {
 	struct escalation role = {0};
-	escalation_follow(&role, at_ms(2000), true, at_ms(1999));
+	escalation_update(&role, at_ms(2000), true, at_ms(1999));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, INSTANT_NEVER.ns);
-	escalation_follow(&role, at_ms(2000), true, at_ms(2003));
+	escalation_update(&role, at_ms(2000), true, at_ms(2003));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, at_ms(2500).ns);
-	escalation_follow(&role, at_ms(2000), true, at_ms(2400));
+	escalation_update(&role, at_ms(2000), true, at_ms(2400));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, at_ms(2500).ns);
 }
 END_TEST
@@ -48,8 +48,8 @@ END_TEST
 START_TEST(what_goes_down_in_time_is_no_reason)
 {
 	struct escalation role = {0};
-	escalation_follow(&role, at_ms(2000), true, at_ms(2003));
-	escalation_follow(&role, INSTANT_PAST, false, at_ms(2499));
+	escalation_update(&role, at_ms(2000), true, at_ms(2003));
+	escalation_update(&role, INSTANT_PAST, false, at_ms(2499));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, INSTANT_NEVER.ns);
 }
 END_TEST
@@ -57,10 +57,10 @@ END_TEST
 START_TEST(a_host_that_was_frozen_gets_half_a_release_to_kill)
 {
 	struct escalation role = {0};
-	escalation_follow(&role, at_ms(2000), true, at_ms(1000));
-	escalation_follow(&role, at_ms(2000), true, at_ms(9000));
+	escalation_update(&role, at_ms(2000), true, at_ms(1000));
+	escalation_update(&role, at_ms(2000), true, at_ms(9000));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, at_ms(9250).ns);
-	escalation_follow(&role, at_ms(2000), true, at_ms(9200));
+	escalation_update(&role, at_ms(2000), true, at_ms(9200));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, at_ms(9250).ns);
 }
 END_TEST
@@ -68,11 +68,11 @@ END_TEST
 START_TEST(another_lease_begins_anew)
 {
 	struct escalation role = {0};
-	escalation_follow(&role, at_ms(2000), true, at_ms(2003));
-	escalation_follow(&role, INSTANT_PAST, false, at_ms(2100));
-	escalation_follow(&role, at_ms(12000), true, at_ms(10000));
+	escalation_update(&role, at_ms(2000), true, at_ms(2003));
+	escalation_update(&role, INSTANT_PAST, false, at_ms(2100));
+	escalation_update(&role, at_ms(12000), true, at_ms(10000));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, INSTANT_NEVER.ns);
-	escalation_follow(&role, at_ms(12000), true, at_ms(12000));
+	escalation_update(&role, at_ms(12000), true, at_ms(12000));
 	ck_assert_int_eq(escalation_due(&role, RELEASE).ns, at_ms(12500).ns);
 }
 END_TEST

@@ -126,13 +126,13 @@ static void leave(struct scene *scene)
 static void hold(struct scene *scene, uint8_t role, int64_t ms)
 {
 	scene->leases.end[role] = instant_plus(platform_now(), span_ms(ms));
-	gatekeeper_follow(&scene->keeper);
+	gatekeeper_update(&scene->keeper);
 }
 
 static void let_go(struct scene *scene, uint8_t role)
 {
 	scene->leases.end[role] = INSTANT_PAST;
-	gatekeeper_follow(&scene->keeper);
+	gatekeeper_update(&scene->keeper);
 }
 
 START_TEST(each_role_is_silent_from_its_own_lease_end_on_and_without_a_claim)
@@ -336,7 +336,7 @@ static int look_at_auto(struct scene *scene)
 {
 	struct gatekeeper_view view;
 	bool has_address = gatekeeper_view(&scene->keeper, 0, &view);
-	gatekeeper_follow(&scene->keeper);
+	gatekeeper_update(&scene->keeper);
 	return scene->told == 0 && has_address && view.use == GATE_NONE && view.why[0] != '\0' ? 0
 	                                                                                       : 1;
 }

@@ -180,7 +180,7 @@ static void follow_step(void *context)
 {
 	const struct memory_lease lease = {ROLE, at(NEW_END_MS), span_ms(RELEASE_MS)};
 	(void)context;
-	(void)shared_memory_follow(stage.bench.memory, &stage.kept, &lease, 1);
+	(void)shared_memory_update(stage.bench.memory, &stage.kept, &lease, 1);
 }
 
 static void look_for_its_claim(void *context)

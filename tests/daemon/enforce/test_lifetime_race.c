@@ -126,7 +126,7 @@ static void confirm(void)
 	const struct lifetime_lease lease = {.end = end,
 	                                     .gone_by = instant_plus(end, span_ms(RELEASE_MS)),
 	                                     .is_silent_after = false};
-	address_lifetime_follow(lifetime, ROLE, lease);
+	address_lifetime_update(lifetime, ROLE, lease);
 }
 
 static void adopt(const struct network_address *found)

@@ -93,14 +93,14 @@ END_TEST
 START_TEST(the_next_life_tells_it_once_and_remembers_it)
 {
 	struct reboot_reason words;
-	reboot_reason_recall(&words, directory);
+	reboot_reason_load(&words, directory);
 	ck_assert(!words.known && !words.fresh);
 	write_and_reboot("web: still up\nsecond line");
-	reboot_reason_recall(&words, directory);
+	reboot_reason_load(&words, directory);
 	ck_assert(words.known && words.fresh);
 	ck_assert_str_eq(words.text, "web: still up");
 	ck_assert_uint_eq(strlen(words.date), strlen("2026-11-21T12:00:00Z"));
-	reboot_reason_recall(&words, directory);
+	reboot_reason_load(&words, directory);
 	ck_assert(words.known && !words.fresh);
 	ck_assert_str_eq(words.text, "web: still up");
 }
@@ -110,10 +110,10 @@ START_TEST(the_newest_reason_counts)
 {
 	struct reboot_reason words;
 	write_and_reboot("first");
-	reboot_reason_recall(&words, directory);
+	reboot_reason_load(&words, directory);
 	played.reboots = 0;
 	write_and_reboot("second");
-	reboot_reason_recall(&words, directory);
+	reboot_reason_load(&words, directory);
 	ck_assert(words.fresh);
 	ck_assert_str_eq(words.text, "second");
 }

@@ -99,7 +99,7 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	host.abandoned++;
 }
 
-static void say(void *context, enum log_level level, const char *line)
+static void log_message(void *context, enum log_level level, const char *line)
 {
 	static const char *const words[] = {[LEVEL_ERROR] = "error",
 	                                    [LEVEL_WARNING] = "warning",
@@ -129,7 +129,7 @@ static void open_with(enum config_use use, struct timing timing)
 	    .use = use,
 	    .device = "/dev/dog",
 	    .timing = timing,
-	    .hooks = {.context = &host, .say = say},
+	    .hooks = {.context = &host, .log_message = log_message},
 	};
 	watchdog_feeder_open(&host.feeder, &settings);
 }
@@ -157,13 +157,13 @@ static void pass(int64_t ms)
 /* A majority confirms a heartbeat that was sent now. */
 static void confirm(uint8_t role)
 {
-	watchdog_feeder_follow(&host.feeder, role, instant_plus(host.now, LAN.lease), LAN.release);
+	watchdog_feeder_update(&host.feeder, role, instant_plus(host.now, LAN.lease), LAN.release);
 	watchdog_feeder_turn(&host.feeder);
 }
 
 static void release(uint8_t role)
 {
-	watchdog_feeder_follow(&host.feeder, role, INSTANT_PAST, LAN.release);
+	watchdog_feeder_update(&host.feeder, role, INSTANT_PAST, LAN.release);
 	watchdog_feeder_turn(&host.feeder);
 }
 

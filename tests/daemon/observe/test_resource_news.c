@@ -66,8 +66,8 @@ static struct instant at_ms(int64_t ms)
 
 static void say(struct scene *scene, struct heartbeat *page, int64_t ms)
 {
-	resource_news_say(&scene->news, (struct resource_eyes){look, find_stray, scene},
-	                  &scene->leases, page, at_ms(ms));
+	resource_news_fill_page(&scene->news, (struct resource_source){look, find_stray, scene},
+	                        &scene->leases, page, at_ms(ms));
 }
 
 /* Which were said in `pages` pages, 10 ms apart, as a set; fails when one was said twice. */
@@ -163,8 +163,9 @@ START_TEST(strays_are_kept_for_each_member_beside_what_the_owner_says)
 	scene->views[OWN].state = RESOURCE_STRAY;
 	page.resource_count = 0;
 	for (int i = 0; i < 2; i++)
-		resource_news_say(&scene->news, (struct resource_eyes){look, find_stray, scene},
-		                  &scene->leases, &page, at_ms(0));
+		resource_news_fill_page(&scene->news,
+		                        (struct resource_source){look, find_stray, scene},
+		                        &scene->leases, &page, at_ms(0));
 	ck_assert_uint_eq(page.resource_count, 1);
 	for (uint8_t member = 1; member <= 2; member++) {
 		resource_news_hear(&other->news, &page, member, at_ms(0));

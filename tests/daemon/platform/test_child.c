@@ -157,7 +157,7 @@ END_TEST
 
 START_TEST(a_child_that_listens_hears_more_and_more)
 {
-	static const char much[CHILD_SAY_BYTES];
+	static const char much[CHILD_QUEUE_BYTES];
 	struct act *act = make_listener(
 	    "/bin/sh -c 'read a; echo $a; read b; echo $b; exec sleep 1000'", "", NULL, true);
 	ck_assert(
