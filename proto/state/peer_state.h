@@ -115,8 +115,7 @@ struct peer {
 	struct instant credit_full_at, disbelieved_until; /* see peer_limits.c */
 	struct instant records_full_at, lone_word_at;     /* likewise */
 	struct instant remembers_since;
-	uint64_t
-	    highest_reported; /* in its present incarnation, of the epochs that were not near then */
+	uint64_t highest_reported; /* of the implausible epochs of its present incarnation */
 	struct instant log_full_at, left_out_until; /* see step_log_limited */
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */

@@ -9,24 +9,24 @@ NETWORKS = [
         "return since.ns != INSTANT_NEVER.ns && instant_reached(",
         "return now.ns < 0 && instant_reached(",
         "an owner that nobody hears on the network of its address hands over",
-        killers=("proto/hearing", "scenario/network-owner-unheard")),
+        killers=("proto/client_path", "scenario/network-owner-unheard")),
     Mutant(
         "unheard-although-heard", "proto/policy/client_path.c",
         "if ((m->peers[p].hears[who] >> path & 1) != 0)",
         "if (m->peers[p].hears[who] == UINT8_MAX)",
         "one member that hears it there is enough to stay",
-        killers=("proto/hearing",)),
+        killers=("proto/client_path",)),
     Mutant(
         "dead-network-moves", "proto/policy/client_path.c",
         "return best != NO_MEMBER && is_heard(m, best, path, now, &with);",
         "(void)path;\n\twith = 0;\n\treturn best != NO_MEMBER && with == 0;",
         "a network that is dead for all moves nothing",
-        killers=("proto/hearing", "scenario/network-owner-unheard")),
+        killers=("proto/client_path", "scenario/network-owner-unheard")),
     Mutant(
         "old-echo-is-hearing", "proto/policy/client_path.c",
         "(int64_t)echo->paths[i].age_us * 1000 < lease.ns)", "lease.ns > 0)",
         "who was heard a lease ago is not heard",
-        killers=("proto/hearing",)),
+        killers=("proto/client_path",)),
     Mutant(
         "any-network-is-the-roles", "config/vip.c",
         "for (unsigned bit = 0; bit < resource->prefix; bit++)",

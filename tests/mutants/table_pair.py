@@ -26,12 +26,12 @@ PAIR = [
     Mutant(
         "pair-leaver-stays-current", "proto/state/voter_set.c",
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
-        "a node that says that it leaves does not continue alone", killers=("proto/pair",)),
+        "a node that says that it leaves does not continue alone", killers=("proto/two_node",)),
     Mutant(
         "pair-ignores-accepted-change", "proto/state/voter_set.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
-        "a node that accepted other voters does not continue alone", killers=("proto/pair",)),
+        "a node that accepted other voters does not continue alone", killers=("proto/two_node",)),
     Mutant(
         "pair-accepts-under-own-lease", "proto/voters/paxos.c",
         "two_node_allows(step, asks->proposal)", "true",

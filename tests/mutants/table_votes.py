@@ -365,32 +365,32 @@ VOTES = [
         "leap-followed-at-once", "proto/receive.c",
         "else if (!is_put_off || m->membership.stored.is_unsettled)", "else if (!is_put_off || 1)",
         "the epochs of a latecomer do not make a takeover wait for disks",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "longer-lease-goes-first", "proto/policy/rejoin.c",
         "heard->promise.ns > role->owner_stored.ns", "0",
         "nor does its longer lease",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "harmless-request-put-off", "proto/policy/rejoin.c",
         "? report->claim_epoch :", "? report->top :",
         "a request at an epoch that is reserved already is heeded",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "needed-latecomer-put-off", "proto/policy/rejoin.c",
         " && votes >= quorum_of(m->voters.count)", " && votes > 0",
         "a latecomer whose vote is needed is not put off",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "only-node-put-off", "proto/policy/rejoin.c",
         "bool has_node = false;", "bool has_node = true;",
         "nor is the only node that is ready",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "put-off-for-ever", "proto/policy/rejoin.c",
         "PATIENCE_PROMISES = 2", "PATIENCE_PROMISES = 2000",
         "and none for long",
-        killers=("proto/latecomer",)),
+        killers=("proto/rejoin",)),
     Mutant(
         "promise-stored-late", "proto/receive.c",
         "record_expect_promise(step, page->timing);", "(void)0;",

@@ -289,5 +289,5 @@ int main(void)
 	    a_majority_without_memory_is_forced_when_one_of_it_joins,
 	    a_voter_without_memory_keeps_nobody_from_a_successor,
 	};
-	return suite_run(&(struct suite){.name = "follow"}, tests);
+	return suite_run(&(struct suite){.name = "catch_up"}, tests);
 }

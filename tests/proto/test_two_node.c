@@ -88,5 +88,5 @@ int main(void)
 	    a_new_worker_fences_only_if_the_one_before_could,
 	    a_node_that_has_accepted_other_voters_does_not_fence,
 	};
-	return suite_run(&(struct suite){.name = "pair"}, tests);
+	return suite_run(&(struct suite){.name = "two_node"}, tests);
 }

@@ -309,5 +309,5 @@ int main(void)
 	    nobody_is_added_that_cannot_vote_yet,
 	    one_voter_is_enough_for_a_change_that_the_file_allows,
 	};
-	return suite_run(&(struct suite){.name = "successor"}, tests);
+	return suite_run(&(struct suite){.name = "paxos"}, tests);
 }

@@ -149,5 +149,5 @@ int main(void)
 	    where_no_other_node_could_take_the_role_it_stays,
 	    an_echo_says_on_which_paths_within_a_lease,
 	};
-	return suite_run(&(struct suite){.name = "hearing"}, tests);
+	return suite_run(&(struct suite){.name = "client_path"}, tests);
 }

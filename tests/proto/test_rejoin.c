@@ -138,5 +138,5 @@ int main(void)
 	    a_node_that_returns_with_a_longer_lease_does_not_go_first,
 	    a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen,
 	};
-	return suite_run(&(struct suite){.name = "latecomer"}, tests);
+	return suite_run(&(struct suite){.name = "rejoin"}, tests);
 }

@@ -368,5 +368,5 @@ int main(void)
 	    a_promise_keeps_no_majority_from_recovering_in_the_first_generation,
 	    later_it_is_said_that_only_force_helps_and_it_does,
 	};
-	return suite_run(&(struct suite){.name = "forced"}, tests);
+	return suite_run(&(struct suite){.name = "force"}, tests);
 }

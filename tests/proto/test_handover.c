@@ -423,5 +423,5 @@ int main(void)
 	    a_majority_begins_a_cluster_although_only_one_has_heard_the_rest,
 	    a_first_start_excuses_no_later_loss_of_memory,
 	};
-	return suite_run(&(struct suite){.name = "settle"}, tests);
+	return suite_run(&(struct suite){.name = "handover"}, tests);
 }
