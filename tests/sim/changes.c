@@ -16,9 +16,6 @@ enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 4 };
 void changes_draw(struct run *run, struct plan *plan)
 {
 	static const uint8_t floors[] = {1, 1, 2, 3};
-	/* Where no voter changes, it is to make no difference. */
-	plan->voters_change = !run->profile->has_other_voters && !run->profile->splits &&
-	                      (run->changes != NULL || (plan->seed >> 8) % 4 != 0);
 	if (run->changes == NULL)
 		return;
 	plan->may_force = true;
@@ -29,7 +26,6 @@ void changes_draw(struct run *run, struct plan *plan)
 	/* A change takes some promises of calm. */
 	if (run->gap < run->lease && rng_chance(&run->rng, 700))
 		run->gap *= 4;
-	run->has_old_programs = rng_chance(&run->rng, 150);
 }
 
 static bool is_formed(struct world *world)
@@ -84,21 +80,6 @@ static void edit(struct run *run)
 		world->hosts[h].voters.votes = votes;
 		reload(run, h);
 	}
-}
-
-/* An older program refuses a state file that knows of generations. */
-static void change_program(struct run *run)
-{
-	struct world *world = run->world;
-	const uint8_t h = chaos_host(run);
-	struct host *host = &world->hosts[h];
-	if (host->state != HOST_RUNNING || world->check.lost[h] ||
-	    !succession_is_blank(&host->member->membership.next) ||
-	    !succession_is_blank(&host->disk.now.succession))
-		return;
-	host->voters.is_old = !host->voters.is_old;
-	story_tell(world, h, host->voters.is_old ? "(gets an older program)" : "(is upgraded)");
-	reload(run, h);
 }
 
 static uint8_t find_deciding(struct run *run)
@@ -164,8 +145,6 @@ bool changes_fault(struct run *run)
 	}
 	if (!is_formed(world))
 		return false;
-	if (run->has_old_programs && rng_chance(&run->rng, 100))
-		change_program(run);
 	if (rng_chance(&run->rng, run->changes->force_permille))
 		changes_force(run);
 	if (!rng_chance(&run->rng, run->changes->edit_permille))
@@ -286,7 +265,6 @@ static void roll_out(struct run *run, uint16_t votes)
 		world->plan.members[h].votes = world->setup.members[h].votes =
 		    (votes >> h & 1) != 0;
 		file->votes = votes;
-		file->is_old = false;
 		host_thaw(world, h);
 		reload(run, h);
 	}

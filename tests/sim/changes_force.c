@@ -52,7 +52,6 @@ static void switch_off(struct run *run, uint16_t others)
 		story_tell(world, h, "(is kept switched off)");
 		host_crash(world, h, true, false);
 		world->hosts[h].voters.is_held = true;
-		world->hosts[h].voters.is_old = false;
 	}
 }
 

@@ -147,7 +147,6 @@ struct run {
 	int64_t healed_at, settled_after, bound;
 	/* See changes.h. */
 	const struct profile *changes; /* NULL: no voter changes while the world runs */
-	bool has_old_programs;
 	int64_t fault_at, spared_until;
 	struct operator_force forcing;
 	unsigned rescues;

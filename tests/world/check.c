@@ -340,7 +340,6 @@ void check_left(struct world *world, uint8_t h)
 void check_disk_lost(struct world *world, uint8_t h)
 {
 	world->check.lost[h] = world->check.has_lost = true;
-	world->hosts[h].voters.is_old = false; /* it is installed anew */
 	world->check.known_paused[h] = false;  /* a pause stands on its own node's disk alone */
 }
 

@@ -22,10 +22,9 @@ void voters_reload(struct world *world, uint8_t h, int64_t after)
 void voters_read(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
-	host->setup.voters_change = world->plan.voters_change && !host->voters.is_old;
 	for (uint8_t i = 0; host->voters.votes != 0 && i < world->plan.member_count; i++)
 		host->setup.members[i].votes = (host->voters.votes >> i & 1) != 0;
-	host->setup.is_pair = world->plan.is_pair && host->setup.voters_change &&
+	host->setup.is_pair = world->plan.is_pair &&
 	                      setup_voters(&host->setup).count == 2;
 }
 

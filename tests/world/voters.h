@@ -18,7 +18,6 @@ enum { VOTERS_SEEN_MAX = 256 };
 /* What the next process of a host finds. */
 struct voters_file {
 	uint16_t votes; /* 0: as before */
-	bool is_old;    /* its program follows no change */
 	bool joins;     /* it is started with --join, until it has stored that */
 	bool is_held;   /* the operator keeps the host switched off */
 };
