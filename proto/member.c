@@ -135,9 +135,6 @@ static void persisted(struct step *step, uint64_t write_seq)
 		if (m->relearning)
 			step_log(step,
 			         (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
-		if (m->file_voters_differ && !m->setup->voters_change)
-			step_log(step, (struct decision){.kind = DECISION_FILE_VOTERS_DIFFER,
-			                                 .peer = NO_MEMBER});
 	}
 	membership_persisted(step, first);
 }

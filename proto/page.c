@@ -153,7 +153,7 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->timing = declared_timing(m, now);
 	page->longest_promise = m->longest_promise;
 	page->voters = m->voters_id;
-	page->membership = membership_word_of(m);
+	page->has_generation = m->membership.speaks;
 	page->config = m->setup->config_digest;
 	page->paused = m->paused;
 	page->pause_counter = m->pause_counter;

@@ -169,15 +169,11 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 
 static void note_differences(struct step *step, uint8_t sender, struct peer *peer)
 {
-	bool voters_differ = peer->voters != step->m->voters_id;
 	bool config_differs = peer->config != step->m->setup->config_digest;
-	if (voters_differ && !peer->voters_differ && !membership_is_shared(step->m, sender))
-		step_log_limited(step,
-		                 (struct decision){.kind = DECISION_VOTERS_DIFFER, .peer = sender});
 	if (config_differs && !peer->config_differs)
 		step_log_limited(
 		    step, (struct decision){.kind = DECISION_CONFIG_DIFFERS, .peer = sender});
-	peer->voters_differ = voters_differ;
+	peer->voters_differ = peer->voters != step->m->voters_id;
 	peer->config_differs = config_differs;
 }
 

@@ -214,7 +214,6 @@ static const char *const refusals[FORCE_VERDICTS] = {
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
     [FORCE_PASSIVE] = "is a passive witness, which cannot be forced; it gets its vote back later",
     [FORCE_UNREACHABLE] = "is not reachable: name only members that are",
-    [FORCE_OLD_PEER] = "runs a version that cannot follow",
 };
 
 static const char *const risks[FORCE_RISKS] = {

@@ -61,14 +61,7 @@ struct stance {
 	struct change proposal; /* in that ballot; none while it asks for promises */
 };
 
-/* What every page says of the section of generations. */
-enum membership_word {
-	MEMBERSHIP_UNKNOWN, /* the sender never sends it, and follows no change */
-	MEMBERSHIP_QUIET,   /* it has nothing to say: it is settled, and has accepted nothing */
-	MEMBERSHIP_SENT,    /* a page of this heartbeat has it */
-};
-
-/* The section itself. */
+/* A section of the heartbeat. A settled member that has accepted nothing omits it. */
 struct generation_report {
 	struct voters voters; /* none: the page does not have the section */
 	struct succession succession;

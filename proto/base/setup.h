@@ -92,9 +92,6 @@ struct setup {
 	bool has_watchdog;     /* every owner has one; see retract.c */
 	bool keeps_step;       /* see pace.c */
 	uint8_t self;          /* index of this member */
-	/* The voters follow the file while the cluster runs; see membership.c. The rest needs
-	 * this. */
-	bool voters_change;
 	struct span
 	    drop_voter_after; /* a voter that is silent for so long loses its vote; 0: never */
 	uint8_t min_voters;   /* but so many stay */

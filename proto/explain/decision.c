@@ -414,9 +414,6 @@ static const struct sentence {
 	"{peer} has a different voter set: its votes do not count here, nor ours there"},
     [DECISION_CONFIG_DIFFERS] = {"config-differs", LEVEL_WARNING, .text =
 	"{peer} has a different configuration: deploy the same file"},
-    [DECISION_FILE_VOTERS_DIFFER] = {"file-voters-differ", LEVEL_ERROR, .text =
-	"the configuration file has a different voter set than this cluster was started with; "
-	"keeping the old one (to change it: voters set)"},
     [DECISION_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
 	"quorum: {count} of {total} voters are reachable"},
     [DECISION_QUORUM_LOST] = {"quorum-lost", LEVEL_ERROR, .text =

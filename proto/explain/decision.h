@@ -24,7 +24,7 @@ enum decision_kind {
 	DECISION_PEER_ONE_WAY,       /* peer: heard, but does not hear us */
 	DECISION_VOTERS_DIFFER,      /* peer counts with another voter set */
 	DECISION_CONFIG_DIFFERS,     /* peer has another configuration */
-	DECISION_FILE_VOTERS_DIFFER, /* our file names other voters than the remembered set */
+	DECISION_GENERATION_DOUBTED, /* peer alone is in a later generation */
 	DECISION_QUORUM_SEEN,        /* count of voters heard, of total */
 	DECISION_QUORUM_LOST,
 	DECISION_SEEKING,    /* role, epoch, count: rank */
@@ -101,7 +101,6 @@ enum decision_kind {
 	/* See membership.c. epoch: its number; count: voters; detail: enum change_kind, none if
 	 * several; peer: who was added or removed; total: 1 the file gives that one a vote */
 	DECISION_GENERATION,
-	DECISION_GENERATION_DOUBTED, /* peer: who alone is in a later one */
 	DECISION_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
 	DECISION_FORCE_OPEN,
 	DECISION_FORCE_REFUSED, /* peer: who is in it */

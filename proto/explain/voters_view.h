@@ -18,11 +18,9 @@ void member_join(struct member *m);
 /* Why the voters are not those of the file, and no change is under way; the first that applies. */
 enum hindrance {
 	HINDRANCE_NONE,
-	HINDRANCE_OFF,       /* setup.voters_change is not set */
 	HINDRANCE_JOINING,   /* this member is */
 	HINDRANCE_NO_QUORUM, /* members alone are no majority of the voters */
 	HINDRANCE_UNSETTLED, /* the last change is too recent, or the forced one is not open */
-	HINDRANCE_OLD_PEER,  /* `who` cannot follow a change */
 	HINDRANCE_FILES,     /* the file of `who` names other voters */
 	HINDRANCE_ABSENT,    /* `who` is to get a vote, and is not there, or not for long enough */
 	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
@@ -76,9 +74,8 @@ enum force_verdict {
 	FORCE_HAS_QUORUM,   /* members alone are a majority: change the file instead */
 	FORCE_PASSIVE,      /* `who` is a passive witness */
 	FORCE_UNREACHABLE,  /* `who` */
-	FORCE_OLD_PEER,     /* `who` cannot follow */
 };
-enum { FORCE_VERDICTS = FORCE_OLD_PEER + 1 };
+enum { FORCE_VERDICTS = FORCE_UNREACHABLE + 1 };
 
 /* Why it is not safe by itself. */
 enum force_risk {

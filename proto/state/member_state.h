@@ -26,11 +26,11 @@
 
 /* What a peer said last, in the generation that its newest page names. */
 struct membership_peer {
-	enum membership_word word;
+	bool has_section;   /* its heartbeats have a generation_report */
 	struct stamp since; /* it entered that generation, or settled there, before this page */
 	bool has_parted;    /* from the generation of this member */
 	struct instant parted_at;
-	/* Its last section, while the word is MEMBERSHIP_SENT; stamp 0: none has arrived. */
+	/* Its last section, while it sends one; stamp 0: none has arrived. */
 	struct stamp stamp;
 	struct instant fresh_until;
 	struct generation_id id;

@@ -39,11 +39,6 @@ bool membership_renews(const struct member *m, uint8_t peer)
 	return m->membership.previous != 0 && m->peers[peer].voters == m->membership.previous;
 }
 
-bool membership_is_shared(const struct member *m, uint8_t peer)
-{
-	return m->setup->voters_change && m->membership.peers[peer].word != MEMBERSHIP_UNKNOWN;
-}
-
 bool membership_is_storing(const struct member *m)
 {
 	return m->membership.next_write_seq != 0;
@@ -78,7 +73,7 @@ static bool is_current(const struct member *m, uint8_t p)
 	const struct membership_peer *said = &m->membership.peers[p];
 	const struct stamp first = m->peers[p].requests_from;
 	/* A page of those that were fenced may be between the two. */
-	return said->word != MEMBERSHIP_SENT ||
+	return !said->has_section ||
 	       (said->stamp.incarnation == first.incarnation && said->stamp.seq + 2 >= first.seq);
 }
 
@@ -89,8 +84,8 @@ bool handover_is_vouched(const struct member *m)
 	if (generation_is_first(m->membership.stored.id))
 		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && membership_is_shared(m, p) && peer_same_voters(m, p) &&
-		    m->peers[p].vouches && is_current(m, p) && !m->membership.peers[p].is_unsettled)
+		if (p != m->setup->self && peer_same_voters(m, p) && m->peers[p].vouches &&
+		    is_current(m, p) && !m->membership.peers[p].is_unsettled)
 			return true;
 	return false;
 }
@@ -131,8 +126,6 @@ static bool have_listened(const struct member *m, struct instant now)
 bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
 {
 	const struct succession *own = &m->membership.stored;
-	if (!m->setup->voters_change)
-		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && !m->setup->members[p].is_passive &&
 		    m->setup->members[p].votes && peer_is_heard(m, p, now) &&

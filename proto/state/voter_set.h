@@ -13,8 +13,6 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 bool membership_is_closed(const struct member *m);
 /* Whether the peer is in the generation before, where its vote still counts for an owner. */
 bool membership_renews(const struct member *m, uint8_t peer);
-/* Both this member and the peer follow changes. */
-bool membership_is_shared(const struct member *m, uint8_t peer);
 bool membership_is_storing(const struct member *m);
 
 /* Of two nodes without a third vote; see two_node.c. */

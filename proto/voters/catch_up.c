@@ -108,8 +108,8 @@ static uint16_t agreeing_peers(const struct member *m, uint8_t sender, struct in
 	uint16_t members = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct membership_peer *said = &m->membership.peers[p];
-		const bool may_be_joining = said->word == MEMBERSHIP_SENT &&
-		                            (said->is_joining || said->stamp.incarnation == 0);
+		const bool may_be_joining =
+		    said->has_section && (said->is_joining || said->stamp.incarnation == 0);
 		if (is_witness_of(m, p, now) && m->peers[p].voters == m->peers[sender].voters &&
 		    !(is_forced && may_be_joining))
 			members |= member_bit(p);

@@ -119,14 +119,13 @@ static enum force_verdict judge_member(const struct member *m, uint8_t p, struct
 		return FORCE_PASSIVE;
 	if (!peer_is_fresh(m, p, now))
 		return FORCE_UNREACHABLE;
-	return p == m->setup->self || membership_is_shared(m, p) ? FORCE_SAFE : FORCE_OLD_PEER;
+	return FORCE_SAFE;
 }
 
 static enum force_verdict judge_maker(const struct member *m, uint16_t members, struct instant now)
 {
 	const struct setup_member *self = &m->setup->members[m->setup->self];
-	if (!m->setup->voters_change || !m->setup->may_force ||
-	    m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
+	if (!m->setup->may_force || m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
 		return FORCE_DISABLED;
 	if (!self->is_node || !self->votes)
 		return FORCE_NOT_NODE;
@@ -273,7 +272,7 @@ static bool has_joined(const struct member *m, uint8_t p, struct instant now)
 	const struct membership_peer *said = &m->membership.peers[p];
 	return p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
 	       !m->peers[p].relearning && !said->is_joining &&
-	       (said->word != MEMBERSHIP_SENT || said->stamp.incarnation != 0);
+	       (!said->has_section || said->stamp.incarnation != 0);
 }
 
 /* All that were off are joining, and all that were named have left for the forced generation. So

@@ -48,7 +48,7 @@ void membership_begin(struct member *m, const struct durable *durable)
 
 void member_join(struct member *m)
 {
-	m->membership.stored.is_joining = m->membership.next.is_joining = m->setup->voters_change;
+	m->membership.stored.is_joining = m->membership.next.is_joining = true;
 }
 
 /* --- which members are present */
@@ -72,7 +72,7 @@ static bool is_present(const struct member *m, uint8_t p, struct instant now)
 	const struct membership_peer *said = &m->membership.peers[p];
 	if (p == m->setup->self)
 		return !m->relearning && !membership_is_closed(m);
-	if (said->word == MEMBERSHIP_SENT && said->stamp.incarnation == 0 && m->peers[p].abstaining)
+	if (said->has_section && said->stamp.incarnation == 0 && m->peers[p].abstaining)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
 	       !said->is_joining &&
@@ -117,14 +117,11 @@ void membership_hear(struct step *step, uint8_t sender, const struct heartbeat *
 {
 	struct member *m = step->m;
 	struct membership_peer *said = &m->membership.peers[sender];
-	if (!m->setup->voters_change)
-		return;
 	const bool has_moved = page->voters != m->peers[sender].voters;
-	const bool may_have_settled = said->word == MEMBERSHIP_SENT &&
-	                              page->membership != MEMBERSHIP_SENT &&
+	const bool may_have_settled = said->has_section && !page->has_generation &&
 	                              (said->is_unsettled || said->stamp.incarnation == 0);
-	if (has_moved || page->membership != said->word)
-		*said = (struct membership_peer){.word = page->membership,
+	if (has_moved || page->has_generation != said->has_section)
+		*said = (struct membership_peer){.has_section = page->has_generation,
 		                                 .since = said->since,
 		                                 .has_parted = said->has_parted,
 		                                 .parted_at = said->parted_at};
@@ -135,7 +132,7 @@ void membership_hear(struct step *step, uint8_t sender, const struct heartbeat *
 	if (has_moved || (may_have_settled && !generation_is_first(m->membership.stored.id)))
 		restart_learning(m, sender, page->stamp);
 	m->membership.stirs &= (uint16_t)~member_bit(sender);
-	if (page->membership == MEMBERSHIP_SENT || page->voters != m->voters_id)
+	if (page->has_generation || page->voters != m->voters_id)
 		m->membership.stirs |= member_bit(sender);
 	handover_hear(m, page);
 }
@@ -146,7 +143,7 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	struct member *m = step->m;
 	struct membership_peer *said = &m->membership.peers[sender];
 	const struct succession *its = &page->generation.succession;
-	if (page->generation.voters.count == 0 || said->word != MEMBERSHIP_SENT ||
+	if (page->generation.voters.count == 0 || !said->has_section ||
 	    page->voters != m->peers[sender].voters || !stamp_newer(page->stamp, said->stamp) ||
 	    !instant_before(step->now, fresh_until))
 		return;
@@ -163,13 +160,6 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	said->change = its->change;
 	said->stance = page->generation.stance;
 	catch_up_hear(step, sender, &page->generation);
-}
-
-enum membership_word membership_word_of(const struct member *m)
-{
-	if (!m->setup->voters_change)
-		return MEMBERSHIP_UNKNOWN;
-	return m->membership.speaks ? MEMBERSHIP_SENT : MEMBERSHIP_QUIET;
 }
 
 void membership_fill_report(const struct member *m, struct generation_report *report)
@@ -306,8 +296,7 @@ static bool has_own_news(const struct member *m, struct instant now)
 static bool is_asked(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if ((m->membership.stirs & member_bit(p)) != 0 && membership_is_shared(m, p) &&
-		    peer_is_heard(m, p, now) &&
+		if ((m->membership.stirs & member_bit(p)) != 0 && peer_is_heard(m, p, now) &&
 		    (!peer_same_voters(m, p) ||
 		     m->membership.peers[p].stance.desired.kind != CHANGE_NONE))
 			return true;
@@ -324,7 +313,7 @@ void membership_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct membership *membership = &m->membership;
-	if (!m->setup->voters_change || is_calm(m, step->now))
+	if (is_calm(m, step->now))
 		return;
 	catch_up_update(step);
 	force_update(step);

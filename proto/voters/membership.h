@@ -19,7 +19,6 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
                              struct instant fresh_until);
 void membership_persisted(struct step *step, bool is_first);
 void membership_update(struct step *step);
-enum membership_word membership_word_of(const struct member *m);
 void membership_fill_report(const struct member *m, struct generation_report *report);
 
 /* Writes m->membership.next, which counts when that is done. */

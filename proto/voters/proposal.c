@@ -208,15 +208,6 @@ static bool is_to_renew(const struct member *m, struct instant now)
 	       (promises > 1 && is_accepted);
 }
 
-static uint8_t old_peer(const struct member *m, struct instant now)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && !m->setup->members[p].is_passive &&
-		    peer_is_heard(m, p, now) && !membership_is_shared(m, p))
-			return p;
-	return NO_MEMBER;
-}
-
 uint8_t proposal_dissenter(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -231,9 +222,6 @@ static void look_around(struct scene *scene)
 {
 	const struct member *m = scene->m;
 	const struct succession *own = &m->membership.stored;
-	const uint8_t old = old_peer(m, scene->now);
-	if (!m->setup->voters_change)
-		hinder(scene, HINDRANCE_OFF, NO_MEMBER);
 	if (own->is_joining)
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
 	if (!membership_is_closed(m) &&
@@ -241,8 +229,6 @@ static void look_around(struct scene *scene)
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
 	if (own->is_unsettled || m->relearning)
 		hinder(scene, HINDRANCE_UNSETTLED, NO_MEMBER);
-	if (old != NO_MEMBER)
-		hinder(scene, HINDRANCE_OLD_PEER, old);
 }
 
 struct proposal proposal_of(const struct member *m, struct instant now)

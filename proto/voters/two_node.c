@@ -56,7 +56,7 @@ static bool is_confirmed(const struct member *m, struct instant now)
 {
 	const uint8_t p = partner_of(m);
 	return !m->membership.stored.is_unsettled && membership_has_quorum(m, now) &&
-	       (m->voters.count == 1 || (m->peers[p].vouches && membership_is_shared(m, p)));
+	       (m->voters.count == 1 || m->peers[p].vouches);
 }
 
 /* Other voters know nothing of a lease that rests on this node's vote alone. */

@@ -242,7 +242,7 @@ struct heartbeat {
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
 
-	enum membership_word membership;
+	bool has_generation; /* some page of this heartbeat has that section */
 	struct generation_report generation;
 };
 

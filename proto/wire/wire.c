@@ -53,8 +53,7 @@ enum {
 	BIT_LEAVING = 1 << 3,
 	BIT_STRAY = 1 << 4,
 	BIT_UNSURE = 1 << 5,
-	BIT_FOLLOWS = 1 << 6,
-	BIT_SPEAKS = 1 << 7,
+	BIT_GENERATION = 1 << 7,
 };
 
 enum {
@@ -101,8 +100,7 @@ static void put_membership(struct writer *writer, const struct heartbeat *heartb
 
 	bits |= heartbeat->stray ? BIT_STRAY : 0u;
 	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
-	bits |= heartbeat->membership != MEMBERSHIP_UNKNOWN ? BIT_FOLLOWS : 0u;
-	bits |= heartbeat->membership == MEMBERSHIP_SENT ? BIT_SPEAKS : 0u;
+	bits |= heartbeat->has_generation ? BIT_GENERATION : 0u;
 	writer_put(writer, heartbeat->voters, 8);
 	writer_put(writer, heartbeat->config, 8);
 	writer_put(writer, bits, 1);
@@ -125,9 +123,7 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	heartbeat->abstaining = (bits & BIT_ABSTAINING) != 0;
 	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
 	heartbeat->stray = (bits & BIT_STRAY) != 0;
-	if ((bits & BIT_FOLLOWS) != 0)
-		heartbeat->membership =
-		    (bits & BIT_SPEAKS) != 0 ? MEMBERSHIP_SENT : MEMBERSHIP_QUIET;
+	heartbeat->has_generation = (bits & BIT_GENERATION) != 0;
 	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;

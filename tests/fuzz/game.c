@@ -106,7 +106,6 @@ void game_speak(struct game *g, uint8_t sender, struct heartbeat *page)
 	    .timing = g->setup.timing,
 	    .longest_promise = timing_promise(g->setup.timing),
 	    .voters = g->member->voters_id,
-	    .membership = MEMBERSHIP_QUIET,
 	    .config = g->setup.config_digest,
 	    .relearned_ms = UINT32_MAX,
 	    .has_requests = true,
@@ -320,7 +319,7 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 	if (!generation_report_is_sound(&said, generation_digest(its, &said.voters)))
 		return;
 	page->voters = generation_digest(its, &said.voters);
-	page->membership = MEMBERSHIP_SENT;
+	page->has_generation = true;
 	page->generation = said;
 }
 

@@ -95,9 +95,6 @@ GENERATIONS = [
         "files-may-differ", "proto/voters/paxos.c",
         " || proposal_dissenter(m, step->now) != NO_MEMBER",
         "", "nothing is proposed while the files differ", killers=PAXOS),
-    Mutant(
-        "older-left-behind", "proto/voters/proposal.c", "if (old != NO_MEMBER)", "if (false)",
-        "nothing changes while a member is heard that cannot follow", killers=PAXOS),
     # --- settling
     Mutant(
         "settles-at-once", "proto/voters/handover.c", "instant_plus(step->now, wait)", "step->now",

@@ -416,7 +416,8 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->receipt.incarnation == b->receipt.incarnation &&
 	       a->receipt.seq == b->receipt.seq && a->receipt.covers_ms == b->receipt.covers_ms &&
 	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts) &&
-	       a->membership == b->membership && generation_equal(&a->generation, &b->generation);
+	       a->has_generation == b->has_generation &&
+	       generation_equal(&a->generation, &b->generation);
 }
 
 static bool resource_equal(const struct resource_report *a, const struct resource_report *b)

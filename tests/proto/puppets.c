@@ -46,7 +46,6 @@ static void fill_setup(struct setup *setup, uint8_t self, unsigned file)
 	                        .self = self,
 	                        .member_count = PUPPETS,
 	                        .role_count = 1,
-	                        .voters_change = true,
 	                        .may_force = true};
 	setup->roles[0] = (struct setup_role){.id = ROLE, .node_count = W, .nodes = {A, B, C, D}};
 	for (uint8_t i = 0; i < PUPPETS; i++)
@@ -128,7 +127,7 @@ static struct heartbeat page_of(struct puppets *p, uint8_t i)
 	    .echoes = {{.member = p->member.self_id,
 	                .stamp = {p->page.stamp.incarnation + puppet->echoes_ahead,
 	                          p->page.stamp.seq}}},
-	    .membership = puppet->is_old ? MEMBERSHIP_UNKNOWN : MEMBERSHIP_SENT,
+	    .has_generation = true,
 	};
 }
 
@@ -148,12 +147,9 @@ static void deliver(struct puppets *p, uint8_t i, const struct heartbeat *page)
 static void speak(struct puppets *p, uint8_t i)
 {
 	const struct claim *claim = &p->member.roles[0].claim;
-	struct heartbeat page;
-	if (!p->of[i].is_old) {
-		page = page_of(p, i);
-		page.generation = p->of[i].said;
-		deliver(p, i, &page);
-	}
+	struct heartbeat page = page_of(p, i);
+	page.generation = p->of[i].said;
+	deliver(p, i, &page);
 	page = page_of(p, i);
 	page.has_requests = true;
 	page.roles[page.role_count++] = p->of[i].role;

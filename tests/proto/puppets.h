@@ -17,7 +17,6 @@ enum { A_PROMISE = 14, A_MOMENT = 4 };
 
 struct puppet {
 	bool is_silent, relearning, abstaining;
-	bool is_old;           /* it knows of no generations */
 	bool grants;           /* whatever the real member claims */
 	uint32_t echoes_ahead; /* by so many incarnations */
 	struct span longest_promise;

@@ -43,11 +43,10 @@ START_TEST(what_cannot_be_forced)
 	struct puppets *p = maker(SET_ABC, SET_B | SET_D);
 	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_HAS_QUORUM);
 	ck_assert(!force(p, SET_A, true));
-	p->of[B].is_silent = p->of[D].is_old = true;
+	p->of[B].is_silent = true;
 	puppets_beat(p, A_PROMISE);
 	ck_assert_uint_eq(plan(p, SET_D).verdict, FORCE_WITHOUT_SELF);
 	ck_assert_uint_eq(plan(p, SET_AB).verdict, FORCE_UNREACHABLE);
-	ck_assert_uint_eq(plan(p, SET_A | SET_D).verdict, FORCE_OLD_PEER);
 	p->setup.may_force = false;
 	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_DISABLED);
 	free(p);
@@ -276,7 +275,7 @@ END_TEST
 START_TEST(an_owner_that_renews_at_the_passive_witness_is_not_off)
 {
 	struct cluster *c = cluster_new_parted();
-	c->setups[B].voters_change = c->setups[B].may_force = true;
+	c->setups[B].may_force = true;
 	ck_assert_uint_eq(member_plan_force(&c->members[B], SET_B, c->now).alive, SET_A);
 	cluster_free(c);
 }
@@ -289,7 +288,7 @@ static struct cluster *after_theft(uint32_t generation)
 	struct cluster *c = cluster_settled(false);
 	struct durable disks[2];
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
-		c->setups[i].voters_change = c->setups[i].may_force = true;
+		c->setups[i].may_force = true;
 		cluster_kill(c, i);
 	}
 	for (uint8_t i = A; i <= B; i++) {

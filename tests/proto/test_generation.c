@@ -15,7 +15,7 @@ static struct heartbeat largest(void)
 	struct heartbeat page = page_fenced();
 	struct generation_report *report = &page.generation;
 	page.fenced_count = 0;
-	page.membership = MEMBERSHIP_SENT;
+	page.has_generation = true;
 	for (; report->voters.count < MEMBERS_MAX; report->voters.count++)
 		report->voters.ids[report->voters.count] = 10u + report->voters.count;
 	report->succession = (struct succession){
@@ -80,19 +80,20 @@ START_TEST(a_change_adds_or_removes_one_voter_and_leaves_one)
 }
 END_TEST
 
-static void count_bytes(struct cluster *c, struct heartbeat *page)
+static void expect_no_section(struct cluster *c, struct heartbeat *page)
 {
-	c->lied += wire_bytes(page);
+	c->lied++;
+	ck_assert(!page->has_generation && page->generation.voters.count == 0);
 }
 
-/* Of a first start, a takeover, and a return without a disk. */
-static uint64_t bytes_sent(bool voters_change)
+/* In a first start, a takeover, and a return without a disk. */
+START_TEST(a_cluster_whose_voters_never_change_sends_not_a_byte_more)
 {
 	struct cluster *c = cluster_new(false);
 	struct durable disk;
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++)
-		c->setups[i].voters_change = c->setups[i].may_force = voters_change;
-	c->lie = count_bytes;
+		c->setups[i].may_force = true;
+	c->lie = expect_no_section;
 	c->liar = 1;
 	cluster_run(c, span_ms(10000));
 	cluster_kill(c, 0);
@@ -102,14 +103,8 @@ static uint64_t bytes_sent(bool voters_change)
 	ck_assert(cluster_owner(c) == 1 && !c->members[0].relearning);
 	(void)member_durable(&c->members[1], &disk);
 	ck_assert(succession_is_blank(&disk.succession));
-	const uint64_t bytes = c->lied;
+	ck_assert_uint_gt(c->lied, 0);
 	cluster_free(c);
-	return bytes;
-}
-
-START_TEST(a_cluster_whose_voters_never_change_sends_not_a_byte_more)
-{
-	ck_assert_uint_eq(bytes_sent(true), bytes_sent(false));
 }
 END_TEST
 

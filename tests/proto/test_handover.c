@@ -324,7 +324,6 @@ static struct cluster *second_starts_late(struct span lease)
 {
 	struct cluster *c = cluster_new(false);
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
-		c->setups[i].voters_change = true;
 		c->setups[i].timing.lease = lease;
 		cluster_kill(c, i);
 	}

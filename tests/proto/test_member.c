@@ -352,7 +352,7 @@ START_TEST(the_voter_set_is_remembered_not_reread)
 	memcpy(c->setups[THIRD].members[3].name, "w2", 3);
 	c->setups[THIRD].members[3].id = name_id("w2");
 	cluster_boot(c, THIRD, &durable, NULL);
-	ck_assert(cluster_decided(c, THIRD, DECISION_FILE_VOTERS_DIFFER));
+	ck_assert(c->members[THIRD].file_voters_differ);
 	cluster_run(c, span_ms(5000));
 	power_off(c, ALPHA);
 	cluster_run(c, span_ms(5000));

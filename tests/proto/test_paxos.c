@@ -156,7 +156,7 @@ START_TEST(a_promise_that_came_to_nothing_is_said_only_to_a_member_without_memor
 	p->setup.members[D].votes = false;
 	puppets_boot(p, true);
 	puppets_beat(p, A_PROMISE);
-	ck_assert_uint_eq(p->page.membership, MEMBERSHIP_QUIET);
+	ck_assert(!p->page.has_generation);
 	p->of[B].relearning = true;
 	puppets_beat(p, 2);
 	ck_assert_uint_eq(p->section.succession.promised, 16);
@@ -251,10 +251,6 @@ START_TEST(no_ballot_begins_while_a_file_differs_or_a_program_is_older)
 	puppets_beat(p, A_PROMISE);
 	member_view_membership(&p->member, p->now, &view);
 	ck_assert(view.hindrance == HINDRANCE_FILES && view.who == W);
-	p->of[W].is_old = true;
-	puppets_beat(p, A_PROMISE);
-	member_view_membership(&p->member, p->now, &view);
-	ck_assert(view.hindrance == HINDRANCE_OLD_PEER && view.who == W);
 	ck_assert(succession_is_blank(&p->disk.succession));
 	free(p);
 }

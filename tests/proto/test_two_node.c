@@ -23,7 +23,7 @@ static void fill(struct node *n, bool is_current, struct change accepted)
 {
 	struct setup *setup = &n->setup;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
-	setup->is_pair = setup->voters_change = setup->may_force = true;
+	setup->is_pair = setup->may_force = true;
 	setup->member_count = 2;
 	for (uint8_t i = 0; i < 2; i++)
 		setup->members[i] = (struct setup_member){

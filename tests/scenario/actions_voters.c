@@ -49,7 +49,6 @@ bool action_force(struct stage *stage, const struct words *words)
 	    [FORCE_HAS_QUORUM] = "there is a quorum",
 	    [FORCE_PASSIVE] = "a passive witness",
 	    [FORCE_UNREACHABLE] = "one is unreachable",
-	    [FORCE_OLD_PEER] = "one cannot follow",
 	};
 	const bool are_off = words->count == 4 && strcmp(words->word[3], "others-are-off") == 0;
 	uint16_t named;

@@ -113,7 +113,6 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->timing = member->timing;
 	setup->boot_wait = plan->boot_wait;
 	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
-	setup->voters_change = true;
 	setup->may_force = plan->may_force;
 	setup->is_pair = plan->is_pair;
 	setup->fence_delay = plan->fence_delay;

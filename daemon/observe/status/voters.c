@@ -15,11 +15,9 @@ static const struct {
 	const char *word, *text;
 } hindrances[HINDRANCES] = {
     [HINDRANCE_NONE] = {"", ""},
-    [HINDRANCE_OFF] = {"off", "the old set counts, see `failoverd help voters set`"},
     [HINDRANCE_JOINING] = {"joining", "this member is joining"},
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
-    [HINDRANCE_OLD_PEER] = {"old-member", "runs a version that cannot follow a change"},
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
@@ -94,9 +92,8 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
                                struct buffer *out)
 {
 	const uint8_t passive = setup_passive(setup);
-	const bool is_named = view->hindrance == HINDRANCE_OLD_PEER ||
-	                      view->hindrance == HINDRANCE_FILES ||
-	                      view->hindrance == HINDRANCE_ABSENT;
+	const bool is_named =
+	    view->hindrance == HINDRANCE_FILES || view->hindrance == HINDRANCE_ABSENT;
 
 	buffer_add(out, "the voters differ from the configuration: ");
 	if (is_named)

@@ -33,7 +33,7 @@ START_TEST(a_majority_that_lost_its_state_during_a_change_is_told_to_force)
 	struct durable disks[2];
 
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
-		c->setups[i].voters_change = c->setups[i].may_force = true;
+		c->setups[i].may_force = true;
 		cluster_kill(c, i);
 	}
 	for (uint8_t i = A; i <= B; i++) {
