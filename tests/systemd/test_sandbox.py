@@ -213,7 +213,7 @@ def test_check_warns_that_the_sendmail_of_postfix_fails_in_the_sandbox(hosts, co
     hosts.shell("beta", """printf '#!/bin/sh\\necho "$FAILOVERD_TEXT" | sendmail root\\n' \\
                                >/usr/local/bin/tell; chmod 755 /usr/local/bin/tell""")
     _, rows = hosts.check("beta", with_notify(hosts, f"notify = {command}"))
-    assert any(row.startswith("warning  notify: /usr/sbin/sendmail cannot submit mail in the "
+    assert any(row.startswith("warning  cluster: /usr/sbin/sendmail cannot submit mail in the "
                               "sandbox") and "notify-mail" in row for row in rows)
 
 

@@ -40,7 +40,10 @@ PICKY = {
 }
 #: A fence agent whose power switch is the test.
 SWITCH = """#!/bin/sh
-if grep -q action=status; then test -e /var/tmp/is-off && exit 2; exit 0; fi
+case $(grep ^action=) in
+*=metadata) exit 0 ;;
+*=status) test -e /var/tmp/is-off && exit 2; exit 0 ;;
+esac
 touch /var/tmp/asked
 until test -e /var/tmp/is-off; do sleep 0.05; done
 """
