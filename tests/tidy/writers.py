@@ -24,7 +24,7 @@ RULES = [
      "proto/lease/"),
     ("proto/state/member_state.h", "member",
      r"incarnation|granted|gates|abstain\w+|relearn\w+|state_lost|reconfirm_since|persisted"
-     r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*|disarm", "proto/lease/"),
+     r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*", "proto/lease/"),
 ]
 
 
