@@ -348,7 +348,7 @@ START_TEST(no_page_changes_the_configuration_or_the_voters)
 	memcpy(&before, alpha->setup, sizeof before);
 	cluster_run(c, span_ms(10000));
 	ck_assert(cluster_decided(c, ALPHA, DECISION_CONFIG_DIFFERS));
-	ck_assert(cluster_decided(c, ALPHA, DECISION_VOTERS_DIFFER));
+	ck_assert(alpha->peers[c->liar].voters_differ);
 	ck_assert_mem_eq(alpha->setup, &before, sizeof before);
 	ck_assert_mem_eq(&alpha->timing, &before.timing, sizeof before.timing);
 	const struct voters voters = setup_voters(&before);

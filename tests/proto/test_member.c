@@ -328,12 +328,15 @@ END_TEST
 START_TEST(other_voters_do_not_count)
 {
 	struct cluster *c = cluster_settled(false);
-	/* The file of the witness names a fourth voter. */
+	static struct durable disk;
+	member_durable(&c->members[THIRD], &disk);
+	/* The file and the disk of the witness name a fourth voter. */
 	c->setups[THIRD].member_count = 4;
 	c->setups[THIRD].members[3] = c->setups[THIRD].members[2];
 	memcpy(c->setups[THIRD].members[3].name, "w2", 3);
 	c->setups[THIRD].members[3].id = name_id("w2");
-	cluster_boot(c, THIRD, NULL, NULL);
+	disk.voters = setup_voters(&c->setups[THIRD]);
+	cluster_boot(c, THIRD, &disk, NULL);
 	power_off(c, BETA);
 	cluster_run(c, span_ms(20000));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);

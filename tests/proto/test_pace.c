@@ -270,7 +270,7 @@ START_TEST(pages_before_the_first_count_too)
 	struct heartbeat page;
 	for (unsigned kinds = 0; kinds < 4; kinds++) {
 		unsigned pages = 0;
-		m->membership.speaks = (kinds & 1) != 0;
+		m->membership.stored.is_unsettled = (kinds & 1) != 0;
 		c->now = instant_plus(c->now, span_ms(HEARTBEAT_MS));
 		member_step(m, &(struct event){.kind = EVENT_DEADLINE, .now = c->now}, &c->out);
 		m->fenced_page = (kinds & 2) != 0;

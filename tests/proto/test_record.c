@@ -58,10 +58,12 @@ END_TEST
 /* It counts with other voters, so what it grants and stores is for another cluster. */
 START_TEST(the_disk_of_a_member_that_counts_with_other_voters_acknowledges_nothing)
 {
-	struct cluster *c = cluster_new(false);
+	struct cluster *c = cluster_settled(false);
+	static struct durable disk;
+	member_durable(&c->members[THIRD], &disk);
 	c->setups[THIRD].members[BETA].votes = false;
-	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++)
-		cluster_boot(c, i, NULL, NULL);
+	disk.voters = setup_voters(&c->setups[THIRD]);
+	cluster_boot(c, THIRD, &disk, NULL);
 	cluster_run(c, span_ms(8000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	expect_no_answer_until_written(c, BETA);
