@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "7b1994a7ffce361d7ad600a71d7fc573fb1ad498"
+COMMIT = "2214f099e3885f9320bdcafef1d0f4bd4f73844b"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
