@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Identities from names, the length of a promise, and look-ups in the setup.
+ *
+ * An owner's lease runs from before the voter's promise began, and its resources are down a release
+ * after that lease, both by the owner's clock. With a clock drift of at most d, that takes at most
+ * (lease + release) / (1 - d) of real time, in which the voter's clock advances by at most 1 + d
+ * times as much. That is the promise, so no vote is free while the resources may be up.
  */
 #include "proto/base/setup.h"
 

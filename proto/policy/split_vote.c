@@ -7,8 +7,8 @@
  * voters alone.
  *
  * Two that do not hear each other learn of the split from the voters. They know nothing of each
- * other's rank, so their ids decide. One gives way only if it cannot win this epoch any more: a
- * voter that lies about its vote gains no more than by refusing it.
+ * other's rank, so their ids are the tie-break. One gives way only if it cannot win this epoch any
+ * more: a voter that lies about its vote gains no more than by refusing it.
  */
 #include "proto/policy/split_vote.h"
 

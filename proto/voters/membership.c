@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Voters that change while the cluster runs form a chain of generations. The voters of one choose
- * the next (paxos.c), which has one voter more or less; an operator can begin a new chain
- * (force.c); and each member moves along at its own pace (catch_up.c).
+ * Reconfiguration: voters that change while the cluster runs form a chain of generations. The
+ * voters of one choose the next (paxos.c), which has one voter more or less; an operator can begin
+ * a new chain (force.c); and each member moves along at its own pace (catch_up.c).
  *
  * Every page names its generation by a digest, and votes count only between members that name the
  * same. But promises and epochs belong to the voter, and entering a generation changes none of

@@ -40,7 +40,7 @@ struct status_sources {
 	const struct member *member;
 	const struct admission *admission;
 	const struct host_role *roles; /* by index of the configuration */
-	const struct log *log;
+	struct log *log;
 	const struct journal *journal;
 	const struct net *net;
 	const struct store *store;
