@@ -54,7 +54,7 @@ def test_with_probe_lease_a_crash_is_restarted_in_place_however_long_that_takes(
     alpha = cluster.members["alpha"].host
     assert alpha.run(["sh", "-c", f"kill -9 $(cat {tmp_path}/db.pid)"])[0] == 0
     services.wait(cluster, "-app +db +app")
-    assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
+    assert (cluster.wait_up("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
 
 def test_stale_probes_of_an_optional_resource_do_not_end_the_lease(make, tmp_path):
