@@ -18,7 +18,7 @@ GATES = [
         "gated-lease-stays", "proto/lease/gated.c",
         "instant_minus(silent_by, claim->release_limit)", "silent_by",
         "a lease that loses its gate ends a release earlier",
-        killers=("sim/gates",)),
+        killers=("proto/gated",)),
     Mutant(
         "gated-is-not-kept", "proto/lease/snapshot.c",
         "gated_resume(m, r, kept->is_gated);", "gated_resume(m, r, false);",

@@ -80,9 +80,8 @@ HOST = [
         "nothing-cleaned-up", "daemon/worker/worker.c",
         "\tcode = clean_up(daemon, kept, error);\n", "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",
-        killers=("daemon/test_ends.py::"
-                 "test_a_daemon_without_memory_ends_its_leftovers_and_gets_the_role_back_or"
-                 "_another",)),
+        killers=("netns/test_remains.py::"
+                 "test_an_address_without_a_record_is_removed_before_the_node_joins",)),
     Mutant(
         "gate-keeps-its-slot", "daemon/platform/linux/gate.c",
         "if (!is_known || entry.slot != slot) {", "if (!is_known) {",

@@ -184,3 +184,14 @@ def test_an_edited_optional_resource_starts_once_its_old_version_is_cleared(scen
     scene.wait("alpha opt start 2")
     wait_no_problem(cluster)
     assert "alpha db TERM 1" not in scene.events()
+
+
+def test_an_address_without_a_record_is_removed_before_the_node_joins(make):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")])
+    alpha = cluster.members["alpha"].host
+    alpha.ip("address add 10.77.0.100/24 dev eth0")
+    cluster.start("alpha")
+    cluster.wait_log("alpha", "joined as incarnation")
+    before = cluster.log("alpha").partition("joined as incarnation")[0]
+    assert "an earlier daemon left 10.77.0.100 on interface eth0: removed" in before
+    assert "10.77.0.100" not in alpha.run(["ip", "address"])[1]
