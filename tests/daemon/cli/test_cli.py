@@ -115,7 +115,7 @@ def test_version_names_version_and_protocol(words):
     (["version", "now"], "unexpected argument: now"),
     (["maintenance"], "expected one of ROLE, RESOURCE and --cluster"),
     (["maintenance", "a", "--cluster"], "expected one of ROLE, RESOURCE and --cluster"),
-    (["maintenance", "a", "--end", "--for", "1s"], "--end takes neither"),
+    (["maintenance", "a", "--end", "--for", "1s"], "--end cannot be combined"),
     (["drain", "a", "b", "--keep-roles"], "--keep-roles takes neither"),
     (["status", "--jsno"], "unknown option --jsno (did you mean --json?)"),
     (["history", "--verbose"], "--verbose needs --all"),

@@ -110,7 +110,7 @@ def test_a_command_that_takes_too_long_is_ended_with_its_descendants(bundle, clu
     script = f"(sleep 100 & echo $! >>{tmp_path}/pids; wait); touch {tmp_path}/went-on"
     result = bundle("--key", cluster.alpha.path / "key", "--timeout", "1s",
                     "--", "sh", "-c", script, "%m")
-    assert "took too long and was ended" in result.stderr
+    assert "took too long and was killed" in result.stderr
     pids = (tmp_path / "pids").read_text().split()
     until(lambda: not any(runs(int(pid)) for pid in pids), "they have ended")
     assert not (tmp_path / "went-on").exists()
