@@ -93,7 +93,10 @@ touch /var/lib/nfs/etab /var/lib/nfs/rmtab; echo '/mnt 127.0.0.9(fsid=9)' >/etc/
 printf 'virtual=10.77.0.1:80\\n\\treal=10.77.0.2:80 gate\\n\\tchecktype=on\\n' >/mnt/ipvs.cf""")},
     "docker": {
         "one": ("docker", *container(1001), IMAGE + """
-dockerd --iptables=false --bridge=none --data-root /mnt/docker >/mnt/docker.log 2>&1 &
+containerd --root /mnt/containerd --address /run/containerd.sock >/mnt/containerd.log 2>&1 &
+soon test -S /run/containerd.sock
+dockerd --iptables=false --bridge=none --data-root /mnt/docker \\
+    --containerd /run/containerd.sock >/mnt/docker.log 2>&1 &
 soon test -S /run/docker.sock; tar -cC /mnt/image . | docker import - localhost/it"""),
         "many": ("docker-compose", {"dirpath": "/mnt/many"}, "pgrep -fx '/busybox sleep 1002'", """
 mkdir /mnt/many; echo 'services: {it: {image: localhost/it, command: /busybox sleep 1002,
