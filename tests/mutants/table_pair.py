@@ -38,7 +38,8 @@ PAIR = [
         "no other voters are accepted while a lease rests on a node's own vote alone",
         killers=("scenario/two-nodes-fence-operator",)),
     Mutant(
-        "pair-forced-while-partner-runs", "proto/voters/force.c", "= m->setup->is_pair;", "= false;",
+        "pair-forced-while-partner-runs", "proto/voters/force.c",
+        "= m->setup->is_pair;", "= false;",
         "an operator forces one of a pair only while the other is off",
         killers=("scenario/two-nodes-fence-partition",)),
     Mutant(
