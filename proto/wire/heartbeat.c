@@ -151,6 +151,9 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 		                 index);
 	if (report->placed && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: placed, but no candidate", index);
+	if (report->readiness != READY && !report->is_candidate)
+		return error_set(error, CODE_INVALID, "role %u: not ready, but no candidate",
+		                 index);
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)
 		return error_set(error, CODE_INVALID, "role %u: %s at epoch 0", index,
 		                 claim_word(report->claim));

@@ -256,6 +256,9 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	page.roles[0].successor = 0;
 	refused(&page, "role 0: placed, but no candidate");
 	page.roles[0].placed = false;
+	page.roles[0].readiness = READINESS_DISK;
+	refused(&page, "role 0: not ready, but no candidate");
+	page.roles[0].readiness = READY;
 	believed(&page);
 	page.roles[0].holder = 0;
 	refused(&page, "role 0: grant to no member");
