@@ -359,7 +359,9 @@ def test_the_service_manager_hears_ready_watchdog_and_stopping(cluster, manager)
     assert set(before[:-1]) <= {"WATCHDOG=1"}
     assert alpha.status()["pid"] == alpha.worker
     assert manager.hear() == "WATCHDOG=1"
-    os.kill(alpha.worker, signal.SIGKILL)
+    first = alpha.worker
+    os.kill(first, signal.SIGKILL)
+    answers(alpha, another_worker(alpha, first))
     # Nothing that concerns it: the service is the guard.
     assert [manager.hear() for _ in range(5)] == ["WATCHDOG=1"] * 5
     alpha.process.send_signal(signal.SIGTERM)
