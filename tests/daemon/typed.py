@@ -33,6 +33,7 @@ class Host:
         self.write(self.good())
 
     def good(self):
+        """No test runs its command: `check` would report that process, for as long as it lives."""
         return f"""[cluster]
 name = ledger
 port = 7399
@@ -50,7 +51,7 @@ nodes = alpha, beta
 resources = app
 [resource app]
 type = process
-command = /bin/sleep 1000
+command = /bin/sleep 4321
 {USER}"""
 
     def write(self, text):

@@ -54,7 +54,7 @@ def with_script(host, text, mode=0o755):
     script = host.path / "app.sh"
     script.write_bytes(text)
     script.chmod(mode)
-    host.write(host.good().replace("/bin/sleep 1000", str(script)))
+    host.write(host.good().replace("/bin/sleep 4321", str(script)))
     return script
 
 
@@ -116,12 +116,12 @@ def test_check_finds_a_key_of_another_certificate(host):
                                    "/bin/sleep -l{}", "/bin/sh -c 'exec sleep 9 >>{} 2>&1'"])
 def test_check_finds_a_log_that_cannot_be_written(host, words):
     for log in ("/nowhere/app.log", "/var/log/nowhere/app", "/proc/version/x.log"):
-        host.write(host.good().replace("/bin/sleep 1000", words.format(log)))
+        host.write(host.good().replace("/bin/sleep 4321", words.format(log)))
         result = host.check()
         assert result.code == REFUSED and f"MISSING  app log: {log}: " in result.out, result.text
         assert "\n1 missing, " in result.out
     log = host.path / "app.log"
-    host.write(host.good().replace("/bin/sleep 1000", words.format(log)))
+    host.write(host.good().replace("/bin/sleep 4321", words.format(log)))
     result = host.check()
     assert result.code == DONE and f"ok       app log: {log}" in result.out, result.text
     assert not log.exists()
@@ -132,7 +132,7 @@ def test_check_finds_a_log_that_cannot_be_written(host, words):
     "type = script\nstart = /bin/echo 'srv-my\\x2ddata.mount'\nstop = /bin/true"])
 def test_check_cannot_tell_what_is_on_a_file_system_that_comes_with_the_role(host, mount):
     for program, row in (("/srv/my-data/app", "unknown "), ("/srv/my-data2/app", "MISSING ")):
-        host.write(host.good().replace("/bin/sleep 1000", program).replace(
+        host.write(host.good().replace("/bin/sleep 4321", program).replace(
             "resources = ", "resources = disk, ") + f"\n[resource disk]\n{USER}{mount}\n")
         result = host.check()
         assert f"{row} app command: {program}: " in result.out, result.text
@@ -162,7 +162,7 @@ SCRIPT = "type = script\nstart = {0} start\nstop = {0} stop\nstatus = {0} status
 
 
 def with_resource(host, text):
-    host.write(host.good().replace("type = process\ncommand = /bin/sleep 1000", text))
+    host.write(host.good().replace("type = process\ncommand = /bin/sleep 4321", text))
 
 
 @pytest.mark.parametrize("text", [None, b"#!/bin/sh\r\n", b"exit 0\n", b"#!/nowhere/sh\n"])
@@ -190,9 +190,9 @@ def test_check_looks_at_the_logs_of_every_command(host):
     ("/usr/bin/env A=b no-such-program", "program: no-such-program: not found by /usr/bin/env"),
     ("/usr/bin/nice -n 5 /nowhere/app", "program: /nowhere/app: No such file"),
     ("/usr/bin/nice -n 5 /etc/passwd", "program: /etc/passwd: Permission denied"),
-    ('"/bin/sleep 1000"', "command: /bin/sleep 1000: no such file; quotes make one word")])
+    ('"/bin/sleep 4321"', "command: /bin/sleep 4321: no such file; quotes make one word")])
 def test_check_looks_at_what_a_program_is_told_to_run(host, command, says):
-    host.write(host.good().replace("/bin/sleep 1000", command))
+    host.write(host.good().replace("/bin/sleep 4321", command))
     result = host.check()
     assert f"MISSING  app {says}" in result.out, result.text
     assert "\n1 missing, " in result.out
@@ -219,7 +219,7 @@ BROKEN = [
     ("resources = app", "", "resources"),
     ("resources = app", "resources = ap", "ap"),
     ("type = process", "type = proces", "proces"),
-    ("command = /bin/sleep 1000", "command = sleep 1000", "sleep"),
+    ("command = /bin/sleep 4321", "command = sleep 1000", "sleep"),
     ("[role web]", "[role web]\n[role web]", "web"),
 ]
 
@@ -385,7 +385,7 @@ def test_check_notices_an_address_that_no_other_host_can_reach(host):
 
 
 def test_check_notices_an_interface_that_is_not_here(host):
-    host.write(host.good().replace(f"type = process\ncommand = /bin/sleep 1000\n{USER}",
+    host.write(host.good().replace(f"type = process\ncommand = /bin/sleep 4321\n{USER}",
                                    "type = vip\naddress = 192.0.2.9/24\ninterface = nope0"))
     result = host.check()
     assert result.code == REFUSED and "interface nope0 does not exist" in result.out

@@ -20,7 +20,7 @@ def make_host(tmp_path):
 def check(host, agent, *lines):
     """With an agent in place of the good program, as the user of the test."""
     good = host.good().replace("type = process", "type = ocf").replace(USER, "")
-    host.write(good.replace("command = /bin/sleep 1000", "\n".join(
+    host.write(good.replace("command = /bin/sleep 4321", "\n".join(
         [f"agent = {agent}", f"user = {getpass.getuser()}", *lines])))
     return host.check()
 
