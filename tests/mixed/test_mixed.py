@@ -26,6 +26,10 @@ def way(shared, request):
     shared.must("w1", "drain", "--keep-roles",
                 next(name for name in shared.nodes if name not in request.param))
     shared.wait_for(lambda: shared.status("w1").is_ready(ROLE, new), f"{new} may own it", PATIENCE)
+    shared.wait_for(lambda: (status := shared.status("w1")).voters == set(shared.members)
+                    and all(status.member(name)["state"] != "silent"
+                            and not status.member(name)["abstaining"] for name in shared.nodes),
+                    "all may vote", PATIENCE)
     shared.forget_beats()
     return old, new
 
@@ -86,10 +90,10 @@ def test_a_service_of_a_machine_that_stood_still_ends_when_it_goes_on(shared, wa
 
 @pytest.mark.parametrize("way", [("gamma", "alpha")], indirect=True, ids="-".join)
 def test_the_start_of_a_service_of_windows_is_prepared_but_waits_for_the_lease(shared, way):
-    """Cut off itself, the next owner expects the role in vain."""
+    """Cut off from the owner alone, the next owner expects the role in vain."""
     old, new = way
     since = boottime()
-    shared.isolate(new)
+    shared.switch.lose(new, "in", [old], 100)
     try:
         shared.wait_for(lambda: shared.awaiting(new), f"{new} prepares the start", PATIENCE)
         shared.wait_for(lambda: not shared.awaiting(new), f"{new} gives that up", PATIENCE)
@@ -101,9 +105,9 @@ def test_the_start_of_a_service_of_windows_is_prepared_but_waits_for_the_lease(s
 
 @pytest.mark.parametrize("way", [("gamma", "alpha")], indirect=True, ids="-".join)
 def test_a_prepared_start_of_a_service_of_windows_ends_with_its_worker(shared, way):
-    _, new = way
+    old, new = way
     since = boottime()
-    shared.isolate(new)
+    shared.switch.lose(new, "in", [old], 100)
     try:
         prepared = shared.wait_for(lambda: shared.awaiting(new), "it is prepared", PATIENCE)
         shared.members[new].daemon.kill_worker()
@@ -120,7 +124,9 @@ def test_a_service_of_windows_does_not_notice_that_the_daemon_is_killed(shared, 
     writer = shared.beats(owner, ROLE)[-1][1]
     daemon = shared.members[owner].daemon
     for kill in (daemon.kill_worker, daemon.kill_guard):
-        shared.wait_log(owner, "resource beacon: continues", kill(), PATIENCE)
+        since = kill()
+        shared.wait_log(owner, "resource beacon: continues", since, PATIENCE)
+        shared.wait_log(owner, " quorum: ", since, PATIENCE)
     assert shared.beats(owner, ROLE)[-1][1] == writer
     assert shared.is_beating(owner, ROLE)
 
