@@ -128,14 +128,6 @@ static bool min_voters_is_idle(const struct subject *on, struct evidence *eviden
 	       on->draft->config->min_voters != MIN_VOTERS_DEFAULT;
 }
 
-static bool min_voters_is_one(const struct subject *on, struct evidence *evidence)
-{
-	const struct config *config = on->draft->config;
-	(void)evidence;
-	return config->setup.drop_voter_after.ns > 0 && setup_min_voters(&config->setup) == 1 &&
-	       count_voters(on->draft) > 1;
-}
-
 static unsigned count_kind(const struct draft *draft, unsigned kinds)
 {
 	unsigned count = 0;
@@ -259,11 +251,6 @@ const struct rule cluster_rules[] = {
     {RULE_WARNING, min_voters_is_idle,
      .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
      .sentence = "min_voters has no effect without the key 'drop_voter_after'"},
-    {RULE_WARNING | RULE_COUNTS, min_voters_is_one,
-     .keys = {{SECTION_CLUSTER, "min_voters"}, {SECTION_CLUSTER, "drop_voter_after"}},
-     .sentence =
-         "with min_voters = 1 the last vote belongs to one member; if that one fails, no other "
-         "can take over"},
     {RULE_WARNING, lease_is_risky,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"},

@@ -65,7 +65,7 @@ static const struct row rows[] = {
      offsetof(struct config, setup.drop_voter_after), ONCE, .otherwise = "never", .low = "1s",
      .high = "24h", .help = "after how long a silent voter loses its vote"},
     {"min_voters", IN_CLUSTER, VALUE_NUMBER, false, offsetof(struct config, min_voters), ONCE,
-     .defaults = {"3"}, .low = "1", .high = "16",
+     .defaults = {"3"}, .low = "2", .high = "16",
      .help = "how many voters keep their votes regardless"},
     {"port", IN_CLUSTER, VALUE_NUMBER, false, offsetof(struct config, port), ONCE,
      .defaults = {"7360"}, .low = "1", .high = "65535",

@@ -166,9 +166,6 @@ static void print_drop_voter_after(const cJSON *generation)
 	(void)printf(
 	    "drop_voter_after: a voter that is silent for %s loses its vote, down to %.0f\n", after,
 	    json_double(generation, "min_voters"));
-	if (json_double(generation, "min_voters") == 1)
-		(void)printf("The last vote belongs to one member: if that one fails, no other can "
-		             "take over.\n");
 }
 
 static void print_votes(const cJSON *status)

@@ -24,7 +24,6 @@ enum hindrance {
 	HINDRANCE_FILES,     /* the file of `who` names other voters */
 	HINDRANCE_ABSENT,    /* `who` is to get a vote, and is not there, or not for long enough */
 	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
-	HINDRANCE_LAST_MAN,  /* one voter is better than two, as `min_voters` allows */
 	HINDRANCE_OPINIONS,  /* no majority wants the same change */
 	HINDRANCE_FORGOTTEN, /* too many lost their state during a change: see handover.c */
 };

@@ -60,66 +60,6 @@ static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
 		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
 }
 
-/* --- last man standing: of two voters either is one too many to lose, of one only that one */
-
-static bool is_last_man(const struct member *m)
-{
-	return m->setup->drop_voter_after.ns > 0 && m->setup->min_voters <= 1;
-}
-
-static bool is_there(const struct scene *scene, uint8_t p)
-{
-	return (scene->present & member_bit(p)) != 0 || scene->m->setup->members[p].is_passive;
-}
-
-static uint8_t count_candidates(const struct scene *scene)
-{
-	const struct member *m = scene->m;
-	uint8_t count = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (m->setup->members[p].votes && !voters_include(m, p) && is_there(scene, p))
-			count++;
-	return count;
-}
-
-/* The one to stay: the owner of the first role that has one. */
-static uint8_t first_owner(const struct scene *scene)
-{
-	const struct member *m = scene->m;
-	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		for (uint8_t p = 0; p < m->setup->member_count; p++) {
-			const enum claim_state claim = p == m->setup->self
-			                                   ? m->roles[r].claim.state
-			                                   : m->peers[p].roles[r].report.claim;
-			if (claim == CLAIM_HOLDING && m->setup->members[p].votes &&
-			    is_there(scene, p))
-				return p;
-		}
-	return NO_MEMBER;
-}
-
-static void leave_one(struct scene *scene)
-{
-	const struct member *m = scene->m;
-	if (!is_last_man(m) || m->voters.count != 2 || count_candidates(scene) > 0)
-		return;
-	const uint8_t owner = first_owner(scene), first = member_index(m, m->voters.ids[0]);
-	const bool first_stays = owner != NO_MEMBER
-	                             ? owner == first
-	                             : first != NO_MEMBER && m->setup->members[first].is_node;
-	consider(scene, CHANGE_REMOVE, m->voters.ids[first_stays ? 1 : 0]);
-}
-
-/* A witness does not: it need not know the roles, or who owns them. */
-static bool stays_alone(const struct scene *scene, uint8_t candidate)
-{
-	const struct member *m = scene->m;
-	const uint8_t only = member_index(m, m->voters.ids[0]);
-	return is_last_man(m) && m->voters.count == 1 && only != NO_MEMBER &&
-	       m->setup->members[only].votes && m->setup->members[only].is_node &&
-	       count_candidates(scene) == 1 && first_owner(scene) != candidate;
-}
-
 /* --- the file, and silence */
 
 static bool is_back(const struct scene *scene, uint8_t p)
@@ -129,7 +69,7 @@ static bool is_back(const struct scene *scene, uint8_t p)
 	const struct span steady = drop_voter_after.ns < most.ns ? drop_voter_after : most;
 	if (p == m->setup->self || m->setup->members[p].is_passive)
 		return true;
-	return is_there(scene, p) && m->peers[p].link == PEER_UP &&
+	return set_has(scene->present, p) && m->peers[p].link == PEER_UP &&
 	       instant_reached(scene->now, instant_plus(m->peers[p].link_since, steady));
 }
 
@@ -141,8 +81,6 @@ static void add_missing(struct scene *scene, const struct voters *file)
 			continue;
 		if (!is_back(scene, p))
 			hinder(scene, HINDRANCE_ABSENT, p);
-		else if (stays_alone(scene, p))
-			hinder(scene, HINDRANCE_LAST_MAN, p);
 		else
 			consider(scene, CHANGE_ADD, file->ids[i]);
 	}
@@ -240,7 +178,6 @@ struct proposal proposal_of(const struct member *m, struct instant now)
 	if (m->file_voters_differ)
 		propose_from_file(&scene);
 	drop_silent(&scene);
-	leave_one(&scene);
 	if (!has_proposal(&scene) && is_to_renew(m, now))
 		scene.desired.change.kind = CHANGE_RENEW;
 	if (has_proposal(&scene))

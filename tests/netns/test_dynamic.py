@@ -27,18 +27,14 @@ def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
 
 
 @pytest.mark.keys(cluster="drop_voter_after min_voters")
-def test_the_last_man_standing_is_the_owner(make, calm):
+def test_two_voters_are_the_fewest(make, calm):
     cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s", "min_voters": 1}).boot()
+                   settings={"drop_voter_after": "2s", "min_voters": 2}).boot()
     cluster.wait_voters(*cluster.nodes)
-    cluster.wait_up_on_best("web", "beta")
-    cluster.probe("web").wait_owner("beta")
-    with calm(cluster, seconds=cluster.promise):
+    with calm(cluster, seconds=2 * cluster.promise):
         cluster.power_off("gamma")
-        cluster.wait_voters("beta")
-        code, out, _ = cluster.command("alpha", "quorum")
-        assert code == 6 and "if that one fails, no other can take over" in out, out
-        cluster.power_off("alpha")
+        cluster.wait_voters("alpha", "beta")
+    assert cluster.status("alpha").voters == {"alpha", "beta"}
 
 
 def test_the_loss_of_a_majority_at_once_takes_no_vote(make):

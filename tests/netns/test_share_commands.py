@@ -62,7 +62,7 @@ def test_roll_may_be_told_to_leave_out_the_witness(share):
 
 def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     cluster = make(nodes=4, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s", "min_voters": 1})
+                   settings={"drop_voter_after": "2s", "min_voters": 2})
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.boot()
     cluster.power_off(cluster.nodes[3])
@@ -71,7 +71,7 @@ def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     cluster.wait_for(lambda: cluster.status("alpha").json["generation"]["hindrance"] == "no-quorum",
                      "the voters cannot change")
     out = cluster.command("alpha", "quorum")[1]
-    assert "down to 4" in out and "The last vote" not in out, out
+    assert "down to 4" in out, out
     assert "not a majority without share, which takes no part in changes" in out, out
 
 

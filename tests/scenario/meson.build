@@ -179,7 +179,6 @@ foreach name : [
   'voter-forgets',
   'dynamic-quorum',
   'dynamic-majority-lost',
-  'dynamic-last-man',
   'force-quorum',
   'force-and-plain-return',
   'force-half',

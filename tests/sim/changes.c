@@ -15,11 +15,10 @@ enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 4 };
 
 void changes_draw(struct run *run, struct plan *plan)
 {
-	static const uint8_t floors[] = {1, 1, 2, 3};
 	if (run->changes == NULL)
 		return;
 	plan->may_force = true;
-	plan->min_voters = floors[rng_below(&run->rng, sizeof floors)];
+	plan->min_voters = rng_chance(&run->rng, 750) ? 2 : 3;
 	if (rng_chance(&run->rng, 500))
 		plan->drop_voter_after =
 		    (struct span){rng_between(&run->rng, run->lease, 4 * run->lease)};
@@ -163,7 +162,7 @@ static bool has_arrived(const struct world *world, uint8_t h, uint64_t digest)
 	    host->member->relearning || host->member->membership.speaks)
 		return false;
 	member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
-	return view.hindrance == HINDRANCE_NONE || view.hindrance == HINDRANCE_LAST_MAN;
+	return view.hindrance == HINDRANCE_NONE;
 }
 
 static bool all_have_arrived(const struct world *world)

@@ -21,8 +21,6 @@ static const struct {
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
-    [HINDRANCE_LAST_MAN] = {"last-man",
-                            "of two voters only one keeps its vote, with min_voters = 1"},
     [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
     [HINDRANCE_FORGOTTEN] = {"forgotten",
                              "too many voters lost their state during a change; if this lasts, "
