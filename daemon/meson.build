@@ -181,7 +181,6 @@ command_sources = files(
   'cli/status_screen.c',
   'cli/status_view.c',
   'cli/tools.c',
-  'cli/voters.c',
   'cli/why.c',
   'io/certificate.c',
   'join/guest.c',

@@ -20,7 +20,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_what_if, command_init, command_invite, command_join, command_keygen, command_key_rotate,
     command_witness_init, command_config_diff, command_config_push, command_config_rollback,
     command_config_polkit, command_config_receive, command_config_switch, command_config_discard,
-    command_config_send, command_force_quorum, command_voters_set, command_cleanup, command_run,
+    command_config_send, command_force_quorum, command_cleanup, command_run,
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_certificate, command_unit, command_dns, command_probe, command_witness_store;
 
@@ -56,8 +56,6 @@ static const struct subcommand *const key_commands[] = {&command_key_rotate, NUL
 static const struct subcommand key = {.name = "key", .children = key_commands};
 static const struct subcommand *const witness_commands[] = {&command_witness_init, NULL};
 static const struct subcommand witness = {.name = "witness", .children = witness_commands};
-static const struct subcommand *const voters_commands[] = {&command_voters_set, NULL};
-static const struct subcommand voters = {.name = "voters", .children = voters_commands};
 static const struct subcommand *const import_commands[] = {&command_import_keepalived,
                                                            &command_import_wsfc, NULL};
 static const struct subcommand import = {
@@ -114,7 +112,7 @@ static const struct subcommand *const table[] = {
     &command_init, &command_invite, &command_join, &command_keygen, &key, &witness, &import,
     &config, &command_reload,
     &(const struct subcommand){.summary = "Repair"},
-    &command_force_quorum, &voters, &command_cleanup, &command_bundle, &command_replay,
+    &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
     &(const struct subcommand){.summary = "Other"},
     &command_run, &command_web, &service, &version_command, &help_command, &internal, NULL};
 /* clang-format on */

@@ -208,7 +208,7 @@ enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 
 /* Each follows the name of the member that it is about, if there is one. */
 static const char *const refusals[FORCE_VERDICTS] = {
-    [FORCE_DISABLED] = "this version cannot force quorum: see `failoverd help voters set`",
+    [FORCE_DISABLED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
     [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
     [FORCE_WITHOUT_SELF] = "run it on one of the new voters",
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",

@@ -236,17 +236,6 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	return m->write_seq;
 }
 
-void durable_set_voters(struct durable *durable, const struct setup *setup)
-{
-	durable->voters = setup_voters(setup);
-	durable->succession = (struct succession){0};
-	/* All members are stopped, and have released what they ran: no promise protects anything.
-	 */
-	durable->longest_promise = timing_promise(setup->timing);
-	durable->relearning = false;
-	durable->witness_version = 0; /* it may be another witness */
-}
-
 void member_keep(const struct member *m, struct kept *out)
 {
 	out->incarnation = m->incarnation;

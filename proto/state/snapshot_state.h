@@ -39,9 +39,6 @@ struct durable {
 	struct durable_role roles[ROLES_MAX];
 };
 
-/* The voters of `setup` become those of a stopped member. Safe only while all members are. */
-void durable_set_voters(struct durable *durable, const struct setup *setup);
-
 struct kept_role {
 	uint64_t role;
 	/* as voter */

@@ -225,18 +225,6 @@ VOTES = [
         "a member that distrusts its disk does so also after a restart of its process",
         killers=("proto/snapshot",)),
     Mutant(
-        "new-voters-forget-epochs", "proto/lease/snapshot.c",
-        "durable->witness_version = 0;",
-        "durable->witness_version = durable->reserved_epoch = 0;",
-        "a change of the voters keeps the epochs that were used",
-        killers=("sim:set-voters",)),
-    Mutant(
-        "new-voters-forget-commands", "proto/lease/snapshot.c",
-        "durable->witness_version = 0;",
-        "durable->witness_version = durable->role_count = 0;",
-        "a change of the voters keeps the commands that were acknowledged",
-        killers=("sim:set-voters",)),
-    Mutant(
         "fences-by-an-old-read", "proto/fence/fence.c",
         "!answered_since(step->m, witness, hope.target))",
         "!answered_since(step->m, witness, hope.target) && 0)",

@@ -205,8 +205,6 @@ def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
         if name in anew:
             (member.directory / "state").rename(member.directory / "state.before")
             (member.directory / "state").mkdir()
-        else:
-            cluster.must(name, "voters", "set", *member.options("config", "key", "state-dir"))
     cluster.start_all()
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
 

@@ -327,7 +327,6 @@ static void (*const faults[FAULTS])(struct run *run) = {
     [FAULT_HALT] = chaos_halt,
     [FAULT_AGENT] = chaos_agent,
     [FAULT_VERSION] = chaos_version,
-    [FAULT_VOTERS] = chaos_voters_begin,
     [FAULT_STORE] = put_back_store,
     [FAULT_GATE] = chaos_gate,
 };
@@ -349,9 +348,7 @@ void run_fault(struct world *world, void *context)
 	if (run->is_over)
 		return;
 	int64_t next = rng_tail(&run->rng, run->gap) + 1;
-	if (run->changes_voters)
-		chaos_voters_end(run);
-	else if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)))
+	if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)))
 		faults[draw_fault(run)](run);
 	if (run->plot.is_on)
 		next = plot_go_on(run);

@@ -55,10 +55,6 @@ void chaos_draw_fencing(struct run *run, struct plan *plan);
 void chaos_heal_agents(struct world *world);
 int64_t chaos_fence_wait(const struct world *world);
 
-/* A change of the voters, between all being told to stop and all starting: chaos_voters.c. */
-void chaos_voters_begin(struct run *run);
-void chaos_voters_end(struct run *run);
-
 /* Plots: plots.c. Each step returns the time until the next. */
 void plot_begin(struct run *run);
 int64_t plot_go_on(struct run *run);

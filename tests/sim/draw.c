@@ -271,9 +271,7 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->has_random_policy = run->profile->has_random_policy;
 	while (run->has_random_policy && (run->profile->borrows || run->profile->has_constraints))
 		run->profile = draw_profile(rng);
-	/* Those two have their own ways to other voters. */
-	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters ||
-	                                run->profile->faults[FAULT_VOTERS] > 0))
+	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters))
 		run->profile = draw_profile(rng);
 	*plan = (struct plan){
 	    .seed = rng_next(rng),

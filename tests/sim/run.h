@@ -52,7 +52,6 @@ enum fault_kind {
 	FAULT_HALT,    /* a machine is paused as a whole, often that of an owner */
 	FAULT_AGENT,   /* the fence agent of a host fails, or works again */
 	FAULT_VERSION, /* a host gets another version of failoverd */
-	FAULT_VOTERS,  /* all are stopped, and start with other voters */
 	FAULT_STORE,   /* the passive witness loses what it had, or gets an old copy back */
 	FAULT_GATE,    /* the packet gate of a role falls away on a host, or stands again */
 };
@@ -138,7 +137,6 @@ struct run {
 	int64_t gap;   /* between faults, on average */
 	bool has_random_policy;
 	bool is_over;                /* the time of faults */
-	bool changes_voters;         /* all were told to stop */
 	unsigned timed[DELAYS];      /* takeovers of takeover.c */
 	unsigned timed_with_returns; /* of those */
 	uint8_t fastest, slowest;    /* presets that members have; equal: they have none */

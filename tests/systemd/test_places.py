@@ -94,7 +94,7 @@ USAGE = 2
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 #: Typed while the unit is stopped, with a start after each.
 COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help",),
-            ("voters", "set"), ("cleanup", "--expired"), ("cleanup",), ("reload",),
+            ("cleanup", "--expired"), ("cleanup",), ("reload",),
             ("move", "web", "beta"), ("stop", "web"), ("start", "web"),
             ("drain", "beta", "--keep-roles"), ("resume", "beta"),
             ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]

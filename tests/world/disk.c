@@ -126,16 +126,6 @@ bool disk_put_back(struct world *world, uint8_t h)
 	return true;
 }
 
-void disk_set_voters(struct world *world, uint8_t h)
-{
-	struct host *host = &world->hosts[h];
-	if (!host->disk.has)
-		return;
-	durable_set_voters(&host->disk.now, &host->setup);
-	host->disk.has_old = false; /* or damage could make it a member that was left out */
-	check_written(world, h);
-}
-
 void disk_fill(struct world *world, uint8_t h, bool full)
 {
 	struct host *host = &world->hosts[h];

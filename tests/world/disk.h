@@ -47,6 +47,3 @@ void disk_lose(struct world *world, uint8_t host, bool damaged);
 void disk_copy(struct world *world, uint8_t host);
 bool disk_put_back(struct world *world, uint8_t host);
 void disk_fill(struct world *world, uint8_t host, bool full);
-
-/* The voters of its file are stored for a host that is stopped, if it has stored anything. */
-void disk_set_voters(struct world *world, uint8_t host);

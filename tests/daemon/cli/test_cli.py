@@ -25,7 +25,7 @@ def test_help_lists_every_command_on_stdout(words):
     result = failoverd(*words)
     assert result.code == DONE and not result.err
     for name in ["run", "keygen", "check", "status", "move", "stop", "start", "drain", "resume",
-                 "clear", "reload", "voters set", "cleanup"]:
+                 "clear", "reload", "cleanup"]:
         assert f"\n  {name}" in result.out
     assert "`failoverd help COMMAND`" in result.out and "`failoverd version`" in result.out
 

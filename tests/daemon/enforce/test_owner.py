@@ -75,15 +75,6 @@ def foreign(alpha):
     return [str(place) for place in places if place.lstat().st_uid != NOBODY.pw_uid]
 
 
-def test_set_voters_typed_as_root_leaves_the_daemon_its_state(alpha):
-    start(alpha, *DROP)
-    stop(alpha)
-    result = as_root(alpha, "voters", "set")
-    assert result.returncode == DONE, result.stderr
-    assert foreign(alpha) == []
-    start(alpha, *DROP)
-
-
 def test_cleanup_typed_as_root_leaves_nothing_that_keeps_the_daemon_from_starting(alpha):
     assert as_root(alpha, "cleanup").returncode == DONE
     assert as_root(alpha, "cleanup", "--expired").returncode == DONE
@@ -251,7 +242,7 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 @pytest.mark.parametrize("plant", PLANTS)
 @pytest.mark.parametrize("command, name", [
     ("cleanup", "run/lock"), ("cleanup", "run/left.process.app"), ("run", "run/lock"),
-    ("run", "run/memory"), ("voters set", "state/state")])
+    ("run", "run/memory")])
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
     result = as_root(alpha, *command.split())

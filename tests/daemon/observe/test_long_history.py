@@ -49,7 +49,7 @@ USES = [
     Use("run", (REFUSED,)), Use("init --cluster-name other", (REFUSED,)),
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
-    Use("voters set", (REFUSED,)), Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
+    Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
     Use("service install", (REFUSED,)), Use("service uninstall", (REFUSED,)),
     Use("web", (REFUSED,)),
     Use("internal unit status failoverd-none.service", (3, 4)),
