@@ -113,7 +113,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	snapshot_begin(m, kept, now);
 	if (kept != NULL)
 		added_begin(m);
-	two_node_begin(m, kept != NULL && kept->is_current);
+	two_node_begin(m, kept);
 }
 
 static void persisted(struct step *step, uint64_t write_seq)

@@ -555,7 +555,7 @@ static const struct sentence {
 	"joining: no vote until the running cluster is heard"},
     [DECISION_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
     [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
-	"fencing {peer} in {span}: if it is only cut off, it fences this node first"},
+	"fencing {peer} in {span}: if it is only cut off, its turn may come first"},
     [DECISION_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =
 	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
 	"off and stays off: force-quorum --others-are-off)"},

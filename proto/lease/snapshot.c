@@ -241,6 +241,7 @@ void member_keep(const struct member *m, struct kept *out)
 	out->incarnation = m->incarnation;
 	out->relearning = m->relearning;
 	out->is_current = m->pair.is_current;
+	out->contact_until = m->pair.contact_until;
 	out->abstain_until = m->abstain_until;
 	out->epoch_jump = m->epoch_jump;
 	out->granted = m->granted;

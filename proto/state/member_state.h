@@ -82,10 +82,10 @@ struct pair {
 	bool has_skipped; /* the epochs that the partner may have used alone */
 	uint64_t trial;   /* the snapshot that shows whether the disk works; 0: none */
 	struct instant stuck_at;
-	struct stamp heard;          /* of the partner, as of the last step */
-	struct instant spared_since; /* its process or this one is new */
-	struct instant due_at;
-	struct instant own_until; /* what was renewed by its own vote alone is down by then */
+	struct stamp heard;           /* of the partner, as of the last step */
+	struct instant spared_since;  /* its process or this one is new */
+	struct instant contact_until; /* the partner was reachable; turns count from then */
+	struct instant own_until;     /* what was renewed by its own vote alone is down by then */
 };
 
 /* What this member knows of the passive witness, and asks it for; see passive.c. */

@@ -77,8 +77,9 @@ struct disarm {
 
 struct kept {
 	uint32_t incarnation;
-	bool relearning; /* the disk may not say so yet */
-	bool is_current; /* see two_node.c */
+	bool relearning;              /* the disk may not say so yet */
+	bool is_current;              /* see two_node.c */
+	struct instant contact_until; /* likewise */
 	struct instant abstain_until;
 	uint64_t epoch_jump;   /* any epoch up to here may have been used; 0: `top` knows */
 	struct timing granted; /* what the leases rest on */

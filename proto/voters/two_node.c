@@ -42,8 +42,10 @@ static uint8_t partner_of(const struct member *m)
 }
 
 /* The process before this one may have renewed leases by its own vote. */
-void two_node_begin(struct member *m, bool was_current)
+void two_node_begin(struct member *m, const struct kept *kept)
 {
+	const bool was_current = kept != NULL && kept->is_current;
+	m->pair.contact_until = was_current ? kept->contact_until : m->now;
 	m->pair.is_current = was_current && m->setup->is_pair;
 	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
 	m->pair.spared_since = m->now;
@@ -113,18 +115,22 @@ static void log_if_stuck(struct step *step)
 
 /* --- fencing */
 
-/* The owner of the first role that has one; else the first node of the file. A node that abstains
- * has given no vote, and knows the owner only from its reports. */
-static bool goes_first(const struct member *m)
+/*
+ * Two that fence at the same time may both end up off. So they take turns of `fence_delay`, counted
+ * from their last contact, the first node of the file first; and an agent is started only early in
+ * a turn. Roles, fitness and earlier attempts play no part: the two may see those differently.
+ */
+static struct instant next_turn(const struct member *m, struct instant now)
 {
-	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		const struct peer_role_report *heard = &m->peers[partner_of(m)].roles[r];
-		if (m->roles[r].voter.holder != 0)
-			return m->roles[r].voter.holder == m->self_id;
-		if (heard->known && heard->report.claim == CLAIM_HOLDING)
-			return false;
-	}
-	return m->setup->self == 0;
+	const struct span turn = m->setup->fence_delay, round = span_times(turn, 2);
+	const struct span early = span_plus(span_divided(turn, 10), m->timing.heartbeat);
+	const struct instant first =
+	    instant_plus(m->pair.contact_until,
+	                 span_plus(m->timing.heartbeat, span_times(turn, m->setup->self)));
+	if (instant_before(now, first) || round.ns == 0)
+		return instant_later(now, first);
+	const int64_t into = instant_since(now, first).ns % round.ns;
+	return into <= early.ns ? now : instant_plus(now, (struct span){round.ns - into});
 }
 
 /* The longer lease of the two. Until the partner is heard, only the stored promise bounds its. */
@@ -151,18 +157,15 @@ static void miss(struct step *step)
 	struct pair *pair = &m->pair;
 	const uint8_t p = partner_of(m);
 	const struct fencing *fencing = &m->peers[p].fencing;
-	if (!pair->is_missing) {
-		const struct span delay = goes_first(m) ? (struct span){0} : m->setup->fence_delay;
-		pair->due_at = instant_plus(step->now, span_plus(m->timing.heartbeat, delay));
-		if (delay.ns > 0)
-			step_log(step, (struct decision){.kind = DECISION_FENCE_DELAYED,
-			                                 .peer = p,
-			                                 .span = delay});
-	}
+	const struct instant turn = next_turn(m, step->now);
+	const struct span delay = instant_since(turn, step->now);
+	if (!pair->is_missing && delay.ns > m->timing.heartbeat.ns)
+		step_log(step, (struct decision){
+				   .kind = DECISION_FENCE_DELAYED, .peer = p, .span = delay});
 	pair->is_missing = true;
 	/* The trial write runs during the delay. Each request has its own. */
 	pair->is_due = !fencing->asked && step_reached(step, fencing->not_before) &&
-	               disk_works(step) && step_reached(step, pair->due_at);
+	               disk_works(step) && step_reached(step, turn);
 	if (pair->is_due)
 		pair->trial = 0;
 }
@@ -204,6 +207,8 @@ static void hear_process(struct step *step)
 		pair->is_off = false;
 	}
 	pair->heard = heard;
+	pair->contact_until =
+	    instant_later(pair->contact_until, step->m->peers[partner_of(step->m)].fresh_until);
 }
 
 static void log_if_barred(struct step *step)

@@ -10,8 +10,8 @@
 #include "proto/explain/voters_view.h"
 #include "proto/state/step.h"
 
-/* After the kept memory was read. */
-void two_node_begin(struct member *m, bool was_current);
+/* After the kept memory was read; NULL: there is none. */
+void two_node_begin(struct member *m, const struct kept *kept);
 /* Before fence_update, which acts on m->pair.is_missing and is_due. `has_use`: this node could run
  * a role. One that could not does not fence its partner. */
 void two_node_update(struct step *step, bool has_use);

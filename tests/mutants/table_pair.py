@@ -58,9 +58,11 @@ PAIR = [
         killers=("scenario/two-nodes-fence-disk-full",)),
     Mutant(
         "pair-both-go-first", "proto/voters/two_node.c",
-        "heard->known && heard->report.claim == CLAIM_HOLDING", "heard == NULL",
-        "a node that abstains lets the owner fence first",
-        killers=("scenario/two-nodes-fence-order",)),
+        "span_times(turn, m->setup->self)", "span_times(turn, 0)",
+        "the two nodes have different turns", killers=("sim:pair-turns",)),
+    Mutant(
+        "pair-fences-out-of-turn", "proto/voters/two_node.c", "into <= early.ns", "early.ns > 0",
+        "an agent is started only early in a turn", killers=("scenario/two-nodes-fence-switch",)),
     Mutant(
         "pair-fences-slow-partner", "proto/voters/two_node.c",
         "return m->longest_promise;", "return m->timing.lease;",

@@ -91,7 +91,7 @@ def test_the_owner_keeps_its_role_when_the_standby_fails(pair):
 
 
 @pytest.mark.ci
-def test_in_a_partition_the_owner_wins_and_the_other_waits_after_its_boot(pair):
+def test_in_a_partition_the_first_node_wins_and_the_other_waits_after_its_boot(pair):
     cluster = pair.cluster
     epoch = cluster.status("alpha").epoch("web")
     cluster.isolate("beta")
@@ -112,6 +112,19 @@ def test_in_a_partition_the_owner_wins_and_the_other_waits_after_its_boot(pair):
     cluster.heal()
     pair.wait_state("ready", *NODES)
     assert cluster.status("alpha").epoch("web") == epoch and pair.prober.changes() == ["alpha"]
+
+
+def test_after_a_restart_of_the_switch_only_one_node_fences(pair):
+    cluster = pair.cluster
+    cluster.must("alpha", "move", "web", "beta", "--wait")
+    for name in NODES:
+        cluster.switch.carrier(name, False)
+    cluster.wait_log("beta", "web: released")
+    cluster.isolate("beta")
+    for name in NODES:
+        cluster.switch.carrier(name, True)
+    asked = cluster.wait_for(pair.asked, "a node fences")
+    assert len(asked) == 1 and cluster.holds_for(3, lambda: pair.asked() == asked)
 
 
 @pytest.mark.parametrize("leaver, other", [NODES, NODES[::-1]])

@@ -170,6 +170,7 @@ foreach name : [
   'two-nodes-fence-race',
   'two-nodes-fence-shutdown',
   'two-nodes-fence-stale',
+  'two-nodes-fence-switch',
   'two-nodes-fence-timing',
   'typed-at-once',
   'upgrade-everywhere',

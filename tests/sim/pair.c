@@ -16,6 +16,9 @@ void pair_draw(struct run *run, struct plan *plan)
 	plan->fence_max = rng_between(rng, 1, 3 * run->lease);
 	/* Mostly too short, so that the two race; and hosts that are back before the agent ends. */
 	plan->fence_delay.ns = rng_between(rng, 0, rng_chance(rng, 300) ? plan->fence_max : 1);
+	plan->has_long_turns = run->profile->has_long_turns;
+	if (plan->has_long_turns)
+		plan->fence_delay.ns = 2 * (plan->fence_max + run->lease);
 	plan->fenced_return_max = rng_between(rng, 1, run->lease * (rng_chance(rng, 500) ? 1 : 10));
 	if (rng_chance(rng, 700))
 		run->gap *= 2;
@@ -60,7 +63,7 @@ bool pair_lose_one(struct run *run)
 	if (!has_use)
 		return !world->check.violated;
 	const int64_t bound = 2 * world_longest_promise(world).ns + chaos_fence_wait(world) +
-	                      world->plan.fence_delay.ns + 4 * world->plan.write_max +
+	                      2 * world->plan.fence_delay.ns + 4 * world->plan.write_max +
 	                      world->plan.stop_max;
 	story_tell(world, lost, leaves ? "(is shut down for good)" : "(loses power for good)");
 	world->hosts[lost].voters.is_held = true;

@@ -88,6 +88,7 @@ struct profile {
 	/* Voters change: at so many faults files are edited, or the quorum is forced. */
 	unsigned edit_permille, force_permille;
 	bool is_pair;           /* two nodes that fence each other: pair.c */
+	bool has_long_turns;    /* as in the plan */
 	bool has_random_policy; /* random_policy.c; with `borrows` */
 	bool borrows;           /* all else is as in a random profile */
 };

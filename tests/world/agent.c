@@ -36,6 +36,15 @@ void agent_cancel(struct world *world, uint8_t h, uint8_t target)
 	world->hosts[h].runs[target].is_on = false;
 }
 
+/* The agent of `asker` is about to switch its partner off. */
+static void check_not_both_off(struct world *world, uint8_t asker)
+{
+	const int64_t off_at = world->agents[asker].off_at;
+	if (world->plan.has_long_turns && off_at > 0 &&
+	    world->now - off_at <= world->plan.fence_max && !world->hosts[asker].powered)
+		check_violation(world, "the two nodes have switched each other off");
+}
+
 void agent_deed(struct world *world, const struct happening *item)
 {
 	const struct agent_run *run = &world->hosts[item->host].runs[item->role];
@@ -44,6 +53,7 @@ void agent_deed(struct world *world, const struct happening *item)
 	if (called_off && rng_chance(&world->rng, 500))
 		return;
 	if (world->hosts[item->role].powered) {
+		check_not_both_off(world, item->host);
 		story_tell(world, item->role, "(switched off by %s)",
 		           story_host(world, item->host));
 		world->agents[item->role].off_at = world->now;

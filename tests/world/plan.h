@@ -107,6 +107,7 @@ struct plan {
 	int64_t change_max;  /* the next process, which reads another, begins within this */
 	/* As in struct setup: */
 	bool may_force, is_pair;
+	bool has_long_turns; /* any agent ends well within fence_delay */
 	struct span drop_voter_after, fence_delay;
 	uint8_t min_voters;
 };
