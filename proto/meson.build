@@ -66,7 +66,7 @@ proto_sources = files(
   'state/peers.c',
   'state/step.c',
   'state/voter_set.c',
-  'voters/catch_up.c',
+  'voters/acceptor.c',
   'voters/force.c',
   'voters/handover.c',
   'voters/membership.c',

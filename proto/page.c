@@ -55,6 +55,7 @@ static void fill_path(const struct peer *peer, const struct path *path, struct i
 	out->loss_percent = path_loss(path, peer->heard);
 }
 
+/* Beside a generation there is no room for the paths. */
 static void fill_echoes(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -66,7 +67,7 @@ static void fill_echoes(const struct member *m, struct instant now, struct heart
 		    .member = m->setup->members[p].id,
 		    .stamp = peer->heard,
 		    .age_us = age_us(now, peer->heard_at),
-		    .path_count = path_count(m, p),
+		    .path_count = m->membership.page_due ? 0 : path_count(m, p),
 		};
 		for (uint8_t i = 0; i < echo->path_count; i++)
 			fill_path(peer, &peer->paths[i], now, &echo->paths[i]);
@@ -158,6 +159,7 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->paused = m->paused;
 	page->pause_counter = m->pause_counter;
 	page->relearning = m->relearning;
+	page->state_id = m->state_id;
 	page->relearned_ms = relearned_ms(m, now);
 	page->abstaining = m->abstaining;
 	page->leaving = m->left;

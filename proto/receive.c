@@ -193,7 +193,8 @@ static void note_memory(struct step *step, struct peer *peer, const struct heart
 	bool overlapped = page->relearned_ms != UINT32_MAX &&
 	                  !instant_before(instant_minus(step->now, ago), step->m->started_at);
 	const bool is_kept = peer->new_with_us && step->m->relearning;
-	peer->new_with_us = page->relearning || overlapped || is_kept;
+	peer->new_with_us = page->state_id == STATE_ID_UNKNOWN ||
+	                    (page->state_id == STATE_ID_INITIAL && (overlapped || is_kept));
 }
 
 static void hear_sender(struct step *step, uint8_t sender, const struct heartbeat *page)
@@ -212,6 +213,7 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	peer->paused = page->paused;
 	peer->pause_counter = page->pause_counter;
 	peer->relearning = page->relearning;
+	peer->state_id = page->state_id;
 	note_memory(step, peer, page);
 	peer->abstaining = page->abstaining;
 	peer->leaving = page->leaving;
@@ -219,8 +221,6 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	peer->unsure_epoch = page->unsure_epoch;
 	peer->needed_epoch = peer_limits_need(step, sender, page->unsure_epoch);
 	note_differences(step, sender, peer);
-	recovery_promise(step, timing_promise(page->timing));
-	recovery_promise(step, page->longest_promise);
 	if (m->setup->members[sender].is_node && instant_before(step->now, peer->fresh_until))
 		record_expect_promise(step, page->timing);
 }
@@ -265,7 +265,8 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		peer->fresh_until = fresh_until;
 		margin_hear(step, sender, echoed);
 		hear_sender(step, sender, page);
-		client_path_hear(step, sender, page);
+		if (page->generation.voters.count == 0)
+			client_path_hear(step, sender, page);
 		readiness_hear(step, sender, page);
 		clock_pause_hear(step, sender, page);
 		if (instant_before(step->now, fresh_until))

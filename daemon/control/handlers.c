@@ -208,7 +208,7 @@ enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 
 /* Each follows the name of the member that it is about, if there is one. */
 static const char *const refusals[FORCE_VERDICTS] = {
-    [FORCE_DISABLED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
+    [FORCE_EXHAUSTED] = "the generations are used up: see A STOLEN KEY in failoverd-protocol(7)",
     [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
     [FORCE_WITHOUT_SELF] = "run it on one of the new voters",
     [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
@@ -350,6 +350,7 @@ void handle_force_quorum(const struct call *call)
 	json_number(json, "forced_before", view.succession->id.force);
 	event.as.force.others_are_off = call->request->others_are_off;
 	event.as.force.reason = reason;
+	event.as.force.wall_ms = (uint64_t)wall_clock_ms();
 	call->daemon->hooks.step(call->daemon->hooks.context, &event);
 	control_reply_json(call->client, json);
 }

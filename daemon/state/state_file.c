@@ -13,8 +13,9 @@
 
 static const uint8_t magic[8] = {'f', 'a', 'i', 'l', 'o', 'v', 'e', 'r'};
 
-enum { FLAG_PAUSED = 1, FLAG_RELEARNING = 2 };
-enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, SUCCESSION_FLAGS = 7 };
+enum { FLAG_PAUSED = 1 };
+enum { FLAG_UNSETTLED = 1, FLAG_JOINING = 2, FLAG_OTHERS_OFF = 4, FLAG_CONTESTED = 8 };
+enum { SUCCESSION_FLAGS = 15 };
 
 /* Of a cluster whose voters never changed. */
 static const struct succession blank;
@@ -34,12 +35,14 @@ static void put_succession(struct writer *out, const struct succession *successi
 	writer_put(out,
 	           (succession->is_unsettled ? FLAG_UNSETTLED : 0U) |
 	               (succession->is_joining ? FLAG_JOINING : 0U) |
+	               (succession->is_contested ? FLAG_CONTESTED : 0U) |
 	               (forcing->others_are_off ? FLAG_OTHERS_OFF : 0U),
 	           1);
 	writer_put(out, succession->promised, 8);
 	writer_put(out, succession->accepted, 8);
 	writer_put(out, succession->change.kind, 1);
 	writer_put(out, succession->change.member, 8);
+	writer_put(out, succession->change.state_id, 4);
 	writer_put(out, forcing->maker, 8);
 	put_generation(out, forcing->basis);
 	writer_append(out, (const uint8_t *)forcing->reason, sizeof forcing->reason);
@@ -50,13 +53,13 @@ static void put_body(struct writer *out, const struct durable *durable)
 	writer_put(out, durable->incarnation, 4);
 	writer_put(out, durable->reserved_epoch, 8);
 	writer_put(out, (uint64_t)durable->longest_promise.ns, 8);
-	writer_put(
-	    out,
-	    (durable->paused ? FLAG_PAUSED : 0U) | (durable->relearning ? FLAG_RELEARNING : 0U), 1);
+	writer_put(out, durable->paused ? FLAG_PAUSED : 0U, 1);
 	writer_put(out, durable->pause_counter, 4);
 	writer_put(out, durable->voters.count, 1);
-	for (uint8_t i = 0; i < durable->voters.count; i++)
+	for (uint8_t i = 0; i < durable->voters.count; i++) {
 		writer_put(out, durable->voters.ids[i], 8);
+		writer_put(out, durable->voters.state_ids[i], 4);
+	}
 	writer_put(out, durable->role_count, 1);
 	for (uint8_t i = 0; i < durable->role_count; i++) {
 		const struct durable_role *role = &durable->roles[i];
@@ -68,6 +71,7 @@ static void put_body(struct writer *out, const struct durable *durable)
 		writer_put(out, role->failures, 1);
 	}
 	writer_put(out, durable->witness_version, 8);
+	writer_put(out, durable->state_id, 4);
 	put_succession(out,
 	               succession_is_blank(&durable->succession) ? &blank : &durable->succession);
 }
@@ -140,6 +144,7 @@ static bool get_voters(struct reader *body, struct voters *voters)
 	voters->count = (uint8_t)count;
 	for (uint8_t i = 0; i < voters->count; i++) {
 		voters->ids[i] = reader_take(body, 8);
+		voters->state_ids[i] = (uint32_t)reader_take(body, 4);
 		if (voters->ids[i] <= last)
 			return false;
 		last = voters->ids[i];
@@ -193,6 +198,7 @@ static bool get_succession(struct reader *body, struct durable *durable)
 	succession->accepted = reader_take(body, 8);
 	kind = reader_take(body, 1);
 	succession->change.member = reader_take(body, 8);
+	succession->change.state_id = (uint32_t)reader_take(body, 4);
 	forcing->maker = reader_take(body, 8);
 	get_generation(body, &forcing->basis);
 	for (size_t i = 0; i < sizeof forcing->reason; i++)
@@ -201,6 +207,7 @@ static bool get_succession(struct reader *body, struct durable *durable)
 		return false;
 	succession->is_unsettled = (flags & FLAG_UNSETTLED) != 0;
 	succession->is_joining = (flags & FLAG_JOINING) != 0;
+	succession->is_contested = (flags & FLAG_CONTESTED) != 0;
 	forcing->others_are_off = (flags & FLAG_OTHERS_OFF) != 0;
 	succession->change.kind = (enum change_kind)kind;
 	if (succession_is_blank(succession))
@@ -228,15 +235,14 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	found.pause_counter = (uint32_t)reader_take(&body, 4);
 	good = get_voters(&body, &found.voters) && get_roles(&body, &found);
 	found.witness_version = reader_take(&body, 8);
+	found.state_id = (uint32_t)reader_take(&body, 4);
 	good = good && get_succession(&body, &found) && found.incarnation != 0 &&
-	       promise <= INT64_MAX / 4 &&
-	       (flags & ~(uint64_t)(FLAG_PAUSED | FLAG_RELEARNING)) == 0 && !body.truncated &&
-	       body.left == 0;
+	       promise <= INT64_MAX / 4 && (flags & ~(uint64_t)FLAG_PAUSED) == 0 &&
+	       !body.truncated && body.left == 0;
 	if (!good)
 		return damaged(error, "a value is out of range");
 	found.longest_promise = (struct span){(int64_t)promise};
 	found.paused = (flags & FLAG_PAUSED) != 0;
-	found.relearning = (flags & FLAG_RELEARNING) != 0;
 	*owner = whose;
 	*durable = found;
 	return CODE_OK;

@@ -8,13 +8,14 @@
  *  10  2  length of the body
  *  12  8  cluster id            whose state this is: a cloned disk must not
  *  20  8  member id             make two members out of one
- *  28  -  body: incarnation 4, reserved epoch 8, longest promise in ns 8, flags 1 (1 paused,
- *         2 relearning), voter count 1, voter ids 8 each, role count 1, and for each role:
- *         id 8, record epoch 8, record counter 4, wanted 1, failures 1; then the highest version
- *         of the passive witness's votes that was read 8; the generation (force 4, tag 4, number
- *         4), flags 1 (1 unsettled, 2 joining, 4 the others were off), promised ballot 8, accepted
- *         ballot 8, accepted change (kind 1, member 8), and of the last force its maker 8, the
- *         generation that it replaced 12, and its reason 80
+ *  28  -  body: incarnation 4, reserved epoch 8, longest promise in ns 8, flags 1 (1 paused), pause
+ *         counter 4, voter count 1, and for each voter: id 8, state id 4; role count 1, and for
+ *         each role: id 8, record epoch 8, record counter 4, wanted 1, failures 1;
+ *         the highest version of the passive witness's votes that was read 8; the state id 4; the
+ *         generation (force 4, tag 4, number 4), flags 1 (1 unsettled, 2 joining, 4 the others were
+ *         off, 8 contested), promised ballot 8, accepted ballot 8, accepted change (kind 1, member
+ *         8, state id 4), and of the last force its maker 8, the generation that it replaced 12,
+ *         and its reason 80
  *   -  32 BLAKE2b-256 of everything before
  */
 #pragma once
@@ -27,10 +28,11 @@
 
 enum {
 	STATE_FILE_VERSION = 1,
-	STATE_FILE_SUCCESSION_BYTES = 58 + FORCE_REASON_BYTES,
+	STATE_FILE_SUCCESSION_BYTES = 62 + FORCE_REASON_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
-	STATE_FILE_BODY_BYTES = 35 + 8 * MEMBERS_MAX + 22 * ROLES_MAX + STATE_FILE_SUCCESSION_BYTES,
+	STATE_FILE_BODY_BYTES =
+	    39 + 12 * MEMBERS_MAX + 22 * ROLES_MAX + STATE_FILE_SUCCESSION_BYTES,
 	STATE_FILE_BYTES = STATE_FILE_HEAD_BYTES + STATE_FILE_BODY_BYTES + STATE_FILE_SUM_BYTES,
 };
 

@@ -88,7 +88,7 @@ static bool is_loss(enum code code)
 
 static void make_floor(struct durable *durable)
 {
-	durable->relearning = true;
+	durable->state_id = STATE_ID_UNKNOWN;
 	/* The lost write may have gone this far. */
 	durable->incarnation++;
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);

@@ -32,7 +32,7 @@ enum store_origin {
  * If the file is damaged, the previous copy must not be taken for it: this member may have voted
  * and promised since. That copy is only a lower bound. Its incarnation and reserved epochs, raised
  * by what one write can add, keep this member from reusing numbers. Its records and voters are no
- * worse than none. And `relearning` makes the member abstain and learn from a majority, like one
+ * worse than none. And without its state id the member has to be admitted again, like one
  * that has lost everything.
  *
  * CODE_INVALID: the state is of another cluster or member. CODE_UNSUPPORTED: a newer failoverd

@@ -20,6 +20,16 @@ bool generation_is_first(struct generation_id id)
 	return id.force == 0 && id.tag == 0 && id.number == 0;
 }
 
+bool generation_same_force(struct generation_id a, struct generation_id b)
+{
+	return a.force == b.force && a.tag == b.tag;
+}
+
+uint64_t generation_epoch(struct generation_id id)
+{
+	return ((uint64_t)id.force + id.number) * GENERATION_EPOCHS;
+}
+
 static void put_id(struct writer *writer, struct generation_id id)
 {
 	writer_put(writer, id.force, 4);
@@ -30,12 +40,14 @@ static void put_id(struct writer *writer, struct generation_id id)
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters)
 {
 	static const char word[] = "generation";
-	uint8_t bytes[sizeof word + 8 + 12 + 8 + 1 + 12];
+	uint8_t bytes[sizeof word + 8 + 4 * MEMBERS_MAX + 12 + 8 + 1 + 12];
 	struct writer writer = {bytes, sizeof bytes, sizeof word};
 	if (generation_is_first(succession->id))
 		return voters_digest(voters);
 	memcpy(bytes, word, sizeof word);
 	writer_put(&writer, voters_digest(voters), 8);
+	for (uint8_t i = 0; i < voters->count; i++)
+		writer_put(&writer, voters->state_ids[i], 4);
 	put_id(&writer, succession->id);
 	writer_put(&writer, succession->forcing.maker, 8);
 	writer_put(&writer, succession->forcing.others_are_off, 1);
@@ -49,12 +61,14 @@ bool succession_is_blank(const struct succession *succession)
 	       !succession->is_joining && succession->promised == 0;
 }
 
-static bool is_set(const struct voters *voters)
+static bool is_set(const struct voters *voters, bool is_first)
 {
 	if (voters->count == 0 || voters->count > MEMBERS_MAX)
 		return false;
 	for (uint8_t i = 0; i < voters->count; i++)
-		if (voters->ids[i] <= (i == 0 ? 0 : voters->ids[i - 1]))
+		if (voters->ids[i] <= (i == 0 ? 0 : voters->ids[i - 1]) ||
+		    voters->state_ids[i] == STATE_ID_UNKNOWN ||
+		    (is_first && voters->state_ids[i] != STATE_ID_INITIAL))
 			return false;
 	return true;
 }
@@ -63,10 +77,12 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 {
 	const struct forcing *forcing = &succession->forcing;
 	struct voters next = *voters;
-	if (!is_set(voters) || succession->accepted > succession->promised ||
+	if (!is_set(voters, generation_is_first(succession->id)) ||
+	    succession->accepted > succession->promised ||
 	    memchr(forcing->reason, 0, sizeof forcing->reason) == NULL)
 		return false;
-	if (succession->is_unsettled && generation_is_first(succession->id))
+	if (succession->is_unsettled ? generation_is_first(succession->id)
+	                             : succession->is_contested)
 		return false;
 	if (succession->id.force == 0 ? succession->id.tag != 0 || forcing->maker != 0
 	                              : forcing->maker == 0)
@@ -77,7 +93,7 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 
 static bool is_none_or_change(struct change change, struct voters voters)
 {
-	return change.kind == CHANGE_NONE ? change.member == 0 : change_apply(change, &voters);
+	return change_equal(change, (struct change){0}) || change_apply(change, &voters);
 }
 
 bool generation_report_is_sound(const struct generation_report *report, uint64_t digest)
@@ -88,52 +104,65 @@ bool generation_report_is_sound(const struct generation_report *report, uint64_t
 	       generation_digest(&report->succession, &report->voters) == digest;
 }
 
-bool change_equal(struct change a, struct change b)
+bool voters_have_other_state(const struct voters *voters, uint64_t id, uint32_t state_id)
 {
-	return a.kind == b.kind && a.member == b.member;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (voters->ids[i] == id)
+			return voters->state_ids[i] != state_id;
+	return false;
 }
 
-static void insert(struct voters *voters, uint64_t id)
+bool change_equal(struct change a, struct change b)
+{
+	return a.kind == b.kind && a.member == b.member && a.state_id == b.state_id;
+}
+
+static void insert(struct voters *voters, uint64_t id, uint32_t state_id)
 {
 	uint8_t at = voters->count++;
-	for (; at > 0 && voters->ids[at - 1] > id; at--)
+	for (; at > 0 && voters->ids[at - 1] > id; at--) {
 		voters->ids[at] = voters->ids[at - 1];
+		voters->state_ids[at] = voters->state_ids[at - 1];
+	}
 	voters->ids[at] = id;
+	voters->state_ids[at] = state_id;
 }
 
 static void take_out(struct voters *voters, uint64_t id)
 {
-	uint8_t kept = 0;
+	struct voters rest = {0};
 	for (uint8_t i = 0; i < voters->count; i++)
 		if (voters->ids[i] != id)
-			voters->ids[kept++] = voters->ids[i];
-	voters->ids[kept] = 0;
-	voters->count = kept;
+			insert(&rest, voters->ids[i], voters->state_ids[i]);
+	*voters = rest;
 }
 
 /* One voter more or less: a majority of the one set and a majority of the other share a voter. */
 bool change_apply(struct change change, struct voters *voters)
 {
 	const bool is_in = voters_contain(voters, change.member);
-	if (change.kind == CHANGE_ADD && change.member != 0 && !is_in &&
-	    voters->count < MEMBERS_MAX)
-		insert(voters, change.member);
-	else if (change.kind == CHANGE_REMOVE && is_in && voters->count > 1)
+	if (change.kind == CHANGE_ADD && change.member != 0 &&
+	    change.state_id != STATE_ID_UNKNOWN && !is_in && voters->count < MEMBERS_MAX)
+		insert(voters, change.member, change.state_id);
+	else if (change.kind == CHANGE_REMOVE && change.state_id == 0 && is_in && voters->count > 1)
 		take_out(voters, change.member);
 	else
-		return change.kind == CHANGE_RENEW && change.member == 0;
+		return false;
 	return true;
 }
 
 struct change change_between(const struct voters *from, const struct voters *to)
 {
-	struct change change = {CHANGE_RENEW, 0};
+	struct change change = {0};
 	uint8_t count = 0;
-	for (uint8_t i = 0; i < to->count; i++)
+	for (uint8_t i = 0; i < to->count; i++) {
+		if (voters_have_other_state(from, to->ids[i], to->state_ids[i]))
+			return (struct change){0};
 		if (!voters_contain(from, to->ids[i]) && count++ == 0)
-			change = (struct change){CHANGE_ADD, to->ids[i]};
+			change = (struct change){CHANGE_ADD, to->ids[i], to->state_ids[i]};
+	}
 	for (uint8_t i = 0; i < from->count; i++)
 		if (!voters_contain(to, from->ids[i]) && count++ == 0)
-			change = (struct change){CHANGE_REMOVE, from->ids[i]};
-	return count <= 1 ? change : (struct change){0};
+			change = (struct change){CHANGE_REMOVE, from->ids[i], 0};
+	return count == 1 ? change : (struct change){0};
 }

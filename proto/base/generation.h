@@ -13,9 +13,13 @@
 /* Who forced a generation and why, with the terminating zero. */
 enum { FORCE_REASON_BYTES = 80 };
 
+/* The members that formed a cluster have the first. A member without state has the second until it
+ * knows whether it is one of them. All others are random. */
+static const uint32_t STATE_ID_INITIAL = 0, STATE_ID_UNKNOWN = UINT32_MAX;
+
 /* Compared in this order. A cluster begins at all zero, with the voters of its file. */
 struct generation_id {
-	uint32_t force;  /* how often an operator forced the voters */
+	uint32_t force;  /* when an operator last forced the voters; see force.c */
 	uint32_t tag;    /* random, so that two such acts differ */
 	uint32_t number; /* changes since */
 };
@@ -32,14 +36,14 @@ enum change_kind {
 	CHANGE_NONE,
 	CHANGE_ADD,
 	CHANGE_REMOVE,
-	CHANGE_RENEW, /* the same voters: ends a ballot that is no longer needed */
 };
-enum { CHANGE_KINDS = CHANGE_RENEW + 1 };
+enum { CHANGE_KINDS = CHANGE_REMOVE + 1 };
 
 /* How a successor differs from its generation. */
 struct change {
 	enum change_kind kind;
-	uint64_t member; /* id; 0 unless one is added or removed */
+	uint64_t member;   /* id; 0 unless one is added or removed */
+	uint32_t state_id; /* of a member that is added; else 0 */
 };
 
 /* What a member has on disk about its voters, beside their set. All zero: they never changed. */
@@ -47,6 +51,7 @@ struct succession {
 	struct generation_id id;
 	struct forcing forcing;
 	bool is_unsettled; /* earlier generations may still matter; see handover.c */
+	bool is_contested; /* forced, and this voter knows that the others may have a majority */
 	bool is_joining;   /* it has no vote until it has found the others */
 	/* Ballots in the choice of the successor; 0: none. */
 	uint64_t promised, accepted;
@@ -70,6 +75,10 @@ struct generation_report {
 
 bool generation_newer(struct generation_id a, struct generation_id than);
 bool generation_is_first(struct generation_id id);
+/* Whether the two descend from the same force, or from none. */
+bool generation_same_force(struct generation_id a, struct generation_id b);
+/* Every claim that begins in the generation has a higher epoch. Below 2^53, so exact in JSON. */
+uint64_t generation_epoch(struct generation_id id);
 /* Names a generation with its voters on every page; voters_digest for the first. */
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters);
 /* Whether there is anything to store beside the set of voters. */
@@ -79,8 +88,11 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 /* The same of a section, on a page that names the generation with this digest. */
 bool generation_report_is_sound(const struct generation_report *report, uint64_t digest);
 
+/* Whether `id` is among the voters, but with a state that it no longer has. */
+bool voters_have_other_state(const struct voters *voters, uint64_t id, uint32_t state_id);
+
 bool change_equal(struct change a, struct change b);
 /* False, and *voters is untouched: it is no change of these voters, or would leave none. */
 bool change_apply(struct change change, struct voters *voters);
-/* The one that makes `to` of `from`; none if it takes several. */
+/* The one that makes `to` of `from`; none if it takes several, or they are the same. */
 struct change change_between(const struct voters *from, const struct voters *to);

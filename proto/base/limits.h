@@ -73,6 +73,8 @@ enum {
 	/* Epochs are reserved on disk in blocks of this many. A block lasts for as many takeovers.
 	 */
 	EPOCH_BLOCK = 1000,
+	/* From the first epoch of one generation of voters to that of the next. */
+	GENERATION_EPOCHS = 1000000,
 
 	/* Clocks of two members may differ in rate by this much, in parts per thousand (1 %). */
 	DRIFT_PER_MILLE = 10,

@@ -95,10 +95,9 @@ struct setup {
 	struct span
 	    drop_voter_after; /* a voter that is silent for so long loses its vote; 0: never */
 	uint8_t min_voters;   /* but so many stay */
-	bool may_force;       /* an operator may declare the voters; see force.c */
 	/* Two nodes that vote and can fence each other, and no other member; see two_node.c. */
 	bool is_pair;
-	struct span fence_delay; /* of the one that does not go first */
+	struct span fence_delay; /* the length of a turn; see two_node.c */
 	uint8_t member_count;
 	struct setup_member members[MEMBERS_MAX];
 	uint8_t role_count;
@@ -151,7 +150,8 @@ uint8_t setup_min_voters(const struct setup *setup);
 /* The set of members with a vote. Remembered, not reread: see member.h. */
 struct voters {
 	uint8_t count;
-	uint64_t ids[MEMBERS_MAX]; /* ascending */
+	uint64_t ids[MEMBERS_MAX];       /* ascending */
+	uint32_t state_ids[MEMBERS_MAX]; /* with which each was admitted; see recovery.c */
 };
 
 struct voters setup_voters(const struct setup *setup);

@@ -29,7 +29,7 @@ static const char *refusal_text(uint8_t reason)
 	static const char *const texts[REFUSAL_REASONS] = {
 	    [REFUSED_PROMISED] = "this vote is promised to another node",
 	    [REFUSED_ABSTAINING] = "this member abstains: its earlier promises are unknown",
-	    [REFUSED_RELEARNING] = "this member lost its state and has not heard a majority yet",
+	    [REFUSED_RELEARNING] = "this member has no state and was not admitted yet",
 	    [REFUSED_OLD_EPOCH] = "the epoch is not above those granted before",
 	    [REFUSED_SHARED] = "a resource of it is promised to another node in another role",
 	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest operator command yet",
@@ -69,7 +69,7 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_DISK] = "it has not stored on disk what a claim needs",
 	    [OBSTACLE_RELEASING] = "its own resources are not down yet",
 	    [OBSTACLE_ABSTAINING] = "it abstains until every promise it may have given has expired",
-	    [OBSTACLE_RELEARNING] = "it lost its state and has not heard enough other members yet",
+	    [OBSTACLE_RELEARNING] = "it has no state and was not admitted yet",
 	    [OBSTACLE_PROMISED] = "its own vote is promised to another node",
 	    [OBSTACLE_CLAIMED] = "another node claims it",
 	    [OBSTACLE_SHARED] =
@@ -172,16 +172,14 @@ static void write_generation(const struct words *w, char *out, size_t size)
 {
 	const struct decision *decision = w->decision;
 	const char *who = decision->peer == NO_MEMBER ? "a former member" : w->peer;
-	const char *what =
-	    decision->total != 0 ? " has no vote for now (drop_voter_after)" : " has no vote";
+	const char *what = decision->total != 0 ? " has no vote for now" : " has no vote";
 	if (decision->detail == CHANGE_ADD)
 		what = " has a vote";
 	if (decision->detail == CHANGE_ADD && decision->peer == NO_MEMBER)
 		who = "a member that this file does not name";
 	if (decision->detail != CHANGE_ADD && decision->detail != CHANGE_REMOVE) {
 		who = "";
-		what = decision->detail == CHANGE_RENEW ? "the voters stay"
-		                                        : "caught up with the others";
+		what = "caught up with the others";
 	}
 	snprintf(out, size, "generation %" PRIu64 ": %s%s; a majority is %" PRIu32 " of %" PRIu32,
 	         decision->epoch, who, what, decision->count / 2 + 1, decision->count);
@@ -323,12 +321,6 @@ static void joined(const struct words *w, char *out, size_t size)
 	         waits ? ", because its earlier promises are unknown" : "");
 }
 
-static void relearned(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "recovered its state from %" PRIu32 " other member%s",
-	         w->decision->count, w->decision->count == 1 ? "" : "s");
-}
-
 static void path_silent(const struct words *w, char *out, size_t size)
 {
 	if (w->decision->peer == NO_MEMBER)
@@ -398,9 +390,10 @@ static const struct sentence {
 } sentences[DECISIONS] = {
     [DECISION_JOINED] = {"joined", LEVEL_INFO, .write = joined},
     [DECISION_STATE_LOST] = {"state-lost", LEVEL_WARNING, .text =
-	"no usable state is stored here: does not vote until epochs and commands are recovered "
-	"from enough other members"},
-    [DECISION_RELEARNED] = {"state-recovered", LEVEL_INFO, .write = relearned},
+	"no usable state is stored here: does not vote until a new cluster is formed, or the "
+	"others have admitted it again"},
+    [DECISION_FORMED] = {"cluster-formed", LEVEL_INFO, .text =
+	"formed a new cluster: no voter that is heard had a state"},
     [DECISION_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
 	"may vote: every promise given before the start has expired"},
     [DECISION_PEER_HEARD] = {"member-back", LEVEL_INFO, .text =
@@ -410,8 +403,6 @@ static const struct sentence {
     [DECISION_PEER_LEAVING] = {"member-leaving", LEVEL_INFO, .text = "{peer} is shutting down"},
     [DECISION_PEER_ONE_WAY] = {"member-one-way", LEVEL_WARNING, .text =
 	"{peer} is heard but does not hear this member: check the network from here to {peer}"},
-    [DECISION_VOTERS_DIFFER] = {"voters-differ", LEVEL_ERROR, .text =
-	"{peer} has a different voter set: its votes do not count here, nor ours there"},
     [DECISION_CONFIG_DIFFERS] = {"config-differs", LEVEL_WARNING, .text =
 	"{peer} has a different configuration: deploy the same file"},
     [DECISION_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
@@ -541,16 +532,15 @@ static const struct sentence {
     [DECISION_WITNESS_EMPTY] = {"witness-empty", LEVEL_WARNING, .write = write_witness_empty},
     [DECISION_WITNESS_VOTES] = {"witness-votes", LEVEL_INFO, .text = "{peer} votes"},
     [DECISION_GENERATION] = {"voters-changed", LEVEL_WARNING, .write = write_generation},
-    [DECISION_GENERATION_DOUBTED] = {"generation-disbelieved", LEVEL_ERROR, .text =
-	"{peer} alone says that the voters have changed, which is not believed; if the quorum was"
-	" forced there, start this member again with run --join"},
+    [DECISION_ALONE] = {"continues-alone", LEVEL_WARNING, .text =
+	"continuing alone: {peer} was fenced or has shut down"},
     [DECISION_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = write_forced},
     [DECISION_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
 	"the forced quorum is open: all its voters were heard, and their earlier promises are "
 	"over"},
-    [DECISION_FORCE_REFUSED] = {"force-refused", LEVEL_ERROR, .text =
-	"refusing the forced quorum of {peer}: the other members may have a majority that it does"
-	" not know of; switch them off and force it again"},
+    [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
+	"the forced quorum of {peer} waits for all members: they may have a majority that it does"
+	" not know of; or switch them off and force it again"},
     [DECISION_JOINING] = {"joining", LEVEL_WARNING, .text =
 	"joining: no vote until the running cluster is heard"},
     [DECISION_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
@@ -560,7 +550,7 @@ static const struct sentence {
 	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
 	"off and stays off: force-quorum --others-are-off)"},
     [DECISION_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
-	"{peer} has lost its state and may have run alone before: skipping epochs; commands given"
+	"{peer} has lost its state and may have run alone before: commands given"
 	" there meanwhile are lost, check status"},
     [DECISION_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = write_alone_unstored},
 };

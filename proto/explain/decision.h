@@ -16,16 +16,14 @@
 enum decision_kind {
 	DECISION_JOINED,     /* epoch: incarnation; span: abstains this long */
 	DECISION_STATE_LOST, /* no stored state: relearning */
-	DECISION_RELEARNED,  /* count: members it learned from */
+	DECISION_FORMED,
 	DECISION_ABSTENTION_OVER,
-	DECISION_PEER_HEARD,         /* peer; epoch: its incarnation */
-	DECISION_PEER_SILENT,        /* peer; span: since last heard */
-	DECISION_PEER_LEAVING,       /* peer */
-	DECISION_PEER_ONE_WAY,       /* peer: heard, but does not hear us */
-	DECISION_VOTERS_DIFFER,      /* peer counts with another voter set */
-	DECISION_CONFIG_DIFFERS,     /* peer has another configuration */
-	DECISION_GENERATION_DOUBTED, /* peer alone is in a later generation */
-	DECISION_QUORUM_SEEN,        /* count of voters heard, of total */
+	DECISION_PEER_HEARD,     /* peer; epoch: its incarnation */
+	DECISION_PEER_SILENT,    /* peer; span: since last heard */
+	DECISION_PEER_LEAVING,   /* peer */
+	DECISION_PEER_ONE_WAY,   /* peer: heard, but does not hear us */
+	DECISION_CONFIG_DIFFERS, /* peer has another configuration */
+	DECISION_QUORUM_SEEN,    /* count of voters heard, of total */
 	DECISION_QUORUM_LOST,
 	DECISION_SEEKING,    /* role, epoch, count: rank */
 	DECISION_WITHDRAWN,  /* role, epoch, count: votes it had, of total */
@@ -103,13 +101,14 @@ enum decision_kind {
 	DECISION_GENERATION,
 	DECISION_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
 	DECISION_FORCE_OPEN,
-	DECISION_FORCE_REFUSED, /* peer: who is in it */
+	DECISION_FORCE_CONTESTED, /* peer: where it was typed */
 	DECISION_JOINING,
 	DECISION_JOIN_OVER,
 	/* peer: the partner; see two_node.c */
 	DECISION_FENCE_DELAYED, /* span: for so long */
 	DECISION_FENCE_BARRED,
 	DECISION_PARTNER_FORGOT,
+	DECISION_ALONE,            /* peer: the other node of two */
 	DECISION_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
 	DECISION_DEFERRED,   /* role, epoch; detail: enum release_reason that maintenance blocks */
 	DECISION_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */

@@ -12,19 +12,28 @@
 #include "proto/voters/proposal.h"
 #include "proto/voters/two_node.h"
 
+/* A member that returns needs a moment to follow. */
+static bool is_apart(const struct member *m, uint8_t p, struct instant now)
+{
+	return !peer_same_voters(m, p) && peer_is_heard(m, p, now) &&
+	       !membership_is_passing(m, p, now) &&
+	       instant_before(m->peers[p].first_heard_at, instant_minus(now, m->timing.lease));
+}
+
 static void view_members(const struct member *m, struct instant now, struct membership_view *view)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct membership_peer *said = &m->membership.peers[p];
 		if (membership_is_reached(m, p, now)) {
 			view->present |= member_bit(p);
 			count++;
 		}
-		if (said->is_ahead && !peer_same_voters(m, p) && peer_is_heard(m, p, now)) {
-			view->ahead |= member_bit(p);
-			view->refuses_forced |= said->is_refused;
-		}
+		if (is_apart(m, p, now))
+			view->apart |= member_bit(p);
+		if (view->succession->forcing.others_are_off && view->succession->id.number == 0 &&
+		    !voters_include(m, p) && !m->setup->members[p].is_passive &&
+		    !peer_same_voters(m, p))
+			view->left_behind |= member_bit(p);
 	}
 	view->spare = count > view->needed ? (uint8_t)(count - view->needed) : 0;
 }
@@ -45,40 +54,65 @@ static uint8_t count_supporters(const struct member *m, struct instant now, stru
 	return count;
 }
 
-/* Those that may have their state are no majority, even if all that are away come back. */
-static bool have_forgotten(const struct member *m, struct instant now)
+static uint16_t lost_voters(const struct member *m, struct instant now)
 {
-	uint8_t left = m->voters.count;
+	uint16_t lost = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_counts(m, p, now) &&
-		    (p == m->setup->self ? m->relearning : m->peers[p].relearning))
-			left--;
-	return left < quorum_of(m->voters.count);
+		if (peer_is_fresh(m, p, now) && peer_has_lost_vote(m, p))
+			lost |= member_bit(p);
+	return lost;
+}
+
+/* Of the voters that there are, or may be decided, none on a host has its state. */
+static bool have_forgotten(const struct member *m, uint16_t lost, struct change accepted)
+{
+	const uint8_t w = setup_passive(m->setup);
+	struct voters voters = m->voters;
+	(void)change_apply(accepted, &voters);
+	return voters_among(m, w == NO_MEMBER ? lost : lost | member_bit(w), &voters) ==
+	       voters.count;
 }
 
 static void view_change(const struct member *m, struct instant now, struct membership_view *view)
 {
-	const struct proposal desired = proposal_of(m, now);
+	struct change accepted = {0};
+	view->accepted = voters_among(m, paxos_accepted(m, &accepted), &m->voters);
+	const struct proposal desired = proposal_of(m, accepted, now);
 	const uint8_t dissenter = proposal_dissenter(m, now);
+	const uint16_t lost = lost_voters(m, now);
 	view->change = desired.change;
 	const uint8_t supporters = count_supporters(m, now, &view->change);
-	view->accepted = paxos_leading(m, &view->change);
-	const bool is_stuck =
-	    desired.hindrance == HINDRANCE_NO_QUORUM &&
-	    (m->membership.stored.is_unsettled || m->membership.stored.promised != 0);
-	if (!is_stuck && (view->accepted > 0 || (supporters == 0 && !m->file_voters_differ)))
+	if (supporters == 0 && !m->file_voters_differ && lost == 0 && view->accepted == 0)
 		return;
-	view->hindrance =
-	    is_stuck && have_forgotten(m, now) ? HINDRANCE_FORGOTTEN : desired.hindrance;
+	view->hindrance = supporters > 0 && m->relearning ? HINDRANCE_NONE : desired.hindrance;
 	view->who = desired.who;
+	if (lost != 0 && view->hindrance == HINDRANCE_NO_QUORUM)
+		view->hindrance = HINDRANCE_INCOMPLETE;
+	if (have_forgotten(m, lost, accepted))
+		view->hindrance = HINDRANCE_FORGOTTEN;
 	if (view->hindrance != HINDRANCE_NONE)
 		return;
 	if (dissenter != NO_MEMBER) {
 		view->hindrance = HINDRANCE_FILES;
 		view->who = dissenter;
-	} else if (supporters < view->needed) {
+	} else if (supporters < voters_among(m, membership_present(m, now), &m->voters) &&
+	           supporters < view->needed) {
 		view->hindrance = HINDRANCE_OPINIONS;
 	}
+}
+
+static uint16_t awaited_by(const struct member *m, const struct membership_view *view,
+                           struct instant now)
+{
+	if (view->succession->is_joining || view->hindrance == HINDRANCE_INCOMPLETE)
+		return membership_absent(m, now);
+	if (!view->succession->is_unsettled || m->membership.is_informed)
+		return 0;
+	uint16_t awaited = handover_awaited(m, now);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (view->is_closed && !view->is_contested && !voters_include(m, p))
+			awaited &= (uint16_t)~member_bit(p);
+	return awaited;
 }
 
 void member_view_membership(const struct member *m, struct instant now,
@@ -94,8 +128,8 @@ void member_view_membership(const struct member *m, struct instant now,
 	    .who = NO_MEMBER,
 	    .pair = two_node_state_of(m, now),
 	};
-	if (view->is_closed && !m->membership.is_informed)
-		view->awaited = handover_awaited(m, now);
+	view->is_contested = view->is_closed && handover_is_contested(m);
 	view_members(m, now, view);
 	view_change(m, now, view);
+	view->awaited = awaited_by(m, view, now);
 }

@@ -11,21 +11,22 @@
 #include "proto/base/generation.h"
 #include "proto/member.h"
 
-/* Right after member_init: this member has no vote, also after restarts, until it hears voters of
- * its generation that are not joining themselves. */
+/* Right after member_init: this member has no vote, also after restarts, until it hears a voter of
+ * its generation that is not joining, or every member. */
 void member_join(struct member *m);
 
 /* Why the voters are not those of the file, and no change is under way; the first that applies. */
 enum hindrance {
 	HINDRANCE_NONE,
-	HINDRANCE_JOINING,   /* this member is */
-	HINDRANCE_NO_QUORUM, /* members alone are no majority of the voters */
-	HINDRANCE_UNSETTLED, /* the last change is too recent, or the forced one is not open */
-	HINDRANCE_FILES,     /* the file of `who` names other voters */
-	HINDRANCE_ABSENT,    /* `who` is to get a vote, and is not there, or not for long enough */
-	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
-	HINDRANCE_OPINIONS,  /* no majority wants the same change */
-	HINDRANCE_FORGOTTEN, /* too many lost their state during a change: see handover.c */
+	HINDRANCE_JOINING,    /* this member is */
+	HINDRANCE_NO_QUORUM,  /* members alone are no majority of the voters */
+	HINDRANCE_UNSETTLED,  /* the last change is too recent, or the forced one is not open */
+	HINDRANCE_FILES,      /* the file of `who` names other voters */
+	HINDRANCE_ABSENT,     /* `who` is to get a vote, and is not there, or not for long enough */
+	HINDRANCE_TOO_FEW,    /* those that are there would be no majority afterwards */
+	HINDRANCE_OPINIONS,   /* no majority wants the same change */
+	HINDRANCE_INCOMPLETE, /* a voter lost its state, and replacing it needs every member */
+	HINDRANCE_FORGOTTEN,  /* every voter lost its state: only a force helps */
 };
 enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
 
@@ -48,13 +49,14 @@ struct membership_view {
 	uint16_t present;     /* voters that count now, this member included */
 	uint8_t spare;        /* so many more of them may be lost */
 	bool is_closed;       /* forced, and this voter of it has not opened it */
-	uint16_t awaited;     /* its voters that are not heard in it */
+	uint16_t awaited;     /* the members that a force, a join or a hindrance waits for */
 	struct change change; /* wanted or under way */
 	uint8_t accepted, needed;
 	enum hindrance hindrance;
-	uint8_t who;         /* NO_MEMBER: no particular member */
-	uint16_t ahead;      /* members in a later generation that this one does not enter */
-	bool refuses_forced; /* for it may know of a change that the forced voters do not block */
+	uint8_t who;          /* NO_MEMBER: no particular member */
+	uint16_t apart;       /* members that have long been heard in another generation */
+	uint16_t left_behind; /* said to be off for the last force, and not heard since */
+	bool is_contested;    /* the forced voters need every member; see force.c */
 	enum pair_state pair;
 };
 
@@ -67,7 +69,7 @@ struct span member_silence(const struct member *m, uint8_t member, struct instan
 enum force_verdict {
 	FORCE_SAFE,         /* by itself, provided that no other side is forced too */
 	FORCE_IF_OFF,       /* only if `others` are off, and start with `run --join` */
-	FORCE_DISABLED,     /* setup.may_force is not set */
+	FORCE_EXHAUSTED,    /* a stolen key has used up the numbers */
 	FORCE_NOT_NODE,     /* this member is no node with a vote in the file */
 	FORCE_WITHOUT_SELF, /* this member is not among the voters */
 	FORCE_HAS_QUORUM,   /* members alone are a majority: change the file instead */

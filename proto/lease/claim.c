@@ -152,10 +152,20 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	step_changed(step);
 }
 
+/* Everything seen, so that an old grant never counts for a new claim; and all earlier generations,
+ * whose voters may be off, or have lost their disks. */
+static uint64_t used_epoch(const struct member *m, const struct role *role)
+{
+	const uint64_t first = generation_epoch(m->membership.stored.id);
+	const uint64_t used =
+	    role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
+	return used > first ? used : first;
+}
+
 bool claim_is_stored(const struct member *m, uint8_t r)
 {
 	const struct role *role = &m->roles[r];
-	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
+	uint64_t used = used_epoch(m, role);
 	if (m->epoch_jump > used)
 		used = m->epoch_jump;
 	return m->persisted >= m->incarnation_write_seq && used < m->reserved_on_disk &&
@@ -191,9 +201,7 @@ bool claim_seek(struct step *step, uint8_t r)
 	if (claim->state == CLAIM_SEEKING)
 		enter(step, r, CLAIM_NONE);
 	epochs_jump(step);
-	uint64_t used = role->voter.seen > claim->epoch ? role->voter.seen : claim->epoch;
-	/* Above everything seen, so that an old grant never counts for this claim. */
-	claim->epoch = used + 1;
+	claim->epoch = used_epoch(m, role) + 1;
 	voter_raise_seen(&role->voter, claim->epoch);
 	sharing_take(claim, &m->setup->roles[r].identities);
 	claim->first_seq = m->seq + 1;

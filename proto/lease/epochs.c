@@ -39,8 +39,6 @@
 
 /* After a start, and after the abstention, in heartbeats: others are not heard at once. */
 enum { PATIENCE = 4 };
-/* A hundred thousand restarts of a host; less than others believe at once (peer_limits.c). */
-enum { EPOCHS_SKIPPED = 100000 * EPOCH_BLOCK };
 
 void epochs_begin(struct member *m, uint64_t reserved)
 {
@@ -66,7 +64,8 @@ void epochs_jump(struct step *step)
 static void shrink(struct step *step)
 {
 	struct member *m = step->m;
-	uint64_t used = m->epoch_floor;
+	const uint64_t first = generation_epoch(m->membership.next.id);
+	uint64_t used = m->epoch_floor > first ? m->epoch_floor : first;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		if (m->roles[r].voter.seen > used)
 			used = m->roles[r].voter.seen;
@@ -125,14 +124,6 @@ void epochs_hear_role(struct step *step, const struct role_report *report, bool 
 		epochs_jump(step);
 }
 
-void epochs_doubt_late(struct member *m)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		m->peers[p].late = (struct page_set){0};
-		m->peers[p].vouches_late = false;
-	}
-}
-
 void epochs_doubt_peer(struct peer *peer)
 {
 	peer->fresh = peer->sure = peer->late = (struct page_set){0};
@@ -187,7 +178,8 @@ static bool others_could(const struct member *m, struct instant now)
 
 uint64_t epochs_to_reserve(const struct member *m)
 {
-	uint64_t highest = m->epoch_jump;
+	const uint64_t first = generation_epoch(m->membership.next.id);
+	uint64_t highest = m->epoch_jump > first ? m->epoch_jump : first;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (m->peers[p].needed_epoch > highest)
 			highest = m->peers[p].needed_epoch;
@@ -207,15 +199,4 @@ void epochs_update(struct step *step)
 	          !others_could(m, step->now)) ||
 	         step_reached(step, instant_plus(m->abstain_until, patience)))
 		epochs_jump(step);
-}
-
-void epochs_skip(struct step *step)
-{
-	struct member *m = step->m;
-	if (m->reserved_epoch >= EPOCH_MAX - 2 * (uint64_t)EPOCHS_SKIPPED)
-		return;
-	/* Those that the file does not name here are not taken up before they have an owner. */
-	m->epoch_floor = m->reserved_epoch + EPOCHS_SKIPPED;
-	for (uint8_t r = 0; r < m->role_count; r++)
-		voter_raise_top(&m->roles[r].voter, m->epoch_floor);
 }

@@ -15,11 +15,9 @@ void epochs_begin(struct member *m, uint64_t reserved);
 void epochs_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
                  struct instant echoed);
 void epochs_hear_role(struct step *step, const struct role_report *report, bool is_fresh);
-/* Nothing that others said so far was learned: this member believed what it knew itself. */
+/* Nothing that others said so far was learned: this member was in another generation. */
 void epochs_doubt(struct member *m);
 void epochs_doubt_peer(struct peer *peer);
-/* The abstention grew: what was heard is not of after it. */
-void epochs_doubt_late(struct member *m);
 /* Whether so many other voters, of which `late` spoke after the abstention, know all that this
  * member may have forgotten. */
 bool epochs_suffice(const struct member *m, uint8_t all, uint8_t late);
@@ -29,5 +27,3 @@ uint64_t epochs_to_reserve(const struct member *m);
 /* All that may have been used counts as used from now on. */
 void epochs_jump(struct step *step);
 void epochs_update(struct step *step);
-/* Leaps over the epochs that others can have used without this member. */
-void epochs_skip(struct step *step);

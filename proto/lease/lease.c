@@ -35,7 +35,8 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	const struct role_report *report = &heard->report;
 	const struct claim *claim = &m->roles[r].claim;
 	const bool is_behind = claim->state != CLAIM_SEEKING && membership_renews(m, peer);
-	if (!heard->known || !(peer_same_voters(m, peer) || is_behind) ||
+	if (!heard->known || m->peers[peer].relearning ||
+	    !(peer_same_voters(m, peer) || is_behind) ||
 	    !voters_contain(&m->voters, m->setup->members[peer].id))
 		return;
 	if (report->holder != m->self_id || report->granted != claim->epoch)
@@ -61,9 +62,9 @@ static void add_own_vote(const struct step *step, uint8_t r, const struct identi
 {
 	const struct member *m = step->m;
 	const struct voter *voter = &m->roles[r].voter;
-	if (!voters_contain(&m->voters, m->self_id) || voter->holder != m->self_id ||
-	    voter->granted != m->roles[r].claim.epoch || voter_is_free(voter, step->now) ||
-	    !identities_cover(&m->roles[r].promised, what))
+	if (!voters_contain(&m->voters, m->self_id) || m->relearning ||
+	    voter->holder != m->self_id || voter->granted != m->roles[r].claim.epoch ||
+	    voter_is_free(voter, step->now) || !identities_cover(&m->roles[r].promised, what))
 		return;
 	/* Same clock, so no drift; but a promise that the disk did not yet allow to grow with a
 	 * raised setting supports no more than it covers. */

@@ -17,8 +17,8 @@
  * each leap, so that no third member is left behind in turn.
  *
  * No safety rests on what is not believed: an epoch is given once because voters refuse what they
- * granted themselves. A member without memory does not know what that was, and one page can make it
- * doubt its memory. So it has the same limits, but does not count a page that it disbelieved as
+ * granted themselves. A member that is new to a generation has to learn what others granted.
+ * So it has the same limits, but does not count a page that it disbelieved as
  * learned: it waits, and forgets nothing. It approaches any epoch, however far; and it goes at once
  * as far as a majority of the voters say.
  */
@@ -66,7 +66,7 @@ static bool majority_reported(const struct member *m, uint64_t epoch)
 static void follow_majority(struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_limits_is_ahead(m, p) &&
+		if (m->peers[p].highest_reported > near_epoch(m) &&
 		    majority_reported(m, m->peers[p].highest_reported))
 			m->epoch_followed = m->peers[p].highest_reported;
 }
@@ -79,12 +79,13 @@ static bool is_plausible(struct step *step, uint8_t sender, uint64_t epoch)
 		return true;
 	if (epoch > peer->highest_reported)
 		peer->highest_reported = epoch;
-	if (m->relearning)
+	const bool must_learn = m->relearning || m->membership.stored.is_unsettled;
+	if (must_learn)
 		follow_majority(m);
 	const uint64_t near = near_epoch(m);
 	if (epoch <= near)
 		return true;
-	const bool is_in_reach = m->relearning || epoch - near <= CATCH_UP_LEAPS * EPOCH_LEAP;
+	const bool is_in_reach = must_learn || epoch - near <= CATCH_UP_LEAPS * EPOCH_LEAP;
 	if (!is_in_reach || !pay(step, peer))
 		return false;
 	if (epoch - near > EPOCH_LEAP) {
@@ -96,14 +97,12 @@ static bool is_plausible(struct step *step, uint8_t sender, uint64_t epoch)
 	return true;
 }
 
-bool peer_limits_is_ahead(const struct member *m, uint8_t peer)
-{
-	return m->peers[peer].highest_reported > near_epoch(m);
-}
-
 static void log_decision(struct step *step, struct decision decision)
 {
 	struct peer *peer = &step->m->peers[decision.peer];
+	/* The epochs of a later generation are believed as soon as this member has followed. */
+	if (decision.kind == DECISION_DISBELIEVED && !peer_same_voters(step->m, decision.peer))
+		return;
 	if (instant_before(step->now, peer->disbelieved_until))
 		return;
 	peer->disbelieved_until = instant_plus(step->now, span_ms(LOG_INTERVAL_MS));

@@ -12,8 +12,6 @@
 /* Takes out of a report what is not believed of its sender. Numbers that are not are noted, once a
  * minute. False: its epochs are not believed. */
 bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *report);
-/* Whether the peer has reported an epoch that is not believed yet. */
-bool peer_limits_is_ahead(const struct member *m, uint8_t peer);
 /* Whether this record may be taken from `sender` now. */
 bool peer_limits_record(struct step *step, uint8_t sender, uint8_t role,
                         const struct record *record);

@@ -73,11 +73,11 @@ bool record_is_decided(const struct member *m, uint8_t r, struct instant now)
 	const struct role *role = &m->roles[r];
 	if (record_newer(&role->record, &role->stored))
 		return false;
-	uint8_t votes = voters_contain(&m->voters, m->self_id);
+	uint8_t votes = voters_contain(&m->voters, m->self_id) && !m->relearning;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer_role_report *heard = &m->peers[p].roles[r];
-		if (p != m->setup->self && peer_counts(m, p, now) && heard->known &&
-		    !record_newer(&role->record, &heard->report.record))
+		if (p != m->setup->self && peer_counts(m, p, now) && !m->peers[p].relearning &&
+		    heard->known && !record_newer(&role->record, &heard->report.record))
 			votes++;
 	}
 	return votes >= quorum_of(m->voters.count);
@@ -91,12 +91,6 @@ void record_persisted(struct step *step, uint64_t write_seq)
 		m->reserved_on_disk = m->reserved_epoch;
 	if (write_seq >= m->longest_write_seq)
 		m->longest_on_disk = m->longest_promise;
-	if (m->relearned_write_seq != 0 && write_seq >= m->relearned_write_seq && m->relearning) {
-		m->relearning = false;
-		m->relearned_at = step->now;
-		m->state_lost = false;
-		step_changed(step);
-	}
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		struct role *role = &m->roles[r];
 		if (m->persisted < role->record_write_seq ||
@@ -115,9 +109,8 @@ void record_persisted(struct step *step, uint64_t write_seq)
  * wait, and from the moment of the decision on nothing longer is granted, whatever the disk still
  * says.
  *
- * A member that lost its disk asks others how long it may have promised something (peers.c).
- * An owner has had a promise of each of its majority within its lease, so none
- * of them has forgotten how long that was.
+ * A change of the voters waits for the longest that they declare (handover.c). An owner has had a
+ * promise of each of its majority within its lease, so none has forgotten how long that was.
  */
 static void forget_lapsed_promises(struct step *step)
 {

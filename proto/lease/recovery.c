@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How a member finds out that it lost its memory, and when it has learned enough from the others to
- * vote again.
+ * A member that has lost its stored state does not know what it promised, accepted or acknowledged.
+ * So it never speaks for that state again: a voter is a member together with a state id, and this
+ * member draws a new one. Until the others have removed the old voter it gives no vote; then they
+ * add it like any new member (proposal.c). As in etcd, where a wiped member has to be replaced.
+ *
+ * The exception is the first start: a majority that has no state at the same time forms a cluster,
+ * with STATE_ID_INITIAL. A member names an id only when it is on disk, so others may rely on it.
  */
 #include "proto/lease/recovery.h"
 
-#include "proto/lease/epochs.h"
 #include "proto/lease/peer_limits.h"
-#include "proto/lease/record.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
@@ -16,24 +19,46 @@
  * machine. */
 enum { OUTBID_MS = 60000 };
 
+static void store_state_id(struct step *step, uint32_t state_id)
+{
+	step->m->next_state_id = state_id;
+	step->m->state_id_write_seq = step_persist(step);
+}
+
+static void draw_state_id(struct step *step)
+{
+	store_state_id(step,
+	               1 + (uint32_t)step_jitter(step, (struct span){STATE_ID_UNKNOWN - 1}).ns);
+}
+
+void recovery_need_state_id(struct step *step)
+{
+	if (step->m->next_state_id == STATE_ID_UNKNOWN)
+		draw_state_id(step);
+}
+
+void recovery_refresh(struct member *m)
+{
+	m->relearning = m->state_id == STATE_ID_UNKNOWN ||
+	                voters_have_other_state(&m->voters, m->self_id, m->state_id);
+}
+
 /* What else is stored here is no newer than the number of this incarnation: an old copy was put
- * back, of the disk or of the whole machine. It is as good as lost, and a floor for what is learned
- * again. */
+ * back, of the disk or of the whole machine. It is as good as lost. */
 static void distrust_state(struct step *step)
 {
 	struct member *m = step->m;
-	if (m->relearning)
+	if (m->next_state_id == STATE_ID_UNKNOWN)
 		return;
-	m->relearning = m->state_lost = m->membership.has_known = true;
-	m->relearned_write_seq = 0;
+	if (m->persisted != 0 && !m->relearning) /* otherwise logged when this member joins */
+		step_log(step, (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
+	m->state_id = STATE_ID_UNKNOWN;
 	m->relearned_at = INSTANT_NEVER;
-	/* What was heard before was not taken for more than this member knew itself. */
-	epochs_doubt(m);
+	draw_state_id(step);
+	recovery_refresh(m);
 	m->abstaining = true;
 	m->abstain_until =
 	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
-	if (m->persisted != 0) /* otherwise logged when this member joins */
-		step_log(step, (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
 }
 
 /* Peers remember a later incarnation of this member than it does itself: its stored state was lost
@@ -66,69 +91,75 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 	distrust_state(step);
 }
 
-/* A member without memory votes again when so many others were heard that what it promised, granted
- * and stored before is known to one of them; see epochs.c. It has to hear a whole heartbeat of
- * each, as any page may hold what it must learn. */
-void recovery_update(struct step *step)
+/* --- the first start */
+
+/* Some voter had its state before this member lost its own or was first started; or this member has
+ * its voters from others. */
+static bool cluster_exists(const struct member *m, struct instant now)
 {
-	struct member *m = step->m;
-	if (!m->relearning || m->relearned_write_seq != 0)
-		return;
-	uint8_t heard = 0, also_relearning = 0, late = 0, empty = 0;
-	bool some_remember = false;
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer *peer = &m->peers[p];
-		some_remember |= peer_limits_is_ahead(m, p);
-		if (p == m->setup->self || !peer->is_learned || !peer_same_voters(m, p) ||
-		    !voters_contain(&m->voters, m->setup->members[p].id) ||
-		    !handover_is_untouched(m, p))
-			continue;
-		heard++;
-		also_relearning += peer->new_with_us;
-		late = (uint8_t)(late + peer->vouches_late);
-		empty = (uint8_t)(empty + (peer->relearning && !peer->vouches_late));
-	}
-	bool self_votes = voters_contain(&m->voters, m->self_id);
-	uint8_t others = (uint8_t)(m->voters.count - self_votes);
-	uint8_t quorum = quorum_of(m->voters.count);
-	/* Another member that lost its disk does not replace an absent one, which may be the last
-	 * that knows. Only with all members present is there nothing to wait for. */
-	if (heard == others)
-		late = (uint8_t)(late + empty);
-	/* An acknowledged command is on the disks of a quorum, so of one of as many others. */
-	bool is_enough =
-	    heard >= (quorum < others ? quorum : others) && epochs_suffice(m, heard, late);
-	/* A cluster that starts for the first time has no history, so nothing can be missed unless
-	 * a majority lost its disks at once. */
-	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
-	is_enough = is_enough && (!m->membership.stored.is_unsettled || handover_is_vouched(m));
-	all_new = all_new && handover_may_be_new(m, heard == others, step->now);
-	if (!is_enough && !all_new)
-		return;
-	/* What was learned must be on disk before it is relied on: the same snapshot says both. */
-	m->relearned_write_seq = step_persist(step);
-	step_log(step,
-	         (struct decision){.kind = DECISION_RELEARNED, .peer = NO_MEMBER, .count = heard});
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
+		    voters_include(m, p) && !m->peers[p].new_with_us)
+			return true;
+	return !generation_is_first(m->membership.next.id) || m->file_voters_differ;
+}
+
+/* This member is about to learn of a cluster with other voters. */
+static bool hears_of_cluster(const struct member *m, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_is_heard(m, p, now) && !peer_same_voters(m, p) &&
+		    m->peers[p].state_id != STATE_ID_UNKNOWN)
+			return true;
+	return m->membership.stored.is_joining || membership_is_storing(m);
 }
 
 /*
- * While its memory is lost this member cannot know for how long it promised what. Whomever it
- * promised to, every majority it hears to relearn has a member that knows of a promise as long: the
- * claimant or one that promised the same. So it abstains for the longest it hears of, until it has
- * relearned.
+ * New members that are a majority of their file must not form a cluster beside one that runs. So
+ * they listen for the rest while they abstain anyway. They end that wait together: one that went
+ * ahead alone would be taken for a cluster by the others after a restart, and be no majority.
  */
-void recovery_promise(struct step *step, struct span longest)
+static bool may_form_cluster(const struct member *m, struct instant now)
+{
+	uint16_t heard = member_bit(m->setup->self), done = m->abstaining ? 0 : heard;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		const bool is_new = peer->new_with_us && peer->is_learned && peer_same_voters(m, p);
+		if (is_new || m->setup->members[p].is_passive)
+			heard |= member_bit(p);
+		if (is_new && peer_is_fresh(m, p, now) && !peer->abstaining &&
+		    !instant_before(peer->heard_at, m->abstain_until))
+			done |= member_bit(p);
+	}
+	const bool has_listened = m->voters.count > 1 || m->setup->member_count == 1;
+	return (has_listened && voters_among(m, heard, &m->voters) == m->voters.count) ||
+	       voters_among(m, done, &m->voters) >= quorum_of(m->voters.count);
+}
+
+static void use_state_id(struct step *step)
 {
 	struct member *m = step->m;
-	if (!m->state_lost)
+	m->state_id = m->next_state_id;
+	recovery_refresh(m);
+	abstention_update(step); /* it may be a voter of a forced generation now */
+	step_changed(step);
+	if (m->state_id != STATE_ID_INITIAL)
 		return;
-	struct instant before = m->abstain_until;
-	longest = promise_capped(longest);
-	record_need_promise(step, longest);
-	m->abstain_until = instant_later(before, instant_plus(m->started_at, longest));
-	if (instant_before(before, m->abstain_until))
-		epochs_doubt_late(m);
-	m->abstaining = instant_before(step->now, m->abstain_until);
+	m->relearned_at = step->now;
+	step_log(step, (struct decision){.kind = DECISION_FORMED, .peer = NO_MEMBER});
+}
+
+void recovery_update(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->state_id != m->next_state_id && m->persisted >= m->state_id_write_seq)
+		use_state_id(step);
+	if (m->next_state_id != STATE_ID_UNKNOWN)
+		return;
+	if (cluster_exists(m, step->now))
+		draw_state_id(step);
+	else if (!hears_of_cluster(m, step->now) && may_form_cluster(m, step->now))
+		store_state_id(step, STATE_ID_INITIAL);
 }
 
 void abstention_update(struct step *step)
@@ -140,10 +171,4 @@ void abstention_update(struct step *step)
 	m->abstaining = false;
 	step_changed(step);
 	step_log(step, (struct decision){.kind = DECISION_ABSTENTION_OVER, .peer = NO_MEMBER});
-}
-
-void recovery_end_with(struct member *m, uint64_t snapshot)
-{
-	if (m->relearning)
-		m->relearned_write_seq = snapshot;
 }

@@ -13,6 +13,7 @@
 #include "proto/lease/epochs.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/lease.h"
+#include "proto/lease/recovery.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
@@ -34,18 +35,15 @@ static struct role *slot_of(struct member *m, uint64_t id)
 
 void snapshot_take_durable(struct member *m, const struct durable *durable)
 {
-	if (durable == NULL) {
-		m->relearning = m->state_lost = true;
+	m->state_id = m->next_state_id = durable != NULL ? durable->state_id : STATE_ID_UNKNOWN;
+	if (durable == NULL)
 		return;
-	}
 	m->incarnation = durable->incarnation;
 	m->reserved_epoch = durable->reserved_epoch;
 	m->longest_promise = m->longest_on_disk = promise_capped(durable->longest_promise);
 	m->reserved_on_disk = durable->reserved_epoch;
 	m->paused = durable->paused;
 	m->pause_counter = durable->pause_counter;
-	m->relearning = durable->relearning;
-	m->state_lost = durable->relearning;
 	m->voters = durable->voters;
 	for (uint8_t i = 0; i < durable->role_count; i++) {
 		struct role *role = slot_of(m, durable->roles[i].role);
@@ -178,9 +176,14 @@ static void snapshot_take_kept(struct member *m, const struct kept *kept, struct
 {
 	if (kept->incarnation > m->incarnation)
 		m->incarnation = kept->incarnation;
-	if (kept->relearning)
-		m->relearning = m->state_lost = true;
+	/* The process before had found the disk outdated, and died before it could write that. */
+	if (kept->state_id != m->state_id)
+		m->state_id = m->next_state_id = STATE_ID_UNKNOWN;
 	m->abstain_until = kept->abstain_until;
+	/* Until then a lease may rest on the vote that is lost; see membership_is_complete. */
+	if (m->state_id == STATE_ID_UNKNOWN && kept->state_id != STATE_ID_UNKNOWN)
+		m->abstain_until = instant_later(m->abstain_until,
+		                                 instant_plus(now, timing_promise(kept->granted)));
 	m->granted = kept->granted;
 	m->disarm = kept->disarm;
 	take_kept_epochs(m, kept);
@@ -206,6 +209,7 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	if (kept != NULL)
 		snapshot_take_kept(m, kept, now);
 	m->abstaining = instant_before(now, m->abstain_until);
+	recovery_refresh(m);
 	m->incarnation++;
 	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
 	/* The first snapshot holds all of this; until it is written nothing is sent or granted. */
@@ -221,7 +225,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .longest_promise = m->longest_promise,
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
-	    .relearning = m->relearning && m->relearned_write_seq == 0,
+	    .state_id = m->next_state_id,
 	    .voters = membership_is_storing(m) ? m->membership.next_voters : m->voters,
 	    .succession = m->membership.next,
 	    .witness_version = m->passive.highest,
@@ -239,7 +243,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 void member_keep(const struct member *m, struct kept *out)
 {
 	out->incarnation = m->incarnation;
-	out->relearning = m->relearning;
+	out->state_id = m->next_state_id;
 	out->is_current = m->pair.is_current;
 	out->contact_until = m->pair.contact_until;
 	out->abstain_until = m->abstain_until;

@@ -73,10 +73,6 @@ static bool grants(const struct voter *voter, const struct bid *bid,
 	 * ended may only say `releasing`, so this cannot bring an old one back. */
 	if (bid->claim == CLAIM_HOLDING)
 		return true;
-	/* A new owner is another matter: this member may not know which epochs were used and what
-	 * operators decided. */
-	if (terms->relearning)
-		return refuse(reason, REFUSED_RELEARNING);
 	if (bid->epoch <= voter->top)
 		return refuse(reason, REFUSED_OLD_EPOCH);
 	/* An acknowledged command is on the disks of a majority, so of one that would have to vote.
@@ -94,7 +90,10 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 	assert(bid->claimant != 0);
 	enum vote vote = VOTE_REFUSED;
 	struct instant until = bid->is_expired ? now : instant_plus(now, bid->promise);
-	if (bid->promise.ns > terms->longest_promise.ns) {
+	if (terms->relearning) {
+		/* The voter is a state that this member no longer has; see recovery.c. */
+		*reason = REFUSED_RELEARNING;
+	} else if (bid->promise.ns > terms->longest_promise.ns) {
 		/* After a reboot this member abstains for the longest promise its disk knows of. */
 		*reason = REFUSED_NOT_STORED;
 	} else if (renews(voter, bid, now)) {

@@ -56,10 +56,11 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	struct role *role = &step->m->roles[r];
 	struct voter_terms terms = terms_of(step->m, r);
 	enum refusal_reason reason = REFUSED_PROMISED;
-	if (membership_is_closed(step->m)) {
-		/* Or this process could not free what the one before it promised to itself. */
-		if (bid->claimant == step->m->self_id)
-			voter_inherit(&role->voter, bid->claimant, bid->by);
+	const bool is_closed = membership_is_closed(step->m);
+	/* Or this process could not free what the one before it promised to itself. */
+	if ((is_closed || terms.relearning) && bid->claimant == step->m->self_id)
+		voter_inherit(&role->voter, bid->claimant, bid->by);
+	if (is_closed) {
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}

@@ -196,8 +196,7 @@ static uint8_t count_renewers(const struct member *m, uint8_t r, uint8_t owner, 
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
 		const bool is_self = p == m->setup->self;
-		if (set_has(down | m->peers[owner].votes, p) ||
-		    !(peer->readiness.cannot_vote || (is_self ? m->relearning : peer->relearning)))
+		if (set_has(down | m->peers[owner].votes, p) || !peer->readiness.cannot_vote)
 			continue;
 		const uint64_t holder =
 		    is_self ? m->roles[r].voter.holder : peer->roles[r].report.holder;

@@ -39,7 +39,7 @@ struct witness_vote {
 
 struct witness_votes {
 	struct witness_mark mark;
-	uint64_t voters; /* digest of the set among which it votes; 0: none has used it yet */
+	uint64_t voters; /* names the last force of its fellow voters; 0: none has used it yet */
 	uint8_t count;
 	struct witness_vote votes[ROLES_MAX];
 };

@@ -117,8 +117,9 @@ struct event {
 		struct {
 			uint16_t voters; /* a bit for each index in setup.members */
 			bool others_are_off;
-			const char
-			    *reason; /* who and why; borrowed for the step, what fits is kept */
+			/* Who and why; borrowed for the step, what fits is kept. */
+			const char *reason;
+			uint64_t wall_ms; /* since 1970; orders it after unknown forces */
 		} force;
 		struct {
 			uint8_t role;

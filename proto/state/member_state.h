@@ -32,15 +32,10 @@ struct membership_peer {
 	struct instant parted_at;
 	/* Its last section, while it sends one; stamp 0: none has arrived. */
 	struct stamp stamp;
-	struct instant fresh_until;
-	struct generation_id id;
-	bool is_unsettled, is_joining;
+	bool is_unsettled, is_contested, is_joining;
 	uint64_t promised, accepted;
 	struct change change;
 	struct stance stance;
-	bool is_ahead, is_refused; /* that section names a generation that was not entered */
-	struct instant ahead_since;
-	bool is_logged; /* so much was noted */
 };
 
 struct membership {
@@ -50,23 +45,16 @@ struct membership {
 	struct voters next_voters;
 	uint64_t next_write_seq; /* ... by this snapshot; 0: nothing is */
 	uint64_t previous;       /* digest of the generation that this one succeeds; 0: not known */
-	bool has_known;          /* its voters, before it came to doubt its memory */
 	bool speaks;             /* heartbeats have the section */
 	bool page_due;           /* which is still to be made */
-	uint16_t stirs;          /* peers that send it, or are in another generation, as a set */
+	uint16_t stirs; /* peers that send it, are in another generation or lost their state */
 	/* See handover.c. */
 	struct span longest; /* promise that a peer has declared meanwhile */
 	bool is_informed;
-	uint16_t informed_by;      /* as a set */
 	struct instant settles_at; /* once it is informed */
-	/* See catch_up.c. */
-	bool is_stranded;
-	struct instant stranded_since;
-	struct instant company_until; /* a promise after it last heard a majority of its chain */
 	/* See paxos.c. */
 	struct stance stance;
 	struct instant ballot_until; /* its own is given up then, or the next one begun */
-	struct instant promised_at;
 	struct membership_peer peers[MEMBERS_MAX];
 };
 
@@ -78,9 +66,9 @@ struct pair {
 	bool is_off;     /* it was, and no new process of it has been heard */
 	bool is_logged;  /* that this node may not fence it */
 	bool is_gone; /* it was off or had left when the generation that is being stored was made */
-	bool is_stuck;    /* a write has taken a lease, which was logged */
-	bool has_skipped; /* the epochs that the partner may have used alone */
-	uint64_t trial;   /* the snapshot that shows whether the disk works; 0: none */
+	bool is_stuck;   /* a write has taken a lease, which was logged */
+	bool has_warned; /* that the partner has lost what it may have done alone */
+	uint64_t trial;  /* the snapshot that shows whether the disk works; 0: none */
 	struct instant stuck_at;
 	struct stamp heard;           /* of the partner, as of the last step */
 	struct instant spared_since;  /* its process or this one is new */
@@ -302,12 +290,13 @@ struct member {
 	uint8_t next_dropouts;        /* the member whose dropouts are reported next */
 	bool fenced_page, first_page; /* still to be made */
 
-	bool state_lost; /* no stored state at start: abstention follows what others declare */
 	bool abstaining;
 	struct instant abstain_until;
-	bool relearning;
-	struct instant relearned_at;  /* INSTANT_NEVER: not in this incarnation */
-	uint64_t relearned_write_seq; /* snapshot that says it is over; 0: not yet */
+	/* See recovery.c. */
+	uint32_t state_id, next_state_id; /* what the pages say, and what is being written ... */
+	uint64_t state_id_write_seq;      /* ... by this snapshot */
+	bool relearning;                  /* it has no state id, or is a voter with another one */
+	struct instant relearned_at; /* it formed the cluster; INSTANT_NEVER: not in this process */
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;

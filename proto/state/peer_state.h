@@ -107,6 +107,7 @@ struct peer {
 	uint64_t voters, config;
 	uint64_t roles_id; /* as it last said */
 	bool paused, relearning, abstaining, leaving, stray;
+	uint32_t state_id;
 	bool disarmed;         /* it reports that failover is suspended */
 	uint64_t unsure_epoch; /* as page->unsure_epoch */
 	uint64_t needed_epoch; /* the same as far as it is believed */

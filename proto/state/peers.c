@@ -53,10 +53,27 @@ bool passive_answers(const struct member *m, uint8_t peer, struct instant now)
 	       instant_before(now, instant_plus(m->peers[peer].heard_at, lately));
 }
 
+uint32_t peer_state_id(const struct member *m, uint8_t peer)
+{
+	return peer == m->setup->self ? m->state_id : m->peers[peer].state_id;
+}
+
+bool peer_is_relearning(const struct member *m, uint8_t peer)
+{
+	return peer == m->setup->self ? m->relearning : m->peers[peer].relearning;
+}
+
+bool peer_has_lost_vote(const struct member *m, uint8_t peer)
+{
+	return peer_is_relearning(m, peer) && peer_same_voters(m, peer) &&
+	       peer_state_id(m, peer) != STATE_ID_UNKNOWN;
+}
+
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now)
 {
 	return (peer_is_fresh(m, peer, now) || passive_answers(m, peer, now)) &&
-	       peer_same_voters(m, peer) && voters_contain(&m->voters, m->setup->members[peer].id);
+	       peer_same_voters(m, peer) && !peer_has_lost_vote(m, peer) &&
+	       voters_contain(&m->voters, m->setup->members[peer].id);
 }
 
 /* The holder gave up: its votes come free everywhere as fast as here. */

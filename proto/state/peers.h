@@ -16,6 +16,11 @@ bool peer_is_heard(const struct member *m, uint8_t peer, struct instant now);
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now);
 /* The set does not have to be fresh for a grant that is dated by itself. */
 bool peer_same_voters(const struct member *m, uint8_t peer);
+/* These three also answer for this member itself; see recovery.c. */
+uint32_t peer_state_id(const struct member *m, uint8_t peer);
+bool peer_is_relearning(const struct member *m, uint8_t peer);
+/* The state with which it is a voter of this generation is gone for good. */
+bool peer_has_lost_vote(const struct member *m, uint8_t peer);
 /* This member has just begun: that it does not reach another yet says nothing about that one. */
 bool peers_are_expected(const struct member *m, struct instant now);
 struct instant peers_expected_until(const struct member *m); /* when that ends */

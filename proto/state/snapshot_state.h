@@ -29,7 +29,7 @@ struct durable {
 	struct span longest_promise; /* that this member may ever have given */
 	bool paused;
 	uint32_t pause_counter;
-	bool relearning; /* state was lost earlier and a majority was not heard since */
+	uint32_t state_id; /* see recovery.c */
 	struct voters voters;
 	struct succession succession;
 	/* The highest version of its votes that was read of a passive witness, but for mere
@@ -77,7 +77,7 @@ struct disarm {
 
 struct kept {
 	uint32_t incarnation;
-	bool relearning;              /* the disk may not say so yet */
+	uint32_t state_id;            /* the disk may not have it yet */
 	bool is_current;              /* see two_node.c */
 	struct instant contact_until; /* likewise */
 	struct instant abstain_until;

@@ -13,6 +13,8 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 bool membership_is_closed(const struct member *m);
 /* Whether the peer is in the generation before, where its vote still counts for an owner. */
 bool membership_renews(const struct member *m, uint8_t peer);
+/* The peer is in this generation, and its section has arrived if it sends one. */
+bool membership_knows(const struct member *m, uint8_t peer);
 bool membership_is_storing(const struct member *m);
 
 /* Of two nodes without a third vote; see two_node.c. */
@@ -24,7 +26,3 @@ bool two_node_is_mute(const struct member *m);
 
 /* Whether this member has learned from a peer that knows all of earlier generations. */
 bool handover_is_vouched(const struct member *m);
-/* Whether the peer has promised no ballot and is not joining, as of its last heartbeat. */
-bool handover_is_untouched(const struct member *m, uint8_t peer);
-/* Whether a member without memory may take the cluster for a new one. */
-bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now);

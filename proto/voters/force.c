@@ -7,19 +7,22 @@
  * That is safe by itself where the named voters block the generation that they leave: it has no
  * majority without one of them, so its leases end with their promises, and they know its epochs and
  * commands. The same must hold of its neighbours. The one before is over, as the maker has settled.
- * The one after exists only if a named voter accepted it; such a voter refuses to come unless that
- * one is blocked, too. Only one side may be forced: two halves block each other.
+ * The one after exists only if a named voter accepted it; unless that one is blocked, too, such a
+ * voter contests the force, which then waits for every member. Only one side may be forced: two
+ * halves block each other.
  *
  * Anywhere else it is safe only while all other members are off, voters or not, for one may have
  * got a vote in a generation that the named never heard of. They return as joining: without a vote
- * until they hear members that are not. What only they knew of commands is lost. Their epochs are
- * not known either, so the maker leaps over as many as they can have used.
+ * until they hear a voter that is not. What only they knew of commands is lost.
+ *
+ * They may also know of an earlier force. Only the wall clock can order two acts that share no
+ * member, so a force is numbered by it, in seconds. The later one then wins, and has the higher
+ * epochs, if more seconds than changes of the voters lie between the two.
  */
 #include "proto/voters/force.h"
 
 #include "proto/base/bytes.h"
 #include "proto/explain/voters_view.h"
-#include "proto/lease/epochs.h"
 #include "proto/lease/recovery.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
@@ -28,8 +31,9 @@
 #include "proto/witness/passive.h"
 
 enum {
-	/* Less than others follow on one member's word (catch_up.c). */
-	FORCE_LEAP = 512,
+	FORCE_ORIGIN_S = 1767225600, /* 2026-01-01 */
+	/* Stands in for a wall clock that is not set. */
+	FORCE_LEAP = 1000,
 };
 
 static bool blocks(const struct voters *named, const struct voters *voters)
@@ -48,14 +52,24 @@ static bool blocks_successor(const struct member *m, const struct voters *named,
 	return !change_apply(accepted, &next) || blocks(named, &next);
 }
 
+/* A member that has no state id yet gets its vote later. */
 static struct voters voters_of(const struct member *m, uint16_t members)
 {
 	struct voters voters = {0};
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if ((members & member_bit(p)) != 0)
-			(void)change_apply((struct change){CHANGE_ADD, m->setup->members[p].id},
-			                   &voters);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const uint32_t state_id =
+		    p == m->setup->self ? m->next_state_id : m->peers[p].state_id;
+		if (set_has(members, p))
+			(void)change_apply(
+			    (struct change){CHANGE_ADD, m->setup->members[p].id, state_id},
+			    &voters);
+	}
 	return voters;
+}
+
+static uint64_t generations_used(const struct member *m)
+{
+	return generation_epoch(m->membership.next.id) / GENERATION_EPOCHS;
 }
 
 /* --- what it would mean */
@@ -125,8 +139,8 @@ static enum force_verdict judge_member(const struct member *m, uint8_t p, struct
 static enum force_verdict judge_maker(const struct member *m, uint16_t members, struct instant now)
 {
 	const struct setup_member *self = &m->setup->members[m->setup->self];
-	if (!m->setup->may_force || m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
-		return FORCE_DISABLED;
+	if (generations_used(m) >= UINT32_MAX - FORCE_LEAP)
+		return FORCE_EXHAUSTED;
 	if (!self->is_node || !self->votes)
 		return FORCE_NOT_NODE;
 	if ((members & member_bit(m->setup->self)) == 0)
@@ -156,39 +170,26 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 	return plan;
 }
 
-bool force_is_refused(const struct member *m, uint8_t sender,
-                      const struct generation_report *report)
+bool force_is_contested(const struct member *m, const struct generation_report *report)
 {
 	const struct succession *its = &report->succession, *own = &m->membership.stored;
 	if (its->id.force == 0 || its->id.number > 0 || its->forcing.others_are_off ||
 	    !voters_contain(&report->voters, m->self_id))
 		return false;
-	/* Where a voter has opened it, this member was there before it lost its memory. */
-	if (m->relearning)
-		return its->is_unsettled ||
-		       !voters_contain(&report->voters, m->setup->members[sender].id);
 	return generation_newer(own->id, its->forcing.basis) ||
 	       !blocks_successor(m, &report->voters, own->change);
 }
 
 /* --- doing it */
 
-static uint32_t next_force(const struct member *m)
+static struct generation_id next_id(struct step *step, uint64_t wall_ms)
 {
-	const uint32_t own = m->membership.next.id.force;
-	uint32_t highest = own;
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const uint32_t its = m->membership.peers[p].id.force;
-		if (its > highest && its - own < FORCE_LEAP)
-			highest = its;
-	}
-	return highest + 1;
-}
-
-static struct generation_id next_id(struct step *step)
-{
+	const uint64_t used = generations_used(step->m);
+	const uint64_t seconds = wall_ms / 1000;
+	const bool is_set = seconds > FORCE_ORIGIN_S && seconds < UINT32_MAX;
+	const uint64_t force = is_set ? seconds - FORCE_ORIGIN_S : used + FORCE_LEAP;
 	return (struct generation_id){
-	    .force = next_force(step->m),
+	    .force = (uint32_t)(force > used ? force : used + 1),
 	    .tag = (uint32_t)step_jitter(step, (struct span){UINT32_MAX}).ns};
 }
 
@@ -199,18 +200,6 @@ static void set_reason(struct forcing *forcing, const char *reason)
 		forcing->reason[i] = byte_of_text((uint8_t)reason[i]);
 }
 
-void force_continue_alone(struct step *step, const char *why)
-{
-	struct member *m = step->m;
-	if (m->membership.next.id.force >= UINT32_MAX - FORCE_LEAP)
-		return;
-	m->membership.next = (struct succession){
-	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
-	set_reason(&m->membership.next.forcing, why);
-	m->membership.next_voters = voters_of(m, member_bit(m->setup->self));
-	membership_store(step);
-}
-
 void force_requested(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
@@ -218,24 +207,20 @@ void force_requested(struct step *step, const struct event *event)
 	const bool are_off = event->as.force.others_are_off && plan.alive == 0;
 	if (plan.verdict != FORCE_SAFE && (plan.verdict != FORCE_IF_OFF || !are_off))
 		return;
-	/* The operator's word replaces the agent's, and the roles here stay up. */
-	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m)) {
-		force_continue_alone(step, event->as.force.reason);
-		return;
-	}
 	struct forcing forcing = {.maker = m->self_id,
 	                          .others_are_off = are_off || names_all(m, &plan)};
 	if (!forcing.others_are_off)
 		forcing.basis = m->membership.stored.id;
 	set_reason(&forcing, event->as.force.reason);
-	if (plan.risk != RISK_NONE)
-		epochs_skip(step);
+	recovery_need_state_id(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
-	const struct generation_id id = next_id(step);
+	const struct generation_id id = next_id(step, event->as.force.wall_ms);
 	m->membership.next.is_joining = false;
-	membership_enter(step, id, &forcing, &voters);
-	/* It has forgotten nothing of a generation that it makes itself. */
-	recovery_end_with(m, m->membership.next_write_seq);
+	/* The operator's word replaces the agent's, and the roles here stay up. */
+	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m))
+		membership_continue_alone(step, id, &forcing);
+	else
+		membership_enter(step, id, &forcing, &voters);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -249,53 +234,58 @@ static void take_for_off(struct member *m, uint8_t p)
 	}
 }
 
-void force_entered(struct step *step)
+static void take_others_for_off(struct member *m, struct instant now)
+{
+	const struct succession *own = &m->membership.stored;
+	const bool are_off =
+	    own->id.number == 0 && own->forcing.others_are_off && voters_include(m, m->setup->self);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (!voters_include(m, p) &&
+		    (m->pair.is_gone || (are_off && !peer_is_heard(m, p, now))))
+			take_for_off(m, p);
+}
+
+void force_entered(struct step *step, bool is_forced)
 {
 	struct member *m = step->m;
 	const struct succession *own = &m->membership.stored;
-	const bool is_named = own->id.number == 0 && voters_include(m, m->setup->self);
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (is_named && own->forcing.others_are_off && !voters_include(m, p) &&
-		    (m->pair.is_gone || !peer_is_heard(m, p, step->now)))
-			take_for_off(m, p);
-	step_log(step, (struct decision){.kind = DECISION_FORCED,
-	                                 .peer = member_index(m, own->forcing.maker),
-	                                 .detail = own->forcing.others_are_off,
-	                                 .count = own->id.force,
-	                                 .text = own->forcing.reason});
+	const uint8_t maker = member_index(m, own->forcing.maker);
+	take_others_for_off(m, step->now);
+	if (is_forced)
+		step_log(step, (struct decision){.kind = DECISION_FORCED,
+		                                 .peer = maker,
+		                                 .detail = own->forcing.others_are_off,
+		                                 .count = own->id.force,
+		                                 .text = own->forcing.reason});
+	if (m->pair.is_gone)
+		step_log(step,
+		         (struct decision){.kind = DECISION_ALONE, .peer = m->setup->self == 0});
+	if (own->is_contested)
+		step_log(step, (struct decision){.kind = DECISION_FORCE_CONTESTED, .peer = maker});
 }
 
 /* --- joining */
 
-static bool has_joined(const struct member *m, uint8_t p, struct instant now)
+/* All that were off are joining, and all that were named have left for the forced generation. So
+ * this member is not behind it where a voter is that is not joining, nor where all members are. */
+static bool has_joined(const struct member *m, struct instant now)
 {
-	const struct membership_peer *said = &m->membership.peers[p];
-	return p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
-	       !m->peers[p].relearning && !said->is_joining &&
-	       (!said->has_section || said->stamp.incarnation != 0);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && peer_is_fresh(m, p, now) && membership_knows(m, p) &&
+		    voters_include(m, p) && !m->peers[p].relearning &&
+		    !m->membership.peers[p].is_joining)
+			return true;
+	return membership_absent(m, now) == 0;
 }
 
-/* All that were off are joining, and all that were named have left for the forced generation. So
- * where others are that are not joining, this member is not behind it. */
 void force_update(struct step *step)
 {
 	struct member *m = step->m;
-	const struct succession *own = &m->membership.stored;
-	if (!own->is_joining || membership_is_storing(m))
-		return;
-	uint16_t joined = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (has_joined(m, p, step->now))
-			joined |= member_bit(p);
-	const uint8_t count = voters_among(m, joined, &m->voters);
-	const uint8_t maker = member_index(m, own->forcing.maker);
-	const uint8_t others = voters_among(m, (uint16_t)~member_bit(m->setup->self), &m->voters);
-	const bool has_maker =
-	    own->id.number == 0 && maker != NO_MEMBER && (joined & member_bit(maker)) != 0;
-	/* With this member they are a majority. */
-	const uint8_t own_vote = voters_include(m, m->setup->self);
-	if (!has_maker &&
-	    (count == 0 || (count < others && count + own_vote < quorum_of(m->voters.count))))
+	if (m->membership.stored.is_unsettled)
+		take_others_for_off(m,
+		                    step->now); /* again, for a restart brings stored votes back */
+	if (!m->membership.stored.is_joining || membership_is_storing(m) ||
+	    !has_joined(m, step->now))
 		return;
 	m->membership.next.is_joining = false;
 	membership_store(step);

@@ -10,11 +10,8 @@
 #include "proto/state/step.h"
 
 void force_requested(struct step *step, const struct event *event);
-/* This node of a pair becomes the only voter; see two_node.c for when it may. */
-void force_continue_alone(struct step *step, const char *why);
 /* Whether this member is named there, and knows what makes it unsafe. */
-bool force_is_refused(const struct member *m, uint8_t sender,
-                      const struct generation_report *report);
-/* This member has come into another chain. */
-void force_entered(struct step *step);
+bool force_is_contested(const struct member *m, const struct generation_report *report);
+/* This member has entered a generation; `is_forced`: one that descends from another force. */
+void force_entered(struct step *step, bool is_forced);
 void force_update(struct step *step);

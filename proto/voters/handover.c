@@ -16,6 +16,8 @@
  *
  * A forced generation has no majority in common with anything. There a voter has to learn from all
  * voters, and has no vote until it has settled: it opens the generation. See force.c.
+ *
+ * To learn from every member, voter or not, is always enough: nothing else is left to know.
  */
 #include "proto/voters/handover.h"
 
@@ -58,42 +60,45 @@ static bool shares_endless_promises(const struct member *m, uint8_t p)
 	return true;
 }
 
-/* The operator who names a member without memory answers for what it forgot. */
-static bool has_learned_from(const struct member *m, uint8_t p)
+static bool has_learned_from(const struct member *m, uint8_t p, struct instant now)
 {
-	const bool is_forced = m->membership.stored.id.number == 0;
-	const struct peer *peer = &m->peers[p];
-	if (p == m->setup->self)
-		return !m->relearning || (is_forced && m->voters.count > 1);
-	return !m->setup->members[p].is_passive && peer_same_voters(m, p) &&
-	       (is_forced ? peer->is_learned : peer->vouches) && shares_endless_promises(m, p);
+	if (m->setup->members[p].is_passive && !voters_include(m, p))
+		return true;
+	return p == m->setup->self ||
+	       ((peer_is_fresh(m, p, now) || passive_answers(m, p, now)) &&
+	        membership_knows(m, p) && m->peers[p].is_learned && shares_endless_promises(m, p));
 }
 
 uint16_t handover_awaited(const struct member *m, struct instant now)
 {
 	uint16_t awaited = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (voters_include(m, p) && (!has_learned_from(m, p) || !peer_is_fresh(m, p, now)))
+		if (!has_learned_from(m, p, now))
 			awaited |= member_bit(p);
 	return awaited;
 }
 
-static bool is_enough(const struct member *m, uint16_t members)
+bool handover_is_contested(const struct member *m)
 {
-	const bool is_forced = m->membership.stored.id.number == 0;
-	return voters_among(m, members, &m->voters) >=
-	       (is_forced ? m->voters.count : quorum_of(m->voters.count));
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_same_voters(m, p) && voters_include(m, p) &&
+		    (m->membership.peers[p].is_contested || peer_is_relearning(m, p)))
+			return true;
+	return m->membership.stored.is_contested;
 }
 
-/* A voter that loses its disk may return to an earlier generation, and renew an owner there after
- * its abstention. If it was here for the whole wait, that owner's lease has ended irrevocably. */
-static bool have_stayed(const struct member *m, struct instant now)
+static bool has_learned_enough(const struct member *m, struct instant now)
 {
-	uint16_t stayed = 0;
+	uint16_t missing = handover_awaited(m, now);
+	if (missing == 0 && membership_is_complete(m, now))
+		return true;
+	if (m->membership.stored.id.number == 0)
+		return !handover_is_contested(m) &&
+		       voters_among(m, (uint16_t)~missing, &m->voters) == m->voters.count;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_is_fresh(m, p, now))
-			stayed |= member_bit(p);
-	return is_enough(m, stayed & m->membership.informed_by);
+		if (m->setup->members[p].is_passive || peer_is_relearning(m, p))
+			missing |= member_bit(p);
+	return voters_among(m, (uint16_t)~missing, &m->voters) >= quorum_of(m->voters.count);
 }
 
 static void inform(struct step *step)
@@ -106,7 +111,6 @@ static void inform(struct step *step)
 	                             ? membership->longest
 	                             : m->longest_promise;
 	membership->is_informed = true;
-	membership->informed_by = (uint16_t)~handover_awaited(m, step->now);
 	membership->settles_at = instant_plus(step->now, wait);
 }
 
@@ -118,13 +122,10 @@ void handover_update(struct step *step)
 	struct membership *membership = &m->membership;
 	if (!membership->stored.is_unsettled || membership_is_storing(m))
 		return;
-	if (membership->is_informed && !have_stayed(m, step->now))
-		membership->is_informed = false;
-	if (!membership->is_informed && m->epoch_jump == 0 &&
-	    is_enough(m, (uint16_t)~handover_awaited(m, step->now)))
+	if (!membership->is_informed && m->epoch_jump == 0 && has_learned_enough(m, step->now))
 		inform(step);
 	if (!membership->is_informed || !step_reached(step, membership->settles_at))
 		return;
-	membership->next.is_unsettled = false;
+	membership->next.is_unsettled = membership->next.is_contested = false;
 	membership_store(step);
 }

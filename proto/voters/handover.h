@@ -11,5 +11,7 @@
 
 void handover_hear(struct member *m, const struct heartbeat *page);
 void handover_update(struct step *step);
-/* The voters that this member has not learned from in its generation, as a set. */
+/* A forced generation that its voters alone cannot open; see force.c. */
+bool handover_is_contested(const struct member *m);
+/* The members that this member has not learned from in its generation, as a set. */
 uint16_t handover_awaited(const struct member *m, struct instant now);

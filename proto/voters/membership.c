@@ -2,7 +2,7 @@
 /*
  * Reconfiguration: voters that change while the cluster runs form a chain of generations. The
  * voters of one choose the next (paxos.c), which has one voter more or less; an operator can begin
- * a new chain (force.c); and each member moves along at its own pace (catch_up.c).
+ * a new chain (force.c); and a member that hears of a later generation enters it.
  *
  * Every page names its generation by a digest, and votes count only between members that name the
  * same. But promises and epochs belong to the voter, and entering a generation changes none of
@@ -18,9 +18,9 @@
 #include "proto/explain/voters_view.h"
 #include "proto/lease/claim.h"
 #include "proto/lease/epochs.h"
+#include "proto/lease/recovery.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
-#include "proto/voters/catch_up.h"
 #include "proto/voters/force.h"
 #include "proto/voters/handover.h"
 #include "proto/voters/paxos.h"
@@ -38,11 +38,12 @@ void membership_begin(struct member *m, const struct durable *durable)
 {
 	if (durable != NULL)
 		m->membership.stored = m->membership.next = durable->succession;
-	if (m->voters.count == 0)
+	if (m->voters.count == 0 ||
+	    (m->state_id == STATE_ID_UNKNOWN && generation_is_first(m->membership.stored.id) &&
+	     m->membership.stored.accepted == 0))
 		m->voters = setup_voters(m->setup);
 	m->membership.next_voters = m->voters;
-	m->membership.ballot_until = m->membership.promised_at = m->membership.company_until =
-	    INSTANT_PAST;
+	m->membership.ballot_until = INSTANT_PAST;
 	name_voters(m);
 }
 
@@ -64,7 +65,7 @@ bool membership_is_reached(const struct member *m, uint8_t member, struct instan
 {
 	return peer_counts(m, member, now) ||
 	       (membership_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
-	        voters_include(m, member));
+	        voters_include(m, member) && !peer_is_relearning(m, member));
 }
 
 static bool is_present(const struct member *m, uint8_t p, struct instant now)
@@ -76,7 +77,7 @@ static bool is_present(const struct member *m, uint8_t p, struct instant now)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
 	       !said->is_joining &&
-	       !(said->is_unsettled && said->id.number == 0 && voters_include(m, p));
+	       !(said->is_unsettled && m->membership.stored.id.number == 0 && voters_include(m, p));
 }
 
 uint16_t membership_present(const struct member *m, struct instant now)
@@ -94,7 +95,69 @@ bool membership_has_quorum(const struct member *m, struct instant now)
 	                                                &m->voters) >= quorum_of(m->voters.count);
 }
 
+uint16_t membership_absent(const struct member *m, struct instant now)
+{
+	uint16_t absent = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (!m->setup->members[p].is_passive &&
+		    (!peer_is_fresh(m, p, now) || !peer_same_voters(m, p)))
+			absent |= member_bit(p);
+	return absent;
+}
+
+/* While a member without its state abstains, a lease may still rest on the vote that it had. */
+bool membership_is_complete(const struct member *m, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].relearning && (!peer_has_lost_vote(m, p) || m->peers[p].abstaining))
+			return false;
+	return membership_absent(m, now) == 0 &&
+	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
+}
+
+/*
+ * Two nodes have no majority of acceptors once one disk is lost, with or without a passive witness.
+ * But a lost state never answers again, so all voters that are left meet every later quorum, and
+ * every earlier one unless a majority of the disks is gone. Even then no other generation is in use
+ * while every member is in this one.
+ */
+bool membership_is_quorum(const struct member *m, uint16_t members, struct instant now)
+{
+	const uint8_t count = voters_among(m, members, &m->voters);
+	if (count >= quorum_of(m->voters.count))
+		return true;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (voters_include(m, p) && !set_has(members, p) && !peer_has_lost_vote(m, p) &&
+		    !m->setup->members[p].is_passive)
+			return false;
+	return count > 0 && membership_is_complete(m, now);
+}
+
 /* --- hearing and saying */
+
+/*
+ * A member is only ever in a generation that was decided or forced, so one word is enough to follow
+ * it there, over any distance. The order is total, so voter sets that hear each other merge. Only
+ * members that formed a cluster know its first voters; the others have them from a file.
+ */
+static bool is_later(const struct member *m, const struct heartbeat *page)
+{
+	const struct generation_id its = page->generation.succession.id,
+				   own = m->membership.stored.id;
+	const uint8_t count = page->generation.voters.count;
+	if (generation_newer(its, own) || generation_newer(own, its))
+		return generation_newer(its, own);
+	if (generation_is_first(own) &&
+	    (page->state_id != STATE_ID_INITIAL || m->next_state_id != STATE_ID_INITIAL))
+		return page->state_id == STATE_ID_INITIAL && page->voters != m->voters_id;
+	return count != m->voters.count ? count > m->voters.count : page->voters > m->voters_id;
+}
+
+static void follow(struct step *step, const struct generation_report *report)
+{
+	membership_enter(step, report->succession.id, &report->succession.forcing, &report->voters);
+	step->m->membership.next.is_contested = force_is_contested(step->m, report);
+}
 
 /* What was learned from the peer is of its time before. */
 static void restart_learning(struct member *m, uint8_t sender, struct stamp since)
@@ -118,21 +181,20 @@ void membership_hear(struct step *step, uint8_t sender, const struct heartbeat *
 	struct member *m = step->m;
 	struct membership_peer *said = &m->membership.peers[sender];
 	const bool has_moved = page->voters != m->peers[sender].voters;
+	const bool is_other = has_moved || page->state_id != m->peers[sender].state_id;
 	const bool may_have_settled = said->has_section && !page->has_generation &&
 	                              (said->is_unsettled || said->stamp.incarnation == 0);
-	if (has_moved || page->has_generation != said->has_section)
+	if (is_other || page->has_generation != said->has_section)
 		*said = (struct membership_peer){.has_section = page->has_generation,
 		                                 .since = said->since,
 		                                 .has_parted = said->has_parted,
 		                                 .parted_at = said->parted_at};
 	if (has_moved)
 		part(step, sender);
-	if (has_moved || (page->relearning && !m->peers[sender].relearning))
-		m->membership.informed_by &= (uint16_t)~member_bit(sender);
 	if (has_moved || (may_have_settled && !generation_is_first(m->membership.stored.id)))
 		restart_learning(m, sender, page->stamp);
 	m->membership.stirs &= (uint16_t)~member_bit(sender);
-	if (page->has_generation || page->voters != m->voters_id)
+	if (page->has_generation || page->relearning || page->voters != m->voters_id)
 		m->membership.stirs |= member_bit(sender);
 	handover_hear(m, page);
 }
@@ -144,22 +206,23 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	struct membership_peer *said = &m->membership.peers[sender];
 	const struct succession *its = &page->generation.succession;
 	if (page->generation.voters.count == 0 || !said->has_section ||
-	    page->voters != m->peers[sender].voters || !stamp_newer(page->stamp, said->stamp) ||
+	    page->voters != m->peers[sender].voters ||
+	    page->state_id != m->peers[sender].state_id || !stamp_newer(page->stamp, said->stamp) ||
 	    !instant_before(step->now, fresh_until))
 		return;
 	if (!its->is_unsettled && !generation_is_first(its->id) &&
 	    (said->is_unsettled || said->stamp.incarnation == 0))
 		restart_learning(m, sender, page->stamp);
 	said->stamp = page->stamp;
-	said->fresh_until = fresh_until;
-	said->id = its->id;
 	said->is_unsettled = its->is_unsettled;
+	said->is_contested = its->is_contested;
 	said->is_joining = its->is_joining;
 	said->promised = its->promised;
 	said->accepted = its->accepted;
 	said->change = its->change;
 	said->stance = page->generation.stance;
-	catch_up_hear(step, sender, &page->generation);
+	if (!membership_is_storing(m) && is_later(m, page))
+		follow(step, &page->generation);
 }
 
 void membership_fill_report(const struct member *m, struct generation_report *report)
@@ -174,11 +237,6 @@ void membership_fill_report(const struct member *m, struct generation_report *re
 void membership_store(struct step *step)
 {
 	step->m->membership.next_write_seq = step_persist(step);
-}
-
-static bool is_other_chain(struct generation_id a, struct generation_id b)
-{
-	return a.force != b.force || a.tag != b.tag;
 }
 
 /*
@@ -202,8 +260,18 @@ void membership_enter(struct step *step, struct generation_id id, const struct f
 	                                       .is_joining = membership->next.is_joining};
 	membership->next_voters = *voters;
 	membership_store(step);
-	if (is_other_chain(id, membership->stored.id))
+	if (!generation_same_force(id, membership->stored.id) ||
+	    !generation_newer(id, membership->stored.id))
 		give_way(step, true);
+}
+
+void membership_continue_alone(struct step *step, struct generation_id id,
+                               const struct forcing *forcing)
+{
+	struct member *m = step->m;
+	m->membership.next = (struct succession){.id = id, .forcing = *forcing};
+	m->membership.next_voters = (struct voters){1, {m->self_id}, {m->state_id}};
+	membership_store(step);
 }
 
 static void note_entered(struct step *step, struct change change)
@@ -223,7 +291,7 @@ static void entered(struct step *step, struct generation_id before)
 {
 	struct member *m = step->m;
 	struct membership *membership = &m->membership;
-	const bool is_forced = is_other_chain(membership->stored.id, before);
+	const bool is_forced = !generation_same_force(membership->stored.id, before);
 	const struct change change = change_between(&m->voters, &membership->next_voters);
 	for (uint8_t p = 0; p < m->setup->member_count && !is_forced; p++)
 		part(step, p);
@@ -232,14 +300,18 @@ static void entered(struct step *step, struct generation_id before)
 	m->voters = membership->next_voters;
 	membership->stance = (struct stance){0};
 	membership->ballot_until = INSTANT_PAST;
-	membership->is_informed = membership->is_stranded = false;
+	membership->is_informed = false;
 	membership->longest = (struct span){0};
+	const uint8_t w = setup_passive(m->setup);
+	const bool has_witness = !is_forced && w != NO_MEMBER && peer_same_voters(m, w);
 	name_voters(m);
+	if (has_witness)
+		m->peers[w].voters = m->voters_id; /* see passive.c */
+	recovery_refresh(m);
 	epochs_doubt(m);
 	/* Only a node of a pair enters one that is open at once; see two_node.c. */
 	give_way(step, is_forced && membership->stored.is_unsettled);
-	if (is_forced)
-		force_entered(step);
+	force_entered(step, is_forced);
 	if (!is_forced || membership->stored.id.number > 0)
 		note_entered(step, change);
 }
@@ -267,29 +339,10 @@ void membership_persisted(struct step *step, bool is_first)
 
 /* --- each step */
 
-/*
- * A ballot that was only promised matters only to a member without memory (voter_set.c). A page is
- * fresh for that one only if it echoes a page that said so; but an echo may also have been kept by
- * the process before this one, and is good for the longest lease.
- */
-static bool may_be_learned_from(const struct member *m, struct instant now)
-{
-	const bool has_begun =
-	    instant_before(now, instant_plus(m->started_at, span_ms(TIMING_MAX_MS)));
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer *peer = &m->peers[p];
-		if (peer->relearning || (has_begun && peer->heard.incarnation != 0 &&
-		                         peer->heard_at.ns == INSTANT_PAST.ns))
-			return true;
-	}
-	return false;
-}
-
-static bool has_own_news(const struct member *m, struct instant now)
+static bool has_own_news(const struct member *m)
 {
 	const struct succession *own = &m->membership.stored;
-	return own->is_unsettled || own->is_joining || own->accepted != 0 ||
-	       (own->promised != 0 && may_be_learned_from(m, now));
+	return own->is_unsettled || own->is_joining || (own->accepted != 0 && !m->relearning);
 }
 
 /* Whether a peer has to learn of this generation, or which voters this member's file names. */
@@ -303,9 +356,9 @@ static bool is_asked(const struct member *m, struct instant now)
 	return false;
 }
 
-static bool is_calm(const struct member *m, struct instant now)
+static bool is_calm(const struct member *m)
 {
-	return !m->membership.speaks && m->membership.stirs == 0 && !has_own_news(m, now) &&
+	return !m->membership.speaks && m->membership.stirs == 0 && !has_own_news(m) &&
 	       !m->file_voters_differ && m->setup->drop_voter_after.ns == 0;
 }
 
@@ -313,14 +366,12 @@ void membership_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct membership *membership = &m->membership;
-	if (is_calm(m, step->now))
+	if (is_calm(m))
 		return;
-	catch_up_update(step);
 	force_update(step);
 	handover_update(step);
 	paxos_update(step);
-	const bool speaks = has_own_news(m, step->now) ||
-	                    membership->stance.desired.kind != CHANGE_NONE ||
+	const bool speaks = has_own_news(m) || membership->stance.desired.kind != CHANGE_NONE ||
 	                    is_asked(m, step->now);
 	if (speaks && !membership->speaks)
 		step_changed(step);

@@ -25,6 +25,9 @@ void membership_fill_report(const struct member *m, struct generation_report *re
 void membership_store(struct step *step);
 void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
                       const struct voters *voters);
+/* The same with this node as the only voter, and settled; see two_node.c for when it may. */
+void membership_continue_alone(struct step *step, struct generation_id id,
+                               const struct forcing *forcing);
 
 /* For display: the peer was in the same generation a moment ago, and one of the two has gone ahead.
  * That is no loss of the quorum. So a voter is reached if it counts, or is fresh and passing. */
@@ -34,5 +37,11 @@ bool membership_is_reached(const struct member *m, uint8_t member, struct instan
 /* Those that are fresh in this generation, remember, and are not closed; no passive witness. */
 uint16_t membership_present(const struct member *m, struct instant now);
 bool membership_has_quorum(const struct member *m, struct instant now);
+/* The members on hosts, voters or not, that are not fresh in this generation. */
+uint16_t membership_absent(const struct member *m, struct instant now);
+/* No member is absent, so none is left that could act in another generation. */
+bool membership_is_complete(const struct member *m, struct instant now);
+/* Whether these members, which have their state, can choose the next generation. */
+bool membership_is_quorum(const struct member *m, uint16_t members, struct instant now);
 /* Sets m->quorum_seen, and logs when it changes. */
 void membership_count_reached(struct step *step);

@@ -9,5 +9,6 @@
 #include "proto/state/step.h"
 
 void paxos_update(struct step *step);
-/* The change that most voters have accepted in one ballot, and how many they are. */
-uint8_t paxos_leading(const struct member *m, struct change *change);
+/* The voters that are known to have accepted the highest ballot, as a set, and its change. If there
+ * are none, *change is untouched. */
+uint16_t paxos_accepted(const struct member *m, struct change *change);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One step from the present voters towards those of the file: additions first, then removals. With
+ * The next change of the voters: one that may be decided already; else the removal of a voter that
+ * lost its state; else one step towards the voters of the file, additions first. With
  * `drop_voter_after`, a voter that has long been silent is removed, too, and added again when it is
- * back. Members that see the same have the same wish. No safety rests on any of this.
+ * back. Members that see the same desire the same. No safety rests on any of this.
  */
 #include "proto/voters/proposal.h"
 
@@ -41,23 +42,72 @@ static bool has_proposal(const struct scene *scene)
 	return scene->desired.change.kind != CHANGE_NONE;
 }
 
-/* Only if those that are there can renew every lease afterwards. */
-static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
+/* A member that has just come from the other side of a force may be promised to the owner there. */
+static bool would_renew(const struct member *m, uint8_t p)
 {
-	const struct change change = {kind, id};
+	if (voters_include(m, p))
+		return true;
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		const struct voter *own = &m->roles[r].voter;
+		const uint64_t holder = m->peers[p].roles[r].report.holder;
+		if (holder != 0 && holder != own->holder && !voter_is_free(own, m->now))
+			return false;
+	}
+	/* Its votes may be on a page that is still to come. */
+	return instant_reached(m->now, instant_plus(m->peers[p].link_since, m->timing.heartbeat));
+}
+
+/* Whether those that are there can renew every lease afterwards. */
+static bool leaves_majority(const struct scene *scene, const struct voters *voters)
+{
 	const struct member *m = scene->m;
-	struct voters voters = m->voters;
 	uint16_t able = scene->present;
-	if (has_proposal(scene))
-		return;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p == m->setup->self ? m->abstaining : m->peers[p].abstaining)
+		if (p == m->setup->self ? m->abstaining
+		                        : m->peers[p].abstaining || !would_renew(m, p))
 			able &= (uint16_t)~member_bit(p);
-	if (change_apply(change, &voters) &&
-	    voters_among(m, able, &voters) >= quorum_of(voters.count))
+	return voters_among(m, able, voters) >= quorum_of(voters->count);
+}
+
+static void consider(struct scene *scene, struct change change)
+{
+	const struct member *m = scene->m;
+	const uint8_t who = member_index(m, change.member);
+	struct voters voters = m->voters;
+	if (has_proposal(scene) || !change_apply(change, &voters))
+		return;
+	if ((who != NO_MEMBER && peer_has_lost_vote(m, who)) || leaves_majority(scene, &voters))
 		scene->desired.change = change;
 	else
-		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
+		hinder(scene, HINDRANCE_TOO_FEW, who);
+}
+
+static void consider_removal(struct scene *scene, uint64_t id)
+{
+	consider(scene, (struct change){.kind = CHANGE_REMOVE, .member = id});
+}
+
+/* Paxos allows no other change before this one. While all members are there, it is finished even if
+ * it leaves no majority, or a voter that lost its state meanwhile could never be replaced. */
+static void finish(struct scene *scene, struct change accepted)
+{
+	struct voters voters = scene->m->voters;
+	consider(scene, accepted);
+	if (change_apply(accepted, &voters) &&
+	    voters_among(scene->m, scene->present, &voters) > 0 &&
+	    voters_among(scene->m, UINT16_MAX, &voters) == voters.count &&
+	    membership_is_complete(scene->m, scene->now))
+		scene->desired.change = accepted;
+}
+
+static void remove_lost(struct scene *scene)
+{
+	const struct member *m = scene->m;
+	for (uint8_t i = 0; i < m->voters.count; i++) {
+		const uint8_t p = member_index(m, m->voters.ids[i]);
+		if (p != NO_MEMBER && peer_has_lost_vote(m, p) && peer_is_fresh(m, p, scene->now))
+			consider_removal(scene, m->voters.ids[i]);
+	}
 }
 
 /* --- the file, and silence */
@@ -82,7 +132,8 @@ static void add_missing(struct scene *scene, const struct voters *file)
 		if (!is_back(scene, p))
 			hinder(scene, HINDRANCE_ABSENT, p);
 		else
-			consider(scene, CHANGE_ADD, file->ids[i]);
+			consider(scene, (struct change){CHANGE_ADD, file->ids[i],
+			                                peer_state_id(scene->m, p)});
 	}
 }
 
@@ -93,7 +144,7 @@ static void propose_from_file(struct scene *scene)
 	add_missing(scene, &file);
 	for (uint8_t i = 0; i < voters->count; i++)
 		if (!voters_contain(&file, voters->ids[i]))
-			consider(scene, CHANGE_REMOVE, voters->ids[i]);
+			consider_removal(scene, voters->ids[i]);
 }
 
 static void drop_silent(struct scene *scene)
@@ -105,52 +156,17 @@ static void drop_silent(struct scene *scene)
 		const uint8_t p = member_index(m, m->voters.ids[i]);
 		if (p != NO_MEMBER &&
 		    member_silence(m, p, scene->now).ns >= m->setup->drop_voter_after.ns)
-			consider(scene, CHANGE_REMOVE, m->voters.ids[i]);
+			consider_removal(scene, m->voters.ids[i]);
 	}
 }
 
-bool proposal_allows(const struct member *m, const struct voters *voters)
-{
-	const struct voters file = setup_voters(m->setup);
-	const bool may_shrink =
-	    m->setup->drop_voter_after.ns > 0 && voters->count >= m->setup->min_voters;
-	for (uint8_t i = 0; i < voters->count; i++)
-		if (!voters_contain(&file, voters->ids[i]) &&
-		    !voters_contain(&m->voters, voters->ids[i]))
-			return false;
-	for (uint8_t i = 0; i < file.count && !may_shrink; i++)
-		if (voters_contain(&m->voters, file.ids[i]) && !voters_contain(voters, file.ids[i]))
-			return false;
-	return true;
-}
-
-/* A choice that was begun keeps members without memory from learning (handover.c), and one that has
- * come to an accept keeps the section in the heartbeats. A single peer's word does not make it
- * worth a generation. */
-static bool is_to_renew(const struct member *m, struct instant now)
-{
-	uint8_t promises = m->membership.stored.promised != 0, learners = 0;
-	bool is_accepted = false;
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		if (p == m->setup->self || !peer_is_fresh(m, p, now) || !peer_same_voters(m, p))
-			continue;
-		const struct membership_peer *said = &m->membership.peers[p];
-		if (m->peers[p].relearning) {
-			learners++;
-		} else if (said->promised != 0 && voters_include(m, p)) {
-			promises++;
-			is_accepted |= said->accepted != 0;
-		}
-	}
-	return m->membership.stored.accepted != 0 || (promises > 0 && learners > 0) ||
-	       (promises > 1 && is_accepted);
-}
-
+/* A new machine often has a newer file, and is admitted all the same. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now)
 {
+	const struct change change = m->membership.stance.desired;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && peer_is_fresh(m, p, now) &&
-		    m->membership.stance.desired.kind != CHANGE_RENEW &&
+		if (p != m->setup->self && peer_is_fresh(m, p, now) && !m->peers[p].relearning &&
+		    (change.kind != CHANGE_ADD || change.member != m->setup->members[p].id) &&
 		    m->membership.peers[p].stance.file != m->membership.stance.file)
 			return p;
 	return NO_MEMBER;
@@ -162,24 +178,26 @@ static void look_around(struct scene *scene)
 	const struct succession *own = &m->membership.stored;
 	if (own->is_joining)
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
-	if (!membership_is_closed(m) &&
-	    voters_among(m, scene->present, &m->voters) < quorum_of(m->voters.count))
+	if (!membership_is_closed(m) && !membership_is_quorum(m, scene->present, scene->now))
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
 	if (own->is_unsettled || m->relearning)
 		hinder(scene, HINDRANCE_UNSETTLED, NO_MEMBER);
 }
 
-struct proposal proposal_of(const struct member *m, struct instant now)
+struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now)
 {
 	struct scene scene = {m, now, membership_present(m, now), {.who = NO_MEMBER}};
 	look_around(&scene);
 	if (scene.desired.hindrance != HINDRANCE_NONE)
 		return scene.desired;
-	if (m->file_voters_differ)
-		propose_from_file(&scene);
-	drop_silent(&scene);
-	if (!has_proposal(&scene) && is_to_renew(m, now))
-		scene.desired.change.kind = CHANGE_RENEW;
+	if (accepted.kind != CHANGE_NONE) {
+		finish(&scene, accepted);
+	} else {
+		remove_lost(&scene);
+		if (m->file_voters_differ)
+			propose_from_file(&scene);
+		drop_silent(&scene);
+	}
 	if (has_proposal(&scene))
 		scene.desired = (struct proposal){scene.desired.change, HINDRANCE_NONE, NO_MEMBER};
 	if (!voters_include(m, m->setup->self))

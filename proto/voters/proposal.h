@@ -16,9 +16,7 @@ struct proposal {
 	uint8_t who;
 };
 
-struct proposal proposal_of(const struct member *m, struct instant now);
-/* Whether it could have wished for these: they are on the way from its voters to those of the file,
- * or `drop_voter_after` may have left them. */
-bool proposal_allows(const struct member *m, const struct voters *voters);
+/* `accepted`: as from paxos_accepted. */
+struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now);
 /* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
 uint8_t proposal_dissenter(const struct member *m, struct instant now);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Two nodes with fence agents and no third vote. A node that misses its partner has it switched
- * off, and then stores a forced generation in which it is the only voter. The partner follows it
- * there when it returns, and gets its vote back (proposal.c).
+ * off, and then stores the next generation, in which it is the only voter. That is no force, so any
+ * force by an operator outranks it. The partner follows it there when it returns, and gets its vote
+ * back (proposal.c).
  *
  * The two must never both store such a generation. Three rules see to that:
  *
@@ -25,15 +26,13 @@
  * same reason an owner may renew its lease by its own vote while the partner is silent (lease.c).
  * Neither holds after this node has accepted voters that could be a majority without it.
  *
- * What a node does alone is on its disk only. See cover_for_partner for when that disk is lost.
+ * What a node does alone is on its disk only. See paxos.c for when that disk is lost.
  */
 #include "proto/voters/two_node.h"
 
-#include "proto/lease/epochs.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
-#include "proto/voters/force.h"
 #include "proto/voters/membership.h"
 
 static uint8_t partner_of(const struct member *m)
@@ -64,23 +63,19 @@ static bool is_confirmed(const struct member *m, struct instant now)
 /* Other voters know nothing of a lease that rests on this node's vote alone. */
 bool two_node_allows(struct step *step, struct change change)
 {
-	return change.kind == CHANGE_RENEW || step->m->voters.count != 2 ||
-	       step_reached(step, step->m->pair.own_until);
+	return (change.kind == CHANGE_REMOVE && change.member != step->m->self_id) ||
+	       step->m->voters.count != 2 || step_reached(step, step->m->pair.own_until);
 }
 
 /* A node that is not current cannot know whether its partner continued alone, nor can a partner
- * without its state. This runs before the page that the partner relearns from is made. Once is
- * enough: the partner cannot continue alone again while this process runs. A node that has just
- * relearned, as at the first start, has missed nothing. */
-static void cover_for_partner(struct step *step)
+ * without its state. */
+static void log_if_forgotten(struct step *step)
 {
 	struct member *m = step->m;
 	const uint8_t p = partner_of(m);
-	if (m->pair.is_current || m->pair.has_skipped || !m->peers[p].relearning || m->relearning ||
-	    m->relearned_at.ns != INSTANT_NEVER.ns)
+	if (m->pair.is_current || m->pair.has_warned || !peer_has_lost_vote(m, p))
 		return;
-	m->pair.has_skipped = true;
-	epochs_skip(step);
+	m->pair.has_warned = true;
 	step_log(step, (struct decision){.kind = DECISION_PARTNER_FORGOT, .peer = p});
 }
 
@@ -190,12 +185,12 @@ bool two_node_is_taking_over(const struct member *m)
  * before the generation is stored. So its last reports do not count then (force.c). */
 static void go_on(struct step *step)
 {
-	struct pair *pair = &step->m->pair;
-	if (!disk_works(step) || membership_is_storing(step->m))
+	struct member *m = step->m;
+	struct generation_id id = m->membership.stored.id;
+	if (!disk_works(step) || membership_is_storing(m) || ++id.number == 0)
 		return;
-	pair->is_gone = true;
-	force_continue_alone(step, pair->is_off ? "failoverd: the other node was fenced"
-	                                        : "failoverd: the other node has shut down");
+	m->pair.is_gone = true;
+	membership_continue_alone(step, id, &m->membership.stored.forcing);
 }
 
 static void hear_process(struct step *step)
@@ -231,7 +226,7 @@ void two_node_update(struct step *step, bool has_use)
 	    two_node_can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
 	pair->is_gone = pair->is_gone && two_node_is_mute(m);
 	hear_process(step);
-	cover_for_partner(step);
+	log_if_forgotten(step);
 	log_if_barred(step);
 	log_if_stuck(step);
 	const bool may =

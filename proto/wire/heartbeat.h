@@ -195,12 +195,13 @@ struct heartbeat {
 	uint64_t config; /* setup.config_digest */
 	bool paused;
 	uint32_t pause_counter; /* how often the sender was paused or resumed */
-	bool relearning;        /* lost its stored state and has not yet learned from a majority */
-	uint32_t
-	    relearned_ms; /* since that ended, rounded up; UINT32_MAX: not in this incarnation */
-	bool abstaining;  /* grants nothing new until the longest promise it may have made ends */
-	bool leaving;     /* shutting down: do not expect more */
-	bool stray;       /* its host runs a resource of a role to which it has no claim */
+	bool relearning;        /* it has no state, or not the one that it is a voter with */
+	uint32_t state_id;
+	/* Since it formed the cluster, rounded up; UINT32_MAX: not in this incarnation. */
+	uint32_t relearned_ms;
+	bool abstaining; /* grants nothing new until the longest promise it may have made ends */
+	bool leaving;    /* shutting down: do not expect more */
+	bool stray;      /* its host runs a resource of a role to which it has no claim */
 	/* It does not know yet which epochs up to this one it used before its host restarted; 0 if
 	 * it knows. */
 	uint64_t unsure_epoch;

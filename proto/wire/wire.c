@@ -53,6 +53,7 @@ enum {
 	BIT_LEAVING = 1 << 3,
 	BIT_STRAY = 1 << 4,
 	BIT_UNSURE = 1 << 5,
+	BIT_STATE_ID = 1 << 6, /* in place of relearned_ms, which goes with the initial one only */
 	BIT_GENERATION = 1 << 7,
 };
 
@@ -100,11 +101,13 @@ static void put_membership(struct writer *writer, const struct heartbeat *heartb
 
 	bits |= heartbeat->stray ? BIT_STRAY : 0u;
 	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
+	bits |= heartbeat->state_id != STATE_ID_INITIAL ? BIT_STATE_ID : 0u;
 	bits |= heartbeat->has_generation ? BIT_GENERATION : 0u;
 	writer_put(writer, heartbeat->voters, 8);
 	writer_put(writer, heartbeat->config, 8);
 	writer_put(writer, bits, 1);
-	writer_put(writer, heartbeat->relearned_ms, 4);
+	writer_put(writer,
+	           (bits & BIT_STATE_ID) != 0 ? heartbeat->state_id : heartbeat->relearned_ms, 4);
 	writer_put(writer, heartbeat->pause_counter, 4);
 	if (heartbeat->unsure_epoch != 0)
 		writer_put(writer, heartbeat->unsure_epoch, 8);
@@ -124,7 +127,9 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
 	heartbeat->stray = (bits & BIT_STRAY) != 0;
 	heartbeat->has_generation = (bits & BIT_GENERATION) != 0;
-	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
+	const uint32_t either = (uint32_t)reader_take(reader, 4);
+	heartbeat->state_id = (bits & BIT_STATE_ID) != 0 ? either : STATE_ID_INITIAL;
+	heartbeat->relearned_ms = (bits & BIT_STATE_ID) != 0 ? UINT32_MAX : either;
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;
 	get_readiness(reader, &heartbeat->readiness);
@@ -349,7 +354,12 @@ static enum code get_clock(struct reader *reader, struct heartbeat *heartbeat, s
 
 /* The sender's generation, and the choice of the next one. */
 
-enum { BIT_UNSETTLED = 1 << 0, BIT_JOINING = 1 << 1, BIT_OTHERS_OFF = 1 << 2 };
+enum {
+	BIT_UNSETTLED = 1 << 0,
+	BIT_JOINING = 1 << 1,
+	BIT_OTHERS_OFF = 1 << 2,
+	BIT_CONTESTED = 1 << 3
+};
 
 static void put_id(struct writer *writer, struct generation_id id)
 {
@@ -371,6 +381,7 @@ static void put_change(struct writer *writer, struct change change)
 {
 	writer_put(writer, change.kind, 1);
 	writer_put(writer, change.member, 8);
+	writer_put(writer, change.state_id, 4);
 }
 
 static struct change get_change(struct reader *reader)
@@ -378,6 +389,7 @@ static struct change get_change(struct reader *reader)
 	struct change change;
 	change.kind = (enum change_kind)reader_take(reader, 1);
 	change.member = reader_take(reader, 8);
+	change.state_id = (uint32_t)reader_take(reader, 4);
 	return change;
 }
 
@@ -391,11 +403,14 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	writer_put(writer,
 	           (succession->is_unsettled ? BIT_UNSETTLED : 0u) |
 	               (succession->is_joining ? BIT_JOINING : 0u) |
+	               (succession->is_contested ? BIT_CONTESTED : 0u) |
 	               (forcing->others_are_off ? BIT_OTHERS_OFF : 0u),
 	           1);
 	writer_put(writer, report->voters.count, 1);
-	for (uint8_t i = 0; i < report->voters.count; i++)
+	for (uint8_t i = 0; i < report->voters.count; i++) {
 		writer_put(writer, report->voters.ids[i], 8);
+		writer_put(writer, report->voters.state_ids[i], 4);
+	}
 	writer_put(writer, succession->promised, 8);
 	writer_put(writer, succession->accepted, 8);
 	put_change(writer, succession->change);
@@ -419,12 +434,16 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	const uint64_t bits = reader_take(reader, 1);
 	succession->is_unsettled = (bits & BIT_UNSETTLED) != 0;
 	succession->is_joining = (bits & BIT_JOINING) != 0;
+	succession->is_contested = (bits & BIT_CONTESTED) != 0;
 	forcing->others_are_off = (bits & BIT_OTHERS_OFF) != 0;
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 	if (count == 0 || count > MEMBERS_MAX)
 		return error_set(error, CODE_INVALID, "%u voters, 1 to %d", count, MEMBERS_MAX);
-	for (report->voters.count = 0; report->voters.count < count;)
-		report->voters.ids[report->voters.count++] = reader_take(reader, 8);
+	report->voters.count = count;
+	for (uint8_t i = 0; i < count; i++) {
+		report->voters.ids[i] = reader_take(reader, 8);
+		report->voters.state_ids[i] = (uint32_t)reader_take(reader, 4);
+	}
 	succession->promised = reader_take(reader, 8);
 	succession->accepted = reader_take(reader, 8);
 	succession->change = get_change(reader);
@@ -493,8 +512,9 @@ static_assert(FIXED_BYTES + LARGEST_BYTES <= WIRE_BODY_BYTES, "a page holds the 
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,
               "a page holds all echoes and everybody who was switched off");
 
-static_assert(FIXED_BYTES + WIRE_SECTION_BYTES + WIRE_GENERATION_BYTES <= WIRE_BODY_BYTES,
-              "a page holds all echoes and a generation");
+static_assert(FIXED_BYTES + WIRE_SECTION_BYTES + WIRE_GENERATION_BYTES <=
+                  WIRE_BODY_BYTES + (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
+              "a page holds a generation, and all echoes without their paths");
 
 static bool has_generation(const struct heartbeat *heartbeat)
 {

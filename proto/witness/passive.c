@@ -37,7 +37,6 @@
 #include "proto/lease/lease.h"
 #include "proto/lease/peer_limits.h"
 #include "proto/lease/record.h"
-#include "proto/lease/recovery.h"
 #include "proto/lease/role_table.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
@@ -51,6 +50,13 @@ enum { TIMES_PER_LEASE = 3 };
 bool passive_is_missing(const struct member *m, uint8_t r)
 {
 	return (m->passive.missing >> r & 1) != 0;
+}
+
+/* For witness_votes.voters; never 0. */
+static uint64_t force_mark(const struct member *m)
+{
+	const struct generation_id id = m->membership.stored.id;
+	return (uint64_t)id.force << 32 | id.tag | 1;
 }
 
 void passive_begin(struct member *m, uint64_t version)
@@ -228,10 +234,9 @@ static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct insta
 }
 
 /*
- * It votes among one set of voters, as any voter does, but cannot be restarted with another set. So
- * it follows the members: a node that holds a role by a majority of them claims it for that set. A
- * node that was left out when the voters were changed has no such majority any more, and without
- * this it could own a role by its own vote and that of the witness.
+ * Its vote counts in every generation since the same force: an earlier one has no majority without
+ * a member that has left it (handover.c). That does not hold of a node that was off for a force. So
+ * a majority of the members claims the witness for their force, and that node no longer gets it.
  */
 static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
@@ -450,7 +455,9 @@ static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witn
 		free_at = step->now;
 	else if (report.endless && !is_same)
 		free_at = INSTANT_NEVER;
-	recovery_promise(step, promise);
+	/* The handover waits for the longest promise, and the holder may have lost its state. */
+	if (instant_before(step->now, free_at) && m->membership.stored.is_unsettled)
+		record_need_promise(step, promise);
 	epochs_hear_role(step, &report, false);
 	record_hear(step, r, &report.record);
 	if (m->relearning)
@@ -519,24 +526,13 @@ static void hear_votes(struct step *step, uint8_t w)
 	}
 }
 
-static bool has_disbelieved_vote(const struct member *m)
-{
-	for (uint8_t r = 0; r < m->role_count; r++)
-		if (passive_is_missing(m, r) && find(&m->passive.votes, m->roles[r].id) != NULL)
-			return true;
-	return false;
-}
-
 /* It vouches for epochs and commands like a member that was heard whole: see epochs.c. `asked_at`:
  * what it says was true at that moment or later. A role that it has long lacked is new there, or
- * has had no owner since the witness was reset. Further waiting would be in vain, as no vote can be
- * written there while this member recovers. */
+ * has had no owner since the witness was reset. */
 static void vouch(struct step *step, uint8_t w, struct instant asked_at)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[w];
-	if (m->relearning && has_disbelieved_vote(m))
-		return;
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		if (passive_is_missing(m, r) &&
 		    !step_reached(step, instant_plus(m->passive.missing_since[r],
@@ -551,7 +547,7 @@ static void hear_newest(struct step *step, uint8_t w, const struct witness_votes
 	struct member *m = step->m;
 	struct passive *passive = &m->passive;
 	bool is_news = !only_renews(&passive->votes, votes);
-	if (votes->voters != 0)
+	if (votes->voters != 0 && votes->voters != force_mark(m))
 		m->peers[w].voters = votes->voters;
 	passive->is_known = true;
 	passive->highest = votes->mark.version;
@@ -697,7 +693,7 @@ static struct witness_vote free_vote(const struct member *m, uint8_t r,
 {
 	const struct role *role = &m->roles[r];
 	const bool gives_back =
-	    old->holder == m->self_id && m->passive.votes.voters == m->voters_id;
+	    old->holder == m->self_id && m->passive.votes.voters == force_mark(m);
 	return (struct witness_vote){.role = role->id,
 	                             .top = higher(old->top, gives_back ? 0 : role->voter.seen),
 	                             .record = newer(&old->record, &role->stored)};
@@ -740,7 +736,7 @@ static void write_votes(const struct member *m, struct witness_request *out)
 	out->follows = starts_over ? passive->older : passive->votes.mark;
 	if (!starts_over)
 		out->votes = passive->votes;
-	out->votes.voters = m->voters_id;
+	out->votes.voters = force_mark(m);
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if ((passive->writes >> r & 1) == 0)
 			continue;

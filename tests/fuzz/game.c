@@ -147,6 +147,9 @@ static void lie_of_itself(struct game *g, struct heartbeat *page)
 	uint8_t bits = (uint8_t)game_take(g, 1);
 	page->paused = (bits & 1) != 0;
 	page->relearning = (bits & 2) != 0;
+	page->state_id = !page->relearning   ? STATE_ID_INITIAL
+	                 : (bits & 128) != 0 ? 7
+	                                     : STATE_ID_UNKNOWN;
 	page->abstaining = (bits & 4) != 0;
 	page->leaving = (bits & 8) != 0;
 	page->stray = (bits & 16) != 0;
@@ -275,9 +278,9 @@ static struct change take_change(struct game *g, const struct voters *voters)
 {
 	const uint64_t id = g->setup.members[game_take(g, 1) % GAME_MEMBERS].id;
 	const struct change changes[] = {
-	    {CHANGE_NONE, 0},
-	    {CHANGE_RENEW, 0},
-	    {voters_contain(voters, id) ? CHANGE_REMOVE : CHANGE_ADD, id},
+	    {CHANGE_NONE, 0, 0},
+	    {CHANGE_ADD, id, 7},
+	    {voters_contain(voters, id) ? CHANGE_REMOVE : CHANGE_ADD, id, 0},
 	    g->member->membership.stance.desired,
 	};
 	return changes[game_take(g, 1) % 4];
@@ -309,6 +312,7 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 		    (struct forcing){page->sender, (bits & 8) != 0, m->membership.stored.id, ""};
 	}
 	its->is_unsettled = (bits & 16) != 0 && !generation_is_first(its->id);
+	its->is_contested = its->is_unsettled && (bits & 64) != 0;
 	its->is_joining = (bits & 32) != 0;
 	its->promised = take_ballot(g);
 	its->change = take_change(g, &said.voters);

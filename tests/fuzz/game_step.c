@@ -28,7 +28,6 @@ void game_setup(struct setup *setup, uint8_t bits)
 	setup->cluster_id = 1;
 	setup->config_digest = 1;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
-	setup->may_force = true;
 	setup->drop_voter_after = span_ms(bits >= 192 ? 3000 : 0);
 	setup->min_voters = 2;
 	setup->member_count = GAME_MEMBERS;

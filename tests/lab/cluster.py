@@ -241,12 +241,21 @@ class Cluster(Faults, base.Cluster):
         """Starts all daemons and waits until every role is up on its best node; a prober for each
         address."""
         self.start_all()
+        self.wait_admitted()
         for role in self.roles:
             self.wait_up_on_best(role.name, (role.nodes or self.nodes)[0])
             if role.vip:
                 self.probe(role.name).wait_owner(self.owner(role.name), WAIT)
         self.wait_all_agree()
         return self
+
+    def wait_admitted(self, timeout=2 * WAIT):
+        """A member that starts after the cluster was formed has its vote a promise later."""
+        def is_admitted(name):
+            status = self.status(name)
+            return status and not status.json["relearning"] \
+                and not status.json["file_voters_differ"]
+        self.wait_for(lambda: all(map(is_admitted, self.running())), "all are admitted", timeout)
 
     def wait_up_on_best(self, role, best):
         """Moves it there if that one was late; the owner refuses until it may vote."""

@@ -174,16 +174,6 @@ MUTANTS = [
         "a command is acknowledged when a majority has it on disk",
         killers=("proto/record", "sim")),
     Mutant(
-        "relearned-from-the-empty", "proto/lease/recovery.c", "if (heard == others)",
-        "if (heard > 0)",
-        "two members that lost their disks do not recover from each other",
-        killers=("scenario/state-lost-two-of-five",)),
-    Mutant(
-        "relearned-from-one", "proto/lease/recovery.c",
-        "if (!is_enough && !all_new)", "if (heard == 0)",
-        "a member that lost its disk votes only after hearing so many that nothing is missed",
-        killers=("proto/member", "sim")),
-    Mutant(
         "learned-from-first-pages", "proto/wire/page_set.c",
         "has_end = (has_end || is_first) && (set->pages >> i & 1) != 0;",
         "has_end = has_end || is_first;",
@@ -261,16 +251,9 @@ MUTANTS = [
         killers=("proto/peers",)),
     Mutant(
         "all-are-new", "proto/receive.c",
-        "peer->new_with_us = page->relearning || overlapped || is_kept;",
-        "peer->new_with_us = page->relearning || overlapped || is_kept || true;",
+        "(overlapped || is_kept)", "(overlapped || is_kept || true)",
         "only members that were without memory together may do without a majority",
         killers=("proto/peers", "sim")),
-    Mutant(
-        "promise-not-relearned", "proto/lease/recovery.c",
-        "m->abstain_until = instant_later(before, instant_plus(m->started_at, longest));",
-        "(void)longest;",
-        "a member that lost its disk abstains for the longest promise anybody knows of",
-        killers=("scenario/state-lost-long-promise",)),
     Mutant(
         "command-follows-nothing", "proto/policy/command.c",
         "(!already && !record_is_followed(&role->record, asked->request->follows))) {",
@@ -317,8 +300,7 @@ MUTANTS = [
         killers=("proto/voter", "sim")),
     Mutant(
         "fenced-promise-forgotten", "proto/lease/snapshot.c",
-        ".endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER,",
-        ".endless = false,",
+        "kept->endless && can_be_fenced(m, kept->holder)", "false",
         "a restart of the process does not give a promise without an end one",
         killers=("proto/fence", "sim:fenced", "sim")),
     Mutant(
@@ -362,13 +344,12 @@ MUTANTS = [
         killers=("proto/election",)),
     Mutant(
         "disks-without-a-vote", "proto/lease/record.c",
-        "if (p != m->setup->self && peer_counts(m, p, now) && heard->known &&",
-        "if (p != m->setup->self && peer_is_fresh(m, p, now) && heard->known &&",
+        "peer_counts(m, p, now)", "peer_is_fresh(m, p, now)",
         "only disks of voters acknowledge a command",
         killers=("proto/record",)),
     Mutant(
         "own-disk-without-a-vote", "proto/lease/record.c",
-        "uint8_t votes = voters_contain(&m->voters, m->self_id);", "uint8_t votes = 1;",
+        "voters_contain(&m->voters, m->self_id) && ", "",
         "the owner's own disk counts only if it votes",
         killers=("proto/record",)),
     Mutant(

@@ -5,7 +5,8 @@ from mutant import Mutant
 
 LAYERS = [
     Mutant(
-        "older-state-is-trusted", "daemon/state/store.c", "\tdurable->relearning = true;\n", "",
+        "older-state-is-trusted", "daemon/state/store.c",
+        "durable->state_id = STATE_ID_UNKNOWN;", "",
         "a member whose newest state is lost learns from the others before it votes",
         killers=("daemon/store",)),
     Mutant(

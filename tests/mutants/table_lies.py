@@ -37,16 +37,6 @@ LIES = [
         "a page that was not believed does not end the relearning",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "first-start-beside-memory", "proto/lease/recovery.c",
-        "some_remember |= peer_limits_is_ahead(m, p);", "",
-        "it is no first start while somebody tells of high epochs",
-        killers=("proto/liar_numbers",)),
-    Mutant(
-        "disbelieved-witness-vouches", "proto/witness/passive.c",
-        "m->relearning && has_disbelieved_vote(m)", "m->left && has_disbelieved_vote(m)",
-        "nor does a vote of a passive witness that was not believed end it",
-        killers=("proto/passive",)),
-    Mutant(
         "lone-word-counts-always", "proto/lease/peer_limits.c",
         "against < quorum_of(m->voters.count))", "against <= MEMBERS_MAX)",
         "one member alone cannot make another abstain again and again",
@@ -92,8 +82,8 @@ LIES = [
         "a new owner has a higher epoch than the record",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "any-promise-heard", "proto/lease/recovery.c",
-        "longest = promise_capped(longest);", "",
+        "any-promise-heard", "proto/voters/handover.c",
+        "promise_capped(page->longest_promise)", "page->longest_promise",
         "nobody abstains for a longer promise than there can be",
         killers=("proto/liar_numbers",)),
     Mutant(

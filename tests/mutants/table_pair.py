@@ -7,6 +7,14 @@ RACES = ("sim:pair-races",)
 
 PAIR = [
     Mutant(
+        "pair-ignores-accepted-change", "proto/state/voter_set.c",
+        "(void)change_apply(membership->next.change, &next);", "",
+        "a node that accepted other voters does not continue alone", killers=("proto/two_node",)),
+    Mutant(
+        "pair-reuses-lost-epochs", "proto/voters/paxos.c", "voters.count == 1 ? 2 : 1", "1",
+        "a node skips the generation that its partner may have used alone and forgotten",
+        killers=("scenario/two-nodes-fence-stale",)),
+    Mutant(
         "pair-fences-after-boot", "proto/voters/two_node.c",
         "(pair->is_current || is_confirmed(m, step->now))",
         "(m->persisted > 0 || is_confirmed(m, step->now))",
@@ -28,13 +36,8 @@ PAIR = [
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
         "a node that says that it leaves does not continue alone", killers=("proto/two_node",)),
     Mutant(
-        "pair-ignores-accepted-change", "proto/state/voter_set.c",
-        "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
-        "(accepted.kind <= CHANGE_RENEW)",
-        "a node that accepted other voters does not continue alone", killers=("proto/two_node",)),
-    Mutant(
         "pair-accepts-under-own-lease", "proto/voters/paxos.c",
-        "two_node_allows(step, asks->proposal)", "true",
+        "two_node_allows(step, asks.proposal)", "true",
         "no other voters are accepted while a lease rests on a node's own vote alone",
         killers=("scenario/two-nodes-fence-operator",)),
     Mutant(
@@ -46,11 +49,6 @@ PAIR = [
         "pair-fences-while-disarmed", "proto/voters/two_node.c", "!disarm_is_on(m, step->now)",
         "true",
         "a disarmed pair fences nobody", killers=("scenario/two-nodes-fence-partition",)),
-    Mutant(
-        "pair-reuses-lost-epochs", "proto/voters/two_node.c",
-        "epochs_skip(step);", "",
-        "a node skips the epochs that its partner may have used alone and forgotten",
-        killers=("scenario/two-nodes-fence-stale",)),
     Mutant(
         "pair-trusts-full-disk", "proto/voters/two_node.c",
         "return m->persisted >= m->pair.trial;", "return true;",

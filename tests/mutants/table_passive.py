@@ -119,9 +119,9 @@ PASSIVE = [
         killers=("proto/passive_harm",)),
     Mutant(
         "witness-dated-by-answer", "proto/witness/passive.c",
-        "\trecovery_promise(step, promise);",
+        "\tepochs_hear_role(step, &report, false);",
         "\tif (report.holder == m->self_id) report.by.seq = m->seq;\n"
-        "recovery_promise(step, promise);",
+        "epochs_hear_role(step, &report, false);",
         "its own name in a vote tells a claimant nothing about when it was given",
         killers=("proto/passive",)),
     Mutant(

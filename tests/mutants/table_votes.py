@@ -7,6 +7,13 @@ from mutant import Mutant
 
 VOTES = [
     Mutant(
+        "endless-vote-not-stored", "proto/lease/snapshot.c", "if (!can_be_fenced(m, vote.holder))",
+        "if (true)", "a vote that does not expire outlasts a reboot",
+        killers=("scenario/fence-after-reboot",)),
+    Mutant(
+        "endless-vote-said-early", "proto/page.c", " && role->vote_write_seq == 0", "",
+        "and is on disk before it counts", killers=("scenario/fence-vote-not-stored",)),
+    Mutant(
         "open-tags-for-ever", "proto/wire/session_keys.c",
         "return !instant_before(now, session->paired_until);", "return now.ns != 0;",
         "in the name of a member that was heard with a tag of the pair nobody uses an open one",
@@ -221,7 +228,7 @@ VOTES = [
         killers=("proto/sharing", "sim/rolling")),
     Mutant(
         "distrust-forgotten", "proto/lease/snapshot.c",
-        "\tif (kept->relearning)\n\t\tm->relearning = m->state_lost = true;\n", "",
+        "kept->state_id != m->state_id", "false",
         "a member that distrusts its disk does so also after a restart of its process",
         killers=("proto/snapshot",)),
     Mutant(

@@ -8,8 +8,8 @@ import pytest
 from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
-TOLD = {"quorum-forced", "forced-quorum-open", "force-refused", "generation-disbelieved", "joining",
-        "join-over", "voters-changed"}
+TOLD = {"quorum-forced", "forced-quorum-open", "force-contested", "joining", "join-over",
+        "voters-changed"}
 
 
 def story(cluster, name):
@@ -82,6 +82,56 @@ In any case, commands that the new voters do not know of are lost.
         assert "no longer joining" in told
     assert re.search(r"^generation 2, forced: alpha, beta, gamma\nlast forced on gamma by user \d+ "
                      r"at \S+: fire$", cluster.command("alpha", "quorum")[1], re.M)
+
+
+def force_alone(cluster, name):
+    """Returns the epoch at which it then owns the role."""
+    cluster.wait_for(lambda: (status := cluster.status(name)) and status.heard() <= {name},
+                     f"{name} is alone")
+    cluster.wait_for(lambda: force(cluster, name, name, "--others-are-off", "--dry-run")[0] == 0,
+                     "the others count as off")
+    code, out, err = force(cluster, name, name, "--others-are-off")
+    assert code == 0, out + err
+    cluster.wait_up("web", name)
+    return cluster.status(name).epoch("web")
+
+
+def test_a_site_that_boots_before_its_link_returns_follows_the_forced_side(make, calm):
+    """Its node is drained, or the role would run twice until then."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.must("alpha", "drain", "--keep-roles", "alpha")
+    cluster.power_off("alpha")
+    cluster.power_off("w1")
+    force_alone(cluster, "beta")
+    cluster.probe("web").wait_owner("beta")
+    assert "alpha, w1: not heard since quorum was forced" in cluster.command("beta", "status")[1]
+    cluster.isolate("beta")
+    since = boottime()
+    for name in ("alpha", "w1"):
+        cluster.power_on(name)
+    for name in ("alpha", "w1"):
+        cluster.wait_log(name, "may vote", since)
+    with calm(cluster, seconds=cluster.promise):
+        cluster.heal()
+        cluster.wait_voters("alpha", "beta", "w1")
+
+
+def test_a_second_force_outranks_one_that_it_does_not_know(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.power_off("alpha")
+    cluster.power_off("w1")
+    force_alone(cluster, "beta")
+    for _ in range(2):
+        cluster.power_off("beta")
+        cluster.power_on("beta")
+        cluster.wait_up("web", "beta")
+    epoch = cluster.status("beta").epoch("web")
+    cluster.power_off("beta")
+    cluster.power_on("alpha")
+    assert force_alone(cluster, "alpha") > epoch
+    cluster.power_on("beta")
+    cluster.wait_voters("alpha", "beta")
+    assert cluster.status("beta").json["generation"]["forced_on"] == "alpha"
 
 
 def test_half_of_the_voters_are_forced_while_the_others_live(make):

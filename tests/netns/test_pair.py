@@ -3,6 +3,7 @@
 at the plug."""
 
 import pathlib
+import shutil
 import signal
 
 import pytest
@@ -148,3 +149,38 @@ def test_a_new_worker_goes_on_with_the_fencing(pair):
     cluster.upgrade("beta")
     pair.confirm("alpha")
     cluster.wait_up("web", "beta")
+
+
+def test_a_node_that_continued_alone_follows_a_later_force(pair):
+    cluster = pair.cluster
+    for _ in range(2):
+        cluster.end_daemon("alpha", signal.SIGTERM)
+        pair.wait_state("alone", "beta")
+        cluster.start("alpha")
+        pair.wait_state("ready", *NODES)
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    pair.wait_state("alone", "beta")
+    cluster.must("beta", "drain", "--keep-roles", "beta")
+    cluster.power_off("beta")
+    cluster.start("alpha")
+    pair.wait_state("barred", "alpha")
+    cluster.must("alpha", "force-quorum", "--voters", "alpha", "--others-are-off", "--reason", "x")
+    pair.power_on("beta")
+    pair.wait_state("ready", *NODES)
+    assert cluster.status("beta").json["generation"]["forced_on"] == "alpha"
+
+
+def test_a_disk_that_is_lost_just_after_a_rejoin_needs_no_operator(pair):
+    cluster = pair.cluster
+    cluster.end_daemon("beta", signal.SIGTERM)
+    pair.wait_state("alone", "alpha")
+    cluster.start("beta")
+    cluster.wait_log("alpha", "beta has a vote")
+    for name in NODES:
+        cluster.power_off(name)
+    shutil.rmtree(cluster.members["beta"].directory / "state")
+    (cluster.members["beta"].directory / "state").mkdir()
+    for name in NODES:
+        pair.power_on(name)
+    cluster.wait_up("web")
+    pair.wait_state("ready", *NODES)

@@ -91,7 +91,7 @@ def test_a_voter_without_its_state_says_so_and_abstains(make, calm, harm, word):
         cluster.wait_for(lambda: cluster.status("w1"), "w1 is there")
         assert cluster.status("w1").is_abstaining
         cluster.wait_log("w1", word)
-    cluster.wait_for(lambda: not cluster.status("w1").is_abstaining, "it votes again")
+    cluster.wait_admitted()
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
 

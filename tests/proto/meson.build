@@ -5,7 +5,7 @@ proto_tests = [
   'auth',
   'brief',
   'bytes',
-  'catch_up',
+  'membership',
   'cause',
   'clear',
   'client_path',

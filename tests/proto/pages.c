@@ -255,6 +255,14 @@ static void add_matches(struct heartbeat *page, struct random *random)
 	keep_if_valid(page, &made);
 }
 
+static void add_state(struct heartbeat *page, struct random *random)
+{
+	page->relearning = random_upto(random, 1) == 0;
+	const uint32_t either = (uint32_t)random_bits(random);
+	page->state_id = page->relearning ? either : STATE_ID_INITIAL;
+	page->relearned_ms = page->relearning ? UINT32_MAX : either;
+}
+
 static void add_readiness(struct heartbeat *page, struct random *random)
 {
 	const uint64_t bits = random_upto(random, 1) == 0 ? 0 : random_upto(random, 0x1fffff);
@@ -283,8 +291,7 @@ struct heartbeat page_random(struct random *random)
 	page.config = random_bits(random);
 	page.roles_id = random_upto(random, 1) == 0 ? 0 : some_id(random);
 	page.paused = random_upto(random, 1) == 0;
-	page.relearning = random_upto(random, 1) == 0;
-	page.relearned_ms = (uint32_t)random_bits(random);
+	add_state(&page, random);
 	page.pause_counter = (uint32_t)random_bits(random);
 	page.abstaining = random_upto(random, 1) == 0;
 	page.leaving = random_upto(random, 1) == 0;
@@ -401,8 +408,9 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->timing.release.ns == b->timing.release.ns && a->voters == b->voters &&
 	       a->config == b->config && a->roles_id == b->roles_id && a->paused == b->paused &&
 	       a->relearning == b->relearning && a->longest_promise.ns == b->longest_promise.ns &&
-	       a->relearned_ms == b->relearned_ms && a->pause_counter == b->pause_counter &&
-	       a->abstaining == b->abstaining && a->leaving == b->leaving && a->stray == b->stray &&
+	       a->relearned_ms == b->relearned_ms && a->state_id == b->state_id &&
+	       a->pause_counter == b->pause_counter && a->abstaining == b->abstaining &&
+	       a->leaving == b->leaving && a->stray == b->stray &&
 	       a->unsure_epoch == b->unsure_epoch &&
 	       memcmp(&a->readiness, &b->readiness, sizeof a->readiness) == 0 &&
 	       a->has_requests == b->has_requests && a->echo_count == b->echo_count &&

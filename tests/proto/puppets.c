@@ -23,7 +23,7 @@ struct voters puppets_voters(unsigned members)
 
 struct change puppets_change(enum change_kind kind, uint8_t member)
 {
-	return (struct change){kind, member + 1u};
+	return (struct change){kind, member + 1u, 0};
 }
 
 struct succession succession_second(void)
@@ -45,8 +45,7 @@ static void fill_setup(struct setup *setup, uint8_t self, unsigned file)
 	                        .timing = {span_ms(200), span_ms(2000), span_ms(500)},
 	                        .self = self,
 	                        .member_count = PUPPETS,
-	                        .role_count = 1,
-	                        .may_force = true};
+	                        .role_count = 1};
 	setup->roles[0] = (struct setup_role){.id = ROLE, .node_count = W, .nodes = {A, B, C, D}};
 	for (uint8_t i = 0; i < PUPPETS; i++)
 		setup->members[i] = (struct setup_member){.id = i + 1u,
@@ -121,6 +120,8 @@ static struct heartbeat page_of(struct puppets *p, uint8_t i)
 	    .longest_promise = puppet->longest_promise,
 	    .voters = generation_digest(&puppet->said.succession, &puppet->said.voters),
 	    .relearning = puppet->relearning,
+	    .state_id =
+		puppet->relearning && puppet->state_id == 0 ? STATE_ID_UNKNOWN : puppet->state_id,
 	    .abstaining = puppet->abstaining,
 	    .relearned_ms = UINT32_MAX,
 	    .echo_count = p->page.stamp.incarnation != 0,

@@ -18,6 +18,7 @@ enum { A_PROMISE = 14, A_MOMENT = 4 };
 struct puppet {
 	bool is_silent, relearning, abstaining;
 	bool grants;           /* whatever the real member claims */
+	uint32_t state_id;     /* 0: the initial one, or none while it is relearning */
 	uint32_t echoes_ahead; /* by so many incarnations */
 	struct span longest_promise;
 	struct generation_report said;

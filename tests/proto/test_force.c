@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a forced quorum would mean, who refuses it, when it opens, and how the others return.
+ * What a forced quorum would mean, who contests it, when it opens, and how the others return.
  */
 #include <check.h>
 #include <stdlib.h>
@@ -27,8 +27,8 @@ static struct force_plan plan(const struct puppets *p, uint16_t voters)
 static bool force(struct puppets *p, uint16_t voters, bool others_are_off)
 {
 	puppets_step(p, (struct event){.kind = EVENT_FORCE,
-	                               .as.force = {voters, others_are_off, "root: fire\n"}});
-	return p->disk.succession.id.force == 1;
+	                               .as.force = {voters, others_are_off, "root: fire\n", 0}});
+	return p->disk.succession.id.force != 0;
 }
 
 static bool grants(struct puppets *p, uint8_t owner)
@@ -47,8 +47,8 @@ START_TEST(what_cannot_be_forced)
 	puppets_beat(p, A_PROMISE);
 	ck_assert_uint_eq(plan(p, SET_D).verdict, FORCE_WITHOUT_SELF);
 	ck_assert_uint_eq(plan(p, SET_AB).verdict, FORCE_UNREACHABLE);
-	p->setup.may_force = false;
-	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_DISABLED);
+	p->member.membership.next.id.number = UINT32_MAX;
+	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_EXHAUSTED);
 	free(p);
 }
 END_TEST
@@ -60,7 +60,6 @@ START_TEST(half_of_the_voters_are_safe_by_themselves)
 	ck_assert(force(p, SET_AB, false));
 	ck_assert(p->decided[DECISION_FORCED]);
 	ck_assert_str_eq(p->disk.succession.forcing.reason, "root: fire?");
-	ck_assert_uint_lt(p->disk.reserved_epoch, 10 * EPOCH_BLOCK);
 	free(p);
 }
 END_TEST
@@ -95,47 +94,49 @@ START_TEST(it_is_not_safe_while_the_generation_before_may_be_in_force)
 END_TEST
 
 static const struct succession with_w = {
-    .promised = 1, .accepted = 1, .change = {CHANGE_ADD, W + 1}};
+    .promised = 1, .accepted = 1, .change = {CHANGE_ADD, W + 1, 0}};
 
-START_TEST(it_is_not_safe_if_a_named_voter_has_accepted_gone_on_or_forgotten)
+START_TEST(it_is_not_safe_if_a_named_voter_has_accepted_or_forgotten)
 {
 	struct puppets *p = maker(SET_ABCD, SET_B);
 	p->of[B].relearning = true;
+	p->of[B].state_id = 7;
 	puppets_beat(p, 1);
 	ck_assert(plan(p, SET_AB).risk == RISK_FORGOTTEN && plan(p, SET_AB).who == B);
 	p->of[B].relearning = false;
 	puppets_enter(p, SET_B, with_w, SET_ABCD);
 	puppets_beat(p, 1);
 	ck_assert_uint_eq(plan(p, SET_AB).risk, RISK_PENDING);
-	puppets_enter(p, SET_B, succession_second(), SET_ALL);
-	puppets_beat(p, 1);
-	ck_assert_uint_eq(plan(p, SET_AB).risk, RISK_PENDING);
 	free(p);
 }
 END_TEST
 
-/* B is real. A has forced the two of them, and W follows it; it lies about being open. */
-static bool comes(struct succession own, bool has_disk)
+/* B is real, and A has forced the two of them. With all members it always opens. */
+static bool opens_without_the_others(struct succession own, bool is_contested)
 {
 	struct puppets *p = puppets_new(B, SET_ABCD, SET_ABCD);
 	p->disk.succession = own;
 	puppets_silence(p, SET_C | SET_D, true);
-	puppets_enter(p, SET_A | SET_W, succession_forced(A, false), SET_AB);
-	p->of[W].said.succession.is_unsettled = false;
-	puppets_boot(p, has_disk);
+	puppets_enter(p, SET_ALL, succession_forced(A, false), SET_AB);
+	p->of[A].said.succession.is_contested = is_contested;
+	puppets_boot(p, true);
+	puppets_beat(p, A_MOMENT);
+	puppets_boot(p, true);
+	puppets_beat(p, 3 * A_PROMISE);
+	const bool is_open = p->decided[DECISION_FORCE_OPEN];
+	puppets_silence(p, SET_C | SET_D, false);
 	puppets_beat(p, 2 * A_PROMISE);
-	const bool has_come = p->disk.succession.id.force == 1;
-	ck_assert(has_come || p->decided[DECISION_FORCE_REFUSED]);
+	ck_assert(p->decided[DECISION_FORCE_OPEN]);
 	free(p);
-	return has_come;
+	return is_open;
 }
 
-START_TEST(such_a_voter_refuses)
+START_TEST(such_a_voter_contests_it)
 {
-	ck_assert(comes((struct succession){0}, true));
-	ck_assert(!comes(with_w, true));
-	ck_assert(!comes(succession_second(), true));
-	ck_assert(!comes((struct succession){0}, false));
+	ck_assert(opens_without_the_others((struct succession){0}, false));
+	ck_assert(!opens_without_the_others((struct succession){0}, true));
+	ck_assert(!opens_without_the_others(with_w, false));
+	ck_assert(!opens_without_the_others(succession_second(), false));
 }
 END_TEST
 
@@ -144,7 +145,7 @@ START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
 	struct puppets *p = maker(SET_ALL, SET_B);
 	struct membership_view view;
 	p->of[C].is_silent = false;
-	p->of[C].relearning = true;
+	p->of[C].said.succession.is_joining = true;
 	puppets_beat(p, A_MOMENT);
 	ck_assert(force(p, SET_ABC, true));
 	puppets_enter(p, SET_B, p->disk.succession, SET_ABC);
@@ -275,20 +276,18 @@ END_TEST
 START_TEST(an_owner_that_renews_at_the_passive_witness_is_not_off)
 {
 	struct cluster *c = cluster_new_parted();
-	c->setups[B].may_force = true;
 	ck_assert_uint_eq(member_plan_force(&c->members[B], SET_B, c->now).alive, SET_A);
 	cluster_free(c);
 }
 END_TEST
 
 /* What a thief of the witness can leave behind: the owner has promised a ballot, the standby doubts
- * its state, and the witness is set up anew. The thief may have had the voters renewed before. */
+ * its state, and the witness is set up anew. The thief may have had the voters changed before. */
 static struct cluster *after_theft(uint32_t generation)
 {
 	struct cluster *c = cluster_settled(false);
 	struct durable disks[2];
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
-		c->setups[i].may_force = true;
 		cluster_kill(c, i);
 	}
 	for (uint8_t i = A; i <= B; i++) {
@@ -296,7 +295,7 @@ static struct cluster *after_theft(uint32_t generation)
 		disks[i].succession.id.number = generation;
 	}
 	disks[A].succession.promised = 16;
-	disks[B].relearning = true;
+	disks[B].state_id = STATE_ID_UNKNOWN;
 	cluster_boot(c, A, &disks[A], NULL);
 	cluster_boot(c, B, &disks[B], NULL);
 	cluster_run(c, span_ms(10000));
@@ -305,44 +304,15 @@ static struct cluster *after_theft(uint32_t generation)
 	return c;
 }
 
-static enum hindrance hindrance_at(const struct cluster *c, uint8_t member)
+START_TEST(one_voter_with_its_state_replaces_all_others)
 {
-	struct membership_view view;
-	member_view_membership(&c->members[member], c->now, &view);
-	return view.hindrance;
-}
-
-START_TEST(a_promise_keeps_no_majority_from_recovering_in_the_first_generation)
-{
-	struct cluster *c = after_theft(0);
-	cluster_kill(c, A);
-	cluster_run(c, span_ms(10000));
-	ck_assert_uint_eq(cluster_owner(c), B);
-	cluster_free(c);
-}
-END_TEST
-
-START_TEST(later_it_is_said_that_only_force_helps_and_it_does)
-{
-	struct cluster *c = after_theft(1);
-	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
-	ck_assert_uint_eq(hindrance_at(c, A), HINDRANCE_FORGOTTEN);
-	struct durable disk;
-	(void)member_durable(&c->members[C], &disk);
-	cluster_kill(c, C);
-	cluster_run(c, span_ms(3000));
-	ck_assert_uint_eq(hindrance_at(c, A), HINDRANCE_NO_QUORUM);
-	cluster_boot(c, C, &disk, NULL);
-	cluster_run(c, span_ms(3000));
-	cluster_step(c, A, (struct event){.kind = EVENT_FORCE, .as.force = {SET_ABC, false, ""}});
-	(void)member_durable(&c->members[C], &disk);
-	disk.succession.is_joining = true;
-	cluster_boot(c, C, &disk, NULL);
-	cluster_run(c, span_ms(20000));
-	cluster_kill(c, A);
-	cluster_run(c, span_ms(10000));
-	ck_assert_uint_eq(cluster_owner(c), B);
-	cluster_free(c);
+	for (uint32_t generation = 0; generation < 2; generation++) {
+		struct cluster *c = after_theft(generation);
+		cluster_kill(c, A);
+		cluster_run(c, span_ms(10000));
+		ck_assert_uint_eq(cluster_owner(c), B);
+		cluster_free(c);
+	}
 }
 END_TEST
 
@@ -353,8 +323,8 @@ int main(void)
 	    half_of_the_voters_are_safe_by_themselves,
 	    fewer_need_all_other_members_off_and_leap_over_their_epochs,
 	    it_is_not_safe_while_the_generation_before_may_be_in_force,
-	    it_is_not_safe_if_a_named_voter_has_accepted_gone_on_or_forgotten,
-	    such_a_voter_refuses,
+	    it_is_not_safe_if_a_named_voter_has_accepted_or_forgotten,
+	    such_a_voter_contests_it,
 	    it_opens_a_promise_after_all_its_voters_were_heard_whole,
 	    no_vote_is_renewed_before_it_is_open,
 	    an_owner_that_hears_of_it_gives_up_at_once,
@@ -364,8 +334,7 @@ int main(void)
 	    a_joining_member_has_no_vote_until_it_has_found_the_forced_side,
 	    it_is_not_safe_where_an_owner_may_hold_without_a_majority,
 	    an_owner_that_renews_at_the_passive_witness_is_not_off,
-	    a_promise_keeps_no_majority_from_recovering_in_the_first_generation,
-	    later_it_is_said_that_only_force_helps_and_it_does,
+	    one_voter_with_its_state_replaces_all_others,
 	};
 	return suite_run(&(struct suite){.name = "force"}, tests);
 }

@@ -187,7 +187,8 @@ END_TEST
 START_TEST(a_vote_of_another_generation_does_not_count_even_among_the_same_voters)
 {
 	struct puppets *p = candidate();
-	puppets_enter(p, SET_B, succession_second(), SET_ABC);
+	puppets_enter(p, SET_C, succession_second(), SET_ABC);
+	puppets_beat(p, 1);
 	p->of[B].grants = true;
 	puppets_beat(p, A_PROMISE);
 	ck_assert_uint_eq(p->member.roles[0].claim.won, 0);
@@ -216,44 +217,6 @@ static struct puppets *without_memory(unsigned voters, unsigned file)
 	puppets_boot(p, false);
 	return p;
 }
-
-START_TEST(without_memory_it_learns_only_where_no_ballot_was_promised)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	p->of[A].said.succession.promised = 16;
-	puppets_beat(p, 3 * A_PROMISE);
-	ck_assert(p->page.relearning);
-	puppets_enter(p, SET_ALL, succession_second(), SET_ABC);
-	puppets_beat(p, A_PROMISE + 2 * A_MOMENT);
-	ck_assert(!p->page.relearning);
-	ck_assert_uint_eq(p->disk.succession.id.number, 1);
-	free(p);
-}
-END_TEST
-
-START_TEST(without_memory_it_learns_nothing_from_those_that_are_joining)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	puppets_enter(p, SET_ALL, (struct succession){.is_joining = true}, SET_ABC);
-	puppets_beat(p, 3 * A_PROMISE);
-	ck_assert(p->page.relearning);
-	free(p);
-}
-END_TEST
-
-/* Only C knew what was decided with the voter that has just left. */
-START_TEST(without_memory_it_learns_nothing_where_nobody_can_settle)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	puppets_enter(p, SET_ALL, succession_second(), SET_B | SET_C);
-	puppets_beat(p, 3 * A_PROMISE);
-	ck_assert(p->page.relearning);
-	p->of[B].said.succession.is_unsettled = false;
-	puppets_beat(p, A_MOMENT);
-	ck_assert(!p->page.relearning);
-	free(p);
-}
-END_TEST
 
 START_TEST(new_members_begin_no_cluster_beside_one_that_runs)
 {
@@ -289,20 +252,6 @@ START_TEST(without_memory_it_is_not_the_only_voter_again)
 	puppets_beat(p, 4 * A_PROMISE);
 	ck_assert_uint_eq(p->disk.voters.count, 1);
 	ck_assert(p->page.relearning);
-	free(p);
-}
-END_TEST
-
-START_TEST(the_wait_begins_anew_if_one_of_its_majority_lost_its_disk)
-{
-	struct puppets *p = in_second();
-	p->of[D].is_silent = true;
-	puppets_beat(p, A_PROMISE / 2);
-	puppets_enter(p, SET_B, (struct succession){0}, SET_ABC);
-	puppets_beat(p, 1);
-	puppets_enter(p, SET_B, succession_second(), SET_ABCD);
-	puppets_beat(p, A_PROMISE - 2);
-	ck_assert(p->disk.succession.is_unsettled);
 	free(p);
 }
 END_TEST
@@ -409,13 +358,9 @@ int main(void)
 	    an_owner_stays,
 	    a_vote_of_another_generation_does_not_count_even_among_the_same_voters,
 	    after_a_reboot_only_a_settled_member_vouches_for_epochs,
-	    without_memory_it_learns_only_where_no_ballot_was_promised,
-	    without_memory_it_learns_nothing_from_those_that_are_joining,
-	    without_memory_it_learns_nothing_where_nobody_can_settle,
 	    new_members_begin_no_cluster_beside_one_that_runs,
 	    new_members_listen_for_the_others_while_they_abstain,
 	    without_memory_it_is_not_the_only_voter_again,
-	    the_wait_begins_anew_if_one_of_its_majority_lost_its_disk,
 	    an_owner_does_not_wait_for_the_disks_of_its_voters,
 	    a_majority_begins_a_cluster_however_late_the_last_of_it_starts,
 	    a_majority_begins_a_cluster_although_one_restarts_meanwhile,

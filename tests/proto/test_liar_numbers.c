@@ -42,6 +42,12 @@ static void expect_takeover(struct cluster *c)
 	ck_assert_uint_lt(epoch_of_owner(c), HIGH);
 }
 
+static bool has_vote(const struct cluster *c, uint8_t member)
+{
+	const struct member *m = &c->members[member];
+	return !m->relearning && voters_contain(&m->voters, m->self_id);
+}
+
 static bool disbelieves(const struct cluster *c, uint8_t member, uint8_t peer)
 {
 	struct peer_view view;
@@ -111,6 +117,8 @@ static void remember_one_life_more(struct cluster *c, struct heartbeat *page)
 START_TEST(one_member_alone_cannot_make_another_abstain_again_and_again)
 {
 	struct cluster *c = cluster_settled(false);
+	lie_for(c, remember_one_life_more, 500);
+	cluster_run(c, span_ms(6000));
 	lie_for(c, remember_one_life_more, 60000);
 	ck_assert_uint_eq(c->members[BETA].incarnation, 3);
 	ck_assert(!c->members[BETA].abstaining);
@@ -152,7 +160,7 @@ START_TEST(the_first_of_two_that_report_a_clone_is_not_called_a_liar)
 		cluster_run(c, span_ms(400));
 		if (i > 0)
 			hear_clone_of_beta(c, THIRD);
-		cluster_run(c, span_ms(3000));
+		cluster_run(c, span_ms(6000));
 	}
 	ck_assert_uint_eq(c->members[BETA].incarnation, 9);
 	ck_assert(!cluster_decided(c, BETA, DECISION_INCARNATION_DISBELIEVED));
@@ -196,8 +204,7 @@ START_TEST(an_epoch_that_one_voter_alone_remembers_is_waited_for_and_not_forgott
 	reboot_without_state(c, BETA);
 	for (unsigned s = 0; s < 120; s++) {
 		cluster_run(c, span_ms(1000));
-		const struct member *beta = &c->members[BETA];
-		ck_assert(beta->relearning || beta->roles[0].voter.top >= remembered);
+		ck_assert(!has_vote(c, BETA) || c->members[ALPHA].roles[0].voter.top >= remembered);
 	}
 	expect_takeover(c);
 	ck_assert_uint_gt(epoch_of_owner(c), remembered);
@@ -214,8 +221,8 @@ START_TEST(a_member_that_is_not_believed_shows_that_this_is_no_first_start)
 	cluster_run(c, span_ms(1000));
 	reboot_without_state(c, ALPHA);
 	cluster_run(c, span_ms(10000));
-	ck_assert(c->members[BETA].relearning);
-	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	ck_assert_uint_ne(c->members[BETA].state_id, STATE_ID_INITIAL);
+	ck_assert(cluster_owner(c) == NO_MEMBER || epoch_of_owner(c) > HIGH);
 	cluster_free(c);
 }
 END_TEST
@@ -284,7 +291,7 @@ START_TEST(of_two_with_the_last_epoch_one_does_not_recover_while_the_other_has_i
 	struct cluster *c = with_two_at_the_last_epoch();
 	reboot_without_state(c, BETA);
 	cluster_run(c, span_ms(20000));
-	ck_assert(c->members[BETA].relearning);
+	ck_assert(!has_vote(c, BETA));
 	ck_assert_uint_lt(c->members[BETA].reserved_epoch, HIGH);
 	cluster_free(c);
 }
@@ -298,7 +305,7 @@ START_TEST(two_with_the_last_epoch_recover_what_the_third_remembers)
 	reboot_without_state(c, BETA);
 	cluster_run(c, span_ms(1000));
 	reboot_without_state(c, THIRD);
-	cluster_run(c, span_ms(10000));
+	cluster_run(c, span_ms(20000));
 	ck_assert_uint_gt(epoch_of_owner(c), 5000);
 	expect_takeover(c);
 	cluster_free(c);
@@ -404,12 +411,12 @@ static void know_of_a_long_promise(struct cluster *c, struct heartbeat *page)
 	page->longest_promise = span_us(UINT32_MAX);
 }
 
-START_TEST(nobody_abstains_for_a_longer_promise_than_there_can_be)
+START_TEST(no_member_waits_for_a_longer_promise_than_there_can_be)
 {
 	struct cluster *c = cluster_settled(false);
 	reboot_without_state(c, BETA);
 	lie_for(c, know_of_a_long_promise, 1000);
-	const struct span left = instant_since(c->members[BETA].abstain_until, c->now);
+	const struct span left = instant_since(c->members[ALPHA].membership.settles_at, c->now);
 	ck_assert_int_gt(left.ns, span_ms(LONGEST_MS - 2000).ns);
 	ck_assert_int_lt(left.ns, span_ms(LONGEST_MS).ns);
 	cluster_free(c);
@@ -470,7 +477,7 @@ int main(void)
 	    a_role_that_was_stopped_with_the_last_counter_can_be_started,
 	    a_role_that_runs_with_the_last_counter_can_be_stopped,
 	    a_record_of_an_epoch_to_come_does_not_end_each_lease_until_then,
-	    nobody_abstains_for_a_longer_promise_than_there_can_be,
+	    no_member_waits_for_a_longer_promise_than_there_can_be,
 	    nor_for_one_that_an_older_version_has_stored,
 	    a_node_that_pretends_to_have_given_way_does_not_keep_another_asking,
 	};

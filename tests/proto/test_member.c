@@ -340,7 +340,6 @@ START_TEST(other_voters_do_not_count)
 	power_off(c, BETA);
 	cluster_run(c, span_ms(20000));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
-	ck_assert(cluster_decided(c, ALPHA, DECISION_VOTERS_DIFFER));
 	cluster_free(c);
 }
 END_TEST

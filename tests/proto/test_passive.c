@@ -249,20 +249,6 @@ START_TEST(a_version_far_ahead_is_not_believed)
 }
 END_TEST
 
-/* Also after the time for which it waits for a vote that is not there at all. */
-START_TEST(nothing_is_recovered_from_a_vote_whose_epoch_is_not_believed)
-{
-	struct cluster *c = cluster_new_with_votes();
-	c->store.votes.votes[0].top = EPOCH_MAX;
-	c->store.cached[ALPHA] = c->store.cached[BETA] = true;
-	c->store.answers[BETA] = c->store.votes;
-	cluster_boot(c, BETA, NULL, NULL);
-	cluster_run(c, span_times(MINUTE, 2));
-	ck_assert(c->members[BETA].relearning);
-	cluster_free(c);
-}
-END_TEST
-
 START_TEST(a_daemon_that_is_restarted_goes_on_with_its_vote)
 {
 	struct cluster *c = cluster_new_with_votes();
@@ -352,7 +338,6 @@ int main(void)
 	    a_shorter_lease_does_not_shorten_the_wait_of_others,
 	    a_role_without_an_owner_gets_its_vote_and_a_new_disk_learns,
 	    a_version_far_ahead_is_not_believed,
-	    nothing_is_recovered_from_a_vote_whose_epoch_is_not_believed,
 	    a_daemon_that_is_restarted_goes_on_with_its_vote,
 	    a_vote_for_a_process_that_ended_delays_the_next_by_one_promise,
 	    its_votes_as_bytes,

@@ -74,7 +74,11 @@ START_TEST(a_new_machine_does_not_take_the_votes_of_the_one_that_it_replaces)
 	cluster_run(c, span_divided(c->setups[ALPHA].timing.lease, 2));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_run(c, MINUTE);
-	ck_assert_uint_eq(cluster_owner(c), SHARE);
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	cluster_kill(c, ALPHA);
+	c->store.silent = false;
+	cluster_run(c, MINUTE);
+	ck_assert_uint_ne(cluster_owner(c), NO_MEMBER);
 	cluster_free(c);
 }
 END_TEST

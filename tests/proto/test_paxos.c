@@ -4,12 +4,11 @@
  */
 #include <check.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "tests/proto/puppets.h"
 #include "tests/suite.h"
 
-static const struct change add_d = {CHANGE_ADD, D + 1}, add_w = {CHANGE_ADD, W + 1};
+static const struct change add_d = {CHANGE_ADD, D + 1, 0}, add_w = {CHANGE_ADD, W + 1, 0};
 
 static void ask(struct puppets *p, uint8_t proposer, uint64_t ballot, struct change proposal)
 {
@@ -120,66 +119,13 @@ START_TEST(nothing_is_said_before_it_is_on_disk)
 }
 END_TEST
 
-START_TEST(a_change_that_is_not_wanted_takes_the_word_of_two_voters)
-{
-	struct puppets *p = puppets_running(C, SET_ABCD, SET_ALL);
-	const struct change remove_c = puppets_change(CHANGE_REMOVE, C);
-	puppets_wish(p, SET_ABCD, add_w);
-	accept(p, A, 16, remove_c);
-	ask(p, A, 32, remove_c);
-	ck_assert_uint_eq(p->disk.succession.accepted, 0);
-	accept(p, B, 16, remove_c);
-	puppets_beat(p, A_MOMENT);
-	ck_assert_uint_eq(p->disk.succession.accepted, 32);
-	free(p);
-}
-END_TEST
-
 START_TEST(a_voter_without_a_wish_promises_nothing)
 {
 	struct puppets *p = puppets_running(C, SET_ABC, SET_ABC);
 	puppets_wish(p, SET_A, add_d);
-	accept(p, A, 16, add_d);
 	ask(p, A, 16, add_d);
 	puppets_beat(p, A_PROMISE);
 	ck_assert(succession_is_blank(&p->disk.succession));
-	free(p);
-}
-END_TEST
-
-START_TEST(a_promise_that_came_to_nothing_is_said_only_to_a_member_without_memory)
-{
-	struct puppets *p = acceptor();
-	struct kept kept;
-	ask(p, A, 16, (struct change){0});
-	puppets_enter(p, SET_ALL, (struct succession){0}, SET_ABC);
-	p->setup.members[D].votes = false;
-	puppets_boot(p, true);
-	puppets_beat(p, A_PROMISE);
-	ck_assert(!p->page.has_generation);
-	p->of[B].relearning = true;
-	puppets_beat(p, 2);
-	ck_assert_uint_eq(p->section.succession.promised, 16);
-	ck_assert_uint_eq(p->section.stance.desired.kind, CHANGE_RENEW);
-	p->of[A].is_silent = true;
-	puppets_beat(p, A_PROMISE);
-	ck_assert(p->section.stance.desired.kind == CHANGE_NONE &&
-	          p->section.succession.promised == 16);
-	member_keep(&p->member, &kept);
-	memset(&p->member, 0, sizeof p->member);
-	member_init(&p->member, &p->setup, &p->disk, &kept, 1, p->now);
-	puppets_step(p, (struct event){.kind = EVENT_DEADLINE});
-	ck_assert_uint_eq(p->section.succession.promised, 16);
-	free(p);
-}
-END_TEST
-
-START_TEST(ballots_are_not_used_up)
-{
-	struct puppets *p = acceptor();
-	ask(p, A, UINT64_MAX, (struct change){0});
-	ck_assert_uint_gt(p->disk.succession.promised, 0);
-	ck_assert_uint_lt(p->disk.succession.promised, UINT64_C(1) << 23);
 	free(p);
 }
 END_TEST
@@ -212,18 +158,10 @@ START_TEST(what_may_be_decided_is_proposed_again)
 	struct puppets *p = proposer(SET_ABC, SET_ABCD, add_d);
 	p->of[C].said.stance.desired = (struct change){0};
 	accept(p, B, 1, add_w);
+	puppets_wish(p, SET_B, add_w);
+	puppets_beat(p, 2 * A_MOMENT);
 	promise(p, SET_B);
 	ck_assert(change_equal(p->section.stance.proposal, add_w));
-	free(p);
-}
-END_TEST
-
-START_TEST(what_cannot_be_decided_is_dropped)
-{
-	struct puppets *p = proposer(SET_ABC, SET_ABCD, add_d);
-	accept(p, B, 1, add_w);
-	promise(p, SET_B | SET_C);
-	ck_assert(change_equal(p->section.stance.proposal, add_d));
 	free(p);
 }
 END_TEST
@@ -235,13 +173,15 @@ START_TEST(of_two_accepted_changes_the_later_counts)
 	puppets_wish(p, SET_D | SET_W, (struct change){0});
 	accept(p, B, 2, remove_d);
 	accept(p, C, 1, puppets_change(CHANGE_REMOVE, B));
+	puppets_wish(p, SET_B | SET_C, remove_d);
+	puppets_beat(p, 2 * A_MOMENT);
 	promise(p, SET_B | SET_C);
 	ck_assert(change_equal(p->section.stance.proposal, remove_d));
 	free(p);
 }
 END_TEST
 
-START_TEST(no_ballot_begins_while_a_file_differs_or_a_program_is_older)
+START_TEST(no_ballot_begins_while_a_file_differs)
 {
 	struct puppets *p = puppets_running(A, SET_ABC, SET_ABCD);
 	struct membership_view view;
@@ -271,15 +211,14 @@ START_TEST(nobody_is_added_that_cannot_vote_yet)
 }
 END_TEST
 
-START_TEST(one_voter_is_enough_for_a_change_that_the_file_allows)
+START_TEST(what_a_member_without_its_state_says_it_accepted_does_not_count)
 {
 	struct puppets *p = acceptor();
-	const struct change remove_c = puppets_change(CHANGE_REMOVE, C);
-	p->setup.drop_voter_after = span_ms(1);
-	p->setup.min_voters = 2;
-	accept(p, A, 16, remove_c);
-	ask(p, A, 32, remove_c);
-	ck_assert_uint_eq(p->disk.succession.accepted, 32);
+	ask(p, A, 16, add_d);
+	p->of[B].relearning = true;
+	accept(p, B, 16, add_d);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->disk.succession.id.number, 0);
 	free(p);
 }
 END_TEST
@@ -292,18 +231,14 @@ int main(void)
 	    nothing_is_accepted_below_the_promise_even_after_a_reboot,
 	    what_was_accepted_is_said_after_a_reboot,
 	    nothing_is_said_before_it_is_on_disk,
-	    a_change_that_is_not_wanted_takes_the_word_of_two_voters,
 	    a_voter_without_a_wish_promises_nothing,
-	    a_promise_that_came_to_nothing_is_said_only_to_a_member_without_memory,
-	    ballots_are_not_used_up,
 	    a_proposal_waits_for_the_promises_of_all_that_take_part,
 	    half_of_the_voters_begin_no_ballot,
 	    what_may_be_decided_is_proposed_again,
-	    what_cannot_be_decided_is_dropped,
 	    of_two_accepted_changes_the_later_counts,
-	    no_ballot_begins_while_a_file_differs_or_a_program_is_older,
+	    no_ballot_begins_while_a_file_differs,
 	    nobody_is_added_that_cannot_vote_yet,
-	    one_voter_is_enough_for_a_change_that_the_file_allows,
+	    what_a_member_without_its_state_says_it_accepted_does_not_count,
 	};
 	return suite_run(&(struct suite){.name = "paxos"}, tests);
 }

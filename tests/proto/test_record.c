@@ -56,14 +56,17 @@ START_TEST(the_disk_of_an_owner_without_a_vote_acknowledges_nothing)
 END_TEST
 
 /* It counts with other voters, so what it grants and stores is for another cluster. */
+static void name_other_voters(struct cluster *c, struct heartbeat *page)
+{
+	(void)c;
+	page->voters++;
+}
+
 START_TEST(the_disk_of_a_member_that_counts_with_other_voters_acknowledges_nothing)
 {
 	struct cluster *c = cluster_settled(false);
-	static struct durable disk;
-	member_durable(&c->members[THIRD], &disk);
-	c->setups[THIRD].members[BETA].votes = false;
-	disk.voters = setup_voters(&c->setups[THIRD]);
-	cluster_boot(c, THIRD, &disk, NULL);
+	c->lie = name_other_voters;
+	c->liar = THIRD;
 	cluster_run(c, span_ms(8000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	expect_no_answer_until_written(c, BETA);

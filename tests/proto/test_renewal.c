@@ -129,6 +129,7 @@ static const size_t CHANGES[] = {
     offsetof(struct heartbeat, paused),
     offsetof(struct heartbeat, pause_counter),
     offsetof(struct heartbeat, relearning),
+    offsetof(struct heartbeat, state_id),
     offsetof(struct heartbeat, abstaining),
     offsetof(struct heartbeat, leaving),
     offsetof(struct heartbeat, unsure_epoch),

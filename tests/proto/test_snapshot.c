@@ -73,8 +73,8 @@ START_TEST(a_disk_that_was_found_too_old_is_not_trusted_after_a_restart)
 	struct kept kept;
 	member_durable(&c->members[THIRD], &disk);
 	member_keep(&c->members[THIRD], &kept);
-	ck_assert(!disk.relearning && !kept.relearning);
-	kept.relearning = true;
+	ck_assert(disk.state_id == kept.state_id);
+	kept.state_id = 7;
 	c->deaf[THIRD] = true;
 	cluster_boot(c, THIRD, &disk, &kept);
 	ck_assert(c->members[THIRD].relearning);

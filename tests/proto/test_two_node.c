@@ -23,7 +23,7 @@ static void fill(struct node *n, bool is_current, struct change accepted)
 {
 	struct setup *setup = &n->setup;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
-	setup->is_pair = setup->may_force = true;
+	setup->is_pair = true;
 	setup->member_count = 2;
 	for (uint8_t i = 0; i < 2; i++)
 		setup->members[i] = (struct setup_member){
@@ -76,9 +76,9 @@ END_TEST
 
 START_TEST(a_node_that_has_accepted_other_voters_does_not_fence)
 {
-	ck_assert(fences(CURRENT, (struct change){CHANGE_RENEW, 0}));
-	ck_assert(!fences(CURRENT, (struct change){CHANGE_REMOVE, SELF}));
-	ck_assert(!fences(CURRENT, (struct change){CHANGE_ADD, THIRD}));
+	ck_assert(fences(CURRENT, (struct change){CHANGE_REMOVE, PARTNER, 0}));
+	ck_assert(!fences(CURRENT, (struct change){CHANGE_REMOVE, SELF, 0}));
+	ck_assert(!fences(CURRENT, (struct change){CHANGE_ADD, THIRD, 0}));
 }
 END_TEST
 

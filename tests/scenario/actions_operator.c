@@ -101,7 +101,7 @@ static bool take_layer(struct plan *plan, const char *word)
 
 static void make_pair(struct plan *plan)
 {
-	plan->is_pair = plan->may_force = true;
+	plan->is_pair = true;
 	plan->fence_max = plan->fence_delay.ns = (int64_t)FENCE_MS * MS;
 }
 
@@ -117,8 +117,6 @@ static bool take_flag(struct draft *draft, const char *word)
 		                                            .delay = MS / 5,
 		                                            .late = INT64_C(5000) * MS,
 		                                            .reorders = true};
-	else if (strcmp(word, "changing") == 0)
-		draft->plan.may_force = true;
 	else if (strcmp(word, "pair") == 0)
 		make_pair(&draft->plan);
 	else if (strcmp(word, "older") == 0)

@@ -43,7 +43,7 @@ bool action_force(struct stage *stage, const struct words *words)
 	static const char *const verdicts[FORCE_VERDICTS] = {
 	    [FORCE_SAFE] = "safe by itself",
 	    [FORCE_IF_OFF] = "safe only if the others are off",
-	    [FORCE_DISABLED] = "switched off",
+	    [FORCE_EXHAUSTED] = "no number is left",
 	    [FORCE_NOT_NODE] = "no voting node",
 	    [FORCE_WITHOUT_SELF] = "not among the voters",
 	    [FORCE_HAS_QUORUM] = "there is a quorum",

@@ -5,19 +5,16 @@
  */
 #include "tests/sim/changes.h"
 
-#include "proto/voters/membership.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/takeover.h"
-#include "tests/world/show.h"
 
 /* Of the longest promise: for one change, and for what follows a ballot that fails. */
-enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 4 };
+enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20 };
 
 void changes_draw(struct run *run, struct plan *plan)
 {
 	if (run->changes == NULL)
 		return;
-	plan->may_force = true;
 	plan->min_voters = rng_chance(&run->rng, 750) ? 2 : 3;
 	if (rng_chance(&run->rng, 500))
 		plan->drop_voter_after =
@@ -33,7 +30,7 @@ static bool is_formed(struct world *world)
 	for (uint8_t h = 0; h < world->plan.member_count && !*is_formed; h++) {
 		const struct disk *disk = &world->hosts[h].disk;
 		if (!world->plan.members[h].is_passive &&
-		    (!disk->has || disk->now.relearning || world->check.lost[h]))
+		    (!disk->has || !voters_have_admitted(world, h) || world->check.lost[h]))
 			return false;
 	}
 	return *is_formed = true;
@@ -204,56 +201,25 @@ static bool arrive(struct run *run)
 	return false;
 }
 
-/* What the manual says where it is stuck: all are named, on the node that has come furthest; who
- * does not follow starts again as joining. */
-static void rescue(struct run *run)
+/* What `status` advises where every voter has lost its state, and nowhere else. */
+static bool rescue(struct run *run)
 {
 	struct world *world = run->world;
 	uint16_t all = 0;
-	uint8_t best = NO_MEMBER;
-	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		const struct host *host = &world->hosts[h];
-		if (host->state != HOST_RUNNING)
-			continue;
-		all |= (uint16_t)(1u << h);
-		if (world->plan.members[h].is_node && host->setup.members[h].votes &&
-		    (best == NO_MEMBER ||
-		     generation_newer(host->member->membership.stored.id,
-		                      world->hosts[best].member->membership.stored.id)))
-			best = h;
-	}
-	story_tell(world, NO_MEMBER, "(the operator comes to the rescue)");
-	for (uint8_t h = 0; h < world->plan.member_count && world->story.sink != NULL; h++)
-		show_host(world, h, world->story.sink, world->story.context);
-	run->rescues++;
-	if (best != NO_MEMBER && run->rescues != 2 && voters_force(world, best, all, false))
-		return;
-	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		world->hosts[h].voters.joins = true;
-		reload(run, h);
-	}
-}
-
-/* As failoverd-protocol(7) admits: a forced quorum that not all follow; too few voters with a
- * memory to finish a change; or one that a single voter accepted, and perhaps one that forgot. */
-static bool needs_operator(const struct world *world)
-{
+	uint8_t maker = NO_MEMBER;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];
 		struct membership_view view;
 		if (host->state != HOST_RUNNING)
 			continue;
+		all |= member_bit(h);
 		member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
-		if (world->check.voters.forced > 0 &&
-		    (view.ahead != 0 || view.succession->is_joining))
-			return true;
-		if (world->check.has_lost &&
-		    !membership_has_quorum(host->member, host->member->now))
-			return true;
-		if (host->member->relearning && view.accepted == 1)
-			return true;
+		if (view.hindrance == HINDRANCE_FORGOTTEN && world->plan.members[h].is_node &&
+		    host->setup.members[h].votes)
+			maker = h;
 	}
-	return false;
+	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
+	       voters_force(world, maker, all, false);
 }
 
 static void roll_out(struct run *run, uint16_t votes)
@@ -283,13 +249,10 @@ bool changes_heal(struct run *run)
 	roll_out(run, votes);
 	if (world->plan.is_pair && !pair_let_agents_end(run))
 		return false;
-	while (!arrive(run) && !world->check.violated) {
-		if (needs_operator(world) && run->rescues < RESCUES)
-			rescue(run);
-		else
+	while (!arrive(run) && !world->check.violated)
+		if (!rescue(run))
 			check_violation(world,
 			                "the voters are not those of the file after healing");
-	}
 	if (world->check.violated)
 		return false;
 	if (world->plan.is_pair)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An operator who forces the quorum whenever the command allows it, and does what it asks: the
- * others are off until it is open, and then start as joining. Only one side is ever forced.
+ * An operator who forces the quorum whenever the command allows it, and knows only what the node
+ * shows and what was typed before. The others are off until it is open; they return with --join, or
+ * by themselves without.
  */
 #include "tests/sim/changes.h"
 
@@ -10,22 +11,10 @@
 /* Leases for which the operator waits: for the others to fall silent, and for it to open. */
 enum { SILENT_LEASES = 6, OPEN_LEASES = 25 };
 
-static bool is_later_chain(struct generation_id id, struct generation_id than)
+/* Otherwise another side was forced, and has to be off. */
+static bool shows_last_force(const struct world *world, uint8_t h)
 {
-	id.number = than.number = 0;
-	return generation_newer(id, than);
-}
-
-static bool is_on_forced_side(const struct world *world, uint8_t h)
-{
-	const struct generation_id own = world->hosts[h].member->membership.next.id;
-	for (uint8_t i = 0; i < world->plan.member_count; i++) {
-		const struct host *host = &world->hosts[i];
-		if (is_later_chain(host->disk.now.succession.id, own) ||
-		    (host_is_up(host) && is_later_chain(host->member->membership.next.id, own)))
-			return false;
-	}
-	return true;
+	return world->hosts[h].member->membership.stored.id.force == world->check.voters.last_force;
 }
 
 static uint16_t draw_named(struct run *run, uint8_t h)
@@ -42,7 +31,6 @@ static uint16_t draw_named(struct run *run, uint8_t h)
 	return named;
 }
 
-/* An older program cannot join. */
 static void switch_off(struct run *run, uint16_t others)
 {
 	struct world *world = run->world;
@@ -59,15 +47,14 @@ void changes_force(struct run *run)
 {
 	struct world *world = run->world;
 	const uint8_t h = chaos_host(run);
-	if (run->forcing.is_on || world->hosts[h].state != HOST_RUNNING ||
-	    !is_on_forced_side(world, h))
+	if (run->forcing.is_on || world->hosts[h].state != HOST_RUNNING)
 		return;
 	const uint16_t named = draw_named(run, h);
 	const struct force_plan plan = voters_plan_force(world, h, named);
-	if (plan.verdict == FORCE_SAFE) {
+	if (plan.verdict == FORCE_SAFE && shows_last_force(world, h)) {
 		story_tell(world, h, "(force-quorum with the hosts 0x%x)", named);
 		(void)voters_force(world, h, named, false);
-	} else if (plan.verdict == FORCE_IF_OFF && rng_chance(&run->rng, 400)) {
+	} else if (plan.verdict <= FORCE_IF_OFF && rng_chance(&run->rng, 400)) {
 		switch_off(run, plan.others);
 		run->forcing =
 		    (struct operator_force){.is_on = true,
@@ -110,7 +97,7 @@ static void type(struct run *run)
 	struct world *world = run->world;
 	struct operator_force *forcing = &run->forcing;
 	const struct host *host = &world->hosts[forcing->host];
-	if (host->state != HOST_RUNNING || !is_on_forced_side(world, forcing->host))
+	if (host->state != HOST_RUNNING)
 		return;
 	const struct force_plan plan = voters_plan_force(world, forcing->host, forcing->named);
 	if (plan.verdict > FORCE_IF_OFF || plan.alive != 0)
@@ -141,7 +128,7 @@ void changes_force_go_on(struct run *run)
 	if (forcing->is_typed && is_open(run)) {
 		if (rng_chance(&run->rng, 500))
 			part(run);
-		changes_let_return(run, true);
+		changes_let_return(run, rng_chance(&run->rng, 600));
 	} else if (!forcing->is_typed && is_late) {
 		changes_let_return(run, false);
 	} else if (!forcing->is_typed || is_late) {

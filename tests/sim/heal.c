@@ -56,8 +56,9 @@ static bool has_not_learned(const struct world *world, uint8_t h)
 	bool is_hindered = world->plan.network.severed_count > 0;
 	for (uint8_t i = 0; i < world->plan.member_count; i++)
 		is_hindered = is_hindered || world->plan.members[i].has_other_file;
-	return (is_hindered || !is_new) && (!host->disk.has || host->disk.now.relearning ||
-	                                    (is_up && host->member->relearning));
+	return (is_hindered || !is_new) &&
+	       (!host->disk.has || host->disk.now.state_id == STATE_ID_UNKNOWN ||
+	        (is_up && host->member->relearning));
 }
 
 /* Somebody remembers a later incarnation of it: an old copy of its disk was put back, and it loses

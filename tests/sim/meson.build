@@ -28,7 +28,8 @@ endif
 test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
 test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
   timeout: 600)
-foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing', 'random-policy']
+foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing',
+  'random-policy']
   test(profile, sim, args: ['--profile', profile, '--takeovers', '1000'], suite: 'sim',
     timeout: 600)
 endforeach

@@ -178,8 +178,9 @@ static void report_timed(const struct total *total)
 	       all, total->timed_with_returns, timed[DELAY_NONE]);
 	printf("sim: the others waited: %" PRIu64 " for fencing, %" PRIu64
 	       " for the end of disarm, %" PRIu64 " for a passive witness, %" PRIu64
+	       " for a change of the voters, %" PRIu64
 	       " for a script that was heard to be still stopping\n",
-	       timed[DELAY_FENCING], timed[DELAY_DISARM], timed[DELAY_PASSIVE],
+	       timed[DELAY_FENCING], timed[DELAY_DISARM], timed[DELAY_PASSIVE], timed[DELAY_CHANGE],
 	       timed[DELAY_SCRIPT]);
 }
 

@@ -28,6 +28,7 @@ struct loss {
 	int64_t plain_at;                 /* a promise and that after `at` */
 	int64_t fencing, disarm, polling; /* waits that are known at that moment */
 	int64_t return_at[MEMBERS_MAX];   /* INT64_MAX: it does not */
+	uint32_t generation;              /* its number, on the disk of the owner */
 	bool has_returns;
 	int64_t back_at; /* when the owner did; INT64_MAX: it has not */
 };
@@ -266,12 +267,20 @@ static int64_t script_wait(const struct world *world, const struct loss *loss, u
 	               : shorter(wait, clock_true_span(&host->clock, host->setup.timing.lease));
 }
 
+/* A request for votes ends with its generation, as when a member returns without its state. */
+static int64_t change_wait(const struct world *world, const struct loss *loss)
+{
+	const uint32_t changes = voters_newest(world)->succession.id.number - loss->generation;
+	return changes * (retry(world) + 2 * world->plan.write_max);
+}
+
 /* How much later than the plain bound the role may start. *reason: the largest part of that. */
 static int64_t allowance(const struct world *world, const struct loss *loss, uint8_t role,
                          enum delay *reason)
 {
 	const int64_t waits[DELAYS] = {
 	    [DELAY_FENCING] = fencing_wait(world, loss),
+	    [DELAY_CHANGE] = change_wait(world, loss),
 	    [DELAY_DISARM] = loss->disarm,
 	    [DELAY_PASSIVE] = passive_wait(world, loss, role),
 	    [DELAY_SCRIPT] = script_wait(world, loss, role),
@@ -320,6 +329,7 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 	struct loss loss = {
 	    .kind = (enum loss_kind)rng_below(&run->rng, LOSSES),
 	    .owner = owner,
+	    .generation = world->hosts[owner].disk.now.succession.id.number,
 	    .roles = roles_to_follow(run, owner),
 	    .at = world->now,
 	    .back_at = INT64_MAX,

@@ -23,7 +23,7 @@ RULES = [
      "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record",
      "proto/lease/"),
     ("proto/state/member_state.h", "member",
-     r"incarnation|granted|gates|abstain\w+|relearn\w+|state_lost|reconfirm_since|persisted"
+     r"incarnation|granted|gates|abstain\w+|relearn\w+|state_id|reconfirm_since|persisted"
      r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*", "proto/lease/"),
 ]
 

@@ -99,11 +99,18 @@ static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
 	                                       claims(host, world->setup.roles[role].id));
 }
 
-/* Of an owner that has to be off first nothing is excused. */
+/* Its claim began behind a force, for which a host was off that has returned without --join. */
+static bool is_outdated(const struct world *world, uint8_t h, uint8_t role)
+{
+	return world->check.voters.is_outdated[h][role];
+}
+
+/* Of an owner that has to be off first nothing else is excused. */
 static bool is_excused(const struct world *world, uint8_t h, uint8_t role)
 {
-	return !world->plan.roles[role].fences &&
-	       (layers_excuse(world, h, role) || is_overdue(world, h, role));
+	return is_outdated(world, h, role) ||
+	       (!world->plan.roles[role].fences &&
+	        (layers_excuse(world, h, role) || is_overdue(world, h, role)));
 }
 
 /* `no_quorum = hold` allows a second owner. */
@@ -122,7 +129,7 @@ static void check_alone(struct world *world, uint8_t h, uint8_t role)
 		return;
 	for (uint8_t other = 0; other < world->plan.member_count; other++) {
 		const struct host *host = &world->hosts[other];
-		if (other == h || is_held(world, other, role))
+		if (other == h || is_held(world, other, role) || is_outdated(world, other, role))
 			continue;
 		if (host->stubs[role].state != STUB_DOWN && !is_excused(world, other, role))
 			check_violation(world, "two owners: %s starts on %s while it is up on %s",
@@ -164,8 +171,10 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 		check_violation(world, "%s starts on %s without a valid lease", name, where);
 	if (host->stubs[role].state != STUB_DOWN)
 		check_violation(world, "%s starts on %s before it was released there", name, where);
-	check_alone(world, h, role);
 	check_constraints(world, h, role);
+	if (is_outdated(world, h, role))
+		return;
+	check_alone(world, h, role);
 	check_epoch(world, h, role, epoch);
 	if (check->known[role] == KNOWN_STOPPED)
 		check_violation(world, "%s starts on %s after an acknowledged stop", name, where);
@@ -197,9 +206,10 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 		                story_role(world, role), story_host(world, h));
 	if (decision->kind == DECISION_SEEKING) {
 		remember(world, h, role);
+		check->voters.is_outdated[h][role] = voters_are_outdated(world, h);
 		check->contests[role] += another_seeks(world, h, role);
 	}
-	if (decision->kind != DECISION_TAKEN)
+	if (decision->kind != DECISION_TAKEN || is_outdated(world, h, role))
 		return;
 	/* An only voter wins in the step in which it seeks, and may die within that step. */
 	const bool is_again = decision->total == 1 && decision->epoch == check->taken_epoch[role] &&
@@ -245,7 +255,7 @@ static void check_role(struct world *world, uint8_t role)
 		return;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		if ((world->up[role] >> h & 1) == 0 || is_known_late(world, h) ||
-		    is_held(world, h, role))
+		    is_held(world, h, role) || is_outdated(world, h, role))
 			continue;
 		if (layers_answer(world, h, role)) {
 			if (answers != NO_MEMBER)
@@ -340,16 +350,14 @@ void check_left(struct world *world, uint8_t h)
 void check_disk_lost(struct world *world, uint8_t h)
 {
 	world->check.lost[h] = world->check.has_lost = true;
-	world->check.known_paused[h] = false;  /* a pause stands on its own node's disk alone */
+	world->check.known_paused[h] = false; /* a pause stands on its own node's disk alone */
 }
 
 void check_written(struct world *world, uint8_t h)
 {
 	struct check *check = &world->check;
-	bool learns = world->hosts[h].disk.now.relearning;
-	check->put_back[h] = check->put_back[h] && !learns;
-	if (!learns && !check->put_back[h])
-		check->lost[h] = false;
+	check->put_back[h] &= world->hosts[h].disk.now.state_id == check->put_back_id[h];
+	check->lost[h] &= check->put_back[h] || !voters_have_admitted(world, h);
 	voters_written(world, h);
 }
 

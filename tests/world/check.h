@@ -66,9 +66,10 @@ struct check {
 	unsigned contests[WORLD_ROLES_MAX]; /* somebody asked for votes while another did */
 	enum known known[WORLD_ROLES_MAX];
 	bool known_paused[MEMBERS_MAX];
-	bool lost[MEMBERS_MAX];     /* its disk was lost and it has not learned again */
-	bool put_back[MEMBERS_MAX]; /* an old copy of it was, and it has not noticed */
-	bool has_lost;              /* some disk was, at some time */
+	bool lost[MEMBERS_MAX];            /* its disk was lost and it was not admitted again */
+	bool put_back[MEMBERS_MAX];        /* an old copy of it was, and it has not noticed */
+	uint32_t put_back_id[MEMBERS_MAX]; /* the state id of that copy */
+	bool has_lost;                     /* some disk was, at some time */
 	struct voters_check voters;
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
@@ -101,7 +102,7 @@ void check_adoption(struct world *world, uint8_t host);
 /* After every event. */
 void check_turn(struct world *world);
 void check_disk_lost(struct world *world, uint8_t host);
-/* A snapshot was written; one that is not of a relearning member ends its loss. */
+/* A snapshot was written; that may end the loss of a disk. */
 void check_written(struct world *world, uint8_t host);
 /* Its machine goes on that was paused then, with its clock or not: what it asked waits as much
  * longer, and what it was asked is only read now. */

@@ -91,7 +91,7 @@ void check_request(struct world *world, uint8_t h, const struct happening *item)
 static void acknowledged(struct check *check, const struct check_request *entry)
 {
 	check->acknowledged++;
-	if (is_contested(check, entry))
+	if (is_contested(check, entry) || check->voters.is_split)
 		return;
 	switch (entry->kind) {
 	case REQUEST_STOP:

@@ -84,7 +84,7 @@ static void call_off(struct disk *disk)
 static void salvage(struct disk *disk)
 {
 	disk->now = disk->old;
-	disk->now.relearning = true;
+	disk->now.state_id = STATE_ID_UNKNOWN;
 	disk->now.incarnation++;
 	disk->now.reserved_epoch += EPOCH_BLOCK;
 }
@@ -121,6 +121,7 @@ bool disk_put_back(struct world *world, uint8_t h)
 	story_tell(world, h, "(state file replaced by an old copy)");
 	check_disk_lost(world, h);
 	world->check.put_back[h] = true;
+	world->check.put_back_id[h] = disk->copy.state_id;
 	disk->now = disk->old = disk->copy;
 	call_off(disk);
 	return true;

@@ -106,7 +106,7 @@ struct plan {
 	bool edits;          /* files are edited, so it counts what each resource is: file.h */
 	int64_t change_max;  /* the next process, which reads another, begins within this */
 	/* As in struct setup: */
-	bool may_force, is_pair;
+	bool is_pair;
 	bool has_long_turns; /* any agent ends well within fence_delay */
 	struct span drop_voter_after, fence_delay;
 	uint8_t min_voters;

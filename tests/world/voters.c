@@ -5,6 +5,7 @@
 #include "tests/world/voters.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "tests/world/world.h"
 
@@ -24,18 +25,68 @@ void voters_read(struct world *world, uint8_t h)
 	struct host *host = &world->hosts[h];
 	for (uint8_t i = 0; host->voters.votes != 0 && i < world->plan.member_count; i++)
 		host->setup.members[i].votes = (host->voters.votes >> i & 1) != 0;
-	host->setup.is_pair = world->plan.is_pair &&
-	                      setup_voters(&host->setup).count == 2;
+	host->setup.is_pair = world->plan.is_pair && setup_voters(&host->setup).count == 2;
+}
+
+static void forget_commands(struct world *world)
+{
+	for (uint8_t r = 0; r < world->plan.role_count; r++)
+		world->check.known[r] = KNOWN_NOT;
 }
 
 void voters_begin(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
 	/* As the manual asks: it would begin a cluster of its own. */
-	const bool is_alone = world->check.voters.is_formed && !host->disk.has &&
+	const bool is_alone = world->check.voters.is_formed &&
+	                      host->member->state_id == STATE_ID_UNKNOWN &&
 	                      setup_voters(&host->setup).count == 1;
 	if (host->voters.joins || is_alone)
 		member_join(host->member);
+	else if (set_has(world->check.voters.must_join, h))
+		world->check.voters.is_split = true;
+	world->check.voters.must_join &= (uint16_t)~member_bit(h);
+	if (world->check.voters.is_split)
+		forget_commands(world);
+}
+
+bool voters_are_outdated(const struct world *world, uint8_t h)
+{
+	return world->check.voters.is_split &&
+	       world->hosts[h].disk.now.succession.id.force < world->check.voters.split_force;
+}
+
+static void end_split(struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (!world->plan.members[h].is_passive && voters_are_outdated(world, h))
+			return;
+	world->check.voters.is_split = false;
+}
+
+const struct durable *voters_newest(const struct world *world)
+{
+	const struct durable *newest = &world->hosts[0].disk.now;
+	for (uint8_t h = 1; h < world->plan.member_count; h++)
+		if (generation_newer(world->hosts[h].disk.now.succession.id, newest->succession.id))
+			newest = &world->hosts[h].disk.now;
+	return newest;
+}
+
+bool voters_have_admitted(const struct world *world, uint8_t h)
+{
+	const struct durable *own = &world->hosts[h].disk.now;
+	const uint64_t id = world->setup.members[h].id;
+	return own->state_id != STATE_ID_UNKNOWN &&
+	       !generation_newer(voters_newest(world)->succession.id, own->succession.id) &&
+	       !voters_have_other_state(&own->voters, id, own->state_id) &&
+	       (voters_contain(&own->voters, id) || !world->hosts[h].setup.members[h].votes);
+}
+
+static bool are_equal(const struct voters *a, const struct voters *b)
+{
+	return memcmp(a->ids, b->ids, sizeof a->ids) == 0 &&
+	       memcmp(a->state_ids, b->state_ids, sizeof a->state_ids) == 0;
 }
 
 static void compare(struct world *world, const struct voters_seen *a, const struct voters_seen *b)
@@ -43,9 +94,9 @@ static void compare(struct world *world, const struct voters_seen *a, const stru
 	const enum change_kind kind = change_between(&a->voters, &b->voters).kind;
 	if (a->id.force != b->id.force || a->id.tag != b->id.tag)
 		return;
-	if (a->id.number == b->id.number && kind != CHANGE_RENEW)
+	if (a->id.number == b->id.number && !are_equal(&a->voters, &b->voters))
 		check_violation(world, "two sets of voters for generation %" PRIu32, a->id.number);
-	if (a->id.number + 1 == b->id.number && kind == CHANGE_NONE)
+	if (a->id.number + 1 == b->id.number && kind == CHANGE_NONE && b->voters.count > 1)
 		check_violation(world, "generation %" PRIu32 " changes several voters",
 		                b->id.number);
 }
@@ -55,19 +106,20 @@ static bool is_only_voter(const struct voters *voters, uint64_t id)
 	return voters->count == 1 && voters->ids[0] == id;
 }
 
-/* Unless an operator has forced one of them, and answers for the other. One that is joining or
- * has not recovered its state has no vote, whatever else its disk says: the file before a damaged
- * one may be from a time when it was alone. */
+/* Unless an operator has forced one of them since, and answers for the other. The file before a
+ * damaged one may be from a time when the node was alone, but it has another state id now; and
+ * a backup of that time has to join. */
 static void check_pair(struct world *world)
 {
 	for (uint8_t h = 0; h < 2; h++) {
 		const struct disk *disk = &world->hosts[h].disk;
-		if (!disk->has || disk->now.succession.id.force == 0 ||
-		    disk->now.succession.is_joining || disk->now.relearning ||
+		if (!disk->has || disk->now.succession.is_joining ||
+		    disk->now.voters.state_ids[0] != disk->now.state_id ||
 		    !is_only_voter(&disk->now.voters, world->setup.members[h].id))
 			return;
 	}
-	if (world->check.voters.forced == 0)
+	if (generation_same_force(world->hosts[0].disk.now.succession.id,
+	                          world->hosts[1].disk.now.succession.id))
 		check_violation(world, "both nodes have continued alone");
 }
 
@@ -82,9 +134,11 @@ void voters_written(struct world *world, uint8_t h)
 	if (!succession_is_sound(&disk->succession, &disk->voters))
 		check_violation(world, "%s stores a generation that cannot be",
 		                story_host(world, h));
+	end_split(world);
 	if (world->plan.is_pair)
 		check_pair(world);
-	if (generation_is_first(entered.id) && (!check->is_formed || disk->relearning))
+	if (generation_is_first(entered.id) &&
+	    (!check->is_formed || disk->state_id != STATE_ID_INITIAL))
 		return;
 	for (unsigned i = 0; i < check->count && i < VOTERS_SEEN_MAX; i++) {
 		const struct voters_seen *seen = &check->seen[i];
@@ -119,14 +173,24 @@ bool voters_force(struct world *world, uint8_t h, uint16_t voters, bool others_a
 	struct host *host = &world->hosts[h];
 	const struct force_plan plan = voters_plan_force(world, h, voters);
 	const uint32_t before = host->member->membership.next.id.force;
+	struct voters_check *check = &world->check.voters;
+	/* In 2027. A person needs a minute for each, which the world need not wait. */
+	const uint64_t wall_ms =
+	    UINT64_C(1800000000000) + (uint64_t)(world->now / 1000000) + 60000u * check->forced;
 	host_step(world, h,
-	          &(struct event){.kind = EVENT_FORCE,
-	                          .as.force = {voters, others_are_off, "root: the site is lost"}});
+	          &(struct event){
+		      .kind = EVENT_FORCE,
+		      .as.force = {voters, others_are_off, "root: the site is lost", wall_ms}});
 	if (host->member->membership.next.id.force == before)
 		return false;
-	world->check.voters.forced++;
 	/* Who knew of a command may be among those that are off. */
-	for (uint8_t r = 0; r < world->plan.role_count && plan.risk != RISK_NONE; r++)
-		world->check.known[r] = KNOWN_NOT;
+	if (plan.risk != RISK_NONE || before != check->last_force)
+		forget_commands(world);
+	check->forced++;
+	check->last_force = host->member->membership.next.id.force;
+	if (others_are_off) {
+		check->must_join = plan.others;
+		check->split_force = check->last_force;
+	}
 	return true;
 }

@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "proto/explain/voters_view.h"
+#include "tests/world/plan.h"
 
 struct world;
 
@@ -30,6 +31,10 @@ struct voters_check {
 		struct voters voters;
 	} seen[VOTERS_SEEN_MAX];
 	unsigned forced;
+	uint32_t last_force, split_force; /* the last that was typed; and with the others off */
+	uint16_t must_join; /* hosts that were off for it, and have not started since */
+	bool is_split;      /* one started without --join, and not all have followed yet */
+	bool is_outdated[MEMBERS_MAX][WORLD_ROLES_MAX]; /* see check.c */
 };
 
 /* A process that runs ends, and the next begins after so long. */
@@ -39,6 +44,12 @@ void voters_read(struct world *world, uint8_t host);
 void voters_begin(struct world *world, uint8_t host);
 /* A snapshot was written. */
 void voters_written(struct world *world, uint8_t host);
+/* The disk with the latest generation. */
+const struct durable *voters_newest(const struct world *world);
+/* After the loss of its disk, the host has its vote again, or is not to have one. */
+bool voters_have_admitted(const struct world *world, uint8_t host);
+/* The host is on the old side of a split. */
+bool voters_are_outdated(const struct world *world, uint8_t host);
 /* Whether the disk of this host may be lost now: no other is, and it is nowhere the only voter. */
 bool voters_may_lose(const struct world *world, uint8_t host);
 

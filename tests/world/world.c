@@ -113,7 +113,6 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->timing = member->timing;
 	setup->boot_wait = plan->boot_wait;
 	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
-	setup->may_force = plan->may_force;
 	setup->is_pair = plan->is_pair;
 	setup->fence_delay = plan->fence_delay;
 	setup->drop_voter_after = plan->drop_voter_after;
@@ -148,7 +147,9 @@ static void host_reset(struct world *world, uint8_t h)
 	if (world->plan.formed) {
 		host->disk.has = true;
 		host->disk.now.longest_promise = timing_promise(host->setup.timing);
-		host->disk.now.voters = setup_voters(&host->setup);
+		/* Only a majority of its own file can have formed another cluster. */
+		const struct voters own = setup_voters(&host->setup);
+		host->disk.now.voters = own.count == 1 ? own : setup_voters(&world->setup);
 	}
 }
 

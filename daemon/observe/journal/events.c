@@ -172,7 +172,6 @@ static const struct evidence {
 	bool is_incarnation; /* its epoch is an incarnation */
 } evidence[DECISIONS] = {
     [DECISION_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
-    [DECISION_RELEARNED] = {.count = "members"},
     [DECISION_PEER_HEARD] = {.is_incarnation = true},
     [DECISION_PEER_SILENT] = {.span = "silent_ms",
                               .wsfc = WSFC_MEMBER_LOST,

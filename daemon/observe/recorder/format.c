@@ -252,6 +252,7 @@ static void pack_force(struct codec *codec, struct entry_history *history, struc
 	entry->event.as.force.voters = (uint16_t)voters;
 	pack_flag(codec, &entry->event.as.force.others_are_off);
 	pack_reason(codec, history, &entry->event.as.force.reason);
+	varint_u64(codec, &entry->event.as.force.wall_ms);
 }
 
 static void pack_disarm(struct codec *codec, struct entry_history *history, struct entry *entry)

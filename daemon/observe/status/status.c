@@ -111,9 +111,10 @@ static void add_self(cJSON *json, const struct status_health *health,
 	add_disarmed(json, health, &from->config->setup, &view);
 	judge_quorum(health, &from->config->setup, &view);
 	if (view.relearning)
-		json_sentence(health->warnings,
-		              "this member has no state, as at a first start: it votes once it has "
-		              "heard enough of the others");
+		json_sentence(
+		    health->warnings,
+		    "this member has no state, as at a first start: it votes once the others "
+		    "have formed a cluster with it, or admitted it");
 	status_voters(json, health, from->member, now);
 }
 

@@ -22,9 +22,9 @@ static const struct {
     [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
     [HINDRANCE_TOO_FEW] = {"too-few", "the reachable voters would not be a majority afterwards"},
     [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
-    [HINDRANCE_FORGOTTEN] = {"forgotten",
-                             "too many voters lost their state during a change; if this lasts, "
-                             "use `failoverd force-quorum`, then restart them with `run --join`"},
+    [HINDRANCE_INCOMPLETE] = {"incomplete", "a voter has lost its state"},
+    [HINDRANCE_FORGOTTEN] = {"forgotten", "every voter has lost its state: run `failoverd "
+                                          "force-quorum` on the node that knows most"},
 };
 
 /* The text is a risk; NULL: there is none, or another sentence reports it. */
@@ -42,11 +42,8 @@ static const struct {
                                "--others-are-off`"},
 };
 
-static const char refusal[] = "in a forced quorum that this member refuses: the other members may "
-			      "have a majority; switch them off and force it again";
-
 static const char *const change_words[CHANGE_KINDS] = {
-    [CHANGE_NONE] = "", [CHANGE_ADD] = "add", [CHANGE_REMOVE] = "remove", [CHANGE_RENEW] = "renew"};
+    [CHANGE_NONE] = "", [CHANGE_ADD] = "add", [CHANGE_REMOVE] = "remove"};
 
 static void add_name(cJSON *to, const char *key, const struct setup *setup, uint64_t id)
 {
@@ -79,10 +76,9 @@ static void describe_change(const struct setup *setup, const struct membership_v
 {
 	char spare[NAME_BYTES];
 
-	buffer_add(out, "the voters are changing: ");
-	if (view->change.kind != CHANGE_RENEW)
-		buffer_add(out, "%s %s its vote, ", names_of_id(setup, view->change.member, spare),
-		           view->change.kind == CHANGE_ADD ? "gets" : "loses");
+	buffer_add(out, "the voters are changing: %s %s its vote, ",
+	           names_of_id(setup, view->change.member, spare),
+	           view->change.kind == CHANGE_ADD ? "gets" : "loses");
 	buffer_add(out, "%u of %u accepted", view->accepted, view->needed);
 }
 
@@ -103,31 +99,45 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
 		           setup->members[passive].name);
 }
 
+static void describe_wait(const struct setup *setup, const struct membership_view *view,
+                          const char *what, struct buffer *out)
+{
+	buffer_add(out, "%s: waiting for ", what);
+	names_list(setup, view->awaited, out);
+	buffer_add(out, "%s",
+	           view->awaited == 0 ? "earlier promises to expire"
+	                              : "; if that is in vain, see `failoverd help force-quorum`");
+}
+
 /* Adds nothing while no change is pending. */
 static void describe_state(const struct setup *setup, const struct membership_view *view,
                            struct buffer *out)
 {
-	if (view->ahead != 0) {
-		names_list(setup, view->ahead, out);
-		buffer_add(out, ": %s",
-		           view->refuses_forced ? refusal
-		                                : "in a later generation of voters, which this "
-		                                  "member does not follow: see the log");
-	} else if (view->is_closed) {
-		buffer_add(out, "the forced voters do not count yet: they wait for ");
-		if (view->awaited != 0)
-			names_list(setup, view->awaited, out);
-		else
-			buffer_add(out, "earlier promises to expire");
-	} else if (view->succession->is_joining) {
-		buffer_add(out, "this member is joining: it has no vote until it hears the voters");
-	} else if (is_under_way(view)) {
-		describe_change(setup, view, out);
-	} else if (view->hindrance == HINDRANCE_FORGOTTEN) {
+	if (view->hindrance == HINDRANCE_FORGOTTEN)
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
-	} else if (view->hindrance != HINDRANCE_NONE) {
+	else if (view->is_closed)
+		describe_wait(setup, view, "the forced voters do not count yet", out);
+	else if (view->succession->is_joining)
+		describe_wait(setup, view, "this member is joining, and has no vote", out);
+	else if (is_under_way(view))
+		describe_change(setup, view, out);
+	else if (view->hindrance == HINDRANCE_INCOMPLETE)
+		describe_wait(setup, view, hindrances[view->hindrance].text, out);
+	else if (view->hindrance == HINDRANCE_UNSETTLED && view->awaited != 0)
+		describe_wait(setup, view, "the last change of the voters is not finished", out);
+	else if (view->hindrance != HINDRANCE_NONE)
 		describe_hindrance(setup, view, out);
-	}
+}
+
+static void report_members(cJSON *list, const struct setup *setup, uint16_t members,
+                           const char *text)
+{
+	struct buffer names = {0};
+
+	names_list(setup, members, &names);
+	if (names.length > 0 && !names.has_failed)
+		json_sentence(list, "%s: %s", names.text, text);
+	buffer_clear(&names);
 }
 
 static void add_change(cJSON *to, const struct setup *setup, const struct membership_view *view)
@@ -176,7 +186,7 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	json_text(json, "forced_note", view.succession->forcing.reason, true);
 	json_bool(json, "open", !view.is_closed);
 	json_bool(json, "joining", view.succession->is_joining);
-	json_bool(json, "refuses_forced", view.refuses_forced);
+	json_bool(json, "contested", view.is_contested);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
 	json_ms(json, "drop_voter_after_ms", setup->drop_voter_after);
@@ -192,6 +202,12 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	if (text.length > 0 && !text.has_failed)
 		json_sentence(health->warnings, "%s", text.text);
 	buffer_clear(&text);
+	report_members(health->problems, setup, view.apart,
+	               "in another generation of voters; the two merge once packets pass both ways "
+	               "and both can write their state");
+	report_members(health->risks, setup, view.left_behind,
+	               "not heard since quorum was forced; roles may run twice unless started with "
+	               "`run --join`");
 	advise(health->warnings, member, &view, now);
 }
 

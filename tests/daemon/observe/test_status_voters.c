@@ -27,53 +27,50 @@ static cJSON *expect_sentence(const struct member *member, struct instant now, c
 	return generation;
 }
 
-START_TEST(a_majority_that_lost_its_state_during_a_change_is_told_to_force)
+START_TEST(voters_that_have_all_lost_their_state_are_told_to_force)
 {
 	struct cluster *c = cluster_settled(false);
 	struct durable disks[2];
 
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
-		c->setups[i].may_force = true;
 		cluster_kill(c, i);
 	}
 	for (uint8_t i = A; i <= B; i++) {
 		(void)member_durable(&c->members[i], &disks[i]);
 		disks[i].succession.id.number = 1;
 	}
-	disks[A].succession.promised = 16;
-	disks[B].relearning = true;
+	disks[A].state_id = disks[B].state_id = STATE_ID_UNKNOWN;
 	cluster_boot(c, A, &disks[A], NULL);
 	cluster_boot(c, B, &disks[B], NULL);
 	cluster_boot(c, C, NULL, NULL);
 	cluster_run(c, span_ms(20000));
-	cJSON *generation =
-	    expect_sentence(&c->members[A], c->now,
-	                    "too many voters lost their state during a change; if this lasts, use "
-	                    "`failoverd force-quorum`, then restart them with `run --join`");
+	cJSON *generation = expect_sentence(&c->members[A], c->now,
+	                                    "every voter has lost its state: run `failoverd "
+	                                    "force-quorum` on the node that knows most");
 	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "hindrance")),
 	                  "forgotten");
-	ck_assert(cJSON_IsFalse(cJSON_GetObjectItem(generation, "refuses_forced")));
+	ck_assert(cJSON_IsFalse(cJSON_GetObjectItem(generation, "contested")));
 	cJSON_Delete(generation);
 	cluster_free(c);
 }
 END_TEST
 
 /* A has forced A and B, but B is in a later generation than the one that was replaced. */
-START_TEST(a_voter_that_refuses_to_be_forced_says_what_to_do)
+START_TEST(a_voter_that_contests_a_force_says_what_to_do)
 {
 	struct puppets *p = puppets_new(B, SET_ABCD, SET_ABCD);
 
-	memcpy(p->setup.members[A].name, "alpha", sizeof "alpha");
+	memcpy(p->setup.members[C].name, "gamma", sizeof "gamma");
 	p->disk.succession = succession_second();
-	puppets_silence(p, SET_C | SET_D | SET_W, true);
-	puppets_enter(p, SET_A, succession_forced(A, false), SET_AB);
+	puppets_silence(p, SET_C, true);
+	puppets_enter(p, SET_ALL, succession_forced(A, false), SET_AB);
 	puppets_boot(p, true);
 	puppets_beat(p, 2 * A_PROMISE);
-	cJSON *generation = expect_sentence(
-	    &p->member, p->now,
-	    "alpha: in a forced quorum that this member refuses: the other members may have a "
-	    "majority; switch them off and force it again");
-	ck_assert(cJSON_IsTrue(cJSON_GetObjectItem(generation, "refuses_forced")));
+	cJSON *generation =
+	    expect_sentence(&p->member, p->now,
+	                    "the forced voters do not count yet: waiting for gamma; if that is in "
+	                    "vain, see `failoverd help force-quorum`");
+	ck_assert(cJSON_IsTrue(cJSON_GetObjectItem(generation, "contested")));
 	cJSON_Delete(generation);
 	free(p);
 }
@@ -82,8 +79,8 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    a_majority_that_lost_its_state_during_a_change_is_told_to_force,
-	    a_voter_that_refuses_to_be_forced_says_what_to_do,
+	    voters_that_have_all_lost_their_state_are_told_to_force,
+	    a_voter_that_contests_a_force_says_what_to_do,
 	};
 	const struct suite suite = {.name = "status of voters"};
 	return suite_run(&suite, tests);

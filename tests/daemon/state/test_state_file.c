@@ -33,6 +33,7 @@ START_TEST(the_largest_state_fits)
 	struct durable before = durable_changed_sample(7), after;
 	struct state_owner whose;
 
+	before.succession.change = (struct change){CHANGE_REMOVE, 7, 0};
 	before.voters.count = MEMBERS_MAX;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		before.voters.ids[i] = i + 1U;
@@ -96,7 +97,7 @@ static enum code decode_with(size_t at, uint8_t value)
 START_TEST(values_out_of_range_are_damage_even_with_a_right_checksum)
 {
 	const size_t body = STATE_FILE_HEAD_BYTES;
-	const size_t roles = body + 26 + 3 * 8 + 1;
+	const size_t roles = body + 26 + 3 * 12 + 1;
 
 	ck_assert_int_eq(decode_with(body + 3, 7), CODE_OK);          /* as it was */
 	ck_assert_int_eq(decode_with(body + 3, 0), CODE_DAMAGED);     /* incarnation 0 */
@@ -108,6 +109,7 @@ START_TEST(values_out_of_range_are_damage_even_with_a_right_checksum)
 	ck_assert_int_eq(decode_with(roles - 1, 65), CODE_DAMAGED);   /* too many roles */
 	ck_assert_int_eq(decode_with(roles + 7, 42), CODE_DAMAGED);   /* a role twice */
 	ck_assert_int_eq(decode_with(roles + 20, 2), CODE_DAMAGED);   /* wanted: neither */
+	ck_assert_int_eq(decode_with(roles + 41, 0), CODE_DAMAGED);   /* a vote without a page */
 	ck_assert_int_eq(decode_with(11, 1), CODE_DAMAGED);           /* length of the body */
 }
 END_TEST
@@ -140,12 +142,12 @@ END_TEST
 START_TEST(a_generation_that_nobody_can_have_stored_is_damage)
 {
 	const struct durable changed = durable_changed_sample(7);
-	const size_t at = STATE_FILE_HEAD_BYTES + 26 + 3 * 8 + 1 + 2 * 22 + 8;
+	const size_t at = STATE_FILE_HEAD_BYTES + 26 + 3 * 12 + 1 + 2 * 50 + 12;
 
-	ck_assert_int_eq(decode_patched(changed, at + 3, 2), CODE_OK);       /* as it was */
-	ck_assert_int_eq(decode_patched(changed, at + 12, 8), CODE_DAMAGED); /* an unknown flag */
+	ck_assert_int_eq(decode_patched(changed, at + 3, 2), CODE_OK);        /* as it was */
+	ck_assert_int_eq(decode_patched(changed, at + 12, 31), CODE_DAMAGED); /* an unknown flag */
 	ck_assert_int_eq(decode_patched(changed, at + 29, 9), CODE_DAMAGED); /* no kind of change */
-	ck_assert_int_eq(decode_patched(changed, at + 37, 6), CODE_DAMAGED); /* of no voter */
+	ck_assert_int_eq(decode_patched(changed, at + 37, 7), CODE_DAMAGED); /* a voter already */
 }
 END_TEST
 
