@@ -126,7 +126,7 @@ static bool fill_role(const struct member *m, uint8_t r, struct instant now,
 	const struct role *role = &m->roles[r];
 	*report =
 	    (struct role_report){.role = role->id, .top = role->voter.seen, .record = role->stored};
-	if (!voter_is_free(&role->voter, now)) {
+	if (!voter_is_free(&role->voter, now) && role->vote_write_seq == 0) {
 		report->holder = role->voter.holder;
 		report->granted = role->voter.granted;
 		report->by = role->voter.by;

@@ -69,6 +69,10 @@ static void put_body(struct writer *out, const struct durable *durable)
 		writer_put(out, role->record.counter, 4);
 		writer_put(out, role->record.wanted, 1);
 		writer_put(out, role->failures, 1);
+		writer_put(out, role->vote.holder, 8);
+		writer_put(out, role->vote.granted, 8);
+		writer_put(out, role->vote.by.incarnation, 4);
+		writer_put(out, role->vote.by.seq, 8);
 	}
 	writer_put(out, durable->witness_version, 8);
 	writer_put(out, durable->state_id, 4);
@@ -152,6 +156,16 @@ static bool get_voters(struct reader *body, struct voters *voters)
 	return true;
 }
 
+static bool get_vote(struct reader *body, struct stored_vote *vote)
+{
+	vote->holder = reader_take(body, 8);
+	vote->granted = reader_take(body, 8);
+	vote->by.incarnation = (uint32_t)reader_take(body, 4);
+	vote->by.seq = reader_take(body, 8);
+	return vote->holder == 0 ||
+	       (vote->granted != 0 && vote->granted <= EPOCH_MAX && vote->by.incarnation != 0);
+}
+
 static bool get_roles(struct reader *body, struct durable *durable)
 {
 	const uint64_t count = reader_take(body, 1);
@@ -168,7 +182,7 @@ static bool get_roles(struct reader *body, struct durable *durable)
 		role->record.counter = (uint32_t)reader_take(body, 4);
 		wanted = reader_take(body, 1);
 		role->failures = (uint8_t)reader_take(body, 1);
-		if (role->role == 0 || wanted > WANTED_STOPPED)
+		if (!get_vote(body, &role->vote) || role->role == 0 || wanted > WANTED_STOPPED)
 			return false;
 		role->record.wanted = (enum wanted)wanted;
 		for (uint8_t j = 0; j < i; j++) {

@@ -489,7 +489,8 @@ static void hear_incarnation(struct step *step, uint8_t sender, const struct hea
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[sender].fencing;
 	struct instant until = instant_plus(step->now, timing_promise(page->timing));
-	for (uint8_t r = 0; r < m->role_count; r++)
+	/* While this member abstains, no claim could make the vote endless again. */
+	for (uint8_t r = 0; r < m->role_count && instant_reached(step->now, m->abstain_until); r++)
 		voter_hear_incarnation(&m->roles[r].voter, page->sender, page->stamp, until);
 	if (fencing->off_at.ns == INSTANT_PAST.ns || !instant_before(fencing->off_at, echoed_at))
 		return;

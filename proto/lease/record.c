@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What must be on disk: the operators' records, the reserved epochs and the longest promise. What
- * this member says of itself is what its disk holds; what it only intends stays with it.
+ * What must be on disk: the operators' records, the reserved epochs, the longest promise, and the
+ * votes that do not expire. What this member says of itself is what its disk holds; what it only
+ * intends stays with it.
  */
 #include "proto/lease/record.h"
 
@@ -130,6 +131,42 @@ static void forget_lapsed_promises(struct step *step)
 			   .kind = DECISION_PROMISE_LAPSED, .peer = NO_MEMBER, .span = needed});
 }
 
+/* --- votes that do not expire */
+
+/* A reboot ends what this member runs itself. */
+struct stored_vote record_vote_of(const struct member *m, const struct role *role)
+{
+	const struct voter *voter = &role->voter;
+	if (!voter->endless || voter->holder == 0 || voter->holder == m->self_id)
+		return (struct stored_vote){0};
+	return (struct stored_vote){voter->holder, voter->granted, voter->by};
+}
+
+/*
+ * No abstention makes up for a forgotten vote that does not expire. So its holder is on disk before
+ * a page shows the vote; renewals, and its end, need not wait. A seeker that gave up before the
+ * write was done stays on disk, or on a slow disk none of its attempts would ever succeed.
+ */
+static void store_vote(struct step *step, struct role *role)
+{
+	const struct stored_vote vote = record_vote_of(step->m, role), was = role->stored_vote;
+	if (role->vote_write_seq != 0 && role->voter.holder == 0)
+		return;
+	if (vote.holder != was.holder || vote.granted != was.granted ||
+	    vote.by.incarnation != was.by.incarnation) {
+		const uint64_t write_seq = step_persist(step);
+		role->stored_vote = vote;
+		if (vote.holder != was.holder)
+			role->vote_write_seq = vote.holder != 0 ? write_seq : 0;
+	}
+	if (role->vote_write_seq != 0 && step->m->persisted >= role->vote_write_seq) {
+		role->vote_write_seq = 0;
+		step_changed(step);
+	}
+}
+
+/* --- each step */
+
 /* Reserved ahead of need, so that no takeover waits for a disk. */
 void record_reserve(struct step *step)
 {
@@ -138,6 +175,7 @@ void record_reserve(struct step *step)
 	if (m->epoch_floor > used)
 		used = m->epoch_floor;
 	for (uint8_t r = 0; r < m->role_count; r++) {
+		store_vote(step, &m->roles[r]);
 		if (m->roles[r].voter.seen > used)
 			used = m->roles[r].voter.seen;
 	}

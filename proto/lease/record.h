@@ -24,3 +24,5 @@ void record_reserve(struct step *step);
 void record_need_promise(struct step *step, struct span promise);
 /* A node has this timing. Its promise is stored ahead, so that no takeover waits for a disk. */
 void record_expect_promise(struct step *step, struct timing timing);
+/* What the disk has to know of the vote in this role. */
+struct stored_vote record_vote_of(const struct member *m, const struct role *role);

@@ -13,6 +13,7 @@
 #include "proto/lease/epochs.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/lease.h"
+#include "proto/lease/record.h"
 #include "proto/lease/recovery.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/voter.h"
@@ -33,6 +34,30 @@ static struct role *slot_of(struct member *m, uint64_t id)
 	return role;
 }
 
+/* No member can fence a host that has left the file; the operator who removed it answers for it. */
+static bool can_be_fenced(const struct member *m, uint64_t holder)
+{
+	return member_index(m, holder) != NO_MEMBER;
+}
+
+/* It may have been renewed until this moment. */
+static void take_stored_vote(struct member *m, struct role *role, struct stored_vote vote)
+{
+	const uint8_t r = (uint8_t)(role - m->roles);
+	if (!can_be_fenced(m, vote.holder))
+		return;
+	voter_restore(&role->voter, &(struct voter){.holder = vote.holder,
+	                                            .granted = vote.granted,
+	                                            .by = vote.by,
+	                                            .until = m->now,
+	                                            .renewed_at = m->now,
+	                                            .endless = true,
+	                                            .top = vote.granted});
+	role->firm_until = m->now;
+	if (r < m->setup->role_count)
+		role->promised = m->setup->roles[r].identities;
+}
+
 void snapshot_take_durable(struct member *m, const struct durable *durable)
 {
 	m->state_id = m->next_state_id = durable != NULL ? durable->state_id : STATE_ID_UNKNOWN;
@@ -51,6 +76,7 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 			continue;
 		role->record = role->stored = durable->roles[i].record;
 		role->failures = durable->roles[i].failures;
+		take_stored_vote(m, role, durable->roles[i].vote);
 	}
 	/* Every epoch up to the reserved end may have been granted or used before the reboot. */
 	epochs_begin(m, durable->reserved_epoch);
@@ -58,7 +84,7 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 
 /* The file has other roles, and none of them may take what is promised in this one, for it may be
  * made of the same. Without a place to remember the promise, this member abstains until it is over;
- * one that does not expire binds as it does after a reboot. */
+ * one that does not expire binds for the longest promise. */
 static void abstain_instead(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct instant until = kept->endless ? instant_plus(now, m->longest_promise) : kept->until;
@@ -120,9 +146,7 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	    .by = kept->by,
 	    .until = kept->until,
 	    .renewed_at = kept->renewed_at,
-	    /* No member can fence a host that has left the file; the operator who removed it
-	     * answers for it. */
-	    .endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER,
+	    .endless = kept->endless && can_be_fenced(m, kept->holder),
 	    .top = kept->top,
 	};
 	voter_restore(&role->voter, &vote);
@@ -209,6 +233,8 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	if (kept != NULL)
 		snapshot_take_kept(m, kept, now);
 	m->abstaining = instant_before(now, m->abstain_until);
+	for (uint8_t r = 0; r < m->role_count; r++)
+		m->roles[r].stored_vote = record_vote_of(m, &m->roles[r]);
 	recovery_refresh(m);
 	m->incarnation++;
 	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
@@ -232,10 +258,12 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	};
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct role *role = &m->roles[r];
-		if (role->record.epoch == 0 && role->failures == 0)
+		if (role->record.epoch == 0 && role->failures == 0 && role->stored_vote.holder == 0)
 			continue;
-		out->roles[out->role_count++] = (struct durable_role){
-		    .role = role->id, .record = role->record, .failures = role->failures};
+		out->roles[out->role_count++] = (struct durable_role){.role = role->id,
+		                                                      .record = role->record,
+		                                                      .failures = role->failures,
+		                                                      .vote = role->stored_vote};
 	}
 	return m->write_seq;
 }

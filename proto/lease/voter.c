@@ -32,6 +32,13 @@ static bool renews(const struct voter *voter, const struct bid *bid, struct inst
 	return bid->claim != CLAIM_SEEKING || !voter_is_free(voter, now);
 }
 
+/* The disk does not say for which resources it was, nor to whom else those were promised. */
+static bool is_from_disk(const struct voter *voter, const struct voter_terms *terms,
+                         struct instant now)
+{
+	return terms->abstaining && instant_reached(now, voter->until);
+}
+
 /* An owner at a later epoch: its majority shares a voter with that of the holder, which was free
  * for a reason; so the claim of the holder, if it ever came to own, has ended, and a promise
  * without an end is one only by time any more. */
@@ -96,7 +103,7 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 	} else if (bid->promise.ns > terms->longest_promise.ns) {
 		/* After a reboot this member abstains for the longest promise its disk knows of. */
 		*reason = REFUSED_NOT_STORED;
-	} else if (renews(voter, bid, now)) {
+	} else if (renews(voter, bid, now) && !is_from_disk(voter, terms, now)) {
 		/* Not shortened: the holder may have lowered its lease since. */
 		voter->until = instant_later(voter->until, until);
 		voter->by = bid->by;
@@ -173,13 +180,12 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 }
 
 /* Not free at once: this may be the first of several pages, and a later one may report a claim. A
- * machine that lost its disk may have the same incarnation again; and a page may come late. */
+ * machine that lost its disk may have the same incarnation again, or an earlier one. */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
                             struct instant until)
 {
 	assert(claimant != 0);
-	if (voter->holder != claimant || !voter->endless ||
-	    sent.incarnation < voter->by.incarnation || stamp_continues(sent, voter->by) ||
+	if (voter->holder != claimant || !voter->endless || stamp_continues(sent, voter->by) ||
 	    stamp_continues(voter->by, sent))
 		return;
 	voter->endless = false;

@@ -2,8 +2,7 @@
 /*
  * A node without a claim requests votes when the role is wanted, the node is fit, a majority can be
  * had, no other node claims the role, and its turn has come. This affects availability and speed;
- * safety rests on the voters. The exception is a fenced role whose voters have all forgotten its
- * owner: is_awaited covers that.
+ * safety rests on the voters.
  */
 #include "proto/policy/candidacy.h"
 
@@ -291,6 +290,10 @@ static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle 
 		return OBSTACLE_NO_FENCE;
 	if (m->peers[target].fencing.asked)
 		return OBSTACLE_FENCING;
+	/* After a power failure everywhere, the last owner may only be slower to boot. */
+	if (m->peers[target].heard.incarnation == 0 &&
+	    !step_reached(step, instant_plus(m->started_at, m->setup->boot_wait)))
+		return OBSTACLE_BOOT;
 	role->fence_due = is_its_turn(step, r, limit);
 	return role->fence_due ? OBSTACLE_FENCING : OBSTACLE_FENCE_TURN;
 }

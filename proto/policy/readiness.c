@@ -168,6 +168,16 @@ static bool is_unheard(const struct member *m, uint8_t node, uint16_t down, stru
 	                               (!peer_is_heard(m, node, now) || m->peers[node].leaving));
 }
 
+/* The voters that would have to store their vote for `node`, and cannot; see record.c. */
+static uint16_t cannot_store(const struct member *m, uint8_t r, uint8_t node)
+{
+	uint16_t voters = 0;
+	for (uint8_t p = 0; m->setup->roles[r].fences && p < m->setup->member_count; p++)
+		if (p != node && m->peers[p].readiness.disk_fails)
+			voters |= member_bit(p);
+	return voters;
+}
+
 enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node, uint8_t owner,
                                     uint16_t down, struct instant now)
 {
@@ -178,7 +188,8 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 	                           : peer->abstaining || peer->relearning)
 		return READINESS_MUTE;
 	const enum readiness said = reported_readiness(m, r, node, now);
-	const enum readiness votes = judge_votes(m, node, readiness_votes(m, node, down), down);
+	const enum readiness votes =
+	    judge_votes(m, node, readiness_votes(m, node, down | cannot_store(m, r, node)), down);
 	const bool goes_alone = votes != READY && down != 0 && peer->readiness.may_go_alone;
 	const bool is_move = down == 0 && owner != NO_MEMBER && owner != node;
 	if (said == READINESS_DISK || (peer->readiness.disk_fails && (is_move || goes_alone)))

@@ -183,6 +183,9 @@ struct role {
 	/* The newest page of this member when it gave that vote; 0: of an earlier incarnation of
 	 * it. */
 	uint64_t granted_at_seq;
+	/* See record.c. */
+	struct stored_vote stored_vote;
+	uint64_t vote_write_seq; /* first snapshot with its holder; 0: the pages show the vote */
 	/* See retract.c. */
 	struct instant firm_until; /* the promise is not shortened to less */
 	struct span last_promise;

@@ -17,10 +17,18 @@
 #include "proto/explain/decision.h"
 #include "proto/wire/heartbeat.h"
 
+/* A vote that does not expire, as the disk has it; see record.c. */
+struct stored_vote {
+	uint64_t holder; /* 0: none, and the rest is 0 */
+	uint64_t granted;
+	struct stamp by;
+};
+
 struct durable_role {
 	uint64_t role;
 	struct record record;
 	uint8_t failures;
+	struct stored_vote vote;
 };
 
 struct durable {

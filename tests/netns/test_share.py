@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from lab import boottime
-from lab.shares import Directory, Etcd, ObjectStore, Share, servers
+from lab import Role, boottime
+from lab.shares import Directory, Etcd, ObjectStore, Share, add_witness, servers
 
 
 @pytest.fixture(params=[
@@ -119,3 +119,18 @@ def test_a_share_that_hangs_moves_nothing(directory, calm):
     directory.cluster.wait_log("alpha", "witness share: unreachable: no answer within two leases")
     directory.signal(signal.SIGCONT, "alpha", "beta")
     directory.cluster.wait_for(lambda: directory.health("alpha") == "good", "it answers again")
+
+
+def test_a_reboot_does_not_forget_that_the_owner_has_to_be_fenced(make, tmp_path):
+    cluster = make(nodes=2, witnesses=0, timing="lan",
+                   roles=[Role("web", "10.77.0.100/24", fence="before-takeover")],
+                   sections={("fence", name): {"agent": "/bin/false"}
+                             for name in ("alpha", "beta")})
+    add_witness(cluster, Directory(cluster, tmp_path / "share").section)
+    cluster.boot()
+    cluster.power_off("alpha")
+    cluster.wait_log("beta", "alpha could not be fenced")
+    since = cluster.power_off("beta")
+    cluster.power_on("beta")
+    cluster.wait_log("beta", "alpha could not be fenced", since)
+    assert not cluster.said_anywhere("web: acquired", since)

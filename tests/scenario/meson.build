@@ -46,6 +46,8 @@ foreach name : [
   'failover-limit',
   'fails-everywhere',
   'fails-on-both',
+  'fence-after-power-failure',
+  'fence-after-reboot',
   'fence-asker-dies',
   'fence-back-off-ends',
   'fence-comes-back',

@@ -66,8 +66,8 @@ static int64_t bound_after(const struct run *run, struct span span)
 	return slowest + ROUND_TRIPS * round_trip;
 }
 
-/* The agent, the heartbeats in which voters confirm the silence, and the pause of a node that has
- * run the agent before. */
+/* The agent, the heartbeats in which voters confirm the silence, the pause of a node that has run
+ * the agent before, and the writes of the votes, for which a request may have to be repeated. */
 static int64_t fencing(const struct world *world, uint8_t owner)
 {
 	const int64_t confirming =
@@ -82,7 +82,11 @@ static int64_t fencing(const struct world *world, uint8_t owner)
 		const struct instant not_before = host->member->peers[owner].fencing.not_before;
 		again = longer(again, clock_true(&host->clock, not_before, world->now));
 	}
-	return world->plan.fence_max + longer(confirming, 0) + again - world->now;
+	const int64_t storing = 2 * world->plan.write_max;
+	const int64_t repeating =
+	    storing > 3 * world->hosts[owner].setup.timing.heartbeat.ns ? retry(world) : 0;
+	return world->plan.fence_max + longer(confirming, 0) + again - world->now + storing +
+	       repeating;
 }
 
 static bool has_read_last(const struct world *world, const struct host *host)

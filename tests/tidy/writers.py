@@ -20,7 +20,8 @@ RULES = [
     ("proto/state/member_state.h", "claim", "lease_end", "proto/lease/lease.c"),
     ("proto/state/member_state.h", "claim", r"(?!policy)\w+", "proto/lease/"),
     ("proto/state/member_state.h", "role",
-     "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record",
+     "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record"
+     "|stored_vote|vote_write_seq",
      "proto/lease/"),
     ("proto/state/member_state.h", "member",
      r"incarnation|granted|gates|abstain\w+|relearn\w+|state_id|reconfirm_since|persisted"

@@ -54,37 +54,6 @@ static bool claims(const struct host *host, uint64_t role)
 	return false;
 }
 
-/* The one case in which fencing promises nothing: a machine that is paused cannot keep to its
- * lease, and a voter that was to wait for it has forgotten that. It is over when `h` begins anew
- * while all are awake and nobody else claims the role. */
-static void remember(struct world *world, uint8_t h, uint8_t role)
-{
-	for (uint8_t i = 0; i < world->plan.member_count; i++) {
-		const struct host *host = &world->hosts[i];
-		if (host->halt.is_on || host->stubs[role].state != STUB_DOWN ||
-		    (i != h && claims(host, world->setup.roles[role].id)))
-			return;
-	}
-	world->check.forgotten[role] = false;
-}
-
-void check_forgets(struct world *world, uint8_t h)
-{
-	const struct host *host = &world->hosts[h];
-	/* Also of roles that its own file does not name. */
-	for (uint8_t i = 0; i < member_role_count(host->member); i++) {
-		const struct voter *voter = &host->member->roles[i].voter;
-		uint8_t r = setup_role_of(&world->setup, host->member->roles[i].id);
-		uint8_t holder = setup_member_of(&world->setup, voter->holder);
-		if (voter->holder == 0 || !voter->endless || holder == h || r >= WORLD_ROLES_MAX)
-			continue;
-		if (world->hosts[holder].halt.is_on ||
-		    world->hosts[holder].stubs[r].state != STUB_DOWN ||
-		    claims(&world->hosts[holder], world->setup.roles[r].id))
-			world->check.forgotten[r] = true;
-	}
-}
-
 /* A script whose `stop` takes longer than the others wait for it: excused as long as its host goes
  * on stopping it, and says so. */
 static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
@@ -125,8 +94,6 @@ static bool is_held(const struct world *world, uint8_t h, uint8_t role)
 static void check_alone(struct world *world, uint8_t h, uint8_t role)
 {
 	const char *name = story_role(world, role);
-	if (world->check.forgotten[role])
-		return;
 	for (uint8_t other = 0; other < world->plan.member_count; other++) {
 		const struct host *host = &world->hosts[other];
 		if (other == h || is_held(world, other, role) || is_outdated(world, other, role))
@@ -146,7 +113,7 @@ static void check_epoch(struct world *world, uint8_t h, uint8_t role, uint64_t e
 {
 	struct check *check = &world->check;
 	bool goes_on = epoch == check->last_epoch[role] && h == check->last_owner[role];
-	if (epoch <= check->last_epoch[role] && !goes_on && !check->forgotten[role])
+	if (epoch <= check->last_epoch[role] && !goes_on)
 		check_violation(world,
 		                "epoch of %s does not grow: %s starts at %" PRIu64 ", %s was at "
 		                "%" PRIu64,
@@ -205,7 +172,6 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 		check_violation(world, "%s is stopped on %s after an acknowledged start",
 		                story_role(world, role), story_host(world, h));
 	if (decision->kind == DECISION_SEEKING) {
-		remember(world, h, role);
 		check->voters.is_outdated[h][role] = voters_are_outdated(world, h);
 		check->contests[role] += another_seeks(world, h, role);
 	}
@@ -215,7 +181,7 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 	const bool is_again = decision->total == 1 && decision->epoch == check->taken_epoch[role] &&
 	                      check->taken_by[role] == h &&
 	                      check->last_epoch[role] < decision->epoch;
-	if (decision->epoch <= check->taken_epoch[role] && !is_again && !check->forgotten[role])
+	if (decision->epoch <= check->taken_epoch[role] && !is_again)
 		check_violation(world,
 		                "epoch of %s does not grow: %s takes %" PRIu64 ", %s took %" PRIu64,
 		                story_role(world, role), story_host(world, h), decision->epoch,
@@ -251,8 +217,6 @@ static bool is_known_late(const struct world *world, uint8_t h)
 static void check_role(struct world *world, uint8_t role)
 {
 	uint8_t up = NO_MEMBER, answers = NO_MEMBER;
-	if (world->check.forgotten[role])
-		return;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		if ((world->up[role] >> h & 1) == 0 || is_known_late(world, h) ||
 		    is_held(world, h, role) || is_outdated(world, h, role))

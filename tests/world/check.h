@@ -13,8 +13,7 @@
  *   - what no kill ends may be up beside the next owner, as long as its host stops it and says so;
  *   - no daemon takes a role for up that the guard has ended;
  *   - a daemon that starts again with its memory goes on with what is up, at the same epoch;
- *   - a role that is fenced is not up on a host whose machine is paused while another starts it,
- *     unless a voter forgot in a reboot what it had promised;
+ *   - a role that is fenced is not up on a host whose machine is paused while another starts it;
  *   - a daemon that says it has left has nothing up;
  *   - no daemon asks to be woken over and over at one moment.
  * Knows nothing of how members come to their decisions.
@@ -62,7 +61,6 @@ struct check {
 	uint8_t taken_by[WORLD_ROLES_MAX];
 	int64_t taken_at[WORLD_ROLES_MAX];
 	int64_t up_at[WORLD_ROLES_MAX];     /* the last moment that it was */
-	bool forgotten[WORLD_ROLES_MAX];    /* a voter forgot that somebody must be off first */
 	unsigned contests[WORLD_ROLES_MAX]; /* somebody asked for votes while another did */
 	enum known known[WORLD_ROLES_MAX];
 	bool known_paused[MEMBERS_MAX];
@@ -92,8 +90,7 @@ void check_stop(struct world *world, uint8_t host, uint8_t role);
 void check_decision(struct world *world, uint8_t host, const struct decision *decision);
 void check_request(struct world *world, uint8_t host, const struct happening *item);
 void check_answer(struct world *world, uint8_t host, uint64_t handle, const struct answer *answer);
-void check_crash(struct world *world, uint8_t host);   /* its open commands die with it */
-void check_forgets(struct world *world, uint8_t host); /* its memory is lost */
+void check_crash(struct world *world, uint8_t host); /* its open commands die with it */
 /* After a step of a daemon some of whose roles the guard has ended. */
 void check_belief(struct world *world, uint8_t host);
 void check_left(struct world *world, uint8_t host);

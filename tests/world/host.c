@@ -45,7 +45,6 @@ static void shutdown_done(struct world *world, uint8_t h)
 	story_tell(world, h, "(left)");
 	layers_reset(&host->layers); /* the guard ends with it */
 	host_crash(world, h, false, false);
-	check_forgets(world, h);
 	host->layers.has_kept = false;
 	host->leaving = false;
 }
@@ -347,7 +346,6 @@ void host_crash(struct world *world, uint8_t h, bool power, bool damage)
 		return;
 	if (!power && (!host_is_up(host) || host->halt.is_on))
 		return;
-	bool knew = host_is_up(host) || host->layers.has_kept;
 	if (host_is_up(host) && !host->is_unkept)
 		layers_keep(world, h);
 	host->is_unkept = false;
@@ -355,8 +353,6 @@ void host_crash(struct world *world, uint8_t h, bool power, bool damage)
 		layers_reset(&host->layers);
 		host->powered = host->is_suspended = false;
 	}
-	if (knew && !host->layers.has_kept)
-		check_forgets(world, h);
 	halt_end(world, h);
 	host->state = HOST_OFF;
 	host->leaving = false;
