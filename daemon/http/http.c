@@ -81,6 +81,9 @@ static enum code prepare(struct http *http, struct error *error)
 	const struct libcurl *libcurl = &http->libcurl;
 	CURL *curl = http->curl;
 
+	/* libcurl repeats a request if a kept connection turns out to be closed, but 7.88 counts
+	 * its limit of five repeats per handle. This clears the count and keeps the connections. */
+	libcurl->reset(curl);
 	(void)libcurl->set(curl, CURLOPT_USERAGENT, "failoverd");
 	(void)libcurl->set(curl, CURLOPT_PROXY, "");
 	(void)libcurl->set(curl, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
@@ -176,12 +179,14 @@ enum code http_ask(struct http *http, const struct http_request *request,
 {
 	struct reply reply = {.answer = answer};
 	bool fits;
-	struct curl_slist *headers = make_headers(http, request, &fits);
-	enum code code = CODE_OK;
+	enum code code = prepare(http, error);
 
 	answer->status = 0;
 	answer->length = 0;
 	answer->tag[0] = answer->body[0] = '\0';
+	if (code != CODE_OK)
+		return code;
+	struct curl_slist *headers = make_headers(http, request, &fits);
 	set_request(http, request);
 	(void)http->libcurl.set(http->curl, CURLOPT_HTTPHEADER, headers);
 	(void)http->libcurl.set(http->curl, CURLOPT_WRITEDATA, &reply);

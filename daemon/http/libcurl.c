@@ -16,6 +16,7 @@ enum code libcurl_load(struct libcurl *curl, struct error *error)
 	    {"curl_easy_cleanup", &curl->cleanup}, {"curl_easy_strerror", &curl->explain},
 	    {"curl_slist_append", &curl->append},  {"curl_slist_free_all", &curl->free_list},
 	    {"curl_getdate", &curl->date},         {"curl_version_info", &curl->version},
+	    {"curl_easy_reset", &curl->reset},
 	};
 
 	if (library_load(files, sizeof files / sizeof files[0], functions,

@@ -16,6 +16,7 @@ struct libcurl {
 	CURLcode (*set)(CURL *handle, CURLoption option, ...);
 	CURLcode (*perform)(CURL *handle);
 	CURLcode (*get)(CURL *handle, CURLINFO info, ...);
+	void (*reset)(CURL *handle);
 	void (*cleanup)(CURL *handle);
 	const char *(*explain)(CURLcode code);
 	struct curl_slist *(*append)(struct curl_slist *list, const char *text);

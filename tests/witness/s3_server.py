@@ -111,11 +111,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     settings, objects, count = None, None, itertools.count(1)
+    last_status = None      # on this connection
 
     def log_message(self, *words):
         pass
 
     def answer(self, status, body=b"", tag=None):
+        self.last_status = status
         self.send_response(status)
         if tag:
             self.send_header("ETag", tag)
@@ -137,6 +139,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def handle_one(self):
         settings, number = self.settings, next(self.count)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if settings.hang_up and self.last_status == 412:
+            self.close_connection = True
+            return
         time.sleep(settings.delay / 1000)
         try:
             check_signature(self, body, settings)
@@ -166,6 +171,8 @@ def main():
     parser.add_argument("--fail", type=int, default=0, help="each so many requests one fails")
     parser.add_argument("--ignore-conditions", type=int, nargs="?", const=0, default=float("inf"),
                         help="after so many writes")
+    parser.add_argument("--hang-up", action="store_true",
+                        help="on the request that follows a 412, as MinIO does")
     Handler.settings = parser.parse_args()
     Handler.objects = Objects(Handler.settings.ignore_conditions)
     with http.server.ThreadingHTTPServer((Handler.settings.listen, Handler.settings.port),

@@ -128,6 +128,17 @@ def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, passwor
             assert re.search(r"witness cloud: answers within \S+$", node.run("check").stdout, re.M)
 
 
+def init_bucket(node, password_file, url):
+    node.write({"type": "s3", "url": url, **login_of("s3", password_file)})
+    return node.init()
+
+
+def test_a_store_may_hang_up_after_each_refusal(node, password_file):
+    with servers.s3("--hang-up") as url:
+        done = init_bucket(node, password_file, url)
+    assert done.returncode == 0, done.stderr
+
+
 def test_a_wrong_secret_is_told(node, password_file):
     password_file.write_text("wrong\n")
     with servers.s3() as url:
