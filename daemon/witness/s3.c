@@ -7,6 +7,11 @@
  * tag depends on the content, and no content is ever written twice. The store answers 412 if the
  * condition failed, and 409 or 404 after a concurrent write or deletion; then nothing was written.
  * After any other answer, or none, the outcome is unknown.
+ *
+ * A refusal that leaves the object unchanged is no lost race, and the write is repeated once, on
+ * the same condition. After 412 the tag is sent in its other form, because Ceph matches it only
+ * without quotes. That is not valid HTTP, and another store might ignore it; so a store must first
+ * refuse a false condition of that form.
  */
 #include "daemon/witness/vote_store.h"
 
@@ -36,7 +41,9 @@ static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES, "each tag fits");
 struct s3 {
 	struct cell_store base;
 	char signature[SIGNATURE_BYTES];
-	char url[URL_BYTES]; /* of the object */
+	char url[URL_BYTES];       /* of the object */
+	char probe_url[URL_BYTES]; /* of an object that does not exist */
+	bool omits_quotes;
 };
 
 /* The store's error code, such as "AccessDenied"; "": none. */
@@ -61,7 +68,7 @@ static enum code fail(const struct s3 *s3, struct error *error)
 }
 
 /* `cell` NULL: nothing is sent; `condition` NULL: there is none. */
-static enum code ask(struct s3 *s3, const char *method, const struct cell *cell,
+static enum code ask(struct s3 *s3, const char *method, const char *url, const struct cell *cell,
                      const char *condition, struct error *error)
 {
 	static const char name[] = "x-amz-content-sha256: ";
@@ -69,7 +76,7 @@ static enum code ask(struct s3 *s3, const char *method, const struct cell *cell,
 	char hash_header[sizeof name + 2 * sizeof hash];
 	const struct http_request request = {
 	    .method = method,
-	    .url = s3->url,
+	    .url = url,
 	    .headers = {hash_header, "Content-Type: application/octet-stream", condition},
 	    .body = cell == NULL ? NULL : cell->bytes,
 	    .length = cell == NULL ? 0 : cell->length,
@@ -92,7 +99,7 @@ static enum code get(struct cell_store *base, struct error *error)
 {
 	struct s3 *s3 = (struct s3 *)base;
 	const struct http_answer *answer = &base->answer;
-	const enum code code = ask(s3, "GET", NULL, NULL, error);
+	const enum code code = ask(s3, "GET", s3->url, NULL, NULL, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -111,32 +118,87 @@ static enum code get(struct cell_store *base, struct error *error)
 	return CODE_OK;
 }
 
+static void write_condition(const struct s3 *s3, char condition[CONDITION_BYTES])
+{
+	const char *tag = s3->base.cell.tag;
+	const int length = (int)strlen(tag);
+
+	if (length == 0)
+		(void)snprintf(condition, CONDITION_BYTES, "If-None-Match: *");
+	else if (s3->omits_quotes && length > 2 && tag[0] == '"' && tag[length - 1] == '"')
+		(void)snprintf(condition, CONDITION_BYTES, "If-Match: %.*s", length - 2, tag + 1);
+	else
+		(void)snprintf(condition, CONDITION_BYTES, "If-Match: %s", tag);
+}
+
+/* *refusal: the status, if the write was refused and yet the object is unchanged; otherwise 0. */
+static enum code put(struct s3 *s3, unsigned *refusal, struct error *error)
+{
+	struct cell_store *base = &s3->base;
+	char condition[CONDITION_BYTES], known[CELL_TAG_BYTES];
+
+	*refusal = 0;
+	write_condition(s3, condition);
+	enum code code = ask(s3, "PUT", s3->url, &base->next, condition, error);
+	if (code != CODE_OK)
+		return code;
+	const unsigned status = base->answer.status;
+	if (status == STATUS_DONE && base->answer.tag[0] != '\0') {
+		base->cell = base->next;
+		memcpy(base->cell.tag, base->answer.tag, sizeof base->cell.tag);
+		return CODE_OK;
+	}
+	if (status == STATUS_DONE)
+		return get(base, error);
+	if (status != STATUS_CHANGED && status != STATUS_CONFLICT && !is_absent(s3))
+		return fail(s3, error);
+	memcpy(known, base->cell.tag, sizeof known);
+	code = get(base, error);
+	if (code == CODE_OK && strcmp(known, base->cell.tag) == 0)
+		*refusal = status;
+	return code;
+}
+
+/* The probe goes to another object, so a store that ignores its condition harms no vote. */
+static enum code switch_tag_form(struct s3 *s3, struct error *error)
+{
+	const struct http_answer *answer = &s3->base.answer;
+
+	if (s3->omits_quotes) {
+		s3->omits_quotes = false;
+		return CODE_OK;
+	}
+	const enum code code = ask(s3, "PUT", s3->probe_url, &s3->base.next, "If-Match: 0", error);
+	if (code != CODE_OK)
+		return code;
+	if (answer->status == STATUS_DONE)
+		return ask(s3, "DELETE", s3->probe_url, NULL, NULL, error);
+	s3->omits_quotes = answer->status == STATUS_CHANGED || is_absent(s3);
+	return CODE_OK;
+}
+
 static enum code replace(struct cell_store *base, struct error *error)
 {
 	struct s3 *s3 = (struct s3 *)base;
-	const struct http_answer *answer = &base->answer;
-	char condition[CONDITION_BYTES] = "If-None-Match: *";
+	unsigned refusal;
+	enum code code = put(s3, &refusal, error);
 
-	if (base->cell.tag[0] != '\0')
-		(void)snprintf(condition, sizeof condition, "If-Match: %s", base->cell.tag);
-	const enum code code = ask(s3, "PUT", &base->next, condition, error);
-	if (code != CODE_OK)
+	if (refusal == STATUS_CHANGED && base->cell.tag[0] != '\0')
+		code = switch_tag_form(s3, error);
+	if (code == CODE_OK && refusal != 0)
+		code = put(s3, &refusal, error);
+	if (code != CODE_OK || refusal == 0)
 		return code;
-	if (answer->status == STATUS_DONE && answer->tag[0] != '\0') {
-		base->cell = base->next;
-		memcpy(base->cell.tag, answer->tag, sizeof base->cell.tag);
-		return CODE_OK;
-	}
-	return answer->status == STATUS_DONE || answer->status == STATUS_CHANGED ||
-	               answer->status == STATUS_CONFLICT || is_absent(s3)
-	           ? get(base, error)
-	           : fail(s3, error);
+	return error_set(error, CODE_DENIED,
+	                 "status %u: it refuses a write whose condition holds: that is safe, but "
+	                 "it cannot vote; if this lasts, use another store",
+	                 refusal);
 }
 
 static enum code remove_object(struct cell_store *base, struct error *error)
 {
 	struct s3 *s3 = (struct s3 *)base;
-	const enum code code = ask(s3, "DELETE", NULL, NULL, error);
+	const enum code code = ask(s3, "DELETE", s3->url, NULL, NULL, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -163,6 +225,7 @@ enum code s3_open(struct vote_store **store, const struct store_place *place, st
 		return code;
 	}
 	(void)snprintf(made->url, sizeof made->url, "%s/%s", place->at.urls[0], made->base.name);
+	(void)snprintf(made->probe_url, sizeof made->probe_url, "%s/probe", place->at.urls[0]);
 	*store = &made->base.store;
 	return CODE_OK;
 }

@@ -132,8 +132,8 @@ static struct trial_times times_of(struct trial *trial)
 	                            .longest = trial->took[count]};
 }
 
-/* Puts the answer in the place of the request. */
-static enum code ask_once(const struct config *config, uint8_t witness,
+/* Puts the answer in the place of the request. `number`: of a trial; 0: the votes. */
+static enum code ask_once(const struct config *config, uint8_t witness, uint32_t number,
                           struct store_message *message, struct error *error)
 {
 	struct trial *trial = calloc(1, sizeof *trial);
@@ -141,7 +141,7 @@ static enum code ask_once(const struct config *config, uint8_t witness,
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->count = 1;
-	enum code code = open_trial(trial, config, witness, 0, error);
+	enum code code = open_trial(trial, config, witness, number, error);
 	if (code == CODE_OK) {
 		trial->rivals[0].message = *message;
 		code = take_turn(trial);
@@ -155,7 +155,7 @@ enum code trial_identify(struct config *config, uint8_t witness, bool *is_new, s
 {
 	struct store_message message = {.what = ACT_IDENTIFY};
 	char *id = config->members[witness].store.id;
-	const enum code code = ask_once(config, witness, &message, error);
+	const enum code code = ask_once(config, witness, 0, &message, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -170,7 +170,7 @@ void trial_disown(const struct config *config, uint8_t witness)
 	struct store_message message = {.what = ACT_DISOWN};
 	struct error error;
 
-	(void)ask_once(config, witness, &message, &error);
+	(void)ask_once(config, witness, 0, &message, &error);
 }
 
 enum code trial_begin(const struct config *config, uint8_t witness, struct witness_votes *votes,
@@ -179,7 +179,7 @@ enum code trial_begin(const struct config *config, uint8_t witness, struct witne
 	struct store_message message = {.what = ACT_WRITE};
 
 	message.length = (uint32_t)witness_seal(config, witness, votes, secret, message.bytes);
-	return ask_once(config, witness, &message, error);
+	return ask_once(config, witness, 0, &message, error);
 }
 
 enum code trial_read(const struct config *config, uint8_t witness, unsigned times,
@@ -250,7 +250,8 @@ enum code trial_race(const struct config *config, uint8_t witness, unsigned time
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->count = RIVALS;
-	enum code code = open_trial(trial, config, witness, randombytes_random() | 1, error);
+	const uint32_t number = randombytes_random() | 1;
+	enum code code = open_trial(trial, config, witness, number, error);
 	if (code == CODE_OK)
 		code = clear(trial);
 	for (unsigned i = 0; code == CODE_OK && i <= times; i++)
@@ -261,5 +262,12 @@ enum code trial_race(const struct config *config, uint8_t witness, unsigned time
 	if (trial->turns > 0 && trial->code == CODE_OK && clear(trial) != CODE_OK)
 		code = trial->code;
 	close_trial(trial);
+	/* A refusal ends a turn while the rival may still be busy, so a new helper cleans up. */
+	if (code == CODE_DENIED) {
+		struct store_message message = {.what = ACT_CLEAR};
+		struct error ignored;
+
+		(void)ask_once(config, witness, number, &message, &ignored);
+	}
 	return code;
 }

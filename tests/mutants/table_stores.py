@@ -4,12 +4,18 @@
 from mutant import Mutant
 
 INIT = "witness/test_stores.py::test_init_gives_a_server_its_identity_once"
+REFUSES = "witness/test_stores.py::test_a_store_that_refuses_every_write_is_not_called_unsafe"
 
 STORES = [
     Mutant(
         "object-without-condition", "daemon/witness/s3.c",
-        'ask(s3, "PUT", &base->next, condition, error)', 'ask(s3, "PUT", &base->next, NULL, error)',
+        "&base->next, condition, error)", "&base->next, NULL, error)",
         "an object is replaced only if it is the one that was read", killers=(INIT,)),
+    Mutant(
+        "bare-tag-untested", "daemon/witness/s3.c",
+        'return ask(s3, "DELETE", s3->probe_url, NULL, NULL, error);',
+        "s3->base.answer.status = STATUS_CHANGED;",
+        "a tag goes without quotes only to a store that compares it", killers=(REFUSES,)),
     Mutant(
         "etcd-refusal-is-success", "daemon/witness/etcd_answer.c",
         'if (!cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "succeeded")))',

@@ -111,7 +111,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     settings, objects, count = None, None, itertools.count(1)
-    last_status = None      # on this connection
+    last_status, puts = None, 0     # on this connection
 
     def log_message(self, *words):
         pass
@@ -126,12 +126,25 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
+    def wanted_tag(self):
+        """With quotes; None: any will do."""
+        tag = self.headers.get("If-Match")
+        if tag is None:
+            return None
+        habit = self.settings.quoted_tags if tag.startswith('"') else self.settings.bare_tags
+        if habit == "refuse":
+            raise Refusal(412, "PreconditionFailed")
+        return None if habit == "ignore" else '"' + tag.strip('"') + '"'
+
     def act(self, body):
         if self.command == "GET":
             value = self.objects.get(self.path)
             return 200, value, self.objects.tag(value)
         if self.command == "PUT":
-            return 200, b"", self.objects.put(self.path, body, self.headers.get("If-Match"),
+            self.puts += 1
+            if self.settings.conflict and self.puts == 1:
+                raise Refusal(409, "ConditionalRequestConflict")
+            return 200, b"", self.objects.put(self.path, body, self.wanted_tag(),
                                               self.headers.get("If-None-Match"))
         self.objects.values.pop(self.path, None)
         return 204, b"", None
@@ -173,6 +186,11 @@ def main():
                         help="after so many writes")
     parser.add_argument("--hang-up", action="store_true",
                         help="on the request that follows a 412, as MinIO does")
+    for form in "quoted", "bare":
+        parser.add_argument(f"--{form}-tags", choices=["compare", "refuse", "ignore"],
+                            default="compare", help="what it does with such an If-Match")
+    parser.add_argument("--conflict", action="store_true",
+                        help="answers 409 to the first PUT of each connection")
     Handler.settings = parser.parse_args()
     Handler.objects = Objects(Handler.settings.ignore_conditions)
     with http.server.ThreadingHTTPServer((Handler.settings.listen, Handler.settings.port),

@@ -139,6 +139,26 @@ def test_a_store_may_hang_up_after_each_refusal(node, password_file):
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.parametrize("habit", ["--quoted-tags=refuse", "--bare-tags=refuse",
+                                   "--bare-tags=ignore", "--conflict"])
+def test_a_refusal_that_changed_nothing_is_no_lost_race(habit, node, password_file):
+    """The first is Ceph. The next two would fail if tags were always sent as Ceph wants them."""
+    with servers.s3(habit) as url:
+        done = init_bucket(node, password_file, url)
+        assert done.returncode == 0, done.stderr
+        run_program("vote_store", "s3", url, password_file)
+
+
+@pytest.mark.parametrize("bare", ["refuse", "ignore"])
+def test_a_store_that_refuses_every_write_is_not_called_unsafe(bare, node, password_file):
+    """Nor does it get a condition in a form that it ignores."""
+    with servers.s3("--quoted-tags=refuse", f"--bare-tags={bare}") as url:
+        done = init_bucket(node, password_file, url)
+    assert done.returncode == 1
+    assert "refuses a write whose condition holds" in done.stderr
+    assert "two nodes could own" not in done.stderr
+
+
 def test_a_wrong_secret_is_told(node, password_file):
     password_file.write_text("wrong\n")
     with servers.s3() as url:
