@@ -35,6 +35,7 @@ enum {
 	STATUS_NONE = 404,
 	STATUS_CONFLICT = 409,
 	STATUS_CHANGED = 412,
+	STATUS_FAILED = 500,
 };
 static_assert((int)HTTP_TAG_BYTES == (int)CELL_TAG_BYTES, "each tag fits");
 
@@ -131,15 +132,30 @@ static void write_condition(const struct s3 *s3, char condition[CONDITION_BYTES]
 		(void)snprintf(condition, CONDITION_BYTES, "If-Match: %s", tag);
 }
 
+/* Ceph answers 500 to the loser of a close race. That leaves the outcome unknown, but a repeat may
+ * get a clear answer, and is safe because the condition holds at most once. */
+static enum code send_put(struct s3 *s3, struct error *error)
+{
+	const struct cell_store *base = &s3->base;
+	char condition[CONDITION_BYTES];
+
+	write_condition(s3, condition);
+	for (bool is_repeat = false;; is_repeat = true) {
+		const enum code code = ask(s3, "PUT", s3->url, &base->next, condition, error);
+
+		if (code != CODE_OK || base->answer.status != STATUS_FAILED || is_repeat)
+			return code;
+	}
+}
+
 /* *refusal: the status, if the write was refused and yet the object is unchanged; otherwise 0. */
 static enum code put(struct s3 *s3, unsigned *refusal, struct error *error)
 {
 	struct cell_store *base = &s3->base;
-	char condition[CONDITION_BYTES], known[CELL_TAG_BYTES];
+	char known[CELL_TAG_BYTES];
 
 	*refusal = 0;
-	write_condition(s3, condition);
-	enum code code = ask(s3, "PUT", s3->url, &base->next, condition, error);
+	enum code code = send_put(s3, error);
 	if (code != CODE_OK)
 		return code;
 	const unsigned status = base->answer.status;

@@ -7,6 +7,7 @@ Prints the port on a line of its own as soon as it listens. Keeps objects in mem
 """
 
 import argparse
+import collections
 import datetime
 import hashlib
 import hmac
@@ -112,6 +113,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
     settings, objects, count = None, None, itertools.count(1)
     last_status, puts = None, 0     # on this connection
+    refusals = collections.Counter()    # by path and body
 
     def log_message(self, *words):
         pass
@@ -164,6 +166,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         except Refusal as refusal:
             status, tag = refusal.status, None
             value = f"<?xml version='1.0'?>\n<Error><Code>{refusal.code}</Code></Error>".encode()
+        if status == 412 and settings.fail_losers > self.refusals[self.path, body]:
+            self.refusals[self.path, body] += 1
+            status, value = 500, b"<Error><Code>UnknownError</Code></Error>"
         if settings.lose and number % settings.lose == 0:
             self.close_connection = True    # it was done, and nobody hears of it
             return
@@ -191,6 +196,8 @@ def main():
                             default="compare", help="what it does with such an If-Match")
     parser.add_argument("--conflict", action="store_true",
                         help="answers 409 to the first PUT of each connection")
+    parser.add_argument("--fail-losers", type=int, default=0,
+                        help="a PUT gets 500 for 412 so many times, as Ceph's does once in a race")
     Handler.settings = parser.parse_args()
     Handler.objects = Objects(Handler.settings.ignore_conditions)
     with http.server.ThreadingHTTPServer((Handler.settings.listen, Handler.settings.port),

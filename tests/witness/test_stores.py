@@ -159,6 +159,18 @@ def test_a_store_that_refuses_every_write_is_not_called_unsafe(bare, node, passw
     assert "two nodes could own" not in done.stderr
 
 
+def test_the_loser_of_a_race_may_get_a_server_error(node, password_file):
+    with servers.s3("--fail-losers=1") as url:
+        done = init_bucket(node, password_file, url)
+    assert done.returncode == 0, done.stderr
+
+
+def test_a_server_error_is_not_taken_for_a_lost_race(node, password_file):
+    with servers.s3("--fail-losers=2") as url:
+        done = init_bucket(node, password_file, url)
+    assert done.returncode == 1 and "status 500: UnknownError" in done.stderr
+
+
 def test_a_wrong_secret_is_told(node, password_file):
     password_file.write_text("wrong\n")
     with servers.s3() as url:
