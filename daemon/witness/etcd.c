@@ -98,7 +98,6 @@ static enum code authenticate(struct etcd *etcd, struct error *error)
 	(void)cJSON_AddStringToObject(request, "name", base->store.place.at.login);
 	(void)cJSON_AddStringToObject(request, "password", base->password);
 	char *text = cJSON_PrintUnformatted(request);
-	etcd->token[0] = '\0';
 	enum code code = text == NULL ? error_set(error, CODE_SYSTEM, "out of memory")
 	                              : ask_any(etcd, "/v3/auth/authenticate", text, error);
 	if (text != NULL)
@@ -110,24 +109,29 @@ static enum code authenticate(struct etcd *etcd, struct error *error)
 	return code == CODE_OK ? etcd_read_token(base->answer.body, etcd->token, error) : code;
 }
 
-/* Sends etcd->request. What is refused was not done, and may only lack a new token. */
-static enum code ask(struct etcd *etcd, const char *path, struct error *error)
+/* Any failure may be due to the token, even a time-out, so the next request gets a new one. */
+static enum code ask_with_token(struct etcd *etcd, const char *path, struct error *error)
 {
-	const bool had_token = etcd->token[0] != '\0';
 	enum code code = CODE_OK;
 
-	if (!had_token && etcd->base.store.place.at.login[0] != '\0')
+	if (etcd->token[0] == '\0' && etcd->base.store.place.at.login[0] != '\0')
 		code = authenticate(etcd, error);
 	if (code == CODE_OK)
 		code = ask_any(etcd, path, etcd->request, error);
 	if (code == CODE_OK)
 		code = judge(etcd, error);
-	if (code != CODE_DENIED || !had_token)
-		return code;
-	code = authenticate(etcd, error);
-	if (code == CODE_OK)
-		code = ask_any(etcd, path, etcd->request, error);
-	return code == CODE_OK ? judge(etcd, error) : code;
+	if (code != CODE_OK)
+		etcd->token[0] = '\0';
+	return code;
+}
+
+/* Sends etcd->request. What is refused was not done, and may only lack a new token. */
+static enum code ask(struct etcd *etcd, const char *path, struct error *error)
+{
+	const bool had_token = etcd->token[0] != '\0';
+	const enum code code = ask_with_token(etcd, path, error);
+
+	return code == CODE_DENIED && had_token ? ask_with_token(etcd, path, error) : code;
 }
 
 /* --- request bodies: plain text, so that a failed allocation cannot drop a condition */

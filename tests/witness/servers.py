@@ -2,11 +2,14 @@
 """Servers that can keep the vote of a witness, for as long as a test needs them."""
 
 import contextlib
+import http.client
+import http.server
 import pathlib
 import shutil
 import socket
 import subprocess
 import sys
+import threading
 import time
 
 HERE = pathlib.Path(__file__).parent
@@ -74,6 +77,39 @@ def etcd(directory, certificates=None):
     with open(log, "wb") as out, running(command, stdout=out, stderr=out):
         wait_for_line(log, "ready to serve client requests")
         yield f"{scheme}://127.0.0.1:{port}"
+
+
+class TokenTrap(http.server.BaseHTTPRequestHandler):
+    """Passes requests on to an etcd, but never answers those with the first token that it sees."""
+
+    def log_message(self, *words):
+        pass
+
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        token = self.headers["Authorization"]
+        self.server.token = self.server.token or token
+        if token and token == self.server.token:
+            self.rfile.read()   # until the client gives up
+            return
+        with contextlib.closing(http.client.HTTPConnection(self.server.etcd)) as connection:
+            connection.request("POST", self.path, body, self.headers)
+            answer = connection.getresponse()
+            self.send_response(answer.status)
+            self.end_headers()
+            self.wfile.write(answer.read())
+
+
+@contextlib.contextmanager
+def serving(handler, **attributes):
+    """The URL of a web server in this process. The handler finds the attributes in its server."""
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        vars(server).update(attributes)
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
 
 
 class Certificates:

@@ -233,3 +233,12 @@ def test_server_and_node_know_each_other_by_certificates(tmp_path, node):
         node.write({"type": "etcd", "url": url, "certificate": made.client})
         done = node.init()
         assert done.returncode == 1 and "certificate" in done.stderr
+
+
+@NO_ETCD
+def test_a_token_is_forgotten_after_a_time_out(tmp_path, password_file):
+    login = {"WITNESS_LOGIN": servers.LOGIN, "WITNESS_PASSWORD_FILE": str(password_file)}
+    with servers.etcd(tmp_path / "etcd") as url, mock.patch.dict(os.environ, login):
+        open_accounts(url)
+        with servers.serving(servers.TokenTrap, etcd=url.split("/")[2], token=None) as trap:
+            run_program("vote_store", "etcd", trap, password_file, "writers")
