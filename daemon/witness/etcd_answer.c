@@ -111,7 +111,9 @@ void etcd_read_message(const char *json, char *message, size_t size)
 	const char *text =
 	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "message"));
 
-	(void)snprintf(message, size, "%s", text == NULL ? "" : text);
+	(void)snprintf(message, size, "%s", text == NULL ? json : text);
 	plain_make(message);
+	for (size_t end = strlen(message); end > 0 && message[end - 1] == ' '; end--)
+		message[end - 1] = '\0';
 	cJSON_Delete(answer);
 }

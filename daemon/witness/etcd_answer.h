@@ -16,5 +16,6 @@ enum code etcd_read_put(const char *json, const struct cell *put, struct cell *c
 enum { ETCD_TOKEN_BYTES = 1024 };
 /* Of an authentication. */
 enum code etcd_read_token(const char *json, char token[ETCD_TOKEN_BYTES], struct error *error);
-/* The error message, made printable; "": none. */
+/* The error message, or else the body itself, which need not be JSON: one printable line, cut to
+ * fit. */
 void etcd_read_message(const char *json, char *message, size_t size);

@@ -79,6 +79,16 @@ def etcd(directory, certificates=None):
         yield f"{scheme}://127.0.0.1:{port}"
 
 
+class Refuser(http.server.BaseHTTPRequestHandler):
+    """Answers 400 with the body that its server has."""
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(400)
+        self.end_headers()
+        self.wfile.write(self.server.body)
+
+
 class TokenTrap(http.server.BaseHTTPRequestHandler):
     """Passes requests on to an etcd, but never answers those with the first token that it sees."""
 

@@ -242,3 +242,27 @@ def test_a_token_is_forgotten_after_a_time_out(tmp_path, password_file):
         open_accounts(url)
         with servers.serving(servers.TokenTrap, etcd=url.split("/")[2], token=None) as trap:
             run_program("vote_store", "etcd", trap, password_file, "writers")
+
+
+@NO_ETCD
+def test_etcd_says_why_it_refuses_a_certificate(tmp_path, node, password_file):
+    made = servers.Certificates(tmp_path)
+    tls = {"ETCDCTL_CACERT": str(made.ca), "ETCDCTL_CERT": str(made.client),
+           "ETCDCTL_KEY": str(made.client)}
+    with servers.etcd(tmp_path / "etcd", made) as url, mock.patch.dict(os.environ, tls):
+        open_accounts(url)
+        node.write({"type": "etcd", "url": url, "ca": made.ca, "certificate": made.client,
+                    "login": servers.LOGIN, "password_file": password_file})
+        assert "status 400: CommonName of client" in node.init().stderr
+
+
+@pytest.mark.parametrize("body, shown", [
+    pytest.param(b'{"message": "no space"}', "no space", id="message"),
+    pytest.param(b'{"error": "no space"}', '{"error": "no space"}', id="other-json"),
+    pytest.param(b"404 page not found\n", "404 page not found", id="plain"),
+    pytest.param(b"a\x1b[2J\nb\xff", "a?[2J b?", id="unprintable"),
+    pytest.param(b"x" * 5000, "x" * 255, id="long")])
+def test_the_text_of_a_refusal_is_one_short_printable_line(body, shown, node):
+    with servers.serving(servers.Refuser, body=body) as url:
+        node.write({"type": "etcd", "url": url})
+        assert node.init().stderr.endswith(f"status 400: {shown}\n")
