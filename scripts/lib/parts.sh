@@ -54,6 +54,7 @@ install_for() {
 	[[ ! " $* " =~ \ (clang|fuzz|sanitizers|sanitizers-pure)\  ]] || need_clang_runtime
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
 	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_chromium
+	[[ " $* " != *" stores "* ]] || need_object_stores
 }
 
 # --- meson

@@ -21,6 +21,7 @@ packages_packages=(dpkg-dev rpm)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
+conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 
 say() {
 	printf '%s\n' "$*" >&2
@@ -100,6 +101,22 @@ need_fence_agent() {
 # Only some distributions have it as a package of this kind.
 need_chromium() {
 	! apt-cache show chromium >/dev/null 2>&1 || need_packages chromium
+}
+
+# Debian has neither MinIO nor SeaweedFS, so they come from conda-forge, into the build directory.
+need_object_stores() {
+	local prefix=$root/build/object-stores wanted=${conda_object_stores[*]}
+	[ "$(cat "$prefix/versions" 2>/dev/null)" != "$wanted" ] || return 0
+	if ! command -v micromamba >/dev/null; then
+		say "micromamba is missing: install it to run the tests with MinIO and SeaweedFS."
+		return 0
+	fi
+	say "Missing packages, to be installed with micromamba in $prefix: $wanted"
+	may_install || die "packages are missing; run again with --yes to install them"
+	rm -rf "$prefix"
+	micromamba create -q -y -p "$prefix" --override-channels -c conda-forge \
+		"${conda_object_stores[@]}" || die "micromamba could not install: $wanted"
+	printf '%s\n' "$wanted" >"$prefix/versions"
 }
 
 # What meson takes where it is there. A build directory remembers what it was configured with.

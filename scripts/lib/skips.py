@@ -124,6 +124,7 @@ EXCUSES = [
     (r"address sanitizer", always),
     (r"tests install no services", always),
     (r"wine", lambda: platform.machine() != "x86_64" or lacks_packages()),
+    (r"micromamba", lambda: shutil.which("micromamba") is None),
     (r"chromium", lacks_chromium),
     (r"cannot be downloaded", lacks_internet),
     (r"not installed", lacks_packages),
