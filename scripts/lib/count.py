@@ -3,7 +3,7 @@
 
 KIND says who wrote WHERE: meson (a log of meson's, testlog.json), junit (a file of pytest's),
 part (why a whole part could not run), reports (a directory for those of the sanitizers), or fuzz,
-sim, model, mutants (what these programs printed).
+sim, model, contracts, mutants (what these programs printed).
 Prints "PASSED FAILED SKIPPED" and, for each test that failed, was skipped or had to be repeated, a
 line with its name and further ones with what it said. A program made with Check or pytest counts
 each of its tests; any other program is one test. The same program or test in a later log is a
@@ -145,7 +145,7 @@ def count_sim(file):
 
 def count_model(file):
     text = Path(file).read_text()
-    found = re.search(r"^model: (\d+) of (\d+) as they should be", text, re.MULTILINE)
+    found = re.search(r"^\w+: (\d+) of (\d+) as they should be", text, re.MULTILINE)
     if not found:
         return [0, 1, 0], []
     bad = [f"failed: {line}" for line in re.findall(r"^BAD: (.*)", text, re.MULTILINE)]
@@ -172,7 +172,7 @@ def count_reports(directory):
 def count_all(pairs):
     kinds = {"meson": count_meson, "junit": count_junit}
     others = {"part": count_part, "fuzz": count_fuzz, "sim": count_sim, "model": count_model,
-              "mutants": count_mutants, "reports": count_reports}
+              "contracts": count_model, "mutants": count_mutants, "reports": count_reports}
     counts = Counts()
     for kind, where in pairs:
         if kind in kinds:

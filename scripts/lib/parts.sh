@@ -7,9 +7,11 @@
 # dash is a piece of the part before the dash. In ci the longest of each list are started first.
 computing_quick=(unit-pure golden tidy scenario sim)
 waiting_quick=(netns)
-computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure systemd-image mutants sim)
+computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contracts systemd-image
+	mutants sim)
 waiting_ci=(systemd sanitizers windows netns chaos)
-computing_release=(unit-pure golden tidy scenario sim model clang fuzz sanitizers-pure windows-pure)
+computing_release=(unit-pure golden tidy scenario sim model contracts clang fuzz sanitizers-pure
+	windows-pure)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
 	mixed chaos mutants debian packages vm versions stores agents)
 
@@ -33,6 +35,7 @@ packages_of() {
 	case $1 in
 	unit-pure | golden | scenario | sim | clang | fuzz | sanitizers-pure | gate_silence | tidy) ;;
 	model) list=(spin) ;;
+	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services) list=("${packages_containers[@]}" "${packages_test[@]}") ;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
@@ -131,6 +134,20 @@ part_model() {
 	fi
 	python3 tests/model/check.py >>"$log" 2>&1
 	tally $? model "$log"
+}
+
+part_contracts() {
+	local program
+	local -a which=()
+	for program in frama-c why3 cvc4; do
+		if ! command -v $program >/dev/null; then
+			skip "$program is not installed"
+			return
+		fi
+	done
+	[ "$set" != ci ] || which=(--short)
+	python3 tests/contracts/check.py ${which[@]+"${which[@]}"} >>"$log" 2>&1
+	tally $? contracts "$log"
 }
 
 part_mutants() {
