@@ -103,6 +103,9 @@ def test_no_command_is_left_out():
 @pytest.mark.parametrize("use", USES, ids=lambda use: use.words.split("/")[0].strip())
 def test_a_command_works_after_a_long_history(aged, use, tmp_path):
     if use.ready:
+        aged.owned().all_ready()
+        if aged.w1.status()["roles"][0]["owner"] != "alpha":    # `start` may choose either node
+            assert aged.alpha.ask("move", "web", "alpha", "--wait").returncode == DONE
         aged.owned("alpha").all_ready()
     words = use.words.format(new=tmp_path / "new").split()
     code = type_at(aged.alpha, words, tmp_path / "output", use.ends_at)
