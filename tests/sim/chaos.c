@@ -281,9 +281,12 @@ static void resume_node(struct run *run)
 	chaos_request(run, REQUEST_RESUME);
 }
 
-static void put_back_store(struct run *run)
+static void harm_store(struct run *run)
 {
-	(void)store_put_back(run->world);
+	if (rng_chance(&run->rng, 500))
+		run->world->store.refuses ^= member_bit(chaos_host(run));
+	else
+		(void)store_put_back(run->world);
 }
 
 static void (*const faults[FAULTS])(struct run *run) = {
@@ -327,7 +330,7 @@ static void (*const faults[FAULTS])(struct run *run) = {
     [FAULT_HALT] = chaos_halt,
     [FAULT_AGENT] = chaos_agent,
     [FAULT_VERSION] = chaos_version,
-    [FAULT_STORE] = put_back_store,
+    [FAULT_STORE] = harm_store,
     [FAULT_GATE] = chaos_gate,
 };
 

@@ -169,6 +169,7 @@ static void heal_links(struct run *run)
 	network->reorders = false;
 	world->store.delay = run->lease / 100;
 	world->store.stale_permille = 0;
+	world->store.refuses = 0;
 }
 
 void heal_return(struct run *run, uint8_t h)
