@@ -62,6 +62,17 @@ static bool votes_can_come_free(const struct member *m, uint8_t r)
 	return !instant_before(m->roles[r].claim.confirmed_at, m->joined_at);
 }
 
+/* The first node that is heard after a reload need not be the one that the plan named. */
+static bool knows_nodes(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && member_is_listed(m, r, p) &&
+		    !(peer_is_fresh(m, p, step->now) && m->peers[p].roles[r].known))
+			return step_reached(step, peers_expected_until(m));
+	return true;
+}
+
 /* By then every member that is there was heard, and has answered. */
 static bool has_looked_around(struct step *step)
 {
@@ -79,7 +90,7 @@ static bool retire_may_begin(struct step *step, uint8_t r)
 	/* A follower goes when its leader does. */
 	return votes_can_come_free(m, r) &&
 	       (placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_WITH ||
-	        rank_best_other(m, r, step->now) != NO_MEMBER);
+	        (knows_nodes(step, r) && rank_best_other(m, r, step->now) != NO_MEMBER));
 }
 
 /* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for
@@ -120,7 +131,8 @@ static void retire_update(struct step *step, uint8_t r)
 	const struct member *m = step->m;
 	assert(m->setup->roles[r].retired || m->roles[r].claim.crowded);
 	uint8_t best = successor_of(m, r, step->now);
-	if ((best == NO_MEMBER || !votes_can_come_free(m, r)) && !has_looked_around(step))
+	const bool is_known = best == m->setup->self || (best != NO_MEMBER && knows_nodes(step, r));
+	if ((!is_known || !votes_can_come_free(m, r)) && !has_looked_around(step))
 		return;
 	election_release(step, r, RELEASE_RETIRED,
 	                 best == NO_MEMBER ? 0 : m->setup->members[best].id);

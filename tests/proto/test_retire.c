@@ -86,12 +86,26 @@ START_TEST(a_claim_to_a_role_that_is_not_known_any_more_is_forgotten)
 }
 END_TEST
 
+START_TEST(a_retired_role_goes_to_the_best_node_although_that_is_heard_last)
+{
+	struct cluster *c = settled();
+	begin_again(c, true);
+	c->mute[BETA] = true;
+	cluster_run(c, span_ms(300));
+	c->mute[BETA] = false;
+	cluster_run(c, span_ms(600));
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_retired_role_is_handed_over_at_once,
 	    a_retired_role_that_nobody_else_can_take_ends_within_a_lease,
 	    a_claim_to_a_role_that_is_not_known_any_more_is_forgotten,
+	    a_retired_role_goes_to_the_best_node_although_that_is_heard_last,
 	};
 	return suite_run(&(struct suite){.name = "retire"}, tests);
 }
