@@ -17,6 +17,10 @@ static void adopt(struct step *step, uint8_t r, struct record record)
 {
 	struct role *role = &step->m->roles[r];
 	bool restarted = role->record.wanted == WANTED_STOPPED && record.wanted == WANTED_STARTED;
+	/* Only an owner writes a record, so the holder has been succeeded (voter.c). Otherwise a voter
+	 * that was away would have a former owner fenced. See store_vote for the first condition. */
+	if (role->record.epoch == role->voter.granted && record.epoch > role->voter.granted)
+		voter_expect_off(&role->voter, role->voter.holder);
 	role->record = record;
 	role->record_write_seq = step_persist(step);
 	if (restarted) {
@@ -145,7 +149,8 @@ struct stored_vote record_vote_of(const struct member *m, const struct role *rol
 /*
  * No abstention makes up for a forgotten vote that does not expire. So its holder is on disk before
  * a page shows the vote; renewals, and its end, need not wait. A seeker that gave up before the
- * write was done stays on disk, or on a slow disk none of its attempts would ever succeed.
+ * write was done stays on disk, or on a slow disk none of its attempts would ever succeed. So
+ * the epoch on disk may be too low, but not beside a record of that epoch.
  */
 static void store_vote(struct step *step, struct role *role)
 {
@@ -156,7 +161,8 @@ static void store_vote(struct step *step, struct role *role)
 	    vote.by.incarnation != was.by.incarnation) {
 		const uint64_t write_seq = step_persist(step);
 		role->stored_vote = vote;
-		if (vote.holder != was.holder)
+		if (vote.holder != was.holder ||
+		    (vote.granted != was.granted && role->record.epoch >= was.granted))
 			role->vote_write_seq = vote.holder != 0 ? write_seq : 0;
 	}
 	if (role->vote_write_seq != 0 && step->m->persisted >= role->vote_write_seq) {

@@ -292,6 +292,7 @@ static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle 
 		return OBSTACLE_FENCING;
 	/* After a power failure everywhere, the last owner may only be slower to boot. */
 	if (m->peers[target].heard.incarnation == 0 &&
+	    !request_is_pending(m, r, REQUEST_START, step->now) &&
 	    !step_reached(step, instant_plus(m->started_at, m->setup->boot_wait)))
 		return OBSTACLE_BOOT;
 	role->fence_due = is_its_turn(step, r, limit);
