@@ -7,6 +7,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -88,7 +89,11 @@ static bool is_loss(enum code code)
 
 static void make_floor(struct durable *durable)
 {
-	durable->state_id = STATE_ID_UNKNOWN;
+	/* It proves that this is no first start, but an only voter has nobody to admit it. */
+	if (durable->state_id == STATE_ID_UNKNOWN || durable->voters.count == 1)
+		durable->state_id = STATE_ID_UNKNOWN;
+	else
+		durable->state_id = 1 + randombytes_uniform(STATE_ID_UNKNOWN - 1);
 	/* The lost write may have gone this far. */
 	durable->incarnation++;
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);

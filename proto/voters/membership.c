@@ -246,6 +246,8 @@ void membership_store(struct step *step)
  */
 static void give_way(struct step *step, bool is_forced)
 {
+	/* An owner whose state file was lost comes from the first generation only in name. */
+	is_forced = is_forced && !step->m->relearning;
 	for (uint8_t r = 0; r < step->m->setup->role_count; r++)
 		claim_give_way(step, r, is_forced);
 }

@@ -155,6 +155,7 @@ foreach name : [
   'start-after-failures',
   'start-together',
   'start-where-unfit',
+  'state-damaged-on-a-majority',
   'state-lost',
   'state-lost-alone',
   'state-lost-long-promise',

@@ -81,10 +81,14 @@ static void call_off(struct disk *disk)
 
 /* What daemon/state/store.c makes of the previous copy: a floor for numbers, and nothing to
  * vote on. */
-static void salvage(struct disk *disk)
+static void salvage(struct world *world, struct disk *disk)
 {
 	disk->now = disk->old;
-	disk->now.state_id = STATE_ID_UNKNOWN;
+	const bool is_unknown =
+	    disk->now.state_id == STATE_ID_UNKNOWN || disk->now.voters.count == 1;
+	disk->now.state_id = is_unknown
+	                         ? STATE_ID_UNKNOWN
+	                         : 1 + (uint32_t)rng_below(&world->rng, STATE_ID_UNKNOWN - 1);
 	disk->now.incarnation++;
 	disk->now.reserved_epoch += EPOCH_BLOCK;
 }
@@ -99,7 +103,7 @@ void disk_lose(struct world *world, uint8_t h, bool damaged)
 	                     : "lost");
 	disk->has = salvaged;
 	if (salvaged)
-		salvage(disk);
+		salvage(world, disk);
 	if (!salvaged)
 		disk->has_old = false;
 	call_off(disk);

@@ -158,7 +158,7 @@ START_TEST(a_damaged_newest_copy_leaves_only_a_lower_bound)
 	flip_byte(&bench, "state", 40);
 	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
 	ck_assert_int_eq(origin, STORE_SALVAGED);
-	ck_assert_uint_eq(durable.state_id, STATE_ID_UNKNOWN);
+	ck_assert(durable.state_id != STATE_ID_INITIAL && durable.state_id != STATE_ID_UNKNOWN);
 	ck_assert_uint_gt(durable.incarnation, old.incarnation);
 	ck_assert_uint_ge(durable.reserved_epoch, old.reserved_epoch + EPOCH_BLOCK);
 	ck_assert_int_eq(durable.roles[0].record.wanted, WANTED_STOPPED);
@@ -179,7 +179,7 @@ START_TEST(a_missing_newest_copy_leaves_only_a_lower_bound)
 	ck_assert_int_eq(remove(path), 0);
 	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
 	ck_assert_int_eq(origin, STORE_SALVAGED);
-	ck_assert_uint_eq(durable.state_id, STATE_ID_UNKNOWN);
+	ck_assert(durable.state_id != STATE_ID_INITIAL && durable.state_id != STATE_ID_UNKNOWN);
 	close_bench(&bench);
 }
 END_TEST
