@@ -277,9 +277,26 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 		               reasons);
 }
 
+/* Epochs are long after a forced quorum. */
+static int epoch_width_of(const cJSON *status)
+{
+	size_t width = EPOCH_WIDTH;
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		const size_t length = strlen(json_string(role, "epoch_text", ""));
+
+		if (length > width && length < VIEW_CELL_BYTES)
+			width = length;
+	}
+	return (int)width;
+}
+
 static void print_roles(const cJSON *status, const struct paint *paint)
 {
-	const int used = MEMBER_WIDTH + OWNER_WIDTH + STATE_WIDTH + EPOCH_WIDTH + 4;
+	const int epoch_width = epoch_width_of(status);
+	const int used = MEMBER_WIDTH + OWNER_WIDTH + STATE_WIDTH + epoch_width + 4;
 	const cJSON *role;
 
 	if (cJSON_GetArraySize(json_get(status, "roles")) == 0)
@@ -288,7 +305,7 @@ static void print_roles(const cJSON *status, const struct paint *paint)
 	paint_cell(paint, PAINT_HEAD, "ROLE", MEMBER_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "OWNER", OWNER_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "STATE", STATE_WIDTH);
-	paint_cell(paint, PAINT_HEAD, "EPOCH", EPOCH_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "EPOCH", epoch_width);
 	paint_rest(paint, PAINT_HEAD, "STANDBY", 0);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
@@ -303,7 +320,7 @@ static void print_roles(const cJSON *status, const struct paint *paint)
 		    json_string(role, "owner", json_is(role, "owner_unknown") ? "unknown" : "-"),
 		    OWNER_WIDTH);
 		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, json_string(role, "epoch_text", epoch), EPOCH_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, json_string(role, "epoch_text", epoch), epoch_width);
 		paint_rest(paint, strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
 		           standbys, used);
 	}
