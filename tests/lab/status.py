@@ -59,6 +59,12 @@ class Status:
         return self.json["abstaining"] or self.json["relearning"]
 
     @property
+    def may_vote(self):
+        """A member that lost its state is no voter for a while after its abstention."""
+        return not self.is_abstaining and (self.json["self"] in self.voters
+                                           or not self.json["file_voters_differ"])
+
+    @property
     def voters(self):
         return set(self.json["generation"]["voters"])
 

@@ -118,8 +118,8 @@ def test_an_old_copy_of_the_state_gives_no_vote_twice(make):
     shutil.copytree(copy, state, dirs_exist_ok=True)
     cluster.power_on("w1")
     cluster.wait_all_agree()
-    # From both others: either alone may not know what the other was promised.
-    cluster.wait_for(lambda: not cluster.status("w1").is_abstaining, "it has learned again")
+    cluster.wait_log("w1", "w1 has a vote")
+    cluster.wait_admitted()
     cluster.power_off(owner)
     taker = cluster.wait_up("web", after=owner)
     assert cluster.status(taker).epoch("web") > epoch, "an epoch is never used twice"

@@ -77,7 +77,7 @@ class Members(UnitCluster):
         def look():
             seen = [self.status(name) for name in names]
             return None not in seen and all(
-                status.has_quorum and set(names) <= status.heard() and not status.is_abstaining
+                status.has_quorum and set(names) <= status.heard() and status.may_vote
                 and status.owner("web") is not None and status.is_active("web")
                 and status.owner("web") == seen[0].owner("web") for status in seen)
         self.wait_for(look, f"{names} agree", PATIENCE)

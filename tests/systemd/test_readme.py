@@ -97,7 +97,7 @@ def agree(cluster, *names):
         return None not in seen and all(
             set(names) <= status.heard() and status.owner("web") is not None
             and status.owner("web") == seen[0].owner("web") and status.is_active("web")
-            and not status.is_abstaining
+            and status.may_vote
             for status in seen)
     cluster.wait_for(look, f"{names} agree", PATIENCE)
     return cluster.status(names[0]).owner("web")
