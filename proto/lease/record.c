@@ -17,8 +17,9 @@ static void adopt(struct step *step, uint8_t r, struct record record)
 {
 	struct role *role = &step->m->roles[r];
 	bool restarted = role->record.wanted == WANTED_STOPPED && record.wanted == WANTED_STARTED;
-	/* Only an owner writes a record, so the holder has been succeeded (voter.c). Otherwise a voter
-	 * that was away would have a former owner fenced. See store_vote for the first condition. */
+	/* Only an owner writes a record, so the holder has been succeeded (voter.c). Otherwise a
+	 * voter that was away would have a former owner fenced. For the equality, see store_vote.
+	 */
 	if (role->record.epoch == role->voter.granted && record.epoch > role->voter.granted)
 		voter_expect_off(&role->voter, role->voter.holder);
 	role->record = record;
