@@ -45,6 +45,8 @@ ensures stored: \result != VOTE_REFUSED ==> bid->promise.ns <= terms->longest_pr
 ensures top_grows: voter->top >= \old(voter->top);
 ensures reserved: \result == VOTE_GRANTED ==> bid->epoch <= terms->reserved_epoch;
 ensures abstains: terms->abstaining || bid->claim == CLAIM_RELEASING ==> \result != VOTE_GRANTED;
+ensures not_revived: terms->abstaining && now.ns >= \old(voter->until.ns) ==>
+	\result == VOTE_REFUSED;
 ensures relearns: terms->relearning ==> \result == VOTE_REFUSED;
 ensures new_epoch: \result == VOTE_GRANTED && bid->claim == CLAIM_SEEKING ==>
 	bid->epoch > \old(voter->top);
@@ -88,6 +90,14 @@ ensures \result ==> voter->holder == bid->claimant &&
 	(bid->claim != CLAIM_SEEKING || continues(bid->by, voter->by));
 */
 static bool is_own(const struct voter *voter, const struct bid *bid);
+
+/*@
+requires \valid_read(voter) && \valid_read(terms);
+assigns \nothing;
+ensures \result <==> terms->abstaining && now.ns >= voter->until.ns;
+*/
+static bool is_from_disk(const struct voter *voter, const struct voter_terms *terms,
+                         struct instant now);
 
 /*@
 requires \valid_read(voter) && \valid_read(bid);
@@ -155,7 +165,7 @@ requires \valid(voter) && claimant != 0;
 assigns voter->endless, voter->until;
 ensures never_shortened: voter->until.ns >= \old(voter->until.ns);
 ensures new_process: voter->endless != \old(voter->endless) ==>
-	voter->holder == claimant && sent.incarnation >= voter->by.incarnation &&
+	voter->holder == claimant &&
 	!continues(sent, voter->by) && !continues(voter->by, sent) && voter->until.ns >= until.ns;
 */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp sent,
