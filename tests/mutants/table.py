@@ -87,7 +87,7 @@ MUTANTS = [
         "another-life-takes", "proto/lease/voter.c",
         "(bid->claim != CLAIM_SEEKING || stamp_continues(bid->by, voter->by))", "true",
         "who seeks with the key of the holder waits as any other",
-        killers=("proto/passive_copy",)),
+        killers=("proto/voter",)),
     Mutant(
         "same-number-frees", "proto/base/stamp.c", "stamp.seq - before.seq < pages",
         "stamp.seq >= before.seq && pages > 0",
@@ -242,7 +242,7 @@ MUTANTS = [
         "(is_fresh || fresh_since_grant(m, r, page)))\n\t\thear_none",
         "true)\n\t\thear_none",
         "only a fresh page frees a vote",
-        killers=("scenario/replayed-after-disk-loss",)),
+        killers=("proto/peers",)),
     Mutant(
         "older-page-overrules", "proto/receive.c",
         "if (heard->known && !stamp_newer(page->stamp, heard->stamp))",

@@ -65,7 +65,7 @@ PAIR = [
         "pair-fences-slow-partner", "proto/voters/two_node.c",
         "return m->longest_promise;", "return m->timing.lease;",
         "a new worker waits for a partner with a longer lease",
-        killers=("scenario/two-nodes-fence-timing",)),
+        killers=("proto/two_node",)),
     Mutant(
         "pair-takes-heard-for-off", "proto/voters/force.c",
         "m->pair.is_gone ||", "m->setup->is_pair ||",

@@ -80,8 +80,8 @@ PASSIVE = [
     Mutant(
         "witness-of-other-voters", "proto/witness/passive.c",
         "m->peers[w].voters = votes->voters;", "(void)w;",
-        "a vote counts only among the voters that it was given among",
-        killers=("proto/passive_harm",)),
+        "its vote counts only for those that know the same force",
+        killers=("proto/passive",)),
     Mutant(
         "witness-forgets-endless", "proto/witness/passive.c", " && !is_endless(m, w, r, now) &&",
         " &&",

@@ -221,6 +221,7 @@ START_TEST(a_restarted_voter_still_waits_for_the_off)
 	cluster_boot(c, THIRD, &disk, &kept);
 	/* Beta forgets, and its own vote is free in time; that of the witness is not. */
 	member_durable(&c->members[BETA], &disk);
+	disk.roles[0].vote = (struct stored_vote){0};
 	cluster_boot(c, BETA, &disk, NULL);
 	cluster_run(c, span_ms(60000));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
@@ -374,13 +375,14 @@ START_TEST(an_off_reported_by_a_member_with_other_voters_frees_nothing)
 }
 END_TEST
 
-/* All that voted for it were rebooted and have forgotten that, but have heard it own the role. */
+/* All that voted for it were restored from older copies, but have heard it own the role. */
 START_TEST(an_owner_whose_voters_have_forgotten_it_is_switched_off_all_the_same)
 {
 	struct cluster *c = settled(false);
 	struct durable disk;
 	for (uint8_t i = BETA; i <= THIRD; i++) {
 		member_durable(&c->members[i], &disk);
+		disk.roles[0].vote = (struct stored_vote){0};
 		cluster_boot(c, i, &disk, NULL);
 	}
 	cluster_run(c, span_ms(300));
@@ -403,6 +405,7 @@ START_TEST(an_owner_whose_voters_have_forgotten_it_is_waited_for_while_it_stops)
 	c->setups[ALPHA].has_watchdog = _i == 0;
 	for (uint8_t i = BETA; i <= THIRD; i++) {
 		member_durable(&c->members[i], &disk);
+		disk.roles[0].vote = (struct stored_vote){0};
 		cluster_boot(c, i, &disk, NULL);
 	}
 	cluster_run(c, span_ms(300));

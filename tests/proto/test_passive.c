@@ -320,9 +320,23 @@ START_TEST(its_votes_as_bytes)
 }
 END_TEST
 
+START_TEST(a_witness_that_forced_voters_have_claimed_gives_no_other_node_its_vote)
+{
+	struct cluster *c = cluster_new_with_votes();
+	cluster_kill(c, ALPHA);
+	cluster_run(c, c->setups[ALPHA].timing.lease);
+	c->store.votes.voters = UINT64_C(1) << 40;
+	c->store.votes.mark.version++;
+	cluster_run(c, MINUTE);
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_witness_that_forced_voters_have_claimed_gives_no_other_node_its_vote,
 	    it_has_no_vote_until_a_role_was_owned_for_a_minute,
 	    one_node_alone_cannot_begin,
 	    the_owner_keeps_its_role_when_the_other_node_dies,

@@ -39,7 +39,7 @@ static void fill(struct node *n, bool is_current, struct change accepted)
 	n->kept.peers[n->kept.peer_count++] = (struct kept_peer){PARTNER, {1, 1}};
 }
 
-enum memory { NOT_CURRENT, CURRENT, CURRENT_BUT_LEAVING };
+enum memory { NOT_CURRENT, CURRENT, CURRENT_BUT_LEAVING, CURRENT_WITH_SLOW_PARTNER };
 
 static bool fences(enum memory memory, struct change accepted)
 {
@@ -47,6 +47,8 @@ static bool fences(enum memory memory, struct change accepted)
 	struct event event = {.kind = EVENT_PERSISTED};
 	bool is_asked = false;
 	fill(n, memory != NOT_CURRENT, accepted);
+	if (memory == CURRENT_WITH_SLOW_PARTNER)
+		n->durable.longest_promise = span_ms(90 * 1000);
 	member_init(&n->member, &n->setup, &n->durable, &n->kept, 1, event.now);
 	if (memory == CURRENT_BUT_LEAVING) { /* and then it is killed */
 		member_step(&n->member, &(struct event){.kind = EVENT_LEAVE}, &n->out);
@@ -82,9 +84,16 @@ START_TEST(a_node_that_has_accepted_other_voters_does_not_fence)
 }
 END_TEST
 
+START_TEST(a_new_worker_waits_for_the_longest_promise_that_it_has_stored)
+{
+	ck_assert(!fences(CURRENT_WITH_SLOW_PARTNER, (struct change){0}));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_new_worker_waits_for_the_longest_promise_that_it_has_stored,
 	    a_new_worker_fences_only_if_the_one_before_could,
 	    a_node_that_has_accepted_other_voters_does_not_fence,
 	};

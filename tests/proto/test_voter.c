@@ -269,9 +269,22 @@ START_TEST(an_owner_at_a_later_epoch_shows_that_the_holder_was_waited_for)
 }
 END_TEST
 
+START_TEST(another_incarnation_of_the_holder_waits_like_any_seeker)
+{
+	struct voter voter = {0};
+	struct bid clone = bid(ALPHA, CLAIM_SEEKING, 6, 1);
+	clone.by.incarnation++;
+	ck_assert_int_eq(put(&voter, bid(ALPHA, CLAIM_HOLDING, 5, 7), &open_terms, 0),
+	                 VOTE_GRANTED);
+	ck_assert_int_eq(reason_of(&voter, clone, &open_terms, 999), REFUSED_PROMISED);
+	ck_assert_int_eq(put(&voter, clone, &open_terms, 1000), VOTE_GRANTED);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    another_incarnation_of_the_holder_waits_like_any_seeker,
 	    a_free_vote_is_granted_and_dated_by_the_page,
 	    a_promised_vote_is_refused_until_the_promise_is_over,
 	    a_refused_seeker_may_be_granted_the_same_epoch_later,
