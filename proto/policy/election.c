@@ -143,6 +143,39 @@ enum { FORGIVEN_S = 900, FAILURES_MAX = 100 };
 
 /* --- seeking */
 
+/* A vote for a fenced role looks free until it is on disk (record.c). */
+static bool votes_may_be_storing(const struct member *m, uint8_t r, struct instant now)
+{
+	uint8_t votes = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		const struct role_report *report = &peer->roles[r].report;
+		const bool is_storing = report->holder == 0 &&
+		                        report->top == m->roles[r].claim.epoch &&
+		                        !peer->abstaining && !peer->readiness.disk_fails &&
+		                        !m->setup->members[p].is_passive;
+		if (peer_counts(m, p, now) &&
+		    (p == m->setup->self || report->holder == m->self_id || is_storing))
+			votes++;
+	}
+	return m->setup->roles[r].fences && votes >= quorum_of(m->voters.count);
+}
+
+/* It waits for disks as long as for a passive witness. Otherwise two nodes would take turns for
+ * ever, each giving up before the votes for it are written. */
+static bool is_out_of_time(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct claim *claim = &step->m->roles[r].claim;
+	const struct span patience = span_times(m->timing.lease, WITNESS_PATIENCE_LEASES);
+	if (instant_reached(step->now, claim->policy.deadline) &&
+	    votes_may_be_storing(m, r, step->now))
+		claim->policy.deadline =
+		    instant_earlier(instant_plus(step->now, m->timing.heartbeat),
+		                    instant_plus(claim->since, patience));
+	return step_reached(step, claim->policy.deadline);
+}
+
 static void seek(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -227,7 +260,7 @@ static void seeking_update(struct step *step, uint8_t r)
 		seek(step, r);
 	if (instant_before(step->now, claim->lease_end))
 		take(step, r);
-	else if (split_vote_is_lost(step, r) || step_reached(step, claim->policy.deadline))
+	else if (split_vote_is_lost(step, r) || is_out_of_time(step, r))
 		withdraw(step, r);
 }
 
