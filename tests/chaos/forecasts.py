@@ -185,6 +185,7 @@ class Trials:
             shares.add_witness(self.cluster, shares.Directory(None, directory / "store").section)
         self.cluster.give_disk(plan.small_disk, DISK_KIB)
         self.cluster.start_all()
+        self.cluster.wait_admitted()
 
     def places(self):
         return {role.name: next(iter(self.cluster.watch.standing(role.address)), None)
