@@ -282,7 +282,7 @@ START_TEST(an_owner_that_renews_at_the_passive_witness_is_not_off)
 END_TEST
 
 /* What a thief of the witness can leave behind: the owner has promised a ballot, the standby doubts
- * its state, and the witness is set up anew. The thief may have had the voters changed before. */
+ * its state, and the witness is reinstalled. The thief may also have changed the voters. */
 static struct cluster *after_theft(uint32_t generation)
 {
 	struct cluster *c = cluster_settled(false);
