@@ -18,7 +18,14 @@
 #include "proto/state/voter_set.h"
 #include "proto/wire/sent.h"
 
+/*
+ * An owner waits for no disk, neither its own nor a voter's. So it counts the votes of two
+ * neighbouring generations, towards a majority of the later one. That meets the majorities of both
+ * neighbours of the later one; the generation before those is over, as the later one was decided;
+ * and a voter that has gone further does not count, as handover.c needs it.
+ */
 struct support {
+	uint64_t neighbour; /* digest of the generation that counts beside this member's; 0: none */
 	struct tally until;
 	struct tally ungated; /* the same of the votes that cover the whole release */
 	struct tally asked;
@@ -34,9 +41,10 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	const struct peer_role_report *heard = &m->peers[peer].roles[r];
 	const struct role_report *report = &heard->report;
 	const struct claim *claim = &m->roles[r].claim;
-	const bool is_behind = claim->state != CLAIM_SEEKING && membership_renews(m, peer);
+	const bool is_neighbour = claim->state != CLAIM_SEEKING && support->neighbour != 0 &&
+	                          m->peers[peer].voters == support->neighbour;
 	if (!heard->known || m->peers[peer].relearning ||
-	    !(peer_same_voters(m, peer) || is_behind) ||
+	    !(peer_same_voters(m, peer) || is_neighbour) ||
 	    !voters_contain(&m->voters, m->setup->members[peer].id))
 		return;
 	if (report->holder != m->self_id || report->granted != claim->epoch)
@@ -81,11 +89,30 @@ static void add_own_vote(const struct step *step, uint8_t r, const struct identi
 static struct support support_without(const struct step *step, uint8_t r, uint8_t voter)
 {
 	const struct member *m = step->m;
-	struct support support = {.release = m->timing.release};
+	struct support support = {.neighbour = m->membership.previous,
+	                          .release = m->timing.release};
 	add_own_vote(step, r, &m->roles[r].claim.covers, &support);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && p != voter)
 			add_vote(m, r, p, m->roles[r].claim.first_seq, &support);
+	return support;
+}
+
+/* In the generation that this member has yet to store. A voter that is new there does not count. */
+static struct support support_in_successor(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct claim *claim = &m->roles[r].claim;
+	struct support support = {.neighbour = m->membership.successor,
+	                          .release = m->timing.release};
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (!voters_contain(&m->membership.successor_voters, m->setup->members[p].id))
+			continue;
+		if (p == m->setup->self)
+			add_own_vote(step, r, &claim->covers, &support);
+		else
+			add_vote(m, r, p, claim->first_seq, &support);
+	}
 	return support;
 }
 
@@ -124,6 +151,22 @@ static uint8_t gather_support(struct step *step, uint8_t r, struct support *supp
 	return 1;
 }
 
+static void extend(struct claim *claim, const struct support *support, uint8_t voters)
+{
+	/* Also while an earlier, longer lease still counts. */
+	struct instant asked = tally_majority(&support->asked, voters);
+	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
+	struct instant until = tally_majority(&support->until, voters);
+	if (lease_needs_proofs(claim))
+		until = instant_earlier(until, claim->proven_until);
+	if (instant_before(claim->lease_end, until)) {
+		claim->lease_end = until;
+		claim->release_limit = support->release;
+		claim->is_gated = true;
+	}
+	claim->is_gated = claim->is_gated && !needs_no_gate(claim, support, voters);
+}
+
 bool lease_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
@@ -134,18 +177,11 @@ bool lease_update(struct step *step, uint8_t r)
 		return false;
 	struct support support;
 	const uint8_t voters = gather_support(step, r, &support);
-	/* Also while an earlier, longer lease still counts. */
-	struct instant asked = tally_majority(&support.asked, voters);
-	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
-	struct instant until = tally_majority(&support.until, voters);
-	if (lease_needs_proofs(claim))
-		until = instant_earlier(until, claim->proven_until);
-	if (instant_before(claim->lease_end, until)) {
-		claim->lease_end = until;
-		claim->release_limit = support.release;
-		claim->is_gated = true;
+	extend(claim, &support, voters);
+	if (m->membership.successor != 0 && claim->state != CLAIM_SEEKING) {
+		support = support_in_successor(step, r);
+		extend(claim, &support, m->membership.successor_voters.count);
 	}
-	claim->is_gated = claim->is_gated && !needs_no_gate(claim, &support, voters);
 	return true;
 }
 
@@ -181,7 +217,8 @@ static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, stru
 bool lease_rests_on(struct step *step, uint8_t r, uint64_t seq)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	struct support support = {.release = step->m->timing.release};
+	struct support support = {.neighbour = step->m->membership.previous,
+	                          .release = step->m->timing.release};
 	add_all(step, r, seq, &support);
 	struct instant until = tally_majority(&support.until, step->m->voters.count);
 	if (!instant_before(step->now, until))

@@ -45,8 +45,10 @@ struct membership {
 	struct voters next_voters;
 	uint64_t next_write_seq; /* ... by this snapshot; 0: nothing is */
 	uint64_t previous;       /* digest of the generation that this one succeeds; 0: not known */
-	bool speaks;             /* heartbeats have the section */
-	bool page_due;           /* which is still to be made */
+	uint64_t successor;      /* digest of the next one, once a peer is in it; else 0 */
+	struct voters successor_voters;
+	bool speaks;    /* heartbeats have the section */
+	bool page_due;  /* which is still to be made */
 	uint16_t stirs; /* peers that send it, are in another generation or lost their state */
 	/* See handover.c. */
 	struct span longest; /* promise that a peer has declared meanwhile */

@@ -29,16 +29,6 @@ bool membership_is_closed(const struct member *m)
 	                           voters_include(m, m->setup->self) && !m->relearning);
 }
 
-/*
- * An owner does not wait for the disks of its voters. Its votes are a majority of its own set, so
- * they meet those of both neighbours; the generation before those is over, as this one was decided;
- * and a voter that has gone further than this one does not count, as handover.c needs it.
- */
-bool membership_renews(const struct member *m, uint8_t peer)
-{
-	return m->membership.previous != 0 && m->peers[peer].voters == m->membership.previous;
-}
-
 bool membership_is_storing(const struct member *m)
 {
 	return m->membership.next_write_seq != 0;

@@ -11,8 +11,6 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 /* It neither grants nor renews a vote: it is joining, or a voter of a forced generation that it has
  * not opened. */
 bool membership_is_closed(const struct member *m);
-/* Whether the peer is in the generation before, where its vote still counts for an owner. */
-bool membership_renews(const struct member *m, uint8_t peer);
 /* The peer is in this generation, and its section has arrived if it sends one. */
 bool membership_knows(const struct member *m, uint8_t peer);
 bool membership_is_storing(const struct member *m);

@@ -10,7 +10,7 @@
  * apart as in voter.c. Generations that are further apart may share no voter: handover.c ensures
  * that nothing of the earlier one matters when the later one begins.
  *
- * A member acts in a generation, and says what it promised or accepted there, only when that is on
+ * A member votes in a generation, and says what it promised or accepted there, only when that is on
  * its disk. So no restart takes it back.
  */
 #include "proto/voters/membership.h"
@@ -159,6 +159,11 @@ static void follow(struct step *step, const struct generation_report *report)
 	step->m->membership.next.is_contested = force_is_contested(step->m, report);
 }
 
+static bool is_successor(struct generation_id id, struct generation_id of)
+{
+	return generation_same_force(id, of) && id.number == of.number + 1;
+}
+
 /* What was learned from the peer is of its time before. */
 static void restart_learning(struct member *m, uint8_t sender, struct stamp since)
 {
@@ -221,6 +226,10 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	said->accepted = its->accepted;
 	said->change = its->change;
 	said->stance = page->generation.stance;
+	if (is_successor(its->id, m->membership.stored.id)) {
+		m->membership.successor = page->voters;
+		m->membership.successor_voters = page->generation.voters;
+	}
 	if (!membership_is_storing(m) && is_later(m, page))
 		follow(step, &page->generation);
 }
@@ -297,8 +306,8 @@ static void entered(struct step *step, struct generation_id before)
 	const struct change change = change_between(&m->voters, &membership->next_voters);
 	for (uint8_t p = 0; p < m->setup->member_count && !is_forced; p++)
 		part(step, p);
-	const bool is_next = !is_forced && membership->stored.id.number == before.number + 1;
-	membership->previous = is_next ? m->voters_id : 0;
+	membership->previous = is_successor(membership->stored.id, before) ? m->voters_id : 0;
+	membership->successor = 0;
 	m->voters = membership->next_voters;
 	membership->stance = (struct stance){0};
 	membership->ballot_until = INSTANT_PAST;

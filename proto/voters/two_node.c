@@ -173,7 +173,7 @@ static bool has_left(const struct member *m)
 	const uint8_t p = partner_of(m);
 	const struct peer *peer = &m->peers[p];
 	return peer->leaving && instant_before(peer->heard_at, peer->fresh_until) &&
-	       (peer_same_voters(m, p) || membership_renews(m, p));
+	       (peer_same_voters(m, p) || peer->voters == m->membership.previous);
 }
 
 bool two_node_is_taking_over(const struct member *m)

@@ -48,7 +48,7 @@ ensures this_claim: support->until.count != \old(support->until.count) ==>
 	granted_by(m, r, peer)->seq == report->by.seq >= first_seq &&
 	has_voter(&m->voters, m->setup->members[peer].id) &&
 	(peer == m->setup->self || m->peers[peer].voters == m->voters_id ||
-	 (m->peers[peer].voters == m->membership.previous &&
+	 (m->peers[peer].voters == \old(support->neighbour) &&
 	  m->roles[r].claim.state != CLAIM_SEEKING));
 */
 static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t first_seq,

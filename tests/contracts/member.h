@@ -44,13 +44,6 @@ ensures \result ==> peer == m->setup->self || m->peers[peer].voters == m->voters
 bool peer_same_voters(const struct member *m, uint8_t peer);
 
 /*@
-requires \valid_read(m) && peer < MEMBERS_MAX;
-assigns \nothing;
-ensures \result ==> m->peers[peer].voters == m->membership.previous;
-*/
-bool membership_renews(const struct member *m, uint8_t peer);
-
-/*@
 requires \valid_read(m) && r < ROLES_MAX;
 assigns \result \from m, r;
 ensures \valid_read(\result);

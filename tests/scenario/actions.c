@@ -91,8 +91,9 @@ const struct action actions[] = {
     {"thaw", "MEMBER", "it goes on before its time", true, action_thaw},
     {"slew", "MEMBER [-]PPM", "a time daemon makes its clock too fast by this", true, action_slew},
     {"drift", "MEMBER [-]PPM", "its clock is too fast by this", true, action_drift},
-    {"disk", "MEMBER full|ok|lost|damaged|copy|old",
-     "its state file; a copy of it is made, and put back", true, action_disk},
+    {"disk", "MEMBER full|ok|lost|damaged|copy|old|DURATION",
+     "its state file; a copy of it is made, and put back; each write takes so long", true,
+     action_disk},
     {"resource", "MEMBER ROLE WORD...",
      "fails       the running resources are beyond restarting\n"
      "hangs       they have just answered for the last time, and the lease depends on that\n"

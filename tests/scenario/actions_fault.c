@@ -270,7 +270,11 @@ bool action_disk(struct stage *stage, const struct words *words)
 		return false;
 	const char *how = words->word[2];
 	bool damaged = strcmp(how, "damaged") == 0;
-	if (strcmp(how, "copy") == 0)
+	struct disk *disk = &stage->world->hosts[h].disk;
+	int64_t takes;
+	if (word_duration(how, &takes))
+		disk->write_min = disk->write_max = takes;
+	else if (strcmp(how, "copy") == 0)
 		disk_copy(stage->world, h);
 	else if (strcmp(how, "old") == 0)
 		return disk_put_back(stage->world, h) && stage_now(stage);

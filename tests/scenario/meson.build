@@ -197,6 +197,7 @@ foreach name : [
   'force-half',
   'voters-change',
   'voters-differ',
+  'voters-owner-slow-disk',
   'voters-remembered',
   'witness-forgets',
   'witness-lost',
