@@ -187,7 +187,8 @@ static void seek(struct step *step, uint8_t r)
 	claim->policy.placed = role->successor_placed && fitness_is_successor(step, r) &&
 	                       !rank_is_home(m, r, step->now);
 	claim->policy.waits_noted = 0;
-	claim->policy.is_repeated = is_repeated;
+	if (!is_repeated)
+		claim->policy.repeated_for = 0;
 	claim->policy.was_split = false;
 	claim->policy.deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	step->out->hints.sought |= UINT64_C(1) << r;

@@ -111,20 +111,25 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
 }
 
-/* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
-bool split_vote_spent_epoch(const struct step *step, uint8_t r)
+static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 {
-	if (step->m->roles[r].claim.policy.is_repeated)
-		return false;
-	if (step->m->roles[r].claim.policy.was_split && split_by(step, r) == 0)
+	const struct claim *claim = &step->m->roles[r].claim;
+	const struct role_report *report = report_of(step, r, p);
+	/* This member's own place stands for the rivals that it does not hear. */
+	if (p == step->m->setup->self && claim->policy.was_split && split_by(step, r) == 0)
 		return true;
-	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
-		const struct role_report *report = report_of(step, r, p);
-		if (report != NULL && report->claim == CLAIM_NONE &&
-		    report->claim_epoch >= step->m->roles[r].claim.epoch)
-			return true;
-		if (is_passed_over_by(step, r, p))
-			return true;
-	}
-	return false;
+	return (report != NULL && report->claim == CLAIM_NONE &&
+	        report->claim_epoch >= claim->epoch) ||
+	       is_passed_over_by(step, r, p);
+}
+
+/* Each counts once in an attempt, or a liar could keep this member from waiting for its votes. */
+bool split_vote_spent_epoch(struct step *step, uint8_t r)
+{
+	struct claim_policy *policy = &step->m->roles[r].claim.policy;
+	const uint16_t before = policy->repeated_for;
+	for (uint8_t p = 0; p < step->m->setup->member_count; p++)
+		if (has_spent_epoch(step, r, p))
+			policy->repeated_for |= member_bit(p);
+	return policy->repeated_for != before;
 }

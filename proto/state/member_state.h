@@ -124,7 +124,7 @@ struct claim_policy {
 	struct instant open_since; /* nothing has kept it from seeking since; INSTANT_NEVER: no */
 	struct span turn_delay;    /* after that */
 	struct instant reserved_since; /* only OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
-	bool is_repeated;              /* this attempt is at its second epoch; see split_vote.c */
+	uint16_t repeated_for;         /* members that have spent an epoch of this attempt */
 	bool was_split;      /* a node that is not heard here had the votes that it needs */
 	uint8_t waits_noted; /* lines logged about a start that waits for another role */
 	bool placed;         /* an operator moved the role: here, or to the successor */

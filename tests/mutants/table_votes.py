@@ -283,8 +283,8 @@ VOTES = [
         killers=("scenario/split-votes-unheard",)),
     Mutant(
         "asks-again-for-ever", "proto/policy/split_vote.c",
-        "if (step->m->roles[r].claim.policy.is_repeated)", "if (0)",
-        "but only once in an attempt",
+        "before = policy->repeated_for;", "before = policy->repeated_for = 0;",
+        "but only once for each rival in an attempt",
         killers=("proto/liar_numbers",)),
     Mutant(
         "nothing-is-retracted", "proto/lease/voter.c",
