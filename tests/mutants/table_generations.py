@@ -41,8 +41,7 @@ GENERATIONS = [
         "and asks again at once", killers=HANDOVER),
     Mutant(
         "seeker-stays-passed-over", "proto/policy/split_vote.c",
-        "if (is_passed_over_by(step, r, p))",
-        "if (is_passed_over_by(step, r, p) && false)",
+        "is_passed_over_by(step, r, p);", "(is_passed_over_by(step, r, p) && false);",
         "a voter that settles does not delay a takeover", killers=HANDOVER),
     Mutant(
         "owner-gives-up", "proto/voters/membership.c",
