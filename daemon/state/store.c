@@ -216,12 +216,22 @@ static bool looks_writable(const char *directory)
 	return is_ok;
 }
 
+static bool is_missing(const char *path)
+{
+	uv_fs_t request;
+	const int result = uv_fs_lstat(NULL, &request, path, NULL);
+
+	uv_fs_req_cleanup(&request);
+	return result == UV_ENOENT;
+}
+
+/* A file that was deleted is written again while this process still knows what it held. */
 static void write_in_thread(uv_work_t *work)
 {
 	struct store *store = work->data;
 
 	store->failed.code = CODE_OK;
-	if (!store->is_check)
+	if (!store->is_check || (store->length > 0 && is_missing(store->path)))
 		(void)write_timed(store, &store->failed);
 	else if (store->is_trial || !looks_writable(store->directory))
 		(void)file_try_replace(store->path, store->bytes, store->length, &store->failed);

@@ -326,6 +326,28 @@ START_TEST(closing_finishes_the_write_that_is_under_way)
 }
 END_TEST
 
+START_TEST(a_file_that_is_deleted_under_the_daemon_is_written_again)
+{
+	struct bench bench;
+	struct durable durable;
+	enum store_origin origin = STORE_NONE;
+	char path[64];
+
+	open_bench(&bench);
+	write_two(&bench);
+	store_watch(bench.store);
+	path_of(&bench, "state", path);
+	ck_assert_int_eq(remove(path), 0);
+	while (origin != STORE_FOUND) {
+		(void)uv_run(&bench.loop, UV_RUN_ONCE);
+		ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
+	}
+	ck_assert_uint_eq(durable.incarnation, 2);
+	ck_assert_uint_eq(bench.writes + bench.troubles, 0);
+	close_bench(&bench);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -340,6 +362,7 @@ int main(void)
 	    a_failed_write_is_reported_once_and_tried_again_until_it_succeeds,
 	    while_a_write_waits_to_be_tried_again_newer_state_takes_its_place,
 	    closing_finishes_the_write_that_is_under_way,
+	    a_file_that_is_deleted_under_the_daemon_is_written_again,
 	};
 	return suite_run(&(struct suite){.name = "store", .seconds = 20}, tests);
 }
