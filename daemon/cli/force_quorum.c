@@ -27,7 +27,7 @@ static void print_plan(const cJSON *plan, bool are_off)
 		   *others = json_string(plan, "others", NULL);
 
 	(void)printf("The voters will be: %s\n", json_string(plan, "voters", "?"));
-	if (risk != NULL)
+	if (risk != NULL && others != NULL)
 		(void)printf("This is not safe by itself: %s.\n", risk);
 	if (others == NULL)
 		(void)printf("Guaranteed: no role has two owners, as there is no other member.\n");
