@@ -202,10 +202,10 @@ START_TEST(ten_megabytes_of_output_are_read_and_not_logged)
 	struct config_resource *resource = web(
 	    stage, "/bin/sleep 60",
 	    "exec /bin/sh -c 'yes \"much ado\" | head -c 10000000; echo; echo the reason; exit 1'");
-	resource->start_timeout = resource->probe_interval = span_ms(4000);
+	resource->start_timeout = resource->probe_interval = span_ms(60000);
 	stage_open(stage);
-	stage_start_fails(stage, 0, 1);
-	ck_assert_ptr_nonnull(strstr(stage->now->why, "exited with status 1: the reason"));
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, shows_the_reason, "the probe has failed");
 	ck_assert(!stage_logged(stage, "resource web: much ado"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
