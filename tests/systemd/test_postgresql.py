@@ -165,6 +165,9 @@ def test_no_row_is_lost_when_the_primary_moves(database):
 def test_it_moves_again_before_the_standbys_have_the_log_of_the_new_primary(database):
     """The old primary waits for a standby, and the next one for the rest of the log."""
     for node in ("beta", "alpha", "gamma"):
+        # A former owner counts as ready until its standby command has answered.
+        database.shell(node, "until pg_isready -q; do sleep 0.05; done; "
+                             "while pgrep -f 'postgresql [s]tandby'; do sleep 0.05; done")
         wait_ready(database, node)
         database.must("alpha", "move", "ledger", node, "--wait", timeout=PATIENCE)
 
