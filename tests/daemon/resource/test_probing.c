@@ -195,6 +195,12 @@ START_TEST(what_a_probe_leaves_behind_is_killed)
 }
 END_TEST
 
+static bool shows_the_reason(struct stage *stage)
+{
+	const struct resource_view view = stage_view(stage, "web");
+	return strstr(view.detail, "exited with status 1: the reason") != NULL;
+}
+
 /* Fault 47: a check prints without end. */
 START_TEST(ten_megabytes_of_output_are_read_and_not_logged)
 {
