@@ -58,6 +58,18 @@ static const char *release_text(uint8_t reason)
 	return reason < RELEASE_REASONS ? texts[reason] : "?";
 }
 
+const char *obstacle_remedy(enum obstacle obstacle)
+{
+	static const char *const remedies[OBSTACLES] = {
+	    [OBSTACLE_DISARMED] = "run `failoverd maintenance --cluster --end`",
+	    [OBSTACLE_RELEARNING] = "start and connect all members, so that they admit this one",
+	    [OBSTACLE_FENCE_FAILED] = "repair the fence agent, or start the last owner again",
+	    [OBSTACLE_NO_FENCE] = "add a [fence] section for the last owner, or start it again",
+	};
+	assert((unsigned)obstacle < OBSTACLES);
+	return remedies[obstacle];
+}
+
 const char *obstacle_text(enum obstacle obstacle)
 {
 	static const char *const texts[OBSTACLES] = {

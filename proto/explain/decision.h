@@ -173,6 +173,8 @@ enum { OBSTACLES = OBSTACLE_RESERVED + 1 };
 
 /* Never NULL. */
 const char *obstacle_text(enum obstacle obstacle);
+/* What an operator can do about one that does not end by itself; else NULL. */
+const char *obstacle_remedy(enum obstacle obstacle);
 
 enum log_level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO, LEVEL_DEBUG };
 

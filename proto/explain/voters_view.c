@@ -133,3 +133,22 @@ void member_view_membership(const struct member *m, struct instant now,
 	view_change(m, now, view);
 	view->awaited = awaited_by(m, view, now);
 }
+
+static bool claims_nothing(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	if (p == m->setup->self)
+		return m->roles[r].claim.state == CLAIM_NONE;
+	return peer_is_fresh(m, p, now) && m->peers[p].roles[r].report.claim == CLAIM_NONE;
+}
+
+struct stale_vote member_stale_vote(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *vote = &m->peers[p].roles[r].report;
+		const uint8_t holder = member_index(m, vote->holder);
+		if (vote->endless && holder != NO_MEMBER && peer_counts(m, p, now) &&
+		    claims_nothing(m, r, holder, now))
+			return (struct stale_vote){p, holder};
+	}
+	return (struct stale_vote){NO_MEMBER, NO_MEMBER};
+}

@@ -99,3 +99,11 @@ struct force_plan {
 /* What EVENT_FORCE with these voters would do now. It is carried out with FORCE_SAFE, and with
  * FORCE_IF_OFF if it says `others_are_off` and none of them is alive; else it does nothing. */
 struct force_plan member_plan_force(const struct member *m, uint16_t voters, struct instant now);
+
+/* A vote for a fenced role that stays with a node which is reachable here and claims nothing: the
+ * voter has not heard that, and a node that is reachable is not fenced. */
+struct stale_vote {
+	uint8_t voter, holder; /* NO_MEMBER: there is none */
+};
+
+struct stale_vote member_stale_vote(const struct member *m, uint8_t role, struct instant now);

@@ -61,8 +61,19 @@ bool membership_is_passing(const struct member *m, uint8_t peer, struct instant 
 	       instant_before(now, instant_plus(said->parted_at, m->timing.lease));
 }
 
+static bool is_closed(const struct member *m, uint8_t p)
+{
+	const struct membership_peer *said = &m->membership.peers[p];
+	if (p == m->setup->self)
+		return membership_is_closed(m);
+	return said->is_joining || (said->is_unsettled && m->membership.stored.id.number == 0 &&
+	                            peer_same_voters(m, p) && voters_include(m, p));
+}
+
 bool membership_is_reached(const struct member *m, uint8_t member, struct instant now)
 {
+	if (is_closed(m, member))
+		return false;
 	return peer_counts(m, member, now) ||
 	       (membership_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
 	        voters_include(m, member) && !peer_is_relearning(m, member));
@@ -76,8 +87,7 @@ static bool is_present(const struct member *m, uint8_t p, struct instant now)
 	if (said->has_section && said->stamp.incarnation == 0 && m->peers[p].abstaining)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
-	       !said->is_joining &&
-	       !(said->is_unsettled && m->membership.stored.id.number == 0 && voters_include(m, p));
+	       !is_closed(m, p);
 }
 
 uint16_t membership_present(const struct member *m, struct instant now)

@@ -30,7 +30,8 @@ void membership_continue_alone(struct step *step, struct generation_id id,
                                const struct forcing *forcing);
 
 /* For display: the peer was in the same generation a moment ago, and one of the two has gone ahead.
- * That is no loss of the quorum. So a voter is reached if it counts, or is fresh and passing. */
+ * That is no loss of the quorum. So a voter is reached if it counts, or is fresh and passing;
+ * but not while it is joining, or has not opened a forced generation. */
 bool membership_is_passing(const struct member *m, uint8_t peer, struct instant now);
 bool membership_is_reached(const struct member *m, uint8_t member, struct instant now);
 

@@ -143,6 +143,7 @@ def test_a_failed_agent_leaves_the_role_where_it_was(plugs):
     last = status.member("alpha")["fencing"]["last"]
     assert not last["off"] and "cannot log in to the controller" in last["text"]
     assert any("could not be fenced" in text for text in status.json["problems"])
+    assert any("repair the fence agent" in text for text in status.json["warnings"])
     assert lab.cluster.holds_for(2, lambda: lab.cluster.owner("web", "beta") is None)
 
     lab.cluster.heal()      # and the owner itself says that it has let go

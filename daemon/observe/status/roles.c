@@ -13,6 +13,7 @@
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "proto/explain/view.h"
+#include "proto/explain/voters_view.h"
 
 /* --- the nodes of a role */
 
@@ -230,6 +231,25 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              waits ? obstacle_text(view->obstacle) : constraint);
 }
 
+/* What ends the wait of a role that has a quorum and no owner. */
+static void advise(cJSON *warnings, const struct status_sources *from, const char *name,
+                   const struct role_view *view)
+{
+	const struct setup_member *members = from->config->setup.members;
+	const struct stale_vote stale =
+	    member_stale_vote(from->member, view->setup_role, from->member->now);
+
+	if (obstacle_remedy(view->obstacle) != NULL)
+		json_sentence(warnings, "to give %s an owner, %s", name,
+		              obstacle_remedy(view->obstacle));
+	else if (stale.voter != NO_MEMBER)
+		json_sentence(warnings,
+		              "%s keeps its vote for %s with %s, which it does not hear: "
+		              "reconnect the two, or switch %s off",
+		              members[stale.voter].name, name, members[stale.holder].name,
+		              members[stale.holder].name);
+}
+
 /* --- what one more failure would do */
 
 struct outlook {
@@ -421,6 +441,8 @@ static void judge_role(const struct status_health *health, const struct status_s
 			explain_role(health->problems, from, name, view, quorum);
 		return;
 	}
+	if (quorum && view->owner == NO_MEMBER && view->setup_role < setup->role_count)
+		advise(health->warnings, from, name, view);
 	if (view->is_phase_unknown)
 		json_sentence(health->warnings,
 		              "%s is on %s, as %s shows; only its owner knows whether it is up",
