@@ -237,13 +237,15 @@ static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct insta
  * Its vote counts in every generation since the same force: an earlier one has no majority without
  * a member that has left it (handover.c). That does not hold of a node that was off for a force. So
  * a majority of the members claims the witness for their force, and that node no longer gets it.
+ * Even an endless vote ends by time then: its holder was off for the force, or the members know it.
  */
 static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
+	const struct peer_role_report *heard = &m->peers[w].roles[r];
 	return may_start_over(step, w, r, INSTANT_PAST) &&
-	       (m->roles[r].claim.state == CLAIM_HOLDING ||
-	        step_reached(step, m->peers[w].roles[r].vote_free_at));
+	       (m->roles[r].claim.state == CLAIM_HOLDING || heard->report.holder == 0 ||
+	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
 }
 
 /* Whatever the witness may have promised for a role that it does not name was over before it was

@@ -115,6 +115,7 @@ foreach name : [
   'passive-owner-dies',
   'passive-partition',
   'passive-unreachable',
+  'passive-vote-before-force',
   'pause-and-resume',
   'pause-carried-out-once',
   'placement-after-never-with',
