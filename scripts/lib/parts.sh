@@ -8,17 +8,17 @@
 computing_quick=(unit-pure golden tidy scenario sim)
 waiting_quick=(netns)
 computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contracts systemd-image
-	mutants sim)
+	mutants sim search)
 waiting_ci=(systemd sanitizers windows netns chaos)
-computing_release=(unit-pure golden tidy scenario sim model contracts clang fuzz sanitizers-pure
-	windows-pure)
+computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
+	sanitizers-pure windows-pure)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
 	mixed chaos mutants debian packages vm versions stores agents)
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
 declare -A suite_of=([unit-pure]=pure [unit]=unit [program]=program [golden]=golden [tidy]=tidy
-	[scenario]=scenario [sim]=sim [gate_silence]=timing)
+	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
 declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]=tests/systemd
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos [debian]=tests/packages
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions
@@ -34,6 +34,7 @@ packages_of() {
 	[ "$set" != quick ] || return 0
 	case $1 in
 	unit-pure | golden | scenario | sim | clang | fuzz | sanitizers-pure | gate_silence | tidy) ;;
+	search) ;;
 	model) list=(spin) ;;
 	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
@@ -125,6 +126,10 @@ part_sim() {
 		;;
 	esac
 	tally "$code" "${counted[@]}"
+}
+
+part_search() {
+	if [ "$set" = ci ]; then run_suite --no-suite long; else run_suite; fi
 }
 
 part_model() {
