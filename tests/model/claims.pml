@@ -71,7 +71,8 @@ inline choose_generations()
 #elif defined(EPOCHS)
 #define is_counted(x) (counts_in[x] == at[v] && counts(v))
 #else
-/* An owner also counts a voter that has not yet come from the generation before. */
+/* An owner also counts a voter that has not yet come from the generation before. It may be such a
+ * member itself, as a claim is tied to none. */
 #define is_behind(x) (counts_in[x] == at[v] + 1 && counts_in[x] <= newest && \
 	counts_in[x] < FORCED && has(voters[counts_in[x]] & ~off, v))
 #define is_counted(x) ((counts_in[x] == at[v] && counts(v)) || is_behind(x))

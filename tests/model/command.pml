@@ -48,7 +48,7 @@ inline on_entering()
 	fi
 }
 
-/* The proposer heard a majority in phase 1, the least informed that there was. */
+/* To settle, it has learned from a majority: the least informed that there was. */
 inline on_accepting()
 {
 	if
@@ -65,7 +65,7 @@ inline on_accepting()
 inline on_opening()
 {
 #ifndef OPEN_WITHOUT_RECORDS
-	knows = knows | ((knows & voters[FORCED]) != 0 -> voters[FORCED] : 0);
+	knows = knows | ((knows & all_that_reached(FORCED)) != 0 -> voters[FORCED] : 0);
 #endif
 	note_unaware(FORCED, ALL)
 }

@@ -4,14 +4,14 @@
  * by itself or, with OTHERS_OFF, after the operator has switched the others off.
  */
 byte basis; /* the generation that it replaces */
+bool is_contested; /* by one of its voters: then it opens only when every member is in it */
 
 #define named voters[FORCED]
-#define reached(m, g) (m < MEMBERS && at[m % MEMBERS] >= g -> ONE(m) : 0)
-#define all_that_reached(g) (reached(0, g) | reached(1, g) | reached(2, g) | reached(3, g))
+#define awaited (is_contested -> ALL : named)
 
 #ifdef OTHERS_OFF
 #define may_declare(part) true
-#define may_follow true
+#define is_safe_here true
 #else
 
 /* Until a majority has been in a generation for a promise, the one before may still have owners. */
@@ -35,9 +35,9 @@ byte basis; /* the generation that it replaces */
 #define ends_successor (!has(pending, v) || blocks(named, voters[basis + 1]))
 #endif
 #ifdef FURTHER_FOLLOWS
-#define may_follow (at[v] != basis || ends_successor)
+#define is_safe_here (at[v] != basis || ends_successor)
 #else
-#define may_follow (at[v] < basis || (at[v] == basis && ends_successor))
+#define is_safe_here (at[v] < basis || (at[v] == basis && ends_successor))
 #endif
 #endif
 
@@ -77,22 +77,23 @@ inline try_to_force()
 	}
 }
 
-/* The maker, too. Another member that enters it is one that takes no further step. */
+/* The maker, too. Unless it is contested, another member that enters it takes no further step. */
 inline follow()
 {
-	has(named, v) && at[v] < FORCED && may_follow;
+	(has(named, v) || is_contested) && at[v] < FORCED;
+	is_contested = is_contested || !is_safe_here;
 	enter(FORCED)
 }
 
 #ifdef OPEN_WITHOUT_ALL
 #define are_all_there true
 #else
-#define are_all_there (all_that_reached(FORCED) == named)
+#define are_all_there (all_that_reached(FORCED) == awaited)
 #endif
 #ifdef OPEN_AT_ONCE
 #define has_waited true
 #else
-#define has_waited ((earlier & (named | off)) == 0)
+#define has_waited ((earlier & (awaited | off)) == 0)
 #endif
 
 inline open()

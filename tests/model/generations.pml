@@ -22,6 +22,9 @@ byte off;                /* who is switched off, or waits for the forced generat
 bool is_open;            /* the forced generation */
 
 #define v (_pid - 1)
+#define reached(m, g) (m < MEMBERS && at[m % MEMBERS] >= g -> ONE(m) : 0)
+#define all_that_reached(g) (reached(0, g) | reached(1, g) | reached(2, g) | reached(3, g) | \
+	reached(4, g))
 
 #ifdef VOTES_BEFORE_OPEN
 #define counts(m) (has(voters[at[m]] & ~off, m))
@@ -61,9 +64,12 @@ inline hear_of(g)
 	enter(g)
 }
 
+/* handover.c: it has learned from a majority that is in its generation, and has waited. */
+#define is_settled (is_majority(all_that_reached(at[v]), voters[at[v]]) && !has(waiting, v))
+
 inline accept_successor()
 {
-	at[v] == newest && newest < CHANGES && counts(v) && !has(waiting | accepts, v);
+	at[v] == newest && newest < CHANGES && counts(v) && is_settled && !has(accepts, v);
 	printf("%d accepts generation %d\n", v, newest + 1);
 	on_accepting();
 	add(accepts, v);

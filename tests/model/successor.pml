@@ -8,8 +8,10 @@
 
 #ifdef HALF_DECIDES
 #define is_enough(part) (2 * size(part) >= MEMBERS)
+#elif defined(SOME_OF_THE_REST)
+#define is_enough(part) (is_majority(part, ALL) || (lost != 0 && size(part | lost) >= MEMBERS - 1))
 #else
-#define is_enough(part) is_majority(part, ALL)
+#define is_enough(part) (is_majority(part, ALL) || (part | lost) == ALL)
 #endif
 
 /* On the disk of each voter: ballots, from 1. */
@@ -17,6 +19,7 @@ byte promised[MEMBERS], accepted[MEMBERS];
 /* Of each ballot: whose promise its proposer heard, and the highest ballot that they accepted;
  * its change, once it is in phase 2; who ever said that it accepted it. */
 byte told[BALLOTS + 1], highest[BALLOTS + 1], change[BALLOTS + 1], accepts[BALLOTS + 1];
+byte lost; /* the voters whose disks are: half of them at most */
 byte decided;
 bool two_sets;
 
@@ -41,7 +44,7 @@ bool two_sets;
 /* A promise that nobody hears only keeps its voter from steps that it need not take anyway. */
 inline promise(b)
 {
-	b >= promised[v] && change[b] == 0;
+	!has(lost, v) && b >= promised[v] && change[b] == 0;
 	printf("%d promises ballot %d\n", v, b);
 	promised[v] = b;
 	add(told[b], v);
@@ -59,7 +62,7 @@ inline propose(b)
 
 inline take(b)
 {
-	change[b] > 0 && may_accept(b);
+	!has(lost, v) && change[b] > 0 && may_accept(b);
 	printf("%d accepts ballot %d\n", v, b);
 	promised[v] = (b > promised[v] -> b : promised[v]);
 	accepted[v] = b;
@@ -88,6 +91,8 @@ end:	do
 #if BALLOTS > 3
 	STEPS_OF(4)
 #endif
+	:: d_step { v < MEMBERS / 2 && !has(lost, v); printf("%d is lost\n", v); add(lost, v);
+		promised[v] = 0; accepted[v] = 0 }
 #ifdef VOLATILE_PROMISE
 	:: d_step { printf("%d restarts\n", v); promised[v] = accepted[v] }
 #endif
