@@ -151,9 +151,9 @@ static void leave_or_force(struct game *g)
 	if (bits == 1)
 		game_step(g, (struct event){.kind = EVENT_LEAVE});
 	if (bits >= 192)
-		game_step(
-		    g, (struct event){.kind = EVENT_FORCE,
-		                      .as.force = {bits % (1u << GAME_MEMBERS), bits >= 224, "x"}});
+		game_step(g, (struct event){
+				 .kind = EVENT_FORCE,
+				 .as.force = {bits % (1u << GAME_MEMBERS), bits >= 224, "x", 0}});
 }
 
 /* The process ends, or with it the host. */
