@@ -85,7 +85,7 @@ def test_a_stray_is_stopped_on_a_node_where_its_role_may_still_run(cluster):
     cluster.wait_for(lambda: "may still run on alpha" in cluster.command("w1", "status")[1],
                      "the failed stop is reported", 30)
     type_on_alpha(cluster, "systemctl start db app; work start job")
-    cluster.wait_for(lambda: type_on_alpha(cluster, "ls work-*").split() == ["work-guest"],
+    cluster.wait_for(lambda: type_on_alpha(cluster, "echo work-*").split() == ["work-guest"],
                      "the strays are stopped", 15)
     for name in ("db", "app", "job"):
         cluster.wait_for(lambda n=name: f"{n}: ran on alpha" in cluster.command("w1", "status")[1],
