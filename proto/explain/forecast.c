@@ -14,13 +14,15 @@
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
+#include "proto/voters/membership.h"
 #include "proto/witness/passive.h"
 
 static uint8_t count_voters(const struct member *m, uint16_t down, struct instant now)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		count = (uint8_t)(count + (!set_has(down, p) && peer_counts(m, p, now)));
+		count = (uint8_t)(count + (!set_has(down, p) && peer_counts(m, p, now) &&
+		                           membership_is_reached(m, p, now)));
 	return count;
 }
 

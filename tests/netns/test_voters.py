@@ -228,6 +228,8 @@ def test_new_members_that_join_are_no_majority_among_themselves(make, calm):
         cluster.power_off("beta")
         cluster.power_on("beta")
     assert all(cluster.status(name).json["generation"]["joining"] for name in ("beta", "gamma"))
+    assert not cluster.status("gamma").json["quorum"]["seen"]
+    assert "no quorum" in cluster.command("gamma", "what-if", "alpha")[1]
     with calm(cluster, seconds=0):
         cluster.heal()
         cluster.wait_voters("alpha", "beta", "gamma")
