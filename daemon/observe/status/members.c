@@ -13,6 +13,7 @@
 #include "daemon/observe/status/status.h"
 #include "daemon/witness/passive.h"
 #include "proto/policy/readiness.h"
+#include "proto/state/voter_set.h"
 
 /* --- fencing */
 
@@ -117,6 +118,8 @@ static void add_witness(cJSON *member, cJSON *causes, const struct status_source
 	json_ms_if(json, "took_99_ms", view.took_99, view.has_answered);
 	add_roles(json, from);
 	add_holders(json, from, index);
+	if (!voters_include(from->member, index)) /* then it is not read */
+		return;
 	status_witness_no_vote(causes, from, now);
 	if (view.why[0] != '\0')
 		json_sentence(causes, "%s is %s: %s", name, witness_health_word(view.health),
