@@ -333,3 +333,14 @@ def test_the_wait_for_a_stopped_role_is_forecast_and_no_move_begins_it(make):
         code, out, err = cluster.command("alpha", *command)
         assert code == 1 and "starts after db" in out + err
     assert cluster.owner("web", "alpha") == "alpha"
+
+
+def test_the_status_names_the_command_that_gives_a_role_an_owner(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.must("alpha", "stop", "web")
+    for name in ("alpha", "beta"):
+        cluster.must(name, "drain", name)
+    cluster.command("alpha", "start", "web", "--timeout", "5s")
+    wait_shown(cluster, UNHEALTHY, "to give web an owner, run `failoverd resume alpha`")
+    cluster.must("beta", "resume", "alpha")
+    assert cluster.wait_up("web") == "alpha"

@@ -231,6 +231,21 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              waits ? obstacle_text(view->obstacle) : constraint);
 }
 
+static uint8_t drained_node(const struct role_view *view)
+{
+	uint8_t drained = NO_MEMBER;
+
+	for (uint8_t i = view->candidate_count; i-- > 0;) {
+		const struct candidate_view *node = &view->candidates[i];
+
+		if (candidate_is_ready(node))
+			return NO_MEMBER;
+		if (node->reachable && node->unfit == UNFIT_PAUSED)
+			drained = node->member;
+	}
+	return drained;
+}
+
 /* What ends the wait of a role that has a quorum and no owner. */
 static void advise(cJSON *warnings, const struct status_sources *from, const char *name,
                    const struct role_view *view)
@@ -242,6 +257,9 @@ static void advise(cJSON *warnings, const struct status_sources *from, const cha
 	if (obstacle_remedy(view->obstacle) != NULL)
 		json_sentence(warnings, "to give %s an owner, %s", name,
 		              obstacle_remedy(view->obstacle));
+	else if (drained_node(view) != NO_MEMBER)
+		json_sentence(warnings, "to give %s an owner, run `failoverd resume %s`", name,
+		              members[drained_node(view)].name);
 	else if (stale.voter != NO_MEMBER)
 		json_sentence(warnings,
 		              "%s keeps its vote for %s with %s, which it does not hear: "
