@@ -24,14 +24,17 @@
 
 enum { PATIENCE_PROMISES = 2 };
 
-/* Every member has reserved at least half a block beyond what it has seen. Only a node that may own
- * the role asks for a promise. A request counts by its own epoch: the sender may have heard of a
- * higher one since, and votes that it has already would be lost to the others. */
-static bool needs_disks(const struct role *role, const struct peer_role_report *heard)
+/* Every member has reserved at least half a block beyond what it has seen, and beyond the first
+ * epoch of its generation. Only a node that may own the role asks for a promise. A request counts
+ * by its own epoch: the sender may have heard of a higher one since, and votes that it has already
+ * would be lost to the others. */
+static bool needs_disks(const struct member *m, const struct role *role,
+                        const struct peer_role_report *heard)
 {
 	const struct role_report *report = &heard->report;
 	const uint64_t epoch = report->claim == CLAIM_SEEKING ? report->claim_epoch : report->top;
-	return epoch >= role->voter.seen + EPOCH_BLOCK / 2 ||
+	const uint64_t first = generation_epoch(m->membership.stored.id);
+	return epoch >= (role->voter.seen > first ? role->voter.seen : first) + EPOCH_BLOCK / 2 ||
 	       (report->is_candidate && heard->promise.ns > role->owner_stored.ns);
 }
 
@@ -47,7 +50,7 @@ static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct inst
 		       (!member_is_candidate(m, r) ||
 		        timing_promise(m->timing).ns <= role->owner_stored.ns);
 	return peer_is_fresh(m, p, now) && !peer->abstaining && !peer->relearning &&
-	       peer->unsure_epoch == 0 && !needs_disks(role, &peer->roles[r]);
+	       peer->unsure_epoch == 0 && !needs_disks(m, role, &peer->roles[r]);
 }
 
 static bool can_do_without_latecomers(const struct member *m, uint8_t r, struct instant now)
@@ -90,7 +93,7 @@ bool rejoin_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartb
 		role->owner_stored = promise_capped(page->longest_promise);
 	}
 	heard->is_put_off = (claim == CLAIM_NONE || claim == CLAIM_SEEKING) &&
-	                    needs_disks(role, heard) && may_be_taken_over(m, r, step->now) &&
+	                    needs_disks(m, role, heard) && may_be_taken_over(m, r, step->now) &&
 	                    can_do_without_latecomers(m, r, step->now);
 	if (!heard->is_put_off)
 		return false;

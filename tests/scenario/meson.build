@@ -198,6 +198,7 @@ foreach name : [
   'force-half',
   'voters-change',
   'voters-differ',
+  'voters-first-takeover',
   'voters-owner-slow-disk',
   'voters-remembered',
   'witness-forgets',
