@@ -47,7 +47,9 @@ static uint8_t successor_of(const struct member *m, uint8_t r, struct instant no
 	/* It may have another name in the file. */
 	if (sharing_has_successor(m, r, now))
 		return m->setup->self;
-	uint8_t best = rank_best_other(m, r, now);
+	/* The others have the new definition, so rank_best_other names none of them. */
+	uint8_t best =
+	    role->with == 0 ? rank_next(m, r, m->setup->self, now) : rank_best_other(m, r, now);
 	for (uint8_t i = 0; i < role->node_count && best == NO_MEMBER; i++)
 		if (role->nodes[i] != m->setup->self &&
 		    rank_is_ready(rank_standing(m, r, role->nodes[i], now)))
