@@ -93,7 +93,8 @@ def monitor(name, keys):
     """The command that asks the agent of a resource, as the daemon does while it is up."""
     agent = keys["agent"].split(":")[-1]
     return shlex.join([
-        "env", ENVIRONMENT, f"OCF_ROOT={AGENTS.parents[1]}", f"OCF_RESOURCE_INSTANCE={name}",
+        "env", keys["environment"], f"OCF_ROOT={AGENTS.parents[1]}",
+        f"OCF_RESOURCE_INSTANCE={name}",
         f"OCF_RESOURCE_TYPE={agent}", "OCF_RESKEY_CRM_meta_interval=5000",
         "OCF_RESKEY_CRM_meta_timeout=60000",
         *(f"OCF_RESKEY_{key.removeprefix('param.')}={value}" for key, value in keys.items()
@@ -131,6 +132,8 @@ def test_agents_run_where_their_role_is(make, tmp_path):
     resources = {name: resource(agent, {key: value.format(shared=tmp_path)
                                         for key, value in parameters.items()})
                  for name, (agent, parameters, _) in TABLE.items()}
+    # The machines share /var/run, where the standby would take its pid file for a stray.
+    resources["alarm"]["environment"] = "HA_VARRUN=/mnt"
     cluster = make(timing="lan", roles=[Role("web", resources=resources)])
     machines_of_their_own(cluster)
     for name in cluster.nodes:
