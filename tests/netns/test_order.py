@@ -62,7 +62,7 @@ exec {real} "$@"
         (late / name).touch()
     services.wait(cluster, "-app -db -data +data +db +app")
     assert not (mount / "rows").exists(), f"{stalls.NEVER_REPEATED}: rows beneath the mount point"
-    assert (disk / "rows").exists() and cluster.owner("web") == "alpha"
+    assert (disk / "rows").exists() and cluster.wait_up("web") == "alpha"
 
 
 def test_only_what_needs_a_resource_restarts_with_it(make, services):
