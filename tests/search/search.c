@@ -65,7 +65,7 @@ static bool visit(struct search *search, uint64_t key, struct state state)
 	return true;
 }
 
-/* Only the states on the way that a move may interrupt are told apart event by event. */
+/* Takes a fingerprint after every event if a move may interrupt, else once per heartbeat. */
 static bool run_to_rest(struct search *search, struct state state)
 {
 	struct world *world = search->world;
