@@ -114,11 +114,12 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
-	const struct role_report *report = report_of(step, r, p);
+	/* Fresh or not: a rival may be deferred (rejoin.c) by the time that it withdraws. */
+	const struct role_report *report = &step->m->peers[p].roles[r].report;
 	/* This member's own place stands for the rivals that it does not hear. */
 	if (p == step->m->setup->self && claim->policy.was_split && split_by(step, r) == 0)
 		return true;
-	return (report != NULL && report->claim == CLAIM_NONE &&
+	return (report->is_candidate && report->claim == CLAIM_NONE &&
 	        report->claim_epoch >= claim->epoch) ||
 	       is_passed_over_by(step, r, p);
 }
