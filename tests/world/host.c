@@ -281,7 +281,7 @@ static void begin(struct world *world, uint8_t h)
 	            clock_show(&host->clock, world->now));
 	voters_begin(world, h);
 	if (world->plan.older)
-		host->member->roles_id = 0; /* so it is never brief, and gets no brief reports */
+		host->member->roles_id = 1u + h; /* unlike any other, so no report is brief */
 	if (had_kept)
 		check_adoption(world, h);
 	host->is_adopting = true;
