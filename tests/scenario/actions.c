@@ -34,7 +34,7 @@ const struct action actions[] = {
      "early-status                  with fence: its agent is asked as soon as it is silent\n"
      "on-proof                      with both: and it is never switched off\n"
      "pair                          with nodes=2: they fence each other and continue alone\n"
-     "older                         all speak minor version 3: many roles take several pages\n"
+     "older                         all report roles in full: many roles take several pages\n"
      "late                          of ten pages one comes twice, and one up to 5 s late\n"
      "bare                          no guard, and no memory survives the daemon\n"
      "restarts                      the guard starts the daemon again as soon as it died\n"

@@ -5,6 +5,7 @@
  */
 #include "tests/sim/changes.h"
 
+#include "proto/state/peers.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/takeover.h"
 
@@ -201,7 +202,22 @@ static bool arrive(struct run *run)
 	return false;
 }
 
-/* What `status` advises where every voter has lost its state, and nowhere else. */
+/* A passive witness without votes and a member without its state are a majority of three voters.
+ * Those may be the generation before, while a fourth is new and nothing was handed over. */
+static bool has_lost_witness_too(const struct member *m, struct instant now)
+{
+	const uint8_t w = setup_passive(m->setup);
+	struct peer_view witness;
+	if (w == NO_MEMBER || m->voters.count != 4 || !m->membership.stored.is_unsettled)
+		return false;
+	member_view_peer(m, w, now, &witness);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (witness.abstaining && peer_has_lost_vote(m, p))
+			return true;
+	return false;
+}
+
+/* What `status` advises there and where every voter has lost its state, and nowhere else. */
 static bool rescue(struct run *run)
 {
 	struct world *world = run->world;
@@ -214,8 +230,9 @@ static bool rescue(struct run *run)
 			continue;
 		all |= member_bit(h);
 		member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
-		if (view.hindrance == HINDRANCE_FORGOTTEN && world->plan.members[h].is_node &&
-		    host->setup.members[h].votes)
+		const bool is_advised = view.hindrance == HINDRANCE_FORGOTTEN ||
+		                        has_lost_witness_too(host->member, host->member->now);
+		if (is_advised && world->plan.members[h].is_node && host->setup.members[h].votes)
 			maker = h;
 	}
 	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
