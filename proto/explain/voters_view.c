@@ -141,13 +141,24 @@ static bool claims_nothing(const struct member *m, uint8_t r, uint8_t p, struct 
 	return peer_is_fresh(m, p, now) && m->peers[p].roles[r].report.claim == CLAIM_NONE;
 }
 
+/* A passive witness does not report whom it hears. A node that reaches it frees the vote there well
+ * within a lease. */
+static bool is_cut_off(const struct member *m, uint8_t r, uint8_t voter, uint8_t holder,
+                       struct instant now)
+{
+	if (m->setup->members[voter].is_passive)
+		return instant_before(m->roles[r].unowned_since,
+		                      instant_minus(now, m->timing.lease));
+	return voter != m->setup->self && voter != holder && m->peers[voter].hears[holder] == 0;
+}
+
 struct stale_vote member_stale_vote(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct role_report *vote = &m->peers[p].roles[r].report;
 		const uint8_t holder = member_index(m, vote->holder);
 		if (vote->endless && holder != NO_MEMBER && peer_counts(m, p, now) &&
-		    claims_nothing(m, r, holder, now))
+		    claims_nothing(m, r, holder, now) && is_cut_off(m, r, p, holder, now))
 			return (struct stale_vote){p, holder};
 	}
 	return (struct stale_vote){NO_MEMBER, NO_MEMBER};

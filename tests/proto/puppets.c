@@ -126,6 +126,7 @@ static struct heartbeat page_of(struct puppets *p, uint8_t i)
 	    .relearned_ms = UINT32_MAX,
 	    .echo_count = p->page.stamp.incarnation != 0,
 	    .echoes = {{.member = p->member.self_id,
+	                .path_count = 1,
 	                .stamp = {p->page.stamp.incarnation + puppet->echoes_ahead,
 	                          p->page.stamp.seq}}},
 	    .has_generation = true,

@@ -149,6 +149,24 @@ START_TEST(a_member_that_is_promised_to_another_owner_is_not_added_yet)
 }
 END_TEST
 
+/* Puppets echo only the real member: C hears A, and not B. */
+START_TEST(a_vote_is_shown_as_stale_only_if_its_voter_does_not_hear_the_holder)
+{
+	struct puppets *p = puppets_running(A, SET_ABC, SET_ABC);
+	struct role_report *vote = &p->of[C].role;
+	vote->endless = true;
+	vote->granted = vote->top = 1;
+	vote->by = (struct stamp){1, 1};
+	vote->holder = B + 1;
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(member_stale_vote(&p->member, 0, p->now).voter, C);
+	vote->holder = A + 1;
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(member_stale_vote(&p->member, 0, p->now).voter, NO_MEMBER);
+	free(p);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -160,6 +178,7 @@ int main(void)
 	    less_than_a_majority_removes_a_voter_only_while_every_member_is_there,
 	    a_member_without_its_state_is_no_part_of_the_majority_that_settles,
 	    a_member_that_is_promised_to_another_owner_is_not_added_yet,
+	    a_vote_is_shown_as_stale_only_if_its_voter_does_not_hear_the_holder,
 	};
 	return suite_run(&(struct suite){.name = "membership"}, tests);
 }
