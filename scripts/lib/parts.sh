@@ -13,14 +13,14 @@ waiting_ci=(systemd sanitizers windows netns chaos)
 computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
 	sanitizers-pure windows-pure)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
-	mixed chaos mutants debian packages vm versions stores agents)
+	mixed chaos mutants packages vm versions stores agents)
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
 declare -A suite_of=([unit-pure]=pure [unit]=unit [program]=program [golden]=golden [tidy]=tidy
 	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
 declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]=tests/systemd
-	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos [debian]=tests/packages
+	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy)
 
@@ -40,7 +40,7 @@ packages_of() {
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services) list=("${packages_containers[@]}" "${packages_test[@]}") ;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
-	debian | packages) list=("${packages_packages[@]}") ;;
+	packages) list=("${packages_packages[@]}") ;;
 	vm | agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;
@@ -301,7 +301,6 @@ part_chaos() {
 part_versions() { run_directory; }
 part_agents() { run_directory; }
 part_stores() { run_directory; }
-part_debian() { run_directory -k 'test_debian or test_bill'; }
 part_packages() { run_directory; }
 
 # Builds machines of its own; 77: it cannot here, and says why.
