@@ -104,7 +104,7 @@ static struct instant peer_role_failed_at(const struct peer_role_report *before,
 	return report->failures > before->report.failures ? now : before->failed_at;
 }
 
-/* False: something was left out that a member without memory has to learn. */
+/* False: something was left out that a member has to learn if it lacks its state, or settles. */
 static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
                       const struct role_report *said, struct instant echoed)
 {
@@ -152,7 +152,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	 * itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
-	else if (!is_put_off || m->membership.stored.is_unsettled)
+	else if (!is_put_off)
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
 	 * have used its numbers before, and a recording of that incarnation may be newer by
@@ -164,7 +164,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	         (is_fresh || fresh_since_grant(m, r, page)))
 		hear_none(step, r, report, page);
 	retract_hear(step, r, sender, echoed);
-	return has_epochs && has_record;
+	return has_epochs && has_record && report->top <= m->roles[r].voter.seen;
 }
 
 static void note_differences(struct step *step, uint8_t sender, struct peer *peer)

@@ -358,7 +358,7 @@ VOTES = [
         killers=("scenario/fence-not-held-up-by-returning-node",)),
     Mutant(
         "leap-followed-at-once", "proto/receive.c",
-        "else if (!is_put_off || m->membership.stored.is_unsettled)", "else if (!is_put_off || 1)",
+        "else if (!is_put_off)", "else if (!is_put_off || 1)",
         "the epochs of a latecomer do not make a takeover wait for disks",
         killers=("proto/rejoin",)),
     Mutant(

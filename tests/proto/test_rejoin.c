@@ -3,8 +3,10 @@
  * A takeover does not wait for the disks because a member returns in the middle of it.
  */
 #include <check.h>
+#include <stdlib.h>
 
 #include "tests/proto/cluster.h"
+#include "tests/proto/puppets.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -127,6 +129,29 @@ START_TEST(a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen)
 }
 END_TEST
 
+/* D owns the role, and W returns with a leap. */
+START_TEST(a_voter_that_settles_defers_a_latecomer_too_and_has_not_learned_from_it)
+{
+	struct puppets *p = puppets_running(A, SET_ALL, SET_ALL);
+	const uint64_t leap = generation_epoch(succession_second().id) + EPOCH_BLOCK;
+	p->of[B].role.is_candidate = true;
+	puppets_claim(p, D, CLAIM_HOLDING, 1);
+	puppets_silence(p, SET_W, true);
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABCD);
+	puppets_beat(p, A_MOMENT);
+	p->of[W].role.top = leap;
+	puppets_silence(p, SET_W, false);
+	puppets_beat(p, A_MOMENT);
+	ck_assert(p->member.membership.stored.is_unsettled);
+	ck_assert_uint_lt(p->member.roles[0].voter.seen, leap);
+	ck_assert(!p->member.peers[W].is_learned);
+	p->of[D].role.top = leap;
+	puppets_beat(p, A_MOMENT);
+	ck_assert(p->member.peers[W].is_learned);
+	free(p);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -137,6 +162,7 @@ int main(void)
 	    a_latecomer_gets_the_role_if_nobody_else_asks_for_it,
 	    a_node_that_returns_with_a_longer_lease_does_not_go_first,
 	    a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen,
+	    a_voter_that_settles_defers_a_latecomer_too_and_has_not_learned_from_it,
 	};
 	return suite_run(&(struct suite){.name = "rejoin"}, tests);
 }
