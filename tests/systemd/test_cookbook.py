@@ -161,6 +161,8 @@ def replace(cluster, text):
     cluster.copy(text, "beta")
     cluster.shell("beta", COOKBOOK.block("systemctl enable --now failoverd", "status beta"))
     cluster.agree(*cluster.nodes)
+    cluster.wait_for(lambda: cluster.status("gamma").is_ready("web", "beta"),
+                     "the owner knows that beta is ready", PATIENCE)
     cluster.must("alpha", "move", "web", "beta", "--wait")
     return text
 
