@@ -60,9 +60,18 @@ static bool shares_endless_promises(const struct member *m, uint8_t p)
 	return true;
 }
 
+/* A passive witness gives no vote after a force until a majority of the members has claimed it (see
+ * passive.c), and a lost disk may leave them too few for that. */
+static bool has_nothing_to_tell(const struct member *m, uint8_t witness, struct instant now)
+{
+	return !voters_include(m, witness) ||
+	       (passive_answers(m, witness, now) && m->peers[witness].is_learned &&
+	        !peer_same_voters(m, witness));
+}
+
 static bool has_learned_from(const struct member *m, uint8_t p, struct instant now)
 {
-	if (m->setup->members[p].is_passive && !voters_include(m, p))
+	if (m->setup->members[p].is_passive && has_nothing_to_tell(m, p, now))
 		return true;
 	return p == m->setup->self ||
 	       ((peer_is_fresh(m, p, now) || passive_answers(m, p, now)) &&

@@ -114,6 +114,7 @@ foreach name : [
   'passive-fence-isolated',
   'passive-owner-dies',
   'passive-partition',
+  'passive-unclaimed-after-force',
   'passive-unreachable',
   'passive-vote-before-force',
   'pause-and-resume',
