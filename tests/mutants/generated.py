@@ -7,8 +7,11 @@ Prints the survivors and the share of each file; fails below 95 %. Needs python3
 
 import argparse
 import collections
+import fnmatch
+import itertools
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -22,103 +25,155 @@ TRUSTED = ["lease/*.c", "voters/*.c", "fence/*.c", "witness/*.c", "state/*.c", "
            "wire/*.c", "record/varint.c", "record/witness_votes.c", "member.c", "receive.c",
            "page.c"]
 ONLY_ASSERTS = "proto/lease/invariants.c"
+TESTS = ["proto/*", "scenario/*"]
 WANTED_PERCENT = 95
-#: The limit counts processor time, so that a busy machine catches no mutant.
-RUNTIME = """#include <stdio.h>
+#: The limit counts processor time, so that a busy machine catches no mutant. A program of Check runs
+#: one of its cases, and ends at the first failure.
+RUNTIME = """#include <check.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/time.h>
-static char reached[%d];
-char *mutant_reached = reached;
-int mutant_chosen = -1;
+#include <unistd.h>
+char mutant_reached[COUNT], mutant_chosen[COUNT];
+static const char *name = "";
+static int skipped;
 __attribute__((constructor)) static void choose(void) {
-    int ms = 0;
-    sscanf(getenv("MUTANT"), "%%d %%d", &mutant_chosen, &ms);
-    setitimer(ITIMER_VIRTUAL, &(struct itimerval){.it_value = {ms / 1000, ms %% 1000 * 1000}}, 0);
+    char *list = getenv("MUTANTS");
+    const int ms = atoi(getenv("LIMIT_MS"));
+    skipped = atoi(getenv("CASE"));
+    while (*list)
+        mutant_chosen[strtol(list, &list, 10)] = 1;
+    setitimer(ITIMER_VIRTUAL, &(struct itimerval){.it_value = {ms / 1000, ms % 1000 * 1000}}, 0);
 }
-__attribute__((destructor)) static void tell(void) {
-    if (mutant_chosen < 0)
-        fwrite(reached, 1, sizeof reached, fopen("reached", "wb"));
+__attribute__((destructor)) static void report(void) {
+    if (*getenv("MUTANTS"))
+        return;
+    FILE *file = fopen("reached", "wb");
+    fprintf(file, "%d %s ", skipped < -1, name);
+    fwrite(mutant_reached, 1, COUNT, file);
 }
+__attribute__((weak)) void __real__tcase_add_test(TCase *, const TTest *, int, int, int, int);
+void __wrap__tcase_add_test(TCase *to, const TTest *test, int signal, int code, int from, int end) {
+    if (skipped-- != 0)
+        return;
+    name = test->name;
+    __real__tcase_add_test(to, test, signal, code, from, end);
+}
+void __wrap__ck_assert_failed() { _exit(1); }
+void __wrap__mark_point() {}
 /* Instead of tests/world/copy.c, which takes most of the time of a scenario. */
 void copy_replace() {}
 void copy_free() {}
 """
+WRAPS = "-Wl,--wrap=_tcase_add_test,--wrap=_ck_assert_failed,--wrap=_mark_point"
 
 
 class Test(NamedTuple):
     name: str
     command: list[str]
-    seconds: float
-    reached: bytes  # for each mutant: whether it would change a value in this test
+    case: int
+    seconds: float = 0
+    reached: bytes = b""  # for each mutant: whether it would change a value in this test
 
 
-def compile_all(build: Build, files: list[str], sites: list[Site]) -> pathlib.Path:
-    """One object with all mutants."""
+def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -> pathlib.Path:
+    """One object with all mutants whose keys are not `known`."""
     options = ["-std=gnu11", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
     sources = {file.replace("/", "_"): Rewriter(HERE, file, options, sites).rewrite()
                for file in files}
-    sources["runtime.c"] = RUNTIME % len(sites)
+    sources["runtime.c"] = RUNTIME.replace("COUNT", str(len(sites)))
+    keys = keys_of(sites)
     for name, text in sources.items():
+        text = re.sub(r"mutant_is\((\d+)\)",
+                      lambda call: "0" if keys[int(call[1])] in known else call[0], text)
         (build.work / name).write_text(text, encoding="latin-1")
-    subprocess.run(["cc", *options, "-w", "-O1", "-r", "-o", "all.o", *sources], cwd=build.work,
-                   check=True)
+    subprocess.run(["cc", *options, "-w", "-O1", "-fsanitize=bounds-strict",
+                    "-fsanitize-undefined-trap-on-error", "-r", "-o", "all.o", *sources],
+                   cwd=build.work, check=True)
     return build.work / "all.o"
 
 
-def run(build: Build, command: list[str], mutant: int, limit: float) -> tuple[bool, float]:
+def run(build: Build, test: Test, mutants: list[int]) -> tuple[bool, float]:
     """Whether it passes, and its processor time."""
-    before = sum(os.times()[2:4])
-    done = subprocess.run(command, cwd=build.work, check=False, stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL,
-                          env={"CK_FORK": "no", "MUTANT": f"{mutant} {int(limit * 1000)}"})
-    return done.returncode == 0, sum(os.times()[2:4]) - before
+    child = subprocess.Popen(
+        test.command, cwd=build.work, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+        env={"CK_FORK": "no", "CASE": str(test.case), "MUTANTS": " ".join(map(str, mutants)),
+             "LIMIT_MS": str(int(5000 * test.seconds + 100) if mutants else 0)})
+    _, child.returncode, usage = os.wait4(child.pid, 0)
+    return child.returncode == 0, usage.ru_utime + usage.ru_stime
 
 
-def prepare_tests(build: Build, mutants: pathlib.Path, only: list[str]) -> list[Test]:
-    """Links them, and runs each without a mutant."""
+def cases_of(build: Build, name: str, command: list[str]):
+    """Runs each without a mutant."""
+    for case in itertools.count():
+        passes, seconds = run(build, Test(name, command, case), [])
+        if not passes:
+            fail(f"{name} also fails when nothing is changed")
+        more, title, reached = (build.work / "reached").read_bytes().split(b" ", 2)
+        yield Test(f"{name} {title.decode()}".strip(), command, case, seconds, reached)
+        if more == b"0":
+            return
+
+
+def prepare_tests(build: Build, mutants: pathlib.Path, patterns: list[str]) -> list[Test]:
+    """The quickest first."""
     commands = {}
     for test in build.tests:
         program = os.path.relpath(test["cmd"][0], build.directory)
         name = f"{pathlib.Path(program).parent.name}/{test['name']}"
-        if program.startswith(("tests/proto/", "tests/scenario/")) and name in (only or [name]):
-            commands[name] = [program, *(str(build.directory / word) for word in test["cmd"][1:])]
+        if any(fnmatch.fnmatch(name, pattern) for pattern in patterns):
+            commands[name] = [program, *(str(build.directory / word) if "/" in word else word
+                                         for word in test["cmd"][1:])]
     programs = {command[0] for command in commands.values()}
     build.make(programs)
-    linked = {program: str(build.link(program, mutants, build.work)) for program in programs}
-    tests = []
-    for name, (program, *words) in commands.items():
-        command = [linked[program], *words]
-        passes, seconds = run(build, command, -1, 0)
-        if not passes:
-            fail(f"{name} also fails when nothing is changed")
-        tests.append(Test(name, command, seconds + 0.005, (build.work / "reached").read_bytes()))
-    return tests
+    linked = {program: str(build.link(program, mutants, build.work, WRAPS)) for program in programs}
+    return sorted((test for name, (program, *words) in commands.items()
+                   for test in cases_of(build, name, [linked[program], *words])),
+                  key=lambda test: test.seconds)
 
 
-class Hunt:
-    """Tries first the tests that are quick and have caught mutants nearby."""
+class GroupTesting:
+    """A mutant that has survived many tests will probably survive the next one, so such mutants run
+    together, and a group that fails is halved (Dorfman, 1943). Only a mutant that fails alone is
+    caught: if one hides another, the score is too low, never too high."""
 
-    def __init__(self, build: Build, tests: list[Test], seconds: float):
-        self.build, self.tests, self.seconds = build, tests, seconds
-        self.caught = collections.Counter()
+    QUICK_SECONDS = 0.01
 
-    def cost(self, test: Test, site: Site) -> float:
-        stem = pathlib.Path(site.file).stem
-        return test.seconds / (1 + 20 * (stem in test.name) + self.caught[test.name, site.file]
-                               + 20 * self.caught[test.name, site.file, site.function])
+    def __init__(self, build: Build, sites: list[Site], alive: set[int]):
+        self.build, self.sites, self.alive = build, sites, alive
+        self.survived = collections.Counter()
 
-    def try_one(self, number: int, site: Site) -> str:
-        """The test that notices it, or why none does in parentheses."""
-        tests, spent = [test for test in self.tests if test.reached[number]], 0.0
-        for test in sorted(tests, key=lambda test: self.cost(test, site)):
-            if spent > self.seconds:
-                return "(out of time)"
-            passes, seconds = run(self.build, test.command, number, 5 * test.seconds + 0.2)
-            if not passes:
-                self.caught.update([(test.name, site.file), (test.name, site.file, site.function)])
-                return test.name
-            spent += seconds
-        return "(unnoticed)" if tests else "(changes no value)"
+    def groups_for(self, test: Test) -> list[list[int]]:
+        """Neighbours hide each other most often, so they are kept apart."""
+        layers, depth, groups = collections.defaultdict(list), collections.Counter(), []
+        for number in sorted(number for number in self.alive if test.reached[number]):
+            site = self.sites[number]
+            place = site.file, site.function if test.seconds < self.QUICK_SECONDS else site.line
+            layers[depth[place]].append(number)
+            depth[place] += 1
+        for layer in layers.values():
+            risk = 1.0
+            for number in sorted(layer, key=self.survived.__getitem__):
+                if risk >= 1:
+                    groups.append([])
+                    risk = 0
+                groups[-1].append(number)
+                self.survived[number] += 1
+                risk += self.survived[number] ** -1.5
+        return groups
+
+    def caught_in(self, test: Test, group: list[int]) -> list[int]:
+        if run(self.build, test, group)[0]:
+            return []
+        if len(group) == 1:
+            return group
+        return self.caught_in(test, group[::2]) + self.caught_in(test, group[1::2])
+
+    def caught_by(self, test: Test) -> list[int]:
+        caught = [number for group in self.groups_for(test)
+                  for number in self.caught_in(test, group)]
+        self.alive.difference_update(caught)
+        return caught
 
 
 def keys_of(sites: list[Site]) -> list[str]:
@@ -145,32 +200,33 @@ def parse() -> argparse.Namespace:
     parser.add_argument("files", nargs="*", help="instead of all, such as proto/lease/voter.c")
     parser.add_argument("--build", type=pathlib.Path, default=HERE / "build")
     parser.add_argument("--by", action="append", default=[], metavar="TEST",
-                        help="only this test, such as proto/voter; may be repeated")
-    parser.add_argument("--seconds", type=float, default=60, help="of tests for one mutant")
+                        help="these tests, such as proto/voter*; may be repeated")
+    parser.add_argument("--seconds", type=float, default=60, help="skip slower tests")
     parser.add_argument("--resume", type=pathlib.Path, default=os.devnull, metavar="FILE",
                         help="note the caught mutants there, and skip those that it has")
     return parser.parse_args()
 
 
 def main() -> int:
-    options, sites, survivors = parse(), [], []
+    options, sites = parse(), []
     files = options.files or [str(path.relative_to(HERE)) for pattern in TRUSTED
                               for path in sorted((HERE / "proto").glob(pattern))]
     with tempfile.TemporaryDirectory(prefix="mutants-") as work, \
             options.resume.open("a", buffering=1) as notes:
         known = {line.partition("\t")[0] for line in options.resume.read_text().splitlines()}
         build = Build(HERE, options.build.resolve(), pathlib.Path(work))
-        mutants = compile_all(build, [file for file in files if file != ONLY_ASSERTS], sites)
-        hunt = Hunt(build, prepare_tests(build, mutants, options.by), options.seconds)
-        print(f"mutants: {len(sites)} for {len(hunt.tests)} tests", flush=True)
-        for number, (site, key) in enumerate(zip(sites, keys_of(sites))):
-            verdict = "" if key in known else hunt.try_one(number, site)
-            if verdict.startswith("("):
-                survivors.append(site)
-                print(f"{site.file}:{site.line}: {site.change} {site.text} {verdict}", flush=True)
-            elif verdict:
-                notes.write(f"{key}\t{verdict}\n")
-    return report(sites, survivors)
+        mutants = compile_all(build, [file for file in files if file != ONLY_ASSERTS], sites, known)
+        keys = keys_of(sites)
+        hunt = GroupTesting(build, sites, {n for n, key in enumerate(keys) if key not in known})
+        tests = prepare_tests(build, mutants, options.by or TESTS)
+        print(f"mutants: {len(sites)} for {len(tests)} tests, which take "
+              f"{sum(test.seconds for test in tests):.0f} s", flush=True)
+        for test in itertools.takewhile(lambda test: test.seconds <= options.seconds, tests):
+            notes.writelines(f"{keys[number]}\t{test.name}\n" for number in hunt.caught_by(test))
+    for number in sorted(hunt.alive):
+        site, why = sites[number], "unnoticed" if hunt.survived[number] else "changes no value"
+        print(f"{site.file}:{site.line}: {site.change} {site.text} ({why})")
+    return report(sites, [sites[number] for number in hunt.alive])
 
 
 if __name__ == "__main__":

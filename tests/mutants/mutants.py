@@ -112,12 +112,13 @@ class Build:
                 self.links[program] = shlex.split(told.stdout.splitlines()[-1])
             return list(self.links[program])
 
-    def link(self, program: str, changed: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
+    def link(self, program: str, changed: pathlib.Path, place: pathlib.Path,
+             *options: str) -> pathlib.Path:
         """Before the libraries, so that what the object defines is not looked for in them."""
         words = [word for word in self.link_of(program) if word != "-Wl,--whole-archive"]
         target = place / pathlib.Path(program).name
         at = words.index("-o") + 1
-        words[at:at + 1] = [str(target), "-Wl,--strip-debug", str(changed)]
+        words[at:at + 1] = [str(target), "-Wl,--strip-debug", *options, str(changed)]
         made = run(words, self.directory)
         if made.returncode != 0:
             fail(f"{target} does not link:\n{made.stderr}")

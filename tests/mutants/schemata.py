@@ -6,16 +6,17 @@ Assertions and other macros are left alone.
 """
 
 import pathlib
+import re
 from typing import NamedTuple
 
 from clang.cindex import Cursor, CursorKind, Diagnostic, Index, TranslationUnit, TypeKind
 
-PRELUDE = """extern int mutant_chosen;
-extern char *mutant_reached;
-#define mutant_is(n) (mutant_reached[n] = 1, mutant_chosen == n)
+PRELUDE = """extern char mutant_reached[], mutant_chosen[];
+#define mutant_is(n) (mutant_reached[n] = 1, mutant_chosen[n])
 #line 1
 """
 ORDERS = {"<", "<=", ">", ">="}
+LOOP_BEGINS = re.compile(r"for \([^;]*;\s*$")
 INTEGERS = {TypeKind.UCHAR, TypeKind.USHORT, TypeKind.UINT, TypeKind.ULONG, TypeKind.INT,
             TypeKind.LONG, TypeKind.ENUM}
 #: Which child is the condition.
@@ -113,8 +114,13 @@ class Rewriter:
     def order(self, cursor: Cursor, operator: str, children: list[Cursor]) -> str:
         left, right = map(self.visit, children)
         a, b = f"mutant_a{len(self.sites)}", f"mutant_b{len(self.sites)}"
+        edge, change = f"{a} == {b}", "off by one"
+        # The tables end in unused, empty rows, so a pass too many is rarely a fault.
+        if operator == "<" and LOOP_BEGINS.search(self.source, max(span(cursor)[0] - 100, 0),
+                                                  span(cursor)[0]):
+            edge, change = f"{a} + 1 == {b}", "one pass less"
         return (f"({{ __auto_type {a} = ({left}); __auto_type {b} = ({right}); "
-                f"({a} {operator} {b}) != ({a} == {b} && {self.ask(cursor, 'off by one')}); }})")
+                f"({a} {operator} {b}) != ({edge} && {self.ask(cursor, change)}); }})")
 
     def assignment(self, cursor: Cursor, operator: str, children: list[Cursor]) -> str:
         left, right = (*map(self.visit, children), "")[:2]
