@@ -27,7 +27,7 @@ TRUSTED = ["lease/*.c", "voters/*.c", "fence/*.c", "witness/*.c", "state/*.c", "
 ONLY_ASSERTS = "proto/lease/invariants.c"
 TESTS = ["proto/*", "scenario/*"]
 WANTED_PERCENT = 95
-#: The limit counts processor time, so that a busy machine catches no mutant. A program of Check runs
+#: The limit counts processor time, so that a busy machine catches no mutant. A Check program runs
 #: one of its cases, and ends at the first failure.
 RUNTIME = """#include <check.h>
 #include <stdio.h>
