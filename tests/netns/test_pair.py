@@ -121,6 +121,7 @@ def test_after_a_restart_of_the_switch_only_one_node_fences(pair):
     for name in NODES:
         cluster.switch.carrier(name, False)
     cluster.wait_log("beta", "web: released")
+    cluster.pass_time(2 * cluster.promise)    # no vote is left that could tell who goes first
     cluster.isolate("beta")
     for name in NODES:
         cluster.switch.carrier(name, True)
