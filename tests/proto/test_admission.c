@@ -435,6 +435,53 @@ START_TEST(every_refusal_has_a_word_of_its_own)
 }
 END_TEST
 
+START_TEST(every_other_member_is_let_in)
+{
+	struct scene s = scene();
+	for (uint8_t member = 1; member < SEALED_MEMBERS; member++) {
+		struct datagram datagram = datagram_of(member, (struct stamp){1, 5});
+		ck_assert_int_eq(arrive(&s, &datagram, member, 0), REFUSAL_NONE);
+		ck_assert_uint_eq(s.sender, member);
+	}
+}
+END_TEST
+
+START_TEST(a_refusal_beyond_the_last_member_is_counted_for_strangers)
+{
+	struct scene s = scene();
+	admission_count(&s.admission, SEALED_MEMBERS, REFUSAL_JUNK);
+	ck_assert_uint_eq(s.admission.refused_strangers[REFUSAL_JUNK], 1);
+}
+END_TEST
+
+START_TEST(during_a_rotation_the_pair_tag_of_the_second_key_is_good)
+{
+	struct scene s = scene();
+	const struct keys own = sealed_keys(0), its = sealed_keys(1);
+	const struct public_key both[] = {sealed_keys(9).public, its.public};
+	struct datagram datagram = datagram_of(1, (struct stamp){1, 5});
+	struct tag_key to, from;
+
+	give_keys(&s, 1, both, 2);
+	auth_pair_keys("test", &its.secret, &own.public, &to, &from);
+	auth_tag(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES, &to);
+	ck_assert_int_eq(arrive(&s, &datagram, 1, 0), REFUSAL_NONE);
+}
+END_TEST
+
+START_TEST(each_incarnation_has_its_own_numbers_and_twins)
+{
+	struct scene s = scene();
+	for (uint32_t incarnation = 1; incarnation <= 2; incarnation++) {
+		struct datagram later = datagram_of(1, (struct stamp){incarnation, 5});
+		struct datagram lowest = datagram_of(1, (struct stamp){incarnation, 0});
+		ck_assert_int_eq(arrive(&s, &later, 1, 0), REFUSAL_NONE);
+		ck_assert_int_eq(arrive(&s, &lowest, 1, 0), REFUSAL_NONE);
+		ck_assert_int_eq(arrive(&s, &later, 1, 1), REFUSAL_TWIN);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -462,6 +509,10 @@ int main(void)
 	    a_datagram_cut_at_any_length_is_refused,
 	    random_junk_with_a_good_head_stops_at_the_tag,
 	    every_refusal_has_a_word_of_its_own,
+	    every_other_member_is_let_in,
+	    a_refusal_beyond_the_last_member_is_counted_for_strangers,
+	    during_a_rotation_the_pair_tag_of_the_second_key_is_good,
+	    each_incarnation_has_its_own_numbers_and_twins,
 	};
 	return suite_run(&(struct suite){.name = "admission"}, tests);
 }

@@ -5,6 +5,7 @@
 #include "proto/wire/auth.h"
 
 #include <check.h>
+#include <sodium.h>
 #include <string.h>
 
 #include "tests/proto/pages.h"
@@ -128,6 +129,53 @@ START_TEST(lengths_no_datagram_can_have_are_refused_unread)
 }
 END_TEST
 
+/* Sealed by the library itself, because auth_sign does not take a body that is too long. */
+START_TEST(a_good_seal_counts_from_an_empty_body_to_a_full_datagram)
+{
+	static const size_t bodies[] = {0, WIRE_BODY_BYTES, WIRE_BODY_BYTES + 1};
+	const struct tag_key key = first_tag_key();
+	const struct keys keys = sealed_keys(1);
+
+	for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
+		const size_t body = bodies[i], tagged = body + WIRE_SIGNATURE_BYTES;
+		const size_t length = tagged + WIRE_TAG_BYTES;
+		const bool fits = body <= WIRE_BODY_BYTES;
+		uint8_t bytes[DATAGRAM_BYTES + 1] = {0};
+
+		crypto_sign_detached(bytes + body, NULL, bytes, body, keys.secret.bytes);
+		crypto_generichash(bytes + tagged, WIRE_TAG_BYTES, bytes, tagged, key.bytes,
+		                   sizeof key.bytes);
+		ck_assert(auth_tag_matches(bytes, length, &key) == fits);
+		ck_assert(auth_signature_matches(bytes, length, &keys.public) == fits);
+	}
+}
+END_TEST
+
+START_TEST(an_empty_text_is_decrypted_and_nothing_shorter)
+{
+	const struct tag_key key = first_tag_key();
+	uint8_t bytes[AUTH_NONCE_BYTES + AUTH_PROOF_BYTES] = {1}, plain[1];
+	const size_t whole = auth_encrypt(bytes, AUTH_NONCE_BYTES, AUTH_NONCE_BYTES, &key);
+
+	ck_assert(auth_decrypt(bytes, AUTH_NONCE_BYTES, whole, &key, plain));
+	for (size_t length = 0; length < whole; length++)
+		ck_assert(!auth_decrypt(bytes, AUTH_NONCE_BYTES, length, &key, plain));
+}
+END_TEST
+
+/* The answer follows failoverd-protocol(7), in Python:
+ * blake2b(b"failoverd match\0abc", key=b"\x66" * 32, digest_size=16).hexdigest()[:16] */
+START_TEST(the_digest_of_a_pair_is_made_as_the_manual_says)
+{
+	struct tag_key to, from;
+
+	memset(to.bytes, 0x55, sizeof to.bytes);
+	memset(from.bytes, 0x33, sizeof from.bytes);
+	ck_assert_uint_eq(auth_common_digest(&to, &from, (const uint8_t *)"abc", 3),
+	                  UINT64_C(0x0d2731dbccee6403));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -138,6 +186,9 @@ int main(void)
 	    another_member_s_key_does_not_match_the_signature,
 	    every_flipped_bit_breaks_the_tag_and_every_one_of_the_body_the_signature,
 	    lengths_no_datagram_can_have_are_refused_unread,
+	    a_good_seal_counts_from_an_empty_body_to_a_full_datagram,
+	    an_empty_text_is_decrypted_and_nothing_shorter,
+	    the_digest_of_a_pair_is_made_as_the_manual_says,
 	};
 	return suite_run(&(struct suite){.name = "seal"}, tests);
 }

@@ -185,6 +185,69 @@ START_TEST(impossible_brief_reports_are_refused)
 }
 END_TEST
 
+START_TEST(a_report_is_brief_only_with_a_list_and_from_a_node_that_is_ready)
+{
+	struct heartbeat page = page_of_five();
+	struct role_report report = report_of(1, &page.echoes[0]);
+	report.by = page.echoes[0].stamp;
+	ck_assert_uint_gt(wire_brief_bytes(&page, &report), 0);
+	report.readiness = READINESS_DISK;
+	ck_assert_uint_eq(wire_brief_bytes(&page, &report), 0);
+	report.readiness = READY;
+	page.roles_id = 0;
+	ck_assert_uint_eq(wire_brief_bytes(&page, &report), 0);
+}
+END_TEST
+
+START_TEST(a_free_vote_with_a_record_of_the_highest_epoch_is_four_bytes)
+{
+	const struct heartbeat page = page_of_five();
+	const struct role_report report = {.number = 1, .top = 5, .record = {.epoch = 5}};
+	ck_assert_uint_eq(wire_brief_bytes(&page, &report), 4);
+}
+END_TEST
+
+START_TEST(a_brief_report_names_only_pages_and_counters_that_can_exist)
+{
+	/* Place, bits, epoch; with a grant its holder and how many pages ago; the record. */
+	static const struct {
+		size_t length;
+		uint8_t bytes[8];
+		bool is_possible;
+	} rows[] = {
+	    {6, {1, 0x20, 5, PEERS, 0, 0}, true},
+	    {6, {1, 0x20, 5, PEERS + 1, 0, 0}, false},
+	    {6, {1, 0x20, 5, 127, 0, 0}, false},
+	    {6, {1, 0x20, 5, 0, 9, 0}, true},
+	    {6, {1, 0x20, 5, 0, 11, 0}, false},
+	    {8, {1, 0, 5, 0xff, 0xff, 0xff, 0xff, 0x1f}, true},
+	    {8, {1, 0, 5, 0x80, 0x80, 0x80, 0x80, 0x20}, false},
+	};
+	struct heartbeat page = page_of_five();
+	page.stamp.seq = 10;
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct body body = body_of(&page);
+		body_grow_section(&body, body_section(&body, 13), rows[i].bytes, rows[i].length);
+		if (rows[i].is_possible)
+			body_decoded(&body);
+		else
+			body_refused(&body, "impossible");
+	}
+}
+END_TEST
+
+START_TEST(more_brief_reports_than_a_page_holds_are_refused)
+{
+	static const uint8_t one_more[] = {PAGE_ROLES_MAX + 1, 0, 0, 0};
+	struct heartbeat page = page_of_five();
+	for (; page.role_count < PAGE_ROLES_MAX; page.role_count++)
+		page.roles[page.role_count].number = (uint8_t)(page.role_count + 1);
+	struct body body = body_of(&page);
+	body_grow_section(&body, body_section(&body, 13), one_more, sizeof one_more);
+	body_refused(&body, "more than 64 roles");
+}
+END_TEST
+
 /* --- members */
 
 static struct heartbeat newest_page(struct cluster *c, uint8_t member)
@@ -267,6 +330,10 @@ int main(void)
 	    what_a_brief_report_cannot_say_is_said_in_full,
 	    the_section_is_laid_out_as_the_manual_says,
 	    impossible_brief_reports_are_refused,
+	    a_report_is_brief_only_with_a_list_and_from_a_node_that_is_ready,
+	    a_free_vote_with_a_record_of_the_highest_epoch_is_four_bytes,
+	    a_brief_report_names_only_pages_and_counters_that_can_exist,
+	    more_brief_reports_than_a_page_holds_are_refused,
 	    members_with_the_same_list_are_brief_and_understand_each_other,
 	    a_member_without_a_list_gets_reports_in_full,
 	    a_member_with_another_list_skips_brief_reports_and_gets_full_ones,

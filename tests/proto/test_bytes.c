@@ -81,6 +81,18 @@ START_TEST(a_part_ends_where_it_was_cut)
 }
 END_TEST
 
+START_TEST(a_run_of_bytes_is_appended_whole_or_not_at_all)
+{
+	for (size_t capacity = 0; capacity <= 3; capacity++) {
+		char text[] = "....";
+		struct writer writer = {(uint8_t *)text, capacity, 1};
+		writer_append(&writer, (const uint8_t *)"ab", 2);
+		ck_assert_uint_eq(writer.used, 3);
+		ck_assert_str_eq(text, capacity == 3 ? ".ab." : "....");
+	}
+	END_TEST
+}
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -89,6 +101,7 @@ int main(void)
 	    a_writer_without_bytes_only_counts,
 	    a_reader_asked_for_too_much_gives_zeros_for_ever,
 	    a_part_ends_where_it_was_cut,
+	    a_run_of_bytes_is_appended_whole_or_not_at_all,
 	};
 	return suite_run(&(struct suite){.name = "bytes"}, tests);
 }

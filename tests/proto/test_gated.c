@@ -6,8 +6,10 @@
 #include "proto/lease/gated.h"
 
 #include <check.h>
+#include <stdlib.h>
 
 #include "tests/proto/cluster.h"
+#include "tests/proto/lease_bench.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -241,6 +243,37 @@ START_TEST(a_takeover_that_needs_a_passive_witness_waits_for_the_whole_promise)
 }
 END_TEST
 
+START_TEST(only_a_claim_is_declared_gated_and_its_page_is_noted)
+{
+	struct bench *b = bench_new(3);
+	b->setup.roles[BENCH_ROLE].is_gated = true;
+	gated_hear(&b->m, role_bit(BENCH_ROLE));
+	ck_assert(!gated_is_declared(&b->m, BENCH_ROLE));
+	bench_claim(b, CLAIM_SEEKING, 0);
+	ck_assert(gated_is_declared(&b->m, BENCH_ROLE));
+	gated_sent(&b->m, BENCH_ROLE);
+	ck_assert_uint_eq(b->claim->gated_seq, b->m.seq);
+	free(b);
+}
+END_TEST
+
+START_TEST(a_lease_is_shortened_once_and_only_when_its_own_gate_falls)
+{
+	struct bench *b = bench_new(3);
+	b->setup.roles[BENCH_ROLE].is_gated = true;
+	bench_claim(b, CLAIM_HOLDING, 2000);
+	gated_resume(&b->m, BENCH_ROLE, true);
+	gated_hear(&b->m, role_bit(BENCH_ROLE));
+	ck_assert_int_eq(bench_ms(b->claim->lease_end), 2000);
+	for (int n = 0; n < 2; n++) {
+		gated_hear(&b->m, role_bit(0));
+		ck_assert_int_eq(bench_ms(b->claim->lease_end),
+		                 2000 + GATED_RELEASE_MS - RELEASE_MS);
+	}
+	free(b);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -257,6 +290,8 @@ int main(void)
 	    a_kept_promise_lasts_although_the_clock_gains_between_two_processes,
 	    a_voter_with_a_long_lease_heeds_a_gain_that_matters_to_the_owner,
 	    a_takeover_that_needs_a_passive_witness_waits_for_the_whole_promise,
+	    only_a_claim_is_declared_gated_and_its_page_is_noted,
+	    a_lease_is_shortened_once_and_only_when_its_own_gate_falls,
 	};
 	return suite_run(&(struct suite){.name = "gated"}, tests);
 }

@@ -110,6 +110,103 @@ START_TEST(a_cluster_whose_voters_never_change_sends_not_a_byte_more)
 }
 END_TEST
 
+START_TEST(a_force_is_told_by_both_its_time_and_its_tag)
+{
+	const struct generation_id first = {0}, later = {1, 0, 0}, tagged = {0, 1, 0};
+	ck_assert(!generation_is_first(later) && !generation_same_force(first, later));
+	ck_assert(!generation_is_first(tagged) && !generation_same_force(first, tagged));
+	ck_assert(generation_same_force(later, (struct generation_id){1, 0, 9}));
+}
+END_TEST
+
+START_TEST(the_digest_depends_on_the_state_of_every_voter)
+{
+	const struct succession second = {.id.number = 1};
+	const struct voters voters = {3, {3, 5, 7}, {0}};
+	for (uint8_t i = 0; i < voters.count; i++) {
+		struct voters other = voters;
+		other.state_ids[i] = 9;
+		ck_assert_uint_ne(generation_digest(&second, &other),
+		                  generation_digest(&second, &voters));
+	}
+	END_TEST
+}
+
+START_TEST(a_promise_alone_has_to_be_stored)
+{
+	ck_assert(succession_is_blank(&(struct succession){0}));
+	ck_assert(!succession_is_blank(&(struct succession){.promised = 16}));
+}
+END_TEST
+
+START_TEST(sound_voters_are_one_to_sixteen_in_order_and_with_known_states)
+{
+	const struct succession second = {.id.number = 1};
+	struct voters full = largest().generation.voters;
+	ck_assert(succession_is_sound(&second, &full));
+	full.count++;
+	ck_assert(!succession_is_sound(&second, &full));
+	ck_assert(!succession_is_sound(&second, &(struct voters){0}));
+	ck_assert(!succession_is_sound(&second, &(struct voters){2, {7, 3}, {0}}));
+	ck_assert(!succession_is_sound(&second, &(struct voters){1, {3}, {STATE_ID_UNKNOWN}}));
+}
+END_TEST
+
+START_TEST(a_succession_that_contradicts_itself_is_not_sound)
+{
+	const struct voters voters = {1, {3}, {0}};
+	const struct succession rows[] = {
+	    {.is_unsettled = true},
+	    {.id.force = 1, .forcing.maker = 3, .is_contested = true},
+	    {.id.tag = 1},
+	    {.forcing.maker = 3},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++)
+		ck_assert_msg(!succession_is_sound(&rows[i], &voters), "row %u", i);
+}
+END_TEST
+
+START_TEST(a_reason_without_an_end_is_not_sound)
+{
+	struct generation_report report = largest().generation;
+	ck_assert(succession_is_sound(&report.succession, &report.voters));
+	report.succession.forcing.reason[FORCE_REASON_BYTES - 1] = 'x';
+	ck_assert(!succession_is_sound(&report.succession, &report.voters));
+}
+END_TEST
+
+START_TEST(changes_differ_by_kind_member_or_state)
+{
+	const struct change add = {CHANGE_ADD, 3, 0};
+	ck_assert(!change_equal(add, (struct change){CHANGE_REMOVE, 3, 0}));
+	ck_assert(!change_equal(add, (struct change){CHANGE_ADD, 4, 0}));
+	ck_assert(!change_equal(add, (struct change){CHANGE_ADD, 3, 9}));
+}
+END_TEST
+
+START_TEST(an_addition_needs_a_member_its_state_and_room_and_a_removal_names_no_state)
+{
+	struct voters voters = largest().generation.voters;
+	ck_assert(!change_apply((struct change){CHANGE_ADD, 5, 9}, &voters));
+	ck_assert(!change_apply((struct change){CHANGE_REMOVE, 10, 9}, &voters));
+	ck_assert(change_apply((struct change){CHANGE_REMOVE, 10, 0}, &voters));
+	ck_assert(!change_apply((struct change){CHANGE_ADD, 0, 9}, &voters));
+	ck_assert(!change_apply((struct change){CHANGE_ADD, 5, STATE_ID_UNKNOWN}, &voters));
+	ck_assert(change_apply((struct change){CHANGE_ADD, 5, 9}, &voters));
+}
+END_TEST
+
+START_TEST(no_single_change_gives_a_voter_another_state_or_moves_two)
+{
+	const struct voters one = {1, {3}, {0}}, two = {2, {3, 5}, {0}};
+	const struct voters three = {3, {3, 5, 7}, {0}}, renewed = {2, {3, 5}, {9, 0}};
+	ck_assert(change_equal(change_between(&two, &one), (struct change){CHANGE_REMOVE, 5, 0}));
+	ck_assert_uint_eq(change_between(&one, &renewed).kind, CHANGE_NONE);
+	ck_assert_uint_eq(change_between(&one, &three).kind, CHANGE_NONE);
+	ck_assert_uint_eq(change_between(&three, &one).kind, CHANGE_NONE);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -117,6 +214,15 @@ int main(void)
 	    a_section_that_no_member_can_say_is_refused,
 	    a_change_adds_or_removes_one_voter_and_leaves_one,
 	    a_cluster_whose_voters_never_change_sends_not_a_byte_more,
+	    a_force_is_told_by_both_its_time_and_its_tag,
+	    the_digest_depends_on_the_state_of_every_voter,
+	    a_promise_alone_has_to_be_stored,
+	    sound_voters_are_one_to_sixteen_in_order_and_with_known_states,
+	    a_succession_that_contradicts_itself_is_not_sound,
+	    a_reason_without_an_end_is_not_sound,
+	    changes_differ_by_kind_member_or_state,
+	    an_addition_needs_a_member_its_state_and_room_and_a_removal_names_no_state,
+	    no_single_change_gives_a_voter_another_state_or_moves_two,
 	};
 	return suite_run(&(struct suite){.name = "generation"}, tests);
 }

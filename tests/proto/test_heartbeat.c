@@ -351,6 +351,108 @@ START_TEST(every_value_has_a_word_of_its_own)
 }
 END_TEST
 
+START_TEST(every_epoch_of_a_page_has_the_same_limit)
+{
+	struct heartbeat page = page_with_role();
+	struct role_report *report = &page.roles[0];
+	uint64_t *const epochs[] = {&page.unsure_epoch, &report->top, &report->granted,
+	                            &report->claim_epoch, &report->record.epoch};
+
+	for (size_t i = 0; i < sizeof epochs / sizeof *epochs; i++) {
+		*epochs[i] = EPOCH_MAX + 1;
+		refused(&page, "epoch");
+		*epochs[i] = EPOCH_MAX;
+		believed(&page);
+	}
+}
+END_TEST
+
+START_TEST(no_path_loses_more_than_everything)
+{
+	struct heartbeat page = page_crowded();
+
+	for (size_t i = 0; i < PATHS_MAX; i++) {
+		page.echoes[0].paths[i].loss_percent = 101;
+		refused(&page, "loss of 101");
+		page.echoes[0].paths[i].loss_percent = 100;
+		believed(&page);
+	}
+}
+END_TEST
+
+START_TEST(a_repeated_entry_is_found_in_the_middle_of_any_list)
+{
+	struct heartbeat page = page_crowded();
+
+	page.echoes[2] = page.echoes[1];
+	refused(&page, "echo 2: same member as echo 1");
+	page = page_crowded();
+	page.requests[2] = page.requests[1];
+	refused(&page, "request 2: same id as request 1");
+	page = page_crowded();
+	page.answers[2] = page.answers[1];
+	refused(&page, "answer 2: same request as answer 1");
+	page = page_fenced();
+	page.fenced[2] = page.fenced[1];
+	refused(&page, "fenced 2: same member as fenced 1");
+	page = page_with_role();
+	page.roles[page.role_count++] = role_largest(21);
+	page.roles[page.role_count++] = role_largest(21);
+	refused(&page, "role 2: same role as role 1");
+}
+END_TEST
+
+START_TEST(one_member_may_get_answers_to_several_requests)
+{
+	struct heartbeat page = page_crowded();
+
+	page.answers[1] = page.answers[0];
+	page.answers[1].request++;
+	believed(&page);
+}
+END_TEST
+
+START_TEST(a_field_that_does_not_apply_is_not_checked)
+{
+	struct heartbeat page = page_crowded();
+
+	page.answers[0].verdict = VERDICT_BUSY;
+	page.answers[0].detail = UNFIT_REASONS;
+	page.has_clock = false;
+	page.clock = INSTANT_PAST;
+	believed(&page);
+}
+END_TEST
+
+START_TEST(only_a_claim_can_be_gated)
+{
+	struct heartbeat page = page_with_role();
+
+	page.roles[0].successor = 0;
+	page.roles[0].gated = true;
+	refused(&page, "role 0: gated, but has no claim");
+	page.roles[0].claim = CLAIM_SEEKING;
+	believed(&page);
+}
+END_TEST
+
+START_TEST(a_free_vote_has_no_part_of_a_grant)
+{
+	static const struct role_report rows[] = {
+	    {.role = 1, .granted = 1},
+	    {.role = 1, .by = {1, 0}},
+	    {.role = 1, .by = {0, 1}},
+	    {.role = 1, .endless = true},
+	};
+	struct heartbeat page = page_with_role();
+
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		page.roles[0] = rows[i];
+		refused(&page, "role 0: grant to no member");
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -368,6 +470,13 @@ int main(void)
 	    a_role_report_with_a_value_nobody_knows_is_refused,
 	    a_list_longer_than_its_limit_is_refused_before_it_is_read,
 	    every_value_has_a_word_of_its_own,
+	    every_epoch_of_a_page_has_the_same_limit,
+	    no_path_loses_more_than_everything,
+	    a_repeated_entry_is_found_in_the_middle_of_any_list,
+	    one_member_may_get_answers_to_several_requests,
+	    a_field_that_does_not_apply_is_not_checked,
+	    only_a_claim_can_be_gated,
+	    a_free_vote_has_no_part_of_a_grant,
 	};
 	return suite_run(&(struct suite){.name = "heartbeat"}, tests);
 }

@@ -5,6 +5,7 @@
 #include "proto/wire/join.h"
 
 #include <check.h>
+#include <sodium.h>
 #include <string.h>
 
 #include "tests/suite.h"
@@ -54,6 +55,7 @@ START_TEST(a_token_is_read_as_it_was_printed)
 	text[5] = 'x';
 	ck_assert(!join_token_read(text, &read));
 	ck_assert(!join_token_read("0102", &read));
+	ck_assert(!join_token_read("0123456789abcdef0123456789abcdef0", &read));
 	ck_assert(!join_token_read("", &read));
 }
 END_TEST
@@ -164,6 +166,70 @@ START_TEST(a_guest_with_a_wrong_layout_is_refused)
 }
 END_TEST
 
+/* Makes the proof at the end of `message` anew. `hello`: what it replies to, or NULL. */
+static void prove(uint8_t message[JOIN_HELLO_BYTES], const char *label, const uint8_t *hello)
+{
+	const size_t proven = JOIN_HELLO_BYTES - JOIN_KEY_BYTES;
+	crypto_generichash_state state;
+	crypto_generichash_init(&state, TOKEN.bytes, sizeof TOKEN.bytes, JOIN_KEY_BYTES);
+	crypto_generichash_update(&state, (const uint8_t *)label, strlen(label) + 1);
+	if (hello != NULL)
+		crypto_generichash_update(&state, hello, JOIN_HELLO_BYTES);
+	crypto_generichash_update(&state, message, proven);
+	crypto_generichash_final(&state, message + proven, JOIN_KEY_BYTES);
+}
+
+START_TEST(another_version_of_the_handshake_is_refused_even_with_the_token)
+{
+	for (uint8_t version = '1'; version <= '2'; version++) {
+		struct meeting m = meet(1, 2);
+		m.hello[7] = m.reply[7] = version; /* the end of "FOVJOIN1" */
+		prove(m.hello, "failoverd join hello", NULL);
+		prove(m.reply, "failoverd join reply", m.hello);
+		ck_assert(join_hello_matches(&TOKEN, m.hello) == (version == '1'));
+		ck_assert(join_reply_matches(&TOKEN, m.hello, m.reply) == (version == '1'));
+	}
+}
+END_TEST
+
+/* The shared secret would be zero, whatever the other key. */
+START_TEST(a_public_key_of_zeros_makes_no_session)
+{
+	const struct join_pair weak = {{0}, {0}};
+	struct meeting m = meet(1, 2);
+	join_reply_write(&TOKEN, &weak, m.hello, m.reply);
+	ck_assert(!join_session_of_guest(&TOKEN, &m.guest, m.reply, &m.of_guest));
+	join_hello_write(&TOKEN, &weak, m.hello);
+	ck_assert(!join_session_of_host(&TOKEN, &m.host, m.hello, weak.public, &m.of_host));
+}
+END_TEST
+
+START_TEST(a_sealed_message_without_a_kind_is_refused)
+{
+	struct meeting m = meet(1, 2);
+	uint8_t message[JOIN_SEALED_BYTES] = {0}, kind;
+	size_t said;
+	size_t length = auth_encrypt(message, AUTH_NONCE_BYTES, AUTH_NONCE_BYTES, &m.of_guest.to);
+	ck_assert(!join_unseal(&m.of_host, message, length, &kind, &said));
+}
+END_TEST
+
+START_TEST(a_guest_is_a_node_or_a_witness_and_nothing_else)
+{
+	uint8_t bytes[JOIN_GUEST_BYTES];
+	struct join_guest guest = GUEST, read;
+	for (int i = 0; i < 2; i++) {
+		guest.is_witness = i == 1;
+		join_guest_write(&guest, bytes);
+		ck_assert(join_guest_read(bytes, sizeof bytes, &read));
+		ck_assert(read.is_witness == guest.is_witness);
+		ck_assert_uint_eq(read.address_count, guest.address_count);
+	}
+	bytes[NAME_BYTES] = 2;
+	ck_assert(!join_guest_read(bytes, sizeof bytes, &read));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -174,6 +240,10 @@ int main(void)
 	    somebody_between_them_who_has_the_token_makes_the_words_differ,
 	    messages_count_once_unchanged_and_in_order,
 	    a_guest_with_a_wrong_layout_is_refused,
+	    another_version_of_the_handshake_is_refused_even_with_the_token,
+	    a_public_key_of_zeros_makes_no_session,
+	    a_sealed_message_without_a_kind_is_refused,
+	    a_guest_is_a_node_or_a_witness_and_nothing_else,
 	};
 	return suite_run(&(struct suite){.name = "join"}, tests);
 }

@@ -52,6 +52,8 @@ static const struct row {
     {"abbb", NODES, 15, false, {.good = 14, .odd = 1}, 1},
     {"abba", NODES, 15, false, {.good = 9, .odd = 6}, 6},
     {"abcd", NODES, 15, false, {.good = 1, .odd = 14}, 14},
+    {"abcb", NODES, 15, false, {.good = 10, .odd = 5}, 5},
+    {"---a", NODES, 15, false, {.good = 8, .missing = 7}, 7},
     /* If no good node could run it, all others may. */
     {"abbb", NODES, 1, false, {.good = 14, .odd = 1}, 0},
     {"abcd", NODES, 0, false, {.good = 1, .odd = 14}, 0},
@@ -89,6 +91,7 @@ START_TEST(what_two_nodes_did_not_say_for_each_other_is_no_difference)
 	make(&scene, "ab  ", 3);
 	scene.reports[1].digest_count = 0;
 	ck_assert_uint_eq(match_judge(scene.nodes, NODES, 0, false).odd, 0);
+	ck_assert_uint_eq(match_judge(scene.nodes, NODES, 1, false).odd, 0);
 }
 END_TEST
 
@@ -108,11 +111,37 @@ START_TEST(clocks_are_measured_from_the_one_in_the_middle)
 }
 END_TEST
 
+START_TEST(a_node_need_not_differ_from_itself)
+{
+	struct scene scene;
+	struct match_report *own = &scene.reports[0];
+	make(&scene, "abcd", 15);
+	own->digests[own->digest_count++] = (struct match_digest){scene.nodes[0].id, 1};
+	ck_assert_uint_eq(match_judge(scene.nodes, NODES, 0, true).odd, 0);
+}
+END_TEST
+
+START_TEST(the_middle_clock_is_found_wherever_it_stands)
+{
+	static const int64_t orders[][3] = {{5, 7, 20}, {5, 20, 7}, {7, 5, 20}, {7, 20, 5},
+	                                    {20, 5, 7}, {20, 7, 5}, {7, 7, 20}, {7, 5, 7}};
+	for (size_t row = 0; row < sizeof orders / sizeof *orders; row++) {
+		const int64_t *clocks = orders[row];
+		int64_t offsets[MEMBERS_MAX] = {clocks[0], clocks[1], clocks[2]};
+		match_clocks(offsets, 3);
+		for (size_t i = 0; i < 3; i++)
+			ck_assert_int_eq(offsets[i], clocks[i] - 7);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    what_two_nodes_did_not_say_for_each_other_is_no_difference,
 	    clocks_are_measured_from_the_one_in_the_middle,
+	    a_node_need_not_differ_from_itself,
+	    the_middle_clock_is_found_wherever_it_stands,
 	};
 	const struct suite suite = {
 	    .name = "match",

@@ -60,6 +60,22 @@ START_TEST(another_life_begins_anew)
 }
 END_TEST
 
+START_TEST(a_heartbeat_counts_until_its_first_page_leaves_the_window)
+{
+	ck_assert(hears((uint64_t[PAGES]){10, 11, 12, 13, 10 + LOSS_WINDOW - 1}));
+	ck_assert(!hears((uint64_t[PAGES]){10, 11, 12, 13, 10 + LOSS_WINDOW}));
+}
+END_TEST
+
+/* The heartbeat from 73 to 76 lacks a page each time; 74 is 10 + LOSS_WINDOW. */
+START_TEST(a_page_does_not_stand_in_for_the_one_a_window_later)
+{
+	ck_assert(!hears((uint64_t[PAGES]){10, 11, 12, 76, 73}));
+	ck_assert(!hears((uint64_t[PAGES]){10, 74, 75, 76}));
+	ck_assert(!hears((uint64_t[PAGES]){74, 10, 75, 76}));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -68,6 +84,8 @@ int main(void)
 	    pages_may_overtake_each_other,
 	    a_page_too_old_for_the_window_does_not_count,
 	    another_life_begins_anew,
+	    a_heartbeat_counts_until_its_first_page_leaves_the_window,
+	    a_page_does_not_stand_in_for_the_one_a_window_later,
 	};
 	return suite_run(&(struct suite){.name = "page_set"}, tests);
 }

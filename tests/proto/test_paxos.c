@@ -5,6 +5,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "proto/voters/paxos.h"
 #include "tests/proto/puppets.h"
 #include "tests/suite.h"
 
@@ -223,6 +224,71 @@ START_TEST(what_a_member_without_its_state_says_it_accepted_does_not_count)
 }
 END_TEST
 
+START_TEST(only_voters_that_accept_the_same_change_count_together)
+{
+	struct puppets *p = acceptor();
+	struct change change = {0};
+	accept(p, A, 16, add_d);
+	accept(p, B, 16, add_w);
+	accept(p, D, 32, add_w);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(paxos_accepted(&p->member, &change), SET_A);
+	ck_assert(change_equal(change, add_d));
+	free(p);
+}
+END_TEST
+
+START_TEST(a_voter_accepts_only_what_it_desires)
+{
+	struct puppets *p = acceptor();
+	ask(p, A, 16, add_w);
+	ck_assert(p->disk.succession.promised == 16 && p->disk.succession.accepted == 0);
+	free(p);
+}
+END_TEST
+
+START_TEST(a_ballot_names_the_place_of_its_proposer_among_the_voters)
+{
+	struct puppets *p = puppets_running(B, SET_ABC, SET_ABCD);
+	puppets_wish(p, SET_C, add_d);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->section.stance.ballot % MEMBERS_MAX, B);
+	free(p);
+}
+END_TEST
+
+START_TEST(an_unanswered_proposal_is_given_up_and_the_next_ballot_asks_for_promises_again)
+{
+	struct puppets *p = proposer(SET_ABC, SET_ABCD, add_d);
+	const struct stance *own = &p->member.membership.stance;
+	const uint64_t ballot = own->ballot;
+	promise(p, SET_B | SET_C);
+	ck_assert(change_equal(own->proposal, add_d));
+	for (unsigned n = 0; n < 10 * A_PROMISE && own->ballot == ballot; n++)
+		puppets_beat(p, 1);
+	ck_assert_uint_eq(own->ballot, 0);
+	puppets_beat(p, 2 * A_MOMENT);
+	ck_assert(own->ballot > ballot && own->proposal.kind == CHANGE_NONE);
+	free(p);
+}
+END_TEST
+
+START_TEST(changes_end_before_the_number_of_the_generation_wraps_around)
+{
+	for (uint32_t left = 0; left <= 3; left++) {
+		struct puppets *p = puppets_new(C, SET_ABC, SET_ABCD);
+		p->disk.succession.id.number = UINT32_MAX - left;
+		puppets_enter(p, SET_ALL, p->disk.succession, SET_ABC);
+		accept(p, A, 16, add_d);
+		accept(p, B, 16, add_d);
+		puppets_boot(p, true);
+		puppets_beat(p, A_MOMENT);
+		ck_assert_uint_eq(p->disk.voters.count, left == 3 ? 4 : 3);
+		free(p);
+	}
+	END_TEST
+}
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -239,6 +305,11 @@ int main(void)
 	    no_ballot_begins_while_a_file_differs,
 	    nobody_is_added_that_cannot_vote_yet,
 	    what_a_member_without_its_state_says_it_accepted_does_not_count,
+	    only_voters_that_accept_the_same_change_count_together,
+	    a_voter_accepts_only_what_it_desires,
+	    a_ballot_names_the_place_of_its_proposer_among_the_voters,
+	    an_unanswered_proposal_is_given_up_and_the_next_ballot_asks_for_promises_again,
+	    changes_end_before_the_number_of_the_generation_wraps_around,
 	};
 	return suite_run(&(struct suite){.name = "paxos"}, tests);
 }

@@ -6,9 +6,12 @@
 #include "proto/member.h"
 
 #include <check.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "proto/state/peers.h"
 #include "tests/proto/cluster.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -167,6 +170,103 @@ START_TEST(a_lost_disk_is_not_made_up_for_by_one_member_that_has_its_own)
 }
 END_TEST
 
+START_TEST(a_passive_witness_counts_while_its_newest_votes_were_read_lately)
+{
+	const struct row {
+		int64_t ago_ms;
+		bool is_outdated, is_silent, counts;
+	} rows[] = {
+	    {WITNESS_READ_MS + WITNESS_PATIENCE_LEASES * LEASE_MS - 1, .counts = true},
+	    {WITNESS_READ_MS + WITNESS_PATIENCE_LEASES * LEASE_MS, .counts = false},
+	    {.is_outdated = true},
+	    {.is_silent = true},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		solo_hear_passive(s);
+		s->m.passive.is_known = !row->is_outdated;
+		s->m.passive.is_silent = row->is_silent;
+		ck_assert_msg(peer_counts(&s->m, E, solo_after(s, row->ago_ms)) == row->counts,
+		              "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_vote_is_known_to_be_lost_only_in_the_same_generation)
+{
+	struct solo *s = solo_new();
+	solo_hear(s, "B");
+	s->m.peers[B].relearning = true;
+	s->m.peers[B].state_id = 7;
+	ck_assert(peer_has_lost_vote(&s->m, B));
+	s->m.peers[B].voters++;
+	ck_assert(!peer_has_lost_vote(&s->m, B));
+	free(s);
+}
+END_TEST
+
+START_TEST(votes_of_a_holder_that_gave_up_are_free_by_now_except_at_a_passive_witness)
+{
+	const struct row {
+		uint8_t voter;
+		int64_t before_ms, after_ms;
+	} rows[] = {
+	    {D, 100, 0},
+	    {D, -100, -100},
+	    {E, 100, 100},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		const struct role_report vote = {.holder = MEMBER_ID + B};
+		struct peer_role_report *heard = solo_hear_role(s, row->voter, 0, vote);
+		solo_hear_passive(s);
+		heard->vote_free_at = solo_after(s, row->before_ms);
+		peers_votes_come_free(solo_step(s), 0, vote.holder, ANY_INCARNATION);
+		ck_assert_int_eq(heard->vote_free_at.ns, solo_after(s, row->after_ms).ns);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_link_is_one_way_after_the_longer_of_the_two_leases)
+{
+	const struct row {
+		int64_t peer_lease_ms, one_way_ms;
+	} rows[] = {
+	    {1000, LEASE_MS},
+	    {3000, 3000},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		struct peer *peer = &s->m.peers[B];
+		peer->heard = (struct stamp){1, 1};
+		peer->timing.lease = span_ms(row->peer_lease_ms);
+		for (int64_t ms = 0; ms <= row->one_way_ms; ms += HEARTBEAT_MS) {
+			ck_assert_int_eq(peer->link, PEER_SILENT);
+			peer->heard_at = s->now;
+			peers_update(solo_step(s));
+			solo_wait(s, HEARTBEAT_MS);
+		}
+		ck_assert_int_eq(peer->link, PEER_ONE_WAY);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_member_is_no_candidate_for_a_role_beyond_its_setup)
+{
+	struct solo *s = solo_new();
+	ck_assert(member_is_candidate(&s->m, LAST_ROLE));
+	s->setup.role_count--;
+	ck_assert(!member_is_candidate(&s->m, LAST_ROLE));
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -177,6 +277,11 @@ int main(void)
 	    a_page_that_others_overtook_says_nothing_of_a_role,
 	    a_lost_disk_is_not_made_up_for_by_one_member_that_has_its_own,
 	    a_none_that_was_on_its_way_for_long_frees_a_vote_only_if_it_was_said_after_the_grant,
+	    a_passive_witness_counts_while_its_newest_votes_were_read_lately,
+	    a_vote_is_known_to_be_lost_only_in_the_same_generation,
+	    votes_of_a_holder_that_gave_up_are_free_by_now_except_at_a_passive_witness,
+	    a_link_is_one_way_after_the_longer_of_the_two_leases,
+	    a_member_is_no_candidate_for_a_role_beyond_its_setup,
 	};
 	return suite_run(&(struct suite){.name = "peers"}, tests);
 }

@@ -117,6 +117,7 @@ START_TEST(what_is_no_question_is_not_decrypted)
 	enum query_kind kind;
 	uint64_t sender;
 
+	ck_assert(query_peek(datagram, QUERY_HEAD_BYTES + AUTH_PROOF_BYTES, &kind, &sender));
 	ck_assert(!query_peek(datagram, QUERY_HEAD_BYTES + AUTH_PROOF_BYTES - 1, &kind, &sender));
 	ck_assert(!query_peek(datagram, sizeof datagram, &kind, &sender));
 	datagram[3] = 'D';
@@ -142,6 +143,7 @@ START_TEST(a_member_that_lies_about_lengths_is_not_believed)
 	    {.length = 0, .bytes = bytes, .size = 1},
 	    {.length = 0, .number = 1, .bytes = bytes, .size = 0},
 	    {.length = 10, .number = 60000, .bytes = bytes, .size = 0},
+	    {.length = 10, .utc_us = UINT64_C(1) << 62, .bytes = bytes, .size = 10},
 	    {.length = 10, .utc_us = UINT64_MAX, .bytes = bytes, .size = 10},
 	};
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
@@ -155,6 +157,33 @@ START_TEST(a_member_that_lies_about_lengths_is_not_believed)
 }
 END_TEST
 
+START_TEST(a_piece_says_what_it_answers_from_no_document_to_the_largest)
+{
+	static const uint8_t bytes[REPLY_PIECE_BYTES];
+	const struct reply_piece pieces[] = {
+	    {.seq = 5, .document = QUERY_FACTS, .edition = 7},
+	    {.length = REPLY_BYTES_MAX, .bytes = bytes, .size = sizeof bytes},
+	};
+	const struct tag_key key = key_of(0, 1);
+	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
+
+	for (size_t i = 0; i < sizeof pieces / sizeof *pieces; i++) {
+		const size_t length = reply_write(&pieces[i], 10, NONCE, &key, datagram);
+		struct reply_piece read = {0};
+		enum query_kind kind;
+		uint64_t sender;
+
+		ck_assert(query_peek(datagram, length, &kind, &sender));
+		ck_assert(kind == DATAGRAM_REPLY);
+		ck_assert(reply_read(datagram, length, &key, plain, &read));
+		ck_assert_uint_eq(read.seq, pieces[i].seq);
+		ck_assert_uint_eq(read.document, pieces[i].document);
+		ck_assert_uint_eq(read.edition, pieces[i].edition);
+		ck_assert_uint_eq(read.length, pieces[i].length);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -163,6 +192,7 @@ int main(void)
 	    only_the_receiver_can_read_or_make_it,
 	    what_is_no_question_is_not_decrypted,
 	    a_member_that_lies_about_lengths_is_not_believed,
+	    a_piece_says_what_it_answers_from_no_document_to_the_largest,
 	};
 	return suite_run(&(struct suite){.name = "query"}, tests);
 }

@@ -6,6 +6,7 @@
 
 #include <check.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "proto/member.h"
 #include "proto/wire/wire.h"
@@ -233,6 +234,139 @@ START_TEST(no_page_is_refused_whatever_is_lost)
 }
 END_TEST
 
+/* Alpha checks the signature of the present page, as that of member `from`. */
+static void alpha_checks(struct scene *s, uint8_t from)
+{
+	renewal_begin(&s->nodes[ALPHA].admission.renewals[from], &s->page, span_ms(LEASE_MS),
+	              s->now);
+}
+
+/* The member for which alpha adds a receipt to this page; 0: none. */
+static uint64_t receipt_on(const struct scene *s, struct heartbeat page)
+{
+	receipt_fill_page(&s->nodes[ALPHA].admission, &s->setup, &page, s->now);
+	return page.receipt.member;
+}
+
+START_TEST(the_receipt_is_for_the_first_witness_that_is_not_passive)
+{
+	struct scene *s = open_scene();
+	alpha_checks(s, WITNESS);
+	alpha_checks(s, BETA);
+	s->setup.members[BETA].is_node = false;
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 10 + WITNESS);
+	s->setup.members[WITNESS].is_passive = true;
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 10 + BETA);
+	s->setup.members[BETA].is_node = true;
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 0);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(an_expired_signature_gets_no_receipt)
+{
+	struct scene *s = open_scene();
+	alpha_checks(s, WITNESS);
+	s->now = instant_plus(s->now, span_ms(LEASE_MS - 1));
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 10 + WITNESS);
+	s->now = instant_plus(s->now, span_ms(1));
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 0);
+	close_scene(s);
+}
+END_TEST
+
+static struct heartbeat page_with_room(size_t room)
+{
+	struct heartbeat page = page_crowded();
+	page.resource_count = 1;
+	memset(page.resources[0].detail, 'x', WIRE_BODY_BYTES - room - wire_bytes(&page));
+	ck_assert_uint_eq(wire_bytes(&page) + room, WIRE_BODY_BYTES);
+	return page;
+}
+
+START_TEST(a_receipt_needs_room_on_a_page_that_is_not_about_fencing)
+{
+	const size_t needed = WIRE_SECTION_BYTES + 24;
+	struct scene *s = open_scene();
+	alpha_checks(s, WITNESS);
+	ck_assert_uint_eq(receipt_on(s, page_with_room(needed)), 10 + WITNESS);
+	ck_assert_uint_eq(receipt_on(s, page_with_room(needed - 1)), 0);
+	ck_assert_uint_eq(receipt_on(s, page_fenced()), 0);
+	close_scene(s);
+}
+END_TEST
+
+/* A page can grow when it is encoded again: its sender may have omitted empty sections. */
+START_TEST(a_page_too_large_to_compare_is_not_renewed_and_gets_no_receipt)
+{
+	struct scene *s = open_scene();
+	for (; wire_bytes(&s->page) <= WIRE_BODY_BYTES; s->page.role_count++)
+		s->page.roles[s->page.role_count] = role_largest(1u + s->page.role_count);
+	alpha_checks(s, WITNESS);
+	ck_assert(!renewal_covers(&s->nodes[ALPHA].admission.renewals[WITNESS], &s->page, s->now));
+	ck_assert_uint_eq(receipt_on(s, page_plain()), 0);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(only_a_receipt_for_a_page_of_this_process_spares_a_signature)
+{
+	static const struct {
+		struct receipt receipt;
+		bool is_signed;
+	} rows[] = {
+	    {{10 + WITNESS, 1, 1, LEASE_MS}, false},
+	    {{10 + ALPHA, 1, 1, LEASE_MS}, true},
+	    {{10 + WITNESS, 2, 1, LEASE_MS}, true},
+	    {{10 + WITNESS, 1, 9, LEASE_MS}, true},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct scene *s = open_scene();
+		struct heartbeat page = page_plain();
+		s->page.stamp.seq = 0; /* so the signed page is number 1 */
+		(void)run(s, 2, HEARTBEAT_MS);
+		page.stamp.seq = s->nodes[BETA].seq + 1;
+		page.receipt = rows[i].receipt;
+		receipts_hear(&s->receipts, &s->m, BETA, &page);
+		ck_assert_msg(witness_speaks(s) == rows[i].is_signed, "row %zu", i);
+		close_scene(s);
+	}
+}
+END_TEST
+
+START_TEST(an_overtaken_page_does_not_end_a_receipt)
+{
+	struct scene *s = open_scene();
+	const struct heartbeat late = page_plain();
+	s->nodes[BETA].seq = late.stamp.seq;
+	(void)run(s, 2, HEARTBEAT_MS);
+	receipts_hear(&s->receipts, &s->m, BETA, &late);
+	ck_assert(!witness_speaks(s));
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(every_member_but_a_passive_witness_must_give_a_receipt)
+{
+	struct scene *s = open_scene();
+	struct setup_member *fourth = &s->setup.members[s->setup.member_count++];
+	*fourth = (struct setup_member){.id = 10 + MEMBERS};
+	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 3);
+	fourth->is_passive = true;
+	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 0);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(a_signature_covers_as_many_pages_as_the_nodes_allow)
+{
+	struct scene *s = open_scene();
+	ck_assert_uint_eq(run(s, 1 + RENEWAL_AHEAD_MAX, 1), 1);
+	ck_assert_uint_eq(run(s, 1, 1), 1);
+	close_scene(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -244,6 +378,14 @@ int main(void)
 	    a_node_that_was_not_heard_lately_gets_every_page_signed,
 	    an_older_node_gets_every_page_signed,
 	    a_node_that_has_started_again_gets_a_signature_once_it_is_heard,
+	    the_receipt_is_for_the_first_witness_that_is_not_passive,
+	    an_expired_signature_gets_no_receipt,
+	    a_receipt_needs_room_on_a_page_that_is_not_about_fencing,
+	    a_page_too_large_to_compare_is_not_renewed_and_gets_no_receipt,
+	    only_a_receipt_for_a_page_of_this_process_spares_a_signature,
+	    an_overtaken_page_does_not_end_a_receipt,
+	    every_member_but_a_passive_witness_must_give_a_receipt,
+	    a_signature_covers_as_many_pages_as_the_nodes_allow,
 	};
 	const struct suite suite = {.name = "receipt",
 	                            .loops = {{no_page_is_refused_whatever_is_lost, 4}}};

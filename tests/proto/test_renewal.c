@@ -265,6 +265,125 @@ START_TEST(a_witness_needs_a_signature_only_for_a_new_incarnation)
 }
 END_TEST
 
+START_TEST(a_witness_checks_the_signature_under_an_open_tag)
+{
+	struct scene s = scene_of(0);
+	s.admission.trusts_pairs = true;
+	ck_assert_int_eq(arrive(&s, SENDER, false), REFUSAL_NONE);
+	pass_time(&s, 1);
+	ck_assert_int_eq(arrive(&s, 0, false), REFUSAL_BAD_SIGNATURE);
+	ck_assert_int_eq(arrive(&s, SENDER, false), REFUSAL_NONE);
+}
+END_TEST
+
+START_TEST(a_pair_tag_does_not_excuse_nonsense)
+{
+	struct scene s = scene_of(0);
+	sign(&s, 0);
+	pass_time(&s, 1);
+	s.page.roles[0].granted = 0;
+	ck_assert_int_eq(arrive(&s, SENDER, true), REFUSAL_MALFORMED);
+	s.admission.trusts_pairs = true;
+	ck_assert_int_eq(arrive(&s, SENDER, true), REFUSAL_MALFORMED);
+}
+END_TEST
+
+START_TEST(an_unsigned_page_that_renews_nothing_is_no_sign_of_life)
+{
+	struct scene s = scene_of(0);
+	s.is_bare = true;
+	ck_assert_int_eq(forge(&s, 0), REFUSAL_REPLAY);
+	ck_assert(!session_is_heard(&s.admission.pairs[SENDER], s.now));
+}
+END_TEST
+
+/* With a second echo, a second role, and every timer that a page can have. */
+static struct scene scene_with_timers(void)
+{
+	struct scene s = scene_of(0);
+	struct role_report *role = &s.page.roles[s.page.role_count++];
+	*role = s.page.roles[0];
+	role->role++;
+	role->claim = CLAIM_HOLDING;
+	role->claim_epoch = 4;
+	role->in_maintenance = true;
+	role->maintenance_s = 60;
+	s.page.echoes[s.page.echo_count++] = (struct echo){.member = 12, .stamp = {1, 1}};
+	s.page.relearned_ms = 100;
+	s.page.disarm = (struct disarm_report){.counter = 1, .by = 10, .left_ms = 100};
+	s.page.dropouts = (struct dropout_report){.member = 12, .count = 1, .ago_ms = 100};
+	return s;
+}
+
+START_TEST(running_timers_need_no_signature)
+{
+	struct scene s = scene_with_timers();
+	sign(&s, 0);
+	s.page.echoes[1].stamp.seq++;
+	s.page.roles[1].by.seq++;
+	s.page.roles[1].maintenance_s--;
+	s.page.relearned_ms++;
+	s.page.disarm.left_ms--;
+	s.page.dropouts.ago_ms++;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_NONE);
+}
+END_TEST
+
+START_TEST(the_end_of_a_timer_needs_a_signature)
+{
+	struct scene s = scene_with_timers();
+	sign(&s, 0);
+	s.page.roles[1].maintenance_s = 0;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+	sign(&s, 1);
+	s.page.disarm.left_ms = 0;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+	sign(&s, 1);
+	s.page.relearned_ms = UINT32_MAX;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+}
+END_TEST
+
+START_TEST(resources_matches_and_receipts_need_no_signature)
+{
+	struct scene s = scene_of(0);
+	sign(&s, 0);
+	s.page.resources[s.page.resource_count++] = (struct resource_report){.role = 5};
+	s.page.matches[s.page.match_count++] = (struct match_report){.match = 6};
+	s.page.receipt = (struct receipt){12, 1, 1, LEASE_MS};
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_NONE);
+}
+END_TEST
+
+START_TEST(another_version_of_the_program_needs_a_signature)
+{
+	struct scene s = scene_of(0);
+	sign(&s, 0);
+	s.page.host.version[0]++;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+}
+END_TEST
+
+START_TEST(an_overtaken_page_is_renewed_once_the_later_signature_has_expired)
+{
+	struct scene s = scene_of(0);
+	s.page.stamp.seq = 20;
+	sign(&s, 0);
+	s.page.stamp.seq = 10;
+	sign(&s, LEASE_MS);
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_NONE);
+}
+END_TEST
+
+START_TEST(a_brief_vote_cannot_be_moved_to_another_role)
+{
+	struct scene s = scene_of(1);
+	sign(&s, 0);
+	s.page.roles[0].number++;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -275,6 +394,15 @@ int main(void)
 	    a_new_incarnation_is_renewed_from_its_own_first_number,
 	    a_number_far_ahead_needs_a_signature,
 	    under_an_open_tag_each_page_needs_a_signature,
+	    a_witness_checks_the_signature_under_an_open_tag,
+	    a_pair_tag_does_not_excuse_nonsense,
+	    an_unsigned_page_that_renews_nothing_is_no_sign_of_life,
+	    running_timers_need_no_signature,
+	    the_end_of_a_timer_needs_a_signature,
+	    resources_matches_and_receipts_need_no_signature,
+	    another_version_of_the_program_needs_a_signature,
+	    an_overtaken_page_is_renewed_once_the_later_signature_has_expired,
+	    a_brief_vote_cannot_be_moved_to_another_role,
 	};
 	const struct suite suite = {
 	    .name = "renewal",

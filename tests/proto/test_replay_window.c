@@ -43,6 +43,7 @@ START_TEST(what_is_too_far_behind_to_be_remembered_is_no_news)
 	replay_window_add(&heard, page(1, 1000));
 	ck_assert(replay_window_is_news(&heard, page(1, 1000 - LOSS_WINDOW + 1)));
 	ck_assert(!replay_window_is_news(&heard, page(1, 1000 - LOSS_WINDOW)));
+	ck_assert(!replay_window_is_news(&heard, page(1, 1000 - LOSS_WINDOW - 1)));
 	replay_window_add(&heard, page(1, 1000 + LOSS_WINDOW - 1));
 	ck_assert(!replay_window_is_news(&heard, page(1, 1000)));
 }
@@ -53,6 +54,7 @@ START_TEST(an_earlier_life_says_nothing_any_more)
 	struct replay_window heard = {0};
 	replay_window_add(&heard, page(2, 5));
 	ck_assert(!replay_window_is_news(&heard, page(1, 9000)));
+	ck_assert(!replay_window_is_news(&heard, page(1, 4)));
 	ck_assert(replay_window_is_news(&heard, page(2, 4)));
 	ck_assert(replay_window_is_news(&heard, page(3, 1)));
 }
@@ -69,6 +71,15 @@ START_TEST(of_what_came_before_a_restart_nothing_is_news)
 }
 END_TEST
 
+START_TEST(the_pages_that_a_leap_skips_are_still_news)
+{
+	struct replay_window heard = replay_window_up_to(page(1, 100));
+	replay_window_add(&heard, page(1, 100 + LOSS_WINDOW));
+	for (uint64_t seq = 101; seq < 100 + LOSS_WINDOW; seq++)
+		ck_assert(replay_window_is_news(&heard, page(1, seq)));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -77,6 +88,7 @@ int main(void)
 	    what_is_too_far_behind_to_be_remembered_is_no_news,
 	    an_earlier_life_says_nothing_any_more,
 	    of_what_came_before_a_restart_nothing_is_news,
+	    the_pages_that_a_leap_skips_are_still_news,
 	};
 	return suite_run(&(struct suite){.name = "heard"}, tests);
 }

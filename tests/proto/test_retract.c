@@ -5,9 +5,11 @@
 #include "proto/lease/retract.h"
 
 #include <check.h>
+#include <stdlib.h>
 
 #include "proto/lease/clock_correction.h"
 #include "tests/proto/cluster.h"
+#include "tests/proto/lease_bench.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -192,6 +194,79 @@ START_TEST(what_was_added_for_a_clock_that_ran_fast_stands)
 }
 END_TEST
 
+START_TEST(an_expiry_is_reported_only_during_the_forced_release)
+{
+	enum { EXPIRED, RELEASED, NOT_FORCED, BEFORE_THE_END, CASES };
+	for (int c = 0; c < CASES; c++) {
+		struct bench *b = bench_new(3);
+		b->setup.has_watchdog = true;
+		bench_claim(b, c == RELEASED ? CLAIM_NONE : CLAIM_RELEASING, 1000);
+		b->claim->forced = c != NOT_FORCED;
+		const struct instant now = bench_at(c == BEFORE_THE_END ? 999 : 1000);
+		ck_assert_msg(retract_is_offered(&b->m, BENCH_ROLE, now) == (c == EXPIRED),
+		              "case %d", c);
+		free(b);
+	}
+}
+END_TEST
+
+/* At 2000, when it has just renewed a promise of 3000 ms to beta. */
+static struct bench *promised_to_beta(void)
+{
+	struct bench *b = bench_new(3);
+	bench_step(b, 2000);
+	b->role->voter = (struct voter){.holder = b->setup.members[BETA].id,
+	                                .granted = BENCH_EPOCH,
+	                                .by = {1, 1},
+	                                .renewed_at = bench_at(2000),
+	                                .until = bench_at(5000)};
+	b->role->last_promise = span_ms(3000);
+	b->role->firm_until = bench_at(0);
+	return b;
+}
+
+START_TEST(what_was_promised_to_another_claim_or_process_is_firm)
+{
+	enum { SAME, OTHER_HOLDER, OTHER_EPOCH, OTHER_PROCESS, CASES };
+	for (int c = 0; c < CASES; c++) {
+		struct bench *b = promised_to_beta();
+		const struct bid bid = {.claimant =
+		                            b->setup.members[c == OTHER_HOLDER ? THIRD : BETA].id,
+		                        .epoch = c == OTHER_EPOCH ? BENCH_EPOCH + 1 : BENCH_EPOCH,
+		                        .by = {c == OTHER_PROCESS ? 2 : 1, 2},
+		                        .promise = span_ms(3000)};
+		retract_note_vote(b->role, &b->role->voter, &bid);
+		ck_assert_int_eq(bench_ms(b->role->firm_until), c == SAME ? 0 : 5000);
+		free(b);
+	}
+}
+END_TEST
+
+START_TEST(a_page_without_an_echo_takes_nothing_back)
+{
+	struct bench *b = promised_to_beta();
+	bench_report(b, BETA, CLAIM_RELEASING, BENCH_EPOCH)->report.expired = true;
+	retract_hear(&b->step, BENCH_ROLE, BETA, INSTANT_PAST);
+	ck_assert_int_eq(bench_ms(b->role->voter.until), 5000);
+	free(b);
+}
+END_TEST
+
+START_TEST(an_expired_claim_holds_nobody_back_and_the_end_of_its_promise_is_announced)
+{
+	struct bench *b = promised_to_beta();
+	struct peer_role_report *heard = bench_report(b, BETA, CLAIM_RELEASING, BENCH_EPOCH);
+	heard->report.expired = true;
+	retract_hear(&b->step, BENCH_ROLE, BETA, bench_at(100));
+	ck_assert_int_eq(bench_ms(heard->fresh_until), 2000);
+	retract_update(bench_step(b, 3099), BENCH_ROLE);
+	ck_assert(!b->m.changed);
+	retract_update(bench_step(b, 3100), BENCH_ROLE);
+	ck_assert(b->m.changed);
+	free(b);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -205,6 +280,10 @@ int main(void)
 	    an_owner_that_was_stopping_reports_the_end_of_its_lease_at_once,
 	    a_longer_promise_of_before_stands_in_full,
 	    what_was_added_for_a_clock_that_ran_fast_stands,
+	    an_expiry_is_reported_only_during_the_forced_release,
+	    what_was_promised_to_another_claim_or_process_is_firm,
+	    a_page_without_an_echo_takes_nothing_back,
+	    an_expired_claim_holds_nobody_back_and_the_end_of_its_promise_is_announced,
 	};
 	return suite_run(&(struct suite){.name = "retract"}, tests);
 }

@@ -126,6 +126,31 @@ START_TEST(signatures_of_one_member_are_checked_at_a_limited_rate)
 }
 END_TEST
 
+START_TEST(a_member_that_falls_silent_is_tried_with_the_pair_tag_first)
+{
+	struct session_keys session = with(0, 1);
+	const struct instant later = instant_plus(NOW, session.lately);
+	(void)session_tag(&session, NOW);
+	session_heard(&session, 0, true, NOW);
+	ck_assert(is_same(session_tag(&session, later), &session.to[0]));
+	ck_assert(is_same(session_tag(&session, later), &session.open));
+}
+END_TEST
+
+START_TEST(a_digest_is_made_with_the_key_that_the_other_was_heard_with)
+{
+	struct session_keys session, other = with(9, 0);
+	const struct keys self = sealed_keys(0);
+	const struct public_key its[] = {sealed_keys(1).public, sealed_keys(9).public};
+	const uint8_t byte = 1;
+	uint64_t digest = 0;
+	session_begin(&session, "test", &self.secret, its, 2, span_ms(200));
+	session_heard(&session, 1, true, NOW);
+	ck_assert(session_digest(&session, &byte, 1, NOW, &digest));
+	ck_assert_uint_eq(digest, auth_common_digest(&other.to[0], &other.from[0], &byte, 1));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -136,6 +161,8 @@ int main(void)
 	    who_was_heard_with_a_tag_of_the_pair_does_not_use_an_open_one_for_a_while,
 	    who_speaks_rarely_is_remembered_for_longer,
 	    signatures_of_one_member_are_checked_at_a_limited_rate,
+	    a_member_that_falls_silent_is_tried_with_the_pair_tag_first,
+	    a_digest_is_made_with_the_key_that_the_other_was_heard_with,
 	};
 	return suite_run(&(struct suite){.name = "session_keys"}, tests);
 }

@@ -116,6 +116,75 @@ START_TEST(the_digest_of_voters_depends_on_the_set_and_not_on_the_order_in_the_f
 }
 END_TEST
 
+START_TEST(a_gated_role_waits_for_a_whole_promise_only_if_the_passive_witness_votes)
+{
+	struct setup setup = three_members();
+
+	setup.timing = (struct timing){span_ms(100), span_ms(989), span_ms(991)};
+	setup.members[2].is_passive = true;
+	ck_assert_int_eq(setup_gated_promise(&setup).ns, span_ms(2020).ns);
+	setup.members[2].votes = false;
+	ck_assert_int_eq(setup_gated_promise(&setup).ns, span_ms(1010).ns);
+}
+END_TEST
+
+START_TEST(the_takeover_in_a_pair_allows_for_the_slower_agent)
+{
+	struct setup setup = {.member_count = 2};
+
+	for (int slow = 0; slow <= 1; slow++) {
+		setup.members[slow].fence_limit = span_ms(9000);
+		setup.members[!slow].fence_limit = span_ms(1000);
+		ck_assert_int_eq(setup_pair_takeover(&setup).ns, span_ms(9000).ns);
+	}
+	END_TEST
+}
+
+START_TEST(with_a_passive_witness_at_least_four_voters_stay)
+{
+	struct setup setup = three_members();
+
+	setup.min_voters = 3;
+	ck_assert_uint_eq(setup_min_voters(&setup), 3);
+	setup.members[2].is_passive = true;
+	ck_assert_uint_eq(setup_min_voters(&setup), 4);
+	setup.min_voters = 5;
+	ck_assert_uint_eq(setup_min_voters(&setup), 5);
+}
+END_TEST
+
+START_TEST(the_digest_of_roles_depends_on_all_that_each_role_is)
+{
+	enum { ID, DEFINITION, GATE, FIRST_RESOURCE, LAST_RESOURCE, PARTS };
+
+	for (int r = 0; r < 2; r++)
+		for (int part = ID; part < PARTS; part++) {
+			struct setup setup = three_members();
+			struct setup_role *role = &setup.roles[r];
+			role->identities = (struct identities){2, {10, 20}};
+			const uint64_t before = roles_digest(&setup);
+			role->id += part == ID ? 10 : 0;
+			role->definition += part == DEFINITION;
+			role->is_gated = part == GATE;
+			role->identities.ids[0] += part == FIRST_RESOURCE;
+			role->identities.ids[1] += part == LAST_RESOURCE;
+			ck_assert_msg(roles_digest(&setup) != before, "role %d, part %d", r, part);
+		}
+	END_TEST
+}
+
+START_TEST(members_share_the_digest_of_roles_unless_one_is_retired)
+{
+	for (int retired = 0; retired <= 1; retired++) {
+		struct setup setup = three_members();
+		setup.roles[0].retired = retired;
+		const uint64_t of_first = roles_digest(&setup);
+		setup.self = 1;
+		ck_assert((roles_digest(&setup) == of_first) == !retired);
+	}
+	END_TEST
+}
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -127,6 +196,11 @@ int main(void)
 	    members_and_roles_are_found_by_their_identity,
 	    the_voters_are_the_members_with_a_vote_in_ascending_order,
 	    the_digest_of_voters_depends_on_the_set_and_not_on_the_order_in_the_file,
+	    a_gated_role_waits_for_a_whole_promise_only_if_the_passive_witness_votes,
+	    the_takeover_in_a_pair_allows_for_the_slower_agent,
+	    with_a_passive_witness_at_least_four_voters_stay,
+	    the_digest_of_roles_depends_on_all_that_each_role_is,
+	    members_share_the_digest_of_roles_unless_one_is_retired,
 	};
 	return suite_run(&(struct suite){.name = "setup"}, tests);
 }

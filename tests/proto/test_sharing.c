@@ -6,8 +6,11 @@
 
 #include <check.h>
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "proto/lease/sharing.h"
 #include "tests/proto/cluster.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -243,6 +246,253 @@ START_TEST(what_a_file_adds_waits_for_votes_that_cover_it)
 }
 END_TEST
 
+/* Of the first role of solo.h. */
+static const struct identities RESOURCE = {.count = 1, .ids = {RESOURCE_ID}};
+
+static struct peer_role_report *hear_claim(struct solo *s, uint8_t peer, uint8_t role,
+                                           struct identities what)
+{
+	return solo_hear_role(
+	    s, peer, role,
+	    (struct role_report){.is_candidate = true, .claim = CLAIM_HOLDING, .identities = what});
+}
+
+/* The owner of the first role has ADDRESS up, and was restarted with RESOURCE in its place. */
+static struct solo *growing(void)
+{
+	struct solo *s = solo_new();
+	struct claim *claim = &s->m.roles[0].claim;
+	s->m.quorum_seen = true;
+	claim->state = CLAIM_HOLDING;
+	claim->epoch = 5;
+	sharing_resume(claim, &ADDRESS, &RESOURCE, s->now);
+	return s;
+}
+
+static bool asks_for_more(struct solo *s)
+{
+	sharing_update(solo_step(s), 0);
+	return identities_have(sharing_declared(&s->m, 0), RESOURCE_ID);
+}
+
+START_TEST(a_claim_without_identities_has_those_of_the_local_file)
+{
+	struct solo *s = solo_new();
+	hear_claim(s, B, 0, (struct identities){0});
+	ck_assert(identities_have(sharing_heard(&s->m, 0, B), RESOURCE_ID));
+	s->setup.role_count = 0;
+	ck_assert_uint_eq(sharing_heard(&s->m, 0, B)->count, 0);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_promise_hinders_other_roles_of_other_nodes_until_it_ends)
+{
+	const struct row {
+		uint8_t role;
+		uint64_t holder;
+		int64_t left_ms;
+		bool endless, hinders;
+	} rows[] = {
+	    {LAST_ROLE, MEMBER_ID + B, 1, .hinders = true},
+	    {LAST_ROLE, MEMBER_ID + B, 0, .hinders = false},
+	    {LAST_ROLE, MEMBER_ID + B, 0, .endless = true, .hinders = true},
+	    {LAST_ROLE, MEMBER_ID + A, 1, .hinders = false},
+	    {0, MEMBER_ID + B, 1, .hinders = false},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		s->m.roles[row->role].promised = RESOURCE;
+		s->m.roles[row->role].voter = (struct voter){.holder = row->holder,
+		                                             .until = solo_after(s, row->left_ms),
+		                                             .endless = row->endless};
+		ck_assert_msg(sharing_hinders(solo_step(s), 0) == row->hinders, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_claim_of_any_peer_to_any_other_role_hinders_while_it_is_fresh)
+{
+	struct solo *s = solo_new();
+	for (uint8_t r = 0; r < SOLO_ROLES; r++) {
+		for (uint8_t p = B; p <= E; p++) {
+			hear_claim(s, p, r, RESOURCE);
+			ck_assert_int_eq(sharing_hinders(solo_step(s), 0), r != 0);
+			solo_wait(s, LEASE_MS);
+			ck_assert(!sharing_hinders(solo_step(s), 0));
+		}
+	}
+	free(s);
+}
+END_TEST
+
+START_TEST(only_a_claim_to_the_same_resource_under_another_name_hinders)
+{
+	struct solo *s = solo_new();
+	hear_claim(s, B, 0, RESOURCE);
+	hear_claim(s, C, 1, RESOURCE)->report.claim = CLAIM_NONE;
+	hear_claim(s, D, 1, RESOURCE)->report.is_candidate = false;
+	hear_claim(s, E, 1, ADDRESS);
+	ck_assert(!sharing_hinders(solo_step(s), 0));
+	free(s);
+}
+END_TEST
+
+START_TEST(the_claimed_roles_are_looked_for_once_in_a_step)
+{
+	struct solo *s = solo_new();
+	hear_claim(s, B, 1, ADDRESS);
+	ck_assert(!sharing_hinders(solo_step(s), 0));
+	ck_assert(s->step.knows_claimed);
+	ck_assert_uint_eq(s->step.claimed, role_bit(1));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_retired_role_hinders_those_that_inherit_its_resources)
+{
+	const struct row {
+		uint8_t role;
+		const struct identities *covers;
+		bool retired, hinders;
+	} rows[] = {
+	    {1, &RESOURCE, .retired = true, .hinders = true},
+	    {1, &RESOURCE, .retired = false},
+	    {1, &ADDRESS, .retired = true},
+	    {0, &RESOURCE, .retired = true},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		s->setup.roles[row->role].retired = row->retired;
+		s->m.roles[row->role].claim.state = CLAIM_RELEASING;
+		s->m.roles[row->role].claim.covers = *row->covers;
+		ck_assert_msg(sharing_hinders(solo_step(s), 0) == row->hinders, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_new_claim_inherits_no_attempt_to_grow)
+{
+	struct solo *s = growing();
+	struct claim *claim = &s->m.roles[0].claim;
+	ck_assert(asks_for_more(s));
+	claim->crowded = claim->grow_noted = true;
+	claim->grow_refused = 2;
+	sharing_take(claim, &RESOURCE);
+	ck_assert(!identities_meet(sharing_declared(&s->m, 0), &ADDRESS));
+	ck_assert(!claim->grows && !claim->crowded && !claim->grow_noted);
+	ck_assert_uint_eq(claim->grow_refused, 0);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_crowded_claim_grows_only_when_it_has_dropped_enough)
+{
+	struct solo *s = growing();
+	struct identities full = {0};
+	for (; full.count < IDENTITIES_MAX; full.count++)
+		full.ids[full.count] = full.count + 1u;
+	sharing_resume(&s->m.roles[0].claim, &full, &RESOURCE, s->now);
+	ck_assert(!asks_for_more(s));
+	ck_assert(!s->m.changed);
+	sharing_dropped(solo_step(s), 0, 5);
+	ck_assert(asks_for_more(s));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_claim_that_is_being_released_neither_shrinks_nor_grows)
+{
+	struct solo *s = growing();
+	s->m.roles[0].claim.state = CLAIM_RELEASING;
+	sharing_dropped(solo_step(s), 0, 5);
+	ck_assert(!asks_for_more(s));
+	ck_assert(identities_cover(sharing_declared(&s->m, 0), &ADDRESS));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_retired_role_drops_nothing)
+{
+	struct solo *s = growing();
+	s->setup.roles[0].retired = true;
+	sharing_dropped(solo_step(s), 0, 5);
+	ck_assert(identities_cover(sharing_declared(&s->m, 0), &ADDRESS));
+	free(s);
+}
+END_TEST
+
+START_TEST(what_was_dropped_is_announced_once)
+{
+	struct solo *s = growing();
+	sharing_dropped(solo_step(s), 0, 5);
+	ck_assert(s->m.changed);
+	sharing_dropped(solo_step(s), 0, 5);
+	ck_assert(!s->m.changed);
+	free(s);
+}
+END_TEST
+
+START_TEST(the_wait_for_the_claim_of_a_peer_is_logged_once)
+{
+	struct solo *s = growing();
+	hear_claim(s, B, 1, RESOURCE);
+	ck_assert(!asks_for_more(s));
+	ck_assert_uint_eq(solo_logged(s, DECISION_SHARED), 1);
+	ck_assert(!asks_for_more(s));
+	ck_assert_uint_eq(solo_logged(s, DECISION_SHARED), 0);
+	solo_wait(s, LEASE_MS);
+	ck_assert(asks_for_more(s));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_claim_has_grown_with_the_votes_for_the_first_page_that_says_so)
+{
+	struct solo *s = growing();
+	struct role *role = &s->m.roles[0];
+	solo_set_voters(s, "A");
+	ck_assert(asks_for_more(s));
+	role->promised = *sharing_declared(&s->m, 0);
+	role->voter = (struct voter){.holder = s->m.self_id,
+	                             .granted = role->claim.epoch,
+	                             .by = {s->m.incarnation, s->m.seq},
+	                             .until = solo_after(s, LEASE_MS)};
+	sharing_update(solo_step(s), 0);
+	ck_assert(role->claim.grows);
+	role->voter.by.seq = ++s->m.seq;
+	sharing_update(solo_step(s), 0);
+	ck_assert(!role->claim.grows);
+	ck_assert_ptr_eq(sharing_declared(&s->m, 0), &role->claim.covers);
+	free(s);
+}
+END_TEST
+
+START_TEST(the_pauses_between_refused_attempts_to_grow_rise_to_a_promise_and_stay_there)
+{
+	struct solo *s = growing();
+	static const int64_t heartbeats[] = {3, 3, 3, 3, 6, 12};
+	for (unsigned i = 0; i < 300; i++) {
+		const struct span pause = i < sizeof heartbeats / sizeof *heartbeats
+		                              ? span_ms(heartbeats[i] * HEARTBEAT_MS)
+		                              : timing_promise(s->m.timing);
+		ck_assert(asks_for_more(s));
+		solo_wait(s, 2 * HEARTBEAT_MS - 1);
+		ck_assert(asks_for_more(s));
+		solo_wait(s, 1);
+		ck_assert(!asks_for_more(s));
+		sharing_update(solo_step(s), 0);
+		ck_assert_int_eq(instant_since(s->m.wake, s->now).ns, pause.ns);
+		s->now = s->m.wake;
+	}
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -254,6 +504,20 @@ int main(void)
 	    two_roles_change_places,
 	    what_another_epoch_dropped_says_nothing,
 	    what_a_file_adds_waits_for_votes_that_cover_it,
+	    a_claim_without_identities_has_those_of_the_local_file,
+	    a_promise_hinders_other_roles_of_other_nodes_until_it_ends,
+	    a_claim_of_any_peer_to_any_other_role_hinders_while_it_is_fresh,
+	    only_a_claim_to_the_same_resource_under_another_name_hinders,
+	    the_claimed_roles_are_looked_for_once_in_a_step,
+	    a_retired_role_hinders_those_that_inherit_its_resources,
+	    a_new_claim_inherits_no_attempt_to_grow,
+	    a_crowded_claim_grows_only_when_it_has_dropped_enough,
+	    a_claim_that_is_being_released_neither_shrinks_nor_grows,
+	    a_retired_role_drops_nothing,
+	    what_was_dropped_is_announced_once,
+	    the_wait_for_the_claim_of_a_peer_is_logged_once,
+	    a_claim_has_grown_with_the_votes_for_the_first_page_that_says_so,
+	    the_pauses_between_refused_attempts_to_grow_rise_to_a_promise_and_stay_there,
 	};
 	return suite_run(&(struct suite){.name = "sharing"}, tests);
 }

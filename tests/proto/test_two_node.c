@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which memory lets one of two nodes fence the other, when its worker starts and hears nobody.
+ * When one of two nodes may fence the other and continue alone, and what it shows meanwhile.
  */
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "proto/member.h"
+#include "proto/voters/membership.h"
+#include "proto/voters/two_node.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { SELF = 1, PARTNER = 2, THIRD = 3 };
@@ -90,12 +93,289 @@ START_TEST(a_new_worker_waits_for_the_longest_promise_that_it_has_stored)
 }
 END_TEST
 
+/* A is current, and has just heard B. */
+static struct solo *pair_new(void)
+{
+	struct solo *s = solo_new();
+	s->setup.member_count = 2;
+	s->setup.is_pair = true;
+	for (unsigned r = 0; r < SOLO_ROLES; r++)
+		s->setup.roles[r].node_count = 2;
+	solo_boot(s, &s->disk, NULL);
+	solo_hear(s, "B");
+	s->m.pair.is_current = true;
+	return s;
+}
+
+/* Twice, with a disk that works in between. */
+static enum pair_state update(struct solo *s)
+{
+	two_node_update(solo_step(s), true);
+	s->m.persisted = s->m.write_seq;
+	two_node_update(&s->step, true);
+	return two_node_state_of(&s->m, s->now);
+}
+
+static struct solo *pair_about_to_fence(void)
+{
+	struct solo *s = pair_new();
+	ck_assert_int_eq(update(s), PAIR_READY);
+	solo_wait(s, LEASE_MS + HEARTBEAT_MS);
+	ck_assert(update(s) == PAIR_FENCING && s->m.pair.is_due);
+	return s;
+}
+
+static void store_alone(struct solo *s)
+{
+	membership_continue_alone(solo_step(s), (struct generation_id){1, 5, 0},
+	                          &(struct forcing){.maker = SELF, .others_are_off = true});
+}
+
+START_TEST(a_node_becomes_current_when_it_is_settled_and_its_partner_vouches)
+{
+	enum { NONE, UNSETTLED, NOT_FRESH, NOT_VOUCHED, FLAWS };
+	for (int flaw = NONE; flaw < FLAWS; flaw++) {
+		struct solo *s = pair_new();
+		s->disk.succession =
+		    (struct succession){.id.number = 1, .is_unsettled = flaw == UNSETTLED};
+		solo_boot(s, &s->disk, NULL);
+		solo_hear(s, "B");
+		s->m.peers[B].vouches = flaw != NOT_VOUCHED;
+		solo_wait(s, flaw == NOT_FRESH ? LEASE_MS : 0);
+		ck_assert_msg((update(s) == PAIR_READY) == (flaw == NONE), "flaw %d", flaw);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(the_only_voter_is_current_without_an_answer)
+{
+	struct solo *s = pair_new();
+	solo_boot(s, &s->disk, NULL);
+	solo_set_voters(s, "A");
+	ck_assert(update(s) == PAIR_ALONE && s->m.pair.is_current);
+	free(s);
+}
+END_TEST
+
+START_TEST(while_a_lease_rests_on_one_of_two_votes_only_the_partner_may_be_removed)
+{
+	struct solo *s = pair_new();
+	const struct change add = {CHANGE_ADD, THIRD, 0};
+	s->m.pair.own_until = solo_after(s, 1);
+	ck_assert(two_node_allows(solo_step(s), (struct change){CHANGE_REMOVE, PARTNER, 0}));
+	ck_assert(!two_node_allows(solo_step(s), (struct change){CHANGE_REMOVE, SELF, 0}));
+	ck_assert(!two_node_allows(solo_step(s), add));
+	solo_set_voters(s, "A");
+	ck_assert(two_node_allows(solo_step(s), add));
+	free(s);
+}
+END_TEST
+
+START_TEST(only_a_node_that_is_not_current_warns_of_a_partner_without_its_state)
+{
+	for (int is_current = 0; is_current <= 1; is_current++) {
+		struct solo *s = pair_new();
+		s->m.pair.is_current = is_current;
+		s->m.peers[B].relearning = true;
+		s->m.peers[B].state_id = 7;
+		update(s);
+		ck_assert_uint_eq(solo_logged(s, DECISION_PARTNER_FORGOT), !is_current);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(a_new_process_of_the_partner_is_spared_for_the_longer_lease_of_the_two)
+{
+	const struct {
+		int its_ms, spared_ms;
+	} rows[] = {{LEASE_MS / 2, LEASE_MS}, {2 * LEASE_MS, 2 * LEASE_MS}};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = pair_new();
+		s->m.peers[B].timing.lease = span_ms(rows[i].its_ms);
+		s->m.peers[B].fresh_until = INSTANT_PAST;
+		update(s);
+		solo_wait(s, rows[i].spared_ms - 1);
+		ck_assert_int_eq(update(s), PAIR_READY);
+		solo_wait(s, 1);
+		ck_assert_int_eq(update(s), PAIR_FENCING);
+		free(s);
+	}
+	END_TEST
+}
+
+/* With turns of 10 s, those of A begin 0.2 s and 20.2 s after the last contact. */
+START_TEST(an_agent_starts_only_early_in_a_turn_and_a_new_worker_keeps_the_turns)
+{
+	const struct {
+		int after_ms;
+		bool is_due;
+	} rows[] = {{10200, false}, {20199, false}, {20200, true}, {21400, true}, {21401, false}};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = pair_new();
+		s->setup.fence_delay = span_ms(10000);
+		update(s);
+		replay_window_add(&s->m.heard[B], s->m.peers[B].heard);
+		member_keep(&s->m, &s->kept);
+		solo_boot(s, &s->disk, &s->kept);
+		update(s);
+		solo_wait(s, LEASE_MS + rows[i].after_ms);
+		ck_assert_int_eq(update(s), PAIR_FENCING);
+		ck_assert_msg(s->m.pair.is_due == rows[i].is_due, "row %u", i);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(a_partner_that_was_never_heard_is_not_fenced)
+{
+	struct solo *s = pair_new();
+	s->kept = (struct kept){.is_current = true, .granted = s->setup.timing};
+	solo_boot(s, &s->disk, &s->kept);
+	solo_wait(s, 10 * LEASE_MS);
+	update(s);
+	ck_assert(!s->m.pair.is_missing);
+	free(s);
+}
+END_TEST
+
+START_TEST(fencing_ends_when_the_node_stores_that_it_is_alone)
+{
+	struct solo *s = pair_about_to_fence();
+	store_alone(s);
+	update(s);
+	ck_assert(!s->m.pair.is_missing && !s->m.pair.is_due);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_node_without_a_use_lets_its_agent_finish_but_starts_no_other)
+{
+	struct solo *s = pair_about_to_fence();
+	s->m.peers[B].fencing.asked = true;
+	two_node_update(solo_step(s), false);
+	ck_assert(s->m.pair.is_missing);
+	s->m.peers[B].fencing.asked = false;
+	two_node_update(solo_step(s), false);
+	ck_assert(!s->m.pair.is_missing);
+	free(s);
+}
+END_TEST
+
+START_TEST(one_power_off_serves_for_one_generation)
+{
+	struct solo *s = pair_about_to_fence();
+	s->m.pair.is_off = true;
+	update(s);
+	ck_assert_uint_eq(s->m.membership.next_voters.count, 1);
+	update(s);
+	ck_assert(!s->m.pair.is_off);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_shutdown_counts_if_it_is_said_freshly_in_this_generation_or_the_one_before)
+{
+	struct solo *s = pair_new();
+	struct peer *partner = &s->m.peers[B];
+	partner->leaving = true;
+	ck_assert(two_node_is_taking_over(&s->m));
+	partner->voters++;
+	ck_assert(!two_node_is_taking_over(&s->m));
+	s->m.membership.previous = partner->voters;
+	ck_assert(two_node_is_taking_over(&s->m));
+	partner->fresh_until = INSTANT_PAST;
+	ck_assert(!two_node_is_taking_over(&s->m));
+	free(s);
+}
+END_TEST
+
+START_TEST(going_on_alone_replaces_no_other_write_and_needs_a_higher_number)
+{
+	enum { NONE, STORING, LAST_NUMBER, FLAWS };
+	for (int flaw = NONE; flaw < FLAWS; flaw++) {
+		struct solo *s = pair_new();
+		struct membership *membership = &s->m.membership;
+		s->m.peers[B].leaving = true;
+		if (flaw == STORING)
+			membership_store(solo_step(s));
+		if (flaw == LAST_NUMBER)
+			membership->stored.id.number = membership->next.id.number = UINT32_MAX;
+		update(s);
+		ck_assert_uint_eq(membership->next_voters.count, flaw == NONE ? 1 : 2);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(a_write_is_logged_as_stuck_after_a_lease)
+{
+	struct solo *s = pair_new();
+	store_alone(s);
+	for (int leases = 0; leases <= 2; leases++) {
+		two_node_update(solo_step(s), true);
+		ck_assert_uint_eq(solo_logged(s, DECISION_ALONE_NOT_STORED), leases == 1);
+		solo_wait(s, LEASE_MS);
+	}
+	END_TEST
+	free(s);
+}
+
+START_TEST(fencing_is_shown_as_failed_only_between_attempts)
+{
+	struct solo *s = pair_about_to_fence();
+	s->m.peers[B].fencing.failures = 1;
+	ck_assert_int_eq(update(s), PAIR_FENCE_FAILED);
+	s->m.peers[B].fencing.asked = true;
+	ck_assert_int_eq(update(s), PAIR_FENCING);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_node_without_a_vote_is_shown_as_barred_when_it_stays_and_its_partner_is_lost)
+{
+	struct solo *s = pair_new();
+	solo_set_voters(s, "B");
+	ck_assert_int_eq(update(s), PAIR_FORMING);
+	solo_wait(s, LEASE_MS);
+	ck_assert_int_eq(update(s), PAIR_BARRED);
+	s->m.leaving = true;
+	ck_assert_int_eq(update(s), PAIR_FORMING);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_larger_cluster_is_shown_as_no_pair)
+{
+	struct solo *s = solo_new();
+	ck_assert_int_eq(update(s), PAIR_NONE);
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_new_worker_waits_for_the_longest_promise_that_it_has_stored,
 	    a_new_worker_fences_only_if_the_one_before_could,
 	    a_node_that_has_accepted_other_voters_does_not_fence,
+	    a_node_becomes_current_when_it_is_settled_and_its_partner_vouches,
+	    the_only_voter_is_current_without_an_answer,
+	    while_a_lease_rests_on_one_of_two_votes_only_the_partner_may_be_removed,
+	    only_a_node_that_is_not_current_warns_of_a_partner_without_its_state,
+	    a_new_process_of_the_partner_is_spared_for_the_longer_lease_of_the_two,
+	    an_agent_starts_only_early_in_a_turn_and_a_new_worker_keeps_the_turns,
+	    a_partner_that_was_never_heard_is_not_fenced,
+	    fencing_ends_when_the_node_stores_that_it_is_alone,
+	    a_node_without_a_use_lets_its_agent_finish_but_starts_no_other,
+	    one_power_off_serves_for_one_generation,
+	    a_shutdown_counts_if_it_is_said_freshly_in_this_generation_or_the_one_before,
+	    going_on_alone_replaces_no_other_write_and_needs_a_higher_number,
+	    a_write_is_logged_as_stuck_after_a_lease,
+	    fencing_is_shown_as_failed_only_between_attempts,
+	    a_node_without_a_vote_is_shown_as_barred_when_it_stays_and_its_partner_is_lost,
+	    a_larger_cluster_is_shown_as_no_pair,
 	};
 	return suite_run(&(struct suite){.name = "two_node"}, tests);
 }

@@ -281,6 +281,113 @@ START_TEST(another_incarnation_of_the_holder_waits_like_any_seeker)
 }
 END_TEST
 
+/* At epoch 5, by the page {1, 10}, from 100 until 1100. */
+static struct voter promised_to_alpha(void)
+{
+	struct voter voter = {0};
+	ck_assert_int_eq(put(&voter, bid(ALPHA, CLAIM_SEEKING, 5, 10), &open_terms, 100),
+	                 VOTE_GRANTED);
+	return voter;
+}
+
+START_TEST(a_voter_that_abstains_renews_only_a_promise_in_force)
+{
+	struct voter in_force = promised_to_alpha(), over = in_force;
+	struct voter_terms terms = open_terms;
+	const struct bid renewal = bid(ALPHA, CLAIM_HOLDING, 5, 11);
+	terms.abstaining = true;
+	ck_assert_int_eq(put(&in_force, renewal, &terms, 1099), VOTE_RENEWED);
+	ck_assert_int_eq(reason_of(&over, renewal, &terms, 1100), REFUSED_ABSTAINING);
+}
+END_TEST
+
+START_TEST(a_renewal_that_asks_for_fencing_binds_until_a_later_epoch_has_an_owner)
+{
+	struct voter voter = promised_to_alpha();
+	struct bid renewal = bid(ALPHA, CLAIM_HOLDING, 5, 11);
+	renewal.fences = true;
+	ck_assert_int_eq(put(&voter, renewal, &open_terms, 200), VOTE_RENEWED);
+	ck_assert_int_eq(put(&voter, bid(BETA, CLAIM_HOLDING, 5, 1), &open_terms, 9000),
+	                 VOTE_REFUSED);
+	ck_assert_int_eq(put(&voter, bid(BETA, CLAIM_HOLDING, 6, 2), &open_terms, 9000),
+	                 VOTE_GRANTED);
+}
+END_TEST
+
+START_TEST(a_holder_that_owns_in_a_new_process_and_epoch_keeps_its_whole_promise)
+{
+	struct voter voter = promised_to_alpha();
+	struct bid later = bid(ALPHA, CLAIM_HOLDING, 6, 1);
+	later.by.incarnation++;
+	later.promise = span_ms(100);
+	ck_assert_int_eq(put(&voter, later, &open_terms, 200), VOTE_GRANTED);
+	ck_assert_int_eq(voter.until.ns, at(1100).ns);
+}
+END_TEST
+
+START_TEST(the_last_reserved_epoch_is_granted)
+{
+	struct voter voter = {0};
+	const struct bid last = bid(ALPHA, CLAIM_SEEKING, open_terms.reserved_epoch, 1);
+	ck_assert_int_eq(put(&voter, last, &open_terms, 0), VOTE_GRANTED);
+}
+END_TEST
+
+START_TEST(the_epoch_of_an_owner_that_was_refused_counts_as_used)
+{
+	struct voter voter = promised_to_alpha();
+	ck_assert_int_eq(put(&voter, bid(BETA, CLAIM_HOLDING, 6, 1), &open_terms, 200),
+	                 VOTE_REFUSED);
+	ck_assert_int_eq(reason_of(&voter, bid(ALPHA, CLAIM_SEEKING, 6, 11), &open_terms, 9000),
+	                 REFUSED_OLD_EPOCH);
+}
+END_TEST
+
+START_TEST(only_the_process_that_has_the_vote_shortens_it_by_an_expiry)
+{
+	static const struct {
+		uint64_t claimant, epoch;
+		struct stamp sent;
+		int64_t needed, until;
+	} rows[] = {
+	    {ALPHA, 5, {1, 11}, 600, 600},
+	    {ALPHA, 5, {1, 11}, 50, 100}, /* not before it was given */
+	    {ALPHA, 5, {1, 11}, 2000, 1100},
+	    {BETA, 5, {1, 11}, 600, 1100},
+	    {ALPHA, 4, {1, 11}, 600, 1100},
+	    {ALPHA, 5, {2, 11}, 600, 1100},
+	    {ALPHA, 5, {1, 9}, 600, 1100},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct voter voter = promised_to_alpha();
+		const bool is_shortened = voter_retract(&voter, rows[i].claimant, rows[i].epoch,
+		                                        rows[i].sent, at(rows[i].needed));
+		ck_assert_int_eq(is_shortened, rows[i].until < 1100);
+		ck_assert_int_eq(voter.until.ns, at(rows[i].until).ns);
+	}
+}
+END_TEST
+
+START_TEST(only_a_later_incarnation_of_the_holder_has_returned)
+{
+	struct voter voter = promised_to_alpha();
+	ck_assert(!voter_hear_return(&voter, BETA, (struct stamp){2, 1}, at(600)));
+	ck_assert(!voter_hear_return(&voter, ALPHA, (struct stamp){1, 11}, at(600)));
+	ck_assert(voter_hear_return(&voter, ALPHA, (struct stamp){2, 1}, at(600)));
+	ck_assert_int_eq(voter.until.ns, at(600).ns);
+}
+END_TEST
+
+START_TEST(an_off_from_before_the_grant_does_not_free_a_restored_vote)
+{
+	const struct voter kept = promised_to_alpha();
+	struct voter voter = {0};
+	voter_restore(&voter, &kept);
+	ck_assert(!voter_hear_off(&voter, ALPHA, 1, at(100)));
+	ck_assert(voter_hear_off(&voter, ALPHA, 1, at(101)));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -301,6 +408,14 @@ int main(void)
 	    who_was_off_after_the_last_renewal_frees_the_vote_at_once,
 	    an_off_ends_the_wait_for_a_promise_by_time_too,
 	    an_owner_at_a_later_epoch_shows_that_the_holder_was_waited_for,
+	    a_voter_that_abstains_renews_only_a_promise_in_force,
+	    a_renewal_that_asks_for_fencing_binds_until_a_later_epoch_has_an_owner,
+	    a_holder_that_owns_in_a_new_process_and_epoch_keeps_its_whole_promise,
+	    the_last_reserved_epoch_is_granted,
+	    the_epoch_of_an_owner_that_was_refused_counts_as_used,
+	    only_the_process_that_has_the_vote_shortens_it_by_an_expiry,
+	    only_a_later_incarnation_of_the_holder_has_returned,
+	    an_off_from_before_the_grant_does_not_free_a_restored_vote,
 	};
 	const struct suite suite = {
 	    .name = "voter",

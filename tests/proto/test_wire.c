@@ -399,7 +399,48 @@ START_TEST(a_neighbouring_minor_version_and_unknown_flags_are_read)
 	body.bytes[6] = body.bytes[7] = 0xff;
 	body.bytes[body_section(&body, 1) + 1] = 0xff;
 	struct heartbeat arrived = body_decoded(&body);
+	ck_assert_uint_eq(arrived.minor, 99);
 	ck_assert(page_equal(&page, &arrived));
+}
+END_TEST
+
+START_TEST(a_request_of_a_later_version_is_skipped)
+{
+	struct heartbeat page = page_crowded();
+	page.requests[REQUESTS_MAX - 1].kind = (enum request_kind)REQUEST_KINDS;
+	struct body body = body_of(&page);
+	struct heartbeat arrived = body_decoded(&body);
+	page.request_count--;
+	ck_assert(page_equal(&page, &arrived));
+}
+END_TEST
+
+START_TEST(the_latest_clock_that_a_page_may_have_arrives)
+{
+	struct heartbeat page = page_plain();
+	page.has_clock = true;
+	page.clock.ns = CLOCK_MAX_NS;
+	struct body body = body_of(&page);
+	ck_assert_int_eq(body_decoded(&body).clock.ns / 1000, CLOCK_MAX_NS / 1000);
+}
+END_TEST
+
+START_TEST(a_glance_reads_any_body_from_a_bare_head_to_a_full_one)
+{
+	static const size_t lengths[] = {WIRE_HEAD_BYTES, WIRE_BODY_BYTES};
+	struct heartbeat page = page_plain();
+	page.minor = 99;
+	struct body body = body_of(&page);
+
+	for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
+		uint8_t datagram[DATAGRAM_BYTES] = {0};
+		struct wire_head head = {0};
+		body_set_length(&body, lengths[i]);
+		memcpy(datagram, body.bytes, WIRE_HEAD_BYTES);
+		ck_assert_int_eq(wire_peek(datagram, body.length + WIRE_TRAILER_BYTES, &head),
+		                 CODE_OK);
+		ck_assert_uint_eq(head.minor, 99);
+	}
 }
 END_TEST
 
@@ -431,6 +472,9 @@ int main(void)
 	    bytes_a_later_version_appends_to_a_section_are_skipped,
 	    bytes_a_later_version_appends_to_a_role_are_skipped,
 	    a_neighbouring_minor_version_and_unknown_flags_are_read,
+	    a_request_of_a_later_version_is_skipped,
+	    the_latest_clock_that_a_page_may_have_arrives,
+	    a_glance_reads_any_body_from_a_bare_head_to_a_full_one,
 	};
 	return suite_run(&(struct suite){.name = "wire"}, tests);
 }

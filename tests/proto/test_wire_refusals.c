@@ -242,6 +242,41 @@ START_TEST(a_glance_reads_the_head_and_refuses_what_is_none)
 }
 END_TEST
 
+START_TEST(a_head_that_is_cut_short_is_named_as_such)
+{
+	struct heartbeat page = page_plain();
+	struct body body = body_of(&page);
+	body_set_length(&body, WIRE_HEAD_BYTES - 1);
+	body_refused(&body, "head: cut short");
+}
+END_TEST
+
+START_TEST(a_faulty_last_section_is_refused_with_its_reason)
+{
+	enum { VOTERS_AT = WIRE_SECTION_BYTES + 13 };
+	static const struct {
+		size_t length; /* behind the head of the section */
+		uint8_t bytes[24];
+		const char *because;
+	} rows[] = {
+	    {2, {200, 0, 0, 3}, "section of kind 200: cut short"},
+	    {9, {8, 0, 0, 9, [12] = IDENTITIES_MAX + 1}, "of a role, at most"},
+	    {7, {13, 0, 0, 7}, "brief: cut short"},
+	    {17, {14, 0, 0, 17}, "dropouts: of no member"},
+	    {14, {15, 0, 0, 14, [VOTERS_AT] = 0}, "generation: 0 voters"},
+	    {14, {15, 0, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1}, "generation: 17 voters"},
+	    {14, {15, 0, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},
+	};
+	const struct heartbeat page = page_plain();
+
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct body body = body_of(&page);
+		body_insert(&body, body.length, rows[i].bytes, WIRE_SECTION_BYTES + rows[i].length);
+		body_refused(&body, rows[i].because);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -258,6 +293,8 @@ int main(void)
 	    what_heartbeat_check_refuses_is_refused_with_its_words,
 	    another_magic_or_major_version_or_length_is_refused,
 	    a_glance_reads_the_head_and_refuses_what_is_none,
+	    a_head_that_is_cut_short_is_named_as_such,
+	    a_faulty_last_section_is_refused_with_its_reason,
 	};
 	return suite_run(&(struct suite){.name = "wire_refusals"}, tests);
 }

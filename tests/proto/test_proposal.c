@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * proto/voters/proposal.c: which change of the voters a member desires, and what hinders it.
+ */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/voters/proposal.h"
+#include "tests/proto/solo.h"
+#include "tests/suite.h"
+
+enum { MINUTE_MS = 60000, STRANGER_ID = 99 };
+
+/* The member has run for an hour, and has heard `heard` all that time. */
+static struct solo *running(const char *voters, const char *file, const char *heard)
+{
+	struct solo *s = solo_new();
+	solo_set_voters(s, voters);
+	s->disk.voters = s->m.voters;
+	for (int p = A; p <= E; p++)
+		s->setup.members[p].votes = strchr(file, 'A' + p) != NULL;
+	solo_boot(s, &s->disk, NULL);
+	solo_wait(s, 60 * MINUTE_MS);
+	s->m.now = s->now;
+	s->m.abstaining = false;
+	solo_hear(s, heard);
+	for (; *heard != '\0'; heard++)
+		s->m.peers[*heard - 'A'].link = PEER_UP;
+	return s;
+}
+
+static bool desires(const struct solo *s, enum change_kind kind, uint8_t member)
+{
+	const struct proposal proposal = proposal_of(&s->m, (struct change){0}, s->now);
+	return change_equal(proposal.change,
+	                    (struct change){kind, s->setup.members[member].id, 0}) &&
+	       proposal.hindrance == HINDRANCE_NONE && proposal.who == NO_MEMBER;
+}
+
+static bool desires_nothing(const struct solo *s, enum hindrance hindrance, uint8_t who)
+{
+	const struct proposal proposal = proposal_of(&s->m, (struct change){0}, s->now);
+	return proposal.change.kind == CHANGE_NONE && proposal.hindrance == hindrance &&
+	       proposal.who == who;
+}
+
+START_TEST(silence_counts_from_the_end_of_freshness_or_from_a_shutdown)
+{
+	struct solo *s = running("ABC", "ABC", "BC");
+	s->m.peers[C].leaving = true;
+	solo_wait(s, LEASE_MS + 5);
+	ck_assert_int_eq(member_silence(&s->m, B, s->now).ns, span_ms(5).ns);
+	ck_assert_int_eq(member_silence(&s->m, C, s->now).ns, span_ms(LEASE_MS + 5).ns);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_silent_voter_is_dropped_but_not_below_the_least_number_nor_a_passive_one)
+{
+	struct solo *s = running("ABCDE", "ABCDE", "BCD");
+	s->setup.drop_voter_after = span_ms(MINUTE_MS);
+	s->setup.min_voters = 5;
+	ck_assert(desires_nothing(s, HINDRANCE_NONE, NO_MEMBER));
+	s->setup.min_voters = 4;
+	ck_assert(desires(s, CHANGE_REMOVE, E));
+	solo_hear_passive(s);
+	ck_assert(desires_nothing(s, HINDRANCE_NONE, NO_MEMBER));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_voter_that_is_no_member_any_more_is_removed)
+{
+	struct solo *s = running("ABCDE", "ABCD", "BCD");
+	s->setup.member_count = E;
+	s->setup.drop_voter_after = span_ms(MINUTE_MS);
+	ck_assert(desires(s, CHANGE_REMOVE, E));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_vote_is_given_back_after_a_steady_minute)
+{
+	enum { NONE, TOO_SOON, ONE_WAY, JOINING, FLAWS };
+	for (int flaw = NONE; flaw < FLAWS; flaw++) {
+		struct solo *s = running("ABC", "ABCD", "BCD");
+		s->setup.drop_voter_after = span_ms(10 * MINUTE_MS);
+		s->m.peers[D].link_since = solo_after(s, (flaw == TOO_SOON) - MINUTE_MS);
+		s->m.peers[D].link = flaw == ONE_WAY ? PEER_ONE_WAY : PEER_UP;
+		s->m.membership.peers[D].is_joining = flaw == JOINING;
+		ck_assert_msg(flaw == NONE ? desires(s, CHANGE_ADD, D)
+		                           : desires_nothing(s, HINDRANCE_ABSENT, D),
+		              "flaw %d", flaw);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(a_needed_voter_is_not_added_while_it_would_refuse_the_owner_of_any_role)
+{
+	for (uint8_t r = 0; r < SOLO_ROLES; r++) {
+		struct solo *s = running("A", "AB", "B");
+		solo_hear_role(s, B, r, (struct role_report){.holder = MEMBER_ID + C});
+		ck_assert(desires(s, CHANGE_ADD, B));
+		s->m.roles[r].voter =
+		    (struct voter){.holder = MEMBER_ID + A, .until = solo_after(s, 1)};
+		ck_assert(desires_nothing(s, HINDRANCE_TOO_FEW, B));
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(the_last_voter_stays_until_its_replacement_is_there)
+{
+	struct solo *s = running("A", "B", "");
+	ck_assert(desires_nothing(s, HINDRANCE_ABSENT, B));
+	free(s);
+}
+END_TEST
+
+START_TEST(only_a_member_that_is_to_get_a_vote_is_named_as_absent)
+{
+	struct solo *s = running("ABC", "ABCD", "C");
+	ck_assert(desires_nothing(s, HINDRANCE_ABSENT, D));
+	free(s);
+}
+END_TEST
+
+START_TEST(an_absent_member_does_not_hinder_the_addition_of_another)
+{
+	struct solo *s = running("ABC", "ABCDE", "BCE");
+	ck_assert(desires(s, CHANGE_ADD, E));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_member_that_waits_for_its_own_vote_sees_no_hindrance)
+{
+	struct solo *s = running("BC", "ABC", "BC");
+	ck_assert(desires_nothing(s, HINDRANCE_NONE, NO_MEMBER));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quorum)
+{
+	struct solo *s = running("ABC", "ABCD", "");
+	ck_assert(desires_nothing(s, HINDRANCE_NO_QUORUM, NO_MEMBER));
+	s->m.membership.stored = (struct succession){.id.force = 1, .is_unsettled = true};
+	ck_assert(desires_nothing(s, HINDRANCE_UNSETTLED, NO_MEMBER));
+	member_join(&s->m);
+	ck_assert(desires_nothing(s, HINDRANCE_JOINING, NO_MEMBER));
+	free(s);
+}
+END_TEST
+
+/* B has lost its state since the change was accepted. */
+START_TEST(a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_mend_that)
+{
+	const struct {
+		const char *voters, *heard;
+		struct change accepted;
+		bool is_finished;
+	} rows[] = {
+	    {"ABC", "BCDE", {CHANGE_REMOVE, MEMBER_ID + C, 0}, true},
+	    {"ABC", "BCD", {CHANGE_REMOVE, MEMBER_ID + C, 0}, false},
+	    {"ABC", "BCDE", {CHANGE_ADD, STRANGER_ID, 0}, false},
+	    {"AB", "BCDE", {CHANGE_REMOVE, MEMBER_ID + A, 0}, false},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = running(rows[i].voters, rows[i].voters, rows[i].heard);
+		s->m.peers[B].relearning = true;
+		s->m.peers[B].state_id = 7;
+		const struct proposal proposal = proposal_of(&s->m, rows[i].accepted, s->now);
+		ck_assert_msg(change_equal(proposal.change, rows[i].accepted) ==
+		                  rows[i].is_finished,
+		              "row %u", i);
+		free(s);
+	}
+	END_TEST
+}
+
+START_TEST(only_a_member_that_is_being_added_may_have_another_file)
+{
+	struct solo *s = running("A", "AB", "B");
+	s->m.membership.stance.desired = (struct change){CHANGE_ADD, MEMBER_ID + B, 0};
+	ck_assert_uint_eq(proposal_dissenter(&s->m, s->now), NO_MEMBER);
+	free(s);
+	s = running("AB", "A", "B");
+	s->m.membership.stance.desired = (struct change){CHANGE_REMOVE, MEMBER_ID + B, 0};
+	ck_assert_uint_eq(proposal_dissenter(&s->m, s->now), B);
+	free(s);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    silence_counts_from_the_end_of_freshness_or_from_a_shutdown,
+	    a_silent_voter_is_dropped_but_not_below_the_least_number_nor_a_passive_one,
+	    a_voter_that_is_no_member_any_more_is_removed,
+	    a_vote_is_given_back_after_a_steady_minute,
+	    a_needed_voter_is_not_added_while_it_would_refuse_the_owner_of_any_role,
+	    the_last_voter_stays_until_its_replacement_is_there,
+	    only_a_member_that_is_to_get_a_vote_is_named_as_absent,
+	    an_absent_member_does_not_hinder_the_addition_of_another,
+	    a_member_that_waits_for_its_own_vote_sees_no_hindrance,
+	    a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quorum,
+	    a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_mend_that,
+	    only_a_member_that_is_being_added_may_have_another_file,
+	};
+	return suite_run(&(struct suite){.name = "proposal"}, tests);
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * proto/wire/role_sections.c: full reports of roles and their identities. See also test_brief.c.
+ */
+#include "proto/wire/wire.h"
+
+#include <check.h>
+
+#include "tests/proto/bodies.h"
+#include "tests/proto/pages.h"
+#include "tests/suite.h"
+
+enum { IDENTITIES = 8 }; /* the kind of the section */
+enum { ROLES = 4 };
+
+static struct heartbeat sent(const struct heartbeat *page)
+{
+	const struct body body = body_of(page);
+	return body_decoded(&body);
+}
+
+/* The sender is a candidate for the roles 1 to ROLES. */
+static struct heartbeat page_of_candidate(void)
+{
+	struct heartbeat page = page_plain();
+	for (; page.role_count < ROLES; page.role_count++)
+		page.roles[page.role_count] =
+		    (struct role_report){.role = 1u + page.role_count, .is_candidate = true};
+	return page;
+}
+
+static struct identities some_identities(uint8_t count)
+{
+	struct identities set = {0};
+	for (; set.count < count; set.count++)
+		set.ids[set.count] = 1000u + set.count;
+	return set;
+}
+
+START_TEST(identities_arrive_at_their_role_and_at_no_other)
+{
+	const struct identities set = some_identities(IDENTITIES_MAX);
+
+	for (size_t role = 0; role < ROLES; role++) {
+		struct heartbeat page = page_of_candidate();
+		page.roles[role].identities = set;
+		page = sent(&page);
+		ck_assert_mem_eq(page.roles[role].identities.ids, set.ids, sizeof set.ids);
+		for (size_t i = 0; i < ROLES; i++)
+			ck_assert_uint_eq(page.roles[i].identities.count,
+			                  i == role ? set.count : 0);
+	}
+}
+END_TEST
+
+START_TEST(identities_are_laid_out_as_role_count_and_ids)
+{
+	static const uint8_t golden[] = {
+	    IDENTITIES, 0, 0, 17,                     /* head */
+	    0,          0, 0, 0,    0, 0, 0, 2,    2, /* role, count */
+	    0,          0, 3, 0xe8, 0, 0, 3, 0xe9,    /* 1000, 1001 */
+	};
+	struct heartbeat page = page_of_candidate();
+	page.roles[1].identities = some_identities(2);
+	const struct body body = body_of(&page);
+
+	ck_assert_mem_eq(body.bytes + body_section(&body, IDENTITIES), golden, sizeof golden);
+}
+END_TEST
+
+START_TEST(identities_are_sent_only_with_the_full_report_of_a_candidate)
+{
+	for (uint8_t others = 0; others <= 1; others++) {
+		struct heartbeat page = page_of_candidate();
+		page.roles_id = 99;
+		page.roles[0].number = 1;
+		page.roles[1].is_candidate = false;
+		page.roles[2].identities = some_identities(others);
+		const size_t without = wire_bytes(&page);
+		page.roles[0].identities = page.roles[1].identities = some_identities(2);
+		ck_assert_uint_eq(wire_bytes(&page), without);
+	}
+}
+END_TEST
+
+START_TEST(identities_of_a_role_without_a_candidate_are_skipped)
+{
+	static const uint8_t section[] = {IDENTITIES, 0, 0, 13, 0, 0, 0, 0, 0,
+	                                  0,          0, 1, 1,  0, 0, 0, 7};
+
+	for (unsigned is_candidate = 0; is_candidate <= 1; is_candidate++) {
+		struct heartbeat page = page_of_candidate();
+		page.roles[0].is_candidate = is_candidate == 1;
+		struct body body = body_of(&page);
+		body_insert(&body, body.length, section, sizeof section);
+		page = body_decoded(&body);
+		ck_assert_uint_eq(page.roles[0].identities.count, is_candidate);
+	}
+}
+END_TEST
+
+START_TEST(what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it)
+{
+	struct heartbeat page = page_plain();
+	struct role_report *report = &page.roles[page.role_count++];
+
+	report->role = 1;
+	const struct body idle = body_of(&page);
+	report->successor = 3;
+	report->fences = report->may_run = report->placed = report->in_maintenance = true;
+	report->endless = true;
+	const struct body body = body_of(&page);
+	ck_assert_uint_eq(body.length, idle.length);
+	ck_assert_mem_eq(body.bytes, idle.bytes, idle.length);
+}
+END_TEST
+
+START_TEST(a_gated_claim_arrives_as_such)
+{
+	struct heartbeat page = page_of_candidate();
+
+	page.roles[0].claim = CLAIM_HOLDING;
+	page.roles[0].claim_epoch = 1;
+	page.roles[0].gated = true;
+	page = sent(&page);
+	ck_assert(page.roles[0].gated);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    identities_arrive_at_their_role_and_at_no_other,
+	    identities_are_laid_out_as_role_count_and_ids,
+	    identities_are_sent_only_with_the_full_report_of_a_candidate,
+	    identities_of_a_role_without_a_candidate_are_skipped,
+	    what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it,
+	    a_gated_claim_arrives_as_such,
+	};
+	return suite_run(&(struct suite){.name = "role_sections"}, tests);
+}
