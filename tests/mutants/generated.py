@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Negates and drops every condition and assignment of the trusted files in proto/, and puts it off
 by one. A mutant is caught if a test of proto/ or a scenario fails, crashes or does not end with it.
-Prints the survivors and the share of each file; fails below 95 %. Needs python3-clang.
+Prints the share of each file. Fails below 95 %, and unless survivors/ lists exactly the mutants
+that are not caught. Needs python3-clang.
 """
 
 import argparse
@@ -27,6 +28,7 @@ TRUSTED = ["lease/*.c", "voters/*.c", "fence/*.c", "witness/*.c", "state/*.c", "
 ONLY_ASSERTS = "proto/lease/invariants.c"
 TESTS = ["proto/*", "scenario/*"]
 WANTED_PERCENT = 95
+SURVIVORS = HERE / "tests/mutants/survivors"
 #: The limit counts processor time, so that a busy machine catches no mutant. A Check program runs
 #: one of its cases, and ends at the first failure.
 RUNTIME = """#include <check.h>
@@ -135,7 +137,7 @@ def prepare_tests(build: Build, mutants: pathlib.Path, patterns: list[str]) -> l
 class GroupTesting:
     """A mutant that has survived many tests will probably survive the next one, so such mutants run
     together, and a group that fails is halved (Dorfman, 1943). Only a mutant that fails alone is
-    caught: if one hides another, the score is too low, never too high."""
+    caught. One may hide another, so a survivor that is not listed gets each test alone."""
 
     QUICK_SECONDS = 0.01
 
@@ -175,6 +177,13 @@ class GroupTesting:
         self.alive.difference_update(caught)
         return caught
 
+    def first_to_catch(self, number: int, tests: list[Test]) -> Test | None:
+        for test in tests:
+            if test.reached[number] and self.caught_in(test, [number]):
+                self.alive.remove(number)
+                return test
+        return None
+
 
 def keys_of(sites: list[Site]) -> list[str]:
     """Names that stay when lines move."""
@@ -184,6 +193,25 @@ def keys_of(sites: list[Site]) -> list[str]:
         seen[key] += 1
         keys.append(f"{key} #{seen[key]}")
     return keys
+
+
+def listed_survivors(files: list[str]) -> set[str]:
+    """A list consists of paragraphs: the reason as a comment, then the key of each mutant."""
+    keys = set()
+    for path in SURVIVORS.glob("*.txt"):
+        for paragraph in path.read_text().split("\n\n"):
+            if not paragraph.startswith("# "):
+                fail(f"{path}: no reason is given for {paragraph}")
+            keys.update(line for line in paragraph.splitlines() if line.partition(" ")[0] in files)
+    return keys
+
+
+def differences(hunt: GroupTesting, keys: list[str], listed: set[str]) -> list[str]:
+    alive = {keys[number]: number for number in sorted(hunt.alive)}
+    return [f"line {hunt.sites[number].line}, "
+            f"{'unnoticed' if hunt.survived[number] else 'changes no value'}: {key}"
+            for key, number in alive.items() if key not in listed] + \
+        [f"listed, but caught or gone: {key}" for key in sorted(listed - alive.keys())]
 
 
 def report(sites: list[Site], survivors: list[Site]) -> int:
@@ -211,6 +239,7 @@ def main() -> int:
     options, sites = parse(), []
     files = options.files or [str(path.relative_to(HERE)) for pattern in TRUSTED
                               for path in sorted((HERE / "proto").glob(pattern))]
+    listed = listed_survivors(files)
     with tempfile.TemporaryDirectory(prefix="mutants-") as work, \
             options.resume.open("a", buffering=1) as notes:
         known = {line.partition("\t")[0] for line in options.resume.read_text().splitlines()}
@@ -221,12 +250,15 @@ def main() -> int:
         tests = prepare_tests(build, mutants, options.by or TESTS)
         print(f"mutants: {len(sites)} for {len(tests)} tests, which take "
               f"{sum(test.seconds for test in tests):.0f} s", flush=True)
-        for test in itertools.takewhile(lambda test: test.seconds <= options.seconds, tests):
+        tests = [test for test in tests if test.seconds <= options.seconds]
+        for test in tests:
             notes.writelines(f"{keys[number]}\t{test.name}\n" for number in hunt.caught_by(test))
-    for number in sorted(hunt.alive):
-        site, why = sites[number], "unnoticed" if hunt.survived[number] else "changes no value"
-        print(f"{site.file}:{site.line}: {site.change} {site.text} ({why})")
-    return report(sites, [sites[number] for number in hunt.alive])
+        for number in sorted(hunt.alive):
+            if keys[number] not in listed and (test := hunt.first_to_catch(number, tests)):
+                notes.write(f"{keys[number]}\t{test.name}\n")
+    wrong = differences(hunt, keys, listed)
+    print(*wrong, sep="\n")
+    return report(sites, [sites[number] for number in hunt.alive]) or bool(wrong)
 
 
 if __name__ == "__main__":
