@@ -26,16 +26,22 @@ static bool agree(const struct match_node *a, const struct match_node *b, bool d
 {
 	const struct match_digest *one = digest_for(a, b->id), *other = digest_for(b, a->id);
 
-	return a == b || one == NULL || other == NULL || (one->digest != other->digest) == differ;
+	return one == NULL || other == NULL || (one->digest != other->digest) == differ;
 }
 
+/* To differ is not transitive, so a node is compared with each that is in the group already. */
 static uint16_t group_of(const struct match_node *nodes, uint8_t count, uint8_t first, bool differ)
 {
-	uint16_t group = 0;
+	uint16_t group = (uint16_t)(1u << first);
 
-	for (uint8_t i = 0; i < count; i++)
-		if (has_it(&nodes[i]) && agree(&nodes[first], &nodes[i], differ))
+	for (uint8_t i = 0; i < count; i++) {
+		bool fits = has_it(&nodes[i]) && agree(&nodes[first], &nodes[i], differ);
+
+		for (uint8_t j = 0; j < i && fits && differ; j++)
+			fits = (group >> j & 1) == 0 || agree(&nodes[j], &nodes[i], differ);
+		if (fits)
 			group |= (uint16_t)(1u << i);
+	}
 	return group;
 }
 
@@ -57,7 +63,7 @@ static uint16_t best_group(const struct match_node *nodes, uint8_t count, bool d
 		const uint16_t group = has_it(&nodes[i]) ? group_of(nodes, count, i, differ) : 0;
 		const unsigned size = size_of(group);
 
-		if (group != 0 && size > most) {
+		if (size > most) {
 			best = group;
 			most = size;
 		}
@@ -95,7 +101,7 @@ bool match_yields(const struct match_verdict *verdict, const struct match_node *
 	if (((verdict->odd | verdict->missing | verdict->unreadable) >> self & 1) == 0)
 		return false;
 	for (uint8_t i = 0; i < count; i++)
-		if (i != self && (verdict->good >> i & 1) != 0 && nodes[i].is_fit)
+		if ((verdict->good >> i & 1) != 0 && nodes[i].is_fit)
 			return true;
 	return false;
 }

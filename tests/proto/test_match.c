@@ -54,6 +54,9 @@ static const struct row {
     {"abcd", NODES, 15, false, {.good = 1, .odd = 14}, 14},
     {"abcb", NODES, 15, false, {.good = 10, .odd = 5}, 5},
     {"---a", NODES, 15, false, {.good = 8, .missing = 7}, 7},
+    /* Each has to differ from each, not only from the owner. */
+    {"abbc", 0, 15, true, {.good = 11, .odd = 4}, 4},
+    {"abcc", 3, 15, true, {.good = 11, .odd = 4}, 4},
     /* If no good node could run it, all others may. */
     {"abbb", NODES, 1, false, {.good = 14, .odd = 1}, 0},
     {"abcd", NODES, 0, false, {.good = 1, .odd = 14}, 0},
