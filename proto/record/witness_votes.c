@@ -72,7 +72,7 @@ static bool is_sound(const struct witness_votes *votes, uint8_t i)
 			return false;
 	return vote->role != 0 && vote->top <= EPOCH_MAX && vote->granted <= vote->top &&
 	       vote->record.epoch <= EPOCH_MAX && is_span(vote->lease) && is_span(vote->release) &&
-	       vote->by.incarnation < INCARNATION_MAX &&
+	       vote->by.incarnation <= INCARNATION_MAX &&
 	       (vote->holder == 0 || (vote->granted > 0 && vote->by.incarnation > 0));
 }
 

@@ -243,9 +243,11 @@ static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct peer_role_report *heard = &m->peers[w].roles[r];
+	const struct instant since =
+	    passive_is_missing(m, r) ? m->passive.missing_since[r] : heard->same_since;
 	return may_start_over(step, w, r, INSTANT_PAST) &&
-	       (m->roles[r].claim.state == CLAIM_HOLDING || heard->report.holder == 0 ||
-	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
+	       (m->roles[r].claim.state == CLAIM_HOLDING ||
+	        step_reached(step, instant_plus(since, heard->promise)));
 }
 
 /* Whatever the witness may have promised for a role that it does not name was over before it was
@@ -266,6 +268,22 @@ static bool has_page(const struct step *step, uint8_t r)
 	       (sent_find(&m->sent, m->seq) != NULL && m->seq >= m->roles[r].claim.first_seq);
 }
 
+/* The place of the role in the votes, which may be the one after the last; ROLES_MAX: they are
+ * full. Those of roles that no file names any more make room. */
+static uint8_t place(const struct setup *setup, const struct witness_votes *votes, uint64_t role)
+{
+	for (uint8_t i = 0; i < votes->count; i++)
+		if (votes->votes[i].role == role)
+			return i;
+	if (votes->count < ROLES_MAX)
+		return votes->count;
+	for (uint8_t i = 0; i < votes->count; i++)
+		if (votes->votes[i].holder == 0 &&
+		    setup_role_of(setup, votes->votes[i].role) == setup->role_count)
+			return i;
+	return ROLES_MAX;
+}
+
 static bool is_due(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct passive *passive = &step->m->passive;
@@ -274,7 +292,8 @@ static bool is_due(struct step *step, uint8_t w, uint8_t r)
 	if (!peer_same_voters(step->m, w))
 		return may_change_voters(step, w, r);
 	if (passive_is_missing(step->m, r))
-		return may_start_over(step, w, r, missing_since(step->m, w, r));
+		return place(step->m->setup, &passive->votes, step->m->roles[r].id) < ROLES_MAX &&
+		       may_start_over(step, w, r, missing_since(step->m, w, r));
 	if (is_left_over(step, w, r))
 		return true;
 	return is_needed(step, w, r) && may_take(step, w, r) && !is_renewed(step, w, r);
@@ -386,7 +405,7 @@ void passive_update(struct step *step)
 
 /* --- its answer, read as the newest page of a peer */
 
-/* Some hundred new starts of the witness: see passive.c. */
+/* Some hundred new starts of the witness: see VERSION_LEAP. */
 static const uint64_t VERSIONS_MAX = UINT64_C(1) << 40;
 
 static const struct witness_vote *find(const struct witness_votes *votes, uint64_t role)
@@ -655,23 +674,6 @@ void passive_hear(struct step *step, const struct event *event)
  * was cut off, so each takes the new votes for the newest. */
 static const uint64_t VERSION_LEAP = UINT64_C(1) << 32;
 
-/* The place of the role in the votes; NULL: there is none. Those of roles that no file names any
- * more make room. */
-static struct witness_vote *place(const struct setup *setup, struct witness_votes *votes,
-                                  uint64_t role)
-{
-	for (uint8_t i = 0; i < votes->count; i++)
-		if (votes->votes[i].role == role)
-			return &votes->votes[i];
-	if (votes->count < ROLES_MAX)
-		return &votes->votes[votes->count++];
-	for (uint8_t i = 0; i < votes->count; i++)
-		if (votes->votes[i].holder == 0 &&
-		    setup_role_of(setup, votes->votes[i].role) == setup->role_count)
-			return &votes->votes[i];
-	return NULL;
-}
-
 static uint64_t higher(uint64_t a, uint64_t b)
 {
 	return a > b ? a : b;
@@ -742,9 +744,12 @@ static void write_votes(const struct member *m, struct witness_request *out)
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if ((passive->writes >> r & 1) == 0)
 			continue;
-		struct witness_vote *vote = place(m->setup, &out->votes, m->roles[r].id);
-		if (vote == NULL)
+		const uint8_t at = place(m->setup, &out->votes, m->roles[r].id);
+		if (at == ROLES_MAX)
 			continue;
+		if (at == out->votes.count)
+			out->votes.count++;
+		struct witness_vote *vote = &out->votes.votes[at];
 		if (passive_is_missing(m, r))
 			*vote = (struct witness_vote){0};
 		*vote = m->roles[r].claim.state == CLAIM_NONE ? free_vote(m, r, vote)

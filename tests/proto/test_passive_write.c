@@ -505,12 +505,31 @@ START_TEST(in_a_full_record_only_a_free_vote_of_an_unknown_role_makes_room)
 			                          .holder = at == row->free_at ? 0 : MEMBER_ID + B};
 		witnessed_answer(s, &votes);
 		witnessed_support(s);
-		votes = written(s);
+		if (row->free_at == ROLES_MAX)
+			ck_assert(!witnessed_writes(s));
+		else
+			votes = written(s);
 		ck_assert_msg(votes.count == ROLES_MAX, "row %u", i);
 		for (unsigned at = 0; at < ROLES_MAX; at++)
 			ck_assert_msg((votes.votes[at].role == ROLE_ID + ROLE) ==
 			                  (at == row->free_at),
 			              "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(after_a_force_a_vote_beyond_belief_is_waited_for_too)
+{
+	for (int ms = WITNESS_PROMISE_MS - 1; ms <= WITNESS_PROMISE_MS; ms++) {
+		struct solo *s = claiming(CLAIM_NONE);
+		struct witness_votes votes = witnessed_votes(s, B, EPOCH_MAX);
+		votes.voters = OTHER_FORCE;
+		witnessed_answer(s, &votes);
+		solo_wait(s, ms);
+		witnessed_answer(s, &votes);
+		hear_e_vouch(s);
+		ck_assert(witnessed_writes(s) == (ms == WITNESS_PROMISE_MS));
 		free(s);
 	}
 }
@@ -541,6 +560,7 @@ int main(void)
 	    a_vote_that_is_given_back_adds_epochs_only_after_a_force,
 	    an_epoch_beyond_belief_is_replaced_by_what_the_members_know,
 	    in_a_full_record_only_a_free_vote_of_an_unknown_role_makes_room,
+	    after_a_force_a_vote_beyond_belief_is_waited_for_too,
 	};
 	return suite_run(&(struct suite){.name = "passive_write"}, tests);
 }

@@ -126,7 +126,7 @@ START_TEST(a_vote_that_no_member_can_have_written_spoils_all)
 	    {{.role = 1, .lease = {-1}}, false},
 	    {{.role = 1, .release = {longest + 1}}, false},
 	    {{.role = 1, .release = {-1}}, false},
-	    {{.role = 1, .by = {INCARNATION_MAX - 1, 1}}, true},
+	    {{.role = 1, .by = {INCARNATION_MAX, 1}}, true},
 	    {{.role = 1, .by = {INCARNATION_MAX + 1, 1}}, false},
 	    {{.role = 1, .holder = 2, .granted = 1, .by = {1, 1}, .top = 1}, true},
 	    {{.role = 1, .holder = 2, .granted = 2, .by = {1, 1}, .top = 1}, false},
