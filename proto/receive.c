@@ -117,10 +117,11 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
 	/* Its epochs must be handed on, even if only others have the role; see handover.c. */
-	if (m->membership.stored.is_unsettled && report->top != 0 && !report->is_candidate)
-		(void)role_table_place(
-		    step, sender,
-		    &(struct role_report){.role = report->role, .claim = CLAIM_HOLDING});
+	if (m->membership.stored.is_unsettled && report->top != 0)
+		(void)role_table_place(step, sender,
+		                       &(struct role_report){.role = report->role,
+		                                             .is_candidate = report->is_candidate,
+		                                             .claim = CLAIM_HOLDING});
 	uint8_t r = role_table_place(step, sender, report);
 	if (r >= m->role_count)
 		return has_epochs;

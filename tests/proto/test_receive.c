@@ -172,19 +172,21 @@ END_TEST
 START_TEST(a_handover_keeps_the_epochs_of_a_role_that_only_others_have)
 {
 	static const struct row {
-		bool is_unsettled;
+		bool is_unsettled, is_candidate;
 		uint64_t top;
 		bool is_kept;
 	} rows[] = {
-	    {true, 5, true},
-	    {false, 5, false},
-	    {true, 0, false},
+	    {true, false, 5, true},
+	    {true, true, 5, true},
+	    {false, false, 5, false},
+	    {true, false, 0, false},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
 		struct solo *s = solo_new();
 		struct heartbeat page = page_of(s, 1, (struct role_report){.top = row->top});
 		page.roles[0].role = ROLE_ID + SOLO_ROLES;
+		page.roles[0].is_candidate = row->is_candidate;
 		s->m.membership.stored.is_unsettled = row->is_unsettled;
 		receive(s, &page);
 		ck_assert_msg((member_role_count(&s->m) > SOLO_ROLES) == row->is_kept, "row %u", i);
