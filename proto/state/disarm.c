@@ -82,7 +82,7 @@ void disarm_fill_page(const struct member *m, struct instant now, struct heartbe
 {
 	struct span left = instant_since(m->disarm.until, now);
 	page->disarm = m->disarm.said;
-	page->disarm.left_ms = left.ns <= 0 ? 0 : (uint32_t)(left.ns / 1000000) + 1;
+	page->disarm.left_ms = left.ns <= 0 ? 0 : (uint32_t)((left.ns - 1) / 1000000) + 1;
 }
 
 void disarm_update(struct step *step)

@@ -74,12 +74,28 @@ START_TEST(of_a_long_reason_what_fits_is_kept)
 }
 END_TEST
 
+START_TEST(the_time_left_is_rounded_up_but_never_beyond_the_limit)
+{
+	struct solo *s = solo_new();
+	struct heartbeat page = {0};
+	s->m.disarm.until = solo_after(s, DISARM_MAX_MS);
+	disarm_fill_page(&s->m, s->now, &page);
+	ck_assert_uint_eq(page.disarm.left_ms, DISARM_MAX_MS);
+	disarm_fill_page(&s->m, instant_shift(s->m.disarm.until, -1), &page);
+	ck_assert_uint_eq(page.disarm.left_ms, 1);
+	disarm_fill_page(&s->m, s->m.disarm.until, &page);
+	ck_assert_uint_eq(page.disarm.left_ms, 0);
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_counter_is_newer_if_it_is_less_than_half_of_all_numbers_ahead,
 	    a_command_is_numbered_by_the_wall_clock_if_that_makes_it_newer,
 	    of_a_long_reason_what_fits_is_kept,
+	    the_time_left_is_rounded_up_but_never_beyond_the_limit,
 	};
 	return suite_run(&(struct suite){.name = "disarm"}, tests);
 }
