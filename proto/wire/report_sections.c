@@ -151,8 +151,8 @@ static void get_digests(struct reader *reader, struct match_report *report)
 {
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
 	for (uint8_t i = 0; i < count && !reader->truncated; i++) {
-		const struct match_digest digest = {.member = reader_take(reader, 8),
-		                                    .digest = reader_take(reader, 8)};
+		struct match_digest digest = {.member = reader_take(reader, 8)};
+		digest.digest = reader_take(reader, 8);
 		if (report->digest_count < MATCH_DIGESTS_MAX)
 			report->digests[report->digest_count++] = digest;
 	}
