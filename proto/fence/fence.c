@@ -229,9 +229,8 @@ static void cancel(struct step *step, uint8_t member)
 	step_log(step, (struct decision){.kind = DECISION_FENCE_CANCELLED, .peer = member});
 }
 
-/* Nothing is in the way of those who failed because of this member. The agent still gets the
- * shortest rest, so that a link that comes and goes locks no account. */
-/* `member` blocks nothing any more: a node that could not switch it off need not wait. */
+/* `member` blocks nothing any more: a node that could not switch it off need not wait. The agent
+ * still gets the shortest rest, so that a link that comes and goes locks no account. */
 static void fence_forgive(struct step *step, uint8_t member)
 {
 	struct member *m = step->m;

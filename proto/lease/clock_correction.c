@@ -205,9 +205,9 @@ void slew_end_leases(struct step *step)
 {
 	for (uint8_t r = 0; r < step->m->role_count; r++) {
 		struct claim *claim = &step->m->roles[r].claim;
-		const struct instant is_logged = slew_expected(step->m, claim);
-		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, is_logged))
-			lease_shorten(claim, is_logged);
+		const struct instant published = slew_expected(step->m, claim);
+		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, published))
+			lease_shorten(claim, published);
 	}
 }
 
@@ -299,12 +299,6 @@ static struct span missed_by_majority(const struct step *step)
 	return agree * 2 > reachable ? least : (struct span){0};
 }
 
-static void count_as_earlier(struct instant *t, struct span missed)
-{
-	if (t->ns != INSTANT_PAST.ns && t->ns != INSTANT_NEVER.ns)
-		*t = instant_minus(*t, missed);
-}
-
 static void go_on_without(struct member *m, struct span missed)
 {
 	retract_note_correction(m, m->now, missed);
@@ -314,9 +308,10 @@ static void go_on_without(struct member *m, struct span missed)
 		              instant_shift(m->roles[r].claim.lease_end, -missed.ns));
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		struct peer *peer = &m->peers[p];
-		count_as_earlier(&peer->fresh_until, missed);
+		peer->fresh_until = instant_shift(peer->fresh_until, -missed.ns);
 		for (uint8_t r = 0; r < m->role_count; r++)
-			count_as_earlier(&peer->roles[r].fresh_until, missed);
+			peer->roles[r].fresh_until =
+			    instant_shift(peer->roles[r].fresh_until, -missed.ns);
 		/* What it says of others who were off would be believed of too late a moment. */
 		peer->fencing.reported_until = INSTANT_PAST;
 		peer->lag.least.ns -= missed.ns;

@@ -11,8 +11,8 @@
 
 /* Before anything is decided in a step. */
 void slew_update(struct step *step, struct span behind);
-/* Before `m->now` is set: ends each lease that has reached the end published in the previous step.
- * They may have ended the role, also if the clock turns out to have lost less. */
+/* Before `m->now` is set: ends the lease of each held role at the end that the previous step has
+ * published. Guard or gate may have ended the role, even if the clock has lost less. */
 void slew_end_leases(struct step *step);
 /* At the end of a step: wakes the member at the lease end that is published now. */
 void slew_wake(struct step *step);

@@ -13,8 +13,6 @@
 
 #include <string.h>
 
-#include <string.h>
-
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"

@@ -40,7 +40,7 @@ void margin_hear(struct step *step, uint8_t sender, struct instant echoed)
 	struct tally tally = {0};
 	struct instant majority;
 
-	if (echoed.ns == INSTANT_PAST.ns || !instant_before(margin->answered[sender], echoed))
+	if (!instant_before(margin->answered[sender], echoed))
 		return;
 	margin->answered[sender] = echoed;
 	if (voters_contain(&m->voters, m->self_id))
@@ -50,7 +50,7 @@ void margin_hear(struct step *step, uint8_t sender, struct instant echoed)
 		    voters_contain(&m->voters, m->setup->members[p].id))
 			tally_add(&tally, margin->answered[p]);
 	majority = tally_majority(&tally, m->voters.count);
-	if (majority.ns == INSTANT_PAST.ns || !instant_before(margin->majority, majority))
+	if (!instant_before(margin->majority, majority))
 		return;
 	if (margin->majority.ns != 0)
 		count(margin, instant_since(step->now, margin->majority));

@@ -170,7 +170,7 @@ void paxos_update(struct step *step)
 	}
 	if (membership_is_storing(m))
 		return;
-	if (acceptors != 0 && membership_is_quorum(m, acceptors, step->now)) {
+	if (membership_is_quorum(m, acceptors, step->now)) {
 		enter(step, accepted);
 	} else if (desired.kind != CHANGE_NONE) {
 		lead(step);
