@@ -100,6 +100,7 @@ def run(build: Build, test: Test, mutants: list[int]) -> tuple[bool, float]:
     child = subprocess.Popen(
         test.command, cwd=build.work, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
         env={"CK_FORK": "no", "CASE": str(test.case), "MUTANTS": " ".join(map(str, mutants)),
+             "FAILOVERD_TEST_SEED": "1",
              "LIMIT_MS": str(int(5000 * test.seconds + 100) if mutants else 0)})
     _, child.returncode, usage = os.wait4(child.pid, 0)
     return child.returncode == 0, usage.ru_utime + usage.ru_stime
