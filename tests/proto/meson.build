@@ -101,8 +101,7 @@ proto_tests = [
   'witness_votes',
 ]
 proto_fixtures = static_library('proto_fixtures',
-  files('bodies.c', 'cluster.c', 'lease_bench.c', 'pages.c', 'puppets.c', 'random.c',
-    'sealed.c', 'solo.c',
+  files('bodies.c', 'cluster.c', 'pages.c', 'puppets.c', 'random.c', 'sealed.c', 'solo.c',
     'witnessed.c'),
   include_directories: root, dependencies: [proto, check])
 foreach name : proto_tests

@@ -8,7 +8,7 @@
 #include "proto/lease/epochs.h"
 #include "proto/state/step.h"
 #include "tests/proto/cluster.h"
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -128,26 +128,26 @@ END_TEST
 enum { JUMP = 4000 };
 
 /* It may have used any epoch up to JUMP, and abstains until 3000. */
-static struct bench *rebooted(uint8_t members)
+static struct solo *rebooted(uint8_t members)
 {
-	struct bench *b = bench_new(members);
-	epochs_begin(&b->m, JUMP);
-	b->m.reserved_epoch = b->m.reserved_on_disk = JUMP + EPOCH_BLOCK;
-	b->m.abstaining = true;
-	b->m.abstain_until = bench_at(3000);
-	return b;
+	struct solo *s = solo_among(members);
+	epochs_begin(&s->m, JUMP);
+	s->m.reserved_epoch = s->m.reserved_on_disk = JUMP + EPOCH_BLOCK;
+	s->m.abstaining = true;
+	s->m.abstain_until = solo_at(3000);
+	return s;
 }
 
 START_TEST(a_jump_covers_unknown_roles_too_and_is_announced_once)
 {
-	struct bench *b = rebooted(3);
-	epochs_jump(&b->step);
-	ck_assert_uint_eq(b->role->voter.top, JUMP);
-	ck_assert_uint_eq(b->m.epoch_floor, JUMP);
-	ck_assert(b->m.changed);
-	epochs_jump(bench_step(b, 1));
-	ck_assert(!b->m.changed);
-	free(b);
+	struct solo *s = rebooted(3);
+	epochs_jump(&s->step);
+	ck_assert_uint_eq(s->role->voter.top, JUMP);
+	ck_assert_uint_eq(s->m.epoch_floor, JUMP);
+	ck_assert(s->m.changed);
+	epochs_jump(solo_step_at(s, 1));
+	ck_assert(!s->m.changed);
+	free(s);
 }
 END_TEST
 
@@ -160,16 +160,16 @@ START_TEST(a_member_that_was_vouched_for_keeps_one_block_beyond_what_was_used)
 	    {7, 30, 30},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = rebooted(3);
-		b->role->voter.seen = rows[i].seen;
-		b->m.epoch_floor = rows[i].floor;
-		b->m.peers[BETA].vouches = b->m.peers[THIRD].vouches = true;
-		epochs_update(&b->step);
-		ck_assert_uint_eq(b->role->voter.top, rows[i].seen);
-		ck_assert_uint_eq(b->m.reserved_epoch, rows[i].used + EPOCH_BLOCK);
-		ck_assert_uint_gt(b->m.write_seq, b->m.persisted);
-		ck_assert_uint_eq(b->m.reserved_write_seq, b->m.write_seq);
-		free(b);
+		struct solo *s = rebooted(3);
+		s->role->voter.seen = rows[i].seen;
+		s->m.epoch_floor = rows[i].floor;
+		s->m.peers[B].vouches = s->m.peers[C].vouches = true;
+		epochs_update(&s->step);
+		ck_assert_uint_eq(s->role->voter.top, rows[i].seen);
+		ck_assert_uint_eq(s->m.reserved_epoch, rows[i].used + EPOCH_BLOCK);
+		ck_assert_uint_gt(s->m.write_seq, s->m.persisted);
+		ck_assert_uint_eq(s->m.reserved_write_seq, s->m.write_seq);
+		free(s);
 	}
 }
 END_TEST
@@ -178,18 +178,17 @@ START_TEST(a_heartbeat_vouches_only_if_it_is_understood_and_of_this_generation)
 {
 	enum { UNDERSTOOD, UNKNOWN_LIST, EARLIER_GENERATION, DOUBTED, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = rebooted(3);
+		struct solo *s = rebooted(3);
 		struct heartbeat page = {
 		    .has_requests = true, .role_count = 1, .roles = {{.number = 1}}};
-		page.roles_id = b->m.roles_id + (c == UNKNOWN_LIST);
-		b->m.membership.peers[BETA].since =
-		    (struct stamp){1, c == EARLIER_GENERATION ? 2 : 1};
+		page.roles_id = s->m.roles_id + (c == UNKNOWN_LIST);
+		s->m.membership.peers[B].since = (struct stamp){1, c == EARLIER_GENERATION ? 2 : 1};
 		for (page.stamp = (struct stamp){1, 1}; page.stamp.seq <= 2; page.stamp.seq++)
-			epochs_hear(&b->step, BETA, &page, bench_at(0));
+			epochs_hear(&s->step, B, &page, solo_at(0));
 		if (c == DOUBTED)
-			epochs_doubt(&b->m);
-		ck_assert_msg(b->m.peers[BETA].vouches == (c == UNDERSTOOD), "case %d", c);
-		free(b);
+			epochs_doubt(&s->m);
+		ck_assert_msg(s->m.peers[B].vouches == (c == UNDERSTOOD), "case %d", c);
+		free(s);
 	}
 }
 END_TEST
@@ -204,44 +203,44 @@ START_TEST(the_epochs_of_unknown_roles_are_learned_as_one_number)
 	    {true, JUMP, 30, 20},  {false, 0, 30, 20},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = bench_new(3);
-		const struct role_report report = {.role = rows[i].is_known ? b->role->id : 99,
+		struct solo *s = solo_among(3);
+		const struct role_report report = {.role = rows[i].is_known ? s->role->id : 99,
 		                                   .top = rows[i].top};
-		epochs_begin(&b->m, rows[i].jump);
-		b->m.epoch_floor = 20;
-		epochs_hear_role(&b->step, &report, true);
-		ck_assert_uint_eq(b->m.epoch_floor, rows[i].floor);
-		free(b);
+		epochs_begin(&s->m, rows[i].jump);
+		s->m.epoch_floor = 20;
+		epochs_hear_role(&s->step, &report, true);
+		ck_assert_uint_eq(s->m.epoch_floor, rows[i].floor);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(so_are_those_of_a_role_for_which_the_table_has_no_room)
 {
-	struct bench *b = rebooted(3);
-	b->m.role_count = ROLES_MAX;
-	epochs_hear_role(&b->step, &(struct role_report){.role = 99, .top = 30}, true);
-	ck_assert_uint_eq(b->m.epoch_floor, 30);
-	free(b);
+	struct solo *s = rebooted(3);
+	s->m.role_count = ROLES_MAX;
+	epochs_hear_role(&s->step, &(struct role_report){.role = 99, .top = 30}, true);
+	ck_assert_uint_eq(s->m.epoch_floor, 30);
+	free(s);
 }
 END_TEST
 
 START_TEST(all_other_voters_suffice_early_unless_a_node_has_no_vote)
 {
-	struct bench *b = bench_new(3);
-	bench_remove_voter(b, THIRD);
-	ck_assert(!epochs_suffice(&b->m, 1, 0));
-	b->setup.members[THIRD].is_node = false;
-	ck_assert(epochs_suffice(&b->m, 1, 0));
-	free(b);
+	struct solo *s = solo_among(3);
+	solo_remove_voter(s, C);
+	ck_assert(!epochs_suffice(&s->m, 1, 0));
+	s->setup.members[C].is_node = false;
+	ck_assert(epochs_suffice(&s->m, 1, 0));
+	free(s);
 }
 END_TEST
 
 START_TEST(nobody_vouches_for_the_only_voter)
 {
-	struct bench *b = bench_new(1);
-	ck_assert(!epochs_suffice(&b->m, 0, 0));
-	free(b);
+	struct solo *s = solo_among(1);
+	ck_assert(!epochs_suffice(&s->m, 0, 0));
+	free(s);
 }
 END_TEST
 
@@ -249,16 +248,16 @@ START_TEST(after_the_abstention_two_of_four_vouch_if_they_are_of_the_same_voters
 {
 	enum { VOTER, NO_VOTER, OTHER_VOTERS, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = rebooted(4);
-		for (unsigned p = BETA; p <= THIRD; p++)
-			b->m.peers[p].vouches = b->m.peers[p].vouches_late = true;
-		b->m.peers[BETA].voters += c == OTHER_VOTERS;
+		struct solo *s = rebooted(4);
+		for (unsigned p = B; p <= C; p++)
+			s->m.peers[p].vouches = s->m.peers[p].vouches_late = true;
+		s->m.peers[B].voters += c == OTHER_VOTERS;
 		if (c == NO_VOTER)
-			bench_remove_voter(b, BETA);
-		epochs_update(bench_step(b, 3400));
-		ck_assert_uint_eq(b->m.epoch_jump, 0);
-		ck_assert_uint_eq(b->role->voter.top, c == VOTER ? 0 : JUMP);
-		free(b);
+			solo_remove_voter(s, B);
+		epochs_update(solo_step_at(s, 3400));
+		ck_assert_uint_eq(s->m.epoch_jump, 0);
+		ck_assert_uint_eq(s->role->voter.top, c == VOTER ? 0 : JUMP);
+		free(s);
 	}
 }
 END_TEST
@@ -267,29 +266,29 @@ START_TEST(a_member_waits_beyond_four_heartbeats_only_for_others_that_could_vouc
 {
 	enum { COULD, SILENT, RELEARNS, UNSURE, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = rebooted(3);
-		bench_report(b, THIRD, CLAIM_NONE, 0);
+		struct solo *s = rebooted(3);
+		solo_hear_claim(s, C, CLAIM_NONE, 0);
 		if (c != SILENT)
-			bench_report(b, BETA, CLAIM_NONE, 0);
-		b->m.peers[BETA].relearning = c == RELEARNS;
-		b->m.peers[BETA].state_id = c == RELEARNS ? STATE_ID_UNKNOWN : STATE_ID_INITIAL;
-		b->m.peers[BETA].unsure_epoch = c == UNSURE ? JUMP : 0;
-		epochs_update(bench_step(b, 799));
-		ck_assert_uint_eq(b->role->voter.top, 0);
-		epochs_update(bench_step(b, 800));
-		ck_assert_uint_eq(b->role->voter.top, c == COULD ? 0 : JUMP);
-		free(b);
+			solo_hear_claim(s, B, CLAIM_NONE, 0);
+		s->m.peers[B].relearning = c == RELEARNS;
+		s->m.peers[B].state_id = c == RELEARNS ? STATE_ID_UNKNOWN : STATE_ID_INITIAL;
+		s->m.peers[B].unsure_epoch = c == UNSURE ? JUMP : 0;
+		epochs_update(solo_step_at(s, 799));
+		ck_assert_uint_eq(s->role->voter.top, 0);
+		epochs_update(solo_step_at(s, 800));
+		ck_assert_uint_eq(s->role->voter.top, c == COULD ? 0 : JUMP);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(the_furthest_jump_of_any_member_is_to_be_reserved)
 {
-	struct bench *b = rebooted(3);
-	ck_assert_uint_eq(epochs_to_reserve(&b->m), JUMP);
-	b->m.peers[THIRD].needed_epoch = JUMP + 5;
-	ck_assert_uint_eq(epochs_to_reserve(&b->m), JUMP + 5);
-	free(b);
+	struct solo *s = rebooted(3);
+	ck_assert_uint_eq(epochs_to_reserve(&s->m), JUMP);
+	s->m.peers[C].needed_epoch = JUMP + 5;
+	ck_assert_uint_eq(epochs_to_reserve(&s->m), JUMP + 5);
+	free(s);
 }
 END_TEST
 

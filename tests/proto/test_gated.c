@@ -9,11 +9,11 @@
 #include <stdlib.h>
 
 #include "tests/proto/cluster.h"
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
-enum { HEARTBEAT_MS = 200, RELEASE_MS = 500, PROMISE_MS = 2550, GATED_MS = 2041, SETTLE_MS = 3000 };
+enum { PROMISE_MS = 2550, GATED_MS = 2041, SETTLE_MS = 3000 };
 
 static void tell_gate(struct cluster *c, bool stands)
 {
@@ -245,32 +245,32 @@ END_TEST
 
 START_TEST(only_a_claim_is_declared_gated_and_its_page_is_noted)
 {
-	struct bench *b = bench_new(3);
-	b->setup.roles[BENCH_ROLE].is_gated = true;
-	gated_hear(&b->m, role_bit(BENCH_ROLE));
-	ck_assert(!gated_is_declared(&b->m, BENCH_ROLE));
-	bench_claim(b, CLAIM_SEEKING, 0);
-	ck_assert(gated_is_declared(&b->m, BENCH_ROLE));
-	gated_sent(&b->m, BENCH_ROLE);
-	ck_assert_uint_eq(b->claim->gated_seq, b->m.seq);
-	free(b);
+	struct solo *s = solo_among(3);
+	s->setup.roles[CLAIM_ROLE].is_gated = true;
+	gated_hear(&s->m, role_bit(CLAIM_ROLE));
+	ck_assert(!gated_is_declared(&s->m, CLAIM_ROLE));
+	solo_claim(s, CLAIM_SEEKING, 0);
+	ck_assert(gated_is_declared(&s->m, CLAIM_ROLE));
+	gated_sent(&s->m, CLAIM_ROLE);
+	ck_assert_uint_eq(s->claim->gated_seq, s->m.seq);
+	free(s);
 }
 END_TEST
 
 START_TEST(a_lease_is_shortened_once_and_only_when_its_own_gate_falls)
 {
-	struct bench *b = bench_new(3);
-	b->setup.roles[BENCH_ROLE].is_gated = true;
-	bench_claim(b, CLAIM_HOLDING, 2000);
-	gated_resume(&b->m, BENCH_ROLE, true);
-	gated_hear(&b->m, role_bit(BENCH_ROLE));
-	ck_assert_int_eq(bench_ms(b->claim->lease_end), 2000);
+	struct solo *s = solo_among(3);
+	s->setup.roles[CLAIM_ROLE].is_gated = true;
+	solo_claim(s, CLAIM_HOLDING, 2000);
+	gated_resume(&s->m, CLAIM_ROLE, true);
+	gated_hear(&s->m, role_bit(CLAIM_ROLE));
+	ck_assert_int_eq(solo_ms(s->claim->lease_end), 2000);
 	for (int n = 0; n < 2; n++) {
-		gated_hear(&b->m, role_bit(0));
-		ck_assert_int_eq(bench_ms(b->claim->lease_end),
+		gated_hear(&s->m, role_bit(0));
+		ck_assert_int_eq(solo_ms(s->claim->lease_end),
 		                 2000 + GATED_RELEASE_MS - RELEASE_MS);
 	}
-	free(b);
+	free(s);
 }
 END_TEST
 

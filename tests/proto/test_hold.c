@@ -7,31 +7,31 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 /* An owner whose lease ends in a heartbeat. */
-static struct bench *about_to_expire(void)
+static struct solo *about_to_expire(void)
 {
-	struct bench *b = bench_new(3);
-	b->setup.roles[BENCH_ROLE].holds = true;
-	bench_claim(b, CLAIM_HOLDING, 200);
-	return b;
+	struct solo *s = solo_among(3);
+	s->setup.roles[CLAIM_ROLE].holds = true;
+	solo_claim(s, CLAIM_HOLDING, 200);
+	return s;
 }
 
 START_TEST(an_owner_that_is_alone_holds_from_a_heartbeat_before_the_end)
 {
 	enum { DUE, EARLY, NOT_CONFIGURED, RELEASING, NEEDS_PROOFS, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = about_to_expire();
+		struct solo *s = about_to_expire();
 		const int64_t end = c == EARLY ? 201 : 200;
-		bench_claim(b, c == RELEASING ? CLAIM_RELEASING : CLAIM_HOLDING, end);
-		b->setup.roles[BENCH_ROLE].holds = c != NOT_CONFIGURED;
-		b->claim->proven_epoch = c == NEEDS_PROOFS ? BENCH_EPOCH : 0;
-		hold_alone(&b->step, BENCH_ROLE);
-		ck_assert_msg(b->claim->is_held == (c == DUE), "case %d", c);
-		ck_assert_int_eq(bench_ms(b->claim->lease_end), c == DUE ? 2000 : end);
-		free(b);
+		solo_claim(s, c == RELEASING ? CLAIM_RELEASING : CLAIM_HOLDING, end);
+		s->setup.roles[CLAIM_ROLE].holds = c != NOT_CONFIGURED;
+		s->claim->proven_epoch = c == NEEDS_PROOFS ? CLAIM_EPOCH : 0;
+		hold_alone(&s->step, CLAIM_ROLE);
+		ck_assert_msg(s->claim->is_held == (c == DUE), "case %d", c);
+		ck_assert_int_eq(solo_ms(s->claim->lease_end), c == DUE ? 2000 : end);
+		free(s);
 	}
 }
 END_TEST
@@ -41,17 +41,17 @@ START_TEST(only_a_majority_that_could_vote_keeps_an_owner_from_holding)
 	enum { VOTES, SILENT, NO_VOTER, OTHER_VOTERS, ABSTAINS, RELEARNS, CASES };
 	for (int c = 0; c < CASES; c++) {
 		for (uint8_t p = 1; p <= 2; p++) {
-			struct bench *b = about_to_expire();
-			struct peer *peer = &b->m.peers[p];
-			peer->heard_at = bench_at(c == SILENT ? -1000 : -999);
+			struct solo *s = about_to_expire();
+			struct peer *peer = &s->m.peers[p];
+			peer->heard_at = solo_at(c == SILENT ? -1000 : -999);
 			peer->voters += c == OTHER_VOTERS;
 			peer->abstaining = c == ABSTAINS;
 			peer->relearning = c == RELEARNS;
 			if (c == NO_VOTER)
-				bench_remove_voter(b, p);
-			hold_alone(&b->step, BENCH_ROLE);
-			ck_assert_msg(b->claim->is_held == (c != VOTES), "case %d", c);
-			free(b);
+				solo_remove_voter(s, p);
+			hold_alone(&s->step, CLAIM_ROLE);
+			ck_assert_msg(s->claim->is_held == (c != VOTES), "case %d", c);
+			free(s);
 		}
 	}
 }
@@ -59,12 +59,12 @@ END_TEST
 
 START_TEST(a_held_lease_does_not_depend_on_the_gate)
 {
-	struct bench *b = about_to_expire();
-	b->claim->is_gated = true;
-	hold_alone(&b->step, BENCH_ROLE);
-	ck_assert_int_eq(bench_ms(member_lease_end(&b->m, BENCH_ROLE)), 2000);
-	ck_assert_int_eq(member_silent_after(&b->m, BENCH_ROLE).ns, span_ms(500).ns);
-	free(b);
+	struct solo *s = about_to_expire();
+	s->claim->is_gated = true;
+	hold_alone(&s->step, CLAIM_ROLE);
+	ck_assert_int_eq(solo_ms(member_lease_end(&s->m, CLAIM_ROLE)), 2000);
+	ck_assert_int_eq(member_silent_after(&s->m, CLAIM_ROLE).ns, span_ms(500).ns);
+	free(s);
 }
 END_TEST
 

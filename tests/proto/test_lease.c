@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "tests/proto/cluster.h"
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
@@ -281,23 +281,23 @@ START_TEST(a_claim_whose_proofs_are_not_needed_any_more_is_renewed_as_ever)
 END_TEST
 
 /* An owner with its own vote, whose lease ends at 100. */
-static struct bench *owner_among(uint8_t members)
+static struct solo *owner_among(uint8_t members)
 {
-	struct bench *b = bench_new(members);
-	bench_claim(b, CLAIM_HOLDING, 100);
-	ck_assert(lease_update(&b->step, BENCH_ROLE));
-	return b;
+	struct solo *s = solo_among(members);
+	solo_claim(s, CLAIM_HOLDING, 100);
+	ck_assert(lease_update(&s->step, CLAIM_ROLE));
+	return s;
 }
 
 /* `peer` has voted for the next page, which was sent at `sent` and declared this release. */
-static struct role_report *vote(struct bench *b, uint8_t peer, int64_t sent, int64_t release)
+static struct role_report *vote(struct solo *s, uint8_t peer, int64_t sent, int64_t release)
 {
-	struct role_report *report = &bench_report(b, peer, CLAIM_NONE, 0)->report;
-	sent_add(&b->m.sent, (struct sent){++b->m.seq, bench_at(sent), b->setup.timing.lease,
-	                                   span_ms(release)});
-	report->holder = b->m.self_id;
-	report->granted = BENCH_EPOCH;
-	report->by = (struct stamp){b->m.incarnation, b->m.seq};
+	struct role_report *report = &solo_hear_claim(s, peer, CLAIM_NONE, 0)->report;
+	sent_add(&s->m.sent,
+	         (struct sent){++s->m.seq, solo_at(sent), s->setup.timing.lease, span_ms(release)});
+	report->holder = s->m.self_id;
+	report->granted = CLAIM_EPOCH;
+	report->by = (struct stamp){s->m.incarnation, s->m.seq};
 	return report;
 }
 
@@ -305,13 +305,13 @@ START_TEST(a_vote_counts_only_for_this_claim_of_this_process)
 {
 	enum { VALID, OTHER_HOLDER, OTHER_EPOCH, OTHER_INCARNATION, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = owner_among(3);
-		struct role_report *report = vote(b, BETA, 0, 500);
+		struct solo *s = owner_among(3);
+		struct role_report *report = vote(s, B, 0, 500);
 		report->holder += c == OTHER_HOLDER;
 		report->granted -= c == OTHER_EPOCH;
 		report->by.incarnation -= c == OTHER_INCARNATION;
-		ck_assert_uint_eq(lease_votes(&b->step, BENCH_ROLE), c == VALID ? 2 : 1);
-		free(b);
+		ck_assert_uint_eq(lease_votes(&s->step, CLAIM_ROLE), c == VALID ? 2 : 1);
+		free(s);
 	}
 }
 END_TEST
@@ -320,13 +320,13 @@ START_TEST(the_own_vote_counts_only_while_it_is_promised_to_this_claim)
 {
 	enum { VALID, OTHER_HOLDER, OTHER_EPOCH, OVER, RELEARNS, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = owner_among(3);
-		b->role->voter.holder += c == OTHER_HOLDER;
-		b->role->voter.granted -= c == OTHER_EPOCH;
-		b->role->voter.until = bench_at(c == OVER ? 0 : 1000);
-		b->m.relearning = c == RELEARNS;
-		ck_assert_uint_eq(lease_votes(&b->step, BENCH_ROLE), c == VALID);
-		free(b);
+		struct solo *s = owner_among(3);
+		s->role->voter.holder += c == OTHER_HOLDER;
+		s->role->voter.granted -= c == OTHER_EPOCH;
+		s->role->voter.until = solo_at(c == OVER ? 0 : 1000);
+		s->m.relearning = c == RELEARNS;
+		ck_assert_uint_eq(lease_votes(&s->step, CLAIM_ROLE), c == VALID);
+		free(s);
 	}
 }
 END_TEST
@@ -342,30 +342,29 @@ START_TEST(of_other_generations_only_a_known_neighbour_counts)
 	    {0, 0, 1},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = owner_among(3);
-		vote(b, BETA, 0, 500);
-		b->m.membership.previous = rows[i].previous;
-		b->m.peers[BETA].voters = rows[i].of_voter;
-		ck_assert_uint_eq(lease_votes(&b->step, BENCH_ROLE), rows[i].votes);
-		free(b);
+		struct solo *s = owner_among(3);
+		vote(s, B, 0, 500);
+		s->m.membership.previous = rows[i].previous;
+		s->m.peers[B].voters = rows[i].of_voter;
+		ck_assert_uint_eq(lease_votes(&s->step, CLAIM_ROLE), rows[i].votes);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(only_an_owner_counts_a_majority_of_the_next_generation)
 {
-	enum { FOURTH = THIRD + 1 };
 	enum { OWNER, SEEKER, REMOVED_VOTER, NO_SUCCESSOR, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = owner_among(4);
-		b->claim->state = c == SEEKER ? CLAIM_SEEKING : CLAIM_HOLDING;
-		b->setup.members[THIRD].votes = false;
-		b->m.membership.successor_voters = setup_voters(&b->setup);
-		b->m.membership.successor = c == NO_SUCCESSOR ? 0 : 55;
-		vote(b, c == REMOVED_VOTER ? THIRD : FOURTH, 0, 500);
-		ck_assert(lease_update(&b->step, BENCH_ROLE));
-		ck_assert_int_eq(bench_ms(b->claim->lease_end), c == OWNER ? 2000 : 100);
-		free(b);
+		struct solo *s = owner_among(4);
+		s->claim->state = c == SEEKER ? CLAIM_SEEKING : CLAIM_HOLDING;
+		s->setup.members[C].votes = false;
+		s->m.membership.successor_voters = setup_voters(&s->setup);
+		s->m.membership.successor = c == NO_SUCCESSOR ? 0 : 55;
+		vote(s, c == REMOVED_VOTER ? C : D, 0, 500);
+		ck_assert(lease_update(&s->step, CLAIM_ROLE));
+		ck_assert_int_eq(solo_ms(s->claim->lease_end), c == OWNER ? 2000 : 100);
+		free(s);
 	}
 }
 END_TEST
@@ -378,13 +377,13 @@ START_TEST(the_release_is_the_shortest_that_any_vote_was_given_for)
 	    {300, 300}, {900, 500}, /* the own vote: the disk does not know of 900 yet */
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = owner_among(3);
-		b->m.timing.release = span_ms(900);
-		vote(b, BETA, 0, rows[i].of_peer);
-		ck_assert(lease_update(&b->step, BENCH_ROLE));
-		ck_assert_int_eq(member_release_limit(&b->m, BENCH_ROLE).ns,
+		struct solo *s = owner_among(3);
+		s->m.timing.release = span_ms(900);
+		vote(s, B, 0, rows[i].of_peer);
+		ck_assert(lease_update(&s->step, CLAIM_ROLE));
+		ck_assert_int_eq(member_release_limit(&s->m, CLAIM_ROLE).ns,
 		                 span_ms(rows[i].limit).ns);
-		free(b);
+		free(s);
 	}
 }
 END_TEST
@@ -401,30 +400,30 @@ START_TEST(a_lease_needs_the_gate_until_votes_cover_it_and_its_whole_release)
 	    {-1, 500, false, false},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = owner_among(3);
-		bench_claim(b, CLAIM_HOLDING, 2000);
-		b->claim->is_gated = rows[i].was_gated;
-		vote(b, BETA, rows[i].sent, rows[i].release);
-		ck_assert(lease_update(&b->step, BENCH_ROLE));
-		ck_assert_int_eq(b->claim->is_gated, rows[i].is_gated);
-		free(b);
+		struct solo *s = owner_among(3);
+		solo_claim(s, CLAIM_HOLDING, 2000);
+		s->claim->is_gated = rows[i].was_gated;
+		vote(s, B, rows[i].sent, rows[i].release);
+		ck_assert(lease_update(&s->step, CLAIM_ROLE));
+		ck_assert_int_eq(s->claim->is_gated, rows[i].is_gated);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(one_of_two_nodes_relies_on_its_own_vote_when_the_partner_is_half_a_lease_late)
 {
-	struct bench *b = owner_among(2);
-	b->setup.is_pair = b->m.pair.is_current = true;
-	vote(b, BETA, -1000, 300);
-	ck_assert(lease_update(&b->step, BENCH_ROLE));
-	ck_assert_int_eq(bench_ms(b->claim->lease_end), 1000);
-	ck_assert_int_eq(b->m.pair.own_until.ns, INSTANT_PAST.ns);
-	ck_assert(lease_update(bench_step(b, 1), BENCH_ROLE));
-	ck_assert_int_eq(bench_ms(b->claim->lease_end), 2001);
-	ck_assert_int_eq(member_release_limit(&b->m, BENCH_ROLE).ns, span_ms(500).ns);
-	ck_assert_int_eq(b->m.pair.own_until.ns, b->role->voter.until.ns);
-	free(b);
+	struct solo *s = owner_among(2);
+	s->setup.is_pair = s->m.pair.is_current = true;
+	vote(s, B, -1000, 300);
+	ck_assert(lease_update(&s->step, CLAIM_ROLE));
+	ck_assert_int_eq(solo_ms(s->claim->lease_end), 1000);
+	ck_assert_int_eq(s->m.pair.own_until.ns, INSTANT_PAST.ns);
+	ck_assert(lease_update(solo_step_at(s, 1), CLAIM_ROLE));
+	ck_assert_int_eq(solo_ms(s->claim->lease_end), 2001);
+	ck_assert_int_eq(member_release_limit(&s->m, CLAIM_ROLE).ns, span_ms(500).ns);
+	ck_assert_int_eq(s->m.pair.own_until.ns, s->role->voter.until.ns);
+	free(s);
 }
 END_TEST
 
@@ -432,17 +431,17 @@ START_TEST(a_lease_rests_on_a_page_once_a_majority_has_voted_for_that_page)
 {
 	enum { VOTED, EARLIER_PAGE, EARLIER_PROCESS, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = owner_among(3);
-		vote(b, THIRD, 0, 500);
-		const struct stamp page = vote(b, BETA, 0, 500)->by;
-		b->role->voter.by = page;
-		b->role->voter.by.seq -= c == EARLIER_PAGE;
-		b->role->voter.by.incarnation -= c == EARLIER_PROCESS;
-		ck_assert_msg(lease_rests_on(&b->step, BENCH_ROLE, page.seq) == (c == VOTED),
+		struct solo *s = owner_among(3);
+		vote(s, C, 0, 500);
+		const struct stamp page = vote(s, B, 0, 500)->by;
+		s->role->voter.by = page;
+		s->role->voter.by.seq -= c == EARLIER_PAGE;
+		s->role->voter.by.incarnation -= c == EARLIER_PROCESS;
+		ck_assert_msg(lease_rests_on(&s->step, CLAIM_ROLE, page.seq) == (c == VOTED),
 		              "case %d", c);
 		/* From then on the earlier vote of the third does not count. */
-		ck_assert_uint_eq(lease_votes(&b->step, BENCH_ROLE), c == VOTED ? 2 : 3);
-		free(b);
+		ck_assert_uint_eq(lease_votes(&s->step, CLAIM_ROLE), c == VOTED ? 2 : 3);
+		free(s);
 	}
 }
 END_TEST
@@ -450,15 +449,15 @@ END_TEST
 START_TEST(a_proof_concerns_one_ownership_including_its_release)
 {
 	for (enum claim_state state = CLAIM_NONE; state <= CLAIM_RELEASING; state++) {
-		struct bench *b = bench_new(3);
-		ck_assert(!lease_needs_proofs(b->claim));
-		bench_claim(b, state, 1000);
-		lease_prove(&b->step, BENCH_ROLE, BENCH_EPOCH, bench_at(0));
-		lease_prove(&b->step, BENCH_ROLE, BENCH_EPOCH - 1, INSTANT_NEVER);
-		ck_assert_int_eq(lease_needs_proofs(b->claim), state >= CLAIM_HOLDING);
-		b->claim->epoch++;
-		ck_assert(!lease_needs_proofs(b->claim));
-		free(b);
+		struct solo *s = solo_among(3);
+		ck_assert(!lease_needs_proofs(s->claim));
+		solo_claim(s, state, 1000);
+		lease_prove(&s->step, CLAIM_ROLE, CLAIM_EPOCH, solo_at(0));
+		lease_prove(&s->step, CLAIM_ROLE, CLAIM_EPOCH - 1, INSTANT_NEVER);
+		ck_assert_int_eq(lease_needs_proofs(s->claim), state >= CLAIM_HOLDING);
+		s->claim->epoch++;
+		ck_assert(!lease_needs_proofs(s->claim));
+		free(s);
 	}
 }
 END_TEST

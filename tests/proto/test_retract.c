@@ -9,11 +9,11 @@
 
 #include "proto/lease/clock_correction.h"
 #include "tests/proto/cluster.h"
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, THIRD };
-enum { PROMISE_MS = 2551, RELEASE_MS = 500, STEP_MS = 10 };
+enum { PROMISE_MS = 2551, STEP_MS = 10 };
 
 static struct cluster *with_slow_release(bool has_watchdog)
 {
@@ -198,72 +198,71 @@ START_TEST(an_expiry_is_reported_only_during_the_forced_release)
 {
 	enum { EXPIRED, RELEASED, NOT_FORCED, BEFORE_THE_END, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = bench_new(3);
-		b->setup.has_watchdog = true;
-		bench_claim(b, c == RELEASED ? CLAIM_NONE : CLAIM_RELEASING, 1000);
-		b->claim->forced = c != NOT_FORCED;
-		const struct instant now = bench_at(c == BEFORE_THE_END ? 999 : 1000);
-		ck_assert_msg(retract_is_offered(&b->m, BENCH_ROLE, now) == (c == EXPIRED),
+		struct solo *s = solo_among(3);
+		s->setup.has_watchdog = true;
+		solo_claim(s, c == RELEASED ? CLAIM_NONE : CLAIM_RELEASING, 1000);
+		s->claim->forced = c != NOT_FORCED;
+		const struct instant now = solo_at(c == BEFORE_THE_END ? 999 : 1000);
+		ck_assert_msg(retract_is_offered(&s->m, CLAIM_ROLE, now) == (c == EXPIRED),
 		              "case %d", c);
-		free(b);
+		free(s);
 	}
 }
 END_TEST
 
-/* At 2000, when it has just renewed a promise of 3000 ms to beta. */
-static struct bench *promised_to_beta(void)
+/* At 2000, when it has just renewed a promise of 3000 ms to B. */
+static struct solo *promised_to_b(void)
 {
-	struct bench *b = bench_new(3);
-	bench_step(b, 2000);
-	b->role->voter = (struct voter){.holder = b->setup.members[BETA].id,
-	                                .granted = BENCH_EPOCH,
+	struct solo *s = solo_among(3);
+	solo_step_at(s, 2000);
+	s->role->voter = (struct voter){.holder = s->setup.members[B].id,
+	                                .granted = CLAIM_EPOCH,
 	                                .by = {1, 1},
-	                                .renewed_at = bench_at(2000),
-	                                .until = bench_at(5000)};
-	b->role->last_promise = span_ms(3000);
-	b->role->firm_until = bench_at(0);
-	return b;
+	                                .renewed_at = solo_at(2000),
+	                                .until = solo_at(5000)};
+	s->role->last_promise = span_ms(3000);
+	s->role->firm_until = solo_at(0);
+	return s;
 }
 
 START_TEST(what_was_promised_to_another_claim_or_process_is_firm)
 {
 	enum { SAME, OTHER_HOLDER, OTHER_EPOCH, OTHER_PROCESS, CASES };
 	for (int c = 0; c < CASES; c++) {
-		struct bench *b = promised_to_beta();
-		const struct bid bid = {.claimant =
-		                            b->setup.members[c == OTHER_HOLDER ? THIRD : BETA].id,
-		                        .epoch = c == OTHER_EPOCH ? BENCH_EPOCH + 1 : BENCH_EPOCH,
+		struct solo *s = promised_to_b();
+		const struct bid bid = {.claimant = s->setup.members[c == OTHER_HOLDER ? C : B].id,
+		                        .epoch = c == OTHER_EPOCH ? CLAIM_EPOCH + 1 : CLAIM_EPOCH,
 		                        .by = {c == OTHER_PROCESS ? 2 : 1, 2},
 		                        .promise = span_ms(3000)};
-		retract_note_vote(b->role, &b->role->voter, &bid);
-		ck_assert_int_eq(bench_ms(b->role->firm_until), c == SAME ? 0 : 5000);
-		free(b);
+		retract_note_vote(s->role, &s->role->voter, &bid);
+		ck_assert_int_eq(solo_ms(s->role->firm_until), c == SAME ? 0 : 5000);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(a_page_without_an_echo_takes_nothing_back)
 {
-	struct bench *b = promised_to_beta();
-	bench_report(b, BETA, CLAIM_RELEASING, BENCH_EPOCH)->report.expired = true;
-	retract_hear(&b->step, BENCH_ROLE, BETA, INSTANT_PAST);
-	ck_assert_int_eq(bench_ms(b->role->voter.until), 5000);
-	free(b);
+	struct solo *s = promised_to_b();
+	solo_hear_claim(s, B, CLAIM_RELEASING, CLAIM_EPOCH)->report.expired = true;
+	retract_hear(&s->step, CLAIM_ROLE, B, INSTANT_PAST);
+	ck_assert_int_eq(solo_ms(s->role->voter.until), 5000);
+	free(s);
 }
 END_TEST
 
 START_TEST(an_expired_claim_holds_nobody_back_and_the_end_of_its_promise_is_announced)
 {
-	struct bench *b = promised_to_beta();
-	struct peer_role_report *heard = bench_report(b, BETA, CLAIM_RELEASING, BENCH_EPOCH);
+	struct solo *s = promised_to_b();
+	struct peer_role_report *heard = solo_hear_claim(s, B, CLAIM_RELEASING, CLAIM_EPOCH);
 	heard->report.expired = true;
-	retract_hear(&b->step, BENCH_ROLE, BETA, bench_at(100));
-	ck_assert_int_eq(bench_ms(heard->fresh_until), 2000);
-	retract_update(bench_step(b, 3099), BENCH_ROLE);
-	ck_assert(!b->m.changed);
-	retract_update(bench_step(b, 3100), BENCH_ROLE);
-	ck_assert(b->m.changed);
-	free(b);
+	retract_hear(&s->step, CLAIM_ROLE, B, solo_at(100));
+	ck_assert_int_eq(solo_ms(heard->fresh_until), 2000);
+	retract_update(solo_step_at(s, 3099), CLAIM_ROLE);
+	ck_assert(!s->m.changed);
+	retract_update(solo_step_at(s, 3100), CLAIM_ROLE);
+	ck_assert(s->m.changed);
+	free(s);
 }
 END_TEST
 

@@ -7,12 +7,12 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "tests/proto/lease_bench.h"
+#include "tests/proto/solo.h"
 #include "tests/suite.h"
 
-static void set_timing(struct bench *b, int64_t lease, int64_t release)
+static void set_timing(struct solo *s, int64_t lease, int64_t release)
 {
-	member_set_timing(&b->m, (struct timing){span_ms(200), span_ms(lease), span_ms(release)});
+	member_set_timing(&s->m, (struct timing){span_ms(200), span_ms(lease), span_ms(release)});
 }
 
 START_TEST(a_longer_promise_is_not_asked_for_in_the_second_half_of_a_lease)
@@ -32,25 +32,25 @@ START_TEST(a_longer_promise_is_not_asked_for_in_the_second_half_of_a_lease)
 	    {CLAIM_HOLDING, 999, 2100, 401, 2000},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = bench_new(3);
-		bench_claim(b, rows[i].state, rows[i].left);
-		set_timing(b, rows[i].lease, rows[i].release);
-		ck_assert_int_eq(declared_timing(&b->m, bench_at(0)).lease.ns,
+		struct solo *s = solo_among(3);
+		solo_claim(s, rows[i].state, rows[i].left);
+		set_timing(s, rows[i].lease, rows[i].release);
+		ck_assert_int_eq(declared_timing(&s->m, solo_at(0)).lease.ns,
 		                 span_ms(rows[i].declared).ns);
-		free(b);
+		free(s);
 	}
 }
 END_TEST
 
 START_TEST(until_a_timing_is_stored_the_own_vote_is_for_the_shorter_one)
 {
-	struct bench *b = bench_new(3);
-	b->m.longest_on_disk = span_ms(1000);
-	set_timing(b, 4000, 500);
-	ck_assert_int_eq(declared_to_self(&b->m).lease.ns, span_ms(2000).ns);
-	set_timing(b, 1500, 500);
-	ck_assert_int_eq(declared_to_self(&b->m).lease.ns, span_ms(1500).ns);
-	free(b);
+	struct solo *s = solo_among(3);
+	s->m.longest_on_disk = span_ms(1000);
+	set_timing(s, 4000, 500);
+	ck_assert_int_eq(declared_to_self(&s->m).lease.ns, span_ms(2000).ns);
+	set_timing(s, 1500, 500);
+	ck_assert_int_eq(declared_to_self(&s->m).lease.ns, span_ms(1500).ns);
+	free(s);
 }
 END_TEST
 
@@ -66,15 +66,15 @@ START_TEST(a_longer_timing_counts_as_granted_when_every_lease_shows_it)
 	    {1000, 900, 1000, 500, true}, /* not longer */
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = bench_new(3);
-		bench_claim(b, CLAIM_HOLDING, rows[i].left);
-		b->claim->release_limit = span_ms(rows[i].release_limit);
-		set_timing(b, rows[i].lease, rows[i].release);
-		declared_update(&b->step);
-		const struct timing expected = rows[i].is_granted ? b->m.timing : b->setup.timing;
-		ck_assert_int_eq(b->m.granted.lease.ns, expected.lease.ns);
-		ck_assert_int_eq(b->m.granted.release.ns, expected.release.ns);
-		free(b);
+		struct solo *s = solo_among(3);
+		solo_claim(s, CLAIM_HOLDING, rows[i].left);
+		s->claim->release_limit = span_ms(rows[i].release_limit);
+		set_timing(s, rows[i].lease, rows[i].release);
+		declared_update(&s->step);
+		const struct timing expected = rows[i].is_granted ? s->m.timing : s->setup.timing;
+		ck_assert_int_eq(s->m.granted.lease.ns, expected.lease.ns);
+		ck_assert_int_eq(s->m.granted.release.ns, expected.release.ns);
+		free(s);
 	}
 }
 END_TEST
@@ -92,13 +92,13 @@ START_TEST(a_member_is_not_replaced_while_resources_start_or_stop)
 	    {CLAIM_RELEASING, PHASE_STOPPING, false, false},
 	};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct bench *b = bench_new(3);
-		bench_claim(b, rows[i].state, 2000);
-		b->role->phase = rows[i].phase;
-		b->claim->policy.failure_due = rows[i].has_failed;
-		ck_assert_int_eq(member_may_be_replaced(&b->m, bench_at(0)),
+		struct solo *s = solo_among(3);
+		solo_claim(s, rows[i].state, 2000);
+		s->role->phase = rows[i].phase;
+		s->claim->policy.failure_due = rows[i].has_failed;
+		ck_assert_int_eq(member_may_be_replaced(&s->m, solo_at(0)),
 		                 rows[i].may_be_replaced);
-		free(b);
+		free(s);
 	}
 }
 END_TEST
