@@ -53,13 +53,14 @@ void voters_begin(struct world *world, uint8_t h)
 bool voters_are_outdated(const struct world *world, uint8_t h)
 {
 	return world->check.voters.is_split &&
-	       world->hosts[h].disk.now.succession.id.force < world->check.voters.split_force;
+	       world->hosts[h].disk.now.succession.id.force < world->check.voters.stored_force;
 }
 
 static void end_split(struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		if (!world->plan.members[h].is_passive && voters_are_outdated(world, h))
+		if (!world->plan.members[h].is_passive &&
+		    world->hosts[h].disk.now.succession.id.force < world->check.voters.split_force)
 			return;
 	world->check.voters.is_split = false;
 }
@@ -134,6 +135,8 @@ void voters_written(struct world *world, uint8_t h)
 	if (!succession_is_sound(&disk->succession, &disk->voters))
 		check_violation(world, "%s stores a generation that cannot be",
 		                story_host(world, h));
+	if (entered.id.force == check->split_force)
+		check->stored_force = check->split_force;
 	end_split(world);
 	if (world->plan.is_pair)
 		check_pair(world);

@@ -32,6 +32,7 @@ struct voters_check {
 	} seen[VOTERS_SEEN_MAX];
 	unsigned forced;
 	uint32_t last_force, split_force; /* the last that was typed; and with the others off */
+	uint32_t stored_force;            /* the last with the others off that has reached a disk */
 	uint16_t must_join; /* hosts that were off for it, and have not started since */
 	bool is_split;      /* one started without --join, and not all have followed yet */
 	bool is_outdated[MEMBERS_MAX][WORLD_ROLES_MAX]; /* see check.c */
