@@ -397,12 +397,12 @@ MUTANTS = [
         killers=("proto/lease",)),
     Mutant(
         "hearsay-does-not-age", "proto/lease/clock_correction.c",
-        "count_as_earlier(&peer->roles[r].fresh_until, missed);", "(void)missed;",
+        "instant_shift(peer->roles[r].fresh_until, -missed.ns)", "peer->roles[r].fresh_until",
         "what was heard before a standstill is as old as it is",
         killers=("proto/clock_pause",)),
     Mutant(
         "peers-do-not-age", "proto/lease/clock_correction.c",
-        "count_as_earlier(&peer->fresh_until, missed);", "(void)missed;",
+        "instant_shift(peer->fresh_until, -missed.ns)", "peer->fresh_until",
         "who was heard before a standstill is as long silent as it was",
         killers=("proto/clock_pause",)),
     Mutant(

@@ -99,8 +99,7 @@ PASSIVE = [
         "a page says nothing about a vote that is newer", killers=("sim:passive",)),
     Mutant(
         "witness-missing-vote-counts", "proto/witness/passive.c",
-        "\tif (passive_is_missing(step->m, r))\n"
-        "\t\treturn may_start_over(step, w, r, missing_since(step->m, w, r));\n", "",
+        "\tif (passive_is_missing(step->m, r))\n", "\tif (false)\n",
         "a role that the witness knows nothing of has no vote there",
         killers=("proto/passive_harm",)),
     Mutant(
