@@ -77,6 +77,13 @@ static bool describe_failure(struct survey *survey, const char *members, char ou
 	return survives;
 }
 
+static const char *vote_word(const cJSON *member)
+{
+	const bool waits = json_is(member, "abstaining") || json_is(member, "relearning");
+
+	return !json_is(member, "votes") ? "no" : waits && turns_is_up(member) ? "later" : "yes";
+}
+
 /* False: its failure would be an outage. */
 static bool print_member(struct survey *survey, const cJSON *member)
 {
@@ -87,7 +94,7 @@ static bool print_member(struct survey *survey, const cJSON *member)
 
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
-	paint_cell(paint, PAINT_PLAIN, json_is(member, "votes") ? "yes" : "no", VOTE_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, vote_word(member), VOTE_WIDTH);
 	paint_cell(paint, turns_is_up(member) ? PAINT_GOOD : PAINT_BAD,
 	           json_string(member, "state", "?"), STATE_WIDTH);
 	paint_rest(paint, survives ? PAINT_PLAIN : PAINT_WARN, text,

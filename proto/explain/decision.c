@@ -62,7 +62,8 @@ const char *obstacle_remedy(enum obstacle obstacle)
 {
 	static const char *const remedies[OBSTACLES] = {
 	    [OBSTACLE_DISARMED] = "run `failoverd maintenance --cluster --end`",
-	    [OBSTACLE_RELEARNING] = "start and connect all members, so that they admit this one",
+	    [OBSTACLE_RELEARNING] = "start and connect all members, so that they admit this one; "
+				    "if they are lost, see `failoverd help force-quorum`",
 	    [OBSTACLE_FENCE_FAILED] = "repair the fence agent, or start the last owner again",
 	    [OBSTACLE_NO_FENCE] = "add a [fence] section for the last owner, or start it again",
 	};

@@ -149,7 +149,8 @@ class Cluster(Faults, base.Cluster):
                 **({"capacity": self.capacities[member.name]}
                    if member.name in self.capacities else {}),
                 **({"votes": 0} if member.name in self.voteless else {})})
-        text += "".join(section(*head, values) for head, values in self._sections.items())
+        text += "".join(section(*head, values) for head, values in self._sections.items()
+                        if head[0] != "fence" or head[1] not in self.unlisted)
         nodes = [name for name in self.nodes if name not in self.unlisted]
         self.configuration = text + "".join(role.text(nodes) for role in self.roles)
         for name in names or self.members:

@@ -151,6 +151,41 @@ def test_a_failed_agent_leaves_the_role_where_it_was(plugs):
     lab.cluster.wait_all_agree()
 
 
+def test_status_shows_an_agent_that_failed_during_maintenance(plugs):
+    lab = plugs()
+    lab.set_mode("fail")
+    lab.cluster.must("beta", "maintenance", "--cluster")
+    lab.cluster.power_off("alpha")
+    assert lab.cluster.command("beta", "start", "web", "--timeout", "3s")[0] != 0
+    assert any("fencing alpha failed" in text and "cannot log in" in text
+               for text in lab.cluster.status("beta").json["warnings"])
+
+
+def test_an_owner_that_was_not_fenced_leaves_the_file_only_by_force(plugs):
+    lab = plugs(nodes=3, witnesses=0)
+    cluster = lab.cluster
+    lab.set_mode("fail")
+    cluster.power_off("alpha")
+    cluster.wait_log("beta", "alpha could not be fenced")
+    cluster.unlisted.add("alpha")
+    for name in ("beta", "gamma"):
+        cluster.write_configuration(name)
+        code, _, err = cluster.command(name, "reload")
+        assert code == 1 and "alpha may still run web" in err, err
+        cluster.must(name, "reload", "--force")
+    cluster.wait_up("web")
+
+
+def test_advice_on_a_vote_that_is_stuck_keeps_the_quorum(plugs):
+    cluster = plugs(nodes=5, witnesses=0).cluster
+    for name in cluster.nodes[3:]:
+        cluster.power_off(name)
+    cluster.switch.lose("alpha", "out", ["gamma"], 100)
+    cluster.wait_for(lambda: any(text.endswith("reconnect the two, or bring another voter back")
+                                 for text in cluster.status("beta").json["warnings"]),
+                     lambda: cluster.command("beta", "status")[1])
+
+
 def test_who_is_heard_again_is_not_switched_off(plugs):
     lab = plugs()
     lab.cluster.isolate("alpha")

@@ -65,6 +65,7 @@ In any case, commands that the new voters do not know of are lost.
         for name in ("alpha", "beta"):
             cluster.power_on(name, start=False)
         cluster.start("alpha", "beta", words=["--join"])
+    assert re.search(r"^alpha +node +later ", cluster.command("alpha", "quorum")[1], re.M)
     with calm(cluster, seconds=0):
         cluster.heal()
         cluster.wait_voters(*cluster.nodes)

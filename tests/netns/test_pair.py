@@ -143,6 +143,20 @@ def test_a_node_that_shuts_down_is_not_fenced(pair, leaver, other):
     assert pair.asked() == []
 
 
+@pytest.mark.parametrize("before, remedy", [
+    ("drain beta", "resume beta"), ("maintenance --cluster", "maintenance --cluster --end")])
+def test_a_node_that_does_not_fence_names_the_command_that_lets_it(pair, before, remedy):
+    cluster = pair.cluster
+    cluster.must("beta", *before.split())
+    cluster.power_off("alpha")
+    cluster.wait_for(lambda: any(text.endswith(f"run `failoverd {remedy}`")
+                                 for text in cluster.status("beta").json["warnings"]), "the advice")
+    cluster.must("beta", *remedy.split())
+    pair.wait_asked("alpha")
+    pair.confirm("alpha")
+    cluster.wait_up("web", "beta")
+
+
 def test_a_new_worker_goes_on_with_the_fencing(pair):
     cluster = pair.cluster
     cluster.power_off("alpha")

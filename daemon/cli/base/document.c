@@ -71,7 +71,8 @@ void view_store(const cJSON *member, char *out, unsigned size)
 		               : is_needed ? "; needed now"
 		                           : "");
 	else
-		(void)snprintf(out, size, "%s", health);
+		(void)snprintf(out, size, "%s",
+		               json_is(member, "votes") ? health : "not read; no vote");
 }
 
 const char *view_missing(const cJSON *role)

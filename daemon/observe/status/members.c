@@ -42,6 +42,8 @@ static void add_fencing(cJSON *member, cJSON *warnings, const struct status_sour
 	}
 	if (run->is_running)
 		json_sentence(warnings, "%s is being fenced", setup->name);
+	else if (run->is_known && !run->is_off && from->member->peers[index].fencing.failures > 0)
+		json_sentence(warnings, "fencing %s failed: %s", setup->name, run->text);
 }
 
 /* --- a passive witness */

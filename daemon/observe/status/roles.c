@@ -246,6 +246,22 @@ static uint8_t drained_node(const struct role_view *view)
 	return drained;
 }
 
+static void advise_on_stale_vote(cJSON *warnings, const struct member *member, const char *role,
+                                 struct stale_vote stale)
+{
+	const char *holder = member->setup->members[stale.holder].name;
+	char remedy[2 * NAME_BYTES] = "bring another voter back";
+	struct membership_view voters;
+
+	member_view_membership(member, member->now, &voters);
+	if (voters.spare > 0 || (voters.present >> stale.holder & 1) == 0)
+		(void)snprintf(remedy, sizeof remedy, "switch %s off", holder);
+	json_sentence(warnings,
+	              "%s keeps its vote for %s with %s, which it does not hear: "
+	              "reconnect the two, or %s",
+	              member->setup->members[stale.voter].name, role, holder, remedy);
+}
+
 /* What ends the wait of a role that has a quorum and no owner. */
 static void advise(cJSON *warnings, const struct status_sources *from, const char *name,
                    const struct role_view *view)
@@ -261,11 +277,7 @@ static void advise(cJSON *warnings, const struct status_sources *from, const cha
 		json_sentence(warnings, "to give %s an owner, run `failoverd resume %s`", name,
 		              members[drained_node(view)].name);
 	else if (stale.voter != NO_MEMBER)
-		json_sentence(warnings,
-		              "%s keeps its vote for %s with %s, which it does not hear: "
-		              "reconnect the two, or switch %s off",
-		              members[stale.voter].name, name, members[stale.holder].name,
-		              members[stale.holder].name);
+		advise_on_stale_vote(warnings, from->member, name, stale);
 }
 
 /* --- what one more failure would do */

@@ -166,9 +166,16 @@ static void advise(cJSON *warnings, const struct member *member, const struct me
 		return;
 	if (self.quorum || self.relearning || view->is_closed || view->succession->is_joining)
 		return;
-	json_sentence(warnings,
-	              "to regain quorum, start or reconnect the other voters; if they are "
-	              "lost, see `failoverd help force-quorum`");
+	if (view->pair == PAIR_READY && self.disarmed_for.ns > 0)
+		json_sentence(warnings, "to have the other node fenced, %s",
+		              obstacle_remedy(OBSTACLE_DISARMED));
+	else if (view->pair == PAIR_READY && member->paused)
+		json_sentence(warnings, "to have the other node fenced, run `failoverd resume %s`",
+		              member->setup->members[member->setup->self].name);
+	else
+		json_sentence(warnings,
+		              "to regain quorum, start or reconnect the other voters; if they are "
+		              "lost, see `failoverd help force-quorum`");
 }
 
 void status_voters(cJSON *to, const struct status_health *health, const struct member *member,
