@@ -323,21 +323,23 @@ static bool forgets_stray(const struct config *before, const struct config *afte
 	return false;
 }
 
-/* The votes for a node that has left the file expire, as nobody can fence it any more. */
-static bool skips_fencing(const struct setup *before, const struct setup *after,
-                          const cJSON *status, char why[RELOAD_WHY_BYTES])
+/* The votes for a node that has left the file expire, as nobody can fence it any more. A vote that
+ * has outlasted its promise waits for fencing, whatever the new file says. */
+static bool skips_fencing(const struct setup *after, const cJSON *status,
+                          char why[RELOAD_WHY_BYTES])
 {
-	for (uint8_t r = 0; r < before->role_count; r++) {
-		const cJSON *role = json_named(json_get(status, "roles"), before->roles[r].name);
-		const char *holder = json_string(json_get(role, "vote"), "holder", NULL);
+	for (uint8_t r = 0; r < after->role_count; r++) {
+		const cJSON *vote =
+		    json_get(json_named(json_get(status, "roles"), after->roles[r].name), "vote");
+		const char *holder = json_string(vote, "holder", NULL);
 
-		if (!before->roles[r].fences || holder == NULL ||
-		    setup_member_of(after, name_id(holder)) != NO_MEMBER)
+		if (holder == NULL || setup_member_of(after, name_id(holder)) != NO_MEMBER ||
+		    (!after->roles[r].fences && json_double(vote, "promised_ms") > 0))
 			continue;
 		(void)snprintf(why, RELOAD_WHY_BYTES,
 		               "%s may still run %s, and the new file lacks it, so the role would "
 		               "start without fencing: make sure that %s is off",
-		               holder, before->roles[r].name, holder);
+		               holder, after->roles[r].name, holder);
 		return true;
 	}
 	return false;
@@ -361,7 +363,7 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		if (is_heard(status, after->setup.members[i].name) &&
 		    cut_off_is(before, after, i, why))
 			return true;
-	return skips_fencing(&before->setup, &after->setup, status, why) ||
+	return skips_fencing(&after->setup, status, why) ||
 	       forgets_stray(before, after, status, why);
 }
 
