@@ -11,7 +11,7 @@ computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contra
 	mutants sim search)
 waiting_ci=(systemd sanitizers windows netns chaos)
 computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
-	sanitizers-pure windows-pure)
+	sanitizers-pure windows-pure mutants-generated)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
 	mixed chaos mutants packages vm versions stores agents)
 
@@ -35,6 +35,7 @@ packages_of() {
 	case $1 in
 	unit-pure | golden | scenario | sim | clang | fuzz | sanitizers-pure | gate_silence | tidy) ;;
 	search) ;;
+	mutants-generated) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
 	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
@@ -160,6 +161,14 @@ part_mutants() {
 	[ "$set" != ci ] || which=(--pure)
 	python3 tests/mutants/mutants.py ${which[@]+"${which[@]}"} >>"$log" 2>&1
 	tally $? mutants "$log"
+}
+
+part_mutants-generated() {
+	if /usr/bin/python3 tests/mutants/generated.py >>"$log" 2>&1; then
+		report 1 0 0
+	else
+		fail
+	fi
 }
 
 # --- clang
