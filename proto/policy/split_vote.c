@@ -7,8 +7,10 @@
  * voters alone.
  *
  * Two that do not hear each other learn of the split from the voters. They know nothing of each
- * other's rank, so their ids are the tie-break. One gives way only if it cannot win this epoch any
- * more: a voter that lies about its vote gains no more than by refusing it.
+ * other's rank. The lower epoch gives way, since the other node cannot tell a vote at that epoch
+ * from one for a former owner; at the same epoch their ids are the tie-break. One gives way only if
+ * it cannot win this epoch any more: a voter that lies about its vote gains no more than by
+ * refusing it.
  */
 #include "proto/policy/split_vote.h"
 
@@ -57,26 +59,38 @@ static uint64_t unheard_rival(const struct step *step, uint8_t r, uint8_t voter)
 	return heard->report.holder;
 }
 
-/* The lowest id of the unheard rivals whose votes leave this member no majority; 0: none. */
-static uint64_t split_by(const struct step *step, uint8_t r)
+/* Whether the votes of unheard rivals leave this member no majority. */
+static bool is_split(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
-	uint64_t lowest = 0;
+	bool has_rival = false;
 	unsigned left = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (!peer_counts(m, p, step->now))
 			continue;
 		const uint64_t rival = unheard_rival(step, r, p);
 		left += rival == 0 && !m->peers[p].abstaining && !m->peers[p].relearning;
-		if (rival != 0 && (lowest == 0 || rival < lowest))
-			lowest = rival;
+		has_rival |= rival != 0;
 	}
-	return left < quorum_of(m->voters.count) ? lowest : 0;
+	return has_rival && left < quorum_of(m->voters.count);
+}
+
+static bool unheard_rival_goes_first(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const uint64_t rival = unheard_rival(step, r, p);
+		if (rival != 0 && peer_counts(m, p, step->now) &&
+		    (m->peers[p].roles[r].report.granted > m->roles[r].claim.epoch ||
+		     rival < m->self_id))
+			return true;
+	}
+	return false;
 }
 
 void split_vote_update(struct step *step, uint8_t r)
 {
-	step->m->roles[r].claim.policy.was_split |= split_by(step, r) != 0;
+	step->m->roles[r].claim.policy.was_split |= is_split(step, r);
 }
 
 bool split_vote_is_lost(const struct step *step, uint8_t r)
@@ -87,8 +101,7 @@ bool split_vote_is_lost(const struct step *step, uint8_t r)
 		                       (report->claim == CLAIM_SEEKING && goes_first(step, r, p))))
 			return true;
 	}
-	const uint64_t rival = split_by(step, r);
-	return rival != 0 && rival < step->m->self_id;
+	return is_split(step, r) && unheard_rival_goes_first(step, r);
 }
 
 /*
@@ -117,7 +130,7 @@ static bool has_spent_epoch(const struct step *step, uint8_t r, uint8_t p)
 	/* Fresh or not: a rival may be deferred (rejoin.c) by the time that it withdraws. */
 	const struct role_report *report = &step->m->peers[p].roles[r].report;
 	/* This member's own place stands for the rivals that it does not hear. */
-	if (p == step->m->setup->self && claim->policy.was_split && split_by(step, r) == 0)
+	if (p == step->m->setup->self && claim->policy.was_split && !is_split(step, r))
 		return true;
 	return (report->is_candidate && report->claim == CLAIM_NONE &&
 	        report->claim_epoch >= claim->epoch) ||

@@ -278,7 +278,7 @@ VOTES = [
         killers=("scenario/split-votes",)),
     Mutant(
         "unheard-rivals-both-stay", "proto/policy/split_vote.c",
-        "rival != 0 && rival < step->m->self_id", "rival != 0 && rival == step->m->self_id",
+        "rival < m->self_id", "rival == m->self_id",
         "of two nodes that split the votes and do not hear each other, one gives way",
         killers=("scenario/split-votes-unheard",)),
     Mutant(

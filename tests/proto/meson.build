@@ -85,6 +85,7 @@ proto_tests = [
   'setup',
   'sharing',
   'snapshot',
+  'split_vote',
   'stamp',
   'step',
   'strange',
