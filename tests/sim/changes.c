@@ -255,7 +255,10 @@ static void roll_out(struct run *run, uint16_t votes)
 bool changes_heal(struct run *run)
 {
 	struct world *world = run->world;
-	if (!is_formed(world))
+	bool is_edited = false;
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		is_edited |= world->hosts[h].voters.votes != 0;
+	if (!is_formed(world) && !is_edited)
 		return run_heal(run);
 	const uint16_t votes = world->plan.is_pair ? 3 : draw_votes(run);
 	story_tell(world, NO_MEMBER, "(all heal, and give the vote to the hosts 0x%x)", votes);
