@@ -42,12 +42,12 @@ NETWORK = {
     "google": ("gcp-ilb", {"port": "8062"}, "pgrep -x socat", ""),
     "leases": ("dhcpd", {"config": "/mnt/dhcpd.conf", "chrooted": "false", "chrooted_path": "/mnt",
                          "interface": "eth0", "leases": "leases", "pid": "/mnt/dhcpd.pid",
-                         "user": "root", "group": "root"}, "pgrep -x dhcpd",
+                         "user": "root", "group": "root"}, "pidof dhcpd",
                "echo 'subnet 10.77.0.0 netmask 255.255.255.0 { }' >/mnt/dhcpd.conf"),
     "names": ("named", {"named_config": "/mnt/named.conf", "named_pidfile": "/mnt/named/pid",
                         "named_user": "bind", "monitor_request": "localhost",
                         "monitor_response": "127.0.0.1", "monitor_ip": "127.0.0.1"},
-              "pgrep -x named",
+              "pidof named",
               "mkdir /mnt/named; cp /etc/bind/db.local /mnt/named; chown -R bind /mnt/named\n"
               "cat >/mnt/named.conf <<'END'\n"
               'options { directory "/mnt/named"; pid-file "/mnt/named/pid";\n'
@@ -96,7 +96,7 @@ SERVERS = {
             "printf '#!/bin/sh\\nshift\\nexec pure-ftpd -B \"$@\"' >/mnt/pure-ftpd\n"
             "chmod +x /mnt/pure-ftpd; touch /mnt/pure-ftpd.conf"),
     "other-ftp": ("proftpd", {"conffile": "/mnt/proftpd.conf", "pidfile": "/mnt/proftpd/pid"},
-                  "pgrep -x proftpd",
+                  "pidof proftpd",
                   "mkdir /mnt/proftpd; cat >/mnt/proftpd.conf <<'END'\nServerName it\nPort 2121\n"
                   "UseIPv6 off\nUser nobody\nGroup nogroup\nPidFile /mnt/proftpd/pid\n"
                   "ScoreboardFile /mnt/proftpd/score\nDelayEngine off\nEND\n"
@@ -114,7 +114,7 @@ STORES = {
               "printf '[mysqld]\\nskip-networking\\n' >/mnt/mysql.conf"),
     "ldap": ("slapd", {"slapd": "/usr/sbin/slapd", "config": "/mnt/slapd.conf",
                        "pidfile": "/mnt/slapd.pid", "user": "root", "group": "root",
-                       "services": "ldap://127.0.0.1:3890"}, "pgrep -x slapd",
+                       "services": "ldap://127.0.0.1:3890"}, "pidof slapd",
              "mkdir /mnt/ldap; cat >/mnt/slapd.conf <<'END'\ninclude /etc/ldap/schema/core.schema\n"
              "pidfile /mnt/slapd.pid\nmodulepath /usr/lib/ldap\nmoduleload back_mdb\n"
              "database mdb\nsuffix o=it\ndirectory /mnt/ldap\nEND\n"
@@ -128,7 +128,7 @@ STORES = {
     "log": ("rsyslog", {"configfile": "/mnt/rsyslog.conf"}, "pgrep -x rsyslogd",
             "cat >/mnt/rsyslog.conf <<'END'\nmodule(load=\"imuxsock\" SysSock.Use=\"off\")\n"
             "input(type=\"imuxsock\" Socket=\"/mnt/rsyslog\")\n*.* /mnt/rsyslog.log\nEND"),
-    "other-log": ("syslog-ng", {"configfile": "/mnt/syslog.conf"}, "pgrep -x syslog-ng",
+    "other-log": ("syslog-ng", {"configfile": "/mnt/syslog.conf"}, "pidof syslog-ng",
                   "cat >/mnt/syslog.conf <<'END'\n@version: current\n"
                   "source s { unix-dgram(\"/mnt/syslog\"); };\n"
                   "destination d { file(\"/mnt/syslog.log\"); };\n"
