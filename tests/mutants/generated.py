@@ -90,8 +90,8 @@ def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -
                       lambda call: "0" if keys[int(call[1])] in known else call[0], text)
         (build.work / name).write_text(text, encoding="latin-1")
     subprocess.run(["cc", *options, "-w", "-O1", "-fsanitize=bounds-strict",
-                    "-fsanitize-undefined-trap-on-error", "-r", "-o", "all.o", *sources],
-                   cwd=build.work, check=True)
+                    "-fsanitize-undefined-trap-on-error", "-ftrivial-auto-var-init=pattern",
+                    "-r", "-o", "all.o", *sources], cwd=build.work, check=True)
     return build.work / "all.o"
 
 

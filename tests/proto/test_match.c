@@ -98,6 +98,18 @@ START_TEST(what_two_nodes_did_not_say_for_each_other_is_no_difference)
 }
 END_TEST
 
+START_TEST(only_a_digest_for_a_node_of_the_reference_makes_a_node_odd)
+{
+	struct scene scene;
+	make(&scene, "aba ", 7);
+	scene.reports[1].digests[0].member = 0;
+	ck_assert_uint_eq(match_judge(scene.nodes, NODES, 0, false).odd, 0);
+	make(&scene, "aaa ", 7);
+	scene.reports[2].digests[0].member = 0;
+	ck_assert_uint_eq(match_judge(scene.nodes, NODES, 0, true).odd, 2);
+}
+END_TEST
+
 START_TEST(clocks_are_measured_from_the_one_in_the_middle)
 {
 	int64_t three[MEMBERS_MAX] = {0, 90000, -10}, two[MEMBERS_MAX] = {0, 90000};
@@ -142,6 +154,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    what_two_nodes_did_not_say_for_each_other_is_no_difference,
+	    only_a_digest_for_a_node_of_the_reference_makes_a_node_odd,
 	    clocks_are_measured_from_the_one_in_the_middle,
 	    a_node_need_not_differ_from_itself,
 	    the_middle_clock_is_found_wherever_it_stands,

@@ -535,6 +535,23 @@ START_TEST(after_a_force_a_vote_beyond_belief_is_waited_for_too)
 }
 END_TEST
 
+START_TEST(a_full_record_is_claimed_after_a_force_without_the_role)
+{
+	struct solo *s = claiming(CLAIM_HOLDING);
+	struct witness_votes votes = witnessed_votes(s, NO_MEMBER, 0);
+	votes.voters = OTHER_FORCE;
+	for (votes.count = 0; votes.count < ROLES_MAX; votes.count++)
+		votes.votes[votes.count] = (struct witness_vote){
+		    .role = (uint64_t)OTHER_ROLE_ID + votes.count, .holder = MEMBER_ID + B};
+	witnessed_answer(s, &votes);
+	witnessed_support(s);
+	votes = written(s);
+	ck_assert_uint_ne(votes.voters, OTHER_FORCE);
+	ck_assert_uint_eq(votes.count, ROLES_MAX);
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -561,6 +578,7 @@ int main(void)
 	    an_epoch_beyond_belief_is_replaced_by_what_the_members_know,
 	    in_a_full_record_only_a_free_vote_of_an_unknown_role_makes_room,
 	    after_a_force_a_vote_beyond_belief_is_waited_for_too,
+	    a_full_record_is_claimed_after_a_force_without_the_role,
 	};
 	return suite_run(&(struct suite){.name = "passive_write"}, tests);
 }

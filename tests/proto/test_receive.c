@@ -405,6 +405,20 @@ START_TEST(a_page_that_came_by_no_known_path_says_nothing_about_paths)
 }
 END_TEST
 
+START_TEST(a_brief_report_from_another_list_of_roles_is_ignored)
+{
+	struct solo *s = solo_new();
+	struct heartbeat page = page_of(s, 1, (struct role_report){.number = 1, .top = 5});
+	receive(s, &page);
+	ck_assert(!s->m.peers[B].roles[0].known);
+	ck_assert_uint_eq(member_role_count(&s->m), SOLO_ROLES);
+	struct peer_view view;
+	member_view_peer(&s->m, B, s->now, &view);
+	ck_assert(!view.disbelieved);
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -426,6 +440,7 @@ int main(void)
 	    a_longer_promise_is_stored_ahead_only_for_a_fresh_page_of_a_node,
 	    only_a_newer_first_page_withdraws_a_request,
 	    a_page_that_came_by_no_known_path_says_nothing_about_paths,
+	    a_brief_report_from_another_list_of_roles_is_ignored,
 	};
 	return suite_run(&(struct suite){.name = "receive"}, tests);
 }
