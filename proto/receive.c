@@ -226,10 +226,12 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 		record_expect_promise(step, page->timing);
 }
 
-static void hear_requests(struct step *step, uint8_t sender, const struct heartbeat *page)
+static void hear_requests(struct step *step, uint8_t sender, const struct heartbeat *page,
+                          struct instant fresh_until)
 {
 	struct peer *peer = &step->m->peers[sender];
 	peer->requests_from = page->stamp;
+	peer->requests_fresh_until = fresh_until;
 	peer->request_count = page->request_count;
 	/* Said on the first page, like requests. */
 	peer->disarmed = page->disarm.left_ms > 0;
@@ -275,7 +277,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	}
 	membership_hear_section(step, sender, page, fresh_until);
 	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
-		hear_requests(step, sender, page);
+		hear_requests(step, sender, page, fresh_until);
 	bool is_taken_whole = true;
 	for (uint8_t i = 0; i < page->role_count; i++)
 		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], echoed);

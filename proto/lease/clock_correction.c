@@ -309,6 +309,7 @@ static void go_on_without(struct member *m, struct span missed)
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		struct peer *peer = &m->peers[p];
 		peer->fresh_until = instant_shift(peer->fresh_until, -missed.ns);
+		peer->requests_fresh_until = INSTANT_PAST;
 		for (uint8_t r = 0; r < m->role_count; r++)
 			peer->roles[r].fresh_until =
 			    instant_shift(peer->roles[r].fresh_until, -missed.ns);

@@ -380,7 +380,7 @@ static void carry_out_all(struct step *step)
 		const struct peer *peer = &m->peers[p];
 		for (uint8_t i = 0; i < peer->request_count; i++) {
 			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};
-			if (peer_is_fresh(m, p, step->now))
+			if (requests_are_fresh(m, p, step->now))
 				command_carry_out(step, &asked);
 		}
 	}

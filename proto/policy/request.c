@@ -227,6 +227,12 @@ void request_hear_answers(struct step *step, const struct heartbeat *page)
 	}
 }
 
+bool requests_are_fresh(const struct member *m, uint8_t peer, struct instant now)
+{
+	return peer_is_fresh(m, peer, now) &&
+	       instant_before(now, m->peers[peer].requests_fresh_until);
+}
+
 bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kind,
                         struct instant now)
 {
@@ -236,7 +242,7 @@ bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kin
 			return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
-		if (peer->request_count == 0 || !peer_is_fresh(m, p, now))
+		if (peer->request_count == 0 || !requests_are_fresh(m, p, now))
 			continue;
 		for (uint8_t i = 0; i < peer->request_count; i++) {
 			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};

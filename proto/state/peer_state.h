@@ -119,8 +119,9 @@ struct peer {
 	uint64_t highest_reported; /* of the implausible epochs of its present incarnation */
 	struct instant log_full_at, left_out_until; /* see step_log_limited */
 	bool is_left_out;
-	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */
+	struct instant crowds_until; /* that it claims too many roles was logged */
 	uint32_t pause_counter;
+	struct instant requests_fresh_until; /* of the page that said them */
 	uint8_t request_count;
 	struct request requests[REQUESTS_MAX];
 	struct path paths[PATHS_MAX];

@@ -318,9 +318,11 @@ START_TEST(a_pause_shortens_leases_and_ends_the_reports_of_fenced_nodes)
 	solo_claim(s, CLAIM_HOLDING, 6000);
 	s->m.peers[C].fresh_until = INSTANT_PAST;
 	s->m.peers[C].fencing.reported_until = solo_at(9000);
+	s->m.peers[C].requests_fresh_until = solo_at(9000);
 	hear(s, B, (struct reading){4200, 1500});
 	ck_assert_int_eq(solo_ms(s->claim->lease_end), 4500);
 	ck_assert_int_eq(s->m.peers[C].fencing.reported_until.ns, INSTANT_PAST.ns);
+	ck_assert_int_eq(s->m.peers[C].requests_fresh_until.ns, INSTANT_PAST.ns);
 	ck_assert_int_eq(s->m.peers[C].fresh_until.ns, INSTANT_PAST.ns);
 	free(s);
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "proto/fence/fence.h"
+#include "proto/policy/request.h"
 #include "proto/receive.h"
 #include "proto/state/peers.h"
 #include "tests/proto/solo.h"
@@ -419,6 +420,24 @@ START_TEST(a_brief_report_from_another_list_of_roles_is_ignored)
 }
 END_TEST
 
+START_TEST(a_request_counts_only_while_the_page_that_said_it_is_fresh)
+{
+	struct solo *s = solo_new();
+	struct heartbeat page = plain_page(s);
+	page.requests[page.request_count++] =
+	    (struct request){.id = 1, .kind = REQUEST_STOP, .role = ROLE_ID};
+	receive(s, &page);
+	ck_assert(request_is_pending(&s->m, 0, REQUEST_STOP, s->now));
+	solo_wait(s, LEASE_MS);
+	page = page_of(s, 30, (struct role_report){0});
+	page.has_requests = false;
+	receive(s, &page);
+	ck_assert(peer_is_fresh(&s->m, B, s->now));
+	ck_assert(!request_is_pending(&s->m, 0, REQUEST_STOP, s->now));
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -441,6 +460,7 @@ int main(void)
 	    only_a_newer_first_page_withdraws_a_request,
 	    a_page_that_came_by_no_known_path_says_nothing_about_paths,
 	    a_brief_report_from_another_list_of_roles_is_ignored,
+	    a_request_counts_only_while_the_page_that_said_it_is_fresh,
 	};
 	return suite_run(&(struct suite){.name = "receive"}, tests);
 }
