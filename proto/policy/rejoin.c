@@ -53,12 +53,23 @@ static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct inst
 	       peer->unsure_epoch == 0 && !needs_disks(m, role, &peer->roles[r]);
 }
 
-static bool can_do_without_latecomers(const struct member *m, uint8_t r, struct instant now)
+/* A node may leap in the middle of an attempt, after a split vote. It keeps its votes. */
+static bool has_voted_for(const struct member *m, uint8_t r, uint8_t p, uint8_t seeker)
+{
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	const bool is_self = p == m->setup->self;
+	return m->peers[seeker].roles[r].report.claim == CLAIM_SEEKING &&
+	       (is_self ? role->voter.holder : report->holder) == m->setup->members[seeker].id &&
+	       (is_self ? role->voter.granted : report->granted) > role->noted_owner_epoch;
+}
+
+static bool can_do_without(const struct member *m, uint8_t r, uint8_t latecomer, struct instant now)
 {
 	uint8_t votes = 0;
 	bool has_node = false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		if (!is_in_step(m, r, p, now))
+		if (!is_in_step(m, r, p, now) || has_voted_for(m, r, p, latecomer))
 			continue;
 		votes = (uint8_t)(votes + peer_counts(m, p, now));
 		has_node |= rank_can_take_over(rank_standing(m, r, p, now));
@@ -94,7 +105,7 @@ bool rejoin_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartb
 	}
 	heard->is_put_off = (claim == CLAIM_NONE || claim == CLAIM_SEEKING) &&
 	                    needs_disks(m, role, heard) && may_be_taken_over(m, r, step->now) &&
-	                    can_do_without_latecomers(m, r, step->now);
+	                    can_do_without(m, r, peer, step->now);
 	if (!heard->is_put_off)
 		return false;
 	/* A claim that is not fresh is neither waited for nor granted. */

@@ -152,6 +152,26 @@ START_TEST(a_voter_that_settles_defers_a_latecomer_too_and_has_not_learned_from_
 }
 END_TEST
 
+/* D owned the role at epoch 1, and C asks beyond the reserved epochs. B has voted for it. */
+START_TEST(a_latecomer_is_heeded_if_the_others_lack_a_vote_that_it_has_just_got)
+{
+	for (uint64_t granted = 1; granted <= 2; granted++) {
+		struct puppets *p = puppets_running(A, SET_ALL, SET_ALL);
+		p->of[B].role.is_candidate = true;
+		puppets_claim(p, D, CLAIM_HOLDING, 1);
+		puppets_beat(p, A_MOMENT);
+		puppets_silence(p, SET_D, true);
+		p->of[B].role.holder = p->setup.members[C].id;
+		p->of[B].role.granted = p->of[B].role.top = granted;
+		p->of[B].role.by = (struct stamp){1, 1};
+		puppets_claim(p, C, CLAIM_SEEKING, EPOCH_BLOCK + 1);
+		puppets_beat(p, A_MOMENT);
+		ck_assert_int_eq(p->member.peers[C].roles[0].is_put_off, granted == 1);
+		free(p);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -163,6 +183,7 @@ int main(void)
 	    a_node_that_returns_with_a_longer_lease_does_not_go_first,
 	    a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen,
 	    a_voter_that_settles_defers_a_latecomer_too_and_has_not_learned_from_it,
+	    a_latecomer_is_heeded_if_the_others_lack_a_vote_that_it_has_just_got,
 	};
 	return suite_run(&(struct suite){.name = "rejoin"}, tests);
 }
