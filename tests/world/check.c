@@ -277,6 +277,17 @@ void check_turn(struct world *world)
 		check_identities(world);
 }
 
+/* A force ends a lease early. The worker may have kept that, and died before the layers knew. */
+static bool had_given_up(const struct host *host, uint8_t r, struct instant now)
+{
+	const struct kept *kept = &host->layers.kept;
+	for (uint8_t i = 0; i < kept->role_count; i++)
+		if (kept->roles[i].role == host->setup.roles[r].id)
+			return kept->roles[i].releasing &&
+			       instant_reached(now, kept->roles[i].lease_end);
+	return false;
+}
+
 /* What was up under a valid lease goes on under it; what is up belongs to a claim. */
 void check_adoption(struct world *world, uint8_t h)
 {
@@ -292,7 +303,8 @@ void check_adoption(struct world *world, uint8_t h)
 			                story_role(world, r), story_host(world, h));
 		/* One whose clock stood still may have found out, and died before the layers knew.
 		 */
-		if (stub->state != STUB_UP || !valid || host->halt.stops_clock)
+		if (stub->state != STUB_UP || !valid || host->halt.stops_clock ||
+		    had_given_up(host, r, now))
 			continue;
 		if (claim->epoch != stub->epoch || claim->lease_end.ns < now.ns)
 			check_violation(world,
