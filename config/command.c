@@ -360,6 +360,34 @@ enum code value_environment(const char *text, struct command *list, struct error
 	return code;
 }
 
+const char *assignment_value(const char *word)
+{
+	const char *sign = strchr(word, '=');
+	return sign == NULL ? "" : sign + 1;
+}
+
+enum code value_secret_files(const char *text, struct command *list, struct error *error)
+{
+	struct command found = {0};
+	struct error doubt;
+	const enum code code = value_environment(text, &found, &doubt, error);
+	if (code != CODE_OK)
+		return code;
+	if (found.word_count > CONFIG_SECRETS_MAX)
+		return error_set(error, CODE_TOO_LARGE, "there are more than %d files",
+		                 CONFIG_SECRETS_MAX);
+	for (uint8_t i = 0; i < found.word_count; i++) {
+		const char *word = command_word(&found, i);
+		/* The value is not quoted: it may be the secret itself. */
+		if (!value_is_absolute(assignment_value(word)))
+			return error_set(error, CODE_INVALID,
+			                 "expected the absolute path of a file after '%.*s='",
+			                 (int)strcspn(word, "="), word);
+	}
+	memcpy(list, &found, sizeof *list);
+	return CODE_OK;
+}
+
 static bool is_bare(const char *word)
 {
 	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"

@@ -36,7 +36,7 @@ enum {
 	CONFIG_FENCES_MAX = 32,         /* fence agents of all nodes together */
 	CONFIG_NODE_FENCES_MAX = 4,     /* of one node, tried one after the other */
 	CONFIG_OPTIONS_BYTES = 1024,    /* names and values for one agent, with their zeros */
-	CONFIG_FENCE_SECRETS_MAX = 4,   /* options that are read from a file */
+	CONFIG_SECRETS_MAX = 4,         /* in one `secret_files` */
 	FENCE_NAME_BYTES = NAME_BYTES + 2,
 	CONFIG_LOCALS_MAX = 128,        /* per-node values */
 	CONFIG_LOCAL_BYTES = 8 * 1024,  /* of their texts, all together */
@@ -158,6 +158,7 @@ struct config_resource {
 	char user[NAME_BYTES];                       /* "": that of the daemon */
 	char directory[CONFIG_PATH_BYTES];           /* "": / */
 	struct command environment;                  /* "NAME=value" each, for all its commands */
+	struct command secret_files;                 /* "NAME=/path" each, likewise */
 	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
 	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
 	struct command reload;                       /* script-like types; no words: none */
@@ -214,6 +215,7 @@ struct config_fence {
 	enum config_early early_status; /* ask about a silent node before fencing it */
 	char user[NAME_BYTES];          /* runs the agent; "": the daemon's user */
 	struct agent_options options;   /* passed to the agent */
+	struct command secret_files;    /* further options, "NAME=/path" each */
 };
 
 /* A value that a resource has on one node only; see local.h. */
@@ -241,6 +243,7 @@ struct config_match {
 	char file[CONFIG_PATH_BYTES];
 	char glob[CONFIG_PATH_BYTES];
 	struct command command;
+	struct command secret_files; /* variables of the command, "NAME=/path" each */
 	char version[CONFIG_PATH_BYTES];
 	char certificate[CONFIG_PATH_BYTES];
 	uint8_t compare;                         /* set of match_part; 0: the fingerprint */
@@ -274,6 +277,7 @@ struct config {
 	struct span notify_timeout;   /* it is killed after this */
 	struct command hook;          /* see hook_command; runs as notify_user */
 	struct span hook_timeout;
+	struct command secret_files;   /* variables of every notify and hook, "NAME=/path" each */
 	bool recording;                /* record the member's input, for `replay` */
 	enum config_escalate escalate; /* when a release does not finish in time */
 	struct span clock_warn;        /* tolerated wall clock offset; 0: CLOCK_WARN_MS */

@@ -49,6 +49,9 @@ static uint64_t digest_command(const struct config_resource *resource,
 	digest_write(&hash, resource->directory, strlen(resource->directory) + 1);
 	digest_write(&hash, resource->environment.words, resource->environment.length);
 	digest_write(&hash, resource->parameters.bytes, resource->parameters.length);
+	/* With their number, or a forged record could pass a variable off as a file. */
+	digest_write(&hash, resource->secret_files.words, resource->secret_files.length);
+	digest_write(&hash, (const char *)&resource->secret_files.word_count, 1);
 	return digest_end(&hash) >> 1; /* fits a signed number */
 }
 

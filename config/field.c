@@ -16,6 +16,7 @@
 #include "config/match.h"
 #include "config/member.h"
 #include "config/ocf.h"
+#include "config/option.h"
 #include "config/probe.h"
 #include "config/resource_type.h"
 #include "config/role.h"
@@ -459,6 +460,15 @@ static enum code take_environment(const struct field *field, void *at, const cha
 	return code;
 }
 
+static enum code take_secret_files(const struct field *field, void *at, const char *text,
+                                   struct error *error)
+{
+	const enum code code = value_secret_files(text, at, error);
+	return code == CODE_OK && row_is_in(field->row, SECTION_FENCE)
+	           ? option_check_secrets(at, error)
+	           : code;
+}
+
 static bool format_command(const void *at, const struct config *config, struct text *out)
 {
 	(void)config;
@@ -490,6 +500,8 @@ static const struct kind {
     [VALUE_ACCOUNT] = {"account name", .parse = value_account},
     [VALUE_PATH] = {"absolute path", .parse = value_path},
     [VALUE_COMMAND] = {"command", take_command, format_command, .is_list = false},
+    [VALUE_SECRET_FILES] = {"list of 1 to 4 NAME=path", take_secret_files, format_command,
+                            .is_list = false},
     [VALUE_ROLE] = {"name of another role", take_other_role, format_other_roles, .is_list = false},
     [VALUE_ROLES] = {"list of other roles", take_other_role, format_other_roles, .is_list = true},
     [VALUE_TIMING] = {.take = take_timing},
@@ -539,7 +551,7 @@ static const struct kind {
 
 static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 8 &&
                   CONFIG_CPUS == 64 && CONFIG_URLS_MAX == 3 && MEMBERS_MAX == 16 &&
-                  CONFIG_ROLE_RESOURCES_MAX == 16,
+                  CONFIG_ROLE_RESOURCES_MAX == 16 && CONFIG_SECRETS_MAX == 4,
               "the descriptions name these limits");
 
 static bool take(const struct field *field, const char *text)

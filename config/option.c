@@ -8,23 +8,14 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/redact.h"
+#include "config/command.h"
 #include "config/value.h"
 
-static const char FILE_SUFFIX[] = "_file";
+const char OPTION_PASSWORD_FILE[] = "password_file";
 
 /* The daemon chooses the action. `option` is an old name for `action`; current agents ignore it and
  * fall back to a reboot. */
 static const char *const reserved[] = {"action", "option"};
-
-bool option_is_secret_file(const char *name, char secret[OPTION_NAME_BYTES])
-{
-	const int length = (int)strlen(name) - (int)strlen(FILE_SUFFIX);
-	if (length <= 0 || strcasecmp(name + length, FILE_SUFFIX) != 0 || !secret_is_meant(name))
-		return false;
-	snprintf(secret, OPTION_NAME_BYTES, "%.*s", length, name);
-	return secret_is_name(secret);
-}
 
 bool option_next(const struct agent_options *options, const char **name, const char **value)
 {
@@ -61,32 +52,19 @@ static enum code check_name(const char *name, struct error *error)
 			return error_set(error, CODE_INVALID,
 			                 "the option '%s' cannot be set: failoverd sets it itself",
 			                 name);
-	if (secret_is_name(name))
-		return error_set(
-		    error, CODE_INVALID,
-		    "the option '%s' is a secret, and this file is on every node; write it to a "
-		    "file that only root can read, and its path here: %s_file = /PATH",
-		    name, name);
 	return CODE_OK;
 }
 
-static enum code check_value(const struct agent_options *options, const char *name,
-                             const char *value, struct error *error)
+enum code option_check_secrets(const struct command *files, struct error *error)
 {
-	char secret[OPTION_NAME_BYTES], path[CONFIG_PATH_BYTES];
-	const char *other = NULL, *its_value;
-	unsigned secrets = 1;
-	if (!option_is_secret_file(name, secret))
-		return CODE_OK;
-	if (value_path(value, path, error) != CODE_OK)
-		return error_wrap(error, "%s", name);
-	while (option_next(options, &other, &its_value))
-		secrets += option_is_secret_file(other, secret) ? 1 : 0;
-	if (secrets > CONFIG_FENCE_SECRETS_MAX)
-		return error_set(error, CODE_TOO_LARGE,
-		                 "'%s' is one secret too many; an agent can have at most %d", name,
-		                 CONFIG_FENCE_SECRETS_MAX);
-	return CODE_OK;
+	enum code code = CODE_OK;
+	for (uint8_t i = 0; code == CODE_OK && i < files->word_count; i++) {
+		const char *word = command_word(files, i);
+		char name[CONFIG_COMMAND_BYTES];
+		(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
+		code = check_name(name, error);
+	}
+	return code;
 }
 
 enum code option_add(struct agent_options *options, const char *name, const char *value,
@@ -116,8 +94,9 @@ enum code option_add(struct agent_options *options, const char *name, const char
 enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
                            struct error *error)
 {
-	enum code code = check_name(name, error);
-	if (code == CODE_OK)
-		code = check_value(options, name, value, error);
+	char path[CONFIG_PATH_BYTES];
+	const enum code code = check_name(name, error);
+	if (strcmp(name, OPTION_PASSWORD_FILE) == 0 && value_path(value, path, error) != CODE_OK)
+		return error_wrap(error, "%s", name);
 	return code == CODE_OK ? option_add(options, name, value, error) : code;
 }

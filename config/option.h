@@ -12,8 +12,8 @@
 
 enum { OPTION_NAME_BYTES = 48 };
 
-/* "password_file": the secret is the first line of a file; `secret` becomes "password". */
-bool option_is_secret_file(const char *name, char secret[OPTION_NAME_BYTES]);
+/* "password_file", as a store has it: the agent gets the line of that file as "password". */
+extern const char OPTION_PASSWORD_FILE[];
 
 /* Inserts an option. CODE_EXISTS: duplicate. CODE_TOO_LARGE: too many. */
 enum code option_add(struct agent_options *options, const char *name, const char *value,
@@ -21,6 +21,8 @@ enum code option_add(struct agent_options *options, const char *name, const char
 /* The same for a fence agent. CODE_INVALID: a reserved name or a bad value. */
 enum code option_add_fence(struct agent_options *options, const char *name, const char *value,
                            struct error *error);
+/* CODE_INVALID: the `secret_files` of a fence agent set a reserved name. */
+enum code option_check_secrets(const struct command *files, struct error *error);
 
 /* Advances *name and *value to the next option, or to the first if *name is NULL. False after the
  * last. */

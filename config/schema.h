@@ -48,6 +48,7 @@ enum value_kind {
 	VALUE_ACCOUNT,
 	VALUE_PATH,
 	VALUE_COMMAND,
+	VALUE_SECRET_FILES,
 	VALUE_ROLE, /* another role, in a set */
 	VALUE_ROLES,
 	/* For one key each. */

@@ -5,6 +5,7 @@
  */
 #include "daemon/check/program.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -646,6 +647,24 @@ bool subject_user(struct check_subject *on, const char *name, struct user *user)
 	on->user = user;
 	subject_find(on, user_key(on), name);
 	return true;
+}
+
+void check_secret_files(struct check *check, const char *of, const struct command *files)
+{
+	const struct check_name row = check_name(of, "secret_files");
+	char secret[CHILD_SECRET_BYTES];
+	struct error error;
+	size_t length;
+
+	for (uint8_t i = 0; i < files->word_count; i++) {
+		const char *path = assignment_value(command_word(files, i));
+
+		if (platform_secret_read(path, secret, sizeof secret, &length, &error) == CODE_OK)
+			check_ok(check, row.text, "%s", path);
+		else
+			check_missing(check, row.text, "%s", error.text);
+	}
+	sodium_memzero(secret, sizeof secret);
 }
 
 void check_commands(struct check_subject *on, const struct config_resource *resource,

@@ -45,3 +45,5 @@ bool subject_looks_up(const struct check_subject *on, const char *name);
  * *user. */
 void check_commands(struct check_subject *on, const struct config_resource *resource,
                     const char *key, struct user *user);
+/* Checks that the daemon can read each of them. `of` names their section. */
+void check_secret_files(struct check *check, const char *of, const struct command *files);

@@ -406,6 +406,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 	(void)context;
 	assert(by_type[resource->type] != NULL);
 	by_type[resource->type](check, resource);
+	check_secret_files(check, resource->name, &resource->secret_files);
 	check_probes(check, resource);
 }
 
@@ -454,6 +455,7 @@ void check_notify(struct check *check)
 	/* It has no commands, so this checks only the user, which all of them share. */
 	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
 	check_commands(&on, &as, "notify", &user);
+	check_secret_files(check, on.resource, &config->secret_files);
 	check_notify_of(&on, &config->notify, &config->hook);
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		on.resource = config->setup.roles[r].name;

@@ -39,17 +39,17 @@ enum {
 	QUOTES_BYTES = 2, /* around a secret */
 };
 
-static_assert(CONFIG_OPTIONS_BYTES +
-                      CONFIG_FENCE_SECRETS_MAX * (MASK_SECRET_BYTES + QUOTES_BYTES) <=
+static_assert(CONFIG_OPTIONS_BYTES + CONFIG_COMMAND_BYTES +
+                      MASK_SECRETS_MAX * (MASK_SECRET_BYTES + QUOTES_BYTES) <=
                   LINES_BYTES,
               "options and secrets always fit");
-static_assert((int)CONFIG_FENCE_SECRETS_MAX == (int)MASK_SECRETS_MAX, "each secret is hidden");
+static_assert(CONFIG_SECRETS_MAX + 1 == MASK_SECRETS_MAX, "each is hidden, and the password");
 
 struct agent_stdin {
 	char text[CHILD_INPUT_BYTES]; /* the action ends where the lines begin */
 	size_t length;                /* of the lines */
 	size_t secret_count;
-	char secrets[CONFIG_FENCE_SECRETS_MAX][MASK_SECRET_BYTES];
+	char secrets[MASK_SECRETS_MAX][MASK_SECRET_BYTES];
 };
 
 static void add(struct agent_stdin *input, const char *text)
@@ -79,26 +79,28 @@ static void add_line(struct agent_stdin *input, const char *name, const char *va
 	add(input, quotes ? "\"\n" : "\n");
 }
 
+static enum code add_secret(struct agent_stdin *input, const char *name, const char *path,
+                            struct error *error)
+{
+	assert(input->secret_count < MASK_SECRETS_MAX);
+	char *secret = input->secrets[input->secret_count];
+	size_t length;
+	const enum code code =
+	    platform_secret_read(path, secret, MASK_SECRET_BYTES, &length, error);
+	if (code != CODE_OK)
+		return code;
+	input->secret_count++;
+	add_line(input, name, secret, needs_quotes(secret));
+	return CODE_OK;
+}
+
 static enum code add_option(struct agent_stdin *input, const char *name, const char *value,
                             struct error *error)
 {
-	char plain[OPTION_NAME_BYTES];
-	bool quotes = false;
-
-	if (option_is_secret_file(name, plain)) {
-		assert(input->secret_count < CONFIG_FENCE_SECRETS_MAX);
-		char *secret = input->secrets[input->secret_count];
-		size_t length;
-		enum code code =
-		    platform_secret_read(value, secret, MASK_SECRET_BYTES, &length, error);
-		if (code != CODE_OK)
-			return error_wrap(error, "%s", name);
-		input->secret_count++;
-		name = plain;
-		value = secret;
-		quotes = needs_quotes(secret);
-	}
-	add_line(input, name, value, quotes);
+	if (strcmp(name, OPTION_PASSWORD_FILE) != 0)
+		add_line(input, name, value, false);
+	else if (add_secret(input, "password", value, error) != CODE_OK)
+		return error_wrap(error, "%s", name);
 	return CODE_OK;
 }
 
@@ -115,6 +117,13 @@ enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence
 	sodium_memzero(made, sizeof *made);
 	while (code == CODE_OK && option_next(&fence->options, &name, &value))
 		code = add_option(made, name, value, error);
+	for (uint8_t i = 0; code == CODE_OK && i < fence->secret_files.word_count; i++) {
+		const char *word = command_word(&fence->secret_files, i);
+		char option[CONFIG_COMMAND_BYTES];
+		(void)snprintf(option, sizeof option, "%.*s", (int)strcspn(word, "="), word);
+		if (add_secret(made, option, assignment_value(word), error) != CODE_OK)
+			code = error_wrap(error, "secret_files");
+	}
 	if (code != CODE_OK) {
 		agent_stdin_close(made);
 		return code;

@@ -7,7 +7,7 @@
 #include <stddef.h>
 
 enum {
-	MASK_SECRETS_MAX = 4,
+	MASK_SECRETS_MAX = 5,
 	MASK_SECRET_BYTES = 256, /* the longest, with its zero */
 };
 

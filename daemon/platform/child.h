@@ -73,6 +73,8 @@ struct child_options {
 	/* "NAME=value", NULL-terminated. Variables that the system requires are added; a name
 	 * without a value takes the system's. */
 	const char *const *environment;
+	/* Further variables, as for child_environment_make; NULL: none. */
+	const struct command *secret_files;
 	const char *directory;   /* "": / */
 	const struct user *user; /* NULL: as the daemon */
 	const char *name;        /* shown in the host's list of process groups */
@@ -84,6 +86,19 @@ struct child_options {
 	struct child_limits limits; /* as far as platform_child_can_limit */
 	bool keeps_rights;          /* of the daemon; only for COMMAND_SELF without a `user` */
 };
+
+enum { CHILD_VARIABLES_MAX = 128, CHILD_SECRET_BYTES = 4096 + 2 /* a line, its end and a zero */ };
+
+struct child_environment {
+	const char *words[CHILD_VARIABLES_MAX + CONFIG_SECRETS_MAX + 1];
+	char secrets[CONFIG_SECRETS_MAX][CONFIG_COMMAND_BYTES + CHILD_SECRET_BYTES];
+};
+
+/* For the systems: borrows `variables`, and for each "NAME=/path" of `secret_files`, which may be
+ * NULL, sets NAME to the line of that file. Blocks, and fails, as platform_secret_read does. The
+ * caller wipes *made. */
+enum code child_environment_make(struct child_environment *made, const char *const *variables,
+                                 const struct command *secret_files, struct error *error);
 
 struct child_end {
 	bool known;       /* false: another process collected the status, and the rest is invalid */

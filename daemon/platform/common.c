@@ -3,6 +3,7 @@
  * The parts of the platform that are alike on every system: reading a secret as one line, hardening
  * the guard, and opening files safely.
  */
+#include <assert.h>
 #include <fcntl.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -10,7 +11,9 @@
 #include <sys/stat.h>
 #include <uv.h>
 
+#include "config/command.h"
 #include "config/text.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/process.h"
@@ -74,6 +77,32 @@ enum code platform_secret_read(const char *path, char *secret, size_t size, size
 	if (code != CODE_OK)
 		sodium_memzero(secret, size);
 	return code;
+}
+
+enum code child_environment_make(struct child_environment *made, const char *const *variables,
+                                 const struct command *secret_files, struct error *error)
+{
+	size_t count = 0, length;
+	for (; variables[count] != NULL; count++) {
+		assert(count < CHILD_VARIABLES_MAX);
+		made->words[count] = variables[count];
+	}
+	for (uint8_t i = 0; secret_files != NULL && i < secret_files->word_count; i++) {
+		const char *word = command_word(secret_files, i);
+		const size_t name = strcspn(word, "=") + 1;
+		size_t place = 0;
+		assert(i < CONFIG_SECRETS_MAX);
+		memcpy(made->secrets[i], word, name);
+		if (platform_secret_read(assignment_value(word), made->secrets[i] + name,
+		                         CHILD_SECRET_BYTES, &length, error) != CODE_OK)
+			return error_wrap(error, "secret_files");
+		while (place < count && strncmp(made->words[place], word, name) != 0)
+			place++;
+		made->words[place] = made->secrets[i];
+		count += place == count;
+	}
+	made->words[count] = NULL;
+	return CODE_OK;
 }
 
 /* Opening files. */

@@ -71,6 +71,9 @@ static const struct keyvalue_field fields[] = {
     {"failed", KEYVALUE_NUMBER, offsetof(struct leftover, failed_at.ns), 8},
     {"unproven", KEYVALUE_NUMBER, offsetof(struct leftover, unproven_at.ns), 8},
     {"failure", KEYVALUE_TEXT, offsetof(struct leftover, failure), FAILURE_BYTES},
+    {"secrets", KEYVALUE_NUMBER, offsetof(struct leftover, secret_files.word_count), 1},
+    {"span", KEYVALUE_NUMBER, offsetof(struct leftover, secret_files.length), 2},
+    {"files", KEYVALUE_BYTES, offsetof(struct leftover, secret_files.words), CONFIG_COMMAND_BYTES},
 };
 
 static const struct keyvalue_format format = {.header = "failoverd-leftover 1",
@@ -116,7 +119,8 @@ static bool is_sound(const struct leftover *leftover)
 	if (leftover->kind >= LEFTOVER_KINDS || !is_name(leftover->resource) ||
 	    !is_name(leftover->role) || !is_command(&leftover->stop) ||
 	    !is_command(&leftover->status) || !is_command(&leftover->environment) ||
-	    !are_options(&leftover->parameters))
+	    !are_options(&leftover->parameters) || !is_command(&leftover->secret_files) ||
+	    leftover->secret_files.word_count > CONFIG_SECRETS_MAX)
 		return false;
 	if (leftover->kind == LEFTOVER_CHILD)
 		return leftover->child.pid > 1;

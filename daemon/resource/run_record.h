@@ -71,6 +71,7 @@ struct leftover {
 	/* A failure that lasts, as in struct resource. */
 	struct instant failed_at, unproven_at;
 	char failure[FAILURE_BYTES];
+	struct command secret_files; /* script: their paths, never their contents */
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

@@ -94,6 +94,8 @@ void task_call_fill(struct task_call *call, const struct resource *resource, con
 	                                       .directory = resource->config->directory,
 	                                       .user = user,
 	                                       .name = resource->config->name};
+	if (strcmp(command->words, COMMAND_SELF) != 0)
+		call->options.secret_files = &resource->config->secret_files;
 }
 
 enum {
@@ -109,6 +111,7 @@ static const struct span LOOK_AGAIN_FIRST = {1000000};
 static const struct span LOOK_AGAIN_LAST = {50 * 1000000LL};
 
 static_assert((int)LEDGER_MARK_BYTES <= (int)CHILD_MARK_BYTES, "a mark fits into a child");
+static_assert((int)TASK_VARIABLES <= (int)CHILD_VARIABLES_MAX, "so do its variables");
 
 enum ending { ENDING_NOT, ENDING_ASKED, ENDING_KILLED };
 

@@ -123,8 +123,8 @@ VOTES = [
         "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
     Mutant(
         "records-command-root", "daemon/resource/kinds/script_cleanup.c",
-        "return is_configured(site->config, recorded)",
-        "return (is_configured(site->config, recorded) || recorded->name[0] != 0)",
+        "const enum code code = is_configured(site->config, recorded)",
+        "const enum code code = (is_configured(site->config, recorded) || recorded->name[0] != 0)",
         "root runs no command that only the daemon's user vouches for",
         killers=("daemon/clean",)),
     Mutant(

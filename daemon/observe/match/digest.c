@@ -371,6 +371,7 @@ enum code match_run_start(struct match_run *run, const struct config_match *matc
 	const struct child_options options = {
 	    .command = &command,
 	    .environment = (const char *const[]){path, "LC_ALL=C", NULL},
+	    .secret_files = &match->secret_files,
 	    .directory = "",
 	    .user = user,
 	    .name = "match",

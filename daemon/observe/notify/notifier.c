@@ -148,6 +148,8 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	words[0] = path;
 	const struct child_options options = {.command = command,
 	                                      .environment = words,
+	                                      .secret_files =
+	                                          &notifier->settings.config->secret_files,
 	                                      .directory = "",
 	                                      .user = account_user(&notifier->account),
 	                                      .name = "notify"};

@@ -517,6 +517,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		child->has_limits = options->limits.memory > 0 || options->limits.tasks > 0;
 		struct launch launch = {
 		    .environment = options->environment,
+		    .secret_files = options->secret_files,
 		    .directory = options->directory,
 		    .user = options->user,
 		    .group = child->id.group,

@@ -26,6 +26,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/platform/child.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/users.h"
 
@@ -163,9 +164,22 @@ static void wait_for_go(const struct launch *launch)
 		    EXIT_NOT_RUN); /* the daemon is gone, so nothing would supervise this process */
 }
 
+/* Here, so that the daemon neither waits for a disk nor holds the secrets. The check of a file's
+ * owner may ask the name service; if that hangs, the command times out like any other. */
+static void read_secrets(const struct launch *launch, struct child_environment *environment)
+{
+	struct launch_failure failure = {0};
+	if (child_environment_make(environment, launch->environment, launch->secret_files,
+	                           &failure.why) == CODE_OK)
+		return;
+	send(launch->channel, &failure, sizeof failure, MSG_NOSIGNAL);
+	_exit(EXIT_NOT_RUN);
+}
+
 _Noreturn void launch_run(const struct launch *launch)
 {
 	struct launch moved = *launch;
+	struct child_environment environment;
 	reset_signals();
 	/* Ours of its end must close, or the daemon's death would go unnoticed. */
 	close(launch->parents_channel);
@@ -181,6 +195,7 @@ _Noreturn void launch_run(const struct launch *launch)
 	umask(022);
 	lift_limit();
 	be_first_to_end();
+	read_secrets(&moved, &environment);
 	become_user(&moved);
 	drop_rights(&moved);
 	drop_priority(&moved);
@@ -189,7 +204,7 @@ _Noreturn void launch_run(const struct launch *launch)
 	/* Ours are all close-on-exec; this is for those the daemon itself inherited. */
 	syscall(SYS_close_range, 3U, ~0U, CLOSE_ON_EXEC);
 	const char *program = launch->words[0][0] == '/' ? launch->words[0] : "/proc/self/exe";
-	execve(program, (char *const *)launch->words, (char *const *)launch->environment);
+	execve(program, (char *const *)launch->words, (char *const *)environment.words);
 	give_up(&moved, STAGE_PROGRAM);
 }
 
@@ -206,7 +221,10 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
 	};
 	unsigned stage = (unsigned)failure->stage;
 	const char *text = stage < sizeof doing / sizeof doing[0] ? doing[stage] : "start";
-	snprintf(out, size, "cannot %s %s: %s", text, program, strerror(failure->reason));
+	if (failure->why.code != CODE_OK)
+		snprintf(out, size, "%s", failure->why.text);
+	else
+		snprintf(out, size, "cannot %s %s: %s", text, program, strerror(failure->reason));
 }
 
 /* The blocking spawn. */

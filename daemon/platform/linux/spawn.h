@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Spawning processes. Between fork and exec only async-signal-safe calls are made; everything else
- * is prepared before.
+ * Spawning processes. Between fork and exec only async-signal-safe calls are made, except to read
+ * secrets; everything else is prepared before.
  */
 #pragma once
 
@@ -18,6 +18,7 @@
 struct launch {
 	const char *words[CONFIG_WORDS_MAX + 1];
 	const char *const *environment;
+	const struct command *secret_files; /* NULL: none */
 	const char *directory;
 	const struct user *user; /* NULL: stay */
 	const char *group;       /* "": none */
@@ -33,7 +34,8 @@ struct launch {
 /* What the child sends through the channel if it cannot exec. */
 struct launch_failure {
 	int stage;
-	int reason; /* errno */
+	int reason;       /* errno */
+	struct error why; /* in place of both, unless its code is CODE_OK */
 };
 
 void launch_prepare(struct launch *launch, const struct command *command);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <assert.h>
+#include <sodium.h>
 
 #include "daemon/platform/child.h"
 #include "daemon/platform/windows/guard_channel.h"
@@ -390,6 +391,7 @@ const bool CHILD_IS_SLOW = true;
 struct start {
 	struct arguments arguments;
 	wchar_t directory[TEXT_PATH_UNITS];
+	struct child_environment variables;
 	wchar_t *environment;
 	HANDLE input, output; /* of the child */
 	struct keepers keepers;
@@ -454,11 +456,14 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 {
 	const struct output_events heard = child_output_events(child);
 	enum code code = arguments_of(options->command, &start->arguments, error);
+	if (code == CODE_OK)
+		code = child_environment_make(&start->variables, options->environment,
+		                              options->secret_files, error);
 	if (code != CODE_OK)
 		return code;
 	if (is_own(options))
 		(void)keepers_open(&start->keepers);
-	start->environment = arguments_environment(options->environment, start->keepers.variable);
+	start->environment = arguments_environment(start->variables.words, start->keepers.variable);
 	if (start->environment == NULL)
 		return error_set(error, CODE_INVALID, "cannot run %s: its environment is not UTF-8",
 		                 options->command->words);
@@ -506,6 +511,11 @@ static enum code create(struct start *start, struct child *child,
 
 static void clean_up(struct start *start)
 {
+	for (wchar_t *at = start->environment, *next; at != NULL && *at != L'\0'; at = next) {
+		next = at + wcslen(at) + 1;
+		sodium_memzero(at, wcslen(at) * sizeof *at);
+	}
+	sodium_memzero(&start->variables, sizeof start->variables);
 	free(start->environment);
 	keepers_close(&start->keepers);
 	if (start->input != INVALID_HANDLE_VALUE)

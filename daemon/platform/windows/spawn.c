@@ -10,6 +10,7 @@
 #include <winsock2.h>
 #include <windows.h>
 #include <io.h>
+#include <sodium.h>
 
 /* A line under construction; what does not fit is noticed at the end. */
 struct line {
@@ -271,6 +272,8 @@ wchar_t *arguments_environment(const char *const *words, const wchar_t *more)
 	} else if (more[0] != L'\0') {
 		insert(block, more);
 	}
+	if (room != NULL)
+		sodium_memzero(room, size * sizeof *room);
 	free(room);
 	return block;
 }

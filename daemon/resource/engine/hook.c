@@ -492,6 +492,7 @@ static void make_resource(struct hook *hook)
 	char *name = hook->config.name;
 	if (snprintf(name, NAME_BYTES, "%s@hook", role->name) >= NAME_BYTES)
 		(void)snprintf(name, NAME_BYTES, "%" PRIx64 "@hook", role->id);
+	hook->config.secret_files = site->config->secret_files;
 	hook->resource = (struct resource){.config = &hook->config,
 	                                   .site = site,
 	                                   .ops = &ops,

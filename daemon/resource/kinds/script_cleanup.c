@@ -118,14 +118,17 @@ static bool is_configured(const struct config *config, const struct config_resou
 
 /* The daemon's user writes the records, and must not be able to run commands as root when root
  * cleans up. Commands that the configuration does not confirm run as the user who could write the
- * record. CODE_NOT_FOUND: run as the recorded user. */
-static enum code find_writer(const struct resource_site *site,
-                             const struct config_resource *recorded, struct user *user,
-                             struct error *error)
+ * record, and get no secrets, as it could name any file. CODE_NOT_FOUND: run as the recorded
+ * user. */
+static enum code find_writer(const struct resource_site *site, struct config_resource *recorded,
+                             struct user *user, struct error *error)
 {
-	return is_configured(site->config, recorded)
-	           ? CODE_NOT_FOUND
-	           : platform_lesser_writer(site->run_dir, user, error);
+	const enum code code = is_configured(site->config, recorded)
+	                           ? CODE_NOT_FOUND
+	                           : platform_lesser_writer(site->run_dir, user, error);
+	if (code != CODE_NOT_FOUND)
+		recorded->secret_files = (struct command){0};
+	return code;
 }
 
 /* Without its unit, only the stop command ends a service. Fails if the unit is left out. */
@@ -137,6 +140,7 @@ static enum code read_record(const struct resource_site *site, const struct left
 	memcpy(config->user, leftover->user, sizeof config->user);
 	config->stop = leftover->stop;
 	config->environment = leftover->environment;
+	config->secret_files = leftover->secret_files;
 	config->status = leftover->status;
 	config->status_timeout = leftover->status_timeout;
 	config->parameters = leftover->parameters;
@@ -171,9 +175,9 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 }
 
 /* As whom its commands run. CODE_NOT_FOUND: as this process. */
-static enum code find_user(const struct stopping *stopping, struct user *user, struct error *error)
+static enum code find_user(struct stopping *stopping, struct user *user, struct error *error)
 {
-	const struct config_resource *recorded = &stopping->config;
+	struct config_resource *recorded = &stopping->config;
 	const enum code code = find_writer(&stopping->site, recorded, user, error);
 	if (code != CODE_NOT_FOUND || recorded->user[0] == '\0')
 		return code;

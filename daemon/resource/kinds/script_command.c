@@ -251,6 +251,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.status_timeout = resource_times(resource).status;
 	memcpy(leftover.user, config->user, sizeof leftover.user);
 	leftover.environment = config->environment;
+	leftover.secret_files = config->secret_files;
 	leftover.parameters = config->parameters;
 	memcpy(leftover.directory, config->directory, sizeof leftover.directory);
 	return tracking_add(resource, "script", &leftover, error);

@@ -340,6 +340,24 @@ def test_root_does_not_kill_what_forged_shared_memory_names(alpha, bystander, le
         until(lambda: line in as_root(alpha, *command.split()).stderr, "root refuses")
 
 
+@pytest.mark.parametrize("is_configured", [True, False])
+def test_root_reads_a_secret_for_a_record_only_if_the_configuration_agrees(alpha, victim, majority,
+                                                                           is_configured):
+    told, config = alpha.path / "state/told", alpha.cluster.config
+    files = f"secret_files = A={victim}\n"
+    majority.w1.ready()     # it has read the file
+    config.write_text(config.read_text().replace("type = process\n", files).replace(
+        "command = /bin/sleep 1000",
+        f"type = script\nstart = /bin/true\nstop = /bin/sh -c 'echo got $A >{told}'"))
+    start(alpha)
+    majority.owned("alpha")
+    alpha.kill()
+    if not is_configured:
+        config.write_text(config.read_text().replace(files, ""))
+    until(lambda: as_root(alpha, "cleanup").returncode == DONE, "the daemon is gone")
+    assert told.read_text().split() == ["got", *(SECRET.split() if is_configured else [])]
+
+
 def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
     config = alpha.cluster.config
     config.write_text(config.read_text().replace("[role web]", "[role other]"))
