@@ -11,7 +11,6 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "config/redact.h"
 #include "config/text.h"
 #include "config/value.h"
 
@@ -55,7 +54,6 @@ struct scan {
 	const char *shell;     /* the first shell syntax found, or NULL */
 	const char *suspect;   /* the first thing a shell would expand, or NULL */
 	const char *lookalike; /* the first imitation of a syntax character, or NULL */
-	const char *before;    /* the last complete word, or NULL */
 };
 
 /* Characters of variable names. */
@@ -232,11 +230,7 @@ static void doubt_word(const struct scan *scan, const char *word, struct error *
 {
 	if (doubt->code != CODE_OK)
 		return;
-	if (secret_is_word(scan->before, word))
-		(void)error_set(doubt, CODE_INVALID,
-		                "this seems to contain a password or token, and this file is on "
-		                "every member; let the program read it from a file of its own");
-	else if (scan->lookalike != NULL)
+	if (scan->lookalike != NULL)
 		(void)error_set(doubt, CODE_INVALID,
 		                "'%s' contains a character that looks like %s but is not; put "
 		                "the word in quotes if that is intended",
@@ -267,7 +261,6 @@ static enum code add_word(struct scan *scan, struct error *doubt, struct error *
 		                 "the command has more than %d words; put it into a script",
 		                 CONFIG_WORDS_MAX);
 	doubt_word(scan, word, doubt);
-	scan->before = word;
 	scan->has_script = scan->has_script || strcmp(word, "-c") == 0;
 	scan->command.word_count++;
 	return CODE_OK;

@@ -44,6 +44,7 @@ enum {
 	CONFIG_RESOURCE_PROBES_MAX = 8, /* of one resource */
 	CONFIG_MATCHES_MAX = 32,        /* of all roles together */
 	CONFIG_WITNESS_ID_BYTES = 33,   /* 32 hexadecimal digits */
+	CONFIG_DIGEST_KEY_BYTES = 33,   /* likewise */
 	CONFIG_URLS_MAX = 3,            /* each gets half a lease, and at most two are waited for */
 	CONFIG_URL_BYTES = 256,
 	CONFIG_LOGIN_BYTES = 129, /* the longest access key ID */
@@ -263,6 +264,8 @@ enum config_escalate { ESCALATE_NONE, ESCALATE_REBOOT };
 
 struct config {
 	char cluster[NAME_BYTES];
+	char digest_key[CONFIG_DIGEST_KEY_BYTES]; /* "": none; see digest.h */
+	uint64_t local_digest;  /* of the file's meaning, with its private values */
 	char group[NAME_BYTES]; /* may change things, besides root; "": none */
 	uint16_t port;          /* of members that set none */
 	uint8_t dscp;           /* of datagrams, 0 to 63 */

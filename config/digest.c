@@ -38,6 +38,34 @@ uint64_t digest_end(struct digest *hash)
 	return digest;
 }
 
+enum code parse_digest_key(const char *text, char *key, struct error *error)
+{
+	const size_t length = strspn(text, "0123456789abcdefABCDEF");
+	if (length != CONFIG_DIGEST_KEY_BYTES - 1 || text[length] != '\0')
+		return error_set(
+		    error, CODE_INVALID,
+		    "expected 32 random hexadecimal digits, as `openssl rand -hex 16` prints them");
+	memcpy(key, text, CONFIG_DIGEST_KEY_BYTES);
+	return CODE_OK;
+}
+
+static void write_number(struct digest *hash, uint64_t number)
+{
+	for (size_t i = 0; i < sizeof number; i++)
+		digest_write(hash, &(char){(char)(number >> 8 * i)}, 1);
+}
+
+uint32_t digest_keyed(const struct config *config, uint64_t digest)
+{
+	struct digest hash;
+	if (config->digest_key[0] == '\0')
+		return 0;
+	(void)crypto_generichash_init(&hash.state, (const uint8_t *)config->digest_key,
+	                              CONFIG_DIGEST_KEY_BYTES - 1, crypto_generichash_BYTES);
+	write_number(&hash, digest);
+	return (uint32_t)digest_end(&hash);
+}
+
 static uint64_t digest_command(const struct config_resource *resource,
                                const struct command *command)
 {
@@ -108,12 +136,9 @@ void digest_station(uint64_t cluster, const struct config_resource *resource,
 {
 	enum { OF_GROUP = 1, LOCAL = 2 };
 	struct digest hash;
-	const uint64_t of[] = {cluster, digest_address(resource)};
-	uint8_t bytes[sizeof of];
-	for (size_t i = 0; i < sizeof bytes; i++)
-		bytes[i] = (uint8_t)(of[i / 8] >> 8 * (i % 8));
 	digest_begin(&hash);
-	digest_write(&hash, (const char *)bytes, sizeof bytes);
+	write_number(&hash, cluster);
+	write_number(&hash, digest_address(resource));
 	const uint64_t digest = digest_end(&hash);
 	for (size_t i = 0; i < STATION_BYTES; i++)
 		station[i] = (uint8_t)(digest >> 8 * i);
@@ -128,6 +153,20 @@ uint64_t digest_follow(const struct config_resource *resource)
 uint32_t digest_identity(const struct config_resource *resource)
 {
 	return (uint32_t)type_at(resource->type)->identity(resource);
+}
+
+uint32_t digest_public_identity(const struct config *config, const struct config_resource *resource)
+{
+	struct digest hash;
+	if (type_key(resource->type, "environment") == NULL)
+		return digest_identity(resource); /* an address, a unit or a DNS name */
+	digest_begin(&hash);
+	digest_write(&hash, resource->start.words, strlen(resource->start.words) + 1);
+	digest_write(&hash, resource->user, strlen(resource->user) + 1);
+	digest_write(&hash, resource->directory, strlen(resource->directory) + 1);
+	write_number(&hash, digest_address(resource));
+	write_number(&hash, digest_keyed(config, digest_identity(resource)));
+	return (uint32_t)digest_end(&hash);
 }
 
 uint32_t digest_name(const struct config_resource *resource)
@@ -150,27 +189,30 @@ static void add_identity(struct setup_role *role, uint32_t id)
 	(void)identities_add(&role->identities, &(struct identities){.count = 1, .ids = {id}});
 }
 
-static bool is_in_another(const struct config *config, uint8_t role, uint32_t identity)
+static bool is_in_another(const struct config *config, const uint32_t *ids, uint8_t role,
+                          uint32_t identity)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		for (uint8_t i = 0; i < config->roles[r].resource_count && r != role; i++)
-			if (digest_identity(&config->resources[config->roles[r].resources[i]]) ==
-			    identity)
+			if (ids[config->roles[r].resources[i]] == identity)
 				return true;
 	return false;
 }
 
 void digest_identities(struct config *config)
 {
+	uint32_t ids[CONFIG_RESOURCES_MAX] = {0};
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		ids[i] = digest_public_identity(config, &config->resources[i]);
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		struct setup_role *role = &config->setup.roles[r];
 		role->identities.count = 0;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const uint8_t index = config->roles[r].resources[i];
 			const struct config_resource *resource = &config->resources[index];
-			const uint32_t id = digest_identity(resource);
-			add_identity(role,
-			             is_in_another(config, r, id) ? id ^ (uint32_t)role->id : id);
+			const uint32_t id = ids[index];
+			add_identity(
+			    role, is_in_another(config, ids, r, id) ? id ^ (uint32_t)role->id : id);
 			/* An address is identified by its value alone, not by its name. */
 			if (!type_is_address(resource) && !is_shared(config, r, index))
 				add_identity(role, digest_name(resource));

@@ -2,6 +2,12 @@
 /*
  * Short hashes that identify resources, whatever they are called. For the digests of whole files
  * and roles see print.h.
+ *
+ * Whoever has a digest of a command can test guesses at a password in it. So private values
+ * (redact.h) enter what leaves the host only through digest_keyed. Its key is `digest_key` in the
+ * file itself, so that only those who could read the values have it. The key of a pair of members
+ * would not do: the other member has it, and a third cannot compare two such digests, as a voter
+ * must. Without a key, private values are left out.
  */
 #pragma once
 
@@ -19,15 +25,24 @@ void digest_begin(struct digest *hash);
 void digest_write(void *context, const char *text, size_t length);
 uint64_t digest_end(struct digest *hash);
 
+/* For field.c. */
+enum code parse_digest_key(const char *text, char *key, struct error *error);
+/* What other hosts may know in place of a digest of private values. 0 without a digest_key. */
+uint32_t digest_keyed(const struct config *config, uint64_t digest);
+
 /* Of raw text, including comments. */
 uint64_t digest_bytes(const char *text, size_t length);
 /* What the resource is, regardless of its name and settings. Its type chooses one of the digests
  * below. */
 uint32_t digest_identity(const struct config_resource *resource);
+/* The same for other hosts. Without a digest_key, commands that differ only in private values are
+ * the same. */
+uint32_t digest_public_identity(const struct config *config,
+                                const struct config_resource *resource);
 /* A resource that keeps its name stays the same when its command changes. */
 uint32_t digest_name(const struct config_resource *resource);
-/* Fills setup.roles[i].identities with both. Something that one file has in two roles is meant to
- * run twice, so the role's name becomes part of its identity. */
+/* Fills setup.roles[i].identities with the last two. Something that one file has in two roles is
+ * meant to run twice, so the role's name becomes part of its identity. */
 void digest_identities(struct config *config);
 /* Of the start command with its user, directory and environment. If this changes, the resource must
  * be restarted; all other settings can change while it runs. */

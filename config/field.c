@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/digest.h"
 #include "config/dns.h"
 #include "config/match.h"
 #include "config/member.h"
@@ -506,6 +507,7 @@ static const struct kind {
     [VALUE_ROLES] = {"list of other roles", take_other_role, format_other_roles, .is_list = true},
     [VALUE_TIMING] = {.take = take_timing},
     [VALUE_DSCP] = {"code point or number from 0 to 63", take_dscp, format_dscp, .is_list = false},
+    [VALUE_DIGEST_KEY] = {"32 hexadecimal digits", .parse = parse_digest_key},
     [VALUE_ADDRESSES] = {"list of 1 to 4 addresses", take_member_address, format_member_addresses,
                          .is_list = true},
     [VALUE_KEYS] = {"list of 1 or 2 public keys", take_member_key, format_member_keys,

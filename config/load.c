@@ -23,7 +23,6 @@
 #include "config/option.h"
 #include "config/print.h"
 #include "config/probe.h"
-#include "config/redact.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/rules.h"
@@ -171,11 +170,6 @@ static void parameter(struct pass *pass, unsigned line, const char *key, const c
 	else if (ocf_parameter(&pass->draft->config->resources[section->index].parameters, name,
 	                       value, &error) != CODE_OK)
 		findings_error(findings, line, "%s", error.text);
-	else if (secret_is_name(name))
-		findings_warning(findings, line,
-		                 "%s: this seems to be a password or token, and this file is on "
-		                 "every member",
-		                 key);
 }
 
 static void refuse_empty(struct pass *pass, unsigned line, const struct row *row)
@@ -414,11 +408,12 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
 	/* With three members, it would cost the owner what it saves the others. */
 	config->setup.keeps_step = config->setup.member_count > 3;
-	config->setup.config_digest = digest_config(config);
+	config->setup.config_digest = digest_config(config, FOR_OTHERS);
+	config->local_digest = digest_config(config, FOR_THIS_HOST);
 	digest_identities(config);
 	paths_find(config);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
-		config->setup.roles[i].definition = digest_role(config, i);
+		config->setup.roles[i].definition = digest_role(config, i, FOR_OTHERS);
 	return CODE_OK;
 }
 

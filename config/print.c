@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Prints the sections of a config by the rows of the schema, one line at a time, into a buffer, a
- * digest or a redacting filter.
+ * digest or a list.
  */
 #include "config/print.h"
 
+#include <inttypes.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "config/digest.h"
@@ -18,45 +20,83 @@
 #include "config/schema.h"
 #include "config/text.h"
 
-static void write_text(const struct sink *sink, const char *text)
+/* Where the text goes, and in which form. */
+struct printer {
+	void (*write)(void *context, const char *text, size_t length);
+	void *context;
+	bool omits_defaults;
+	enum audience audience;
+	const char *section; /* the name of the one that is being written */
+};
+
+static void write_text(const struct printer *printer, const char *text)
 {
-	sink->write(sink->context, text, strlen(text));
+	printer->write(printer->context, text, strlen(text));
 }
 
-static void write_header(const struct sink *sink, enum section_kind kind, const char *name)
+static void write_header(const struct printer *printer, enum section_kind kind, const char *name)
 {
-	write_text(sink, "[");
-	write_text(sink, section_word(kind));
+	write_text(printer, "[");
+	write_text(printer, section_word(kind));
 	if (*name != '\0') {
-		write_text(sink, " ");
-		write_text(sink, name);
+		write_text(printer, " ");
+		write_text(printer, name);
 	}
-	write_text(sink, "]\n");
+	write_text(printer, "]\n");
 }
 
-static void write_options(const struct sink *sink, const char *before,
+/* Ends a line. `redacted` NULL: nothing in the value is hidden. */
+static void write_rest(struct printer *printer, const struct config *config, const char *value,
+                       const char *redacted)
+{
+	write_text(printer, " = ");
+	write_text(printer, redacted != NULL ? redacted : value);
+	if (redacted != NULL && config->digest_key[0] != '\0') {
+		char tag[sizeof " #12345678"];
+		struct digest hash;
+		digest_begin(&hash);
+		/* Or it would show which sections have the same password. */
+		digest_write(&hash, printer->section, strlen(printer->section) + 1);
+		digest_write(&hash, value, strlen(value));
+		(void)snprintf(tag, sizeof tag, " #%08" PRIx32,
+		               digest_keyed(config, digest_end(&hash)));
+		write_text(printer, tag);
+	}
+	write_text(printer, "\n");
+}
+
+static void write_value(struct printer *printer, const struct config *config, enum value_kind kind,
+                        const char *value)
+{
+	struct text redacted;
+	text_clear(&redacted);
+	const bool hides = printer->audience == FOR_OTHERS && redact_value(kind, value, &redacted);
+	write_rest(printer, config, value, hides ? redacted.bytes : NULL);
+}
+
+static void write_options(struct printer *printer, const struct config *config, const char *before,
                           const struct agent_options *options)
 {
 	const char *name = NULL, *value;
 	while (option_next(options, &name, &value)) {
-		write_text(sink, before);
-		write_text(sink, name);
-		write_text(sink, " = ");
-		write_text(sink, value);
-		write_text(sink, "\n");
+		write_text(printer, before);
+		write_text(printer, name);
+		write_value(printer, config, VALUE_PARAMETER, value);
 	}
 }
 
-static void write_probes(const struct sink *sink, const struct config *config, uint8_t resource)
+static void write_probes(struct printer *printer, const struct config *config, uint8_t resource)
 {
 	const struct config_probe *probe = NULL;
 	while ((probe = probe_next(config, resource, probe)) != NULL) {
-		struct text line;
-		text_clear(&line);
-		text_add(&line, "probe = ");
-		probe_format(probe, &line);
-		text_add(&line, "\n");
-		write_text(sink, line.bytes);
+		struct text value, redacted;
+		text_clear(&value);
+		text_clear(&redacted);
+		probe_format(probe, &value);
+		const bool hides =
+		    printer->audience == FOR_OTHERS && redact_probe(probe, &redacted);
+		write_text(printer, "probe");
+		write_rest(printer, config, value.bytes, hides ? redacted.bytes : NULL);
 	}
 }
 
@@ -73,7 +113,7 @@ static const char *default_of(const struct config *config, const struct row *row
 	return row_default(row, kind == SECTION_RESOURCE ? config->resources[index].type : 0);
 }
 
-static void write_keys(const struct sink *sink, const struct config *config, enum section_kind kind,
+static void write_keys(struct printer *printer, const struct config *config, enum section_kind kind,
                        uint8_t index)
 {
 	const struct row *row = NULL;
@@ -84,94 +124,96 @@ static void write_keys(const struct sink *sink, const struct config *config, enu
 		if (kind == SECTION_RESOURCE && is_idle(config, row, index))
 			continue;
 		if (row->value == VALUE_PROBE) {
-			write_probes(sink, config, index);
+			write_probes(printer, config, index);
 			continue;
 		}
 		if (row->value == VALUE_PARAMETER) {
-			write_options(sink, "param.", &config->resources[index].parameters);
+			write_options(printer, config, "param.",
+			              &config->resources[index].parameters);
 			continue;
 		}
 		text_clear(&value);
 		if (!field_format(row, config, index, &value))
 			continue;
 		const char *usual = default_of(config, row, kind, index);
-		if (sink->omits_defaults && usual != NULL && strcmp(value.bytes, usual) == 0)
+		if (printer->omits_defaults && usual != NULL && strcmp(value.bytes, usual) == 0)
 			continue;
-		write_text(sink, row->key);
-		write_text(sink, " = ");
-		write_text(sink, value.bytes);
-		write_text(sink, "\n");
+		write_text(printer, row->key);
+		write_value(printer, config, row->value, value.bytes);
 	}
 }
 
-static void write_locals(const struct sink *sink, const struct config *config, uint8_t resource)
+static void write_locals(struct printer *printer, const struct config *config, uint8_t resource)
 {
 	const struct config_local *local = NULL;
 	while ((local = local_next(config, resource, local)) != NULL) {
-		write_text(sink, schema_row(local->row)->key);
-		write_text(sink, ".");
-		write_text(sink, config->setup.members[local->member].name);
-		write_text(sink, " = ");
-		write_text(sink, config->local_values + local->value);
-		write_text(sink, "\n");
+		write_text(printer, schema_row(local->row)->key);
+		write_text(printer, ".");
+		write_text(printer, config->setup.members[local->member].name);
+		write_value(printer, config, schema_row(local->row)->value,
+		            config->local_values + local->value);
 	}
 }
 
-static void write_section(const struct sink *sink, const struct config *config,
+static void write_section(struct printer *printer, const struct config *config,
                           enum section_kind kind, uint8_t index, const char *name)
 {
 	if (kind != SECTION_CLUSTER)
-		write_text(sink, "\n");
-	write_header(sink, kind, name);
-	write_keys(sink, config, kind, index);
+		write_text(printer, "\n");
+	printer->section = name;
+	write_header(printer, kind, name);
+	write_keys(printer, config, kind, index);
 	if (kind == SECTION_RESOURCE)
-		write_locals(sink, config, index);
+		write_locals(printer, config, index);
 	if (kind == SECTION_FENCE)
-		write_options(sink, "", &config->fences[index].options);
+		write_options(printer, config, "", &config->fences[index].options);
 }
 
-static void write_resource(const struct sink *sink, const struct config *config, uint8_t index)
+static void write_resource(struct printer *printer, const struct config *config, uint8_t index)
 {
 	/* Further addresses of a list are printed with the first. */
 	if (config->resources[index].turn == 0)
-		write_section(sink, config, SECTION_RESOURCE, index, config->resources[index].name);
+		write_section(printer, config, SECTION_RESOURCE, index,
+		              config->resources[index].name);
 }
 
-static void config_write(const struct config *config, const struct sink *sink)
+static void config_write(const struct config *config, struct printer *printer)
 {
 	const struct setup *setup = &config->setup;
-	write_section(sink, config, SECTION_CLUSTER, 0, "");
+	write_section(printer, config, SECTION_CLUSTER, 0, "");
 	for (uint8_t i = 0; i < setup->member_count; i++)
-		write_section(sink, config,
+		write_section(printer, config,
 		              setup->members[i].is_node ? SECTION_NODE : SECTION_WITNESS, i,
 		              setup->members[i].name);
 	for (uint8_t i = 0; i < setup->role_count; i++)
-		write_section(sink, config, SECTION_ROLE, i, setup->roles[i].name);
+		write_section(printer, config, SECTION_ROLE, i, setup->roles[i].name);
 	for (uint8_t i = 0; i < config->resource_count; i++)
-		write_resource(sink, config, i);
+		write_resource(printer, config, i);
 	for (uint8_t i = 0; i < config->fence_count; i++)
-		write_section(sink, config, SECTION_FENCE, i, config->fences[i].name);
+		write_section(printer, config, SECTION_FENCE, i, config->fences[i].name);
 	for (uint8_t i = 0; i < config->match_count; i++)
-		write_section(sink, config, SECTION_MATCH, i, config->matches[i].name);
+		write_section(printer, config, SECTION_MATCH, i, config->matches[i].name);
 }
 
-uint64_t digest_config(const struct config *config)
+uint64_t digest_config(const struct config *config, enum audience audience)
 {
 	struct digest hash;
 	digest_begin(&hash);
-	config_write(config, &(struct sink){digest_write, &hash, .omits_defaults = true});
+	config_write(config, &(struct printer){digest_write, &hash, .omits_defaults = true,
+	                                       .audience = audience});
 	return digest_end(&hash);
 }
 
-uint32_t digest_role(const struct config *config, uint8_t role)
+uint32_t digest_role(const struct config *config, uint8_t role, enum audience audience)
 {
 	const struct config_role *parts = &config->roles[role];
 	struct digest hash;
-	const struct sink sink = {digest_write, &hash, .omits_defaults = true};
+	struct printer printer = {digest_write, &hash, .omits_defaults = true,
+	                          .audience = audience};
 	digest_begin(&hash);
-	write_section(&sink, config, SECTION_ROLE, role, config->setup.roles[role].name);
+	write_section(&printer, config, SECTION_ROLE, role, config->setup.roles[role].name);
 	for (uint8_t i = 0; i < parts->resource_count; i++)
-		write_resource(&sink, config, parts->resources[i]);
+		write_resource(&printer, config, parts->resources[i]);
 	return (uint32_t)(digest_end(&hash) >> 32);
 }
 
@@ -192,7 +234,7 @@ enum code config_print(const struct config *config, char *out, size_t size, size
                        struct error *error)
 {
 	struct buffer buffer = {.out = out, .size = size};
-	config_write(config, &(struct sink){.write = buffer_write, .context = &buffer});
+	config_write(config, &(struct printer){.write = buffer_write, .context = &buffer});
 	if (buffer.length >= size)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "the printed configuration has %zu bytes, %zu are available",
@@ -214,50 +256,9 @@ struct lister {
 	char line[LINE_BYTES];
 };
 
-/* Takes the next word off *rest, without quotes. NULL at the end. */
-static char *next_word(char **rest)
-{
-	char *word = *rest + strspn(*rest, " \"'");
-	const size_t length = strcspn(word, " \"'");
-
-	if (length == 0)
-		return NULL;
-	*rest = word + length + (word[length] != '\0');
-	word[length] = '\0';
-	return word;
-}
-
-static bool has_secret(const char *value)
-{
-	char words[LINE_BYTES], *rest = words, *word;
-	const char *before = NULL;
-
-	memcpy(words, value, strlen(value) + 1);
-	while ((word = next_word(&rest)) != NULL) {
-		if (secret_is_word(before, word))
-			return true;
-		before = word;
-	}
-	return false;
-}
-
 static void end_line(struct lister *lister)
 {
-	static const char separator[] = " = ", hidden[] = "(hidden: it has a secret)";
-	char *value;
-
 	lister->line[lister->length] = '\0';
-	value = strstr(lister->line, separator);
-	if (value != NULL) {
-		*value = '\0';
-		const bool is_named = secret_is_name(lister->line);
-
-		*value = separator[0];
-		value += strlen(separator);
-		if ((is_named || has_secret(value)) &&
-		    (size_t)(value - lister->line) + sizeof hidden <= sizeof lister->line)
-			memcpy(value, hidden, sizeof hidden);
-	}
 	lister->take(lister->context, lister->line);
 	lister->length = 0;
 }
@@ -279,5 +280,11 @@ void config_list_redacted(const struct config *config,
 {
 	struct lister lister = {.take = take, .context = context};
 
-	config_write(config, &(struct sink){.write = write_piece, .context = &lister});
+	config_write(config, &(struct printer){
+				 .write = write_piece, .context = &lister, .audience = FOR_OTHERS});
+}
+
+bool config_lacks_digest_key(const struct config *config)
+{
+	return config->digest_key[0] == '\0' && config->local_digest != config->setup.config_digest;
 }

@@ -15,21 +15,26 @@
 struct sink {
 	void (*write)(void *context, const char *text, size_t length);
 	void *context;
-	bool omits_defaults; /* of a configuration */
 };
 
 /* CODE_TOO_LARGE if it does not fit. *length excludes the terminating zero. */
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,
                        struct error *error);
 
-/* Calls `take` for each printed line, without the newline. A value that seems to contain a secret
- * (redact.h) is hidden entirely. */
+/* Calls `take` for each printed line, without the newline, as other hosts may see it: private
+ * values (redact.h) are hidden, and their line ends in a keyed digest if there is a digest_key. */
 void config_list_redacted(const struct config *config,
                           void (*take)(void *context, const char *line), void *context);
+
+/* Whether it has private values that other members cannot compare, for lack of a digest_key. */
+bool config_lacks_digest_key(const struct config *config);
+
+/* FOR_OTHERS: private values count only as config_list_redacted shows them. */
+enum audience { FOR_THIS_HOST, FOR_OTHERS };
 
 /* Hashes of the printed form, by which members notice that their files differ. Order of keys,
  * comments and blanks do not count. Neither do keys at their default, so a version that adds a key
  * computes the same digests for a file that does not use it. */
-uint64_t digest_config(const struct config *config);
+uint64_t digest_config(const struct config *config, enum audience audience);
 /* Of one role and its resources. */
-uint32_t digest_role(const struct config *config, uint8_t role);
+uint32_t digest_role(const struct config *config, uint8_t role, enum audience audience);

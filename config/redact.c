@@ -1,85 +1,236 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Recognizes secrets by the names that go with them; a secret itself can look like anything.
+ * Hides private values: in the configuration by their position, in other text by searching for
+ * them.
  */
 #include "config/redact.h"
 
-#include <stddef.h>
-#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
-enum { NAME_PART_BYTES = 64 };
+#include "config/command.h"
+#include "config/option.h"
+#include "config/probe.h"
+#include "config/resource_type.h"
 
-/* Parts of names that suggest a secret. */
-static const char *const parts[] = {
-    "passw", "passphrase", "secret", "token", "apikey", "api_key", "access_key", "community",
+static const char STARS[] = "***";
+
+/* --- values */
+
+static bool add_program(const struct command *command, struct text *out)
+{
+	text_add(out, command->words);
+	if (command->word_count <= 1)
+		return false;
+	text_add(out, " ");
+	text_add(out, STARS);
+	return true;
+}
+
+static void add_names(const struct command *variables, struct text *out)
+{
+	for (uint8_t i = 0; i < variables->word_count; i++) {
+		const char *word = command_word(variables, i);
+		text_add(out, i > 0 ? " " : "");
+		text_add_part(out, word, strcspn(word, "=") + 1);
+		text_add(out, STARS);
+	}
+}
+
+bool redact_value(enum value_kind kind, const char *value, struct text *out)
+{
+	struct command words = {0};
+	struct error ignored;
+	if (kind == VALUE_PARAMETER || kind == VALUE_DIGEST_KEY) {
+		text_add(out, STARS);
+		return true;
+	}
+	if (kind != VALUE_COMMAND && kind != VALUE_ENVIRONMENT) {
+		text_add(out, value);
+		return false;
+	}
+	(void)value_words(value, &words, &ignored, &ignored);
+	if (kind == VALUE_COMMAND)
+		return add_program(&words, out);
+	add_names(&words, out);
+	return true;
+}
+
+/* A URL with a user or a password has been refused. */
+static bool add_request(const struct command *words, struct text *out)
+{
+	const size_t length = strcspn(words->words, "?#");
+	bool is_private = words->words[length] != '\0';
+	text_add_part(out, words->words, length + is_private);
+	text_add(out, is_private ? STARS : "");
+	for (uint8_t i = 1; i < words->word_count; i++) {
+		const bool is_text =
+		    i % 2 == 0 && strcmp(command_word(words, i - 1U), "match") == 0;
+		text_add(out, " ");
+		text_add(out, is_text ? STARS : command_word(words, i));
+		is_private |= is_text;
+	}
+	return is_private;
+}
+
+bool redact_probe(const struct config_probe *probe, struct text *out)
+{
+	if (probe->kind == PROBE_EXEC) {
+		text_add(out, "exec ");
+		return add_program(&probe->words, out);
+	}
+	if (probe->kind == PROBE_HTTP) {
+		text_add(out, "http ");
+		return add_request(&probe->words, out);
+	}
+	probe_format(probe, out);
+	return false;
+}
+
+/* --- other text. All is marked before anything is replaced, because values may overlap. */
+
+enum {
+	PART_MIN = sizeof STARS, /* so text never grows; shorter ones are in every sentence */
+	INNER_MIN = 8,           /* a shorter part counts only as a word of its own */
 };
 
-/* Parts that point to a secret instead: a file that holds it, a program that prints it. */
-static const char *const elsewhere[] = {"_file", "-file", "_script", "_path", "-path"};
+struct search {
+	char *text; /* is cut off where the marks end */
+	bool is_marked[CONFIG_LINE_BYTES];
+};
 
-/* `part` begins with a lower-case letter. */
-static bool has_part(const char *name, const char *part)
+/* Or the end of the value. */
+static bool is_separator(char c)
 {
-	const char initials[] = {*part, (char)(*part - 'a' + 'A'), '\0'};
-	for (; (name = strpbrk(name, initials)) != NULL; name++)
-		if (strncasecmp(name, part, strlen(part)) == 0)
-			return true;
-	return false;
+	return strchr(" \t=:,;<>|&()'\"@?#", c) != NULL;
 }
 
-static bool ends_in(const char *name, const char *suffix)
+static bool is_alphanumeric(char c)
 {
-	const size_t length = strlen(name), end = strlen(suffix);
-	return length > end && strcasecmp(name + length - end, suffix) == 0;
+	return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-bool secret_is_meant(const char *name)
+static bool begins_part(const char *value, size_t at)
 {
-	for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-		if (has_part(name, parts[i]))
-			return true;
-	return false;
+	const bool follows_option = at >= 2 && value[at - 2] == '-' &&
+	                            is_alphanumeric(value[at - 1]) &&
+	                            (at == 2 || is_separator(value[at - 3]));
+	return value[at] != ' ' && (at == 0 || is_separator(value[at - 1]) || follows_option);
 }
 
-bool secret_is_name(const char *name)
+/* How much of `text` repeats whole parts of `value`, or their beginning if it was cut off there. */
+static size_t repeated_length(const char *text, const char *value)
 {
-	for (size_t i = 0; i < sizeof elsewhere / sizeof *elsewhere; i++)
-		if (ends_in(name, elsewhere[i]))
-			return false;
-	return secret_is_meant(name);
+	size_t length = 0;
+	for (size_t n = 1; text[n - 1] != '\0' && text[n - 1] == value[n - 1]; n++)
+		if (is_separator(value[n]) || text[n] == '\0' || strncmp(text + n, "...", 3) == 0)
+			length = n;
+	return length;
 }
 
-/* "scheme://user:password@host" */
-static bool is_address_with_password(const char *word)
+/* Keys such as "stop" and "status" are common arguments, and words of our own sentences. */
+static bool is_coincidence(const char *text, size_t at, size_t length)
 {
-	const char *user = strstr(word, "://");
-	if (user == NULL)
+	char word[INNER_MIN] = "";
+	if (length >= INNER_MIN)
 		return false;
-	user += strlen("://");
-	const size_t length = strcspn(user, "/");
-	const char *colon = memchr(user, ':', length);
-	return colon != NULL && colon[1] != '@' &&
-	       memchr(colon, '@', length - (size_t)(colon - user)) != NULL;
+	memcpy(word, text + at, length);
+	return (at > 0 && is_alphanumeric(text[at - 1])) || is_alphanumeric(text[at + length]) ||
+	       row_find(SECTION_RESOURCE, word) != NULL;
 }
 
-/* A path only points to a secret, and a number is a limit or a switch. */
-static bool is_value(const char *text)
+static void mark_value(struct search *search, const char *value)
 {
-	return *text != '\0' && *text != '/' && text[strspn(text, "0123456789")] != '\0';
-}
-
-bool secret_is_word(const char *before, const char *word)
-{
-	char name[NAME_PART_BYTES];
-	const char *value = strchr(word, '=');
-	if (is_address_with_password(word))
-		return true;
-	if (value != NULL) {
-		(void)snprintf(name, sizeof name, "%.*s", (int)(value - word), word);
-		return secret_is_name(name) && is_value(value + 1);
+	const size_t end = strnlen(search->text, CONFIG_LINE_BYTES);
+	for (size_t from = 0; value[from] != '\0'; from++) {
+		if (!begins_part(value, from))
+			continue;
+		for (size_t at = 0; at < end; at++) {
+			const size_t length = repeated_length(search->text + at, value + from);
+			if (length >= PART_MIN && !is_coincidence(search->text, at, length))
+				memset(search->is_marked + at, true,
+				       length < end - at ? length : end - at);
+		}
 	}
-	return before != NULL && *before == '-' && *word != '-' && strchr(before, '=') == NULL &&
-	       secret_is_name(before) && is_value(word);
+}
+
+static void mark_arguments(struct search *search, const struct command *command)
+{
+	for (uint8_t i = 1; i < command->word_count; i++)
+		mark_value(search, command_word(command, i));
+}
+
+static void mark_options(struct search *search, const struct agent_options *options)
+{
+	const char *name = NULL, *value;
+	while (option_next(options, &name, &value))
+		mark_value(search, value);
+}
+
+static void mark_resource(struct search *search, const struct config_resource *resource)
+{
+	for (uint8_t i = 0; i < resource->environment.word_count; i++)
+		mark_value(search, assignment_value(command_word(&resource->environment, i)));
+	mark_options(search, &resource->parameters);
+	if (type_at(resource->type)->add_commands != NULL)
+		return; /* its arguments are ours */
+	mark_arguments(search, &resource->start);
+	mark_arguments(search, &resource->stop);
+	mark_arguments(search, &resource->status);
+	mark_arguments(search, &resource->reload);
+	mark_arguments(search, &resource->standby);
+}
+
+static void replace_marked(const struct search *search)
+{
+	const size_t end = strnlen(search->text, CONFIG_LINE_BYTES - PART_MIN);
+	char *out = search->text;
+	for (size_t at = 0; at < end; at++) {
+		if (!search->is_marked[at]) {
+			*out++ = search->text[at];
+		} else if (at == 0 || !search->is_marked[at - 1]) {
+			memcpy(out, STARS, sizeof STARS - 1);
+			out += sizeof STARS - 1;
+		}
+	}
+	*out = '\0';
+}
+
+void redact_output(const struct given *given, char *line)
+{
+	struct search search = {.text = line};
+	/* Our own helpers get no secrets, and print nothing private. */
+	if (given->command != NULL && strcmp(given->command->words, COMMAND_SELF) == 0)
+		return;
+	if ((given->secret_files != NULL && given->secret_files->word_count > 0) ||
+	    (given->resource != NULL && given->resource->secret_files.word_count > 0))
+		line[0] = '\0';
+	if (given->resource != NULL)
+		mark_resource(&search, given->resource);
+	if (given->command != NULL)
+		mark_arguments(&search, given->command);
+	if (given->options != NULL)
+		mark_options(&search, given->options);
+	replace_marked(&search);
+}
+
+void redact_text(const struct config *config, char *text)
+{
+	struct search search = {0};
+	search.text = text;
+	mark_arguments(&search, &config->notify);
+	mark_arguments(&search, &config->hook);
+	for (uint8_t i = 0; i < config->setup.role_count; i++) {
+		mark_arguments(&search, &config->roles[i].notify);
+		mark_arguments(&search, &config->roles[i].hook);
+	}
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		mark_resource(&search, &config->resources[i]);
+	for (uint8_t i = 0; i < config->probe_count; i++)
+		if (config->probes[i].kind == PROBE_EXEC)
+			mark_arguments(&search, &config->probes[i].words);
+	for (uint8_t i = 0; i < config->fence_count; i++)
+		mark_options(&search, &config->fences[i].options);
+	for (uint8_t i = 0; i < config->match_count; i++)
+		mark_arguments(&search, &config->matches[i].command);
+	replace_marked(&search);
 }

@@ -45,6 +45,8 @@ static const char *const mismatch_words[] = {"warn", "not_ready", NULL};
 static const struct row rows[] = {
     {"name", IN_CLUSTER, VALUE_NAME, true, offsetof(struct config, cluster), ONCE,
      .help = "the name of the cluster"},
+    {"digest_key", IN_CLUSTER, VALUE_DIGEST_KEY, false, offsetof(struct config, digest_key), ONCE,
+     .otherwise = "none", .help = "the random key with which members compare private values"},
     {"timing", IN_CLUSTER, VALUE_TIMING, false, 0, ONCE, .defaults = {"lan"}, .words = preset_words,
      .help = "the preset for heartbeat, lease and release"},
     {"heartbeat", IN_CLUSTER, VALUE_SPAN, false, offsetof(struct config, setup.timing.heartbeat),

@@ -54,6 +54,7 @@ enum value_kind {
 	/* For one key each. */
 	VALUE_TIMING,
 	VALUE_DSCP,
+	VALUE_DIGEST_KEY,
 	VALUE_ADDRESSES,
 	VALUE_KEYS,
 	VALUE_VOTES,

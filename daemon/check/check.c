@@ -28,6 +28,7 @@ static const struct {
     {"self-fencing", check_layers, WITH_DAEMON},
     {"processes", check_groups, ALWAYS},
     {"operators", check_operators, ALWAYS},
+    {"digests", check_digest_key, ALWAYS},
     {"directories", check_directories, ALWAYS},
     {"state", check_state, ALWAYS},
     {"port", check_port, ALWAYS},

@@ -405,7 +405,9 @@ static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
 {
 	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-	               check_config_differs(found, member) ? "differs" : "same");
+	               check_config_differs(found, member)                         ? "differs"
+	               : json_is(json_get(member, "document"), "lacks_digest_key") ? "unknown"
+	                                                                           : "same");
 }
 
 static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])

@@ -173,6 +173,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
 	json_ms(json, "uptime_ms", instant_since(now, from->started));
 	add_digest(json, "config", setup->config_digest);
+	json_bool(json, "lacks_digest_key", config_lacks_digest_key(from->config));
 	add_digest(json, "voters", voters_digest(&from->member->voters));
 	(void)cJSON_AddNumberToObject(json, "clock_slow_ppm", (double)view.slow_ppm);
 	add_roles(json, from);
@@ -196,6 +197,7 @@ cJSON *facts_config(const struct config *config)
 	cJSON *json = cJSON_CreateObject();
 
 	add_digest(json, "digest", config->setup.config_digest);
+	json_bool(json, "lacks_digest_key", config_lacks_digest_key(config));
 	config_list_redacted(config, take_line, cJSON_AddArrayToObject(json, "lines"));
 	return json;
 }

@@ -14,5 +14,5 @@ struct status_sources;
 
 /* The caller frees them. */
 cJSON *facts_json(const struct status_sources *from, struct instant now);
-/* {"lines": [...]}: the configuration in use, without secrets. */
+/* {"lines": [...]}: the configuration in use, without private values. */
 cJSON *facts_config(const struct config *config);

@@ -350,3 +350,12 @@ void check_own_files(struct check *check)
 		check_missing(check, "files", "%s", error.text);
 	}
 }
+
+void check_digest_key(struct check *check)
+{
+	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))
+		check_unknown(
+		    check, "digest_key",
+		    "it is not set, so members do not notice if their arguments, variables or "
+		    "parameters differ: set it in [cluster] to what `openssl rand -hex 16` prints");
+}

@@ -7,7 +7,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "config/redact.h"
 #include "config/text.h"
 
 struct check_name check_name(const char *first, const char *second)
@@ -27,6 +29,9 @@ add_row(struct check *check, const char *verdict, const char *label, const char 
 
 	(void)snprintf(name, sizeof name, "%s", subject);
 	(void)vsnprintf(text, sizeof text, format, arguments);
+	/* The daemon shows these rows to other members. */
+	if (check->is_periodic && check->config != NULL && strcmp(verdict, "ok") != 0)
+		redact_text(check->config, text);
 	/* File names and the output of programs may contain control characters. */
 	plain_make(name);
 	plain_make(text);

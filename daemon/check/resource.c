@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/redact.h"
 #include "config/suggest.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
@@ -231,6 +232,8 @@ static void check_validation(struct agent *agent)
 	output_lines_init(&lines, ignore_line, NULL);
 	output_lines_feed(&lines, agent->answer.text, agent->answer.length, platform_now());
 	output_lines_end(&lines, platform_now());
+	if (agent->check->is_periodic)
+		redact_output(&(struct given){.resource = resource}, lines.last);
 	check_warning(
 	    agent->check, agent->row,
 	    "validate-all exited with status %d (%s): %.160s; ignore this if the agent works, "

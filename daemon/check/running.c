@@ -18,7 +18,7 @@
 #include "daemon/witness/trial.h"
 #include "proto/explain/version_skew.h"
 
-enum { DIGEST_BYTES = 24, ANSWER_MS = 5000 };
+enum { ANSWER_MS = 5000 };
 
 /* NULL: the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *action)
@@ -71,21 +71,10 @@ bool check_is_up(const struct check *check, const struct config_resource *resour
 
 bool check_is_file_in_use(const struct check *check)
 {
-	const struct setup *setup = &check->config->setup;
-	const char *self = setup->members[setup->self].name;
-	const struct gather_question question = {"check", "facts", self, span_ms(ANSWER_MS)};
-	char digest[DIGEST_BYTES];
-	cJSON *found = NULL;
-	struct error error;
+	const uint64_t digest = check->config->local_digest;
 
-	if (check->guard == 0)
-		return false;
-	(void)snprintf(digest, sizeof digest, "%016" PRIx64, setup->config_digest);
-	(void)gather_quietly(check->run_dir, &question, &found, &error);
-	const cJSON *facts = json_get(json_named(json_get(found, "members"), self), "document");
-	const bool is_same = strcmp(json_string(facts, "config", digest), digest) == 0;
-	cJSON_Delete(found);
-	return is_same;
+	return check->guard != 0 &&
+	       client_local_digest(check->run_dir, span_ms(ANSWER_MS), digest) == digest;
 }
 
 static bool daemon_says(const struct check *check, const char *action, const char *flag)

@@ -69,26 +69,27 @@ static const struct symptom *find_symptom(const char *output, const char **line)
 	return NULL;
 }
 
-static void describe(const struct check_subject *on, const char *program,
+static void describe(const struct check_subject *on, const struct given *given,
                      const struct program_result *result, const char *line, struct error *text)
 {
 	const struct child_end *end = &result->end.child;
-	const size_t length = strcspn(line, "\r\n");
-	char how[CHILD_CAUSE_BYTES + 32];
+	char how[CHILD_CAUSE_BYTES + 32], quote[QUOTED_BYTES + 1];
 
+	(void)snprintf(quote, sizeof quote, "%.*s", (int)strcspn(line, "\r\n"), line);
+	if (on->check->is_periodic)
+		redact_output(given, quote);
 	if (end->exited)
 		(void)snprintf(how, sizeof how, "exited with status %d", end->status);
 	else
 		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
-	(void)error_set(text, CODE_DENIED, "%s%s%s%s %s%s%.*s", program,
+	(void)error_set(text, CODE_DENIED, "%s%s%s%s %s%s%s", given->command->words,
 	                on->user != NULL ? " as user " : "", on->user != NULL ? on->user->name : "",
 	                on->check->is_in_unit ? " in the sandbox of the unit" : "", how,
-	                length > 0 ? ": " : "", length < QUOTED_BYTES ? (int)length : QUOTED_BYTES,
-	                line);
+	                quote[0] != '\0' ? ": " : "", quote);
 }
 
 /* `is_up`: the resource runs here, so the command should have succeeded. */
-static void judge(const struct check_subject *on, const char *row, const char *program,
+static void judge(const struct check_subject *on, const char *row, const struct given *given,
                   const struct program_result *result, bool is_up)
 {
 	const struct child_end *end = &result->end.child;
@@ -104,7 +105,7 @@ static void judge(const struct check_subject *on, const char *row, const char *p
 		check_ok(on->check, row, "it succeeds");
 		return;
 	}
-	describe(on, program, result, line, &text);
+	describe(on, given, result, line, &text);
 	if (symptom != NULL && (symptom->weight == WEIGHT_CERTAIN ||
 	                        (symptom->weight == WEIGHT_PRIVILEGED && on->has_privileged)))
 		check_missing(on->check, row, "%s", text.text);
@@ -172,7 +173,8 @@ static void subject_try(struct check_subject *on, const struct config_resource *
 	else if (run(on, resource, event, command, limit, &result, &error) != CODE_OK)
 		check_unknown(on->check, row, "%s", error.text);
 	else
-		judge(on, row, command->words, &result, is_up);
+		judge(on, row, &(struct given){.resource = resource, .command = command}, &result,
+		      is_up);
 }
 
 void check_program(struct check *check, const struct config_resource *resource, const char *key)

@@ -307,6 +307,7 @@ static const struct route {
     {.name = "watch", .keep = add_watcher},
     {.name = "follow", .needs = NEEDS_ROLE, .keep = add_follower},
     {.name = "version", .handle = handle_version},
+    {.name = "digest", .handle = handle_digest},
     {.name = "ask", .handle = handle_ask},
     {.name = "checking", .handle = handle_check},
     {.name = "recheck", .handle = handle_check},

@@ -6,6 +6,7 @@
 #include "daemon/control/handlers.h"
 
 #include <cjson/cJSON.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -500,6 +501,18 @@ void handle_check(const struct call *call)
 	(void)cJSON_AddBoolToObject(json, "running", self_check_is_running(check));
 	(void)cJSON_AddBoolToObject(
 	    json, "doubtful", self_check_is_running(check) || self_check_shows_findings(check));
+	control_reply_json(call->client, json);
+}
+
+void handle_digest(const struct call *call)
+{
+	cJSON *json = cJSON_CreateObject();
+	char text[2 * sizeof(uint64_t) + 1];
+
+	(void)snprintf(text, sizeof text, "%016" PRIx64, call_sources(call).config->local_digest);
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	if (control_is_admin(call->client))
+		(void)cJSON_AddStringToObject(json, "digest", text);
 	control_reply_json(call->client, json);
 }
 

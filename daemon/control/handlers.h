@@ -59,6 +59,8 @@ struct status_sources call_sources(const struct call *call);
 void handle_version(const struct call *call);
 void handle_status(const struct call *call);
 void handle_check(const struct call *call);
+/* The local_digest of the configuration in use, only for those who may give commands. */
+void handle_digest(const struct call *call);
 void handle_reload(const struct call *call);
 void handle_rehearsed(const struct call *call);
 void handle_maintenance(const struct call *call);

@@ -493,8 +493,12 @@ static const char *describe_end(const struct agent *agent, const struct program_
 
 static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES])
 {
-	if (agent->last_line[0] != '\0')
-		text_append(text, AGENT_TEXT_BYTES, ": %s", agent->last_line);
+	char line[LAST_LINE_BYTES];
+	memcpy(line, agent->last_line, sizeof line);
+	/* Its secrets are known, and hidden already. */
+	redact_output(&(struct given){.options = &agent->fence.options}, line);
+	if (line[0] != '\0')
+		text_append(text, AGENT_TEXT_BYTES, ": %s", line);
 }
 
 static void finish_off(struct agent *agent)

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/redact.h"
 #include "config/text.h"
 #include "daemon/base/timer.h"
 #include "daemon/resource/tracking.h"
@@ -121,6 +122,7 @@ struct task {
 	const char *(*meaning)(int status); /* as in struct task_options, like the next two */
 	bool is_quiet;
 	struct log_throttle *throttle;
+	struct command command; /* no words: not known */
 	struct task_events events;
 	struct child *child; /* owned */
 	struct timer *alarm; /* owned */
@@ -232,8 +234,13 @@ static void on_output(void *context, const char *bytes, size_t length)
 /* As a rule the last line says why. */
 static void quote_last_line(struct task *task)
 {
-	const char *line = task->lines.last + strspn(task->lines.last, " \t");
-	if (task->problem[0] != '\0' && *line != '\0')
+	const struct given given = {.resource = task->resource->config, .command = &task->command};
+	char line[OUTPUT_LINE_BYTES];
+	if (task->problem[0] == '\0')
+		return;
+	snprintf(line, sizeof line, "%s", task->lines.last + strspn(task->lines.last, " \t"));
+	redact_output(&given, line);
+	if (*line != '\0')
 		text_append(task->problem, sizeof task->problem, ": %.*s", QUOTED_BYTES, line);
 }
 
@@ -330,6 +337,8 @@ static struct task *task_new(const struct task_options *options, const struct ta
 		return NULL;
 	made->resource = options->resource;
 	made->what = options->what;
+	if (options->command != NULL)
+		made->command = *options->command;
 	made->meaning = options->meaning;
 	made->is_quiet = options->is_quiet;
 	made->keeps_record = options->keeps_record;

@@ -107,8 +107,8 @@ enum code task_start(struct task **task, const struct task_options *options,
  * ended or is being ended, without having done anything; it has no record, and keeps its events. */
 bool task_begin(struct task *task, const struct task_events *events);
 /* Adopts the task in `record`, which an earlier incarnation started. `ended` is called from the
- * loop, even if the task has already ended. Only `resource`, `what` and `keeps_record` are used. On
- * failure the task is left alone. */
+ * loop, even if the task has already ended. Only `resource`, `what`, `keeps_record` and `command`,
+ * which may be NULL, are used. On failure the task is left alone. */
 enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,
                      struct error *error);
@@ -123,7 +123,7 @@ struct task_end {
 	bool never_began; /* its program could not be started, or not before it was killed */
 	bool exited;      /* by itself, with this status */
 	int number;
-	const char *last_line; /* that it wrote and that was not blank, "" for none; of the task */
+	const char *last_line; /* that was not blank, "" for none; of the task, and not redacted */
 };
 struct task_end task_end(const struct task *task);
 /* Whether nothing is left of it now. Looks at the host. */

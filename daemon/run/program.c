@@ -156,10 +156,13 @@ int program_status(const struct program_end *end)
 	return end->problem[0] == '\0' && end->child.exited ? end->child.status : -1;
 }
 
-void program_describe(const struct program_end *end, char *text, size_t size)
+void program_describe(const struct program_end *end, const struct given *given, char *text,
+                      size_t size)
 {
-	const char *detail = end->problem[0] != '\0' ? end->problem : end->last_line;
-	char limit[SPAN_TEXT_BYTES];
+	char limit[SPAN_TEXT_BYTES], line[OUTPUT_LINE_BYTES];
+	const char *detail = end->problem[0] != '\0' ? end->problem : line;
+	memcpy(line, end->last_line, sizeof line);
+	redact_output(given, line);
 	span_text(end->limit, limit);
 	text[0] = '\0';
 	if (end->problem[0] != '\0')

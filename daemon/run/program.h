@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <uv.h>
 
+#include "config/redact.h"
 #include "daemon/platform/child.h"
 #include "daemon/run/output_lines.h"
 #include "proto/base/clock.h"
@@ -63,8 +64,10 @@ void program_close(struct program *program);
 
 /* The exit status; -1 if it never started or did not exit by itself. */
 int program_status(const struct program_end *end);
-/* How it ended, to follow "the command ": "exited with status 3: LAST LINE". Truncates. */
-void program_describe(const struct program_end *end, char *text, size_t size);
+/* How it ended, to follow "the command ": "exited with status 3: LAST LINE". Truncates. The line is
+ * redacted by what the program was given. */
+void program_describe(const struct program_end *end, const struct given *given, char *text,
+                      size_t size);
 
 struct program_result {
 	char *text; /* the caller's, for the first `size` bytes of output; not terminated */

@@ -297,7 +297,10 @@ static void refuse(struct basis *basis, const char *why)
 static void on_command(void *context, const struct program_end *end)
 {
 	struct basis *basis = context;
+	char line[OUTPUT_LINE_BYTES];
 
+	memcpy(line, end->last_line, sizeof line);
+	redact_output(&(struct given){.resource = basis->resource->config}, line);
 	if (end->problem[0] != '\0')
 		refuse(basis, end->problem);
 	else if (end->child.exited && end->child.status == 0)
@@ -305,8 +308,7 @@ static void on_command(void *context, const struct program_end *end)
 	else if (end->is_late)
 		refuse(basis, "its standby command took longer than status_timeout");
 	else
-		refuse(basis,
-		       end->last_line[0] != '\0' ? end->last_line : "its standby command failed");
+		refuse(basis, line[0] != '\0' ? line : "its standby command failed");
 	program_close(basis->program);
 	basis->program = NULL;
 }

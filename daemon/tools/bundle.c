@@ -129,7 +129,7 @@ static void take_line(void *context, const char *line)
 		lines->length += (size_t)length;
 }
 
-/* Leaves out a configuration with mistakes: a secret in it may not be recognized. */
+/* Leaves out a configuration with mistakes: it cannot be redacted. */
 static enum code load_config(const char *path, struct lines *lines, struct config *config,
                              struct findings *findings, struct error *error)
 {
@@ -139,7 +139,7 @@ static enum code load_config(const char *path, struct lines *lines, struct confi
 
 	if (code == CODE_OK && config_load(lines->text, length, NULL, config, findings) != CODE_OK)
 		code = error_set(error, CODE_INVALID,
-		                 "%s: it has errors, so secrets in it cannot be recognised; "
+		                 "%s: it has errors, so it cannot be redacted; "
 		                 "`failoverd check` lists them",
 		                 path);
 	return code;

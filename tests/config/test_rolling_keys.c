@@ -20,7 +20,7 @@
 #define OTHER_KEY "xBGBfeYO5cj9+BJtgouPtjaAd3KWmhwBQgvySTTzYuo="
 
 static const char base[] =
-    "[cluster]\nname = ledger\n"
+    "[cluster]\nname = ledger\ndigest_key = ffeeddccbbaa99887766554433221100\n"
     "[node alpha]\naddress = 10.0.0.1\nkey = W63ugvYOMQEzJgFXS76qPgBQRE6WoXALhZnA9xcaJj0=\n"
     "[node beta]\naddress = 10.0.0.2\nkey = 6zwrjYb+M24zPt+ZT/yAavEG4x2tNYMrTjqOkFRPLT8=\n"
     "[witness w1]\naddress = 10.0.0.3\nkey = VVJ9PY4uGQOen/elI9DlN8VBn8jSLS8wtKQ2xTKg67g=\n"
@@ -54,6 +54,7 @@ static const struct edit {
 	unsigned changes;
 } edits[] = {
     {SECTION_CLUSTER, "name", "name = ledger", "name = other", CLUSTER},
+    {SECTION_CLUSTER, "digest_key", "ffeedd", "000000", DEFINITION | IDENTITY},
     {SECTION_CLUSTER, "timing", "[cluster]", "[cluster]\ntiming = wan", TIMING},
     {SECTION_CLUSTER, "heartbeat", "[cluster]", "[cluster]\nheartbeat = 100ms", TIMING},
     {SECTION_CLUSTER, "lease", "[cluster]", "[cluster]\nlease = 3s", TIMING},

@@ -141,7 +141,7 @@ program_tests = {
   'resource': ['dns', 'in_maintenance', 'probe', 'restart'],
   'standby': ['strays'],
   'witness': ['clusters'],
-  'observe': ['history', 'long_history', 'notify'],
+  'observe': ['history', 'long_history', 'notify', 'private'],
   'check': ['check', 'check_html', 'check_ocf'],
   'control': ['local', 'placing', 'watch'],
   'worker': ['ends', 'life'],

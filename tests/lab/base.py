@@ -11,6 +11,7 @@ from .host import LabError
 from .status import faults_of
 
 CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
+DIGEST_KEY = "5f1c0e7a9b3d48e2a6c4d0f8b7e19a35"
 
 
 class Member:

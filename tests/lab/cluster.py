@@ -106,6 +106,8 @@ class Cluster(Faults, base.Cluster):
                  settings=None, sections=None, program=paths.FAILOVERD):
         self.lab, self.timing, self.roles = lab, timing, list(roles)
         self._settings = settings or {}
+        # An earlier program may not know this key.
+        self._defaults = {"digest_key": base.DIGEST_KEY} if program == paths.FAILOVERD else {}
         self._sections = sections or {}     # further ones: {(kind, name): {key: value}}
         self.heartbeat, self.lease, self.release = TIMINGS[timing]
         self.promise = (self.lease + self.release) * (1 + DRIFT) / (1 - DRIFT)
@@ -138,7 +140,8 @@ class Cluster(Faults, base.Cluster):
     def write_configuration(self, *names, keys=None, file="failoverd.ini"):
         """Into the files of these members, of all if none is named; `keys`: more than the first of
         each."""
-        text = section("cluster", "", {"name": "lab", "timing": self.timing, **self._settings})
+        text = section("cluster", "", {"name": "lab", "timing": self.timing, **self._defaults,
+                                       **self._settings})
         for member in self.members.values():
             if member.name in self.unlisted:
                 continue

@@ -140,6 +140,7 @@ port = {free_port()}
 heartbeat = 50ms
 lease = 1500ms
 release = 200ms
+digest_key = {base.DIGEST_KEY}
 {sections}[role web]
 nodes = alpha, beta
 resources = app

@@ -27,8 +27,13 @@ QUESTIONS = [
         killers=("proto/query",)),
     Mutant(
         "secret-is-shown", "config/print.c",
-        "(is_named || has_secret(value))", "is_named",
+        "redacted != NULL ? redacted : value", "value",
         "no other member reads a password of a command",
+        killers=("config/redact",)),
+    Mutant(
+        "digest-without-key", "config/digest.c",
+        "digest_keyed(config, digest_identity(resource))", "digest_identity(resource)",
+        "no other member can test guesses at a password of a command",
         killers=("config/redact",)),
     Mutant(
         "guest-chooses-its-key-late", "proto/wire/join.c",

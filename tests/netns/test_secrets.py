@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Commands get secrets from files."""
+"""Commands get secrets from files, and members compare what is private."""
 
 import pytest
 
@@ -63,3 +63,17 @@ def test_a_file_that_others_can_read_is_refused(make, tmp_path, secret):
     cluster.start_all()
     cluster.wait_log("alpha", why)
     assert not (tmp_path / "ran").exists()
+
+
+@pytest.mark.keys(cluster="digest_key")
+def test_a_new_digest_key_restarts_nothing(make):
+    app = {"type": "process", "command": "/bin/sleep infinity"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})],
+                   settings={"digest_key": "a" * 32}).boot()
+    pid = cluster.status("alpha").json["resources"][0]["pid"]
+    for member in cluster.members.values():
+        member.places["config"].write_text(cluster.configuration.replace("a" * 32, "b" * 32))
+        done = member.command("reload", *member.options("config", "key", "run-dir"))
+        assert done.returncode == 0, done
+        cluster.wait_all_agree()
+    assert cluster.status("alpha").json["resources"][0]["pid"] == pid

@@ -103,7 +103,7 @@ def test_a_node_that_leaves_the_retries_to_the_last_owner_shows_its_own_time(mak
 
 def test_a_reason_that_does_not_fit_into_a_heartbeat_ends_with_dots(scene):
     job = scene.script("job", critical="no", restart="none")
-    job["start"] = f"/bin/sh -c 'echo {'very ' * 30}long; exit 1'"
+    job["start"] = f"/bin/sh -c 'echo {'VERY ' * 30}LONG | tr A-Z a-z; exit 1'"
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
     cluster.roles[0].resources["job"] = job
     scene.reload("beta", "w1", "alpha")

@@ -373,6 +373,19 @@ enum code client_query(const char *run_dir, struct span limit,
 	return code;
 }
 
+uint64_t client_local_digest(const char *run_dir, struct span limit, uint64_t otherwise)
+{
+	const struct control_request request = {.action = "digest"};
+	cJSON *answer = NULL;
+	struct error error;
+
+	(void)client_query(run_dir, limit, &request, &answer, &error);
+	const char *text = json_string(answer, "digest", NULL);
+	const uint64_t digest = text != NULL ? strtoull(text, NULL, 16) : otherwise;
+	cJSON_Delete(answer);
+	return digest;
+}
+
 enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer)
 {

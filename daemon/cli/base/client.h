@@ -49,6 +49,9 @@ enum exit_code client_request(const struct options *options, const struct contro
 /* The same for a role or a node, with options->timeout. */
 enum exit_code client_command(const struct options *options, const char *action, const char *role,
                               const char *node);
+/* The local_digest of the configuration that the daemon here uses; `otherwise` if it does not say.
+ * Unlike the digest in its facts, that one always covers private values. */
+uint64_t client_local_digest(const char *run_dir, struct span limit, uint64_t otherwise);
 
 /* The exit code and the message for a failure of the above. */
 enum exit_code client_failed(const char *caller, const struct error *error);

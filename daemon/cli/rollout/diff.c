@@ -114,11 +114,10 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 		           text_of(line), 4);
 	}
 	if (cJSON_GetArraySize(lines) == 0)
-		(void)printf("    (in the order of the sections, or in a value that is hidden "
-		             "because it is secret)\n");
+		(void)printf("    (in the order of the sections or of the probes)\n");
 }
 
-/* The lines hide secrets, and have what each host makes of the file: its own values and default
+/* The lines have what each host makes of the file: its own values and default
  * users. So the digests of the files decide. */
 static bool are_same(const cJSON *here, const cJSON *there)
 {
@@ -144,7 +143,11 @@ static enum exit_code compare(const cJSON *found, const char *name)
 	lines = config_diff(json_get(here, "document"), json_get(there, "document"));
 	const bool is_same = are_same(here, there);
 	if (is_same)
-		(void)printf("%s and %s have the same configuration\n", self, name);
+		(void)printf("%s and %s have the same configuration%s\n", self, name,
+		             json_is(json_get(here, "document"), "lacks_digest_key")
+		                 ? ", but without a digest_key their arguments, variables and "
+		                   "parameters are not compared"
+		                 : "");
 	else
 		(void)printf("- is on %s, + is on %s\n", self, name);
 	if (!is_same)

@@ -91,7 +91,8 @@ static bool has_to_wait(const struct order *order, struct delay *delay)
 			const struct config_resource *resource =
 			    &before->resources[before->roles[r].resources[i]];
 			delay->resource = resource->name;
-			if (waits_for(then, now, r, digest_identity(resource), delay) ||
+			if (waits_for(then, now, r, digest_public_identity(before, resource),
+			              delay) ||
 			    waits_for(then, now, r, digest_name(resource), delay))
 				return true;
 		}
@@ -345,6 +346,64 @@ static bool skips_fencing(const struct setup *after, const cJSON *status,
 	return false;
 }
 
+/* The resource of that role which is the same thing as `wanted`; NULL: there is none. */
+static const struct config_resource *find_same(const struct config *config, uint64_t role,
+                                               const struct config_resource *wanted)
+{
+	const uint8_t r = setup_role_of(&config->setup, role);
+
+	for (uint8_t i = 0; r < config->setup.role_count && i < config->roles[r].resource_count;
+	     i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[r].resources[i]];
+
+		if (digest_identity(resource) == digest_identity(wanted))
+			return resource;
+	}
+	return NULL;
+}
+
+/* Whether it goes to another role under another name, and voters see nothing common to both. */
+static bool moves_unseen(const struct config *before, const struct config *after,
+                         const struct setup_role *from, const struct config_resource *resource)
+{
+	if (find_same(after, from->id, resource) != NULL)
+		return false;
+	for (uint8_t r = 0; r < after->setup.role_count; r++) {
+		const struct setup_role *to = &after->setup.roles[r];
+		const struct config_resource *same = find_same(after, to->id, resource);
+
+		if (same != NULL && strcmp(same->name, resource->name) != 0 &&
+		    find_same(before, to->id, resource) == NULL &&
+		    !identities_meet(&from->identities, &to->identities))
+			return true;
+	}
+	return false;
+}
+
+/* Voters know a command by its keyed digest, so only while the key stays. */
+static bool loses_identity(const struct config *before, const struct config *after,
+                           char why[RELOAD_WHY_BYTES])
+{
+	if (before->digest_key[0] != '\0' && strcmp(before->digest_key, after->digest_key) == 0)
+		return false;
+	for (uint8_t r = 0; r < before->setup.role_count; r++)
+		for (uint8_t i = 0; i < before->roles[r].resource_count; i++) {
+			const struct config_resource *resource =
+			    &before->resources[before->roles[r].resources[i]];
+
+			if (!moves_unseen(before, after, &before->setup.roles[r], resource))
+				continue;
+			(void)snprintf(
+			    why, RELOAD_WHY_BYTES,
+			    "resource %s gets another name and another role, and could run twice "
+			    "unless both files have the same digest_key: make one change at a time",
+			    resource->name);
+			return true;
+		}
+	return false;
+}
+
 static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
@@ -364,7 +423,7 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		    cut_off_is(before, after, i, why))
 			return true;
 	return skips_fencing(&after->setup, status, why) ||
-	       forgets_stray(before, after, status, why);
+	       forgets_stray(before, after, status, why) || loses_identity(before, after, why);
 }
 
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,

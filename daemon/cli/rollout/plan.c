@@ -400,16 +400,14 @@ static bool is_digest(const cJSON *facts, const char *name, uint64_t digest)
 	return strcmp(json_string(facts, name, text), text) == 0;
 }
 
-static void add_rest(struct plan *plan, const cJSON *facts)
+static void add_rest(struct plan *plan, const cJSON *facts, bool is_same)
 {
 	const struct voters file = setup_voters(&plan->after->setup);
-
-	const bool is_same = is_digest(facts, "config", plan->after->setup.config_digest);
 
 	if (!plan->is_any)
 		buffer_add(plan->lines, is_same ? "nothing changes\n"
 		                                : "nothing changes but the order of sections, or a "
-		                                  "value that is secret\n");
+		                                  "private value\n");
 	if (!is_digest(facts, "voters", voters_digest(&file)))
 		buffer_add(
 		    plan->lines,
@@ -449,12 +447,13 @@ static void fill(struct reload_plan *made, const struct options *options,
 	plan.self = json_string(status, "self", "?");
 	if (ask_self(options, "config", plan.self, &configs, &config) == EXIT_DONE &&
 	    ask_self(options, "facts", plan.self, &facts, &fact) == EXIT_DONE) {
-		made->is_current = is_digest(fact, "config", after->setup.config_digest);
+		made->is_current = client_local_digest(options->run_dir, options->timeout, 0) ==
+		                   after->local_digest;
 		reload_schedule_make(&plan.placed, &after->setup, status);
 		preview(&plan, options->run_dir);
 		add_roles(&plan);
 		add_settings(&plan, config);
-		add_rest(&plan, fact);
+		add_rest(&plan, fact, made->is_current);
 	}
 	for (unsigned r = 0; r < ROLES_MAX; r++)
 		buffer_clear(&plan.acts[r]);

@@ -608,9 +608,10 @@ static void compare(struct verification *verification, struct loaded *loaded,
 		role->is_removed = !find_role(&loaded->after, role->name, &is);
 		excuse(role, status_of(verification, role->owner), is_known ? loaded : NULL);
 		if (is_known)
-			role->is_changed =
-			    role->is_removed || !find_role(&loaded->before, role->name, &was) ||
-			    digest_role(&loaded->before, was) != digest_role(&loaded->after, is);
+			role->is_changed = role->is_removed ||
+			                   !find_role(&loaded->before, role->name, &was) ||
+			                   digest_role(&loaded->before, was, FOR_THIS_HOST) !=
+			                       digest_role(&loaded->after, is, FOR_THIS_HOST);
 	}
 }
 

@@ -68,9 +68,16 @@ static void add_role(struct buffer *out, const struct first_file *file,
 void compose_first(struct buffer *out, const struct first_file *file,
                    const struct inviter_guests *guests)
 {
+	uint8_t random[CONFIG_DIGEST_KEY_BYTES / 2];
+	char key[CONFIG_DIGEST_KEY_BYTES];
+
+	randombytes_buf(random, sizeof random);
+	(void)sodium_bin2hex(key, sizeof key, random, sizeof random);
 	buffer_add(out, "; The same file is on every member. failoverd.ini(5) has all keys.\n"
 	                "[cluster]\n");
 	buffer_add(out, "name   = %s\ntiming = %s\n", file->cluster, file->timing);
+	buffer_add(out, "; Random, and as private as the commands in this file.\ndigest_key = %s\n",
+	           key);
 	compose_member(out, &file->self, true);
 	for (size_t i = 0; i < guests->count; i++)
 		compose_member(out, &guests->items[i], true);

@@ -291,7 +291,7 @@ static void describe(const struct match_run *run, const struct program_end *end,
 	char *out = content->problem, how[PROGRAM_TEXT_BYTES];
 	const size_t size = sizeof content->problem;
 	const bool has_exited = end->child.exited && !end->is_late;
-	program_describe(end, how, sizeof how);
+	program_describe(end, &(struct given){0}, how, sizeof how); /* no line was kept */
 	if (end->problem[0] != '\0')
 		text_append(out, size, "%s", end->problem);
 	else if (has_exited && end->child.status != 0 && run->said[0] != '\0')

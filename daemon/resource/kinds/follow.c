@@ -86,7 +86,8 @@ static void on_ended(void *context, const struct program_end *end)
 	const bool is_answer = end->problem[0] == '\0' && !end->is_late && end->child.exited;
 	const bool is_here = is_answer && end->child.status == 0;
 	char why[DETAIL_BYTES] = "the command ";
-	program_describe(end, why + strlen(why), sizeof why - strlen(why));
+	program_describe(end, &(struct given){.resource = follow->resource->config},
+	                 why + strlen(why), sizeof why - strlen(why));
 	program_close(follow->program);
 	follow->program = NULL;
 	timer_set(follow->next, follow->resource->config->status_interval);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/redact.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
@@ -85,6 +86,7 @@ static void on_heard(void *context, int64_t pid, const char *text)
 		return;
 	}
 	sd_notify_parse(&process->says, text);
+	redact_output(&(struct given){.resource = process->resource->config}, process->says.status);
 	sd_notify_describe(&process->says, process->resource->says);
 	if (process->says.phase == SD_NOTIFY_READY)
 		become_ready(process);

@@ -63,8 +63,8 @@ static enum code judge(const struct probe_question *question, const struct reply
 	if (question->status == 0 && (status < 200 || status > 399))
 		return error_set(error, CODE_INVALID, "status %ld", status);
 	if (question->match != NULL && !reply->is_found)
-		return error_set(error, CODE_INVALID, "status %ld without the text \"%s\"", status,
-		                 question->match);
+		return error_set(error, CODE_INVALID, "status %ld without the expected text",
+		                 status);
 	return CODE_OK;
 }
 

@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "config/probe.h"
+#include "config/redact.h"
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/base/timer.h"
@@ -68,6 +69,7 @@ struct probe_run {
 	struct timer *timer; /* owned */
 	struct instant began;
 	struct span pause; /* from the start of one run to that of the next */
+	struct log_throttle throttle;
 	bool is_on;
 	bool has_answered; /* what is left of it is being killed */
 	bool is_due;       /* the next one waits for that */
@@ -101,6 +103,7 @@ static void set_next(struct probe_run *run, bool has_succeeded)
 static void on_ended(void *context, const char *problem)
 {
 	struct probe_run *run = context;
+	const struct resource *resource = run->options.resource;
 	const struct task_end end = task_end(run->task);
 	char reason[REASON_BYTES];
 	if (run->has_answered)
@@ -110,6 +113,11 @@ static void on_ended(void *context, const char *problem)
 	const bool is_plain =
 	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
 	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
+	/* What the reason hides is for this host alone. */
+	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
+	    log_throttle_is_due(&run->throttle, problem))
+		log_output(resource->site->log, resource->config->name, LEVEL_INFO,
+		           "resource %s: probe: %s", resource->config->name, end.last_line);
 	task_kill(run->task); /* and what it left */
 	set_next(run, problem == NULL);
 	answer(run, problem == NULL ? NULL : reason);
@@ -390,7 +398,7 @@ static struct excerpt name_of(const struct entry *entry)
 {
 	struct text text;
 	text_clear(&text);
-	probe_format(entry->config, &text);
+	(void)redact_probe(entry->config, &text);
 	return excerpt_of(text.bytes);
 }
 

@@ -171,6 +171,7 @@ def test_a_person_is_asked_for_the_rest_and_again_after_a_mistake(tmp_path):
         terminal.press("Enter")
         wait("Now, on each host")
     text = (tmp_path / "failoverd.ini").read_text()
+    assert re.search("^digest_key = [0-9a-f]{32}$", text, re.M)
     assert "timing = fast" in text and "interface = eth7" in text and "[role web]" in text
 
 

@@ -422,7 +422,7 @@ def test_configurations_that_differ_only_in_a_secret_are_not_the_same(cluster):
         member.start().ready()
     result = until(lambda: (r := cluster.alpha.ask("config", "diff", "beta")).stdout and r,
                    "beta answers")
-    assert result.returncode == REFUSED and "a value that is hidden" in result.stdout
+    assert result.returncode == REFUSED and "+ notify = /bin/true *** #" in result.stdout
     assert "secret-of" not in result.stdout
 
 

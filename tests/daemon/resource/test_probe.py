@@ -162,11 +162,11 @@ def serving(serve, context=None):
     (reply("no", "404 Not Found"), ["status", "404"], "ok"),
     (reply("all is well"), ["status", "204"], "status 200, not 204"),
     (reply("all is well"), ["match", "is well"], "ok"),
-    (reply("all is well"), ["match", "sick"], 'status 200 without the text "sick"'),
+    (reply("all is well"), ["match", "sick"], 'status 200 without the expected text'),
     (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),
     (close_at_once, [], "Empty reply from server"),
     (talk_without_end, [], "ok"),
-    (talk_without_end, ["match", "ok"], 'status 200 without the text "ok"')])
+    (talk_without_end, ["match", "ok"], 'status 200 without the expected text')])
 def test_a_web_server_is_believed_by_what_it_answers(serve, words, expected):
     with serving(serve) as port:
         code, text = probe("http", f"http://127.0.0.1:{port}/health", *words)

@@ -81,13 +81,12 @@ END_TEST
 START_TEST(a_start_without_an_answer_fails_and_says_what_was_missing)
 {
 	struct stage *stage = stage_new();
-	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo no table; exit 4'")->start_timeout =
-	    span_ms(600);
+	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo NO TABLE | tr A-Z a-z; exit 4'")
+	    ->start_timeout = span_ms(600);
 	stage_open(stage);
 	stage_start_fails(stage, 0, 1);
-	ck_assert_str_eq(stage->now->why,
-	                 "resource web: did not start within 600ms: probe exec /bin/sh -c 'echo no "
-	                 "table; exit 4' failed: exited with status 4: no table");
+	ck_assert_str_eq(stage->now->why, "resource web: did not start within 600ms: probe exec "
+	                                  "/bin/sh *** failed: exited with status 4: no table");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -103,10 +102,9 @@ START_TEST(a_resource_that_does_not_answer_any_more_is_restarted_in_place)
 	stage_write(stage, "up", "");
 	stage_until(stage, was_restarted, "it is restarted");
 	ck_assert_int_ne(stage_view(stage, "web").pid, pid);
-	ck_assert(stage_logged(stage,
-	                       "probe exec /usr/bin/test -s up failed: exited with status 1; "
-	                       "2 are a failure"));
-	ck_assert(stage_logged(stage, "probe exec /usr/bin/test -s up failed 2 times in a row: "
+	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed: exited with status 1; "
+	                              "2 are a failure"));
+	ck_assert(stage_logged(stage, "probe exec /usr/bin/test *** failed 2 times in a row: "
 	                              "exited with status 1; restart 1, 3 allowed"));
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
@@ -122,7 +120,8 @@ START_TEST(a_single_failure_is_only_reported)
 {
 	struct stage *stage = stage_new();
 	web(stage, "/bin/sleep 60",
-	    "exec /bin/sh -c 'test ! -s broken && exit 0; rm broken; echo lost; exit 1'");
+	    "exec /bin/sh -c 'test ! -s broken && exit 0; rm broken; echo LOST | tr A-Z a-z; exit "
+	    "1'");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_write(stage, "broken", "yes");
@@ -205,9 +204,10 @@ static bool shows_the_reason(struct stage *stage)
 START_TEST(ten_megabytes_of_output_are_read_and_not_logged)
 {
 	struct stage *stage = stage_new();
-	struct config_resource *resource = web(
-	    stage, "/bin/sleep 60",
-	    "exec /bin/sh -c 'yes \"much ado\" | head -c 10000000; echo; echo the reason; exit 1'");
+	struct config_resource *resource =
+	    web(stage, "/bin/sleep 60",
+	        "exec /bin/sh -c 'yes \"much ado\" | head -c 10000000; echo; echo THE REASON | tr "
+	        "A-Z a-z; exit 1'");
 	resource->start_timeout = resource->probe_interval = span_ms(60000);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
@@ -261,7 +261,7 @@ START_TEST(a_standby_whose_probe_fails_is_not_fit_until_it_succeeds)
 	stage->roles[0].may_act = false;
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not fit");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "probe exec /usr/bin/test -s disk failed 2 "
+	ck_assert_str_eq(stage->roles[0].unfit_why, "probe exec /usr/bin/test *** failed 2 "
 	                                            "times in a row: exited with status 1");
 	stage_write(stage, "disk", "here");
 	stage_until(stage, stage_is_fit, "it is fit");

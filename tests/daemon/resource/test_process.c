@@ -132,15 +132,15 @@ START_TEST(it_is_up_when_it_says_so)
 {
 	struct stage *stage = stage_new();
 	ck_assert_int_eq(mkfifo(path_of(stage, "go"), 0600), 0);
-	add_process(stage, "", "STATUS=recovering '<go' 'READY=1|STATUS=serving'");
+	add_process(stage, "", "STATUS=log '<go' 'READY=1|STATUS=serving'");
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
-	until_detail(stage, "waiting for READY=1: recovering");
+	until_detail(stage, "waiting for READY=1: log");
 	ck_assert_int_eq(stage_view(stage, "db").state, RESOURCE_STARTING);
 	ck_assert_uint_eq(stage->roles[0].started, 0);
 	close(open(path_of(stage, "go"), O_WRONLY));
 	stage_until(stage, is_started, "the role is up");
-	ck_assert_str_eq(stage_view(stage, "db").detail, "serving");
+	ck_assert_str_eq(stage_view(stage, "db").detail, "***"); /* it repeats an argument */
 	stage_release(stage, 0, 1, false);
 	ck_assert_str_eq(stage_view(stage, "db").detail, "");
 	stage_close(stage);
@@ -150,12 +150,12 @@ END_TEST
 START_TEST(a_process_that_never_says_so_did_not_start_in_time)
 {
 	struct stage *stage = stage_new();
-	add_process(stage, "", "STATUS=recovering")->start_timeout = span_ms(300);
+	add_process(stage, "", "STATUS=log")->start_timeout = span_ms(300);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
 	stage_until(stage, has_failed, "the role has failed");
 	ck_assert_str_eq(stage->roles[0].why, "resource db: did not start within 300ms: waiting "
-	                                      "for READY=1: recovering");
+	                                      "for READY=1: log");
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -193,17 +193,17 @@ END_TEST
 START_TEST(what_others_say_does_not_count)
 {
 	struct stage *stage = stage_new();
-	add_process(stage, "", "STATUS=recovering");
+	add_process(stage, "", "STATUS=log");
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
-	until_detail(stage, "waiting for READY=1: recovering");
+	until_detail(stage, "waiting for READY=1: log");
 	int fd = connect_to(path_of(stage, "notify.db"));
 	say(fd, (char[]){"READY=1|STATUS=foreign"});
 	close(fd);
 	stage_for(stage, 50);
 	ck_assert_uint_eq(stage->roles[0].started, 0);
 	ck_assert(stage_logged(stage, "ignored a message to its NOTIFY_SOCKET from process"));
-	ck_assert_str_eq(stage_view(stage, "db").detail, "waiting for READY=1: recovering");
+	ck_assert_str_eq(stage_view(stage, "db").detail, "waiting for READY=1: log");
 	stage_release(stage, 0, 1, true);
 	stage_close(stage);
 }
@@ -234,12 +234,11 @@ START_TEST(the_next_daemon_waits_for_a_process_that_was_not_ready)
 	struct stage *stage = stage_new();
 	const bool is_lost = _i == 1; /* its READY=1, while no worker runs */
 	add_process(stage, "",
-	            is_lost ? "STATUS=recovering '?done' READY=1"
-	                    : "STATUS=recovering '<next' AGAIN READY=1");
+	            is_lost ? "STATUS=log '?done' READY=1" : "STATUS=log '<next' AGAIN READY=1");
 	ck_assert_int_eq(mkfifo(path_of(stage, "next"), 0600), 0);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
-	until_detail(stage, "waiting for READY=1: recovering");
+	until_detail(stage, "waiting for READY=1: log");
 	const int64_t pid = stage_view(stage, "db").pid;
 	stage_forget(stage);
 	stage->config.resources[0].start_timeout = span_ms(is_lost ? 1500 : 20000);

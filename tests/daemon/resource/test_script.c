@@ -378,7 +378,8 @@ START_TEST(the_last_line_of_a_command_that_fails_is_in_the_detail)
 {
 	struct stage *stage = stage_new();
 	stage_script(stage, 0, "app",
-	             "/bin/sh -c 'seq 1 20000; echo cannot bind to port 80; exit 1'", "/bin/true");
+	             "/bin/sh -c 'seq 1 20000; echo CANNOT BIND TO PORT 80 | tr A-Z a-z; exit 1'",
+	             "/bin/true");
 	stage_open(stage);
 	stage_start_fails(stage, 0, 1);
 	ck_assert_str_eq(stage->now->why,

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "config/redact.h"
 #include "config/text.h"
 
 /* A state, an identity, or translated elsewhere. */
@@ -249,10 +248,10 @@ static bool needs_nothing(const struct known *known, const char *text)
 	}
 }
 
-/* Some parameters are credentials. */
-static const char *shown(const struct wsfc_setting *setting)
+/* An unknown parameter may be a credential, and the new file goes to every member. */
+static const char *shown(const char *of, const struct wsfc_setting *setting)
 {
-	return secret_is_meant(setting->name) ? "(not shown)" : setting->text;
+	return find(of, setting->name) == NULL ? "(see the export)" : setting->text;
 }
 
 void known_remark(struct sheet *sheet, const char *subject, const char *of,
@@ -262,7 +261,7 @@ void known_remark(struct sheet *sheet, const char *subject, const char *of,
 		const struct known *known = find(of, settings->name);
 		if (!needs_nothing(known, settings->text))
 			sheet_remark(sheet, "%.200s: %.100s = %.200s: %s.", subject, settings->name,
-			             shown(settings),
+			             shown(of, settings),
 			             known == NULL            ? "not known to failoverd"
 			             : known->instead == NULL ? "no equivalent, and none is needed"
 			                                      : known->instead);
@@ -276,7 +275,7 @@ void known_list(const char *of, const struct wsfc_setting *settings, char out[SE
 		if (!needs_nothing(find(of, settings->name), settings->text))
 			text_append(out, SETTINGS_BYTES, "%s%.100s = %.200s",
 			            *out == '\0' ? " It had " : ", ", settings->name,
-			            shown(settings));
+			            shown(of, settings));
 	if (*out != '\0')
 		text_append(out, SETTINGS_BYTES, ".");
 }

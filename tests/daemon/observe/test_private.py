@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Private values stay on their host: a witness whose own file lacks them learns none, however
+talkative the programs are."""
+import json
+import os
+import re
+
+import pytest
+
+from lab.base import DIGEST_KEY
+from lab.loopback import DONE, REFUSED, USER, free_port, until
+
+KEY_LINE = f"digest_key = {DIGEST_KEY}\n"
+
+
+def script(path, text):
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
+    return path
+
+
+def edit(cluster, *pairs):
+    text = cluster.config.read_text()
+    for old, new in pairs:
+        assert old in text
+        text = text.replace(old, new)
+    cluster.config.write_text(text)
+
+
+def reload(member):
+    return member.command("reload", *member.options("config", "key", "run-dir"))
+
+
+def talkative(cluster, path):
+    """The text of a file in which each private value begins with "sesame"."""
+    blab = script(path / "blab", 'echo "refused ${1#-p} $2 $DB_PASS $FROM_FILE"; exit 1')
+    tell = script(path / "tell", f'env >>{path}/told; echo "unsent $1"; exit 1')
+    agent = script(path / "agent", 'echo "no login with $(grep pin=)"; exit 1')
+    (path / "secret").touch(0o600)
+    (path / "secret").write_text("sesameFile\n")
+    sleeper = "type = process\ncommand = /bin/sleep 1000\nstart_timeout = 1s\nprobe"
+    resources = {
+        "args": f"type = process\ncommand = {blab} -psesameP a:sesameU\n"
+                "environment = DB_PASS=sesameEnv",
+        "file": f"type = process\ncommand = {blab}\nsecret_files = FROM_FILE={path}/secret",
+        "query": f"{sleeper} = http http://127.0.0.1:{free_port()}/?sesameQuery match sesameText",
+        "exec": f"{sleeper} = exec {blab} sesameProbe",
+        "operand": "type = process\ncommand = /bin/sh /sesameScript",
+    }
+    return cluster.config.read_text().replace(
+        "[cluster]\n", f"[cluster]\nnotify = {tell} sesameNotify\n{USER and 'notify_' + USER}"
+    ).replace("resources = app", "resources = app, " + ", ".join(resources)) + "".join(
+        f"[resource {name}]\n{keys}\ncritical = no\nrestart = none\nneeds = none\n{USER}"
+        for name, keys in resources.items()) + f"""[role spare]
+resources = spare
+[resource spare]
+type = script
+start = /bin/true
+stop = /bin/true
+standby = {blab} sesameStandby unready
+{USER}[role fenced]
+nodes = beta, alpha
+resources = job
+fence = before-takeover
+[resource job]
+type = script
+start = /bin/true
+stop = /bin/true
+{USER}[fence alpha]
+agent = {agent}
+[fence beta]
+agent = {agent}
+pin = sesameFence
+"""
+
+
+def test_no_private_value_leaves_the_host(cluster, tmp_path):
+    alpha, w1, text = cluster.alpha, cluster.w1, talkative(cluster, tmp_path)
+    alpha.places["config"] = tmp_path / "alpha.ini"
+    alpha.places["config"].write_text(text)
+    cluster.config.write_text(text.replace("sesame", "x").replace(KEY_LINE, "")
+                              .replace(f"{tmp_path}/secret", os.devnull))
+    alpha.start()
+    w1.start()
+    cluster.owned("alpha").beta.start()
+    until(lambda: alpha.ask("move", "fenced", "beta", "--wait").returncode == DONE, "beta has it")
+    cluster.beta.kill()
+    until(lambda: json.dumps(w1.status()).count('"state": "failed"') >= 5, "the witness knows")
+    until(lambda: "no login with" in json.dumps(alpha.status()), "the fence agent has failed")
+    until(lambda: "operand script" in json.dumps(alpha.status()), "alpha has checked itself")
+
+    shown = {"check": w1.command("check", "--all", *w1.options()).stdout,
+             "diff": w1.ask("config", "diff", "alpha").stdout,
+             "heartbeats": json.dumps(w1.status()), "status": json.dumps(alpha.status()),
+             "notifications": (tmp_path / "told").read_text()}
+    for member in w1, alpha:
+        archive = tmp_path / f"{member.name}.tar"
+        member.command("bundle", archive, *member.options("config", "state-dir", "run-dir"))
+        shown[archive.name] = archive.read_text(errors="replace")
+    assert {where: found for where, text in shown.items()
+            if (found := set(re.findall(f"sesame[A-Z]\\w*|{DIGEST_KEY}", text)))} == {}
+
+    assert "refused *** *** ***" in shown["heartbeats"]
+    assert "+ environment = DB_PASS=*** #" in shown["diff"]
+    for words in "unsent ***", "pin=***", "/?*** match ***", "operand script: ***":
+        assert words in shown["w1.tar"], words
+    for value in "sesameP ", "sesameFile", "sesameProbe", "sesameNotify":
+        assert value in alpha.log
+
+
+@pytest.mark.parametrize("has_key", [True, False])
+def test_members_compare_arguments_or_say_that_they_cannot(cluster, has_key):
+    edit(cluster, (KEY_LINE, KEY_LINE if has_key else ""))
+    alpha, beta = cluster.start().owned("alpha").all_ready().nodes
+    edit(cluster, ("sleep 1000", "sleep 2000"))
+    done = reload(beta)
+    assert done.returncode == DONE and "nothing changes\n" not in done.stdout, done
+    diff = until(lambda: alpha.ask("config", "diff", "beta").stdout, "beta answers")
+    if has_key:
+        assert re.search(r"\[resource app\](\n +[-+] command = /bin/sleep \*{3} #\w+){2}$", diff)
+        until(lambda: alpha.status()["roles"][0]["nodes"][1]["config_differs"], "alpha notices")
+    else:
+        assert "are not compared" in diff
+    assert ("unknown  digest_key" in beta.command("check", *beta.options()).stdout) != has_key
+
+
+@pytest.mark.parametrize("key, code", [(DIGEST_KEY, DONE), ("0" * 32, REFUSED)])
+def test_a_command_changes_name_and_role_only_under_one_key(cluster, key, code):
+    cluster.start().owned("alpha").all_ready()
+    edit(cluster, (DIGEST_KEY, key), ("[role web]", "[role www]"), ("= app\n", "= new\n"),
+         ("[resource app]", "[resource new]"))
+    done = reload(cluster.beta)
+    assert done.returncode == code, done
+    assert ("could run twice" in done.stderr) == (code == REFUSED)
