@@ -138,8 +138,9 @@ static enum code listen_to_all(struct net *net, uv_loop_t *loop, struct error *e
 		struct net_socket *socket = add_handle(net, loop, i, error);
 		enum code code = socket == NULL
 		                     ? CODE_SYSTEM
-		                     : platform_udp_open(&socket->reader.udp, &self->addresses[i],
-		                                         self->port, net->config->dscp, error);
+		                     : platform_udp_open(&socket->reader.udp, net->hooks.guard,
+		                                         &self->addresses[i], self->port,
+		                                         net->config->dscp, error);
 
 		if (code == CODE_OK)
 			code = receive_from(socket, error);

@@ -18,6 +18,7 @@ struct net_hooks {
 	/* `bytes` is borrowed for the call. */
 	void (*received)(void *context, struct arrival arrival, const uint8_t *bytes,
 	                 size_t length);
+	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
 };
 
 struct net;

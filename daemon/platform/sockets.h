@@ -13,16 +13,22 @@
 #include "config/config.h"
 #include "proto/base/error.h"
 
+struct guard_channel;
+
 /*
  * Binds `udp`, which is initialized and has no socket yet, to address and port. Not inherited by
- * children, shared with no other process, large receive buffer, works although the address is not
+ * children, large receive buffer, works although the address is not
  * (or not yet) on this host, ignores reports about the path MTU. `dscp`, from 0 to 63, is what
  * networks are asked for; a host that does not allow it sends without. The caller closes it, even
  * after a failure. CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other
  * reason.
+ *
+ * No other process can share the port. Where a socket can pass from one loop to another, `guard`,
+ * unless NULL, keeps it for the next worker.
  */
-enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
-                            uint8_t dscp, struct error *error);
+enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
+                            const struct address *address, uint16_t port, uint8_t dscp,
+                            struct error *error);
 
 /*
  * Gives `udp`, which is initialized and has no socket yet, a socket beside `first`, at the same

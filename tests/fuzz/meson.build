@@ -45,6 +45,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/process.c',
       '../../daemon/platform/linux/sockets.c',
       '../../daemon/platform/linux/loop.c',
+      '../../daemon/platform/linux/guard_channel.c',
       '../../daemon/resource/kinds/dns_records.c',
       '../../daemon/run/output_lines.c',
       '../../daemon/resource/kinds/sd_notify.c',

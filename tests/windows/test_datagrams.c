@@ -59,7 +59,8 @@ static void open_ear(void)
 	loop_fixture_open(&subscriber.loop);
 	ck_assert_int_eq(value_address("127.0.0.1", &address, NULL), CODE_OK);
 	ck_assert_int_eq(uv_udp_init(&subscriber.loop.loop, &subscriber.reader.udp), 0);
-	ck_assert_int_eq(platform_udp_open(&subscriber.reader.udp, &address, 0, 0, NULL), CODE_OK);
+	ck_assert_int_eq(platform_udp_open(&subscriber.reader.udp, NULL, &address, 0, 0, NULL),
+	                 CODE_OK);
 	ck_assert_int_eq(
 	    uv_udp_getsockname(&subscriber.reader.udp, (struct sockaddr *)&subscriber.at, &size),
 	    0);

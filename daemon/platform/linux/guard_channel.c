@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The worker's end of the channel to the guard, and the packet sockets that the guard keeps for it.
+ * The worker's end of the channel to the guard, and the sockets that the guard keeps for it.
  */
 #include "daemon/platform/linux/guard_channel.h"
 
@@ -24,7 +24,7 @@
 #include "daemon/platform/linux/loop.h"
 
 /* The descriptor numbers are passed across exec in this environment variable. */
-static const char NAME[] = "FAILOVERD_PACKET_SOCKETS";
+static const char NAME[] = "FAILOVERD_KEPT_SOCKETS";
 
 enum { NUMBER_BYTES = 12, NO_PACKET_SOCKET = -1 };
 
@@ -38,9 +38,23 @@ static int protocol_of(int fd)
 	return ntohs(at.sll_protocol);
 }
 
-void packet_sockets_hand_on(const struct packet_sockets *sockets)
+/* False: it is no socket of IPv4 or IPv6. */
+static bool port_of(int fd, struct sockaddr_storage *at)
 {
-	char text[PACKET_SOCKETS_MAX * NUMBER_BYTES + 1] = "";
+	memset(at, 0, sizeof *at);
+	return getsockname(fd, (struct sockaddr *)at, &(socklen_t){sizeof *at}) == 0 &&
+	       (at->ss_family == AF_INET || at->ss_family == AF_INET6);
+}
+
+static bool is_port(int fd)
+{
+	struct sockaddr_storage at;
+	return port_of(fd, &at);
+}
+
+void kept_sockets_hand_on(const struct kept_sockets *sockets)
+{
+	char text[KEPT_SOCKETS_MAX * NUMBER_BYTES + 1] = "";
 	for (unsigned i = 0; i < sockets->count; i++)
 		if (fcntl(sockets->fds[i], F_SETFD, 0) == 0)
 			text_append(text, sizeof text, " %d", sockets->fds[i]);
@@ -48,33 +62,56 @@ void packet_sockets_hand_on(const struct packet_sockets *sockets)
 		(void)setenv(NAME, text, 1);
 }
 
-void packet_sockets_inherit(struct packet_sockets *sockets)
+void kept_sockets_inherit(struct kept_sockets *sockets)
 {
 	const char *text = getenv(NAME);
 	sockets->count = 0;
-	while (text != NULL && sockets->count < PACKET_SOCKETS_MAX) {
+	while (text != NULL && sockets->count < KEPT_SOCKETS_MAX) {
 		char *rest = NULL;
 		const long fd = strtol(text, &rest, 10);
 		if (fd <= STDERR_FILENO || fd > INT_MAX)
 			break;
 		/* What is closed on exec was not inherited, or is in the list already. */
-		if (protocol_of((int)fd) != NO_PACKET_SOCKET && fcntl((int)fd, F_GETFD) == 0 &&
-		    fcntl((int)fd, F_SETFD, FD_CLOEXEC) == 0)
+		if ((protocol_of((int)fd) != NO_PACKET_SOCKET || is_port((int)fd)) &&
+		    fcntl((int)fd, F_GETFD) == 0 && fcntl((int)fd, F_SETFD, FD_CLOEXEC) == 0)
 			sockets->fds[sockets->count++] = (int)fd;
 		text = rest;
 	}
 	(void)unsetenv(NAME);
 }
 
-void packet_sockets_add(struct packet_sockets *sockets, int fd)
+void kept_sockets_add(struct kept_sockets *sockets, int fd)
 {
-	if (sockets->count < PACKET_SOCKETS_MAX)
+	if (sockets->count < KEPT_SOCKETS_MAX)
 		sockets->fds[sockets->count++] = fd;
 	else
 		(void)close(fd);
 }
 
-static int take_bound(struct packet_sockets *sockets, uint16_t protocol)
+/* The caller owns it; -1: there is none. */
+static int take_port(struct kept_sockets *sockets, const struct sockaddr_storage *at)
+{
+	struct sockaddr_storage its;
+	for (unsigned i = 0; i < sockets->count; i++) {
+		const int fd = sockets->fds[i];
+		if (port_of(fd, &its) && memcmp(&its, at, sizeof its) == 0) {
+			sockets->fds[i] = sockets->fds[--sockets->count];
+			return fd;
+		}
+	}
+	return -1;
+}
+
+void kept_sockets_drop(struct kept_sockets *sockets, int fd)
+{
+	struct sockaddr_storage at;
+	const int copy = port_of(fd, &at) ? take_port(sockets, &at) : -1;
+	if (copy >= 0)
+		(void)close(copy);
+	(void)close(fd);
+}
+
+static int take_bound(struct kept_sockets *sockets, uint16_t protocol)
 {
 	for (unsigned i = 0; i < sockets->count; i++) {
 		const int fd = sockets->fds[i];
@@ -88,13 +125,13 @@ static int take_bound(struct packet_sockets *sockets, uint16_t protocol)
 
 /* One that is bound to the protocol or to none: to change that takes a grace period, too. It may
  * have frames of an earlier time. The caller owns it; -1: there is none. */
-static int packet_sockets_take(struct packet_sockets *sockets, uint16_t protocol)
+static int kept_sockets_take(struct kept_sockets *sockets, uint16_t protocol)
 {
 	const int fd = take_bound(sockets, protocol);
 	return fd >= 0 ? fd : take_bound(sockets, 0);
 }
 
-void packet_sockets_close(struct packet_sockets *sockets)
+void kept_sockets_close(struct kept_sockets *sockets)
 {
 	while (sockets->count > 0)
 		(void)close(sockets->fds[--sockets->count]);
@@ -104,8 +141,9 @@ struct guard_channel {
 	int fd;
 	struct watch *watch; /* owned; NULL: none, or not any more */
 	void (*gone)(void *context);
-	void *context;               /* borrowed */
-	struct packet_sockets spare; /* of earlier workers, and not in use yet */
+	void *context;             /* borrowed */
+	struct kept_sockets spare; /* of earlier workers, and not in use yet */
+	struct kept_sockets ports; /* that this worker has used */
 };
 
 /* Room for what goes with a word. */
@@ -157,7 +195,7 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 	if (channel == NULL)
 		return NULL;
 	channel->fd = (int)number;
-	packet_sockets_inherit(&channel->spare);
+	kept_sockets_inherit(&channel->spare);
 	return channel;
 }
 
@@ -189,13 +227,9 @@ void guard_channel_close(struct guard_channel *channel)
 		return;
 	watch_close(channel->watch);
 	(void)close(channel->fd);
-	packet_sockets_close(&channel->spare);
+	kept_sockets_close(&channel->spare);
+	kept_sockets_close(&channel->ports);
 	free(channel);
-}
-
-void guard_channel_ready(struct guard_channel *channel)
-{
-	(void)send(channel->fd, &GUARD_WORD_READY, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void guard_channel_wake(struct guard_channel *channel)
@@ -216,9 +250,8 @@ static struct msghdr message_of(struct iovec *word, struct one_descriptor *contr
 	                       .msg_controllen = sizeof control->bytes};
 }
 
-static void send_socket(const struct guard_channel *channel, int fd)
+static void send_socket(const struct guard_channel *channel, char word, int fd)
 {
-	char word = GUARD_WORD_KEEP;
 	struct iovec part = {&word, 1};
 	struct one_descriptor control = {{0}};
 	const struct msghdr message = message_of(&part, &control);
@@ -244,14 +277,52 @@ ssize_t guard_channel_receive(int channel, char *word, int *fd)
 
 int guard_channel_packet_socket(struct guard_channel *channel, uint16_t protocol)
 {
-	int fd = channel == NULL ? -1 : packet_sockets_take(&channel->spare, protocol);
+	int fd = channel == NULL ? -1 : kept_sockets_take(&channel->spare, protocol);
 	if (fd >= 0)
 		return fd;
 	/* Protocol 0: it receives nothing until it is bound. */
 	fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd >= 0 && channel != NULL)
-		send_socket(channel, fd);
+		send_socket(channel, GUARD_WORD_KEEP, fd);
 	return fd;
+}
+
+int guard_channel_find_port(struct guard_channel *channel, const struct sockaddr_storage *at)
+{
+	if (channel == NULL)
+		return -1;
+	int fd = take_port(&channel->spare, at);
+	if (fd < 0)
+		fd = take_port(&channel->ports, at);
+	if (fd < 0)
+		return -1;
+	kept_sockets_add(&channel->ports, fd);
+	return fcntl(fd, F_DUPFD_CLOEXEC, 0);
+}
+
+void guard_channel_keep_port(struct guard_channel *channel, int fd)
+{
+	if (channel == NULL || channel->ports.count + channel->spare.count == KEPT_SOCKETS_MAX)
+		return;
+	const int copy = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	if (copy < 0)
+		return;
+	kept_sockets_add(&channel->ports, copy);
+	send_socket(channel, GUARD_WORD_KEEP, copy);
+}
+
+void guard_channel_ready(struct guard_channel *channel)
+{
+	struct kept_sockets *spare = &channel->spare;
+	for (unsigned i = spare->count; i > 0; i--) {
+		const int fd = spare->fds[i - 1];
+		if (!is_port(fd))
+			continue;
+		spare->fds[i - 1] = spare->fds[--spare->count];
+		send_socket(channel, GUARD_WORD_DROP, fd);
+		(void)close(fd);
+	}
+	(void)send(channel->fd, &GUARD_WORD_READY, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 bool guard_channel_is_dead(const struct guard_channel *channel)

@@ -186,8 +186,8 @@ struct guard_host {
 	pid_t worker; /* 0: none */
 	bool ready;
 	struct manager manager;
-	struct packet_sockets sockets; /* of its workers */
-	char program[PATH_MAX];        /* the file this program was started from */
+	struct kept_sockets sockets; /* of its workers */
+	char program[PATH_MAX];      /* the file this program was started from */
 };
 
 static enum code open_descriptors(struct guard_host *host, struct error *error)
@@ -214,7 +214,7 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->channel = -1;
-	packet_sockets_inherit(&made->sockets);
+	kept_sockets_inherit(&made->sockets);
 	enum code code = open_descriptors(made, error);
 	if (code != CODE_OK) {
 		guard_host_close(made);
@@ -236,7 +236,7 @@ void guard_host_close(struct guard_host *host)
 	if (host->channel >= 0)
 		close(host->channel);
 	manager_close(&host->manager);
-	packet_sockets_close(&host->sockets);
+	kept_sockets_close(&host->sockets);
 	free(host);
 }
 
@@ -258,7 +258,7 @@ static void become_worker(const struct guard_host *host, int channel, char *cons
 	guard_channel_unblock_signals();
 	wait_for_go(channel);
 	manager_hide();
-	packet_sockets_hand_on(&host->sockets);
+	kept_sockets_hand_on(&host->sockets);
 	(void)snprintf(number, sizeof number, "%d", channel);
 	(void)setenv(GUARD_CHANNEL_NAME, number, 1);
 	if (manager_is_there(&host->manager))
@@ -361,8 +361,10 @@ static unsigned read_channel(struct guard_host *host)
 	int fd;
 	unsigned wake = 0;
 	while ((got = guard_channel_receive(host->channel, &word, &fd)) == 1) {
-		if (fd >= 0)
-			packet_sockets_add(&host->sockets, fd);
+		if (fd >= 0 && word == GUARD_WORD_DROP)
+			kept_sockets_drop(&host->sockets, fd);
+		else if (fd >= 0)
+			kept_sockets_add(&host->sockets, fd);
 		if (word == GUARD_WORD_REPLACE)
 			wake |= WAKE_WORKER_REPLACE;
 		if (word != GUARD_WORD_READY || host->ready)
@@ -459,10 +461,10 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 {
 	/* Signals stay blocked and wait for the new program. */
 	manager_hand_on(&host->manager);
-	packet_sockets_hand_on(&host->sockets);
+	kept_sockets_hand_on(&host->sockets);
 	execv(host->program, argv);
 	(void)error_set(error, CODE_SYSTEM, "guard: %s: %s", host->program, strerror(errno));
-	packet_sockets_inherit(&host->sockets);
+	kept_sockets_inherit(&host->sockets);
 	return CODE_SYSTEM;
 }
 

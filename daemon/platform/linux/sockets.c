@@ -7,6 +7,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@
 
 #include "config/print.h"
 #include "daemon/platform/linux/files.h"
+#include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/users.h"
 #include "daemon/platform/sockets.h"
@@ -166,6 +168,7 @@ enum {
 	RECEIVE_BYTES = 4 << 20,
 	/* For what one address sends: some hundred. There may be 60 such sockets. */
 	RECEIVE_BYTES_OF_ONE = 512 << 10,
+	QUEUED_MAX = 16384, /* more than either holds */
 	UDP_HEADER_BYTES = 8,
 	/* Of the source in the headers of IPv4 (RFC 791) and IPv6 (RFC 8200). */
 	SOURCE_OFFSET_V4 = 12,
@@ -229,35 +232,50 @@ static enum code make_socket(int family, int receive_bytes, int *fd, struct erro
 	return code;
 }
 
+/* Closes `fd`. libuv sets SO_REUSEADDR, which would let any local user bind the same port and take
+ * our heartbeats. So it gets an unbound socket, which is then replaced. */
 static enum code hand_over(uv_udp_t *udp, int fd, int family, uint8_t dscp, struct error *error)
 {
 	ask_for_class(fd, family, dscp);
-	int failed = uv_udp_open(udp, fd);
-	if (failed != 0) {
-		close(fd);
-		return error_set(error, CODE_SYSTEM, "listen for datagrams: %s",
-		                 uv_strerror(failed));
-	}
-	/* libuv sets this; it would let any local user bind the same port and take our heartbeats.
-	 */
-	set_option(fd, SOL_SOCKET, SO_REUSEADDR, 0);
-	return CODE_OK;
+	const int place = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int failed = place < 0 ? uv_translate_sys_error(errno) : uv_udp_open(udp, place);
+	if (failed != 0 && place >= 0)
+		close(place);
+	if (failed == 0 && dup3(fd, place, O_CLOEXEC) < 0)
+		failed = uv_translate_sys_error(errno);
+	close(fd);
+	return failed == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
 }
 
-enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
-                            uint8_t dscp, struct error *error)
+/* What arrived while there was no worker would pass for a sign of life now. */
+static void drop_queued(int fd)
 {
-	int fd = -1;
+	for (int i = 0; i < QUEUED_MAX && recv(fd, NULL, 0, MSG_DONTWAIT) >= 0; i++)
+		;
+}
+
+enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
+                            const struct address *address, uint16_t port, uint8_t dscp,
+                            struct error *error)
+{
+	struct sockaddr_storage at;
+	socklen_t length = sockaddr_fill(address, port, &at);
+	int fd = guard_channel_find_port(guard, &at);
+	if (fd >= 0) {
+		drop_queued(fd);
+		return hand_over(udp, fd, address->family, dscp, error);
+	}
 	enum code code = make_socket(address->family, RECEIVE_BYTES, &fd, error);
 	if (code != CODE_OK)
 		return code;
-	struct sockaddr_storage at;
-	socklen_t length = sockaddr_fill(address, port, &at);
 	if (bind(fd, (const struct sockaddr *)&at, length) != 0) {
 		code = bind_error(address, port, error);
 		close(fd);
 		return code;
 	}
+	guard_channel_keep_port(guard, fd);
 	return hand_over(udp, fd, address->family, dscp, error);
 }
 

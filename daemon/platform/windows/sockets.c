@@ -120,10 +120,12 @@ static int bind_patiently(SOCKET made, const SOCKADDR_INET *at, int length)
 	return 0;
 }
 
-enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
-                            uint8_t dscp, struct error *error)
+enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
+                            const struct address *address, uint16_t port, uint8_t dscp,
+                            struct error *error)
 {
 	SOCKADDR_INET at;
+	(void)guard; /* a socket stays tied to the completion port of its first loop */
 	const int length = sockaddr_fill(address, port, &at);
 	const SOCKET made = WSASocketW(at.si_family, SOCK_DGRAM, IPPROTO_UDP, NULL, 0,
 	                               WSA_FLAG_OVERLAPPED | WSA_FLAG_NO_HANDLE_INHERIT);

@@ -79,8 +79,8 @@ static void port_closed(uv_handle_t *handle)
 
 static enum code listen_at(struct port *port, uint8_t dscp, struct error *error)
 {
-	const enum code code =
-	    platform_udp_open(&port->udp, &port->address, port->number, dscp, error);
+	const enum code code = platform_udp_open(&port->udp, port->ports->hooks.guard,
+	                                         &port->address, port->number, dscp, error);
 	int failed;
 
 	if (code != CODE_OK)

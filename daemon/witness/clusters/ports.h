@@ -20,6 +20,7 @@ struct ports_hooks {
 	/* `from` and `bytes` are borrowed for the call. */
 	void (*received)(void *context, const struct port *port, const struct sockaddr *from,
 	                 const uint8_t *bytes, size_t length);
+	struct guard_channel *guard; /* keeps the ports bound; borrowed, may be NULL */
 };
 
 enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_hooks *hooks,

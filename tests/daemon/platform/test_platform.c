@@ -64,7 +64,7 @@ static enum code open_socket(struct open_socket *socket, const struct address *a
 {
 	ck_assert_int_eq(uv_loop_init(&socket->loop), 0);
 	ck_assert_int_eq(uv_udp_init(&socket->loop, &socket->udp), 0);
-	enum code code = platform_udp_open(&socket->udp, address, port, dscp, error);
+	enum code code = platform_udp_open(&socket->udp, NULL, address, port, dscp, error);
 	if (uv_fileno((const uv_handle_t *)&socket->udp, &socket->fd) != 0)
 		socket->fd = -1;
 	ck_assert(code == CODE_OK || socket->fd == -1);
