@@ -14,19 +14,26 @@
 enum {
 	TICK_MS = 1000,
 	NS_PER_MS = 1000000,
-	/* The time that a line takes is paid for with a pause as long. Clients may owe this much:
-	 * less than the shortest heartbeat. */
+	/* The time that clients take is paid for with a pause as long, or by readers with one so
+	 * many times as long. */
+	READERS_PAUSE_FACTOR = 9,
+	/* They may owe this much: less than the shortest heartbeat. */
 	CREDIT_NS = 2 * NS_PER_MS,
 	/* A line that seems to take longer was interrupted by a pause of the host. */
 	CHARGED_MAX_NS = 20 * NS_PER_MS,
+	/* Estimates for the system calls that libuv makes. */
+	CONNECTION_NS = 100000,
+	READ_NS = 10000,
+	BUSY_PAUSE_MS = 20,
 };
 
 struct control_client {
 	struct control *control; /* the owner */
 	uv_pipe_t pipe;
 	uv_shutdown_t shutdown;
-	bool ending;  /* no more lines are read; closes when what waits is sent */
-	bool is_held; /* nothing is read while its lines wait for their turn */
+	bool ending;        /* no more lines are read; closes when what waits is sent */
+	bool is_held;       /* nothing is read while its lines wait, or a pause is owed */
+	bool is_unreadable; /* see platform_access_screen */
 	bool admin;
 	unsigned kept;
 	uint64_t heard; /* loop time */
@@ -43,6 +50,7 @@ struct control {
 	uv_timer_t pause;
 	uint64_t paid_ns; /* of uv_hrtime: when the clients owe no more pause */
 	unsigned served;  /* place of the client whose line came last */
+	unsigned waiting; /* connections that libuv has announced; it takes no more meanwhile */
 	unsigned handles; /* open ones: listener, timers, clients */
 	unsigned client_count;
 	struct control_client *clients[CONTROL_CLIENTS_MAX];
@@ -73,6 +81,12 @@ static void client_closed(uv_handle_t *handle)
 	handle_closed(control);
 }
 
+static void close_client(struct control_client *client)
+{
+	platform_access_discard(client->control->access, &client->pipe);
+	uv_close((uv_handle_t *)&client->pipe, client_closed);
+}
+
 /* Forgets the client at once; its memory goes with the close callback. */
 void control_drop(struct control_client *client)
 {
@@ -89,7 +103,7 @@ void control_drop(struct control_client *client)
 	}
 	if (control->client_count == 0)
 		(void)uv_timer_stop(&control->tick);
-	uv_close((uv_handle_t *)&client->pipe, client_closed);
+	close_client(client);
 }
 
 static void shut_down(uv_shutdown_t *shutdown, int status)
@@ -185,6 +199,35 @@ void control_user(const struct control_client *client, char *user, size_t size)
 	platform_access_user(&client->pipe, user, size);
 }
 
+/* --- the share of the loop, which also renews the leases */
+
+static void end_pause(uv_timer_t *pause);
+
+/* For work that has just ended. */
+static void charge(struct control *control, uint64_t took_ns)
+{
+	const uint64_t now_ns = uv_hrtime();
+	const uint64_t factor = control->hooks.is_for_readers ? READERS_PAUSE_FACTOR : 1;
+
+	control->paid_ns += took_ns; /* that time was no pause */
+	if (control->paid_ns < now_ns)
+		control->paid_ns = now_ns;
+	control->paid_ns += factor * (took_ns < CHARGED_MAX_NS ? took_ns : CHARGED_MAX_NS);
+}
+
+/* True: clients have to wait for end_pause. */
+static bool pause_if_owed(struct control *control)
+{
+	const uint64_t now_ns = uv_hrtime();
+
+	if (control->paid_ns <= now_ns + CREDIT_NS)
+		return false;
+	uv_update_time(control->loop);
+	(void)uv_timer_start(&control->pause, end_pause, (control->paid_ns - now_ns) / NS_PER_MS,
+	                     0);
+	return true;
+}
+
 /* --- in */
 
 static void lend_line(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
@@ -194,16 +237,15 @@ static void lend_line(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 	(void)suggested;
 	*buffer = uv_buf_init(client->line + client->have,
 	                      (unsigned)(sizeof client->line - client->have));
+	client->is_unreadable = !platform_access_screen(&client->pipe, buffer);
 }
-
-static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer);
 
 static bool has_line(const struct control_client *client)
 {
 	return is_open(client) && memchr(client->line, '\n', client->have) != NULL;
 }
 
-/* Hands over the first line, and reads on after the last. */
+/* Hands over the first line. */
 static void take_line(struct control_client *client)
 {
 	struct control *control = client->control;
@@ -215,11 +257,6 @@ static void take_line(struct control_client *client)
 	control->hooks.line(control->hooks.context, client, client->line, length);
 	client->have -= length + 1;
 	memmove(client->line, stop + 1, client->have);
-	if (!client->is_held || !is_open(client) || has_line(client))
-		return;
-	client->is_held = false;
-	if (uv_read_start((uv_stream_t *)&client->pipe, lend_line, on_read) != 0)
-		control_drop(client);
 }
 
 /* The place of the next client in turn that has a line; client_count: none has. */
@@ -234,36 +271,23 @@ static unsigned find_next(const struct control *control)
 	return control->client_count;
 }
 
-/* A line of each client in turn, for as long as their share of the time lasts. The same loop renews
- * the leases, and one read can bring thousands of lines. */
-static void serve(uv_timer_t *pause)
+/* A line of each client in turn, for as long as their share of the time lasts. */
+static void serve(struct control *control)
 {
-	struct control *control = pause->data;
 	unsigned place;
 
-	while ((place = find_next(control)) < control->client_count) {
+	while ((place = find_next(control)) < control->client_count && !pause_if_owed(control)) {
 		const uint64_t begun_ns = uv_hrtime();
 
-		if (control->paid_ns < begun_ns)
-			control->paid_ns = begun_ns;
-		if (control->paid_ns - begun_ns > CREDIT_NS) {
-			uv_update_time(control->loop);
-			(void)uv_timer_start(pause, serve,
-			                     (control->paid_ns - begun_ns) / NS_PER_MS, 0);
-			return;
-		}
 		control->served = place;
 		take_line(control->clients[place]);
-		const uint64_t took_ns = uv_hrtime() - begun_ns;
-
-		control->paid_ns = uv_hrtime() + (control->paid_ns - begun_ns) +
-		                   (took_ns < CHARGED_MAX_NS ? took_ns : CHARGED_MAX_NS);
+		charge(control, uv_hrtime() - begun_ns);
 	}
 }
 
 static void refuse_long_line(struct control_client *client)
 {
-	control_reply(client, "{\"ok\":false,\"error\":\"a line is longer than 65536 bytes\"}");
+	control_reply(client, "{\"ok\":false,\"error\":\"a line is longer than 4096 bytes\"}");
 	control_end(client);
 }
 
@@ -271,12 +295,13 @@ static void take_bytes(struct control_client *client, size_t length)
 {
 	client->heard = uv_now(client->control->loop);
 	client->have += length;
-	serve(&client->control->pause);
-	client->is_held = has_line(client);
+	charge(client->control, READ_NS);
+	serve(client->control);
+	if (client->have == sizeof client->line && !has_line(client))
+		refuse_long_line(client);
+	client->is_held = is_open(client) && (has_line(client) || pause_if_owed(client->control));
 	if (client->is_held)
 		(void)uv_read_stop((uv_stream_t *)&client->pipe);
-	else if (client->have == sizeof client->line)
-		refuse_long_line(client);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
@@ -286,7 +311,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 	(void)buffer;
 	if (length == UV_EOF)
 		control_end(client);
-	else if (length < 0)
+	else if (client->is_unreadable || (length < 0 && length != UV_ENOBUFS))
 		control_drop(client);
 	else if (length > 0)
 		take_bytes(client, (size_t)length);
@@ -307,39 +332,77 @@ static void drop_idle(uv_timer_t *tick)
 	}
 }
 
-static void on_connection(uv_stream_t *listener, int status)
+/* False: out of memory. */
+static bool accept_client(struct control *control)
 {
 	static const char full[] = "{\"ok\":false,\"error\":\"too many clients at once\"}\n";
-	struct control *control = listener->data;
-	struct control_client *client;
+	struct control_client *client = malloc(sizeof *client);
 
-	/* The lines need no clearing. Without memory the connection waits in the backlog. */
-	if (status != 0 || (client = malloc(sizeof *client)) == NULL)
-		return;
+	if (client == NULL)
+		return false;
+	control->waiting--;
+	charge(control, CONNECTION_NS);
 	memset(client, 0, offsetof(struct control_client, line));
 	client->control = control;
 	client->heard = uv_now(control->loop);
 	(void)uv_pipe_init(control->loop, &client->pipe, 0);
 	client->pipe.data = client;
 	control->handles++;
-	if (uv_accept(listener, (uv_stream_t *)&client->pipe) != 0 ||
-	    !platform_access_is_local(&client->pipe)) {
-		uv_close((uv_handle_t *)&client->pipe, client_closed);
-		return;
+	if (uv_accept((uv_stream_t *)&control->listener, (uv_stream_t *)&client->pipe) != 0 ||
+	    control->closed != NULL || !platform_access_is_local(&client->pipe)) {
+		close_client(client);
+		return true;
 	}
 	if (control->client_count == CONTROL_CLIENTS_MAX) {
 		uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)full, sizeof full - 1);
 
 		(void)uv_try_write((uv_stream_t *)&client->pipe, &buffer, 1);
-		uv_close((uv_handle_t *)&client->pipe, client_closed);
-		return;
+		close_client(client);
+		return true;
 	}
 	control->clients[control->client_count++] = client;
 	client->admin =
 	    !control->hooks.is_for_readers && platform_access_has(control->access, &client->pipe);
-	(void)uv_timer_start(&control->tick, drop_idle, TICK_MS, TICK_MS);
+	if (control->client_count == 1)
+		(void)uv_timer_start(&control->tick, drop_idle, TICK_MS, TICK_MS);
 	if (uv_read_start((uv_stream_t *)&client->pipe, lend_line, on_read) != 0)
 		control_drop(client);
+	return true;
+}
+
+static void accept_waiting(struct control *control)
+{
+	while (control->waiting > 0 && !pause_if_owed(control)) {
+		if (!platform_access_is_busy(control->access) && accept_client(control))
+			continue;
+		(void)uv_timer_start(&control->pause, end_pause, BUSY_PAUSE_MS, 0);
+		return;
+	}
+}
+
+static void on_connection(uv_stream_t *listener, int status)
+{
+	struct control *control = listener->data;
+
+	control->waiting += status == 0;
+	accept_waiting(control);
+}
+
+static void end_pause(uv_timer_t *pause)
+{
+	struct control *control = pause->data;
+
+	accept_waiting(control);
+	serve(control);
+	for (unsigned i = control->client_count; i > 0; i--) {
+		struct control_client *client = control->clients[i - 1];
+
+		if (!client->is_held || !is_open(client) || has_line(client))
+			continue;
+		client->is_held = false;
+		if (uv_read_start((uv_stream_t *)&client->pipe, lend_line, on_read) != 0)
+			control_drop(client);
+	}
 }
 
 /* --- opening and closing */
@@ -384,6 +447,10 @@ void control_close(struct control *control, void (*closed)(void *context), void 
 	control->closed_context = context;
 	while (control->client_count > 0)
 		control_drop(control->clients[0]);
+	/* libuv would close them unscreened. */
+	while (control->waiting > 0 && accept_client(control))
+		;
+	platform_access_discard(control->access, &control->listener);
 	uv_close((uv_handle_t *)&control->listener, own_handle_closed);
 	uv_close((uv_handle_t *)&control->pause, own_handle_closed);
 	uv_close((uv_handle_t *)&control->tick, own_handle_closed);

@@ -2,7 +2,8 @@
 /*
  * The control socket: local connections that carry one JSON text per line in both directions. It
  * bounds the number of clients, the length of a line, the output queued for a slow client, idle
- * time, and its share of the loop's time (half). The system identifies each client.
+ * time, and its share of the loop's time (half, or a tenth for readers). The system identifies each
+ * client.
  */
 #pragma once
 
@@ -15,7 +16,7 @@
 
 enum {
 	CONTROL_CLIENTS_MAX = 16,
-	CONTROL_LINE_BYTES = 64 * 1024,
+	CONTROL_LINE_BYTES = 4096, /* four times the longest request */
 	/* Answers that a client has not read yet; more, and it is dropped. */
 	CONTROL_WAITING_BYTES = 512 * 1024,
 	CONTROL_IDLE_MS = 10000,

@@ -95,6 +95,17 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 /* False: the connection comes from another host, and is to be closed unanswered. */
 bool platform_access_is_local(const uv_pipe_t *connection);
 
+/* A client can attach things to its bytes that block whoever reads or closes them. These three keep
+ * that out of the loop. */
+
+/* Call before each read, and read no more than it leaves of `room`, which may be nothing. False:
+ * something is attached, or the connection has failed. */
+bool platform_access_screen(const uv_pipe_t *connection, uv_buf_t *room);
+/* Call right before closing a connection or the listener. */
+void platform_access_discard(struct access *access, const uv_pipe_t *pipe);
+/* True: too much is still being discarded; accept no connection, and ask again later. */
+bool platform_access_is_busy(struct access *access);
+
 /* Whether the one who connected may give commands, as the system vouches for it. Does not block. */
 bool platform_access_has(const struct access *access, const uv_pipe_t *connection);
 /* The system's identifier of the connected user; "": unknown. If the system tracks logins, the user

@@ -36,6 +36,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/users.c',
       '../../daemon/platform/linux/address.c',
       '../../daemon/platform/linux/clock.c',
+      '../../daemon/platform/linux/discard.c',
       '../../daemon/platform/linux/files.c',
       '../../daemon/platform/linux/interface.c',
       '../../daemon/platform/linux/netlink.c',

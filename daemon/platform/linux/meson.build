@@ -7,6 +7,7 @@ platform_sources = files(
   'cgroup.c',
   'child.c',
   'clock.c',
+  'discard.c',
   'dns_client.c',
   'files.c',
   'guard_channel.c',

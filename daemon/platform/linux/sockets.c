@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "config/print.h"
+#include "daemon/platform/linux/discard.h"
 #include "daemon/platform/linux/files.h"
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/procfs.h"
@@ -364,6 +365,7 @@ struct access {
 	uid_t user;
 	gid_t group;
 	bool has_group;
+	struct discarder *discarder; /* owned */
 };
 
 enum code platform_access_open(struct access **access, const char *group, struct error *error)
@@ -371,8 +373,10 @@ enum code platform_access_open(struct access **access, const char *group, struct
 	struct access *made = calloc(1, sizeof *made);
 	enum code code = CODE_OK;
 
-	if (made == NULL)
+	if (made == NULL || (made->discarder = discarder_open()) == NULL) {
+		free(made);
 		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
 	made->user = geteuid();
 	made->has_group = group[0] != '\0';
 	if (made->has_group)
@@ -380,12 +384,14 @@ enum code platform_access_open(struct access **access, const char *group, struct
 	if (code == CODE_OK)
 		*access = made;
 	else
-		free(made);
+		platform_access_close(made);
 	return code;
 }
 
 void platform_access_close(struct access *access)
 {
+	if (access != NULL)
+		discarder_close(access->discarder);
 	free(access);
 }
 
@@ -395,6 +401,17 @@ static int set_access(const struct access *access, const char *path)
 	const gid_t group = access->has_group ? access->group : (gid_t)-1;
 
 	return path_share_socket(path, group, 0660) ? 0 : uv_translate_sys_error(errno);
+}
+
+/* SO_PASSRIGHTS of Linux 6.16, which connections inherit. Older headers lack it, and a few
+ * architectures number their options differently. Without it there is discard.h. */
+static void refuse_descriptors(const uv_pipe_t *pipe)
+{
+	enum { PASS_RIGHTS = 83, USUAL_PEER_GROUPS = 59 };
+	uv_os_fd_t fd;
+
+	if (SO_PEERGROUPS == USUAL_PEER_GROUPS && uv_fileno((const uv_handle_t *)pipe, &fd) == 0)
+		set_option(fd, SOL_SOCKET, PASS_RIGHTS, 0);
 }
 
 enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
@@ -409,6 +426,7 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 		                 path, SOCKET_PATH_BYTES);
 	(void)unlink(path);
 	failed = uv_pipe_bind(pipe, path);
+	refuse_descriptors(pipe);
 	if (failed == 0)
 		failed = set_access(access, path);
 	if (failed == 0)
@@ -421,6 +439,32 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 	                     ? ": the user of the daemon must be in the `group` of the "
 	                       "configuration (SupplementaryGroups= of the unit)"
 	                     : "");
+}
+
+bool platform_access_screen(const uv_pipe_t *connection, uv_buf_t *room)
+{
+	uv_os_fd_t fd = -1;
+
+	(void)uv_fileno((const uv_handle_t *)connection, &fd);
+	const ssize_t length = discard_peek(fd, room->base, room->len);
+
+	/* Nothing can follow the end, and only a read reports it. */
+	if (length != 0)
+		room->len = length < 0 ? 0 : (size_t)length;
+	return length >= 0 || errno == EAGAIN;
+}
+
+void platform_access_discard(struct access *access, const uv_pipe_t *pipe)
+{
+	uv_os_fd_t fd;
+
+	if (uv_fileno((const uv_handle_t *)pipe, &fd) == 0)
+		discard_all(access->discarder, fd);
+}
+
+bool platform_access_is_busy(struct access *access)
+{
+	return discarder_poll(access->discarder) >= DISCARD_BUSY;
 }
 
 /* ERANGE and kernels before 4.13: without supplementary groups who connects may do less, not more.

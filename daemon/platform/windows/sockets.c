@@ -454,6 +454,27 @@ bool platform_access_is_local(const uv_pipe_t *connection)
 	       (!get(handle, name, sizeof name) && GetLastError() == ERROR_PIPE_LOCAL);
 }
 
+/* A named pipe carries nothing but bytes. */
+
+bool platform_access_screen(const uv_pipe_t *connection, uv_buf_t *room)
+{
+	(void)connection;
+	(void)room;
+	return true;
+}
+
+void platform_access_discard(struct access *access, const uv_pipe_t *pipe)
+{
+	(void)access;
+	(void)pipe;
+}
+
+bool platform_access_is_busy(struct access *access)
+{
+	(void)access;
+	return false;
+}
+
 bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
 {
 	(void)access;

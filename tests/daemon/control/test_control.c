@@ -34,7 +34,7 @@ struct bench {
 static void on_line(void *context, struct control_client *client, const char *line, size_t length)
 {
 	struct bench *bench = context;
-	char text[CONTROL_LINE_BYTES + 8];
+	char text[CONTROL_WAITING_BYTES / 8];
 
 	ck_assert_uint_eq(strlen(line), length);
 	bench->lines++;
@@ -314,7 +314,7 @@ START_TEST(a_line_without_end_is_refused_at_the_limit)
 		sent += more > 0 ? (size_t)more : 0;
 		(void)uv_run(&bench.loop, UV_RUN_NOWAIT);
 	}
-	expect(&bench, fd, "{\"ok\":false,\"error\":\"a line is longer than 65536 bytes\"}\n");
+	expect(&bench, fd, "{\"ok\":false,\"error\":\"a line is longer than 4096 bytes\"}\n");
 	ck_assert_uint_eq(bench.lines, 0);
 	(void)close(fd);
 	close_bench(&bench);

@@ -380,8 +380,8 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
     (b"{\"verb\":\"move\"}\n", "needs a \\\"role\\\""),
     (b"{\"verb\":\"pause\"}\n", "needs a \\\"node\\\""),
     (b"\0\0\0\n", "zero byte"),
-    (b"x" * 65536, "longer than 65536"),
-    (b"[" * 60000 + b"\n", "not a line of JSON"),
+    (b"x" * 4096, "longer than 4096"),
+    (b"[" * 4000 + b"\n", "not a line of JSON"),
 ], ids=["no-json", "empty", "verb", "role", "node", "zeros", "long", "deep"])
 def test_garbage_on_the_socket_is_told_and_the_daemon_goes_on(cluster, text, says):
     alpha = cluster.alpha.start().ready()
