@@ -228,10 +228,13 @@ struct readiness_socket;
  * ended; 0: not known. Its sender may wait until this returns. */
 typedef void (*readiness_heard)(void *context, int64_t pid, const char *text);
 
-/* Any local user may send. What is at `path` is replaced. `context` is borrowed until closed. */
+/* Listens in the directory `path`, for those who know the variable. *readiness is NULL, or was
+ * stopped; close it even after a failure. `context` is borrowed until closed. */
 enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error);
 /* The variable by which a program finds the place: "NAME=value". */
 const char *readiness_variable(const struct readiness_socket *readiness);
-/* Also from `heard`. Accepts NULL. */
+/* The program is gone: removes the directory. Also from `heard`. Accepts NULL. */
+void readiness_stop(struct readiness_socket *readiness);
+/* Unless it was stopped, the next worker listens at the same place. Else as above. */
 void readiness_close(struct readiness_socket *readiness);

@@ -599,6 +599,11 @@ const char *readiness_variable(const struct readiness_socket *readiness)
 	return "";
 }
 
+void readiness_stop(struct readiness_socket *readiness)
+{
+	(void)readiness;
+}
+
 void readiness_close(struct readiness_socket *readiness)
 {
 	(void)readiness;

@@ -12,6 +12,7 @@
 
 #include "config/digest.h"
 #include "config/redact.h"
+#include "daemon/base/log_throttle.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
@@ -28,7 +29,8 @@ struct process {
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
 	bool was_asked;                     /* to end, by an earlier worker */
-	struct readiness_socket *readiness; /* owned; NULL: not listening */
+	struct readiness_socket *readiness; /* owned; NULL: it has never listened */
+	struct log_throttle refusals;
 	struct sd_notify_state says;
 };
 
@@ -69,9 +71,11 @@ static void on_began(void *context)
 		become_ready(process);
 }
 
-static void refuse_message(const struct process *process, int64_t pid)
+static void refuse_message(struct process *process, int64_t pid)
 {
 	const struct resource *resource = process->resource;
+	if (!log_throttle_is_due(&process->refusals, ""))
+		return;
 	log_write(resource->site->log, LEVEL_WARNING,
 	          "resource %s: ignored a message to its NOTIFY_SOCKET from process %" PRId64
 	          ", which is not one of its own or has ended",
@@ -108,8 +112,7 @@ static enum code listen_to(struct process *process, struct error *error)
 
 static void stop_listening(struct process *process)
 {
-	readiness_close(process->readiness);
-	process->readiness = NULL;
+	readiness_stop(process->readiness);
 	process->resource->says[0] = '\0';
 }
 

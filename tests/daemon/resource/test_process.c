@@ -4,6 +4,7 @@
  */
 #include <check.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -197,7 +198,10 @@ START_TEST(what_others_say_does_not_count)
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
 	until_detail(stage, "waiting for READY=1: log");
-	int fd = connect_to(path_of(stage, "notify.db"));
+	glob_t found;
+	ck_assert_int_eq(glob(path_of(stage, "notify.db/*"), 0, NULL, &found), 0);
+	int fd = connect_to(found.gl_pathv[0]);
+	globfree(&found);
 	say(fd, (char[]){"READY=1|STATUS=foreign"});
 	close(fd);
 	stage_for(stage, 50);
