@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A command is journaled before it runs, so that its consequences follow it in the journal.
+ * A command is journaled before it runs, so that its consequences follow it in the journal. But
+ * while no more refusals may be written, a command waits until it has turned out not to be one.
  */
 #include "daemon/control/command_log.h"
 
+#include <assert.h>
 #include <cjson/cJSON.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +14,11 @@
 #include "daemon/base/control_request.h"
 #include "daemon/base/json.h"
 #include "daemon/control/dispatch.h"
+#include "daemon/platform/platform.h"
+#include "proto/base/rate_limit.h"
+
+/* So many refusals at once, then one an hour: they need months to fill one file of the journal. */
+enum { ADMINS_REFUSALS = 200, OTHERS_REFUSALS = 10, REFUSAL_EVERY_MS = 3600 * 1000 };
 
 /* The command that an operator types for a request. */
 static const char *command_of(const char *action)
@@ -52,14 +59,62 @@ static void describe(const struct control_request *request, char *text, size_t s
 static struct logged_command *find_place(struct command_log *commands,
                                          const struct control_client *client)
 {
-	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+	for (unsigned i = 0; i < sizeof commands->typed / sizeof *commands->typed; i++)
 		if (commands->typed[i].client == client)
 			return &commands->typed[i];
 	return NULL;
 }
 
-static void write_command(struct command_log *commands, struct control_client *client,
-                          const struct control_request *request)
+/* Whether a refusal of this client may be written; if `counts`, it is. */
+static bool has_room(struct command_log *commands, const struct control_client *client, bool counts)
+{
+	const bool is_admin = control_is_admin(client);
+	struct instant *full_at = is_admin ? &commands->admins_full_at : &commands->others_full_at;
+	struct instant copy = *full_at;
+	return rate_limit_take(counts ? full_at : &copy, platform_now(), span_ms(REFUSAL_EVERY_MS),
+	                       is_admin ? ADMINS_REFUSALS : OTHERS_REFUSALS);
+}
+
+bool command_log_admit_refusal(struct command_log *commands, bool is_given_here)
+{
+	if (rate_limit_take(&commands->requests_full_at, platform_now(), span_ms(REFUSAL_EVERY_MS),
+	                    ADMINS_REFUSALS))
+		return true;
+	commands->omitted += !is_given_here; /* else it is counted with its answer */
+	return false;
+}
+
+static void write_omitted(struct command_log *commands)
+{
+	struct journal_entry entry = {.level = LEVEL_WARNING, .event = "commands-omitted"};
+	if (commands->omitted == 0)
+		return;
+	(void)snprintf(entry.text, sizeof entry.text, "refused commands that are not listed: %lld",
+	               (long long)commands->omitted);
+	commands->omitted = 0;
+	journal_write(commands->journal, &entry);
+}
+
+/* Once. Accepts NULL. */
+static void write_command(struct command_log *commands, struct logged_command *typed)
+{
+	if (typed == NULL || typed->is_written)
+		return;
+	typed->is_written = true;
+	write_omitted(commands);
+	journal_write(commands->journal, &typed->entry);
+}
+
+void command_log_flush(struct command_log *commands)
+{
+	for (unsigned i = 0; i < sizeof commands->typed / sizeof *commands->typed; i++)
+		if (commands->typed[i].client != NULL)
+			write_command(commands, &commands->typed[i]);
+	write_omitted(commands);
+}
+
+static void note_command(struct command_log *commands, struct control_client *client,
+                         const struct control_request *request)
 {
 	struct journal_entry entry = {.level = LEVEL_INFO};
 	char what[JOURNAL_TEXT_BYTES - 16], text[JOURNAL_TEXT_BYTES];
@@ -71,26 +126,31 @@ static void write_command(struct command_log *commands, struct control_client *c
 	journal_set(entry.reason, sizeof entry.reason, request->action);
 	journal_set(entry.text, sizeof entry.text, text);
 	control_user(client, entry.user, sizeof entry.user);
-	journal_write(commands->journal, &entry);
 	struct logged_command *place = find_place(commands, client);
 	if (place == NULL)
 		place = find_place(commands, NULL);
-	if (place != NULL)
-		*place = (struct logged_command){client, entry};
+	assert(place != NULL);
+	*place = (struct logged_command){.client = client, .entry = entry};
+	if (has_room(commands, client, false))
+		write_command(commands, place);
 }
 
 static void take_line(void *context, struct control_client *client, const char *line, size_t length)
 {
 	struct command_log *commands = context;
 	struct control_request request;
+	/* The answer to this line could be taken for that of a command that is under way. */
+	write_command(commands, find_place(commands, client));
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
 	    dispatcher_is_command(request.action))
-		write_command(commands, client, &request);
+		note_command(commands, client, &request);
 	commands->next.line(commands->next.context, client, line, length);
 }
 
-static void write_answer(struct journal *journal, struct journal_entry *entry, const char *reply)
+static void write_answer(struct command_log *commands, struct logged_command *typed,
+                         const char *reply)
 {
+	struct journal_entry *entry = &typed->entry;
 	cJSON *json = cJSON_Parse(reply);
 	const bool is_done = json_is(json, "ok");
 	const char *says = json_string(json, is_done ? "text" : "error", NULL);
@@ -103,10 +163,16 @@ static void write_answer(struct journal *journal, struct journal_entry *entry, c
 	char text[JOURNAL_TEXT_BYTES];
 	(void)snprintf(text, sizeof text, "%s: %s: %s", command_of(entry->reason), outcome,
 	               says == NULL ? "" : says);
+	cJSON_Delete(json);
+	if (!is_done && !has_failed && !has_room(commands, typed->client, true) &&
+	    !typed->is_written) {
+		commands->omitted++;
+		return;
+	}
+	write_command(commands, typed);
 	(void)snprintf(entry->event, sizeof entry->event, "command-%s", outcome);
 	journal_set(entry->text, sizeof entry->text, text);
-	journal_write(journal, entry);
-	cJSON_Delete(json);
+	journal_write(commands->journal, entry);
 }
 
 static void take_reply(void *context, struct control_client *client, const char *text)
@@ -115,14 +181,15 @@ static void take_reply(void *context, struct control_client *client, const char 
 	struct logged_command *typed = find_place(commands, client);
 	if (typed == NULL)
 		return;
+	write_answer(commands, typed, text);
 	typed->client = NULL;
-	write_answer(commands->journal, &typed->entry, text);
 }
 
 static void forget_client(void *context, struct control_client *client)
 {
 	struct command_log *commands = context;
 	struct logged_command *typed = find_place(commands, client);
+	write_command(commands, typed);
 	if (typed != NULL)
 		typed->client = NULL;
 	commands->next.gone(commands->next.context, client);
@@ -133,6 +200,8 @@ struct control_hooks command_log_open(struct command_log *commands, struct journ
 {
 	commands->journal = journal;
 	commands->next = *next;
+	commands->admins_full_at = commands->others_full_at = commands->requests_full_at =
+	    INSTANT_PAST;
 	return (struct control_hooks){
 	    .context = commands, .line = take_line, .replied = take_reply, .gone = forget_client};
 }

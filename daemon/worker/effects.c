@@ -142,7 +142,10 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 	log_event(daemon->log, notice_id(effect->as.decision.kind),
 	          decision_level(&effect->as.decision), "%s", text);
 	notifier_send(daemon->notifier, &effect->as.decision, text);
-	journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
+	if (effect->as.decision.kind != DECISION_REQUEST_REFUSED ||
+	    command_log_admit_refusal(&daemon->command_log,
+	                              effect->as.decision.peer == daemon->config.setup.self))
+		journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)

@@ -387,6 +387,7 @@ bool daemon_run(struct daemon *daemon)
 		hand_over(daemon);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
 	effects_wake_writers(daemon, true);
+	command_log_flush(&daemon->command_log);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
 }
