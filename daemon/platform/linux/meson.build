@@ -22,6 +22,7 @@ platform_sources = files(
   'procfs.c',
   'readiness.c',
   'reboot.c',
+  'remains.c',
   'run_as.c',
   'service_check.c',
   'service_group.c',
