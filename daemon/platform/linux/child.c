@@ -32,6 +32,7 @@
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/platform.h"
+#include "proto/base/rate_limit.h"
 
 /* In the order they are opened. */
 enum watched { WATCHED_CHANNEL, WATCHED_OUTPUT, WATCHED_END };
@@ -44,7 +45,7 @@ struct child {
 	uv_poll_t polls[WATCHED]; /* data NULL: not open */
 	int fds[WATCHED];         /* -1: there is none, as for the next */
 	int input;                /* to a child that keeps reading; else -1 */
-	unsigned references;      /* the caller's, and one of each open poll */
+	unsigned references;      /* the caller's, and one of each open handle */
 	bool is_adopted;          /* usually not a child of this process */
 	bool has_begun;
 	bool has_limits; /* cgroup.h */
@@ -55,9 +56,13 @@ struct child {
 	char mark[CHILD_MARK_BYTES];
 	bool is_closing;
 	struct child_end end;
+	uv_timer_t pause;       /* in reading its output; data NULL: there was none yet */
+	struct instant full_at; /* of the limit on those reads */
 };
 
-enum { OUTPUT_BYTES = 4096, READS_PER_TURN = 16, PROBLEM_BYTES = 512 };
+enum { OUTPUT_BYTES = 4096, READS_AT_END = 16, PROBLEM_BYTES = 512 };
+/* About 2 MB a second. A child that writes more has to wait. */
+enum { READS_BURST = 64, READ_EVERY_MS = 2 };
 
 /* With nothing open yet. NULL: out of memory. platform_child_close frees it. */
 static struct child *child_new(const struct child_events *events)
@@ -259,10 +264,10 @@ bool platform_child_kill(struct child *child)
 	return platform_child_is_gone(child);
 }
 
-static void read_output(struct child *child)
+static void read_output(struct child *child, int reads)
 {
 	char bytes[OUTPUT_BYTES];
-	for (int i = 0; i < READS_PER_TURN && !child->is_closing; i++) {
+	for (int i = 0; i < reads && !child->is_closing; i++) {
 		ssize_t length = read(child->fds[WATCHED_OUTPUT], bytes, sizeof bytes);
 		if (length < 0 && errno == EINTR)
 			continue;
@@ -286,11 +291,29 @@ static void read_problem(struct child *child, char *problem, size_t size)
 	uv_poll_stop(&child->polls[WATCHED_CHANNEL]);
 }
 
+static void on_output(uv_poll_t *poll, int status, int events);
+
+static void resume_output(uv_timer_t *pause)
+{
+	struct child *child = pause->data;
+	(void)uv_poll_start(&child->polls[WATCHED_OUTPUT], UV_READABLE, on_output);
+}
+
 static void on_output(uv_poll_t *poll, int status, int events)
 {
-	(void)status;
-	(void)events;
-	read_output(poll->data);
+	struct child *child = poll->data;
+	(void)status, (void)events;
+	if (rate_limit_take(&child->full_at, platform_now(), span_ms(READ_EVERY_MS), READS_BURST)) {
+		read_output(child, 1);
+		return;
+	}
+	if (child->pause.data == NULL) {
+		(void)uv_timer_init(poll->loop, &child->pause);
+		child->pause.data = child;
+		child->references++;
+	}
+	uv_poll_stop(poll);
+	(void)uv_timer_start(&child->pause, resume_output, READ_EVERY_MS, 0);
 }
 
 static void on_channel(uv_poll_t *poll, int status, int events)
@@ -315,7 +338,7 @@ static void on_end(uv_poll_t *poll, int status, int events)
 	if (problem[0] != '\0')
 		child->events.began(child->events.context, problem);
 	if (!child->is_closing)
-		read_output(child);
+		read_output(child, READS_AT_END);
 	if (child->is_closing || !collect(child))
 		return;
 	uv_poll_stop(poll);
@@ -350,6 +373,8 @@ void platform_child_close(struct child *child)
 	for (unsigned i = 0; i < WATCHED; i++)
 		if (child->polls[i].data != NULL)
 			uv_close((uv_handle_t *)&child->polls[i], on_closed);
+	if (child->pause.data != NULL)
+		uv_close((uv_handle_t *)&child->pause, on_closed);
 	let_go(child);
 }
 
