@@ -143,7 +143,7 @@ program_tests = {
   'witness': ['clusters'],
   'observe': ['history', 'long_history', 'notify', 'private'],
   'check': ['check', 'check_html', 'check_ocf'],
-  'control': ['local', 'placing', 'watch'],
+  'control': ['local', 'local_users', 'placing', 'watch'],
   'worker': ['ends', 'life'],
   'tools': ['bundle', 'replay', 'screens_agree', 'web'],
   'cli': ['cli', 'complete', 'init', 'screen', 'status'],
