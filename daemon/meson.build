@@ -156,6 +156,7 @@ command_sources = files(
   'cli/rehearse.c',
   'cli/restart.c',
   'cli/roll.c',
+  'cli/rollout/applied.c',
   'cli/rollout/diff.c',
   'cli/rollout/member.c',
   'cli/rollout/order.c',

@@ -20,7 +20,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_what_if, command_init, command_invite, command_join, command_keygen, command_key_rotate,
     command_witness_init, command_config_diff, command_config_push, command_config_rollback,
     command_config_polkit, command_config_receive, command_config_switch, command_config_discard,
-    command_config_send, command_force_quorum, command_cleanup, command_run,
+    command_config_keep, command_force_quorum, command_cleanup, command_run,
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_certificate, command_unit, command_dns, command_probe, command_witness_store;
 
@@ -87,7 +87,7 @@ static const struct subcommand *const internal_commands[] = {&command_certificat
                                                              &command_config_receive,
                                                              &command_config_switch,
                                                              &command_config_discard,
-                                                             &command_config_send,
+                                                             &command_config_keep,
                                                              &complete_command,
                                                              NULL};
 static const struct subcommand internal = {

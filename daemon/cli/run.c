@@ -8,6 +8,7 @@
 
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/applied.h"
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
@@ -138,6 +139,18 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	return result;
 }
 
+/* A guard that has leases to enforce must not wait for the disk. */
+static void keep_configuration(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	struct error error;
+
+	if (shared_memory_find(&memory, options->run_dir, &error) != CODE_OK ||
+	    !ledger_is_used(memory))
+		applied_keep(options->config);
+	shared_memory_close(memory);
+}
+
 /* What a worker would refuse, the guard refuses before there is one. */
 static enum exit_code run_guard(struct host *host, const struct options *options,
                                 char *const argv[])
@@ -161,6 +174,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	/* One guard for each run directory; the lock goes with this process. */
 	if (code == CODE_OK)
 		code = platform_lock(path, &error);
+	if (code == CODE_OK && !option_is_set(options, &clusters_option))
+		keep_configuration(options);
 	if (code == CODE_OK && option_is_set(options, &join_option))
 		code = join_flag_set(options->state_dir, &error);
 	if (code == CODE_OK)

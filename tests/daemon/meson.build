@@ -146,7 +146,7 @@ program_tests = {
   'control': ['local', 'local_users', 'placing', 'watch'],
   'worker': ['ends', 'life'],
   'tools': ['bundle', 'replay', 'screens_agree', 'web'],
-  'cli': ['cli', 'complete', 'init', 'screen', 'status'],
+  'cli': ['cli', 'complete', 'init', 'rollout', 'screen', 'status'],
 }
 
 on_linux = host_machine.system() == 'linux'

@@ -191,12 +191,12 @@ def test_a_failure_in_the_middle_says_who_has_what_and_how_to_go_back(cluster):
 
 
 def test_one_node_can_go_back_alone(cluster):
-    before, after = edit(cluster)
     alpha = cluster.members["alpha"]
     options = alpha.options("config", "key", "state-dir", "run-dir")
 
     code, text = alpha.host.run([alpha.binary, "config", "rollback", *options])
     assert code == 1 and "no other version was in use here" in text, text
+    before, after = edit(cluster)
     code, text = alpha.host.run([alpha.binary, "config", "push", *options, "--", "/bin/true", "%m"])
     assert code == 1 and "beta: not accepted" in text, "a command that does nothing is no answer"
 

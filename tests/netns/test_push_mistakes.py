@@ -30,8 +30,8 @@ def test_rollback_after_a_refused_edit_returns_to_what_is_in_use(cluster):
     alpha = cluster.members["alpha"]
     options = alpha.options("config", "key", "state-dir", "run-dir")
     code, text = alpha.host.run([alpha.binary, "config", "rollback", *options])
-    assert code == 1 and "was edited and is not in use" in text, text
-    assert file_of(cluster, "alpha") == wrong
+    assert code == 0 and file_of(cluster, "alpha") == after, text
+    assert spoil(cluster) == wrong
 
     code, text = cluster.remote.config("alpha", "rollback")
 

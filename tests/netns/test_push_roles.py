@@ -50,6 +50,18 @@ def test_a_mistyped_resource_is_named_and_all_members_go_back(cluster, mistake):
     assert_up_without_failures(cluster)
 
 
+def test_a_push_goes_back_although_this_host_was_reloaded_first(cluster):
+    before, w1 = file_of(cluster, "w1"), cluster.members["w1"]
+    cluster.roles[0].resources["app"], _ = MISTAKES["exits at once"]
+    cluster.write_configuration("w1")
+    assert w1.host.run([w1.binary, "reload", *w1.options()])[0] == 0
+
+    code, text = cluster.remote.config("w1", "push")
+
+    assert code == 1 and "the roles are up again" in text, text
+    assert files(cluster) == {before}
+
+
 def test_a_rollback_to_a_file_that_fails_is_undone(cluster):
     before = file_of(cluster, "alpha")
     (cluster.members["alpha"].directory / "failoverd.ini.previous").write_text(

@@ -109,7 +109,7 @@ READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear
            "force-quorum --voters alpha --reason none",
            "import keepalived /dev/null", "import wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
-         "digest=$(failoverd internal send --config /root/made/new.ini | awk '{print $2; exit}')\n"
+         "digest=$(b2sum -l 256 /root/made/new.ini | cut -c-16)\n"
          "failoverd internal receive $digest </root/made/new.ini\n")
 #: Typed while it runs, and each succeeds: they write files, or may. `config push` types `receive`
 #: and `switch` on each member.

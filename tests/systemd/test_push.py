@@ -22,7 +22,7 @@ def test_a_member_switches_to_a_file_and_back(container):
         return container.must("sh", "-ec", script)
     before = shell(f"cat {CONFIGURATION}")
     shell(f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} > /tmp/new.ini")
-    digest = shell("failoverd internal send --config /tmp/new.ini").split()[1]
+    digest = shell("b2sum -l 256 /tmp/new.ini")[:16]
 
     told = shell(f"failoverd internal receive {digest} < /tmp/new.ini")
     assert f"staged {digest}" in told and "sleep 7777" in told, told
@@ -34,3 +34,14 @@ def test_a_member_switches_to_a_file_and_back(container):
     shell("failoverd config rollback")
     assert shell(f"cat {CONFIGURATION}") == before
     assert "the same configuration" in shell("failoverd config diff alpha")
+
+
+@pytest.mark.parametrize("verb", ["reload", "restart"])
+def test_root_keeps_what_the_unit_applies_out_of_reach_of_the_daemon(container, verb):
+    def shell(script):
+        return container.must("sh", "-ec", script)
+    shell(f"sed -i 's/sleep infinity/sleep 7777/' {CONFIGURATION}; systemctl {verb} failoverd")
+    applied = shell(f"cat {CONFIGURATION}")
+    assert shell(f"stat -c '%U %a' {CONFIGURATION}.applied").split() == ["root", "600"]
+    shell(f"echo '[cluster' >{CONFIGURATION}; failoverd config rollback")
+    assert shell(f"cat {CONFIGURATION}") == applied

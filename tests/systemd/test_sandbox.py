@@ -135,7 +135,7 @@ def test_a_key_of_root_and_a_program_in_a_private_directory_are_not_missing(host
 
 
 def test_they_block_neither_roll_nor_config_push(hosts):
-    digest = hosts.shell("beta", "failoverd internal send").split()[1]
+    digest = hosts.shell("beta", f"b2sum -l 256 {CONFIGURATION}")[:16]
     assert f"staged {digest}" in hosts.shell(
         "beta", f"failoverd internal receive {digest} <{CONFIGURATION}; failoverd internal discard")
     hosts.wait_for(lambda: hosts.command("alpha", "status")[0] == 0, "healthy", PATIENCE)

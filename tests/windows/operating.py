@@ -79,7 +79,7 @@ def compare(program, windows):
 
 
 def change(program, windows, linux):
-    """An edit that nobody uses is undone with the file of the other member."""
+    """An edit that nobody uses is undone with the copy that the host has kept."""
     def config(act):
         # In place of ssh: the words behind `MEMBER failoverd`, with the files of that member.
         reach = f"shift; exec wine '{program}' \"$@\" '" + "' '".join(windows.options()) + "'"

@@ -15,6 +15,7 @@
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/platform/process.h"
@@ -265,45 +266,6 @@ static enum exit_code run_config_discard(const struct options *options)
 	return EXIT_DONE;
 }
 
-/* Bypasses stdio, which on Windows would change the line endings and thus the digest. */
-static enum code write_output(struct version *version, struct error *error)
-{
-	enum { STANDARD_OUTPUT = 1 };
-
-	(void)fflush(stdout);
-	for (size_t done = 0; done < version->length;) {
-		uv_buf_t rest =
-		    uv_buf_init(version->text + done, (unsigned)(version->length - done));
-		uv_fs_t request;
-		const int written =
-		    uv_fs_write(NULL, &request, STANDARD_OUTPUT, &rest, 1, -1, NULL);
-
-		uv_fs_req_cleanup(&request);
-		if (written < 0)
-			return file_failure(error, "standard output", "write", written);
-		done += (size_t)written;
-	}
-	return CODE_OK;
-}
-
-static enum exit_code run_config_send(const struct options *options)
-{
-	struct versions versions;
-	struct version *version = calloc(1, sizeof *version);
-	struct error error;
-	enum code code = version == NULL ? error_set(&error, CODE_SYSTEM, "no memory")
-	                                 : versions_name(&versions, options->config, &error);
-
-	if (code == CODE_OK)
-		code = version_read(versions.file, version, &error);
-	if (code == CODE_OK) {
-		(void)printf(ANSWER_TEXT "%s\n", version->digest);
-		code = write_output(version, &error);
-	}
-	free(version);
-	return code == CODE_OK ? EXIT_DONE : fail(&error);
-}
-
 /* --- switch */
 
 /* Finds the staged file, or that it is in use already: a command was killed after it had switched,
@@ -361,6 +323,8 @@ static enum exit_code take_over(const struct options *options, const struct vers
 			result = reload(options);
 		/* EXIT_NOT_RUNNING: the daemon has accepted it, and does not answer yet. */
 		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
+		if (is_kept)
+			applied_keep(versions->file);
 		if (versions_settle(versions, is_kept, &error) != CODE_OK)
 			result = fail(&error);
 	}
@@ -406,51 +370,20 @@ static enum exit_code run_config_switch(const struct options *options)
 	return result;
 }
 
-/* Also true if no daemon answers. */
-static bool is_in_use(const struct options *options, const char *path)
-{
-	struct host *host = NULL;
-	struct reload_plan plan;
-	struct error error;
-	bool is_current = false;
-
-	if (open_staged(&host, options, path) == EXIT_DONE) {
-		is_current = reload_plan_make(&plan, options, &host->config, &error) != CODE_OK ||
-		             plan.is_current;
-		reload_plan_clear(&plan);
-	}
-	host_close(host);
-	return is_current;
-}
-
-/* The previous version would be two before the one in use, which only other members have. */
-static enum code refuse_edited(const struct options *options, const struct versions *versions,
-                               struct error *error)
-{
-	if (is_in_use(options, versions->file) || is_in_use(options, versions->previous))
-		return CODE_OK;
-	return error_set(error, CODE_DENIED,
-	                 "%s was edited and is not in use; to return to what is in use, run "
-	                 "`failoverd config rollback -- ssh root@%%m`",
-	                 versions->file);
-}
-
 enum exit_code config_rollback_here(const struct options *options)
 {
 	struct versions versions;
 	struct version *version = NULL;
 	struct error error;
 	struct buffer changes = {0};
+	const char *path = NULL;
 	enum exit_code result;
 	enum code code = begin(options, &versions, &version, &error);
 
 	if (code == CODE_OK)
-		code = version_read(versions.previous, version, &error);
-	if (code == CODE_NOT_FOUND)
-		(void)error_set(&error, code, "%s is missing: no other version was in use here",
-		                versions.previous);
+		code = applied_choose(options, &versions, &path, &error);
 	if (code == CODE_OK)
-		code = refuse_edited(options, &versions, &error);
+		code = version_read(path, version, &error);
 	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
 	if (result == EXIT_DONE && options->dry_run) {
 		print_changes(&changes);
@@ -492,11 +425,4 @@ const struct subcommand command_config_discard = {
     .options = {HOST_OPTIONS, &option_timeout},
     .run = run_config_discard,
     .summary = "remove the staged configuration",
-};
-
-const struct subcommand command_config_send = {
-    .name = "internal send",
-    .options = {HOST_OPTIONS, &option_timeout},
-    .run = run_config_send,
-    .summary = "print the configuration with its digest",
 };

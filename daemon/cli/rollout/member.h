@@ -19,8 +19,7 @@ enum exit_code config_rollback_here(const struct options *options);
 
 /* The prefixes of their reply lines; a digest follows. Output of the remote login may precede
  * them. */
-#define ANSWER_STAGED    "staged "        /* of receive */
-#define ANSWER_SWITCHED  "switched "      /* of switch: the daemon uses it */
-#define ANSWER_INSTALLED "installed "     /* of switch: no daemon runs */
-#define ANSWER_WAITS     "waits: "        /* of switch: why another member has to be first */
-#define ANSWER_TEXT      "configuration " /* of send: the text follows in the next line */
+#define ANSWER_STAGED    "staged "    /* of receive */
+#define ANSWER_SWITCHED  "switched "  /* of switch: the daemon uses it */
+#define ANSWER_INSTALLED "installed " /* of switch: no daemon runs */
+#define ANSWER_WAITS     "waits: "    /* of switch: why another member has to be first */

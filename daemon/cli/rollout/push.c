@@ -23,6 +23,7 @@
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/target.h"
@@ -35,6 +36,7 @@ struct push {
 	struct target_site site;
 	const char *action;  /* "push" or "rollback" */
 	const char *invited; /* a member that has the file already; NULL: none */
+	bool is_new;         /* the daemon of this host used another version at the start */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
 };
@@ -44,11 +46,12 @@ struct push {
 static void add_target(struct push *push, const struct member_turn *turn, const cJSON *status)
 {
 	struct target *target = &push->targets[push->count++];
+	const cJSON *member = json_named(json_get(status, "members"), turn->name);
 
-	*target =
-	    (struct target){.is_self = turn->is_self,
-	                    .is_known = json_named(json_get(status, "members"), turn->name) != NULL,
-	                    .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
+	*target = (struct target){.is_self = turn->is_self,
+	                          .is_known = member != NULL,
+	                          .differs = turn->is_up && json_is(member, "config_differs"),
+	                          .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
 	memcpy(target->name, turn->name, sizeof target->name);
 	if (turns_is_listed(push->invited, turn->name))
 		target->state = TARGET_INSTALLED;
@@ -270,18 +273,19 @@ static bool stage_again(struct push *push)
 	return is_accepted;
 }
 
-/* `before` NULL: no member has it. */
+/* `before` NULL: this host does not have it. */
 static void go_back(struct push *push, const struct version *before,
                     struct verification *verification)
 {
 	if (before == NULL) {
-		(void)fputs("failoverd: config: cannot go back: no member has the previous "
+		(void)fputs("failoverd: config: cannot go back: this host lacks the previous "
 		            "configuration; correct the file and push it\n",
 		            stderr);
 		return;
 	}
 	(void)fputs("failoverd: config: going back to the previous configuration\n", stderr);
-	push->site.is_back = push->site.is_forced = true; /* a push that fails retires no key */
+	push->site.is_back = true;
+	push->site.is_forced |= push->is_new; /* a push that fails retires no key */
 	push->site.version = before;
 	push->site.config_digest = version_meaning(before);
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
@@ -318,14 +322,55 @@ static enum exit_code switch_and_verify(struct push *push, const struct version 
 	return EXIT_REFUSED;
 }
 
+static bool is_used_here(const struct push *push, const struct version *version)
+{
+	const struct options *options = push->site.options;
+	const uint64_t in_use = client_local_digest(options->run_dir, options->timeout, 0);
+
+	return in_use != 0 && in_use == version_local_meaning(version);
+}
+
+/* By a member that differs from this host. */
+static bool is_used_elsewhere(const struct push *push, const struct version *version)
+{
+	for (unsigned i = 0; i < push->count; i++) {
+		const struct target *target = &push->targets[i];
+
+		if (target->differs && target->state != TARGET_LEFT_OUT &&
+		    target_uses(&push->site, target, version_meaning(version)))
+			return true;
+	}
+	return false;
+}
+
+/* Reads the version that is about to be replaced: here or, if this host is ahead, on others. */
+static bool find_replaced(const struct push *push, struct version *version)
+{
+	struct versions versions;
+	const char *const paths[] = {versions.file, versions.applied, versions.previous};
+
+	if (versions_name(&versions, push->site.options->config, NULL) != CODE_OK)
+		return false;
+	for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
+		if (version_read(paths[i], version, NULL) == CODE_OK &&
+		    (push->is_new ? is_used_here(push, version) : is_used_elsewhere(push, version)))
+			return true;
+	if (push->is_new)
+		(void)fputs(
+		    "failoverd: config: warning: this host has no copy of the configuration "
+		    "in use, and cannot go back to it\n",
+		    stderr);
+	return false;
+}
+
 /* All members have staged the file. */
-static enum exit_code commit(struct push *push, const struct source *source)
+static enum exit_code commit(struct push *push)
 {
 	struct version *before = calloc(1, sizeof *before);
-	const bool is_known = before != NULL && source_replaced(source, before);
+	const bool is_known = before != NULL && find_replaced(push, before);
 	const struct version *after = push->site.version;
-	struct verification *verification = verification_open(
-	    push->site.options, is_known ? before : NULL, after, !source_is_in_use(source, after));
+	struct verification *verification =
+	    verification_open(push->site.options, is_known ? before : NULL, after, push->is_new);
 	const enum exit_code result =
 	    verification == NULL ? EXIT_REFUSED
 				 : switch_and_verify(push, is_known ? before : NULL, verification);
@@ -369,7 +414,7 @@ static enum exit_code check_roles(const struct push *push, struct config *config
 	enum exit_code result = EXIT_DONE;
 
 	/* Else it is the configuration in use that returns. */
-	if (push->site.config_digest == config->setup.config_digest)
+	if (push->is_new || !push->site.is_back)
 		result = client_status(push->site.options, &status);
 	if (status != NULL && reload_is_circle(push->site.options->run_dir, config, status, why)) {
 		(void)fprintf(stderr, "failoverd: config: %s; nothing was changed on any member\n",
@@ -382,33 +427,27 @@ static enum exit_code check_roles(const struct push *push, struct config *config
 	return result;
 }
 
-/* `config` and `version`: of the site; a rollback may replace the version. */
-static enum exit_code run(struct push *push, struct config *config, struct version *version)
+/* `config`: of the site's version. */
+static enum exit_code run(struct push *push, struct config *config)
 {
 	enum exit_code result = find_targets(push, &config->setup);
-	const struct source source = {&push->site, push->targets, push->count};
 
-	if (result == EXIT_DONE && strcmp(push->action, "rollback") == 0) {
-		result = source_choose(&source, version);
-		push->site.config_digest = version_meaning(version);
-	}
-	if (result == EXIT_DONE)
-		result = check_roles(push, config);
+	if (result != EXIT_DONE)
+		return result;
+	push->is_new = !is_used_here(push, push->site.version);
+	result = check_roles(push, config);
 	if (result == EXIT_DONE)
 		result = stage_all(push);
 	if (result != EXIT_DONE || push->site.options->dry_run)
 		return result;
-	if (strcmp(push->action, "push") == 0)
-		result = source_save(&source);
-	if (result == EXIT_DONE)
-		result = commit(push, &source);
+	result = commit(push);
 	discard_all(push);
 	return result;
 }
 
-/* `path`: the version that all are to have. `members`: a file that says who they are. */
+/* `path`: the version that all are to have. */
 static enum exit_code bring(const struct options *options, const char *action, const char *path,
-                            const char *members, const char *invited)
+                            const char *invited)
 {
 	struct push *push = calloc(1, sizeof *push);
 	struct version *version = calloc(1, sizeof *version);
@@ -418,17 +457,11 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	enum exit_code result = EXIT_REFUSED;
 	const struct transport transport = {"config", options->operands, options->operand_count};
 
-	source.config = members;
+	source.config = path;
 	source.may_lack_key = true;
 	if (push == NULL || version == NULL)
 		(void)fputs("failoverd: config: no memory\n", stderr);
-	else if (!transport_names_member(&transport)) {
-		(void)fputs(
-		    "failoverd: config: no word of the command has %m, which stands for the "
-		    "name of each member; expected for instance: -- ssh root@%m\n",
-		    stderr);
-		result = EXIT_USAGE;
-	} else if (version_read(path, version, &error) != CODE_OK)
+	else if (version_read(path, version, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	else if ((result = host_open(&host, &source)) == EXIT_DONE) {
 		push->action = action;
@@ -440,7 +473,7 @@ static enum exit_code bring(const struct options *options, const char *action, c
 		                         .is_back = strcmp(action, "rollback") == 0,
 		                         .is_forced = options->force,
 		                         .config_digest = host->config.setup.config_digest};
-		result = run(push, &host->config, version);
+		result = run(push, &host->config);
 	}
 	host_close(host);
 	free(version);
@@ -448,9 +481,22 @@ static enum exit_code bring(const struct options *options, const char *action, c
 	return result;
 }
 
+static bool names_member(const struct options *options)
+{
+	const struct transport transport = {"config", options->operands, options->operand_count};
+
+	if (transport_names_member(&transport))
+		return true;
+	(void)fputs("failoverd: config: no word of the command has %m, which stands for the "
+	            "name of each member; expected for instance: -- ssh root@%m\n",
+	            stderr);
+	return false;
+}
+
 enum exit_code config_push(const struct options *options, const char *invited)
 {
-	return bring(options, "push", options->config, options->config, invited);
+	return names_member(options) ? bring(options, "push", options->config, invited)
+	                             : EXIT_USAGE;
 }
 
 static enum exit_code run_config_push(const struct options *options)
@@ -462,21 +508,15 @@ static enum exit_code run_config_rollback(const struct options *options)
 {
 	struct versions versions;
 	struct error error;
-	char running[FILE_PATH_BYTES];
+	const char *path = NULL;
 
 	if (options->operand_count == 0)
 		return config_rollback_here(options);
-	enum code code = versions_name(&versions, options->config, &error);
-	if (code == CODE_OK)
-		code = file_path(running, options->run_dir, "running.ini", &error);
-	if (code == CODE_OK) {
-		const char *path = config_file_is_missing(versions.previous, NULL) == CODE_OK
-		                       ? versions.file
-		                       : versions.previous;
-		/* An edit that cannot even be read can be undone, too. */
-		return bring(options, "rollback", path, source_is_usable(path) ? path : running,
-		             NULL);
-	}
+	if (!names_member(options))
+		return EXIT_USAGE;
+	if (versions_name(&versions, options->config, &error) == CODE_OK &&
+	    applied_choose(options, &versions, &path, &error) == CODE_OK)
+		return bring(options, "rollback", path, NULL);
 	(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	return EXIT_REFUSED;
 }

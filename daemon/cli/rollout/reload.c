@@ -12,6 +12,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
@@ -79,7 +80,11 @@ static enum exit_code replace(const struct options *options)
 		return client_failed("reload", &error);
 	result = client_print("reload", answer);
 	cJSON_Delete(answer);
-	return result == EXIT_DONE ? wait_for_another(options, before) : result;
+	if (result == EXIT_DONE)
+		result = wait_for_another(options, before);
+	if (result == EXIT_DONE)
+		applied_keep(options->config);
+	return result;
 }
 
 /* A plan that cannot be made is no obstacle: the daemons prevent a second owner in any order. */

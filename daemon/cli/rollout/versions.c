@@ -36,16 +36,26 @@ struct trial {
 	struct findings findings;
 };
 
-uint64_t version_meaning(const struct version *version)
+static uint64_t meaning_of(const struct version *version, bool is_local)
 {
 	struct trial *trial = calloc(1, sizeof *trial);
 	uint64_t digest = 0;
 
 	if (trial != NULL && config_load(version->text, version->length, NULL, &trial->config,
 	                                 &trial->findings) == CODE_OK)
-		digest = trial->config.setup.config_digest;
+		digest = is_local ? trial->config.local_digest : trial->config.setup.config_digest;
 	free(trial);
 	return digest;
+}
+
+uint64_t version_meaning(const struct version *version)
+{
+	return meaning_of(version, false);
+}
+
+uint64_t version_local_meaning(const struct version *version)
+{
+	return meaning_of(version, true);
 }
 
 enum code version_read(const char *path, struct version *version, struct error *error)
@@ -100,6 +110,8 @@ enum code versions_name(struct versions *versions, const char *file, struct erro
 		code = name(versions->previous, versions->file, ".previous", error);
 	if (code == CODE_OK)
 		code = name(versions->leaving, versions->file, ".leaving", error);
+	if (code == CODE_OK)
+		code = name(versions->applied, versions->file, ".applied", error);
 	return code;
 }
 
@@ -116,6 +128,43 @@ static enum code compare(const char *one, const char *other, bool *is_same, stru
 	*is_same = code == CODE_OK && versions[0].length == versions[1].length &&
 	           memcmp(versions[0].text, versions[1].text, versions[0].length) == 0;
 	free(versions);
+	return code;
+}
+
+/* Only its owner can read the copy, which would not follow a later chmod of the file. */
+static enum code replace_applied(const struct versions *versions, const struct version *version,
+                                 struct error *error)
+{
+	char fresh[FILE_PATH_BYTES + 4];
+
+	(void)snprintf(fresh, sizeof fresh, "%s.new", versions->applied);
+	file_remove(fresh);
+	enum code code =
+	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
+	if (code == CODE_OK)
+		code = file_rename(versions->applied, versions->previous, error);
+	if (code == CODE_OK || code == CODE_NOT_FOUND)
+		code = file_rename(fresh, versions->applied, error);
+	return code;
+}
+
+enum code versions_keep(const char *file, struct error *error)
+{
+	struct versions versions;
+	bool is_same = false;
+	enum code code = versions_name(&versions, file, error);
+
+	if (code == CODE_OK)
+		code = compare(versions.file, versions.applied, &is_same, error);
+	if (is_same || (code != CODE_OK && code != CODE_NOT_FOUND))
+		return code;
+	struct version *version = calloc(1, sizeof *version);
+	if (version == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	code = version_read(versions.file, version, error);
+	if (code == CODE_OK)
+		code = replace_applied(&versions, version, error);
+	free(version);
 	return code;
 }
 

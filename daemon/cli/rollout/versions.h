@@ -2,11 +2,12 @@
 /*
  * The configuration of this host and the versions beside it:
  *
- *   failoverd.ini             in use
+ *   failoverd.ini             in use, unless it was edited since
+ *   failoverd.ini.applied     a copy of what is in use
  *   failoverd.ini.staged      checked, and not in use yet
  *   failoverd.ini.previous    in use before; a switch back exchanges the two
  *   failoverd.ini.leaving     only during a switch: a second name of what was in use
- *   failoverd.ini.lock        held by the command that changes any of these
+ *   failoverd.ini.lock        held by the command that changes the file
  *
  * At every moment each name stands for a whole file or for none. A command that was killed leaves a
  * state that versions_open completes. Blocks on
@@ -34,12 +35,15 @@ struct version {
 struct versions {
 	char file[FILE_PATH_BYTES]; /* where a symbolic link leads */
 	char staged[FILE_PATH_BYTES], previous[FILE_PATH_BYTES], leaving[FILE_PATH_BYTES];
+	char applied[FILE_PATH_BYTES];
 };
 
 /* Sets `digest` by the text. */
 void version_seal(struct version *version);
 /* What it means, as daemons compare configurations; 0: it cannot be used. */
 uint64_t version_meaning(const struct version *version);
+/* The same as a local_digest, which always covers private values. */
+uint64_t version_local_meaning(const struct version *version);
 /* CODE_NOT_FOUND: there is no such file. */
 enum code version_read(const char *path, struct version *version, struct error *error);
 /* Replaces the file as a whole; it gets the rights of the file in use. */
@@ -52,6 +56,10 @@ enum code versions_name(struct versions *versions, const char *file, struct erro
  * command left. CODE_EXISTS: another command has had them for longer than `patience`. */
 enum code versions_open(struct versions *versions, const char *file, struct span patience,
                         struct error *error);
+
+/* Copies the file to `applied`; a different text there becomes the previous version. Needs no lock.
+ * CODE_DENIED: this user may not. */
+enum code versions_keep(const char *file, struct error *error);
 
 /* Whether versions_switch would succeed now, to be known before any member switches. */
 enum code versions_try_switch(const struct versions *versions, struct error *error);

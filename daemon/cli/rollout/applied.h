@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The way back from a configuration. The operator edits the file in place, so each host keeps a
+ * copy of what it has applied.
+ *
+ * A configuration names commands that run as root. So the text to return to comes only from the
+ * directory of the configuration: never from another host, and never from the run or state
+ * directory, which the daemon's user can write. What a daemon reports only selects among those
+ * files. Blocks on the disk and on the daemon.
+ */
+#pragma once
+
+#include "daemon/cli/base/options.h"
+#include "daemon/cli/rollout/versions.h"
+
+/* Records that the file is in use now. Does nothing for a user who may not write beside it, and
+ * prints a warning after any other failure. */
+void applied_keep(const char *file);
+
+/* Finds what a rollback returns to: the previous version or, if the file was edited and is not in
+ * use, the one that is. *path points into `versions`. CODE_NOT_FOUND: this host lacks it. */
+enum code applied_choose(const struct options *options, const struct versions *versions,
+                         const char **path, struct error *error);
