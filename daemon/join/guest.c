@@ -76,12 +76,12 @@ static void take_reply(struct guest *guest, const uint8_t *message, size_t lengt
 		ask(guest);
 }
 
-static void store(struct guest *guest, const char *text, size_t length)
+static void store(struct guest *guest, const char *text, size_t length, bool is_private)
 {
 	const struct guest_hooks *hooks = &guest->settings.hooks;
 	uint8_t message[JOIN_SEALED_BYTES];
 	struct error error = {.code = CODE_OK};
-	if (hooks->store(hooks->context, text, length, &error) == CODE_OK) {
+	if (hooks->store(hooks->context, text, length, is_private, &error) == CODE_OK) {
 		error.code = CODE_OK;
 		link_send(guest->link, message,
 		          join_seal(&guest->session, JOIN_STORED, message, 0));
@@ -105,8 +105,9 @@ static void take_message(struct guest *guest, uint8_t *message, size_t length)
 		guest->stage = GUEST_WAITS;
 		(void)uv_timer_start(&guest->timer, expired, WAIT_MS, 0);
 		guest->settings.hooks.accepted(guest->settings.hooks.context, guest->session.words);
-	} else if (kind == JOIN_FILE && guest->stage == GUEST_WAITS) {
-		store(guest, text, said);
+	} else if ((kind == JOIN_FILE || kind == JOIN_PRIVATE_FILE) &&
+	           guest->stage == GUEST_WAITS) {
+		store(guest, text, said, kind == JOIN_PRIVATE_FILE);
 	} else if (kind == JOIN_REFUSED) {
 		(void)snprintf(why, sizeof why, "refused: %.*s", (int)said, text);
 		plain_make(why);

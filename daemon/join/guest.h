@@ -18,7 +18,8 @@ struct guest_hooks {
 	/* May block, and may call guest_close: then no other hook is called. */
 	void (*accepted)(void *context, const char *words);
 	/* Stores the configuration, which is borrowed for the call. */
-	enum code (*store)(void *context, const char *text, size_t length, struct error *error);
+	enum code (*store)(void *context, const char *text, size_t length, bool is_private,
+	                   struct error *error);
 	/* The last call, once. CODE_OK: it is stored, and the other side will know. */
 	void (*ended)(void *context, const struct error *error);
 };

@@ -135,7 +135,9 @@ static void send_file(struct inviter *inviter)
 	if (instant_before(inviter->until, stored))
 		inviter->until = stored;
 	for (uint8_t token = 0; token < inviter->settings.count; token++)
-		send_message(guest_with(inviter, token), JOIN_FILE, text, length);
+		send_message(guest_with(inviter, token),
+		             inviter->settings.is_private ? JOIN_PRIVATE_FILE : JOIN_FILE, text,
+		             length);
 }
 
 static void take_hello(struct visitor *visitor, const uint8_t *message, size_t length)

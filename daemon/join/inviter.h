@@ -54,7 +54,8 @@ struct inviter_settings {
 	struct address address;
 	uint16_t port; /* 0: any; see inviter_port */
 	struct span limit;
-	uint8_t count; /* of tokens and guests, at most MEMBERS_MAX - 1 */
+	uint8_t count;   /* of tokens and guests, at most MEMBERS_MAX - 1 */
+	bool is_private; /* the guests are to keep the file from other users */
 	struct inviter_hooks hooks;
 };
 

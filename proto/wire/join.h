@@ -83,11 +83,12 @@ bool join_session_of_host(const struct join_token *token, const struct join_pair
                           const uint8_t guest[JOIN_KEY_BYTES], struct join_session *session);
 
 enum join_kind {
-	JOIN_REQUEST = 1,  /* a struct join_guest */
-	JOIN_ACCEPTED = 2, /* it will be a member: the file follows when it is complete */
-	JOIN_REFUSED = 3,  /* a sentence that says why */
-	JOIN_FILE = 4,     /* the configuration */
-	JOIN_STORED = 5,   /* the guest has written it */
+	JOIN_REQUEST = 1,      /* a struct join_guest */
+	JOIN_ACCEPTED = 2,     /* it will be a member: the file follows when it is complete */
+	JOIN_REFUSED = 3,      /* a sentence that says why */
+	JOIN_FILE = 4,         /* the configuration */
+	JOIN_STORED = 5,       /* the guest has written it */
+	JOIN_PRIVATE_FILE = 6, /* as JOIN_FILE, but other users must not read it */
 };
 
 /* Encrypts `length` bytes, which stand at `message` + JOIN_HEAD_BYTES, in place; returns the length

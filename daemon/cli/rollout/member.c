@@ -18,7 +18,9 @@
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/versions.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/state/keys.h"
 
 /* --- retired keys; the operator edits the file in place, so only the daemon's copy shows what is
@@ -209,6 +211,22 @@ static enum exit_code check_keys(const struct options *options, const struct ver
 	return EXIT_REFUSED;
 }
 
+/* A file that becomes private is shared only with the usual group of the daemon. */
+static enum code check_readable(const struct options *options, const struct versions *versions,
+                                struct error *error)
+{
+	struct user user;
+
+	if (config_file_is_private(versions->file) || !config_file_is_private(versions->staged) ||
+	    platform_lesser_writer(options->state_dir, &user, error) != CODE_OK ||
+	    platform_may_use(&user, versions->staged, USE_READ, error) != CODE_DENIED)
+		return CODE_OK;
+	return error_set(error, CODE_DENIED,
+	                 "the new file is private, and user %s could not read it: give %s a group "
+	                 "of that user and mode 640",
+	                 user.name, versions->file);
+}
+
 static enum exit_code stage(const struct options *options, const struct versions *versions,
                             const struct version *version, struct buffer *changes)
 {
@@ -218,7 +236,8 @@ static enum exit_code stage(const struct options *options, const struct versions
 		return EXIT_REFUSED;
 	if (version_write(versions, versions->staged, version, &error) != CODE_OK)
 		return fail(&error);
-	enum exit_code result = versions_try_switch(versions, &error) == CODE_OK
+	enum exit_code result = check_readable(options, versions, &error) == CODE_OK &&
+	                                versions_try_switch(versions, &error) == CODE_OK
 	                            ? check(options, versions->staged)
 	                            : fail(&error);
 	if (result == EXIT_DONE)
@@ -243,8 +262,11 @@ static enum exit_code run_config_receive(const struct options *options)
 	enum exit_code result = EXIT_REFUSED;
 	enum code code = begin(options, &versions, &version, &error);
 
-	if (code == CODE_OK)
+	if (code == CODE_OK) {
+		version->is_private = options->operand_count > 1 &&
+		                      strcmp(options->operands[1], RECEIVE_PRIVATE) == 0;
 		code = read_input(options->operands[0], version, &error);
+	}
 	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
 	if (result == EXIT_DONE) {
 		(void)printf(ANSWER_STAGED "%s\n", version->digest);
@@ -339,7 +361,8 @@ static enum exit_code switch_to(const struct options *options, const struct vers
 	struct error error;
 	bool is_in_use = false;
 
-	if (find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK)
+	if (find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK ||
+	    (is_in_use && versions_restrict(versions, &error) != CODE_OK))
 		return fail(&error);
 	struct config *undone = is_back ? config_keys_in_use(options) : NULL;
 	const enum exit_code result = take_over(options, versions, is_in_use, answer);
@@ -402,9 +425,9 @@ enum exit_code config_rollback_here(const struct options *options)
 
 const struct subcommand command_config_receive = {
     .name = "internal receive",
-    .operands = "DIGEST",
+    .operands = "DIGEST [private]",
     .least = 1,
-    .most = 1,
+    .most = 2,
     .options = {&option_force, HOST_OPTIONS, &option_timeout},
     .run = run_config_receive,
     .summary = "check and stage the configuration on standard input",

@@ -17,7 +17,7 @@
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/member.h"
 
-enum { ASK_AGAIN_MS = 200 };
+enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 2 };
 
 struct talk {
 	struct buffer output, problems;
@@ -36,16 +36,21 @@ static void ask(const struct target_site *site, const struct target *target, con
 {
 	char timeout[SPAN_TEXT_BYTES];
 	const bool has_input = strcmp(action, "receive") == 0;
-	const char *more =
-	    has_input ? (site->is_forced ? "--force" : NULL) : (site->is_back ? SWITCH_BACK : NULL);
-	const char *const words[] = {"failoverd", "internal", action, "--timeout",
-	                             timeout,     digest,     more,   NULL};
+	const char *words[FIXED_WORDS + MORE_WORDS + 1] = {"failoverd", "internal", action,
+	                                                   "--timeout", timeout,    digest};
+	const char **more = words + FIXED_WORDS;
 	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
 	                                      .length = has_input ? site->version->length : 0,
 	                                      .output = &talk->output,
 	                                      .problems = &talk->problems};
 	const struct span limit = span_times(site->options->timeout, limits);
 
+	if (has_input && config_file_is_private(site->options->config))
+		*more++ = RECEIVE_PRIVATE;
+	if (has_input && site->is_forced)
+		*more = "--force";
+	else if (!has_input && site->is_back)
+		*more = SWITCH_BACK;
 	span_text(site->options->timeout, timeout);
 	*talk = (struct talk){0};
 	talk->code =

@@ -20,9 +20,10 @@
 #include "config/digest.h"
 #include "config/load.h"
 #include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
-enum { MODE = 0644, ASK_AGAIN_MS = 100 };
+enum { MODE = 0644, OTHERS_READ = 0004, ASK_AGAIN_MS = 100 };
 
 void version_seal(struct version *version)
 {
@@ -77,7 +78,9 @@ enum code version_write(const struct versions *versions, const char *path,
 	file_remove(fresh);
 	enum code code =
 	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
-	if (code == CODE_OK)
+	if (code == CODE_OK && version->is_private && !config_file_is_private(versions->file))
+		code = platform_secret_share(fresh, error);
+	else if (code == CODE_OK)
 		code = file_take_rights(fresh, versions->file, MODE, error);
 	if (code == CODE_OK)
 		code = file_rename(fresh, path, error);
@@ -230,6 +233,16 @@ enum code versions_try_switch(const struct versions *versions, struct error *err
 	return CODE_OK;
 }
 
+enum code versions_restrict(const struct versions *versions, struct error *error)
+{
+	bool is_same = false;
+
+	if (config_file_is_private(versions->file) || !config_file_is_private(versions->staged))
+		return CODE_OK;
+	const enum code code = compare(versions->file, versions->staged, &is_same, error);
+	return is_same ? file_rename(versions->staged, versions->file, error) : code;
+}
+
 enum code versions_switch(const struct versions *versions, struct error *error)
 {
 	const enum code code = file_link(versions->file, versions->leaving, error);
@@ -249,7 +262,7 @@ enum code versions_settle(const struct versions *versions, bool is_kept, struct 
 }
 
 /*
- * Every user may read a new file, as the daemon has to; it has no secrets. One that is replaced may
+ * Every user may read the first file, as the daemon has to; it has no secrets. A later one may
  * have some in its commands, and keeps its rights.
  */
 
@@ -283,6 +296,24 @@ enum code config_file_try(const char *text, size_t length, const struct public_k
 		}
 	free(trial);
 	return code;
+}
+
+/* Where a system has no modes, the test for secrets decides. */
+bool config_file_is_private(const char *path)
+{
+	struct error error;
+	uv_stat_t facts;
+
+	return file_stat(path, &facts) == 0 && ((facts.st_mode & OTHERS_READ) == 0 ||
+	                                        platform_check_secret(path, &error) == CODE_OK);
+}
+
+enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,
+                                     struct error *error)
+{
+	const enum code code = file_create(path, 0600, bytes, length, error);
+
+	return code == CODE_OK ? platform_secret_share(path, error) : code;
 }
 
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,

@@ -30,6 +30,7 @@ struct version {
 	size_t length;
 	char text[CONFIG_FILE_BYTES];
 	char digest[DIGEST_TEXT_BYTES]; /* of these bytes: comments count, too */
+	bool is_private;                /* for version_write: other users must not read it */
 };
 
 struct versions {
@@ -46,7 +47,7 @@ uint64_t version_meaning(const struct version *version);
 uint64_t version_local_meaning(const struct version *version);
 /* CODE_NOT_FOUND: there is no such file. */
 enum code version_read(const char *path, struct version *version, struct error *error);
-/* Replaces the file as a whole; it gets the rights of the file in use. */
+/* Replaces the file as a whole; it gets the rights of the file in use, or fewer if private. */
 enum code version_write(const struct versions *versions, const char *path,
                         const struct version *version, struct error *error);
 
@@ -63,6 +64,8 @@ enum code versions_keep(const char *file, struct error *error);
 
 /* Whether versions_switch would succeed now, to be known before any member switches. */
 enum code versions_try_switch(const struct versions *versions, struct error *error);
+/* In place of a switch, where the file has the staged text already: makes it private if that is. */
+enum code versions_restrict(const struct versions *versions, struct error *error);
 /* Puts the staged version in use; what it replaces is `leaving` then. versions_settle must follow:
  * `is_kept` if the switch counts, else what was in use comes back. */
 enum code versions_switch(const struct versions *versions, struct error *error);
@@ -77,9 +80,16 @@ enum code config_file_is_missing(const char *path, struct error *error);
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
                           struct error *error);
 
+/* Whether it exists, and is closed to other users. That is all of a file's rights that travels with
+ * it, since hosts differ in their users and groups. */
+bool config_file_is_private(const char *path);
+
 /* CODE_EXISTS: nothing is written. */
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
                              struct error *error);
+/* The same with the rights of a secret key. */
+enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,
+                                     struct error *error);
 /* Keeps the one before with the ending .old, and gives the new one its owner and mode. */
 enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
                               struct error *error);

@@ -41,12 +41,14 @@ static void accepted(void *context, const char *words)
 }
 
 /* What this program cannot use is not stored. */
-static enum code store(void *context, const char *text, size_t length, struct error *error)
+static enum code store(void *context, const char *text, size_t length, bool is_private,
+                       struct error *error)
 {
 	const struct joining *joining = context;
 	if (config_file_try(text, length, &joining->key, error) != CODE_OK)
 		return error_wrap(error, "the received configuration cannot be used here");
-	return config_file_create(joining->options->config, (const uint8_t *)text, length, error);
+	return (is_private ? config_file_create_private : config_file_create)(
+	    joining->options->config, (const uint8_t *)text, length, error);
 }
 
 static void ended(void *context, const struct error *error)

@@ -97,6 +97,18 @@ def test_an_invited_witness_has_a_vote(invite, tmp_path):
     assert "[witness w1]" in text and "votes" not in text
 
 
+@pytest.mark.parametrize("mode", [0o600, 0o640, 0o644], ids=oct)
+def test_a_private_file_arrives_with_the_rights_of_a_key(invite, tmp_path, mode):
+    first, beta = files(tmp_path / "alpha"), tmp_path / "beta"
+    assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
+    (tmp_path / "alpha/failoverd.ini").chmod(mode)
+    _, (line,) = invite("invite", *first)
+    assert failoverd(*line, *files(beta), "--name", "beta", "--address", "127.0.73.2",
+                     umask=0o022).code == DONE
+    expected = mode if mode == 0o644 else (beta / "node.key").stat().st_mode & 0o777
+    assert (beta / "failoverd.ini").stat().st_mode & 0o777 == expected
+
+
 def test_a_new_key_leaves_the_file_its_place_and_its_rights(tmp_path):
     """Its commands may have a password. Where the file was put back, the step is repeated."""
     first = files(tmp_path)

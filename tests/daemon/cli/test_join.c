@@ -105,10 +105,12 @@ static void accepted(void *context, const char *words)
 	visit->is_accepted = true;
 }
 
-static enum code store(void *context, const char *text, size_t length, struct error *error)
+static enum code store(void *context, const char *text, size_t length, bool is_private,
+                       struct error *error)
 {
 	struct visit *visit = context;
 	(void)error;
+	ck_assert(!is_private);
 	ck_assert_uint_eq(length, sizeof visit->text);
 	memcpy(visit->text, text, length);
 	return CODE_OK;

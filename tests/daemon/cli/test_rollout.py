@@ -79,3 +79,17 @@ def test_a_host_keeps_what_it_reloads_and_needs_no_daemon_to_return_to_it(hosts)
     done = alpha.command("config", "rollback", *alpha.options())
     assert done.returncode == DONE, done.stderr
     assert texts([alpha]) == {reloaded}
+
+
+@pytest.mark.parametrize("release", ["200ms", "250ms"], ids=["same text", "new text"])
+def test_a_private_file_stays_private_and_a_push_makes_none_public(hosts, release):
+    def modes():
+        return [file_of(member).stat().st_mode & 0o777 for member in hosts.members]
+    file_of(hosts.w1).chmod(0o600)
+    edit(hosts, "300ms" if release != "200ms" else release)
+    config(hosts, "push")
+    assert modes() == [0o644, 0o644, 0o600]
+    file_of(hosts.alpha).chmod(0o600)
+    edit(hosts, release)
+    config(hosts, "push")
+    assert modes() == [0o600, hosts.beta.places["key"].stat().st_mode & 0o777, 0o600]

@@ -2,6 +2,7 @@
 """Commands that root types beside a daemon which runs as another user: that daemon can use every
 file afterwards, and its user gains nothing by planting links or records.
 Skipped where the tests do not run as root."""
+import hashlib
 import os
 import pathlib
 import pwd
@@ -190,6 +191,15 @@ def test_check_typed_by_root_asks_as_the_daemon_that_runs(alpha):
     result = check_beside_a_unit(alpha)
     assert "in the sandbox of the running daemon" in result.stdout, result.stdout
     assert "ok       state: " in result.stdout
+
+
+def test_a_private_file_is_refused_if_the_daemon_could_not_read_it(alpha):
+    text = alpha.cluster.configuration
+    digest = hashlib.blake2b(text.encode(), digest_size=32).hexdigest()[:16]
+    done = subprocess.run([BINARY, "internal", "receive", digest, "private", *alpha.options()],
+                          input=text, capture_output=True, text=True, check=False)
+    assert done.returncode != DONE and "user nobody could not read it" in done.stderr
+    assert not list(alpha.cluster.path.glob("*.staged"))
 
 
 # --- what the user of the daemon plants for root
