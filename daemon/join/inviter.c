@@ -184,7 +184,8 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 	struct inviter *inviter = visitor->inviter;
 	const struct inviter_hooks *hooks = &inviter->settings.hooks;
 	struct error error;
-	if (!read_request(visitor, message, length)) {
+	struct address from;
+	if (!read_request(visitor, message, length) || !link_peer_address(visitor->link, &from)) {
 		dismiss(visitor);
 		return;
 	}
@@ -205,7 +206,7 @@ static void take_request(struct visitor *visitor, uint8_t *message, size_t lengt
 	}
 	visitor->stage = VISITOR_ACCEPTED;
 	send_message(visitor, JOIN_ACCEPTED, "", 0);
-	hooks->joined(hooks->context, &visitor->guest, visitor->session.words);
+	hooks->joined(hooks->context, &visitor->guest, &from, visitor->session.words);
 	send_file(inviter);
 }
 

@@ -38,7 +38,9 @@ struct inviter_hooks {
 	void *context; /* borrowed until the end */
 	/* Whether these can be members together; the last to come hears the error. */
 	enum code (*fits)(void *context, const struct inviter_guests *guests, struct error *error);
-	void (*joined)(void *context, const struct join_guest *guest, const char *words);
+	/* `from`: where its connection comes from, whatever addresses it claims. */
+	void (*joined)(void *context, const struct join_guest *guest, const struct address *from,
+	               const char *words);
 	/* Before the file was complete: its token is valid again. */
 	void (*left)(void *context, const struct join_guest *guest);
 	/* All are here. Returns the configuration, borrowed until the end; NULL: it failed. May

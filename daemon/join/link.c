@@ -227,14 +227,25 @@ bool link_is_connected(const struct link *link)
 	return link->is_connected;
 }
 
+static bool read_address(int (*get)(const uv_tcp_t *, struct sockaddr *, int *),
+                         const struct link *link, struct address *address)
+{
+	struct sockaddr_storage end;
+	char text[ADDRESS_TEXT_BYTES];
+	int length = sizeof end;
+	return get(&link->socket, (struct sockaddr *)&end, &length) == 0 &&
+	       uv_ip_name((const struct sockaddr *)&end, text, sizeof text) == 0 &&
+	       address_read(text, address);
+}
+
 bool link_own_address(const struct link *link, struct address *address)
 {
-	struct sockaddr_storage own;
-	char text[ADDRESS_TEXT_BYTES];
-	int length = sizeof own;
-	return uv_tcp_getsockname(&link->socket, (struct sockaddr *)&own, &length) == 0 &&
-	       uv_ip_name((const struct sockaddr *)&own, text, sizeof text) == 0 &&
-	       address_read(text, address);
+	return read_address(uv_tcp_getsockname, link, address);
+}
+
+bool link_peer_address(const struct link *link, struct address *address)
+{
+	return read_address(uv_tcp_getpeername, link, address);
 }
 
 static void lingered(uv_timer_t *timer)

@@ -38,6 +38,9 @@ bool link_is_connected(const struct link *link);
 /* The local address of the connection. False: not connected. */
 bool link_own_address(const struct link *link, struct address *address);
 
+/* The same for its other end. */
+bool link_peer_address(const struct link *link, struct address *address);
+
 /* No more calls; what was sent leaves first, for some seconds at most. Accepts NULL. */
 void link_close(struct link *link);
 

@@ -135,6 +135,7 @@ static enum exit_code run_init(const struct options *options)
 	    .port = FIRST_PORT,
 	    .count = (uint8_t)(members - 1),
 	    .starts = option_is_set(options, &start_option),
+	    .nodes_vote = true,
 	    .context = &file,
 	    .compose = compose,
 	    .write = config_file_create,

@@ -31,13 +31,15 @@ enum code compose_check(const struct join_guest *guest, struct error *error)
 	return value_identifier(guest->name, name, error);
 }
 
-static void add_address(struct buffer *out, const struct join_address *address)
+static void add_addresses(struct buffer *out, const struct join_guest *member)
 {
-	char text[ADDRESS_TEXT_BYTES];
-	struct address read = {.family = address->family};
-	memcpy(read.bytes, address->bytes, sizeof read.bytes);
-	address_format(&read, text);
-	buffer_add(out, "%s", text);
+	for (size_t i = 0; i < member->address_count; i++) {
+		char text[ADDRESS_TEXT_BYTES];
+		struct address read = {.family = member->addresses[i].family};
+		memcpy(read.bytes, member->addresses[i].bytes, sizeof read.bytes);
+		address_format(&read, text);
+		buffer_add(out, "%s%s", i > 0 ? ", " : "", text);
+	}
 }
 
 void compose_member(struct buffer *out, const struct join_guest *member, bool has_vote)
@@ -46,10 +48,7 @@ void compose_member(struct buffer *out, const struct join_guest *member, bool ha
 	key_format(&member->key, key);
 	buffer_add(out, "\n[%s %s]\naddress = ", member->is_witness ? "witness" : "node",
 	           member->name);
-	for (size_t i = 0; i < member->address_count; i++) {
-		buffer_add(out, "%s", i > 0 ? ", " : "");
-		add_address(out, &member->addresses[i]);
-	}
+	add_addresses(out, member);
 	buffer_add(out, "\nkey     = %s\n%s", key, has_vote ? "" : "votes   = 0\n");
 }
 
@@ -115,10 +114,21 @@ static enum code fits(void *context, const struct inviter_guests *guests, struct
 	return code;
 }
 
-static void joined(void *context, const struct join_guest *guest, const char *words)
+/* The guest has chosen its kind and its addresses, so the operator sees them before confirming. */
+static void joined(void *context, const struct join_guest *guest, const struct address *from,
+                   const char *words)
 {
-	(void)context;
-	(void)printf("%s has joined: it must show the words %s\n", guest->name, words);
+	const struct waiting *waiting = context;
+	const bool has_vote = guest->is_witness || waiting->invitation->nodes_vote;
+	struct buffer addresses = {0};
+	char source[ADDRESS_TEXT_BYTES];
+	address_format(from, source);
+	add_addresses(&addresses, guest);
+	(void)printf("%s has joined from %s: %s at %s, %s a vote\n    It must show the words %s\n",
+	             guest->name, source, guest->is_witness ? "witness" : "node",
+	             addresses.text != NULL ? addresses.text : "?", has_vote ? "with" : "without",
+	             words);
+	buffer_clear(&addresses);
 	(void)fflush(stdout);
 }
 
@@ -148,7 +158,7 @@ static enum code write_file(const struct invitation *invitation,
 static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
 {
 	struct waiting *waiting = context;
-	if (!prompt_confirm("Does each of these hosts show its words?")) {
+	if (!prompt_confirm("Is that right, and does each host show its words?")) {
 		(void)fprintf(stderr,
 		              "failoverd: %s: not confirmed; nothing was written: try again, and "
 		              "keep the new tokens secret\n",

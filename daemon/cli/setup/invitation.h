@@ -40,9 +40,10 @@ struct invitation {
 	const char *config;  /* the file */
 	struct address address;
 	uint16_t port;
-	uint8_t count; /* of guests; 0: the file is written at once */
-	bool starts;   /* the guests are to start their daemons */
-	void *context; /* borrowed */
+	uint8_t count;   /* of guests; 0: the file is written at once */
+	bool starts;     /* the guests are to start their daemons */
+	bool nodes_vote; /* `compose` gives them a vote, as it does every witness */
+	void *context;   /* borrowed */
 	/* The whole text with these guests. */
 	enum code (*compose)(void *context, const struct inviter_guests *guests,
 	                     struct buffer *text, struct error *error);

@@ -79,6 +79,7 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0 and "failoverd config push -- " in out and "scp" not in out
+    assert "beta has joined from 127.0.0.1: node at 127.0.73.2, without a vote" in out
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert text.startswith(before) and text.endswith("votes   = 0\n")
     assert (tmp_path / "beta/failoverd.ini").read_text() == text
@@ -92,6 +93,7 @@ def test_an_invited_witness_has_a_vote(invite, tmp_path):
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0
+    assert "w1 has joined from 127.0.0.1: witness at 127.0.73.2, with a vote" in out
     assert "w1 gets its vote when it runs and every member has that file" in out
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert "[witness w1]" in text and "votes" not in text
@@ -206,6 +208,7 @@ def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path,
         with Terminal(beta, [BINARY, line, *files(beta), "--name", "beta",
                              "--address", "127.0.73.2"]) as second:
             assert shown_words(first) == shown_words(second)
+            assert "node at 127.0.73.2, with a vote" in first.shown("-J")
             first.press("Enter")
             until(lambda: first.shown("-J").count("(yes or no)") == 2, "Enter is no answer")
             assert not list(tmp_path.glob("*/failoverd.ini"))

@@ -45,10 +45,12 @@ static enum code fits(void *context, const struct inviter_guests *guests, struct
 	return CODE_OK;
 }
 
-static void joined(void *context, const struct join_guest *guest, const char *words)
+static void joined(void *context, const struct join_guest *guest, const struct address *from,
+                   const char *words)
 {
 	struct party *party = context;
 	(void)guest;
+	(void)from;
 	memcpy(party->words[party->joined++], words, JOIN_WORDS_BYTES);
 }
 
