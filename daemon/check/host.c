@@ -207,7 +207,12 @@ void check_find_daemon(struct check *check)
 
 void check_daemon(struct check *check)
 {
-	check_ok(check, "daemon", "%s", check->guard != 0 ? check->lock.text : "not running");
+	if (check->lock.code == CODE_DENIED)
+		check_warning(check, "daemon", "cannot tell whether it runs: %s; run this as root",
+		              check->lock.text);
+	else
+		check_ok(check, "daemon", "%s",
+		         check->guard != 0 ? check->lock.text : "not running");
 	if (check->guard != 0 && sandbox_is_outdated())
 		check_restart(check);
 }

@@ -83,7 +83,7 @@ uint64_t platform_own_user(void);
 
 /* Takes the lock file `path` (made if missing) for as long as this process lives, and writes the
  * process id into it. CODE_EXISTS: another process has it; the error names it. Not inherited by
- * children. */
+ * children. Other users cannot open the file, since a reader could lock it, too. */
 enum code platform_lock(const char *path, struct error *error);
 
 /* Whether some process has the lock; changes nothing. CODE_EXISTS: yes. CODE_OK: no, or there is no

@@ -16,6 +16,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/platform/sockets.h"
 
 enum {
@@ -106,8 +107,9 @@ static void close_all(struct client *client)
 	(void)uv_loop_close(&client->loop);
 }
 
-/* The guard or `cleanup`; 0: neither runs. On Windows a check takes the lock for a moment, which
- * would refuse a guard that starts, so the lock of a process that has ended is left alone. */
+/* The guard or `cleanup`; 0: neither runs; -1: this user cannot tell. On Windows a check takes the
+ * lock for a moment, which would refuse a guard that starts, so the lock of a process that has
+ * ended is left alone. */
 static int64_t find_lock_holder(const char *run_dir)
 {
 	char path[FILE_PATH_BYTES];
@@ -116,6 +118,8 @@ static int64_t find_lock_holder(const char *run_dir)
 	if (file_path(path, run_dir, "lock", &error) != CODE_OK)
 		return 0;
 	const int64_t pid = platform_lock_holder(path);
+	if (pid < 0 && platform_may_use(NULL, path, USE_READ, &error) == CODE_DENIED)
+		return -1;
 	const bool lives = pid > 0 && uv_kill((int)pid, 0) != UV_ESRCH;
 	return lives && platform_check_lock(path, &error) == CODE_EXISTS ? pid : 0;
 }
@@ -198,7 +202,12 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	code = made->connected && made->failed == 0 ? greet(made, error) : explain(made, error);
 	const int64_t holder =
 	    code == CODE_NOT_FOUND && !made->connected ? find_lock_holder(run_dir) : 0;
-	if (holder != 0)
+	if (holder < 0)
+		(void)error_set(
+		    error, code,
+		    "the daemon is not running, or is starting a worker: no answer at %s",
+		    made->path);
+	else if (holder > 0)
 		(void)error_set(error, code,
 		                "no answer at %s: process %" PRId64
 		                " is starting a worker or stopping resources; see the log",

@@ -126,7 +126,7 @@ enum code platform_lock(const char *path, struct error *error)
 	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 	char text[24];
 	int length = snprintf(text, sizeof text, "%ld\n", (long)getpid());
-	int opened = file_open_or_make(path, O_RDWR, 0644);
+	int opened = file_open_or_make(path, O_RDWR, 0600);
 
 	if (opened < 0)
 		return file_failure(error, path, "open", opened);

@@ -16,6 +16,7 @@
 #include "daemon/platform/windows/service_main.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
 
 enum {
 	TRIES = 20, /* one who only asks has the lock for a moment */
@@ -144,9 +145,15 @@ static HANDLE open_lock(const char *path, DWORD access, DWORD how)
 		SetLastError(ERROR_INVALID_NAME);
 		return INVALID_HANDLE_VALUE;
 	}
-	/* No security attributes: no child inherits it. */
-	return CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE, NULL, how,
-	                   FILE_ATTRIBUTE_NORMAL | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes, .bInheritHandle = FALSE};
+	if (how == OPEN_ALWAYS && !rights_for(wide, 0600, false, &attributes.lpSecurityDescriptor))
+		return INVALID_HANDLE_VALUE;
+	HANDLE file = CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE, &attributes,
+	                          how, FILE_ATTRIBUTE_NORMAL | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	const DWORD reason = GetLastError();
+	LocalFree(attributes.lpSecurityDescriptor);
+	SetLastError(reason);
+	return file;
 }
 
 static long long holder_of(HANDLE file)

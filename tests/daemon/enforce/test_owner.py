@@ -11,6 +11,7 @@ import shutil
 import signal
 import struct
 import subprocess
+import sys
 import tempfile
 
 import pytest
@@ -200,6 +201,30 @@ def test_a_private_file_is_refused_if_the_daemon_could_not_read_it(alpha):
                           input=text, capture_output=True, text=True, check=False)
     assert done.returncode != DONE and "user nobody could not read it" in done.stderr
     assert not list(alpha.cluster.path.glob("*.staged"))
+
+
+#: Takes a read lock if it can, says so with a line, and keeps it until its input ends.
+READER = """
+import contextlib, fcntl, os, sys
+os.stat(sys.argv[1])
+os.setgroups([]), os.setgid(12345), os.setuid(12345)
+with contextlib.suppress(PermissionError):
+    fcntl.lockf(os.open(sys.argv[1], os.O_RDONLY), fcntl.LOCK_SH)
+print("tried", flush=True)
+sys.stdin.read()
+"""
+
+
+@pytest.mark.parametrize("lock, words", [
+    ("../failoverd.ini.lock", ["internal", "discard", "--timeout", "1s"]),
+    ("run/lock", ["cleanup"])], ids=["configuration", "daemon"])
+def test_another_user_cannot_hold_a_lock(alpha, lock, words):
+    assert as_root(alpha, *words).returncode == DONE
+    with subprocess.Popen([sys.executable, "-c", READER, alpha.path / lock], text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as reader:
+        assert reader.stdout.readline() == "tried\n"
+        done = as_root(alpha, *words)
+    assert done.returncode == DONE, done.stderr
 
 
 # --- what the user of the daemon plants for root
