@@ -113,7 +113,19 @@ static void end_cluster(struct clusters *witness, struct cluster *cluster)
 	cluster_close(cluster);
 }
 
-/* A cluster that is new here, or has another name than the file had before. */
+/* A tenant writes the text, but the administrator of this host names the file. If the text decided,
+ * the file that is read first would get the state and the vote of any cluster that it names. */
+static enum code check_name(const struct file *file, const char *cluster, struct error *error)
+{
+	char expected[NAME_BYTES + sizeof CONFIG_DIR_ENDING];
+
+	(void)snprintf(expected, sizeof expected, "%s" CONFIG_DIR_ENDING, cluster);
+	if (strcmp(file->name, expected) == 0)
+		return CODE_OK;
+	return error_set(error, CODE_DENIED, "only the file %s may define cluster %s", expected,
+	                 cluster);
+}
+
 static enum code begin_cluster(struct clusters *witness, struct file *file, struct error *error)
 {
 	const struct config *config = &witness->reading->config;
@@ -124,7 +136,7 @@ static enum code begin_cluster(struct clusters *witness, struct file *file, stru
 	if (table_find(&witness->table, id) != NULL)
 		return error_set(
 		    error, CODE_EXISTS,
-		    "another file here has a cluster %s, and datagrams identify clusters by name",
+		    "the name %s has the same hash as that of another cluster here: rename it",
 		    config->cluster);
 	code = cluster_open(&made, &witness->site, config, error);
 	if (code != CODE_OK)
@@ -134,8 +146,6 @@ static enum code begin_cluster(struct clusters *witness, struct file *file, stru
 		cluster_close(made);
 		return code;
 	}
-	if (file->cluster != NULL)
-		end_cluster(witness, file->cluster);
 	file->cluster = made;
 	return CODE_OK;
 }
@@ -150,13 +160,11 @@ static void changed(void *context, struct file *file)
 
 	if (code == CODE_OK)
 		code = reading_take(witness->reading, path, &witness->public, &error);
-	if (code == CODE_OK) {
-		if (file->cluster != NULL &&
-		    strcmp(cluster_name(file->cluster), config->cluster) == 0)
-			code = cluster_change(file->cluster, config, &error);
-		else
-			code = begin_cluster(witness, file, &error);
-	}
+	if (code == CODE_OK)
+		code = check_name(file, config->cluster, &error);
+	if (code == CODE_OK)
+		code = file->cluster != NULL ? cluster_change(file->cluster, config, &error)
+		                             : begin_cluster(witness, file, &error);
 	if (code != CODE_OK) {
 		refuse(witness, file, &error);
 		return;

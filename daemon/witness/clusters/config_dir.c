@@ -22,21 +22,12 @@ enum {
 	ROOM_FIRST = 64,
 };
 
-static const char *const endings[] = {".ini", ".conf"};
-
 static bool is_configuration(const char *name)
 {
-	const size_t length = strlen(name);
+	const size_t length = strlen(name), end = strlen(CONFIG_DIR_ENDING);
 
-	if (name[0] == '.' || length >= CONFIG_DIR_NAME_BYTES)
-		return false;
-	for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
-		const size_t end = strlen(endings[i]);
-
-		if (length > end && strcmp(name + length - end, endings[i]) == 0)
-			return true;
-	}
-	return false;
+	return name[0] != '.' && length < CONFIG_DIR_NAME_BYTES && length > end &&
+	       strcmp(name + length - end, CONFIG_DIR_ENDING) == 0;
 }
 
 static size_t place_of(const struct config_dir *files, const char *name)
@@ -100,7 +91,7 @@ static void look_at(struct config_dir *files, const char *name)
 		changed_ns =
 		    (uint64_t)facts->st_mtim.tv_sec * 1000000000 + (uint64_t)facts->st_mtim.tv_nsec;
 		file->is_there = true;
-		/* What was refused may be right by now: another file had the same cluster. */
+		/* What was refused may be right by now: its port was taken, for instance. */
 		file->is_new = file->refusal[0] != '\0' || file->is_new ||
 		               file->changed_ns != changed_ns || file->size != facts->st_size ||
 		               file->number != facts->st_ino;

@@ -16,6 +16,8 @@ enum {
 	CONFIG_DIR_REFUSAL_BYTES = 256,
 };
 
+#define CONFIG_DIR_ENDING ".ini" /* other files are ignored */
+
 struct cluster;
 
 struct file {

@@ -156,14 +156,23 @@ def test_files_that_come_change_and_go(witness, pair):
     red.join()
     until(lambda: witness.all()["red"][0] == "healthy", "red is right again")
     assert (red.owner(), witness.one("red")["roles"][0]["epoch"]) == (owner, epoch)
-    # The same cluster twice.
-    copy = witness.places["clusters"] / "copy.conf"
-    copy.write_text(blue.text)
-    until(lambda: witness.all().get("copy.conf", ("", ""))[0] == "unhealthy", "it is refused")
     blue.file.unlink()
-    until(lambda: set(witness.all()) == {"red", "blue"}, "the copy takes its place")
-    copy.unlink()
     until(lambda: set(witness.all()) == {"red"}, "blue is gone")
+
+
+def test_a_tenant_cannot_take_the_name_of_another(witness, pair):
+    """Although its file is read first, and also when the other one is away."""
+    red, blue = pair("red"), pair("blue")
+    red.join()
+    blue.file.write_text(blue.text.replace("name = blue", "name = red").replace("alpha", "thief"))
+    witness.start().ready()
+    until(lambda: "witness of 1 clusters" in witness.log, "both files are read")
+    assert witness.one("red")["members"][0]["name"] == "alpha"
+    assert "only the file red.ini may define cluster red" in witness.all()["blue.ini"][1]
+    red.file.unlink()
+    pair("yellow").join()
+    until(lambda: "yellow" in witness.all(), "all files are read again")
+    assert set(witness.all()) == {"blue.ini", "yellow"}
 
 
 @pytest.fixture(name="flood")
