@@ -282,6 +282,8 @@ static void make_plain(cJSON *json)
 	for (; json != NULL; json = json->next) {
 		if (json->valuestring != NULL)
 			plain_make(json->valuestring);
+		if (json->string != NULL)
+			plain_make(json->string);
 		make_plain(json->child);
 	}
 }

@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "config/text.h"
+#include "config/value.h"
 #include "daemon/cli/base/options.h"
 #include "daemon/run/foreground.h"
 
@@ -57,8 +58,16 @@ int transport_run(const struct transport *transport, const char *member, const c
 	char words[OPERANDS_MAX][WORD_BYTES];
 	const char *argv[WORDS_MAX + 1] = {NULL};
 	struct foreground_pipes streams = {0};
+	char name[NAME_BYTES];
+	struct error error;
 	int result = 0, count = 0;
 
+	/* The name may be a daemon's answer, and must be neither an option nor code for a shell. */
+	if (transport_names_member(transport) &&
+	    value_identifier(member, name, &error) != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: %s: member %s\n", transport->caller, error.text);
+		return -1;
+	}
 	for (; count < transport->count && count < OPERANDS_MAX; count++) {
 		if (!fill_in(transport->words[count], member, words[count]))
 			result = UV_E2BIG;

@@ -163,8 +163,14 @@ static enum code play_image(struct player *player, struct error *error)
 	player->is_of_this_version = strcmp(player->version, FAILOVERD_VERSION) == 0;
 	player->has_differed = false;
 	player->image_count++;
-	return image_read(player->entry.image, (size_t)player->entry.image_length, &player->setup,
-	                  &player->member, error);
+	const enum code code = image_read(player->entry.image, (size_t)player->entry.image_length,
+	                                  &player->setup, &player->member, error);
+	/* The recording may come from another host, and its names reach a terminal. */
+	for (uint8_t i = 0; code == CODE_OK && i < player->setup.member_count; i++)
+		plain_make(player->setup.members[i].name);
+	for (uint8_t i = 0; code == CODE_OK && i < player->setup.role_count; i++)
+		plain_make(player->setup.roles[i].name);
+	return code;
 }
 
 static void play_page(struct player *player)

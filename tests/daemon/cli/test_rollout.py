@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Whom `config push` and `config rollback` trust: no other host, and no other user."""
+"""Whom the commands that reach other members trust: no other host, and no other user."""
+import contextlib
 import shlex
+import socket
+import socketserver
+import threading
 
 import pytest
 
-from lab.loopback import BINARY, DONE, REFUSED
+from lab.loopback import BINARY, DONE, REFUSED, until
 
 MARK = "; from elsewhere\n"
 
@@ -93,3 +97,46 @@ def test_a_private_file_stays_private_and_a_push_makes_none_public(hosts, releas
     edit(hosts, release)
     config(hosts, "push")
     assert modes() == [0o600, hosts.beta.places["key"].stat().st_mode & 0o777, 0o600]
+
+
+@contextlib.contextmanager
+def forged(member, old, new):
+    """The option for a control socket that passes on the member's answers, with a text replaced."""
+    class Relay(socketserver.StreamRequestHandler):
+        def answer(self, daemon):
+            with contextlib.suppress(OSError), daemon.makefile("rb") as lines:
+                for line in lines:
+                    self.wfile.write(line.replace(old, new))
+
+        def handle(self):
+            with member.connect() as daemon:
+                answers = threading.Thread(target=self.answer, args=[daemon])
+                answers.start()
+                for line in self.rfile:
+                    daemon.sendall(line.replace(new, old))
+                daemon.shutdown(socket.SHUT_RDWR)
+                answers.join()
+
+    place = member.cluster.path
+    with socketserver.ThreadingUnixStreamServer(str(place / "control.sock"), Relay) as server:
+        threading.Thread(target=server.serve_forever).start()
+        try:
+            yield ["--run-dir", place]
+        finally:
+            server.shutdown()
+
+
+def test_keys_in_the_answer_of_a_member_do_not_steer_the_terminal(hosts):
+    with forged(hosts.alpha, b"ago_ms", rb"\\u009b0m") as run_dir:
+        out = hosts.alpha.command("check", "--all", "--json", *run_dir).stdout
+    assert "??0m" in out and "\x9b" not in out
+
+
+def test_a_name_in_an_answer_does_not_become_a_command(hosts):
+    alpha = hosts.alpha
+    until(lambda: alpha.ask("status").returncode == DONE, "all is well")
+    with forged(alpha, b'"w1"', b'"w1;echo $((6*7))x"') as run_dir:
+        done = alpha.command("roll", *run_dir, *alpha.options("state-dir"), "--without",
+                             "alpha,beta", "--", "sh", "-c", "true %m")
+    assert "42x" not in done.stdout
+    assert done.returncode == REFUSED and "is not a name" in done.stderr

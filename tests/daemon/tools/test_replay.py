@@ -133,3 +133,14 @@ def test_recordings_of_different_clusters_are_refused(cluster):
     cluster.alpha.end()
     result = failoverd("replay", "--audit", *RECORDINGS, cluster.alpha.path / "state/recording")
     assert (result.code, result.out) == (REFUSED, "") and "different clusters" in result.err
+
+
+@pytest.mark.parametrize("words", [[], ["--audit"]])
+def test_names_in_a_recording_of_another_host_do_not_steer_the_terminal(tmp_path, words):
+    data = RECORDINGS[0].read_bytes()
+    body = data[24:24 + int.from_bytes(data[8:12], "big")]
+    body = body.replace(b"alpha", b"\33[0ma").replace(b"beta", b"\33[0m")
+    checksum = hashlib.blake2b(data[8:16] + body, digest_size=16).digest()[:8]
+    (tmp_path / "forged").write_bytes(data[:16] + checksum + body)
+    text = failoverd("replay", *words, tmp_path / "forged").text
+    assert "?[0m" in text and "\33" not in text
