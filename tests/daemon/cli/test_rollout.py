@@ -140,3 +140,13 @@ def test_a_name_in_an_answer_does_not_become_a_command(hosts):
                              "alpha,beta", "--", "sh", "-c", "true %m")
     assert "42x" not in done.stdout
     assert done.returncode == REFUSED and "is not a name" in done.stderr
+
+
+def test_an_edit_of_an_argument_is_undone_without_a_digest_key(hosts):
+    """The digest that members compare is then the same for both files."""
+    keyless = hosts.configuration.replace("digest_key", "; digest_key")
+    file_of(hosts.alpha).write_text(keyless)
+    config(hosts, "push")
+    file_of(hosts.alpha).write_text(keyless.replace("sleep 1000", "sleep 1001"))
+    config(hosts, "rollback")
+    assert texts(hosts.members) == {keyless}
