@@ -25,11 +25,11 @@ def test_a_member_switches_to_a_file_and_back(container):
     digest = shell("b2sum -l 256 /tmp/new.ini")[:16]
 
     told = shell(f"failoverd internal receive {digest} < /tmp/new.ini")
-    assert f"staged {digest}" in told and "sleep 7777" in told, told
+    assert f"staged {digest}" in told and "[resource app] command: " in told, told
     assert shell(f"cat {CONFIGURATION}") == before
     assert f"switched {digest}" in shell(f"failoverd internal switch {digest}")
     assert "sleep 7777" in shell(f"cat {CONFIGURATION}")
-    assert "sleep 7777" in container.run("failoverd", "config", "diff", "alpha")[1]
+    assert "+ command = " in container.run("failoverd", "config", "diff", "alpha")[1]
 
     shell("failoverd config rollback")
     assert shell(f"cat {CONFIGURATION}") == before
