@@ -73,6 +73,8 @@ running_sources = files(
   'observe/status/roles.c',
   'observe/status/status.c',
   'observe/status/voters.c',
+  'privsep/permit.c',
+  'privsep/privsep.c',
   'resource/engine/reannounce.c',
   'run/account.c',
   'run/output_lines.c',

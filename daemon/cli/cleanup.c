@@ -21,6 +21,8 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/starter.h"
+#include "daemon/privsep/privsep.h"
 #include "daemon/resource/engine/runner.h"
 
 static const struct cli_option expired_option = {
@@ -182,13 +184,25 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 	return code == CODE_UNSUPPORTED || code == CODE_DENIED ? CODE_OK : code;
 }
 
+/* The records are the worker's, so they are followed with no more than its rights. */
+static enum code separate(const struct cleanup *cleanup, struct error *error)
+{
+	if (!permits_are_protected())
+		return CODE_OK;
+	const enum code code = privsep_begin(cleanup->host != NULL ? &cleanup->host->config : NULL,
+	                                     cleanup->options->run_dir, NULL, error);
+	return code == CODE_OK ? confine_finish(error) : code;
+}
+
 /* Without a configuration, the records name everything that was ever up. */
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
+	read_config(cleanup);
+	if (separate(cleanup, error) != CODE_OK)
+		return error->code;
 	struct config *none = calloc(1, sizeof *none);
 	if (none == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	read_config(cleanup);
 	const struct cleanup_options cleaning = {
 	    .config = cleanup->host != NULL ? &cleanup->host->config : none,
 	    .run_dir = cleanup->options->run_dir,

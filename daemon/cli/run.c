@@ -15,6 +15,8 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/process.h"
+#include "daemon/platform/starter.h"
+#include "daemon/privsep/privsep.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
@@ -106,7 +108,10 @@ static enum exit_code run_member(struct host *host, struct daemon_settings *sett
 	host_close(host);
 	if (code != CODE_OK)
 		return fail(&error);
-	result = daemon_run(daemon) ? EXIT_DONE : EXIT_REFUSED;
+	if (confine_finish(&error) != CODE_OK)
+		result = fail(&error);
+	else
+		result = daemon_run(daemon) ? EXIT_DONE : EXIT_REFUSED;
 	daemon_close(daemon);
 	return result;
 }
@@ -117,8 +122,15 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	struct error error;
 	enum exit_code result;
 	bool fresh = false;
-	enum code code = shared_memory_open(&settings->memory, options->run_dir, &fresh, &error);
+	enum code code;
 
+	platform_keep_from_children(host->secret, sizeof *host->secret);
+	code = privsep_begin(option_is_set(options, &clusters_option) ? NULL : &host->config,
+	                     options->run_dir, settings->argv, &error);
+	if (code == CODE_OK)
+		code = shared_memory_open(&settings->memory, options->run_dir, &fresh, &error);
+	if (code == CODE_OK && option_is_set(options, &clusters_option))
+		code = confine_finish(&error);
 	(void)uv_os_setenv("UV_THREADPOOL_SIZE", option_is_set(options, &clusters_option)
 	                                             ? WRITERS_OF_MANY
 	                                             : WRITERS_OF_ONE);

@@ -14,6 +14,7 @@
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/starter.h"
 
 /* After a rename, a retired role has the same address as a configured one, which does not start
  * before the retired one is down (retire_allows). So the address belongs to the retired role's slot
@@ -388,7 +389,8 @@ static void look(uv_timer_t *timer)
 	bool is_all = true;
 	struct error error;
 	if (keeper->gate == NULL) {
-		open_gate(keeper);
+		if (!confine_is_finished())
+			open_gate(keeper);
 	} else {
 		is_all = cover_others(keeper, until);
 		guard_all(keeper, 0);

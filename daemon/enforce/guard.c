@@ -34,6 +34,8 @@ struct guard {
 	struct shared_memory *memory;
 	struct network *network;
 	struct guard_host *host;
+	struct permits *permits; /* NULL: it can kill no more than the worker's account can */
+	bool has_refused;        /* to kill something, and that is logged */
 	char *const *argv, *const *reload_argv;
 	bool owes_reload;   /* until a worker is ready for it */
 	bool is_running;    /* there is a worker */
@@ -334,14 +336,34 @@ static struct instant next_wake(const struct guard *guard, struct instant enforc
 	return guard->is_running ? instant_earlier(next, guard->check_at) : next;
 }
 
+static bool may_kill(void *context, const struct ledger_entry *entry)
+{
+	struct guard *guard = context;
+	if (guard->permits == NULL ||
+	    validate_by_permits(guard->permits, (enum ledger_kind)entry->kind, &entry->child))
+		return true;
+	if (!guard->has_refused)
+		guard_log(LEVEL_ERROR,
+		          "guard: resource %s: not killing what the ledger names: the daemon did "
+		          "not start that",
+		          entry->resource);
+	guard->has_refused = true;
+	return false;
+}
+
+static struct instant enforce(struct guard *guard, struct instant now, bool everything)
+{
+	const struct enforce_filter filter = {may_kill, guard};
+	return guard_enforce_some(guard->memory, guard->network, now, everything, &filter);
+}
+
 /* True: the guard's work is done. */
 static bool turn(struct guard *guard, int *status)
 {
 	struct worker_end end = {0};
 	bool done = false;
 	struct instant now = platform_now();
-	struct instant next =
-	    guard_enforce(guard->memory, guard->network, now, guard->is_releasing_all);
+	struct instant next = enforce(guard, now, guard->is_releasing_all);
 	if (atomic_load(&guard->memory->escalates))
 		next = instant_earlier(
 		    next, last_resort_update(&guard->last_resort, guard->memory, platform_now()));
@@ -377,7 +399,7 @@ static void release_all(struct guard *guard)
 	struct instant next = INSTANT_PAST;
 	unsigned wake = 0;
 	while (instant_before(next, INSTANT_NEVER) && (wake & WAKE_ASKED_TO_END) == 0) {
-		next = guard_enforce(guard->memory, guard->network, platform_now(), true);
+		next = enforce(guard, platform_now(), true);
 		if (instant_before(next, INSTANT_NEVER))
 			wake = guard_host_wait(guard->host, next, &end);
 	}
@@ -389,6 +411,8 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	char lacking[LACKING_BYTES];
 	bool fresh = false;
 	enum code code = shared_memory_open(&guard->memory, settings->run_dir, &fresh, error);
+	if (code == CODE_OK && permits_are_protected())
+		code = permits_open(&guard->permits, settings->run_dir, error);
 	if (code == CODE_OK)
 		code = reboot_reason_path(guard->last_resort.path, settings->state_dir, error);
 	if (code == CODE_OK)
@@ -423,6 +447,7 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	if (code == CODE_OK)
 		release_all(&guard);
 	guard_host_close(guard.host);
+	permits_close(guard.permits);
 	network_close(guard.network);
 	shared_memory_close(guard.memory);
 	return code;

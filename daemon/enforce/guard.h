@@ -2,8 +2,8 @@
 /*
  * The guard, the parent process of the worker. It restarts a worker that dies or hangs, and brings
  * a role down when its lease expires, whatever the worker does. Its only input is the ledger
- * (ledger.h): it has no votes, sockets, configuration or event loop. It allocates nothing after
- * startup.
+ * (ledger.h), which it checks against the permits (permits.h): it has no votes, sockets,
+ * configuration or event loop. It allocates nothing after startup.
  */
 #pragma once
 

@@ -53,11 +53,12 @@ struct round {
 static bool is_due(const struct shared_memory *memory, const struct ledger_entry *entry,
                    const struct round *round)
 {
-	if (round->filter != NULL && !round->filter->allows(round->filter->context, entry))
-		return false;
-	return round->everything ||
-	       instant_reached(round->now, shared_memory_end(memory, entry->role,
-	                                                     (enum ledger_kind)entry->kind));
+	const bool is_over =
+	    round->everything ||
+	    instant_reached(round->now,
+	                    shared_memory_end(memory, entry->role, (enum ledger_kind)entry->kind));
+	return is_over &&
+	       (round->filter == NULL || round->filter->allows(round->filter->context, entry));
 }
 
 static bool removes(const struct ledger_entry *entry, struct network *network)

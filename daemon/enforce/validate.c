@@ -32,10 +32,31 @@ static const char *user_of(const struct config *config, const char *resource)
 	return "";
 }
 
+bool validate_by_permits(const struct permits *permits, enum ledger_kind kind,
+                         const struct child_id *child)
+{
+	if (kind == LEDGER_SCRIPT)
+		return child->group[0] == '\0' || permits_have_unit(permits, child->group);
+	return kind == LEDGER_ADDRESS || permits_have_child(permits, child);
+}
+
+static bool is_permitted(const char *run_dir, enum ledger_kind kind, const struct child_id *child)
+{
+	struct permits *permits = permits_find(run_dir);
+	const bool is_so = permits != NULL && validate_by_permits(permits, kind, child);
+	permits_close(permits);
+	return is_so;
+}
+
 enum code validate_target(const struct validation *validation, enum ledger_kind kind,
                           const char *resource, const struct child_id *child, struct error *error)
 {
 	char mark[LEDGER_MARK_BYTES];
+	if (permits_are_protected() && !is_permitted(validation->run_dir, kind, child))
+		return error_set(error, CODE_DENIED,
+		                 "resource %s: not killing what is recorded for it: the daemon did "
+		                 "not start that",
+		                 resource);
 	if (kind == LEDGER_ADDRESS || !validation_is_needed(validation->run_dir))
 		return CODE_OK;
 	if (kind == LEDGER_SCRIPT) {

@@ -466,6 +466,43 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	                        error);
 }
 
+static bool has_command(const struct config_fence *fence, enum fence_purpose purpose,
+                        const struct command *command)
+{
+	struct fence_commands found;
+	struct error error;
+	const struct command *own = purpose == FENCE_TO_ASK ? &found.status : &found.off;
+	return fence_commands_find(fence, purpose, &found, &error) == CODE_OK &&
+	       own->length == command->length &&
+	       memcmp(own->words, command->words, own->length) == 0;
+}
+
+static bool has_input(const struct child_options *options, const char *text, size_t length)
+{
+	return options->input_length == length && sodium_memcmp(options->input, text, length) == 0;
+}
+
+bool agent_would_run(const struct config_fence *fence, const struct child_options *options)
+{
+	struct agent_stdin *input = NULL;
+	struct error error;
+	size_t length;
+	bool is_so = false;
+	if (!has_command(fence, FENCE_TO_SWITCH, options->command) &&
+	    !has_command(fence, FENCE_TO_ASK, options->command))
+		return false;
+	if (has_input(options, METADATA_INPUT, strlen(METADATA_INPUT)))
+		return true;
+	if (agent_stdin_open(&input, fence, &error) != CODE_OK)
+		return false;
+	for (int stage = STAGE_OFF; !is_so && stage <= STAGE_STATUS; stage++) {
+		const char *text = agent_stdin_text(input, stage_words[stage], &length);
+		is_so = has_input(options, text, length);
+	}
+	agent_stdin_close(input);
+	return is_so;
+}
+
 /* What the program's end says of what it did; NULL: it exited with *status. */
 static const char *describe_end(const struct agent *agent, const struct program_end *end,
                                 char text[AGENT_TEXT_BYTES], int *status)

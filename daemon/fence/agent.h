@@ -20,6 +20,7 @@
 
 #include "config/config.h"
 #include "daemon/fence/redaction.h"
+#include "daemon/platform/child.h"
 #include "proto/base/error.h"
 
 struct agent_stdin; /* an agent's input with its secrets, in locked memory that is wiped */
@@ -110,3 +111,7 @@ void agent_close(struct agent *agent);
 /* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
  * most 20 ms. */
 void agent_end_orphan(const char *run_dir);
+
+/* Whether an agent of `fence` has the command and the input of `options` at one of its stages.
+ * Blocks on the disk. */
+bool agent_would_run(const struct config_fence *fence, const struct child_options *options);

@@ -148,8 +148,7 @@ static void on_ended(void *context, const struct program_end *end)
 		timer_set(check->timer, pause_after_run(check));
 }
 
-/* The words of the worker, but for the command. False: they do not fit. */
-static bool make_command(struct command *command, char *const *argv)
+bool self_check_command(struct command *command, char *const *argv)
 {
 	size_t length = sizeof "check";
 
@@ -168,16 +167,23 @@ static bool make_command(struct command *command, char *const *argv)
 	return true;
 }
 
-static enum code start(struct self_check *check, struct error *error)
+struct child_options self_check_options(const struct command *command)
 {
-	const struct child_options options = {
-	    .command = &check->command,
-	    .environment = (const char *const[]){"PATH=/usr/sbin:/usr/bin:/sbin:/bin",
-	                                         SELF_CHECK_READS_ONLY "=1", NULL},
+	static const char *const environment[] = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin",
+	                                          SELF_CHECK_READS_ONLY "=1", NULL};
+
+	return (struct child_options){
+	    .command = command,
+	    .environment = environment,
 	    .directory = "",
 	    .name = "check",
 	    .keeps_rights = true,
 	};
+}
+
+static enum code start(struct self_check *check, struct error *error)
+{
+	const struct child_options options = self_check_options(&check->command);
 	const struct program_events events = {
 	    .context = check, .output = on_output, .ended = on_ended};
 
@@ -258,7 +264,7 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 	check->settings = *settings;
 	if (settings->argv == NULL)
 		return CODE_OK;
-	if (!make_command(&check->command, settings->argv)) {
+	if (!self_check_command(&check->command, settings->argv)) {
 		log_write(settings->log, LEVEL_WARNING,
 		          "check: not repeated by the daemon: the paths of its files are too long");
 		return CODE_OK;

@@ -12,6 +12,7 @@
 
 #include "config/config.h"
 #include "daemon/io/log.h"
+#include "daemon/platform/child.h"
 #include "proto/base/error.h"
 
 /* In the environment of `check`: it writes nothing to the store of a witness, which may keep every
@@ -75,3 +76,8 @@ bool self_check_shows_findings(const struct self_check *check);
 void self_check_pause(struct self_check *check, struct instant until);
 /* Kills a running command. Does nothing if the check is not open. */
 void self_check_close(struct self_check *check);
+
+/* Adds the words of the worker, with `check` for its command. False: they do not fit. */
+bool self_check_command(struct command *command, char *const *argv);
+/* How that command is run; borrows it. */
+struct child_options self_check_options(const struct command *command);

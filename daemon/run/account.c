@@ -53,6 +53,12 @@ void account_fill(struct config *config)
 	}
 }
 
+const char *account_common(void)
+{
+	return platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK ? platform_common_account()
+	                                                             : "";
+}
+
 const char *account_of_probe(const struct config_resource *resource)
 {
 	/* Some types need root to manage a service. That is no reason to probe it as root. */

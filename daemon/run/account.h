@@ -14,6 +14,9 @@
  * do those of root on a system that cannot do that at all, and has no such account. */
 void account_fill(struct config *config);
 
+/* The common account; "" without the right to run programs as other users. */
+const char *account_common(void);
+
 /* The account that its `exec` and `file` probes run as; "" for the common one. */
 const char *account_of_probe(const struct config_resource *resource);
 

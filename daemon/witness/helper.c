@@ -8,6 +8,7 @@
 
 #include <assert.h>
 #include <stdbool.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -111,13 +112,35 @@ static void serve(const struct store_place *place, struct vote_store **store,
 	}
 }
 
+/* The worker sends the place, but must not choose which files this account reads, and where it
+ * sends them. The starter vouches for the environment, which has the digest of the place. */
+#define PLACE_VARIABLE "FAILOVERD_STORE"
+enum { PLACE_DIGEST_BYTES = 16, PLACE_HEX_BYTES = 2 * PLACE_DIGEST_BYTES + 1 };
+
+static const char *digest_place(const struct store_place *place, char hex[PLACE_HEX_BYTES])
+{
+	uint8_t digest[PLACE_DIGEST_BYTES];
+
+	(void)crypto_generichash(digest, sizeof digest, (const uint8_t *)place,
+	                         offsetof(struct store_place, trial), NULL, 0);
+	return sodium_bin2hex(hex, PLACE_HEX_BYTES, digest, sizeof digest);
+}
+
+static bool is_configured(const struct store_place *place)
+{
+	const char *wanted = getenv(PLACE_VARIABLE);
+	char hex[PLACE_HEX_BYTES];
+
+	return wanted != NULL && strcmp(wanted, digest_place(place, hex)) == 0;
+}
+
 void message_serve(void)
 {
 	struct store_place place;
 	struct vote_store *store = NULL;
 	struct store_message message;
 
-	if (!transfer_all(uv_fs_read, FROM_WORKER, &place, sizeof place))
+	if (!transfer_all(uv_fs_read, FROM_WORKER, &place, sizeof place) || !is_configured(&place))
 		return;
 	while (receive(&message)) {
 		const bool has_written = message.what == ACT_WRITE;
@@ -149,8 +172,7 @@ struct process {
 
 struct helper {
 	struct helper_settings settings;
-	struct command command;
-	struct store_place place;
+	struct helper_call call;
 	struct account account;
 	struct process processes[PROCESSES_MAX];
 	struct process *current; /* NULL: none that could answer */
@@ -230,14 +252,6 @@ static struct process *find_place(struct helper *helper)
 
 static enum code start(struct helper *helper, struct error *error)
 {
-	const struct child_options options = {
-	    .command = &helper->command,
-	    .environment = (const char *const[]){"LC_ALL=C", NULL},
-	    .directory = "",
-	    .user = account_user(&helper->account),
-	    .name = "witness",
-	    .listens = true,
-	};
 	struct process *process = find_place(helper);
 
 	if (helper->account.error.code != CODE_OK) {
@@ -248,14 +262,14 @@ static enum code start(struct helper *helper, struct error *error)
 		return error_set(
 		    error, CODE_TIMEOUT,
 		    "%s: %d processes hang there and cannot be killed: is its server down?",
-		    witness_place(&helper->place.at), PROCESSES_MAX);
+		    witness_place(&helper->call.place.at), PROCESSES_MAX);
 	const struct child_events events = {
 	    .context = process, .began = on_began, .output = on_output, .ended = on_ended};
 
 	process->helper = helper;
 	process->problem[0] = '\0';
-	if (platform_child_start(&process->child, helper->settings.loop, &options, &events,
-	                         error) != CODE_OK) {
+	if (platform_child_start(&process->child, helper->settings.loop, &helper->call.options,
+	                         &events, error) != CODE_OK) {
 		process->child = NULL;
 		return error->code;
 	}
@@ -264,8 +278,29 @@ static enum code start(struct helper *helper, struct error *error)
 	helper->has_answered = false;
 	helper->have = 0;
 	/* The request that follows fails if this does. */
-	(void)platform_child_write(process->child, &helper->place, sizeof helper->place);
+	(void)platform_child_write(process->child, &helper->call.place, sizeof helper->call.place);
 	return CODE_OK;
+}
+
+void helper_call_fill(struct helper_call *call, const struct config *config, uint8_t witness)
+{
+	const struct config_member *member = &config->members[witness];
+	char hex[PLACE_HEX_BYTES];
+
+	memset(call, 0, sizeof *call);
+	call->place.type = member->type;
+	memcpy(&call->place.at, &member->store, sizeof call->place.at);
+	memcpy(call->place.cluster, config->cluster, sizeof call->place.cluster);
+	command_begin_self(&call->command, "witness-store", witness_place(&member->store));
+	(void)snprintf(call->variable, sizeof call->variable, PLACE_VARIABLE "=%s",
+	               digest_place(&call->place, hex));
+	call->environment[0] = "LC_ALL=C";
+	call->environment[1] = call->variable;
+	call->options = (struct child_options){.command = &call->command,
+	                                       .environment = call->environment,
+	                                       .directory = "",
+	                                       .name = "witness",
+	                                       .listens = true};
 }
 
 enum code helper_open(struct helper **helper, const struct helper_settings *settings,
@@ -283,12 +318,10 @@ enum code helper_open(struct helper **helper, const struct helper_settings *sett
 	/* Like all that has no user: `check` runs beside the daemon without this right. */
 	made->account.is_other =
 	    made->account.is_other && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
-	command_begin_self(&made->command, "witness-store", witness_place(&member->store));
-	made->place = (struct store_place){.type = member->type,
-	                                   .at = member->store,
-	                                   .trial = settings->trial,
-	                                   .patience = settings->patience};
-	memcpy(made->place.cluster, settings->config->cluster, sizeof made->place.cluster);
+	helper_call_fill(&made->call, settings->config, settings->witness);
+	made->call.options.user = account_user(&made->account);
+	made->call.place.trial = settings->trial;
+	made->call.place.patience = settings->patience;
 	*helper = made;
 	return CODE_OK;
 }

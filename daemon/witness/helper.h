@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/platform/child.h"
 #include "daemon/witness/vote_store.h"
 #include "proto/base/error.h"
 
@@ -49,6 +50,16 @@ struct helper_settings {
 	/* The process ended, and there is no answer to the last request. */
 	void (*ended)(void *context, const char *why);
 };
+
+/* How the process is started, but for its user. It points into itself, and must not move. */
+struct helper_call {
+	struct store_place place;
+	struct command command;
+	char variable[64];
+	const char *environment[3];
+	struct child_options options;
+};
+void helper_call_fill(struct helper_call *call, const struct config *config, uint8_t witness);
 
 /* Looks up the user, which may block on the host's name service; without one each request fails.
  * Starts nothing yet. */

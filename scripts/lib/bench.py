@@ -47,7 +47,7 @@ def measure_cost(timing, bound_percent, options):
     with Lab() as lab:
         cluster = new_cluster(lab, timing)
         cluster.pass_time(2)    # the first announcements and the last of the start
-        pids = {name: member.daemon.wait_both() for name, member in cluster.members.items()}
+        pids = {name: member.daemon.with_starter() for name, member in cluster.members.items()}
         before = {name: sum(map(processor_seconds, both)) for name, both in pids.items()}
         start = boottime()
         cluster.pass_time(options.seconds)

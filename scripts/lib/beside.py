@@ -73,8 +73,8 @@ def measure_takeovers(options):
 
 
 def of_members(clusters, read):
-    """For each cluster and member, guard and worker together."""
-    return [[sum(map(read, member.daemon.wait_both())) for member in cluster.members.values()]
+    """For each cluster and member, its processes together."""
+    return [[sum(map(read, member.daemon.with_starter())) for member in cluster.members.values()]
             for cluster in clusters]
 
 

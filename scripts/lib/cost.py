@@ -99,7 +99,7 @@ def measure_crowd(options):
         host = lab.host("witness")
         host.ip("link set lo up")
         daemon, public = start_witness(lab, host)
-        pids = daemon.wait_both()
+        pids = daemon.with_starter()
         seconds = START_S + options.seconds + 2
         crowd = host.start("crowd", [paths.tool("crowd"), "run", CLUSTERS, public, PORT, seconds,
                                      MOVES_PER_S])

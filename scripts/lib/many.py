@@ -55,7 +55,7 @@ class Meter:
     """Datagrams and processor time of the running members from now on."""
 
     def __init__(self, cluster, names=None):
-        self.pids = {name: cluster.members[name].daemon.wait_both()
+        self.pids = {name: cluster.members[name].daemon.with_starter()
                      for name in names or cluster.running()}
         self.begin = self._read()
 

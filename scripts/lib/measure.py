@@ -59,7 +59,7 @@ def processor_seconds(pid):
 
 
 def resident_mib(pid):
-    """What guard and worker share counts half for each."""
+    """What processes share is divided among them."""
     rollup = Path(f"/proc/{pid}/smaps_rollup").read_text()
     line = next(line for line in rollup.splitlines() if line.startswith("Pss:"))
     return int(line.split()[1]) / 1024

@@ -139,6 +139,7 @@ daemon_tests = {
 program_tests = {
   'enforce': ['cleanup', 'guard_process', 'owner', 'self_fencing'],
   'resource': ['dns', 'in_maintenance', 'probe', 'restart'],
+  'privsep': ['separation'],
   'standby': ['strays'],
   'witness': ['clusters'],
   'observe': ['history', 'long_history', 'notify', 'private'],

@@ -95,6 +95,11 @@ class Daemon:
             return found if None not in found and not set(found) & set(other_than) else None
         return self.news.wait_for(find, timeout, f"{self.name}: guard and worker run")
 
+    def with_starter(self):
+        """Guard, worker and, unless an earlier version runs, the starter."""
+        guard, worker = self.wait_both()
+        return tuple(filter(None, (guard, worker, starter_of(worker))))
+
     def recall(self):
         """What their common memory says: {"guard_pid", "worker_pid", "roles": [...]}; process ids
         as the machine itself counts."""
@@ -192,3 +197,10 @@ class Daemon:
         losses = self.said("the guard of this process has died")
         if len(losses) > self.guard_deaths_caused:
             yield f"a guard of {self.name} ended by itself: {losses[-1]}"
+
+
+def starter_of(worker):
+    """Its first child; None: that is no starter."""
+    first = map(int, read(f"/proc/{worker}/task/{worker}/children").split()[:1])
+    return next((pid for pid in first
+                 if read(f"/proc/{pid}/cmdline").startswith(b"failoverd: starter")), None)

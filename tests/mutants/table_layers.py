@@ -55,7 +55,7 @@ LAYERS = [
         killers=("daemon/enforce_again",)),
     Mutant(
         "renewed-lease-is-over", "daemon/enforce/lease_expiry.c",
-        "return round->everything ||", "return true ||",
+        "    round->everything ||", "    true ||",
         "the guard releases nothing whose lease still runs",
         killers=("daemon/enforce",)),
     Mutant(

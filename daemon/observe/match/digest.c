@@ -335,8 +335,8 @@ static void on_ended(void *context, const struct program_end *end)
 	run->ended(run->context, &content);
 }
 
-static void set_command(const struct config_match *match, bool reads_certificate,
-                        struct command *command)
+void match_command(const struct config_match *match, bool reads_certificate,
+                   struct command *command)
 {
 	struct config_probe probe = {.kind = PROBE_KEY};
 	char compare[4];
@@ -367,7 +367,7 @@ enum code match_run_start(struct match_run *run, const struct config_match *matc
 	struct command command = {0};
 	char path[PATH_VARIABLE_BYTES];
 	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
-	set_command(match, reads_certificate, &command);
+	match_command(match, reads_certificate, &command);
 	const struct child_options options = {
 	    .command = &command,
 	    .environment = (const char *const[]){path, "LC_ALL=C", NULL},

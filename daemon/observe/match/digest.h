@@ -63,6 +63,9 @@ struct match_run {
 	char said[ERROR_TEXT_BYTES];
 };
 
+/* What match_run_start runs; no words if the match needs no command. *command is zero before. */
+void match_command(const struct config_match *match, bool reads_certificate,
+                   struct command *command);
 /* With `reads_certificate`, digests the certificate of the match: its library must not be loaded
  * into the daemon. Otherwise runs its command, its program with --version, or a check of its
  * private key. `user` NULL: as this process. */

@@ -18,6 +18,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 
 /* For the daemon, and commands that stop what went wild. */
@@ -151,6 +152,17 @@ bool cgroup_is_ours(const char *path)
 	       fnmatch("/failoverd.*.*.*", strrchr(path, '/'), 0) == 0;
 }
 
+bool cgroup_is_of_child(int64_t pid)
+{
+	char group[CHILD_PATH_BYTES];
+	if (!group_of(pid, "", group))
+		return false;
+	for (const char *at = strchr(group, '/'); at != NULL; at = strchr(at + 1, '/'))
+		if (fnmatch("/failoverd.*.*.*", at, FNM_PATHNAME | FNM_LEADING_DIR) == 0)
+			return true;
+	return false;
+}
+
 bool cgroup_is_possible(void)
 {
 	char path[CHILD_GROUP_BYTES];
@@ -269,7 +281,7 @@ static void kill_each(const char *path)
 	while (file != NULL && fgets(line, sizeof line, file) != NULL) {
 		long pid = strtol(line, NULL, 10);
 		if (pid > 1)
-			kill((pid_t)pid, SIGKILL);
+			starter_kill(pid, SIGKILL);
 	}
 	if (file != NULL)
 		fclose(file);

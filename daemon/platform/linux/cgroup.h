@@ -21,6 +21,8 @@ bool cgroup_top(char path[CHILD_PATH_BYTES]);
 void cgroup_make(const char *name, char path[CHILD_GROUP_BYTES]);
 /* Whether cgroup_make of any daemon on this host could have made this path. */
 bool cgroup_is_ours(const char *path);
+/* Whether the process is in such a group, or below one. */
+bool cgroup_is_of_child(int64_t pid);
 bool cgroup_is_possible(void);
 /* How many processes and threads a child may bring its user to, so that the daemon can still start
  * others in the group that all of them share; 0: that group has no limit. */

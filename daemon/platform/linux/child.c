@@ -20,7 +20,6 @@
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -31,6 +30,7 @@
 #include "daemon/platform/linux/files.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/rate_limit.h"
 
@@ -156,11 +156,11 @@ static bool signal_group(struct child *child, int number)
 		child->group_was_empty = true;
 	if (child->group_was_empty)
 		return false;
-	if (kill(-(pid_t)child->id.pid, is_proven(child) ? number : 0) == 0 || errno == EPERM)
+	if (starter_kill(-child->id.pid, is_proven(child) ? number : 0) == 0 || errno == EPERM)
 		return true;
 	/* Held children have no session yet for a moment. */
 	if (!child->is_collected)
-		return kill((pid_t)child->id.pid, number) == 0;
+		return starter_kill(child->id.pid, number) == 0;
 	child->group_was_empty = true;
 	return false;
 }
@@ -220,8 +220,7 @@ void platform_child_terminate(struct child *child, const char *signal)
 bool platform_child_signal(struct child *child, const char *signal)
 {
 	const int number = number_of(signal);
-	return number != 0 &&
-	       syscall(SYS_pidfd_send_signal, child->fds[WATCHED_END], number, NULL, 0) == 0;
+	return number != 0 && procfs_signal(child->id.pid, child->id.started, number);
 }
 
 /* Where this process is the init of a container, orphans of the group fall to it. */
@@ -423,19 +422,8 @@ static int open_input(struct child *child, const struct child_options *options)
 		child->input = input[1];
 		return input[0];
 	}
-	if (options->input == NULL)
-		return open("/dev/null", O_RDONLY | O_CLOEXEC);
-	if (pipe2(input, O_CLOEXEC) != 0)
-		return -1;
-	/* It all fits into the buffer, so this cannot block. */
-	ssize_t written = write(input[1], options->input, options->input_length);
-	int reason = errno;
-	close(input[1]);
-	if (written == (ssize_t)options->input_length)
-		return input[0];
-	close(input[0]);
-	errno = written < 0 ? reason : EIO;
-	return -1;
+	/* A starter makes its own, from the input that it has checked. */
+	return launch_open_input(starter_pid() != 0 ? NULL : options->input, options->input_length);
 }
 
 /* A named pipe, which buffers output for the next reader. The child's end is open for reading too,
@@ -505,10 +493,10 @@ static pid_t fork_held(const struct launch *launch)
 	return pid;
 }
 
-static enum code start_process(struct child *child, const struct launch *launch,
-                               struct error *error)
+static enum code start_process(struct child *child, const struct child_options *options,
+                               const struct launch *launch, struct error *error)
 {
-	pid_t pid = fork_held(launch);
+	pid_t pid = starter_pid() != 0 ? starter_run(options, launch) : fork_held(launch);
 	if (pid < 0)
 		return error_set(error, CODE_SYSTEM, "cannot start %s: %s", child->program,
 		                 strerror(errno));
@@ -554,7 +542,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		if (sched_getaffinity(getppid(), sizeof launch.processors, &launch.processors) != 0)
 			memset(&launch.processors, 0xff, sizeof launch.processors);
 		launch_prepare(&launch, options->command);
-		code = start_process(child, &launch, error);
+		code = start_process(child, options, &launch, error);
 	}
 	close_ends(&ends);
 	if (code == CODE_OK)
@@ -583,8 +571,8 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	}
 	if (made->id.pid != 0) {
 		/* Held, so it has done nothing yet and dies at once. */
-		kill((pid_t)made->id.pid, SIGKILL);
-		made->is_collected = waitpid((pid_t)made->id.pid, NULL, 0) > 0;
+		made->is_collected = starter_kill(made->id.pid, SIGKILL) == 0 &&
+		                     waitpid((pid_t)made->id.pid, NULL, 0) > 0;
 	}
 	if (options->output_path != NULL)
 		(void)platform_file_remove(options->output_path);

@@ -22,6 +22,7 @@
 #include "config/text.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/linux/loop.h"
+#include "daemon/platform/linux/starter_link.h"
 
 /* The descriptor numbers are passed across exec in this environment variable. */
 static const char NAME[] = "FAILOVERD_KEPT_SOCKETS";
@@ -337,7 +338,7 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 	char program[PATH_MAX];
 	if (!guard_channel_program(program))
 		return error_set(error, CODE_SYSTEM, "guard: %s", strerror(errno));
-	pid_t made = fork();
+	pid_t made = starter_pid() != 0 ? starter_run_guard() : fork();
 	if (made == 0) {
 		guard_channel_unblock_signals();
 		execv(program, argv);

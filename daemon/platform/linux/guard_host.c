@@ -432,11 +432,19 @@ static bool every_thread_ended(int64_t pid)
 	return ended;
 }
 
+/* The ledger may name any process. Root validates it beforehand. */
+static bool may_be_worker(int64_t pid)
+{
+	static const char words[] = "failoverd\0run";
+	return geteuid() == 0 || procfs_is_of(pid, getuid()) ||
+	       procfs_runs(pid, words, sizeof words);
+}
+
 /* A zombie, too. */
 static bool find_worker(const struct worker_id *worker, struct process *facts)
 {
 	return worker->pid > 1 && procfs_look(worker->pid, facts) &&
-	       facts->started == worker->started;
+	       facts->started == worker->started && may_be_worker(worker->pid);
 }
 
 bool guard_host_worker_lives(const struct worker_id *worker)

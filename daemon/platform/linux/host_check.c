@@ -16,6 +16,7 @@
 #include "config/text.h"
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/sockets.h"
+#include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "proto/base/limits.h"
@@ -55,6 +56,8 @@ static bool has_fixed_groups(int64_t pid)
 
 enum code platform_check_right(int64_t pid, enum right right, struct error *error)
 {
+	if (pid == 0)
+		pid = starter_pid();
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3,
 	                                          .pid = (int)pid};
 	struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];

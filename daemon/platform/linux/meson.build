@@ -7,6 +7,7 @@ platform_sources = files(
   'cgroup.c',
   'child.c',
   'clock.c',
+  'confine.c',
   'discard.c',
   'dns_client.c',
   'files.c',
@@ -18,6 +19,7 @@ platform_sources = files(
   'interface.c',
   'loop.c',
   'netlink.c',
+  'permits.c',
   'process.c',
   'procfs.c',
   'readiness.c',
@@ -28,11 +30,17 @@ platform_sources = files(
   'service_group.c',
   'sockets.c',
   'spawn.c',
+  'starter.c',
+  'starter_link.c',
   'subinterface.c',
   'systemd_unit.c',
   'users.c',
   'watchdog.c',
 )
+# A sanitizer traces the process to find leaks, and runs a program to name functions.
+platform_sources += custom_target('worker_calls.c', input: 'worker_calls.txt',
+  output: 'worker_calls.c', capture: true, command: [find_program('worker_calls.py'), '@INPUT@',
+    get_option('b_sanitize') == 'none' ? [] : ['ptrace', 'execve', 'fork', 'getdents']])
 
 # The packet gate: a program for the kernel, compiled by clang and embedded. Without clang or libbpf
 # gate_absent.c replaces it; also on 32 bits, where a lease end could be read half-written.

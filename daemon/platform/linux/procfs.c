@@ -15,7 +15,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { NAME_BYTES = 24, STAT_BYTES = 1024, ENVIRONMENT_BYTES = 65536, PATH_BYTES = 64 };
+#include "daemon/platform/linux/starter_link.h"
+
+enum { WORD_BYTES = 24, STAT_BYTES = 1024, ENVIRONMENT_BYTES = 65536, PATH_BYTES = 64 };
 
 /* PF_FORKNOEXEC; ps(1) lists it under PROCESS FLAGS. */
 enum { FLAG_ONLY_FORKED = 0x40 };
@@ -62,7 +64,7 @@ bool procfs_look(int64_t pid, struct process *process)
 
 void procfs_describe(uint32_t pid, char *text, size_t size)
 {
-	char name[NAME_BYTES];
+	char name[WORD_BYTES];
 	ssize_t length = pid > 0 ? read_file(pid, "comm", name, sizeof name) : 0;
 	text[0] = '\0';
 	if (pid == 0 || pid > INT32_MAX)
@@ -78,7 +80,7 @@ void procfs_describe(uint32_t pid, char *text, size_t size)
 
 bool procfs_login(int64_t pid, uint32_t *user)
 {
-	char text[NAME_BYTES];
+	char text[WORD_BYTES];
 	return pid > 0 && read_file(pid, "loginuid", text, sizeof text) > 0 &&
 	       sscanf(text, "%" SCNu32, user) == 1 && *user != UINT32_MAX;
 }
@@ -112,7 +114,7 @@ int64_t procfs_find_command(const char *name,
                             const void *context)
 {
 	enum { RECENT = 1024, WORDS_BYTES = 4096 };
-	char comm[NAME_BYTES], words[WORDS_BYTES];
+	char comm[WORD_BYTES], words[WORDS_BYTES];
 	const int64_t last = last_pid();
 	for (int64_t pid = last; pid > 0 && pid > last - RECENT; pid--) {
 		if (read_file(pid, "comm", comm, sizeof comm) <= 0)
@@ -161,7 +163,7 @@ bool procfs_has_word(int64_t pid, const char *word)
 
 bool procfs_is_of(int64_t pid, uid_t user)
 {
-	char text[STAT_BYTES], line[NAME_BYTES];
+	char text[STAT_BYTES], line[WORD_BYTES];
 	(void)snprintf(line, sizeof line, "\nUid:\t%u\t", user);
 	return read_file(pid, "status", text, sizeof text) > 0 && strstr(text, line) != NULL;
 }
@@ -199,13 +201,21 @@ bool procfs_session_is(int64_t session, const char *word)
 	return with > 0 && without == 0;
 }
 
+bool procfs_signal(int64_t pid, uint64_t started, int signal)
+{
+	if (starter_pid() != 0)
+		return starter_signal(pid, started, signal);
+	int fd = procfs_open(pid);
+	if (fd < 0)
+		return false;
+	struct process now;
+	const bool is_sent = procfs_look(pid, &now) && now.started == started &&
+	                     syscall(SYS_pidfd_send_signal, fd, signal, NULL, 0) == 0;
+	close(fd);
+	return is_sent;
+}
+
 void procfs_kill(const struct process *process)
 {
-	int fd = procfs_open(process->pid);
-	if (fd < 0)
-		return;
-	struct process now;
-	if (procfs_look(process->pid, &now) && now.started == process->started)
-		syscall(SYS_pidfd_send_signal, fd, SIGKILL, NULL, 0);
-	close(fd);
+	(void)procfs_signal(process->pid, process->started, SIGKILL);
 }

@@ -44,6 +44,8 @@ bool procfs_user(int64_t pid, uint32_t *user);
 int64_t procfs_find_command(const char *name,
                             bool (*matches)(const char *words, size_t length, const void *context),
                             const void *context);
+/* Signals the process if it is the one that `started` then. False: it is not, or that is denied. */
+bool procfs_signal(int64_t pid, uint64_t started, int signal);
 /* Kills the process if it is still the one that was looked at. */
 void procfs_kill(const struct process *process);
 /* A descriptor that is readable once the process ended; -1 and errno. */

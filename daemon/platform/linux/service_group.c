@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
@@ -188,6 +189,8 @@ static void kill_below(int group, const struct service_mark *spared, int depth)
 
 bool service_strike(const char *name, struct service_mark mark)
 {
+	if (starter_pid() != 0)
+		return starter_strike(name, mark);
 	const int group = service_group_find(name);
 	if (group < 0)
 		return true;

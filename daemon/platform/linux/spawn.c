@@ -30,7 +30,15 @@
 #include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/users.h"
 
-enum stage { STAGE_SESSION, STAGE_INPUT, STAGE_USER, STAGE_RIGHTS, STAGE_DIRECTORY, STAGE_PROGRAM };
+enum stage {
+	STAGE_SESSION,
+	STAGE_INPUT,
+	STAGE_PERMIT,
+	STAGE_USER,
+	STAGE_RIGHTS,
+	STAGE_DIRECTORY,
+	STAGE_PROGRAM
+};
 
 enum { SIGNALS = 64, EXIT_NOT_RUN = 127, SAFE_FD = 10, CLOSE_ON_EXEC = 1 << 2 };
 
@@ -42,6 +50,24 @@ void launch_prepare(struct launch *launch, const struct command *command)
 		word += strlen(word) + 1;
 	}
 	launch->words[command->word_count] = NULL;
+}
+
+int launch_open_input(const char *bytes, size_t length)
+{
+	int input[2];
+	if (bytes == NULL)
+		return open("/dev/null", O_RDONLY | O_CLOEXEC);
+	if (pipe2(input, O_CLOEXEC) != 0)
+		return -1;
+	/* It all fits into the buffer, so this cannot block. */
+	ssize_t written = write(input[1], bytes, length);
+	int reason = errno;
+	close(input[1]);
+	if (written == (ssize_t)length)
+		return input[0];
+	close(input[0]);
+	errno = written < 0 ? reason : EIO;
+	return -1;
 }
 
 _Noreturn static void give_up(const struct launch *launch, enum stage stage)
@@ -192,6 +218,9 @@ _Noreturn void launch_run(const struct launch *launch)
 	cgroup_join(launch->group);
 	connect_standard(&moved);
 	wait_for_go(&moved);
+	errno = EPERM;
+	if (launch->is_refused)
+		give_up(&moved, STAGE_PERMIT);
 	umask(022);
 	lift_limit();
 	be_first_to_end();
@@ -214,6 +243,7 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
 	static const char *const doing[] = {
 	    [STAGE_SESSION] = "start a session for",
 	    [STAGE_INPUT] = "connect input and output of",
+	    [STAGE_PERMIT] = "find in the configuration this use of",
 	    [STAGE_USER] = "change the user for",
 	    [STAGE_RIGHTS] = "drop the capabilities of this daemon for",
 	    [STAGE_DIRECTORY] = "change to the directory of",

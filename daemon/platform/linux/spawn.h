@@ -25,6 +25,7 @@ struct launch {
 	cpu_set_t processors;    /* where it may run */
 	uint64_t processes;      /* its user may have, unless that is root; 0: no limit of ours */
 	bool keeps_rights;       /* the capabilities of the daemon */
+	bool is_refused;         /* by the starter: it only reports that */
 	int input;
 	int output;
 	int channel; /* "go" comes here, a failure goes here, exec closes it */
@@ -39,6 +40,8 @@ struct launch_failure {
 };
 
 void launch_prepare(struct launch *launch, const struct command *command);
+/* A descriptor that yields these bytes, which may be NULL, and then ends; or -1 and errno. */
+int launch_open_input(const char *bytes, size_t length);
 /* Becomes the program. Waits for a byte on the channel before, and ends when there comes none. */
 _Noreturn void launch_run(const struct launch *launch);
 void launch_failure_text(const struct launch_failure *failure, const char *program, char *out,

@@ -31,6 +31,7 @@ platform_sources = files(
   'service_manager.c',
   'sockets.c',
   'spawn.c',
+  'starter.c',
   'system.c',
   'users.c',
   'watchdog.c',

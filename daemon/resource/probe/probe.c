@@ -45,11 +45,6 @@ static const struct span FIRST_PAUSE = {100 * 1000000LL};
 
 enum { REASON_BYTES = 128 };
 
-struct probe_users {
-	struct account own, common; /* of the resource's commands, and of those without user */
-	struct account local;       /* of `exec` and `file` */
-};
-
 struct probe_run_options {
 	struct resource *resource; /* this and the others: borrowed until probe_run_close */
 	const struct config_probe *probe;
@@ -247,31 +242,24 @@ static void probe_run_close(struct probe_run *run)
 
 /* Network probes need no privileges, and read untrusted input. A private key must be usable by the
  * resource itself. */
-static const struct account *probe_account(const struct probe_users *users, enum probe_kind kind)
+const char *probe_user(const struct config_resource *resource, enum probe_kind kind,
+                       bool has_common)
 {
-	if (kind == PROBE_EXEC || kind == PROBE_FILE)
-		return &users->local;
-	return kind == PROBE_KEY || users->common.error.code != CODE_OK ? &users->own
-	                                                                : &users->common;
+	const char *name = kind == PROBE_EXEC || kind == PROBE_FILE ? account_of_probe(resource)
+	                   : kind == PROBE_KEY || !has_common       ? resource->user
+	                                                            : "";
+	return name[0] != '\0' ? name : account_common();
 }
 
-/* Leaves the account as it is for "". */
-static void choose_if_named(struct account *account, const char *name, const struct user *self)
-{
-	if (name[0] != '\0')
-		account_choose(account, name, self);
-}
-
-/* Looks up the accounts; may block on a name service. */
-static void probe_users_find(struct probe_users *users, const struct resource *resource)
+/* May block on a name service. */
+static const struct account *find_account(struct account *account, const struct resource *resource,
+                                          enum probe_kind kind)
 {
 	const struct user *self = resource->site->self;
-	/* Without the right to run programs as other users all run as this process. */
-	if (platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
-		choose_if_named(&users->common, platform_common_account(), self);
-	users->own = users->local = users->common;
-	choose_if_named(&users->own, resource->config->user, self);
-	choose_if_named(&users->local, account_of_probe(resource->config), self);
+	account_choose(account, probe_user(resource->config, kind, true), self);
+	if (account->error.code != CODE_OK)
+		account_choose(account, probe_user(resource->config, kind, false), self);
+	return account;
 }
 
 enum { TIMES_BYTES = 32 };
@@ -293,7 +281,7 @@ struct probing {
 	const struct resource_ops *kind;          /* the original ones */
 	const struct resource_listener *listener; /* the real listener */
 	struct resource_listener between;         /* a copy that intercepts some calls */
-	struct probe_users users;
+	struct account accounts[PROBE_KINDS];
 	bool is_on;
 	bool is_confirmed;              /* the listener knows that it is up */
 	bool is_standby;                /* it is down here, and could it be up? */
@@ -685,7 +673,7 @@ static enum code open_entries(struct probing *probing, uint8_t index, struct err
 		entry->run = probe_run_open(&(struct probe_run_options){
 		    .resource = probing->resource,
 		    .probe = probe,
-		    .account = probe_account(&probing->users, probe->kind),
+		    .account = find_account(&probing->accounts[probe->kind], resource, probe->kind),
 		    .what = probe_parts[probing->count].what,
 		    .answered = on_answered,
 		    .gone = on_gone,
@@ -729,7 +717,6 @@ enum code probing_open(struct resource *resource, struct error *error)
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->resource = resource;
-	probe_users_find(&made->users, resource);
 	enum code code = open_entries(made, index, error);
 	if (code == CODE_OK) {
 		step_between(made);

@@ -34,3 +34,8 @@ bool probing_is_pending(const struct resource *resource);
 
 /* Stops probing after a start has timed out. Returns ": " and the last problem, or "". */
 const char *probing_give_up(struct resource *resource);
+
+/* The name of the account that runs such a probe; "": that of this process. `has_common`: this host
+ * has the common account. */
+const char *probe_user(const struct config_resource *resource, enum probe_kind kind,
+                       bool has_common);

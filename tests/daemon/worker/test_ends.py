@@ -10,6 +10,7 @@ import sys
 
 import pytest
 
+from lab.daemon import starter_of
 from lab.loopback import BINARY, DONE, REFUSED, runs, until
 
 
@@ -155,8 +156,8 @@ def test_the_state_of_another_member_is_refused(cluster):
 def test_the_daemon_needs_little_memory(cluster):
     cluster.start().owned("alpha")
     total = 0
-    for pid in (cluster.alpha.process.pid, cluster.alpha.worker):
-        # What the two share counts once.
+    for pid in (cluster.alpha.process.pid, cluster.alpha.worker, starter_of(cluster.alpha.worker)):
+        # What they share counts once.
         text = pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text()
         total += int(re.search(r"^Pss:\s+(\d+) kB", text, re.M)[1])
     assert total < 8 * 1024

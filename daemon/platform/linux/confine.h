@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the worker gives up: capabilities and system calls.
+ */
+#pragma once
+
+#include <stddef.h>
+
+#include "proto/base/error.h"
+
+/* Confines this process, which has one thread, for good. See also confine_finish. */
+enum code confine_begin(struct error *error);
+
+/* The numbers of those in worker_calls.txt that this architecture has. */
+extern const unsigned worker_calls[];
+extern const size_t worker_call_count;
