@@ -18,7 +18,6 @@ running_sources = files(
   'base/endpoint.c',
   'base/json.c',
   'base/keyvalue.c',
-  'base/library.c',
   'base/log_throttle.c',
   'base/timer.c',
   'base/utc.c',

@@ -4,7 +4,7 @@
  */
 #include "daemon/http/libcurl.h"
 
-#include "daemon/base/library.h"
+#include "daemon/platform/library.h"
 
 enum code libcurl_load(struct libcurl *curl, struct error *error)
 {

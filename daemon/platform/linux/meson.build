@@ -2,6 +2,7 @@
 # Everything that knows Linux. meson picks this directory by the host's system.
 platform_sources = files(
   '../common.c',
+  '../library.c',
   'address.c',
   'announce.c',
   'cgroup.c',

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/base/library.h"
+#include "daemon/platform/library.h"
 
 /* The number in the library's name changes when a function does. */
 

@@ -9,7 +9,7 @@
 #include <openssl/x509v3.h>
 #include <time.h>
 
-#include "daemon/base/library.h"
+#include "daemon/platform/library.h"
 
 /* Enough for RSA with 32768 bits, and for any alternative name. */
 enum { SIGNATURE_BYTES = 4096, ALT_NAME_BYTES = 4096 };

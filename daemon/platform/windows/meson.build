@@ -2,6 +2,7 @@
 # Everything that knows Windows. meson picks this directory by the host's system.
 platform_sources = files(
   '../common.c',
+  '../library.c',
   '../gate_absent.c',
   'address.c',
   'announce.c',

@@ -2,7 +2,7 @@
 /*
  * Loads a library at run time, through libuv.
  */
-#include "daemon/base/library.h"
+#include "daemon/platform/library.h"
 
 #include <string.h>
 #include <uv.h>
