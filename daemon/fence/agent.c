@@ -167,7 +167,7 @@ static enum code find_agent(const char *name, struct fence_commands *commands, s
 {
 	char found[CONFIG_PATH_BYTES];
 	const bool is_path = value_is_absolute(name);
-	if (is_path ? !may_run(name) : !platform_find_agent(name, found))
+	if (is_path ? !may_run(name) : !platform_find_program(NULL, name, found))
 		return error_set(error, CODE_NOT_FOUND,
 		                 "no program %s on this host; install it (fence-agents)", name);
 	*commands = (struct fence_commands){.says_off = 2, .says_on = 0};

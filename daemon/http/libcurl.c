@@ -23,7 +23,8 @@ enum code libcurl_load(struct libcurl *curl, struct error *error)
 	                 sizeof functions / sizeof functions[0]))
 		return CODE_OK;
 	return error_set(error, CODE_UNSUPPORTED,
-	                 "libcurl is missing on this host: install libcurl4");
+	                 "libcurl is missing on this host: install libcurl4, or on Windows put "
+	                 "libcurl.dll beside failoverd.exe");
 }
 
 enum code libcurl_fail(const struct libcurl *curl, CURLcode code, const char *details,

@@ -208,12 +208,9 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 
 /* Finding a program by its name. */
 
-/* False: there is none that `user` may run; NULL is the user of this process. May block on the
- * disk; callable from any thread. */
+/* Searches only where none but an administrator can write. False: there is none that `user` may
+ * run; NULL is the user of this process. May block on the disk; callable from any thread. */
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES]);
-/* Likewise for a program that gets our rights and secrets: searches only where none but an
- * administrator can write. */
-bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES]);
 
 /* Readiness notification: a socket on which programs report that they are ready. */
 

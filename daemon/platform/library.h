@@ -14,6 +14,7 @@ struct library_function {
 };
 
 /* Loads the first of the files that there is, and finds all the functions; false: one is missing.
- * The library stays loaded until the process ends. Blocks on the disk. */
+ * Neither PATH nor the working directory is searched. The library stays loaded until the process
+ * ends. Blocks on the disk. */
 bool library_load(const char *const *files, size_t file_count,
                   const struct library_function *functions, size_t function_count);

@@ -22,6 +22,10 @@ foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'g
       include_directories: root, dependencies: [daemon, check]),
     depends: actor, suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120)
 endforeach
+if has_curl
+  test('search', python, suite: 'unit', timeout: 120,
+    args: [files('search.py'), failoverd_exe, actor, shared_module('marker', 'marker.c')])
+endif
 test('event_texts', executable('test_windows_event_log', 'test_event_log.c',
     include_directories: root, dependencies: check),
   args: failoverd_exe, suite: 'unit', protocol: 'exitcode')

@@ -2,7 +2,6 @@
 # Everything that knows Linux. meson picks this directory by the host's system.
 platform_sources = files(
   '../common.c',
-  '../library.c',
   'address.c',
   'announce.c',
   'cgroup.c',
@@ -18,6 +17,7 @@ platform_sources = files(
   'host_log.c',
   'installation.c',
   'interface.c',
+  'library.c',
   'loop.c',
   'netlink.c',
   'permits.c',

@@ -640,8 +640,3 @@ bool platform_find_program(const struct user *user, const char *name, char path[
 			return true;
 	return false;
 }
-
-bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
-{
-	return platform_find_program(NULL, name, path);
-}

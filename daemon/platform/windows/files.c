@@ -497,11 +497,9 @@ void platform_shared_close(void *memory, size_t size)
 }
 
 /*
- * Programs are beside this one, or in PATH. The directories of Unix do not count: every user may
- * create C:\usr\sbin.
+ * Programs are beside this one. Installers often add directories to PATH that every user may write
+ * to, and every user may create C:\usr\sbin.
  */
-
-enum { VARIABLE_UNITS = 32768 /* the most that Windows has */ };
 
 static bool search(const wchar_t *places, const wchar_t *name, char path[CONFIG_PATH_BYTES])
 {
@@ -526,27 +524,9 @@ static bool search_beside(const wchar_t *name, char path[CONFIG_PATH_BYTES])
 	return search(own, name, path);
 }
 
-static bool search_path(const wchar_t *name, char path[CONFIG_PATH_BYTES])
-{
-	wchar_t *places = calloc(VARIABLE_UNITS, sizeof *places);
-	const bool is_found = places != NULL &&
-	                      GetEnvironmentVariableW(L"PATH", places, VARIABLE_UNITS) > 0 &&
-	                      search(places, name, path);
-	free(places);
-	return is_found;
-}
-
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
 {
 	wchar_t wide[TEXT_PATH_UNITS];
-	return text_to_wide(name, wide, TEXT_PATH_UNITS) &&
-	       (search_beside(wide, path) || search_path(wide, path)) &&
+	return text_to_wide(name, wide, TEXT_PATH_UNITS) && search_beside(wide, path) &&
 	       platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK;
-}
-
-/* Installers often add directories to PATH that every user may write to. */
-bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
-{
-	wchar_t wide[TEXT_PATH_UNITS];
-	return text_to_wide(name, wide, TEXT_PATH_UNITS) && search_beside(wide, path);
 }

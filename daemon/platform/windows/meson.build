@@ -2,7 +2,6 @@
 # Everything that knows Windows. meson picks this directory by the host's system.
 platform_sources = files(
   '../common.c',
-  '../library.c',
   '../gate_absent.c',
   'address.c',
   'announce.c',
@@ -22,6 +21,7 @@ platform_sources = files(
   'installation.c',
   'interface.c',
   'job.c',
+  'library.c',
   'loop.c',
   'process.c',
   'run_as.c',

@@ -96,6 +96,12 @@ enum code system_failure(struct error *error, uint32_t number, const char *forma
 	return error_set(error, code_of(number), "%s: %s", text, text_reason(number).text);
 }
 
+/* For what libraries load by name while they run. Children do not inherit the setting. */
+__attribute__((constructor)) static void search_only_the_system(void)
+{
+	(void)SetDefaultDllDirectories(LOAD_LIBRARY_SEARCH_SYSTEM32);
+}
+
 system_any system_function(const char *library, const char *name)
 {
 	/* Never from the directory of the program or of its parent. It stays loaded. */

@@ -6,11 +6,13 @@
  */
 #include "daemon/resource/kinds/dns.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>
 
 #include "config/dns.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/dns_records.h"
 #include "daemon/resource/kinds/script.h"
@@ -27,7 +29,15 @@ static enum code run_tool(const char *const *words, const char *input,
 	struct buffer text = {0};
 	const struct foreground_pipes pipes = {input, strlen(input), &text, &text,
 	                                       TOOL_OUTPUT_BYTES - 1};
-	const int result = foreground_run(words, &pipes, (struct span){0});
+	char path[CONFIG_PATH_BYTES];
+	const char *argv[CONFIG_WORDS_MAX + 1] = {path};
+	for (size_t i = 1; words[i] != NULL; i++) {
+		assert(i < CONFIG_WORDS_MAX);
+		argv[i] = words[i];
+	}
+	const int result = platform_find_program(NULL, words[0], path)
+	                       ? foreground_run(argv, &pipes, (struct span){0})
+	                       : UV_ENOENT;
 	(void)snprintf(output, TOOL_OUTPUT_BYTES, "%s", text.text != NULL ? text.text : "");
 	buffer_clear(&text);
 	if (result == UV_ENOENT)
