@@ -59,6 +59,10 @@ static enum exit_code run_service_install(const struct options *options)
 	                             "--log-level", option_text(options, &option_log_level),
 	                             NULL};
 	struct installation installation = {.words = words,
+	                                    .places = {.config = options->config,
+	                                               .key = options->key,
+	                                               .state_dir = options->state_dir,
+	                                               .run_dir = options->run_dir},
 	                                    .user = option_text(options, &user_option)};
 	struct error error;
 	const enum code code = platform_install(&installation, &error);
@@ -74,6 +78,14 @@ static enum exit_code run_service_install(const struct options *options)
 	return result == EXIT_DONE && option_is_set(options, &fix_start_type_option)
 	           ? fix_start_types(options)
 	           : result;
+}
+
+static enum exit_code run_directory(const struct options *options)
+{
+	struct error error;
+
+	return finish(platform_install_directory(options->operands[0], &error), &error, options,
+	              "only administrators can change it");
 }
 
 static enum exit_code run_service_uninstall(const struct options *options)
@@ -129,4 +141,14 @@ const struct subcommand command_service_stop = {
     .options = {&option_timeout},
     .run = run_service_stop,
     .summary = "stop that service",
+};
+
+const struct subcommand command_directory = {
+    .name = "internal directory",
+    .operands = "DIRECTORY",
+    .least = 1,
+    .most = 1,
+    .run = run_directory,
+    .summary = "make or check the directory for the programs",
+    .details = "For the installer on Windows. Exit code 1: other users could change it.",
 };

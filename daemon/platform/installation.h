@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "daemon/platform/files.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
@@ -25,12 +26,18 @@ bool platform_is_witness_only(void);
 struct installation {
 	const char *const *words; /* the command line, this program first; NULL-terminated */
 	const char *user;         /* NULL: as before; at first, the administrator of the host */
+	struct platform_places places; /* those that the words name */
 	/* Optional settings that the host refused; "": none. */
 	char lacking[INSTALLATION_LACKING_BYTES];
 };
 
+/* Makes the directory for the programs if it is missing. CODE_DENIED: a user who is no
+ * administrator could change it, or what it holds. */
+enum code platform_install_directory(const char *path, struct error *error);
+
 /* From now on the host runs this very file when it starts, and again when it fails. To be repeated
- * to change the words or the user. CODE_DENIED: only an administrator may do it. */
+ * to change the words or the user. CODE_DENIED: only an administrator may do it, and only where no
+ * other user can change the program or its places. */
 enum code platform_install(struct installation *installation, struct error *error);
 /* CODE_NOT_FOUND: it is not installed. CODE_EXISTS: it runs. */
 enum code platform_uninstall(struct error *error);

@@ -1,7 +1,7 @@
 ; SPDX-License-Identifier: Apache-2.0
 ; failoverd-setup.exe: the programs, the service, a first configuration, PATH and the firewall. With
 ; /S it asks nothing. Exit code 2: it failed, and setup.log beside the program says why; a daemon
-; that ran before still runs.
+; that ran before still runs. Exit code 3: the directory was refused, and nothing was written there.
 ;
 ; An upgrade stops nothing: the running program keeps its file under another name until the new one
 ; has taken over. Uninstalling keeps configuration, key and state, unless it is given /PURGE.
@@ -161,7 +161,21 @@ Function Upgrade
 	${EndIf}
 FunctionEnd
 
+; Nothing is written to the directory or run from it before this. The program that checks it runs
+; from the installer's own directory.
+Function CheckDirectory
+	InitPluginsDir
+	File "/oname=$PLUGINSDIR\failoverd.exe" "${PROGRAM}"
+	nsExec::ExecToLog '"$PLUGINSDIR\failoverd.exe" internal directory "$INSTDIR\."'
+	Pop $0
+	${If} $0 != 0
+		SetErrorLevel 3
+		Abort "Choose a directory that only administrators can change."
+	${EndIf}
+FunctionEnd
+
 Section
+	Call CheckDirectory
 	!insertmacro find_place
 	SetOutPath "$INSTDIR"
 	Delete "$INSTDIR\setup.log"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from event_log import start, stop, wait_until
 from roles import DRIVE, LOG, read_log
-from service import prepare, run
+from service import copy_to_drive, prepare, run
 
 #: The role db is never here.
 ROLES = """[node beta]
@@ -57,4 +57,4 @@ def main(program, actor):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(copy_to_drive(sys.argv[1]), *sys.argv[2:])

@@ -15,7 +15,7 @@ import sys
 import time
 from pathlib import Path
 
-from service import PATIENCE_S, prepare, run
+from service import PATIENCE_S, copy_to_drive, prepare, run
 
 OTHER_ID, REFUSED_ID, GUARD_ID, UP_ID, RESOURCE_FAILED_ID = 1, 2, 3, 10, 16
 ROLES = """
@@ -102,4 +102,4 @@ def main(program, actor):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(copy_to_drive(sys.argv[1]), *sys.argv[2:])

@@ -22,7 +22,7 @@ from pathlib import Path
 from event_log import start, stop, wait_until
 from roles import DRIVE, LOG
 from same import SKIPPED
-from service import free_port, prepare, run
+from service import copy_to_drive, free_port, prepare, run
 
 #: The network of the examples, the products, and what wine lacks.
 ELSEWHERE = re.compile(r"10\.0\.0\.|there is no \S+service|C:/|CreateUnicastIpAddressEntry")
@@ -137,4 +137,4 @@ def main(program, actor, directory):
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    sys.exit(main(copy_to_drive(sys.argv[1]), *sys.argv[2:]))

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from service import NOT_RUNNING, PATIENCE_S, prepare, run
 
-FAILED = 2
+FAILED, BAD_DIRECTORY = 2, 3
 DRIVE = Path(os.environ["WINEPREFIX"]) / "drive_c"
 PROGRAMS = DRIVE / "Program Files" / "failoverd"
 PROGRAM = PROGRAMS / "failoverd.exe"
@@ -57,6 +57,15 @@ def uninstall(*options):
     until(lambda: not PROGRAMS.exists())  # it goes on after its first process has ended
 
 
+def a_directory_that_others_can_change_is_left_alone(setup):
+    shared = DRIVE / "shared"
+    shared.mkdir()
+    shared.chmod(0o777)
+    for directory in r"C:\shared", r"C:\shared\below":
+        run(setup, "/S", f"/D={directory}", expected=BAD_DIRECTORY)
+    shared.rmdir()  # it is empty
+
+
 def first_time(setup, path):
     run(setup, "/S")
     assert read_path() == path + r";C:\Program Files\failoverd"
@@ -84,6 +93,7 @@ def upgrade(setup):
 
 def main(setup, actor):
     shutil.rmtree(PLACE, ignore_errors=True)
+    a_directory_that_others_can_change_is_left_alone(setup)
     before = read_path()
     path = before + ";C:\\tools" * 300  # longer than a string of the installer
     write_path(path)

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 from event_log import start, stop, wait_until
-from service import prepare, run
+from service import copy_to_drive, prepare, run
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 DRIVE, LOG = PREFIX / "drive_c", PREFIX / "roles"
@@ -100,4 +100,4 @@ def main(program, actor, example):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(copy_to_drive(sys.argv[1]), *sys.argv[2:])

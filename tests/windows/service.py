@@ -52,6 +52,14 @@ def run(program, *words, expected=0):
     return text
 
 
+def copy_to_drive(program, directory="programs"):
+    """Others may own the directories above the build, and then no service is installed from it."""
+    place = Path(os.environ["WINEPREFIX"]) / "drive_c" / directory
+    place.mkdir(parents=True, exist_ok=True)
+    (place / "failoverd.exe").unlink(missing_ok=True)
+    return Path(shutil.copy(program, place / "failoverd.exe"))
+
+
 def prepare(program, more="", timing="lan"):
     """Writes key and configuration, and returns where they are."""
     place = Path(os.environ["WINEPREFIX"]) / "drive_c" / "ProgramData" / "failoverd"
@@ -117,6 +125,22 @@ def what_others_could_change_is_not_installed(program):
     assert not place.stat().st_mode & stat.S_IWOTH
 
 
+def a_place_that_others_can_change_is_refused(built):
+    program = copy_to_drive(built, "above/own")
+    library, data = program.with_name("libcurl.dll"), program.parent.with_name("data")
+    library.touch()
+    data.mkdir(exist_ok=True)
+    cases = [(path, ()) for path in (program.parent, program, library, data.parent)]
+    cases += [(data, (option, r"C:\above\data\missing"))
+              for option in ("--config", "--key", "--state-dir", "--run-dir")]
+    for path, words in cases:
+        path.chmod(0o777)
+        said = run(program, "service", "install", *words, expected=REFUSED)
+        assert re.search(rf"{path.name}\\? can be changed by", said), said
+        path.chmod(0o755)
+    shutil.rmtree(data.parent)
+
+
 def an_end_that_nobody_asked_for_is_a_failure(program, place):
     """Only after that does Windows start it again."""
     port = int(re.search(r"port = (\d+)", (place / "failoverd.ini").read_text())[1])
@@ -139,6 +163,7 @@ def it_keeps_its_account_unless_told_otherwise(program, place):
 
 
 def main(program, web=None):
+    a_place_that_others_can_change_is_refused(program)
     assert "failoverd service install" in run(program, "service", "start", expected=REFUSED)
     what_others_could_change_is_not_installed(program)
     place = prepare(program)
@@ -161,4 +186,4 @@ def main(program, web=None):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(copy_to_drive(sys.argv[1]), *sys.argv[2:])

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 from event_log import start, wait_until
-from service import PATIENCE_S, prepare, run
+from service import PATIENCE_S, copy_to_drive, prepare, run
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 DRIVE, LOG = PREFIX / "drive_c", PREFIX / "shutdown"
@@ -64,4 +64,4 @@ def main(program):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(copy_to_drive(sys.argv[1]), *sys.argv[2:])

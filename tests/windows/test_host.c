@@ -15,6 +15,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/users.h"
 #include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
@@ -72,6 +73,40 @@ START_TEST(a_witness_on_a_share_has_the_rights_of_its_directory)
 	ck_assert(rights_for(L"//server/share/vote", 0644, false, &rights) && rights == NULL);
 	ck_assert(rights_for(L"//server/share/key", 0600, false, &rights) && rights != NULL);
 	LocalFree(rights);
+}
+END_TEST
+
+#define INSTALLER "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464"
+
+/* The first three are like those of Program Files, ProgramData and the root of a data drive. */
+START_TEST(a_directory_is_relied_on_as_far_as_others_cannot_change_it)
+{
+	static const struct {
+		const char *rights;
+		int most; /* an enum reliance; -1: none */
+	} rows[] = {
+	    {"O:" INSTALLER "D:(A;CI;FA;;;" INSTALLER ")(A;OICIIO;GA;;;CO)(A;OICI;FRFX;;;BU)",
+	     RELIES_ON_CONTENT},
+	    {"O:SYD:(A;OICI;FA;;;BA)(A;CI;0x116;;;BU)", RELIES_ON_ANCESTOR},
+	    {"O:SYD:(A;;0x1301bf;;;AU)", RELIES_ON_ROOT},
+	    {"O:BAD:(A;OICIIO;GA;;;AU)", RELIES_ON_ANCESTOR},
+	    {"O:BAD:(A;;0x2;;;S-1-5-21-1-2-3-1001)", RELIES_ON_ANCESTOR},
+	    {"O:BAD:(A;;0x40;;;BU)", -1},
+	    {"O:BAD:(A;;WD;;;BU)", -1},
+	    {"O:BAD:(A;;WO;;;BU)", -1},
+	    {"O:BUD:(A;;FA;;;SY)", -1},
+	    {"O:BA", -1},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		PSECURITY_DESCRIPTOR rights = NULL;
+		ck_assert(ConvertStringSecurityDescriptorToSecurityDescriptorA(
+		    rows[i].rights, SDDL_REVISION_1, &rights, NULL));
+		for (enum reliance on = RELIES_ON_ROOT; on <= RELIES_ON_CONTENT; on++)
+			ck_assert_msg(directory_check_rights("C:", rights, on, NULL) ==
+			                  ((int)on <= rows[i].most ? CODE_OK : CODE_DENIED),
+			              "%s, %d", rows[i].rights, (int)on);
+		LocalFree(rights);
+	}
 }
 END_TEST
 
@@ -137,6 +172,7 @@ int main(void)
 	    what_an_administrator_makes_names_no_person,
 	    a_witness_on_a_share_has_the_rights_of_its_directory,
 	    a_file_that_somebody_has_open_for_a_moment_is_replaced,
+	    a_directory_is_relied_on_as_far_as_others_cannot_change_it,
 	    a_device_is_no_file,
 	    a_dot_stands_for_this_host_in_the_name_of_an_account,
 	};

@@ -34,6 +34,12 @@ static enum code advise(const char *what, struct error *error)
 	                 "the daemon of this host is a systemd unit: systemctl %s failoverd", what);
 }
 
+enum code platform_install_directory(const char *path, struct error *error)
+{
+	(void)path;
+	return advise("enable --now", error);
+}
+
 enum code platform_install(struct installation *installation, struct error *error)
 {
 	(void)installation;

@@ -11,12 +11,14 @@
 
 #include <accctrl.h>
 #include <aclapi.h>
+#include <sddl.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "config/text.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
@@ -218,12 +220,11 @@ static enum code tighten(const char *directory, struct error *error)
 /*
  * Creates the directory for the configuration and the key, which also holds the other directories.
  * Any user can create a directory in ProgramData, or add files to one that an administrator created
- * by hand. So restrict access first, then check the contents.
+ * by hand. So restrict access first, before the contents are checked.
  */
 static enum code make_place(struct error *error)
 {
 	const struct platform_places *places = platform_places();
-	const char *const inside[] = {places->config, places->state_dir, places->run_dir};
 	char directory[TEXT_PATH_UNITS];
 	const char *advice;
 	(void)snprintf(directory, sizeof directory, "%s", places->config);
@@ -233,11 +234,55 @@ static enum code make_place(struct error *error)
 		code = account_check_owner(directory, error);
 	if (code == CODE_OK && platform_writers(directory, &advice) == WRITERS_ALL)
 		code = tighten(directory, error);
-	for (size_t i = 0; code == CODE_OK && i < sizeof inside / sizeof *inside; i++) {
-		code = account_check_owner(inside[i], error);
-		if (code == CODE_NOT_FOUND)
-			code = CODE_OK;
-	}
+	return code;
+}
+
+/* Who else may read or write the file is checked whenever it is read. */
+static enum code check_file(const char *path, struct error *error)
+{
+	char directory[FILE_PATH_BYTES];
+	file_directory_of(path, directory);
+	text_append(directory, sizeof directory, "\\"); /* "C:" alone is a working directory */
+	enum code code = directory_check(directory, error);
+	if (code != CODE_OK)
+		return code;
+	code = account_check_owner(path, error);
+	return code == CODE_NOT_FOUND ? CODE_OK : code;
+}
+
+static enum code check_places(const struct platform_places *places, struct error *error)
+{
+	char programs[FILE_PATH_BYTES];
+	wchar_t own[TEXT_PATH_UNITS];
+	if (!arguments_own_program(own) || !text_from_wide(own, programs, sizeof programs))
+		return error_set(error, CODE_TOO_LARGE, "the path of this program is too long");
+	strrchr(programs, '\\')[1] = '\0';
+	const char *const directories[] = {programs, places->state_dir, places->run_dir};
+	enum code code = check_file(places->config, error);
+	if (code == CODE_OK)
+		code = check_file(places->key, error);
+	for (size_t i = 0; code == CODE_OK && i < sizeof directories / sizeof *directories; i++)
+		code = directory_check_entries(directories[i], error);
+	return code;
+}
+
+/* Below the root of a drive it would inherit every user's right to change it. */
+enum code platform_install_directory(const char *path, struct error *error)
+{
+	static const char rights[] = "O:BAD:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FRFX;;;WD)";
+	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes};
+	wchar_t wide[TEXT_PATH_UNITS];
+	const bool is_made = text_to_wide(path, wide, TEXT_PATH_UNITS) &&
+	                     ConvertStringSecurityDescriptorToSecurityDescriptorA(
+				 rights, SDDL_REVISION_1, &attributes.lpSecurityDescriptor, NULL) &&
+	                     CreateDirectoryW(wide, &attributes);
+	const DWORD reason = GetLastError();
+	LocalFree(attributes.lpSecurityDescriptor);
+	if (!is_made && reason != ERROR_ALREADY_EXISTS)
+		return system_failure(error, reason, "%s: create", path);
+	const enum code code = directory_check_entries(path, error);
+	if (code != CODE_OK && is_made)
+		(void)RemoveDirectoryW(wide);
 	return code;
 }
 
@@ -275,6 +320,8 @@ enum code platform_install(struct installation *installation, struct error *erro
 	enum code code = open_manager(&service, SC_MANAGER_CREATE_SERVICE, what, error);
 	if (code == CODE_OK)
 		code = make_place(error);
+	if (code == CODE_OK)
+		code = check_places(&installation->places, error);
 	if (code == CODE_OK) {
 		const DWORD reason =
 		    enter(&service, line, installation->user != NULL ? account : NULL);

@@ -50,6 +50,7 @@ USES = [
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
     Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
+    Use("internal directory here", (REFUSED,)),
     Use("service install", (REFUSED,)), Use("service uninstall", (REFUSED,)),
     Use("web", (REFUSED,)),
     Use("internal unit status failoverd-none.service", (3, 4)),

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Reads the owners and access control lists along a path. Entries that deny are ignored, which can
+ * only refuse too much.
+ */
+#include "daemon/platform/windows/directory_check.h"
+
+#include <accctrl.h>
+#include <aclapi.h>
+#include <sddl.h>
+#include <stdio.h>
+#include <uv.h>
+#undef interface /* a macro of COM; the configuration has fields of that name */
+
+#include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
+
+enum {
+	CONTROLS = WRITE_DAC | WRITE_OWNER | FILE_DELETE_CHILD | GENERIC_ALL,
+	WRITES = FILE_WRITE_DATA | FILE_APPEND_DATA | GENERIC_WRITE,
+};
+
+static const char REMEDY[] = "use a place that only administrators can change";
+
+/* NT SERVICE\TrustedInstaller owns the system drive and Program Files. */
+static bool is_installer(PSID who)
+{
+	static const char text[] = "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464";
+	PSID installer = NULL;
+	const bool is_same = ConvertStringSidToSidA(text, &installer) && EqualSid(who, installer);
+	LocalFree(installer);
+	return is_same;
+}
+
+/* CREATOR OWNER stands for one who may add a file, which takes an entry of its own. */
+static bool may_change(PSID who)
+{
+	return account_is_trusted(who) || IsWellKnownSid(who, WinCreatorOwnerSid) ||
+	       is_installer(who) || account_is_of_service(who);
+}
+
+static bool is_harmful(const ACCESS_ALLOWED_ACE *entry, enum reliance reliance)
+{
+	static const DWORD harmful[] = {[RELIES_ON_ROOT] = CONTROLS,
+	                                [RELIES_ON_ANCESTOR] = CONTROLS | DELETE,
+	                                [RELIES_ON_CONTENT] = CONTROLS | DELETE | WRITES};
+	const BYTE type = entry->Header.AceType;
+	return (type == ACCESS_ALLOWED_ACE_TYPE || type == ACCESS_ALLOWED_CALLBACK_ACE_TYPE) &&
+	       (reliance == RELIES_ON_CONTENT ||
+	        (entry->Header.AceFlags & INHERIT_ONLY_ACE) == 0) &&
+	       (entry->Mask & harmful[reliance]) != 0;
+}
+
+enum code directory_check_rights(const char *path, PSECURITY_DESCRIPTOR rights,
+                                 enum reliance reliance, struct error *error)
+{
+	BOOL has_list = FALSE, is_default = FALSE;
+	PSID owner = NULL;
+	PACL list = NULL;
+	if (!GetSecurityDescriptorOwner(rights, &owner, &is_default) || owner == NULL ||
+	    !GetSecurityDescriptorDacl(rights, &has_list, &list, &is_default) || list == NULL)
+		return error_set(error, CODE_DENIED, "%s can be changed by everyone: %s", path,
+		                 REMEDY);
+	if (!may_change(owner))
+		return error_set(error, CODE_DENIED, "%s belongs to %s: %s", path,
+		                 account_name_of(owner).text, REMEDY);
+	for (DWORD i = 0; i < list->AceCount; i++) {
+		void *found = NULL;
+		if (!GetAce(list, i, &found))
+			return system_failure(error, GetLastError(), "%s: read its rights", path);
+		ACCESS_ALLOWED_ACE *entry = found;
+		if (is_harmful(entry, reliance) && !may_change(&entry->SidStart))
+			return error_set(error, CODE_DENIED, "%s can be changed by %s: %s", path,
+			                 account_name_of(&entry->SidStart).text, REMEDY);
+	}
+	return CODE_OK;
+}
+
+static HANDLE open_name(const wchar_t *path, DWORD flags)
+{
+	return CreateFileW(path, READ_CONTROL,
+	                   FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+	                   OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS | flags, NULL);
+}
+
+/* Of a link, checks the link itself: who may write to it can point it elsewhere. */
+static enum code check_name(const wchar_t *wide, enum reliance reliance, struct error *error)
+{
+	char path[TEXT_PATH_UNITS];
+	PSECURITY_DESCRIPTOR rights = NULL;
+	(void)text_from_wide(wide, path, sizeof path);
+	HANDLE file = open_name(wide, FILE_FLAG_OPEN_REPARSE_POINT);
+	if (file == INVALID_HANDLE_VALUE)
+		return system_failure(error, GetLastError(), "%s: read its rights", path);
+	const DWORD failed = GetSecurityInfo(file, SE_FILE_OBJECT,
+	                                     OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION,
+	                                     NULL, NULL, NULL, NULL, &rights);
+	CloseHandle(file);
+	if (failed != ERROR_SUCCESS)
+		return system_failure(error, failed, "%s: read its rights", path);
+	if ((GetFileAttributesW(wide) & FILE_ATTRIBUTE_REPARSE_POINT) != 0)
+		reliance = RELIES_ON_CONTENT;
+	const enum code code = directory_check_rights(path, rights, reliance, error);
+	LocalFree(rights);
+	return code;
+}
+
+/* The length of "C:\", and of the "\\?\" before a resolved path. */
+enum { ROOT_UNITS = 3, PREFIX_UNITS = 4 };
+
+static bool has_drive(const wchar_t *path)
+{
+	return path[0] != L'\0' && path[1] == L':' && path[2] == L'\\';
+}
+
+/* False: it is the root of its drive. */
+static bool go_up(wchar_t *path)
+{
+	if (path[ROOT_UNITS] == L'\0')
+		return false;
+	wchar_t *last = wcsrchr(path + ROOT_UNITS, L'\\');
+	*(last != NULL ? last : path + ROOT_UNITS) = L'\0';
+	return true;
+}
+
+/* Leaves a part of `path`. */
+static enum code check_upwards(wchar_t *path, struct error *error)
+{
+	enum code code = check_name(path, RELIES_ON_CONTENT, error);
+	while (code == CODE_OK && go_up(path))
+		code = check_name(
+		    path, path[ROOT_UNITS] == L'\0' ? RELIES_ON_ROOT : RELIES_ON_ANCESTOR, error);
+	return code;
+}
+
+/* Shortens `path` to the part that exists. False: that is not on a drive of this host. */
+static bool resolve(wchar_t *path, wchar_t resolved[TEXT_PATH_UNITS])
+{
+	while (GetFileAttributesW(path) == INVALID_FILE_ATTRIBUTES)
+		if ((GetLastError() != ERROR_FILE_NOT_FOUND &&
+		     GetLastError() != ERROR_PATH_NOT_FOUND) ||
+		    !go_up(path))
+			return false;
+	HANDLE file = open_name(path, 0);
+	if (file == INVALID_HANDLE_VALUE)
+		return false;
+	const DWORD length = GetFinalPathNameByHandleW(file, resolved, TEXT_PATH_UNITS, 0);
+	CloseHandle(file);
+	return length > PREFIX_UNITS && length < TEXT_PATH_UNITS &&
+	       has_drive(resolved + PREFIX_UNITS);
+}
+
+enum code directory_check(const char *path, struct error *error)
+{
+	wchar_t given[TEXT_PATH_UNITS], full[TEXT_PATH_UNITS] = L"", resolved[TEXT_PATH_UNITS];
+	if (!text_to_wide(path, given, TEXT_PATH_UNITS) ||
+	    GetFullPathNameW(given, TEXT_PATH_UNITS, full, NULL) >= TEXT_PATH_UNITS ||
+	    !has_drive(full) || !resolve(full, resolved))
+		return error_set(error, CODE_DENIED,
+		                 "%s cannot be opened on a drive of this host: %s", path, REMEDY);
+	const enum code code = check_upwards(full, error);
+	return code == CODE_OK ? check_upwards(resolved + PREFIX_UNITS, error) : code;
+}
+
+enum code directory_check_entries(const char *path, struct error *error)
+{
+	char below[TEXT_PATH_UNITS];
+	uv_fs_t listing;
+	uv_dirent_t entry;
+	enum code code = directory_check(path, error);
+	if (code != CODE_OK)
+		return code;
+	const int count = uv_fs_scandir(NULL, &listing, path, 0, NULL);
+	if (count < 0 && count != UV_ENOENT)
+		code = error_set(error, CODE_SYSTEM, "%s: %s", path, uv_strerror(count));
+	while (code == CODE_OK && uv_fs_scandir_next(&listing, &entry) == 0)
+		code = snprintf(below, sizeof below, "%s\\%s", path, entry.name) < (int)sizeof below
+		           ? directory_check(below, error)
+		           : error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
+	uv_fs_req_cleanup(&listing);
+	return code;
+}
