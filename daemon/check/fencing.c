@@ -21,6 +21,7 @@
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"
 #include "daemon/platform/gate.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 
 /* --- self-fencing: each probe describes its layer in `text`, or says why it is unavailable */
@@ -353,6 +354,15 @@ static void check_fabric(struct check *check, const struct config_fence *fence)
 	}
 }
 
+/* On Windows no console can run a program as another user, though the service may. */
+static bool is_left_to_service(const struct check *check, const struct config_fence *fence)
+{
+	return fence->user[0] != '\0' &&
+	       platform_check_right(0, RIGHT_USERS, NULL) == CODE_UNSUPPORTED &&
+	       (check->guard == 0 ||
+	        platform_check_right(check->guard, RIGHT_USERS, NULL) == CODE_OK);
+}
+
 void check_unfencing(struct check *check)
 {
 	const struct config *config = check->config;
@@ -375,6 +385,8 @@ void check_unfencing(struct check *check)
 		(void)snprintf(row, sizeof row, "fence %s", fence->name);
 		if (methods[i] == FENCE_FABRIC)
 			check_fabric(check, fence);
+		else if (methods[i] == FENCE_UNKNOWN && is_left_to_service(check, fence))
+			check_unknown(check, row, "%s", answer.result.text);
 		else if (methods[i] == FENCE_UNKNOWN && !answer.result.is_missing)
 			check_missing(check, row, "%s", answer.result.text);
 	}

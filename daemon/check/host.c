@@ -86,7 +86,9 @@ static void check_right(struct check *check, enum right right, enum need need)
 		check_ok(check, rows[right].name, "%s", rows[right].fine);
 		return;
 	}
-	if (error.code == CODE_SYSTEM) {
+	/* On Windows no console has that right, whatever the service will have. */
+	if (error.code == CODE_SYSTEM ||
+	    (right == RIGHT_USERS && error.code == CODE_UNSUPPORTED && check->guard == 0)) {
 		check_unknown(check, rows[right].name, "%s", error.text);
 		return;
 	}
@@ -122,6 +124,7 @@ void check_operators(struct check *check)
 void check_rights(struct check *check)
 {
 	struct needs needs = {0};
+	struct error error;
 
 	check_each_resource(check, add_needs, &needs);
 	for (enum right right = 0; right < RIGHTS; right++) {
@@ -130,6 +133,10 @@ void check_rights(struct check *check)
 		if (need != NEED_NONE)
 			check_right(check, right, need);
 	}
+	if (needs.has_any && !needs.has_user && check->guard != 0 &&
+	    platform_check_right(check->guard, RIGHT_USERS, &error) == CODE_UNSUPPORTED)
+		check_warning(check, "users",
+		              "programs run as the daemon, and can read its key: %s", error.text);
 }
 
 /* --- the sandbox of the unit: what the unit cannot see or do is missing, even for root */

@@ -71,7 +71,7 @@ enum code platform_secret_read(const char *path, char *secret, size_t size, size
                                struct error *error)
 {
 	size_t got = 0;
-	enum code code = platform_secret_bytes(path, secret, size, &got, error);
+	enum code code = platform_secret_bytes(path, SECRET_PASSWORD, secret, size, &got, error);
 	if (code == CODE_OK)
 		code = take_line(path, secret, size, got, length, error);
 	if (code != CODE_OK)

@@ -77,9 +77,12 @@ enum writers platform_writers(const char *path, const char **advice);
 enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
                                struct error *error);
 
+/* On Windows, the default account of the store may be allowed to read a password. */
+enum secret_kind { SECRET_KEY, SECRET_PASSWORD };
+
 /* Likewise, but the first `size` bytes, unchecked. */
-enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
-                                struct error *error);
+enum code platform_secret_bytes(const char *path, enum secret_kind kind, char *secret, size_t size,
+                                size_t *length, struct error *error);
 
 /* Lets a daemon that runs as another user read a secret that the administrator has just made.
  * CODE_OK even if that user does not exist yet. */

@@ -49,6 +49,9 @@ struct user {
 enum code platform_user(const char *name, struct user *user, struct error *error);
 /* The account for programs that have none of their own. Others use it, too, so it owns nothing. */
 const char *platform_common_account(void);
+/* The default accounts of fence agents ("": that of the daemon), and of the store of a witness. */
+const char *platform_fence_account(void);
+const char *platform_store_account(void);
 /* Whose rights this process has. */
 enum code platform_self(struct user *user, struct error *error);
 /* A user with fewer rights than this process who may write to the directory. CODE_NOT_FOUND: there

@@ -40,7 +40,11 @@ void account_fill(struct config *config)
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		if (config->members[i].type != WITNESS_HOST && config->members[i].user[0] == '\0')
 			(void)snprintf(config->members[i].user, sizeof config->members[i].user,
-			               "%s", platform_common_account());
+			               "%s", platform_store_account());
+	for (uint8_t i = 0; i < config->fence_count; i++)
+		if (config->fences[i].user[0] == '\0')
+			(void)snprintf(config->fences[i].user, sizeof config->fences[i].user, "%s",
+			               platform_fence_account());
 	for (uint8_t i = 0; i < config->match_count; i++)
 		if (config->matches[i].user[0] == '\0')
 			(void)snprintf(config->matches[i].user, sizeof config->matches[i].user,

@@ -87,7 +87,7 @@ enum code key_read(const char *path, struct secret_key *secret, struct public_ke
 {
 	char text[KEY_FILE_BYTES + 1];
 	size_t length = 0;
-	enum code code = platform_secret_bytes(path, text, sizeof text, &length, error);
+	enum code code = platform_secret_bytes(path, SECRET_KEY, text, sizeof text, &length, error);
 
 	if (code == CODE_NOT_FOUND)
 		return error_set(error, code,

@@ -226,6 +226,25 @@ function Test-KeyRights {
     'WRONG', "also $($others -join ', ')"
 }
 
+function Test-Directory {
+    $said = & "$PSScriptRoot\failoverd.exe" internal directory $PSScriptRoot 2>&1
+    if ($LASTEXITCODE -ne 0) { return 'WRONG', "$said" }
+    & "$PSScriptRoot\failoverd.exe" internal directory $env:ProgramData 2>&1 | Out-Null
+    if ($LASTEXITCODE -eq 0) { return 'WRONG', "$env:ProgramData is accepted, too" }
+    'OK', "$PSScriptRoot is accepted, $env:ProgramData is refused"
+}
+
+function Test-Accounts {
+    Get-LocalUser 'failoverd-services', 'failoverd-fence' -ErrorAction Stop | Out-Null
+    $running = Get-Process -IncludeUserName | Where-Object UserName -Like '*\failoverd-services'
+    if (-not $running) { return 'OPEN', 'move a role with type = process and no user to this host' }
+    'OK', "failoverd-services runs $($running.Name -join ', ')"
+}
+
+function Test-ProgramAccess {
+    'OPEN', 'by hand: let a script of a role read node.key and run failoverd status; both should fail'
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -246,6 +265,9 @@ $points = [ordered]@{
     'delayed start'                  = 'Test-DelayedStart'
     'rule of the firewall'           = 'Test-Firewall'
     'rights of the key'              = 'Test-KeyRights'
+    'rights of the directories'      = 'Test-Directory'
+    'accounts of programs'           = 'Test-Accounts'
+    'access of programs'             = 'Test-ProgramAccess'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {

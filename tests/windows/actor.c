@@ -64,6 +64,38 @@ static int echo(int count, wchar_t **words)
 	return 7;
 }
 
+static bool is_in(const char *group)
+{
+	PSID sid = NULL;
+	BOOL is_member = FALSE;
+	return ConvertStringSidToSidA(group, &sid) && CheckTokenMembership(NULL, sid, &is_member) &&
+	       is_member;
+}
+
+static bool may_impersonate(void)
+{
+	TOKEN_PRIVILEGES wanted = {1, {{.Attributes = SE_PRIVILEGE_ENABLED}}};
+	HANDLE token = NULL;
+	return !OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES, &token) ||
+	       !LookupPrivilegeValueA(NULL, "SeImpersonatePrivilege", &wanted.Privileges[0].Luid) ||
+	       !AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) ||
+	       GetLastError() != ERROR_NOT_ALL_ASSIGNED;
+}
+
+/* who FILE [sleep]: appends its account of fake_lsa.c, and what it has of the daemon's. */
+static int record_account(int count, wchar_t **words)
+{
+	FILE *file = count > 2 ? _wfopen(words[2], L"a") : NULL;
+	if (file == NULL)
+		return 2;
+	(void)fprintf(file, "%s%s%s%s%s%s\n", is_in("BA") ? "administrator" : "",
+	              is_in("S-1-2-0") ? "" : "services", is_in("IU") ? "" : "fence",
+	              is_in("AU") ? "" : "app", may_impersonate() ? " impersonates" : "",
+	              GetEnvironmentVariableA("OF_THE_DAEMON", NULL, 0) > 0 ? " inherits" : "");
+	(void)fclose(file);
+	return count > 3 && wcscmp(words[3], L"sleep") == 0 ? sleep_on(count, words) : 0;
+}
+
 /* --- a service */
 
 struct service {
@@ -199,7 +231,7 @@ int wmain(int count, wchar_t **words)
 	} acts[] = {
 	    {L"say", say},           {L"words", print_words}, {L"sleep", sleep_on},
 	    {L"leave", leave_child}, {L"echo", echo},         {L"service", run_service},
-	    {L"beacon", run_beacon}, {L"member", run_member},
+	    {L"beacon", run_beacon}, {L"member", run_member}, {L"who", record_account},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

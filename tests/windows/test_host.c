@@ -76,6 +76,17 @@ START_TEST(a_witness_on_a_share_has_the_rights_of_its_directory)
 }
 END_TEST
 
+START_TEST(the_store_may_know_a_password_but_not_the_key)
+{
+	struct user store, other;
+	ck_assert_int_eq(platform_user(platform_store_account(), &store, NULL), CODE_OK);
+	ck_assert_int_eq(platform_user("LocalService", &other, NULL), CODE_OK);
+	ck_assert(account_may_know(account_sid(&store), SECRET_PASSWORD));
+	ck_assert(!account_may_know(account_sid(&store), SECRET_KEY));
+	ck_assert(!account_may_know(account_sid(&other), SECRET_PASSWORD));
+}
+END_TEST
+
 #define INSTALLER "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464"
 
 /* The first three are like those of Program Files, ProgramData and the root of a data drive. */
@@ -159,9 +170,9 @@ START_TEST(a_dot_stands_for_this_host_in_the_name_of_an_account)
 	struct user self, user;
 	ck_assert_int_eq(platform_self(&self, NULL), CODE_OK);
 	(void)snprintf(name, sizeof name, ".\\%s", self.name);
-	ck_assert_int_eq(platform_user(name, &user, NULL), CODE_OK);
+	ck_assert_int_eq(account_look_up(name, &user, NULL), CODE_OK);
 	ck_assert_mem_eq(self.identity, user.identity, sizeof self.identity);
-	ck_assert_int_eq(platform_user(PLATFORM_READERS, &user, NULL), CODE_NOT_FOUND);
+	ck_assert_int_eq(account_look_up(PLATFORM_READERS, &user, NULL), CODE_NOT_FOUND);
 }
 END_TEST
 
@@ -173,6 +184,7 @@ int main(void)
 	    a_witness_on_a_share_has_the_rights_of_its_directory,
 	    a_file_that_somebody_has_open_for_a_moment_is_replaced,
 	    a_directory_is_relied_on_as_far_as_others_cannot_change_it,
+	    the_store_may_know_a_password_but_not_the_key,
 	    a_device_is_no_file,
 	    a_dot_stands_for_this_host_in_the_name_of_an_account,
 	};

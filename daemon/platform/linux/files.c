@@ -378,9 +378,10 @@ static enum code read_bytes(const char *path, int fd, char *secret, size_t size,
 	return CODE_OK;
 }
 
-enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
-                                struct error *error)
+enum code platform_secret_bytes(const char *path, enum secret_kind kind, char *secret, size_t size,
+                                size_t *length, struct error *error)
 {
+	(void)kind;
 	/* Do not wait for a writer if this is a pipe. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	if (fd < 0) {

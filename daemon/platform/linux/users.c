@@ -71,6 +71,16 @@ const char *platform_common_account(void)
 	return "failoverd-services";
 }
 
+const char *platform_fence_account(void)
+{
+	return "";
+}
+
+const char *platform_store_account(void)
+{
+	return platform_common_account();
+}
+
 enum code platform_user(const char *name, struct user *user, struct error *error)
 {
 	struct passwd entry, *found = NULL;

@@ -14,6 +14,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/logon.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -395,6 +396,7 @@ struct start {
 	wchar_t *environment;
 	HANDLE input, output; /* of the child */
 	struct keepers keepers;
+	struct logon logon;
 };
 
 static bool is_own(const struct child_options *options)
@@ -461,9 +463,16 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 		                              options->secret_files, error);
 	if (code != CODE_OK)
 		return code;
-	if (is_own(options))
+	if (!logon_of(options->user, &start->logon))
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "cannot run %s as user %s: only a service that runs as "
+		                 "LocalSystem can log other users on",
+		                 options->command->words, options->user->name);
+	/* These handles give all power over worker and guard. */
+	if (is_own(options) && start->logon.token == NULL)
 		(void)keepers_open(&start->keepers);
-	start->environment = arguments_environment(start->variables.words, start->keepers.variable);
+	start->environment = arguments_environment(start->logon.environment, start->variables.words,
+	                                           start->keepers.variable);
 	if (start->environment == NULL)
 		return error_set(error, CODE_INVALID, "cannot run %s: its environment is not UTF-8",
 		                 options->command->words);
@@ -495,6 +504,7 @@ static enum code create(struct start *start, struct child *child,
 	    .flags = CREATE_SUSPENDED | console | NORMAL_PRIORITY_CLASS,
 	    .standard = {start->input, start->output, start->output},
 	    .job = child->job,
+	    .token = start->logon.token,
 	};
 	PROCESS_INFORMATION made;
 	for (int i = 0; i < KEEPERS && start->keepers.processes[i] != NULL; i++)
@@ -525,18 +535,6 @@ static void clean_up(struct start *start)
 	free(start);
 }
 
-/* Another user's programs would need a password, or a right that few services have. */
-static enum code check_user(const struct child_options *options, struct error *error)
-{
-	if (options->user == NULL)
-		return CODE_OK;
-	return error_set(
-	    error, CODE_UNSUPPORTED,
-	    "cannot run %s as user %s: on Windows programs run as the user of the daemon; "
-	    "leave `user` out, or make it a service and set type = service",
-	    options->command->words, options->user->name);
-}
-
 enum code platform_child_start(struct child **child, uv_loop_t *loop,
                                const struct child_options *options,
                                const struct child_events *events, struct error *error)
@@ -544,9 +542,6 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	assert(options->command->word_count > 0);
 	assert(options->input_length <= CHILD_INPUT_BYTES);
 	assert(options->input == NULL || !options->listens);
-	enum code code = check_user(options, error);
-	if (code != CODE_OK)
-		return code;
 	struct child *made = child_new(events);
 	struct start *start = calloc(1, sizeof *start);
 	if (made == NULL || start == NULL) {
@@ -555,7 +550,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
 	start->input = start->output = INVALID_HANDLE_VALUE;
-	code = prepare(start, made, loop, options, error);
+	enum code code = prepare(start, made, loop, options, error);
 	if (code == CODE_OK)
 		code = create(start, made, options, error);
 	if (code == CODE_OK)

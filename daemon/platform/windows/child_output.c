@@ -70,8 +70,9 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 	    PIPE_TYPE_BYTE | PIPE_REJECT_REMOTE_CLIENTS, 1, 0, WAITING_BYTES, 0, NULL);
 	if (*reader == INVALID_HANDLE_VALUE)
 		return false;
+	/* The child gets the reading end too, and must not act in our name through it. */
 	*writer = CreateFileW(name, GENERIC_WRITE | FILE_READ_ATTRIBUTES, 0, &inherited,
-	                      OPEN_EXISTING, 0, NULL);
+	                      OPEN_EXISTING, SECURITY_SQOS_PRESENT | SECURITY_ANONYMOUS, NULL);
 	if (*writer != INVALID_HANDLE_VALUE)
 		return true;
 	CloseHandle(*reader);

@@ -286,20 +286,20 @@ static enum code refuse(const char *path, PSID who, const char *what, struct err
 	                 path, account_name_of(who).text, what, path);
 }
 
-static enum code judge_list(const char *path, PACL list, struct error *error)
+static enum code judge_list(const char *path, enum secret_kind kind, PACL list, struct error *error)
 {
 	if (list == NULL)
 		return error_set(error, CODE_DENIED, "%s: everyone can read and replace it", path);
 	for (DWORD i = 0; i < list->AceCount; i++) {
 		void *entry = NULL;
 		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;
-		if (who != NULL && !account_is_trusted(who))
+		if (who != NULL && !account_may_know(who, kind))
 			return refuse(path, who, "can read or replace", error);
 	}
 	return CODE_OK;
 }
 
-static enum code judge(const char *path, HANDLE file, struct error *error)
+static enum code judge(const char *path, enum secret_kind kind, HANDLE file, struct error *error)
 {
 	PSECURITY_DESCRIPTOR facts = NULL;
 	PSID owner = NULL;
@@ -312,7 +312,7 @@ static enum code judge(const char *path, HANDLE file, struct error *error)
 	if (failed != ERROR_SUCCESS)
 		return system_failure(error, failed, "%s: who may read it", path);
 	const enum code code = account_is_trusted(owner)
-	                           ? judge_list(path, list, error)
+	                           ? judge_list(path, kind, list, error)
 	                           : refuse(path, owner, "owns the file and can replace", error);
 	LocalFree(facts);
 	return code;
@@ -335,7 +335,7 @@ enum code platform_check_secret(const char *path, struct error *error)
 	enum code code = open_secret(path, &file, error);
 	if (code != CODE_OK)
 		return code;
-	code = judge(path, file, error);
+	code = judge(path, SECRET_KEY, file, error);
 	CloseHandle(file);
 	return code;
 }
@@ -355,14 +355,14 @@ static enum code read_bytes(const char *path, HANDLE file, char *secret, size_t 
 	return CODE_OK;
 }
 
-enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
-                                struct error *error)
+enum code platform_secret_bytes(const char *path, enum secret_kind kind, char *secret, size_t size,
+                                size_t *length, struct error *error)
 {
 	HANDLE file;
 	enum code code = open_secret(path, &file, error);
 	if (code != CODE_OK)
 		return code;
-	code = judge(path, file, error);
+	code = judge(path, kind, file, error);
 	if (code == CODE_OK)
 		code = read_bytes(path, file, secret, size, length, error);
 	CloseHandle(file);
@@ -402,10 +402,17 @@ static HANDLE open_file(const char *path, DWORD disposition)
 		SetLastError(ERROR_FILENAME_EXCED_RANGE);
 		return INVALID_HANDLE_VALUE;
 	}
-	return CreateFileW(wide, GENERIC_READ | GENERIC_WRITE,
-	                   FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
-	                   disposition, FILE_ATTRIBUTE_TEMPORARY | FILE_FLAG_OPEN_REPARSE_POINT,
-	                   NULL);
+	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes};
+	if (!rights_for(wide, 0600, false, &attributes.lpSecurityDescriptor))
+		return INVALID_HANDLE_VALUE;
+	HANDLE file =
+	    CreateFileW(wide, GENERIC_READ | GENERIC_WRITE,
+	                FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, &attributes,
+	                disposition, FILE_ATTRIBUTE_TEMPORARY | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	const DWORD reason = GetLastError();
+	LocalFree(attributes.lpSecurityDescriptor);
+	SetLastError(reason);
+	return file;
 }
 
 static bool is_link(HANDLE file)

@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "daemon/platform/gate.h"
+#include "daemon/platform/windows/lsa.h"
 #include "daemon/platform/windows/network.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
@@ -50,10 +51,11 @@ static enum code check_right(HANDLE process, enum right right, struct error *err
 	case RIGHT_URGENCY:
 		return CODE_OK; /* every process may have what platform_hold_processor asks for */
 	case RIGHT_USERS:
-		return error_set(
-		    error, CODE_UNSUPPORTED,
-		    "Windows runs programs as other users only with their passwords: make it a "
-		    "service with that user, and the resource `type = service`");
+		return lsa_trusts(process)
+		           ? CODE_OK
+		           : error_set(
+				 error, CODE_UNSUPPORTED,
+				 "only a service that runs as LocalSystem can log other users on");
 	case RIGHT_REBOOT:
 		return privilege_has(process, SE_SHUTDOWN_NAME)
 		           ? CODE_OK

@@ -20,6 +20,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/directory_check.h"
 #include "daemon/platform/windows/host_log.h"
+#include "daemon/platform/windows/logon.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -112,7 +113,8 @@ bool account_is_of_service(void *sid)
 		return false;
 	/* The manager writes this host as a dot, which others do not know. */
 	const char *account = strncmp(name, ".\\", 2) == 0 ? name + 2 : name;
-	return platform_user(account, &user, NULL) == CODE_OK && EqualSid(sid, account_sid(&user));
+	return account_look_up(account, &user, NULL) == CODE_OK &&
+	       EqualSid(sid, account_sid(&user));
 }
 
 /* Installing. */
@@ -194,6 +196,8 @@ static void set_options(struct installation *installation, SC_HANDLE service)
 			lack(installation, options[i].name);
 	if (!event_log_add_source())
 		lack(installation, "texts in the Event Log");
+	if (!logon_add_accounts())
+		lack(installation, "accounts for its programs");
 }
 
 /* What inherits its rights from the directory follows. */

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Queries of `check`, made with this process's rights: a Windows process cannot give up its user.
+ * Queries of `check`, made by impersonating a user where this process has logged it on.
  */
+#include <stdlib.h>
 #include <string.h>
+#include <winsock2.h>
 #include <windows.h>
 
 #include "daemon/platform/run_as.h"
+#include "daemon/platform/windows/logon.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
@@ -20,10 +23,15 @@ enum code platform_become_daemon(int64_t guard, struct error *text)
 
 bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size)
 {
+	struct logon logon;
 	(void)size;
-	if (user == NULL)
-		ask(data);
-	return user == NULL;
+	if (!logon_of(user, &logon) ||
+	    (logon.token != NULL && !ImpersonateLoggedOnUser(logon.token)))
+		return false;
+	ask(data);
+	if (logon.token != NULL && !RevertToSelf())
+		abort();
+	return true;
 }
 
 enum privilege platform_privilege_of(const char *path)
@@ -32,28 +40,36 @@ enum privilege platform_privilege_of(const char *path)
 	return PRIVILEGE_NONE;
 }
 
-/* By opening it for that, which changes nothing. */
+struct attempt {
+	wchar_t path[TEXT_PATH_UNITS];
+	DWORD access, reason;
+};
+
+/* Opening it changes nothing. The flag is needed for directories. */
+static void try_use(void *data)
+{
+	struct attempt *attempt = data;
+	HANDLE file = CreateFileW(attempt->path, attempt->access,
+	                          FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+	                          OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS, NULL);
+	attempt->reason = file != INVALID_HANDLE_VALUE ? ERROR_SUCCESS : GetLastError();
+	if (file != INVALID_HANDLE_VALUE)
+		CloseHandle(file);
+}
+
 enum code platform_may_use(const struct user *user, const char *path, enum use use,
                            struct error *error)
 {
-	wchar_t wide[TEXT_PATH_UNITS];
-	const DWORD access = ((use & USE_EXECUTE) != 0 ? FILE_EXECUTE : 0U) |
-	                     ((use & USE_WRITE) != 0 ? FILE_WRITE_DATA : 0U) |
-	                     ((use & USE_READ) != 0 ? FILE_READ_DATA : 0U);
-	(void)user; /* its password would be needed */
-	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+	struct attempt attempt = {.access = ((use & USE_EXECUTE) != 0 ? FILE_EXECUTE : 0U) |
+	                                    ((use & USE_WRITE) != 0 ? FILE_WRITE_DATA : 0U) |
+	                                    ((use & USE_READ) != 0 ? FILE_READ_DATA : 0U)};
+	if (!text_to_wide(path, attempt.path, TEXT_PATH_UNITS))
 		return error_set(error, CODE_NOT_FOUND, "the path is too long");
-	/* The last is needed for directories. */
-	HANDLE file =
-	    CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
-	                OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS, NULL);
-	const DWORD reason = GetLastError();
-	if (file != INVALID_HANDLE_VALUE) {
-		CloseHandle(file);
-		return CODE_OK;
-	}
+	if (!platform_as_user(user, try_use, &attempt, sizeof attempt))
+		try_use(&attempt);
+	const DWORD reason = attempt.reason;
 	/* A program that runs is open, and cannot be written to. */
-	if (reason == ERROR_SHARING_VIOLATION)
+	if (reason == ERROR_SUCCESS || reason == ERROR_SHARING_VIOLATION)
 		return CODE_OK;
 	return error_set(error,
 	                 reason == ERROR_FILE_NOT_FOUND || reason == ERROR_PATH_NOT_FOUND

@@ -305,7 +305,7 @@ struct access {
 static enum code take_group(const char *name, char **sid, struct error *error)
 {
 	struct user group;
-	const enum code code = platform_user(name, &group, error);
+	const enum code code = account_look_up(name, &group, error);
 	if (code == CODE_NOT_FOUND)
 		return error_set(error, code, "group %s does not exist on this host", name);
 	if (code == CODE_OK && !ConvertSidToStringSidA(account_sid(&group), sid))

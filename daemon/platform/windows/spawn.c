@@ -227,6 +227,15 @@ static void insert(wchar_t *block, const wchar_t *word)
 	memcpy(at, word, length * sizeof *at);
 }
 
+static wchar_t *copy_block(const wchar_t *from, size_t more)
+{
+	const size_t size = size_of_block(from) + 1;
+	wchar_t *block = calloc(size + more, sizeof *block);
+	if (block != NULL)
+		memcpy(block, from, size * sizeof *block);
+	return block;
+}
+
 /* Our environment without the variables that only guard and worker understand. Having Windows build
  * the user's afresh takes about ten milliseconds. */
 static wchar_t *copy_own(size_t more)
@@ -234,10 +243,8 @@ static wchar_t *copy_own(size_t more)
 	wchar_t *own = GetEnvironmentStringsW();
 	if (own == NULL)
 		return NULL;
-	const size_t size = size_of_block(own) + 1;
-	wchar_t *block = calloc(size + more, sizeof *block);
+	wchar_t *block = copy_block(own, more);
 	if (block != NULL) {
-		memcpy(block, own, size * sizeof *block);
 		remove_name(block, GUARD_CHANNEL_NAME);
 		remove_name(block, GUARD_MANAGED_NAME);
 	}
@@ -260,12 +267,13 @@ static bool put_words(wchar_t *block, const char *const *words, wchar_t *room, s
 	return true;
 }
 
-wchar_t *arguments_environment(const char *const *words, const wchar_t *more)
+wchar_t *arguments_environment(const wchar_t *base, const char *const *words, const wchar_t *more)
 {
 	size_t size = 1 + wcslen(more) + 1;
 	for (size_t i = 0; words[i] != NULL; i++)
 		size += strlen(words[i]) + 1;
-	wchar_t *block = copy_own(size), *room = calloc(size, sizeof *room);
+	wchar_t *block = base != NULL ? copy_block(base, size) : copy_own(size);
+	wchar_t *room = calloc(size, sizeof *room);
 	if (block == NULL || room == NULL || !put_words(block, words, room, size)) {
 		free(block);
 		block = NULL;
@@ -315,13 +323,28 @@ static LPPROC_THREAD_ATTRIBUTE_LIST make_attributes(void)
 	return made;
 }
 
+static bool create_as(const struct launch *launch, STARTUPINFOW *startup, PROCESS_INFORMATION *made)
+{
+	const DWORD flags =
+	    launch->flags | CREATE_UNICODE_ENVIRONMENT | EXTENDED_STARTUPINFO_PRESENT;
+	void *environment = (void *)(ULONG_PTR)launch->environment;
+	if (launch->token == NULL)
+		return CreateProcessW(launch->program, launch->line, NULL, NULL, TRUE, flags,
+		                      environment, launch->directory, startup, made);
+	return CreateProcessAsUserW(launch->token, launch->program, launch->line, NULL, NULL, TRUE,
+	                            flags, environment, launch->directory, startup, made);
+}
+
 static bool create(const struct launch *launch, LPPROC_THREAD_ATTRIBUTE_LIST attributes,
                    PROCESS_INFORMATION *made)
 {
 	HANDLE inherited[INHERITED_MAX], job = launch->job;
 	const SIZE_T size = list_inherited(launch, inherited) * sizeof inherited[0];
+	/* Another user has no access to our desktop. This name gives it that of its logon. */
+	wchar_t desktop[] = L"";
 	STARTUPINFOEXW startup = {
 	    .StartupInfo = {.cb = sizeof startup,
+	                    .lpDesktop = launch->token != NULL ? desktop : NULL,
 	                    .dwFlags = STARTF_USESTDHANDLES,
 	                    .hStdInput = launch->standard[0],
 	                    .hStdOutput = launch->standard[1],
@@ -333,11 +356,7 @@ static bool create(const struct launch *launch, LPPROC_THREAD_ATTRIBUTE_LIST att
 	       (job == NULL ||
 	        UpdateProcThreadAttribute(attributes, 0, PROC_THREAD_ATTRIBUTE_JOB_LIST, &job,
 	                                  sizeof job, NULL, NULL)) &&
-	       CreateProcessW(launch->program, launch->line, NULL, NULL, TRUE,
-	                      launch->flags | CREATE_UNICODE_ENVIRONMENT |
-	                          EXTENDED_STARTUPINFO_PRESENT,
-	                      (void *)(ULONG_PTR)launch->environment, launch->directory,
-	                      &startup.StartupInfo, made);
+	       create_as(launch, &startup.StartupInfo, made);
 }
 
 bool launch_process(const struct launch *launch, PROCESS_INFORMATION *made)

@@ -36,9 +36,10 @@ bool arguments_join(const char *const *words, wchar_t line[ARGUMENTS_UNITS]);
 /* The file that this process runs, even after it was renamed for an upgrade. */
 bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS]);
 
-/* Our environment, overridden by `words` ("NAME=value", NULL-terminated) and by `more` (likewise,
- * "": nothing). The caller frees it. NULL: out of memory, or a word is not UTF-8. */
-wchar_t *arguments_environment(const char *const *words, const wchar_t *more);
+/* `base` (NULL: our environment), overridden by `words` ("NAME=value", NULL-terminated) and by
+ * `more` (likewise, "": nothing). The caller frees it. NULL: out of memory, or a word is not
+ * UTF-8. */
+wchar_t *arguments_environment(const wchar_t *base, const char *const *words, const wchar_t *more);
 
 /* Whether arguments_of gives a file with this name to cmd.exe or to PowerShell. */
 bool arguments_is_script(const char *path);
@@ -60,6 +61,7 @@ struct launch {
 	/* It begins in this job, so that a process that dies now cannot leave it outside; NULL: in
 	 * none. */
 	HANDLE job;
+	HANDLE token; /* of its user; NULL: that of this process */
 };
 
 /* Sets `standard` to copies of what this process has, for launch_end to close. */

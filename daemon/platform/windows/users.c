@@ -87,6 +87,11 @@ static bool is_own(PSID sid, TOKEN_INFORMATION_CLASS what)
 	return own_sid(what, &self) && EqualSid(sid, account_sid(&self));
 }
 
+bool account_is_self(void *sid)
+{
+	return is_own(sid, TokenUser);
+}
+
 static bool is_well_known(PSID sid, WELL_KNOWN_SID_TYPE type)
 {
 	return IsWellKnownSid(sid, type) != 0;
@@ -117,6 +122,13 @@ bool account_is_trusted(void *sid)
 	return is_well_known(sid, WinLocalSystemSid) ||
 	       is_well_known(sid, WinBuiltinAdministratorsSid) || is_daemon(sid) ||
 	       is_own(sid, TokenUser) || is_own(sid, TokenOwner);
+}
+
+/* The store reads its password as NetworkService, and `check` the same file as an administrator. */
+bool account_may_know(void *sid, enum secret_kind kind)
+{
+	return account_is_trusted(sid) ||
+	       (kind == SECRET_PASSWORD && is_well_known(sid, WinNetworkServiceSid));
 }
 
 /* Entries of other kinds than this deny, or only log. */
@@ -175,12 +187,6 @@ enum code platform_self(struct user *user, struct error *error)
 	return CODE_OK;
 }
 
-/* Every Windows has it, and it has few rights. */
-const char *platform_common_account(void)
-{
-	return "LocalService";
-}
-
 /* The lookup does not know that ".\NAME" is an account of this host. */
 static bool spell_out(const char *name, wchar_t wide[ACCOUNT_CHARACTERS])
 {
@@ -191,7 +197,7 @@ static bool spell_out(const char *name, wchar_t wide[ACCOUNT_CHARACTERS])
 	       text_to_wide(name + 1, wide + length, ACCOUNT_CHARACTERS - length);
 }
 
-enum code platform_user(const char *name, struct user *user, struct error *error)
+enum code account_look_up(const char *name, struct user *user, struct error *error)
 {
 	wchar_t wide[ACCOUNT_CHARACTERS], domain[ACCOUNT_CHARACTERS];
 	DWORD sid_size = sizeof user->identity, domain_size = ACCOUNT_CHARACTERS;

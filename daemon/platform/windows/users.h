@@ -10,10 +10,18 @@
 #include <winsock2.h>
 #include <windows.h>
 
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 
 /* The SID of the user; borrowed from `user`. */
 void *account_sid(const struct user *user);
+
+/* Sets only the identity, of any user or group. May wait for a domain controller, unless the name
+ * begins with ".\". CODE_NOT_FOUND. */
+enum code account_look_up(const char *name, struct user *user, struct error *error);
+
+/* Whether it is the user of this process. */
+bool account_is_self(void *sid);
 
 /* The SID of "NT SERVICE\failoverd" in text. Windows derives it from the name, so it is the same on
  * every host; the service has it whatever user it runs as. */
@@ -22,6 +30,9 @@ extern const char ACCOUNT_DAEMON[];
 /* Whether it is SYSTEM, the group Administrators, the service, or the user of this process: all of
  * them can read and change the files of the daemon anyway. */
 bool account_is_trusted(void *sid);
+
+/* Whether the file of a secret may grant it access. */
+bool account_may_know(void *sid, enum secret_kind kind);
 
 /* CODE_DENIED: the file or directory belongs to another user, who can grant themselves any right.
  * CODE_NOT_FOUND. */

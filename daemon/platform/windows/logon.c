@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keeps a token and an environment for each account. A struct user is copied and never closed, so
+ * they belong to the process.
+ */
+#include "daemon/platform/windows/logon.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/platform/windows/lsa.h"
+#include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
+
+enum { LOGONS_MAX = 256 };
+
+const char *platform_common_account(void)
+{
+	return "failoverd-services";
+}
+
+const char *platform_fence_account(void)
+{
+	return "failoverd-fence";
+}
+
+/* A share knows it as the computer; a local account would have no access to one. */
+const char *platform_store_account(void)
+{
+	return "NetworkService";
+}
+
+bool logon_add_accounts(void)
+{
+	return lsa_add(platform_common_account()) && lsa_add(platform_fence_account());
+}
+
+struct logons {
+	SRWLOCK lock; /* never held across a call that blocks */
+	unsigned count;
+	struct {
+		DWORD sid[SECURITY_MAX_SID_SIZE / sizeof(DWORD)];
+		struct logon logon;
+	} each[LOGONS_MAX];
+};
+
+static struct logons *logons_lock(void)
+{
+	static struct logons logons = {.lock = SRWLOCK_INIT};
+	AcquireSRWLockExclusive(&logons.lock);
+	return &logons;
+}
+
+bool logon_of(const struct user *user, struct logon *logon)
+{
+	*logon = (struct logon){0};
+	if (user == NULL || account_is_self(account_sid(user)))
+		return true;
+	struct logons *logons = logons_lock();
+	for (unsigned i = 0; i < logons->count && logon->token == NULL; i++)
+		if (EqualSid(logons->each[i].sid, account_sid(user)))
+			*logon = logons->each[i].logon;
+	ReleaseSRWLockExclusive(&logons->lock);
+	return logon->token != NULL;
+}
+
+static bool keep(const struct user *user, struct logon logon)
+{
+	struct logons *logons = logons_lock();
+	const bool has_room = logons->count < LOGONS_MAX;
+	if (has_room) {
+		memcpy(logons->each[logons->count].sid, user->identity, sizeof logons->each->sid);
+		logons->each[logons->count++].logon = logon;
+	}
+	ReleaseSRWLockExclusive(&logons->lock);
+	return has_room;
+}
+
+/* Services have these by default, and with either a program can act as another account. */
+static DWORD drop_privileges(HANDLE full, HANDLE *token)
+{
+	LUID_AND_ATTRIBUTES dropped[2] = {0};
+	const bool is_done =
+	    LookupPrivilegeValueA(NULL, SE_IMPERSONATE_NAME, &dropped[0].Luid) &&
+	    LookupPrivilegeValueA(NULL, SE_ASSIGNPRIMARYTOKEN_NAME, &dropped[1].Luid) &&
+	    CreateRestrictedToken(full, 0, 0, NULL, 2, dropped, 0, NULL, token);
+	return is_done ? ERROR_SUCCESS : GetLastError();
+}
+
+static DWORD keep_with_environment(const struct user *user, HANDLE token)
+{
+	typedef BOOL(WINAPI * create_block)(void **block, HANDLE token, BOOL inherits);
+	typedef BOOL(WINAPI * destroy_block)(void *block);
+	const create_block create =
+	    (create_block)system_function("userenv.dll", "CreateEnvironmentBlock");
+	const destroy_block destroy =
+	    (destroy_block)system_function("userenv.dll", "DestroyEnvironmentBlock");
+	void *environment = NULL;
+	if (create == NULL || destroy == NULL || !create(&environment, token, FALSE))
+		return ERROR_BAD_ENVIRONMENT;
+	if (keep(user, (struct logon){token, environment}))
+		return ERROR_SUCCESS;
+	(void)destroy(environment);
+	return ERROR_TOO_MANY_NAMES;
+}
+
+static enum code log_on(const struct user *user, struct error *error)
+{
+	HANDLE full = NULL, token = NULL;
+	DWORD reason = lsa_log_on(user->name, &full);
+	if (reason == ERROR_SUCCESS) {
+		reason = drop_privileges(full, &token);
+		CloseHandle(full);
+	}
+	if (reason == ERROR_SUCCESS)
+		reason = keep_with_environment(user, token);
+	if (reason == ERROR_SUCCESS)
+		return CODE_OK;
+	if (token != NULL)
+		CloseHandle(token);
+	return error_set(error, CODE_DENIED, "cannot log on user %s: %s", user->name,
+	                 reason == ERROR_LOGON_TYPE_NOT_GRANTED
+	                     ? "give it the right \"Log on as a batch job\""
+	                     : text_reason(reason).text);
+}
+
+/* One configuration serves all systems, so "root" names the user of the daemon. */
+enum code platform_user(const char *name, struct user *user, struct error *error)
+{
+	struct logon logon;
+	const enum code code =
+	    strcmp(name, "root") == 0 ? platform_self(user, error) : lsa_find(name, user, error);
+	if (code == CODE_NOT_FOUND && (strcmp(name, platform_common_account()) == 0 ||
+	                               strcmp(name, platform_fence_account()) == 0))
+		return error_set(
+		    error, CODE_DENIED,
+		    "user %s does not exist on this host: `failoverd service install` creates it",
+		    name);
+	if (code != CODE_OK)
+		return code;
+	(void)snprintf(user->name, sizeof user->name, "%s", name);
+	return logon_of(user, &logon) || !lsa_trusts(GetCurrentProcess()) ? CODE_OK
+	                                                                  : log_on(user, error);
+}

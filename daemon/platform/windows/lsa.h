@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What only the Local Security Authority can do: make local accounts, and log them on. Wine has a
+ * single user, so tests link a fake instead of lsa.c. Accounts are local ones, LocalService and
+ * NetworkService, so no domain controller is waited for.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <winsock2.h>
+#include <windows.h>
+
+#include "daemon/platform/platform.h"
+
+/* Whether the process may log accounts on without their passwords: it runs as SYSTEM. */
+bool lsa_trusts(HANDLE process);
+
+/* The rest blocks. */
+
+/* Sets only the identity of `user`. CODE_NOT_FOUND. */
+enum code lsa_find(const char *name, struct user *user, struct error *error);
+/* A primary token, which the caller closes. Returns an error number of Windows. */
+DWORD lsa_log_on(const char *name, HANDLE *token);
+/* Makes the account if it is missing, with a password that nobody knows, and allows lsa_log_on. */
+bool lsa_add(const char *name);
