@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "config/address.h"
+#include "proto/base/error.h"
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/wire/auth.h"

@@ -47,7 +47,7 @@ struct instant member_deadline(const struct member *m);
 
 /*
  * Makes the next page of the heartbeat that is due; false: all pages are made. `now` is read from
- * the lease clock by the caller right before, for it dates every vote that answers this page.
+ * the lease clock before the first page is sent, for it dates every vote that answers it.
  */
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 

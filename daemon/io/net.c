@@ -16,8 +16,6 @@
 #include "daemon/base/endpoint.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sockets.h"
-#include "proto/wire/auth.h"
-#include "proto/wire/wire.h"
 
 enum {
 	/* libuv reserves this much for each datagram of a batch; only what arrives is touched. */
@@ -26,9 +24,9 @@ enum {
 	SOCKETS_MAX = PATHS_MAX * MEMBERS_MAX,
 };
 
-/* The first bytes of every datagram of this protocol, of any version: see wire.h, question.h. */
+/* The first bytes of every datagram of this protocol, of any version: see envelope.h. */
 static const struct datagram_match match_magic = {
-    .offset = 0, .length = 3, .bytes = {'F', 'O', 'V'}};
+    .offset = 0, .length = 4, .bytes = {'F', 'O', 'V', 'D'}};
 
 struct net_socket {
 	struct net *net; /* the owner */
@@ -276,30 +274,35 @@ static void keep_receiving(struct net *net)
 			(void)platform_udp_read(&net->sockets[path].reader);
 }
 
-void net_send(struct net *net, uint8_t *datagram, size_t body_length,
-              struct session_keys pairs[MEMBERS_MAX])
+static void send_on_all_paths(struct net *net, struct net_peer *peer, uint8_t *datagram,
+                              size_t length)
+{
+	const uv_buf_t buffer = uv_buf_init((char *)datagram, (unsigned)length);
+
+	for (uint8_t path = 0; path < peer->path_count; path++) {
+		int sent = uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
+		                           (const struct sockaddr *)&peer->addresses[path]);
+
+		if (sent < 0) {
+			peer->errors[path]++;
+			peer->last_error[path] = sent;
+		}
+	}
+}
+
+void net_send(struct net *net, const struct statement *statement, const struct admission *admission)
 {
 	const struct instant now = platform_now();
+	uint8_t datagram[DATAGRAM_BYTES];
 
 	keep_receiving(net);
 	for (uint8_t i = 0; i < net->config->setup.member_count; i++) {
-		struct net_peer *peer = &net->peers[i];
-		uv_buf_t buffer;
+		const struct admission_peer *peer = &admission->peers[i];
+		size_t length;
 
-		if (peer->path_count == 0)
-			continue;
-		buffer =
-		    uv_buf_init((char *)datagram, (unsigned)auth_tag(datagram, body_length,
-		                                                     session_tag(&pairs[i], now)));
-		for (uint8_t path = 0; path < peer->path_count; path++) {
-			int sent = uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
-			                           (const struct sockaddr *)&peer->addresses[path]);
-
-			if (sent < 0) {
-				peer->errors[path]++;
-				peer->last_error[path] = sent;
-			}
-		}
+		for (uint8_t n = 0;
+		     (length = admission_seal(peer, statement, n, now, datagram)) > 0; n++)
+			send_on_all_paths(net, &net->peers[i], datagram, length);
 	}
 }
 

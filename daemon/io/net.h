@@ -27,10 +27,9 @@ struct net;
 enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                    const struct net_hooks *hooks, struct error *error);
 
-/* Sends a signed page (`datagram` has room for DATAGRAM_BYTES; body and signature are in it) to
- * every other member over every path, tagged as `pairs` say. Never blocks. */
-void net_send(struct net *net, uint8_t *datagram, size_t body_length,
-              struct session_keys pairs[MEMBERS_MAX]);
+/* Sends the last heartbeat to every other member over every path. Never blocks. */
+void net_send(struct net *net, const struct statement *statement,
+              const struct admission *admission);
 
 /* Sends a whole datagram to one member over one path. Lost when the socket is full: the
  * sender asks again. Never blocks. */

@@ -4,15 +4,13 @@
  * arrived or none has for a while, so that a slow link is not asked for what is on its way. The
  * server paces its pieces, so that queries never delay a heartbeat noticeably.
  *
- * A stranger's datagram costs a comparison of a few bytes; one from the address of a member costs a
- * decryption, at a limited rate. A query counts once: its stamp must grow, and it names the
- * incarnation of its receiver, so that a replay means nothing to a later incarnation.
+ * A query counts once: its stamp must grow, and it names the incarnation of its receiver, so that a
+ * replay means nothing to a later incarnation.
  */
 #include "daemon/observe/remote.h"
 
 #include <assert.h>
 #include <cjson/cJSON.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,7 +34,7 @@ enum {
 	TURN_MS = 4,
 	TURN_PIECES = 4,
 	/* For each member; more than the pieces that it can send. */
-	DECRYPTIONS_PER_S = 2000,
+	MESSAGES_PER_S = 2000,
 };
 
 enum {
@@ -56,11 +54,15 @@ static struct remote_peer peer_of(const struct remote *remote, uint8_t member)
 	return remote->settings.hooks.peer(remote->settings.hooks.context, member);
 }
 
-static uint64_t own_id(const struct remote *remote)
+static void send_sealed(const struct remote *remote, const struct answers_way *way,
+                        const uint8_t *message, size_t length)
 {
-	const struct setup *setup = &remote->settings.config->setup;
+	const struct session *session = &remote->settings.admission->peers[way->member].session;
+	const struct remote_hooks *hooks = &remote->settings.hooks;
+	uint8_t datagram[DATAGRAM_BYTES];
 
-	return setup->members[setup->self].id;
+	hooks->send(hooks->context, way->member, way->path, datagram,
+	            envelope_seal(&session->to[way->key], message, length, datagram));
 }
 
 static uint8_t path_count(const struct config *config, uint8_t member)
@@ -94,12 +96,11 @@ static void send_question(struct remote *remote, uint8_t member, unsigned turn,
                           struct query *question)
 {
 	const struct config *config = remote->settings.config;
-	const struct remote_hooks *hooks = &remote->settings.hooks;
-	/* It signs its heartbeats with the key that it has. */
-	const uint8_t key = remote->settings.admission->pairs[member].key;
-	const uint8_t path = (uint8_t)(turn % path_count(config, member));
-	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
-	size_t length;
+	const struct answers_way way = {.member = member,
+	                                .path = (uint8_t)(turn % path_count(config, member)),
+	                                .key =
+	                                    remote->settings.admission->peers[member].session.key};
+	uint8_t message[MESSAGE_BYTES];
 
 	question->stamp.incarnation = peer_of(remote, config->setup.self).incarnation;
 	question->stamp.seq = ++remote->seq;
@@ -114,19 +115,16 @@ static void send_question(struct remote *remote, uint8_t member, unsigned turn,
 	 * The query is repeated like a lost one. */
 	if (peer_of(remote, member).is_expected)
 		return;
-	randombytes_buf(nonce, sizeof nonce);
-	length =
-	    query_write(question, own_id(remote), nonce, &remote->keys[member].to[key], datagram);
-	hooks->send(hooks->context, member, path, datagram, length);
+	send_sealed(remote, &way, message, query_write(question, message));
 }
 
 /* Whether pages in its name were made with other keys or another configuration. */
 static bool was_refused(const struct remote *remote, uint8_t member)
 {
-	const uint64_t *refused = remote->settings.admission->refused[member];
+	const uint64_t *refused = remote->settings.admission->peers[member].refused;
 
 	return refused[REFUSAL_BAD_TAG] > 0 || refused[REFUSAL_BAD_SIGNATURE] > 0 ||
-	       refused[REFUSAL_UNKNOWN_KEY] > 0 || refused[REFUSAL_WRONG_CLUSTER] > 0;
+	       refused[REFUSAL_UNKNOWN_MEMBER] > 0 || refused[REFUSAL_WRONG_CLUSTER] > 0;
 }
 
 static enum code check_peer(const struct remote *remote, uint8_t member, struct error *error)
@@ -483,19 +481,14 @@ static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
 static void send_piece(struct remote *remote, const struct answers_way *way,
                        struct reply_piece *piece)
 {
-	const struct remote_hooks *hooks = &remote->settings.hooks;
-	uint8_t nonce[AUTH_NONCE_BYTES], datagram[DATAGRAM_BYTES];
-	size_t length;
+	uint8_t message[MESSAGE_BYTES];
 
 	piece->utc_us = (uint64_t)wall_clock_us();
 	if (way->member == remote->settings.config->setup.self) {
 		take_piece(remote, way->member, piece, platform_now());
 		return;
 	}
-	randombytes_buf(nonce, sizeof nonce);
-	length = reply_write(piece, own_id(remote), nonce, &remote->keys[way->member].to[way->key],
-	                     datagram);
-	hooks->send(hooks->context, way->member, way->path, datagram, length);
+	send_sealed(remote, way, message, reply_write(piece, message));
 }
 
 /* Sends the next piece that the member wants, if the document has it. */
@@ -550,82 +543,47 @@ static void take_turn(void *context)
 	timer_set(answers->timer, span_ms(waiting != NULL ? TURN_MS : KEPT_MS));
 }
 
-/* --- datagrams that arrive */
+/* --- messages that arrive */
 
-/* True: it was decrypted. */
-static bool decrypt(struct remote *remote, enum query_kind kind, const struct answers_way *way,
-                    const uint8_t *datagram, size_t length, enum refusal *refusal)
+static enum refusal admit(struct remote *remote, const struct message *message)
 {
-	const struct tag_key *key = &remote->keys[way->member].from[way->key];
+	const struct arrival arrival = message->arrival;
+	const struct answers_way way = {arrival.source, arrival.path, message->key};
 	const uint8_t self = remote->settings.config->setup.self;
-	uint8_t plain[DATAGRAM_BYTES];
 	struct query question;
 	struct reply_piece piece;
 
-	if (kind == DATAGRAM_REPLY) {
-		if (!reply_read(datagram, length, key, plain, &piece))
-			return false;
-		take_piece(remote, way->member, &piece, platform_now());
-		return true;
-	}
-	if (!query_read(datagram, length, key, plain, &question))
-		return false;
-	if (question.receiver != peer_of(remote, self).incarnation ||
-	    !take_query(&remote->answers, way, &question))
-		*refusal = REFUSAL_REPLAY;
-	return true;
-}
-
-static enum refusal admit(struct remote *remote, enum query_kind kind, uint64_t sender,
-                          struct arrival arrival, const uint8_t *datagram, size_t length)
-{
-	const struct config *config = remote->settings.config;
-	struct answers_way way = {.member = arrival.source, .path = arrival.path};
-	enum refusal refusal = REFUSAL_NONE;
-
-	if (arrival.source == NO_MEMBER || arrival.source == config->setup.self ||
-	    config->setup.members[arrival.source].id != sender)
-		return REFUSAL_SOURCE;
-	if (!rate_limit_take(&remote->keys[way.member].full_at, arrival.at,
-	                     span_us(1000000 / DECRYPTIONS_PER_S), DECRYPTIONS_PER_S))
+	if (!rate_limit_take(&remote->full_at[way.member], arrival.at,
+	                     span_us(1000000 / MESSAGES_PER_S), MESSAGES_PER_S))
 		return REFUSAL_TOO_MANY;
-	for (; way.key < config->members[way.member].key_count; way.key++)
-		if (decrypt(remote, kind, &way, datagram, length, &refusal))
-			return refusal;
-	return REFUSAL_BAD_TAG;
+	if (reply_read(message->bytes, message->length, &piece)) {
+		take_piece(remote, way.member, &piece, platform_now());
+		return REFUSAL_NONE;
+	}
+	if (!query_read(message->bytes, message->length, &question))
+		return REFUSAL_MALFORMED;
+	if (question.receiver != peer_of(remote, self).incarnation ||
+	    !take_query(&remote->answers, &way, &question))
+		return REFUSAL_REPLAY;
+	return REFUSAL_NONE;
 }
 
-bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t *datagram,
-                    size_t length)
+void remote_receive(struct remote *remote, const struct message *message)
 {
-	enum query_kind kind;
-	enum refusal refusal;
-	uint64_t sender;
+	if (message->bytes[0] != MESSAGE_QUERY && message->bytes[0] != MESSAGE_REPLY)
+		return;
+	const enum refusal refusal = admit(remote, message);
 
-	if (!query_peek(datagram, length, &kind, &sender))
-		return false;
-	refusal = admit(remote, kind, sender, arrival, datagram, length);
 	if (refusal != REFUSAL_NONE)
-		admission_count(remote->settings.admission, arrival.source, refusal);
-	return true;
+		admission_count(remote->settings.admission, message->arrival.source, refusal);
 }
 
 enum code remote_open(struct remote *remote, const struct remote_settings *settings,
                       struct error *error)
 {
-	const struct config *config = settings->config;
-
 	remote->settings = *settings;
-	for (uint8_t i = 0; i < config->setup.member_count; i++) {
-		const struct session_keys *pair = &settings->admission->pairs[i];
-		struct remote_keys *keys = &remote->keys[i];
-
-		keys->full_at = INSTANT_PAST;
-		for (uint8_t k = 0; k < pair->key_count; k++) {
-			keys->to[k] = auth_query_key(&pair->to[k]);
-			keys->from[k] = auth_query_key(&pair->from[k]);
-		}
-	}
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		remote->full_at[i] = INSTANT_PAST;
 	free_documents(remote);
 	remote->answers.next_at = INSTANT_PAST;
 	remote->answers.timer = timer_open(settings->loop, take_turn, remote);
@@ -645,5 +603,4 @@ void remote_close(struct remote *remote)
 		free(remote->fetches[i].bytes);
 		remote->fetches[i] = (struct fetch){.asker = NULL};
 	}
-	sodium_memzero(remote->keys, sizeof remote->keys);
 }

@@ -125,15 +125,10 @@ struct remote_settings {
 	struct remote_hooks hooks;
 };
 
-struct remote_keys {
-	struct tag_key to[SEAL_KEYS_MAX], from[SEAL_KEYS_MAX];
-	struct instant full_at; /* rate limit for decryption */
-};
-
 struct remote {
 	struct remote_settings settings;
-	struct remote_keys keys[MEMBERS_MAX];
-	uint64_t seq; /* of the last query sent */
+	struct instant full_at[MEMBERS_MAX]; /* see rate_limit.h */
+	uint64_t seq;                        /* of the last query sent */
 	struct answers answers;
 	struct fetch fetches[FETCHES_MAX];
 	struct timer *fetch_timer; /* owned */
@@ -142,9 +137,8 @@ struct remote {
 enum code remote_open(struct remote *remote, const struct remote_settings *settings,
                       struct error *error);
 
-/* Handles a datagram. False: it is neither a query nor an answer. */
-bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t *datagram,
-                    size_t length);
+/* Handles a query or a reply, and ignores other messages. */
+void remote_receive(struct remote *remote, const struct message *message);
 
 /* Fetches a document from a member, or from this one without datagrams, within `limit`. `done` is
  * called once, never from here, unless remote_forget comes first. On failure it is not called, and

@@ -247,23 +247,21 @@ enum code known_keys_forget(const char *state_dir, const struct config *undone,
 void member_keys_load(struct admission *admission, const struct config *config,
                       const struct secret_key *secret)
 {
-	const struct config_member *self = &config->members[config->setup.self];
+	const struct setup *setup = &config->setup;
+	const struct public_key own = auth_public_key(secret);
 
-	admission->cluster = config->setup.cluster_id;
-	admission->self = config->setup.self;
-	admission->lease = config->setup.timing.lease;
-	admission->trusts_pairs = !config->setup.members[config->setup.self].is_node;
-	admission->member_count = config->setup.member_count;
-	for (uint8_t i = 0; i < config->setup.member_count; i++) {
-		admission->ids[i] = config->setup.members[i].id;
-		admission->key_count[i] = config->members[i].key_count;
-		memcpy(admission->keys[i], config->members[i].keys, sizeof admission->keys[i]);
-		if (i != config->setup.self && !config->setup.members[i].is_passive)
-			session_begin(&admission->pairs[i], config->cluster, secret,
-			              config->members[i].keys, config->members[i].key_count,
-			              config->setup.timing.heartbeat);
+	admission->cluster = setup->cluster_id;
+	admission->pseudonym = envelope_pseudonym(&own, config->cluster);
+	admission->member_count = setup->member_count;
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const struct session_names names = {
+		    config->cluster, setup->members[setup->self].name, setup->members[i].name};
+
+		if (i == setup->self || setup->members[i].is_passive)
+			continue;
+		admission->peers[i].id = setup->members[i].id;
+		admission->peers[i].pages_full_at = INSTANT_PAST;
+		session_begin(&admission->peers[i].session, names, secret, config->members[i].keys,
+		              config->members[i].key_count);
 	}
-	admission->tag_key_count = self->key_count;
-	for (uint8_t i = 0; i < self->key_count; i++)
-		admission->tag_keys[i] = auth_tag_key(config->cluster, &self->keys[i]);
 }

@@ -14,9 +14,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/forecast.h"
-#include "proto/wire/auth.h"
-#include "proto/wire/renewal.h"
-#include "proto/wire/wire.h"
+#include "proto/wire/statement.h"
 
 /* About the time that a handover takes. The journal waits that long, or until the role has started
  * here, so that one write and one sync cover it all. */
@@ -217,9 +215,8 @@ static bool find_stray(const void *context, uint8_t resource, struct resource_vi
 	return true;
 }
 
-static bool next_page(struct daemon *daemon)
+static bool next_page(struct daemon *daemon, struct instant now)
 {
-	const struct instant now = platform_now();
 	const bool is_made = member_next_page(&daemon->member, now, &daemon->page);
 
 	recorder_page(daemon->recorder, now, is_made ? &daemon->page : NULL);
@@ -237,10 +234,8 @@ static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
 }
 
 /* Fills the rest of the page with reports that no rule reads. */
-static void add_reports(struct daemon *daemon)
+static void add_reports(struct daemon *daemon, struct instant now)
 {
-	const struct instant now = platform_now();
-
 	hosts_fill_page(&daemon->hosts, &daemon->page);
 	matcher_fill_page(daemon->matcher, &daemon->page, now);
 	resource_news_fill_page(&daemon->resource_news,
@@ -251,26 +246,23 @@ static void add_reports(struct daemon *daemon)
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		resource_news_add_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
 		                      &daemon->page, now);
-	receipt_fill_page(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }
 
-/* Each page is signed once and tagged for each receiver. */
+/* All pages get the same time, so that a renewal needs their counters only once. */
 static void send_pages(struct daemon *daemon)
 {
-	uint8_t datagram[DATAGRAM_BYTES];
+	const struct instant now = platform_now();
 	struct error error;
-	size_t length;
 
-	while (next_page(daemon)) {
+	while (next_page(daemon, now)) {
 		if (!is_closing(daemon))
-			add_reports(daemon);
-		if (wire_encode(&daemon->page, datagram, &length, &error) != CODE_OK) {
+			add_reports(daemon, now);
+		if (statement_add(&daemon->statement, &daemon->page, daemon->secret, &error) !=
+		    CODE_OK)
 			log_write(daemon->log, LEVEL_ERROR, "a page was not sent: %s", error.text);
-			continue;
-		}
-		auth_sign(datagram, length, daemon->secret);
-		net_send(daemon->net, datagram, length, daemon->admission.pairs);
 	}
+	if (statement_finish(&daemon->statement))
+		net_send(daemon->net, &daemon->statement, &daemon->admission);
 }
 
 static void ask_witness(struct daemon *daemon)
@@ -289,11 +281,12 @@ void effects_send(struct daemon *daemon)
 	send_pages(daemon);
 }
 
-/* The member gets immediate results of resources in the next turn of the loop. Waiting for that
+/* The member gets immediate results of resources in the next turn of the loop. Waiting for that, or for the rest of a renewal,
  * saves a heartbeat, which the other members would have to verify. */
 static bool is_about_to_change(const struct daemon *daemon)
 {
-	return !is_closing(daemon) && runner_has_pending(daemon->runner);
+	return !is_closing(daemon) &&
+	       (daemon->has_more_pages || runner_has_pending(daemon->runner));
 }
 
 /* Whether resources start or stop; their log lines belong after those of the decision. */

@@ -55,46 +55,60 @@ void events_step(struct daemon *daemon, struct event event)
 
 /* --- the network */
 
+static void hear_page(struct daemon *daemon, const struct message *message)
+{
+	const uint8_t sender = message->arrival.source;
+	const struct instant now = message->arrival.at;
+	const uint64_t roles_up = journal_roles_up(&daemon->member, sender);
+	const uint64_t interrupted =
+	    resource_news_interrupted(&daemon->resource_news, roles_up, sender);
+	struct event event = {.kind = EVENT_HEARTBEAT};
+
+	event.as.heartbeat.page = &daemon->page;
+	event.as.heartbeat.sender = sender;
+	event.as.heartbeat.path = message->arrival.path;
+	if (daemon->page.stamp.incarnation >
+	    member_heard(&daemon->member)[sender].newest.incarnation)
+		journal_restart(daemon->journal, &daemon->member, sender, daemon->page.abstaining);
+	resource_news_hear(&daemon->resource_news, &daemon->page, sender, now);
+	matcher_receive(daemon->matcher, &daemon->page, sender, now);
+	hosts_receive(&daemon->hosts, &daemon->page, sender, now);
+	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
+	events_step(daemon, event);
+	journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
+}
+
+static void hear_twin(struct daemon *daemon, struct arrival arrival)
+{
+	struct event event = {.kind = EVENT_TWIN};
+
+	event.as.twin.stamp = daemon->page.stamp;
+	event.as.twin.sender = arrival.source;
+	event.as.twin.path = arrival.path;
+	events_step(daemon, event);
+}
+
 static void received(void *context, struct arrival arrival, const uint8_t *bytes, size_t length)
 {
 	struct daemon *daemon = context;
-	struct error error = {0};
-	uint8_t sender = NO_MEMBER;
-	enum refusal refusal;
+	struct message message;
+	struct error error;
 
-	if (remote_receive(&daemon->remote, arrival, bytes, length))
+	if (admission_open(&daemon->admission, bytes, length, arrival, &message) != REFUSAL_NONE)
 		return;
-	refusal = admission_receive(&daemon->admission, bytes, length, arrival,
-	                            member_heard(&daemon->member), &daemon->page, &sender, &error);
+	remote_receive(&daemon->remote, &message);
+	while (admission_has_page(&message)) {
+		const enum refusal refusal =
+		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),
+		                        &daemon->page, &error);
 
-	if (refusal == REFUSAL_NONE) {
-		struct event event = {.kind = EVENT_HEARTBEAT};
-		const uint64_t roles_up = journal_roles_up(&daemon->member, sender);
-		const uint64_t interrupted =
-		    resource_news_interrupted(&daemon->resource_news, roles_up, sender);
-
-		event.as.heartbeat.page = &daemon->page;
-		event.as.heartbeat.sender = sender;
-		event.as.heartbeat.path = arrival.path;
-		if (daemon->page.stamp.incarnation >
-		    member_heard(&daemon->member)[sender].newest.incarnation)
-			journal_restart(daemon->journal, &daemon->member, sender,
-			                daemon->page.abstaining);
-		resource_news_hear(&daemon->resource_news, &daemon->page, sender, platform_now());
-		matcher_receive(daemon->matcher, &daemon->page, sender, platform_now());
-		hosts_receive(&daemon->hosts, &daemon->page, sender, platform_now());
-		recorder_hear(daemon->recorder, bytes, length - WIRE_TRAILER_BYTES);
-		events_step(daemon, event);
-		journal_heartbeat(daemon->journal, &daemon->member, sender, roles_up, interrupted);
-	} else if (refusal == REFUSAL_TWIN) {
-		struct event event = {.kind = EVENT_TWIN};
-
-		event.as.twin.stamp = daemon->page.stamp;
-		event.as.twin.sender = sender;
-		event.as.twin.path = arrival.path;
-		events_step(daemon, event);
-	} else if (refusal == REFUSAL_MALFORMED) {
-		refused_log_malformed(&daemon->refused_log, error.text);
+		daemon->has_more_pages = admission_has_page(&message);
+		if (refusal == REFUSAL_NONE)
+			hear_page(daemon, &message);
+		else if (refusal == REFUSAL_TWIN)
+			hear_twin(daemon, arrival);
+		else if (refusal == REFUSAL_MALFORMED)
+			refused_log_malformed(&daemon->refused_log, error.text);
 	}
 }
 

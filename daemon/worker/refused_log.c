@@ -19,18 +19,20 @@ static const struct advice {
 } advices[REFUSALS] = {
     [REFUSAL_JUNK] = {1, "not a datagram of this protocol"},
     [REFUSAL_VERSION] = {1, "another major version: upgrade the older member"},
-    [REFUSAL_WRONG_CLUSTER] = {1, "the name in [cluster] differs"},
-    /* A member that has just started may try one or two that this one does not take:
-     * session_keys.c. */
-    [REFUSAL_BAD_TAG] = {5, "sent with a different configuration: compare the keys in both files"},
-    [REFUSAL_UNKNOWN_KEY] = {1, "the sender is not in this configuration"},
+    /* During a rotation, a member that has just started may try the other key of this one. */
+    [REFUSAL_WRONG_CLUSTER] =
+	{5, "the name in [cluster] differs, or the key of this member: compare both files"},
+    [REFUSAL_UNKNOWN_MEMBER] = {1, "the sender is not in this configuration"},
+    [REFUSAL_BAD_TAG] =
+	{1, "the sender's key is not in this configuration: compare the keys in both files"},
     [REFUSAL_SOURCE] = {1, "the source address is not one of the member's: compare `address`"},
     /* A network that duplicates or reorders causes a few. */
     [REFUSAL_REPLAY] =
 	{20, "stale datagrams received: traffic is being replayed, or two hosts use the same key"},
-    [REFUSAL_TOO_MANY] = {1, "flood from the sender, or forged in its name"},
-    [REFUSAL_BAD_SIGNATURE] = {1, "signed with a key that is not in the configuration"},
-    [REFUSAL_MALFORMED] = {1, "signed, but not valid"},
+    [REFUSAL_TOO_MANY] = {1, "flood from the sender"},
+    [REFUSAL_BAD_SIGNATURE] =
+	{1, "sealed, but not signed by the sender: the key of this member may be stolen"},
+    [REFUSAL_MALFORMED] = {1, "authentic, but not valid"},
 };
 
 static void report(struct refused_log *refused_log, const char *whose, enum refusal refusal,
@@ -62,8 +64,8 @@ static void look(uv_timer_t *timer)
 	const struct admission *admission = refused_log->admission;
 
 	for (uint8_t i = 0; i < refused_log->setup->member_count; i++)
-		compare(refused_log, refused_log->setup->members[i].name, admission->refused[i],
-		        refused_log->logged[i]);
+		compare(refused_log, refused_log->setup->members[i].name,
+		        admission->peers[i].refused, refused_log->logged[i]);
 	compare(refused_log, "strangers", admission->refused_strangers,
 	        refused_log->logged_strangers);
 }

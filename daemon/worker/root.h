@@ -93,10 +93,12 @@ struct daemon {
 
 	struct member member;
 	struct admission admission;
+	struct statement statement;
 	struct effects effects; /* of the step under way */
 	bool stepping;
 	bool needs_minute;
 	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
+	bool has_more_pages;    /* in the datagram that is being read */
 	bool owes_preparing;    /* a role is sought: see effects_prepare */
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */

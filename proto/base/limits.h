@@ -19,9 +19,9 @@ enum {
 	/* A name of a cluster, member, role or resource with its terminating zero. */
 	NAME_BYTES = 32,
 
-	/* An Ethernet frame of 1,500 bytes carries this and IPv6, UDP and a tunnel header or two,
-	 * so a heartbeat never depends on fragmentation. */
-	DATAGRAM_BYTES = 1200,
+	/* What any IPv6 link carries (RFC 8200: 1,280 bytes, less the headers of IPv6 and UDP), so
+	 * a heartbeat never depends on fragmentation. */
+	DATAGRAM_BYTES = 1232,
 	/* Roles reported in one page: all, where they are brief (role_sections.c). Of long reports,
 	 * at most so many. */
 	PAGE_ROLES_MAX = ROLES_MAX,

@@ -70,7 +70,7 @@ static struct span needed_for_leases(const struct member *m, struct instant now)
 
 /* A holder may lie, and then all voters speak as fast as this. So below PACE_LEAST_MS they go only
  * as far as leaves each receiver twice CHECK_US for a page: with the hurries that is still within
- * what it checks of one member (session_keys.c). */
+ * what it checks of one member (admission.c). */
 static struct span fastest_for_others(const struct member *m)
 {
 	const struct span checked =
@@ -164,7 +164,7 @@ static struct span collected_for(const struct member *m)
 /*
  * A change is sent at once, with two limits: that, and how often in a row. Each page may ask for a
  * vote, and no other member dictates how often: so many at once, and then as often as the fastest
- * preset; SENT_MAX counts on that, and what the others check of one member (session_keys.c).
+ * preset; SENT_MAX counts on that, and what the others check of one member (admission.c).
  */
 bool pace_may_hurry(struct step *step)
 {

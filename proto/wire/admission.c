@@ -1,30 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Turns an untrusted datagram into an authenticated page, or a reason for refusing it. The checks
- * run in order of cost, so that a flood from outsiders costs little.
+ * Turns an untrusted datagram into authenticated pages, or a reason for refusing it. Nothing but
+ * the head of the envelope is parsed before the tag has proven the sender, and no statement before
+ * its signature has. An outsider's flood costs tags; a member's flood costs only its own pages.
  */
 #include "proto/wire/admission.h"
 
 #include <assert.h>
 #include <string.h>
 
-#include "proto/wire/heartbeat.h"
-#include "proto/wire/wire.h"
+#include "proto/base/rate_limit.h"
 
 static_assert(PATHS_MAX <= 8, "admission_recent.seen_on has a bit for each path");
 
-static uint8_t member_of(const struct admission *admission, uint64_t id)
-{
-	for (uint8_t i = 0; i < admission->member_count; i++)
-		if (admission->ids[i] == id)
-			return i;
-	return NO_MEMBER;
-}
+enum {
+	/* Four pages at 500 heartbeats a second, the most that a file allows. */
+	PAGES_PER_S = 2000,
+	/* The burst. More than a hurrying member sends (pace.c), and checked within a fraction of a
+	 * short lease, while other pages wait. */
+	PAGES_AT_ONCE = 500,
+	/* Longer than a working member is silent or takes to restart. */
+	HEARD_MS = 10000,
+	HEARD_HEARTBEATS = 5,
+	/* A peer that is silent for so long may have restarted, and be unable to say so. */
+	CONFIRMED_HEARTBEATS = 2,
+};
 
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal)
 {
 	if (member < admission->member_count)
-		admission->refused[member][refusal]++;
+		admission->peers[member].refused[refusal]++;
 	else
 		admission->refused_strangers[refusal]++;
 }
@@ -35,208 +40,214 @@ static enum refusal refuse(struct admission *admission, uint8_t member, enum ref
 	return reason;
 }
 
-static bool open_tag_matches(const struct admission *admission, const uint8_t *datagram,
-                             size_t length)
+/* --- the envelope */
+
+static bool is_named(const struct admission *admission, uint8_t member, uint32_t pseudonym)
 {
-	for (uint8_t i = 0; i < admission->tag_key_count; i++)
-		if (auth_tag_matches(datagram, length, &admission->tag_keys[i]))
+	return member < admission->member_count && admission->peers[member].session.key_count > 0 &&
+	       admission->peers[member].session.from[0].pseudonyms.sender == pseudonym;
+}
+
+/* The source comes first, in case two members have the same pseudonym. */
+static uint8_t sender_of(const struct admission *admission, uint8_t source, uint32_t pseudonym)
+{
+	if (is_named(admission, source, pseudonym))
+		return source;
+	for (uint8_t i = 0; i < admission->member_count; i++)
+		if (is_named(admission, i, pseudonym))
+			return i;
+	return NO_MEMBER;
+}
+
+static bool decrypt(const struct session *session, const uint8_t *datagram, size_t length,
+                    struct message *message)
+{
+	for (uint8_t i = 0; i < session->key_count; i++) {
+		message->key = i;
+		message->length =
+		    envelope_open(&session->from[i], datagram, length, message->bytes);
+		if (message->length > 0)
 			return true;
+	}
 	return false;
 }
 
-/* The index of the sender's key that made the pair tag, or SEAL_KEYS_MAX. */
-static uint8_t pair_key(const struct session_keys *session, const uint8_t *datagram, size_t length)
+static bool is_of(const struct confirmation *known, const struct statement_reader *reader)
 {
-	for (uint8_t i = 0; i < session->key_count; i++)
-		if (auth_tag_matches(datagram, length, &session->from[i]))
-			return i;
-	return SEAL_KEYS_MAX;
+	return known->theirs == reader->digest && known->page_count == reader->page_count;
 }
 
-/* The index of the sender's key that signed it, or SEAL_KEYS_MAX. */
-static uint8_t signing_key(const struct admission *admission, uint8_t sender,
-                           const uint8_t *datagram, size_t length)
+/* An admitted datagram that arrives on a new path is the sender's intended copy, however late. */
+static enum refusal open_heartbeat(struct admission_peer *peer, struct message *message)
 {
-	for (uint8_t i = 0; i < admission->key_count[sender]; i++)
-		if (auth_signature_matches(datagram, length, &admission->keys[sender][i]))
-			return i;
-	return SEAL_KEYS_MAX;
-}
+	struct admission_recent *recent = &peer->recent;
+	const uint8_t path = (uint8_t)(1u << message->arrival.path);
 
-/* A datagram that has passed the cheap checks. */
-struct offer {
-	const uint8_t *bytes;
-	size_t length;
-	struct instant at;
-	uint8_t sender;
-	bool is_known_incarnation; /* of the incarnation that was heard last */
-	uint8_t key; /* from pair_key; once the signature is checked, from signing_key */
-};
-
-static bool decodes(const struct offer *offer, struct heartbeat *page, struct error *error)
-{
-	return wire_decode(offer->bytes, offer->length - WIRE_TRAILER_BYTES, page, error) ==
-	       CODE_OK;
-}
-
-/*
- * Nothing is parsed before the pair tag or the signature has proven the sender.
- *
- * The pair tag covers the same bytes, and only the two members can make it. So it proves the sender
- * as the signature does, at a fiftieth of the cost, with one exception: a thief of this member's
- * key can make such tags in the name of the others. A thief of a witness's key can vote in its
- * place anyway, so a witness checks the signature only of a new incarnation, which it would
- * remember beyond the theft. A node could be made to believe that a role is free, so it checks the
- * signature of everything but renewals.
- */
-static enum refusal check_content(struct admission *admission, struct offer *offer,
-                                  struct heartbeat *page, struct error *error)
-{
-	struct renewal *renewal = &admission->renewals[offer->sender];
-	const bool is_paired = offer->key != SEAL_KEYS_MAX;
-	const bool is_bare = auth_is_bare(offer->bytes, offer->length);
-	const bool is_decoded = is_paired && decodes(offer, page, error);
-
-	if (is_paired && admission->trusts_pairs && offer->is_known_incarnation)
-		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
-	/* A sender that omits signatures signs just before the last one expires: renewal.c. */
-	if (is_decoded && (is_bare || !renewal->saw_bare) &&
-	    renewal_covers(renewal, page, offer->at)) {
-		renewal->saw_bare = is_bare;
+	if (!statement_open(&message->reader, message->bytes, message->length))
+		return REFUSAL_MALFORMED;
+	for (size_t i = 0; i < LOSS_WINDOW; i++) {
+		if (recent->ids[i] != message->id)
+			continue;
+		if ((recent->seen_on[i] & path) != 0)
+			return REFUSAL_REPLAY;
+		recent->seen_on[i] |= path;
+		message->twin = recent->stamps[i];
 		return REFUSAL_NONE;
 	}
-	/* It was delayed, or was meant for the previous process. */
-	if (is_bare && is_paired)
+	/* A renewal that was overtaken by a change, or was meant for the previous process. */
+	if (message->reader.signature == NULL &&
+	    (!is_of(&peer->confirmation, &message->reader) || peer->confirmation.missing != 0))
 		return REFUSAL_REPLAY;
-	offer->key = signing_key(admission, offer->sender, offer->bytes, offer->length);
-	if (offer->key == SEAL_KEYS_MAX)
-		return REFUSAL_BAD_SIGNATURE;
-	if (is_paired ? !is_decoded : !decodes(offer, page, error))
-		return REFUSAL_MALFORMED;
-	renewal_begin(renewal, page, admission->lease, offer->at);
 	return REFUSAL_NONE;
 }
 
-/* The first eight bytes of the signature identify a page. */
-static uint64_t short_signature(const uint8_t *datagram, size_t length)
+enum refusal admission_open(struct admission *admission, const uint8_t *datagram, size_t length,
+                            struct arrival arrival, struct message *message)
 {
-	uint64_t value;
-	memcpy(&value, datagram + length - WIRE_TRAILER_BYTES, sizeof value);
-	return value;
-}
-
-/* Whether a page with this stamp was admitted recently. */
-static bool remembers(const struct admission_recent *recent, struct stamp stamp)
-{
-	size_t slot = stamp.seq % LOSS_WINDOW;
-
-	return recent->incarnation == stamp.incarnation && recent->seen_on[slot] != 0 &&
-	       recent->seqs[slot] == stamp.seq;
-}
-
-static void remember(struct admission_recent *recent, struct stamp stamp, uint64_t signature,
-                     uint8_t path)
-{
-	size_t slot = stamp.seq % LOSS_WINDOW;
-
-	if (recent->incarnation != stamp.incarnation)
-		*recent = (struct admission_recent){.incarnation = stamp.incarnation};
-	recent->seqs[slot] = stamp.seq;
-	recent->signatures[slot] = signature;
-	recent->seen_on[slot] = (uint8_t)(1u << path);
-}
-
-/* An admitted page arrives again. On a new path it is the sender's intended copy, however late; on
- * the same path it is a replay. */
-static enum refusal again(struct admission_recent *recent, struct stamp stamp, uint64_t signature,
-                          uint8_t path)
-{
-	size_t slot = stamp.seq % LOSS_WINDOW;
-	uint8_t bit = (uint8_t)(1u << path);
-
-	if (recent->signatures[slot] != signature || (recent->seen_on[slot] & bit) != 0)
-		return REFUSAL_REPLAY;
-	recent->seen_on[slot] |= bit;
-	return REFUSAL_TWIN;
-}
-
-/* The checks that cost a microsecond or two. On REFUSAL_NONE *sender is a member, and *paired is
- * from pair_key. */
-static enum refusal check_cheap(const struct admission *admission, const uint8_t *datagram,
-                                size_t length, struct instant now, struct wire_head *head,
-                                uint8_t *sender, uint8_t *paired)
-{
-	enum code code = wire_peek(datagram, length, head);
-
-	if (code == CODE_UNSUPPORTED)
-		return REFUSAL_VERSION;
-	if (code != CODE_OK)
-		return REFUSAL_JUNK;
-	if (head->cluster != admission->cluster)
-		return REFUSAL_WRONG_CLUSTER;
-	*sender = member_of(admission, head->sender);
-	if (*sender != NO_MEMBER)
-		*paired = pair_key(&admission->pairs[*sender], datagram, length);
-	if (*paired != SEAL_KEYS_MAX)
-		return REFUSAL_NONE;
-	if ((*sender != NO_MEMBER && !session_accepts_open(&admission->pairs[*sender], now)) ||
-	    !open_tag_matches(admission, datagram, length))
-		return REFUSAL_BAD_TAG;
-	return *sender == NO_MEMBER ? REFUSAL_UNKNOWN_KEY : REFUSAL_NONE;
-}
-
-enum refusal admission_receive(struct admission *admission, const uint8_t *datagram, size_t length,
-                               struct arrival arrival,
-                               const struct replay_window heard[MEMBERS_MAX],
-                               struct heartbeat *heartbeat, uint8_t *sender, struct error *error)
-{
-	struct wire_head head;
-	uint8_t from = NO_MEMBER;
-	uint8_t paired = SEAL_KEYS_MAX;
+	struct envelope_head head;
+	const enum code code = envelope_peek(datagram, length, &head);
 
 	assert(arrival.path < PATHS_MAX);
-	enum refusal reason =
-	    check_cheap(admission, datagram, length, arrival.at, &head, &from, &paired);
-	if (reason != REFUSAL_NONE)
-		return refuse(admission, arrival.source, reason);
-	if (arrival.source != from)
-		return refuse(admission, from, REFUSAL_SOURCE);
-	/* Our own datagram, reflected. */
-	if (from == admission->self)
-		return refuse(admission, from, REFUSAL_REPLAY);
+	if (code != CODE_OK)
+		return refuse(admission, arrival.source,
+		              code == CODE_UNSUPPORTED ? REFUSAL_VERSION : REFUSAL_JUNK);
+	if (head.pseudonyms.cluster != admission->pseudonym)
+		return refuse(admission, arrival.source, REFUSAL_WRONG_CLUSTER);
+	const uint8_t sender = sender_of(admission, arrival.source, head.pseudonyms.sender);
+	if (sender == NO_MEMBER)
+		return refuse(admission, arrival.source, REFUSAL_UNKNOWN_MEMBER);
+	if (!decrypt(&admission->peers[sender].session, datagram, length, message))
+		return refuse(admission, arrival.source, REFUSAL_BAD_TAG);
+	if (arrival.source != sender)
+		return refuse(admission, sender, REFUSAL_SOURCE);
+	message->arrival = arrival;
+	message->id = head.id | 1; /* no empty place among the recent ones has it */
+	message->twin = (struct stamp){0};
+	message->reader.next = message->reader.end = 0;
+	if (message->bytes[0] != MESSAGE_PAGE && message->bytes[0] != MESSAGE_RENEWAL)
+		return REFUSAL_NONE;
+	const enum refusal reason = open_heartbeat(&admission->peers[sender], message);
+	return reason == REFUSAL_NONE ? reason : refuse(admission, sender, reason);
+}
 
-	struct admission_recent *recent = &admission->recent[from];
-	uint64_t signature = short_signature(datagram, length);
-	if (remembers(recent, head.stamp)) {
-		reason = again(recent, head.stamp, signature, arrival.path);
-		if (reason == REFUSAL_TWIN) {
-			heartbeat->stamp = head.stamp;
-			*sender = from;
-		}
-		return refuse(admission, from, reason);
+size_t admission_seal(const struct admission_peer *peer, const struct statement *statement,
+                      uint8_t index, struct instant now, uint8_t datagram[DATAGRAM_BYTES])
+{
+	uint8_t message[MESSAGE_BYTES];
+	const size_t length =
+	    statement_message(statement, &peer->confirmation, index, now, message);
+
+	if (length == 0 || peer->session.key_count == 0)
+		return 0;
+	return envelope_seal(session_channel(&peer->session, statement->turn - 1, now), message,
+	                     length, datagram);
+}
+
+/* --- its pages */
+
+bool admission_has_page(const struct message *message)
+{
+	return message->reader.next < message->reader.end;
+}
+
+static enum refusal malformed(struct error *error, const char *why)
+{
+	(void)error_set(error, CODE_INVALID, "%s", why);
+	return REFUSAL_MALFORMED;
+}
+
+static enum refusal check_page(struct admission *admission, struct message *message,
+                               const struct replay_window *heard, struct heartbeat *page,
+                               struct error *error)
+{
+	struct admission_peer *peer = &admission->peers[message->arrival.source];
+	const struct page_body *held =
+	    &admission->held[message->reader.next][message->arrival.source];
+	struct page_body *body = &message->body;
+	struct stamp stamp;
+
+	if (!statement_read(&message->reader, held, body) ||
+	    !wire_peek(body->bytes, body->length, &stamp))
+		return malformed(error, "a page is cut short");
+	if (!replay_window_is_news(heard, stamp))
+		return REFUSAL_REPLAY;
+	if (!rate_limit_take(&peer->pages_full_at, message->arrival.at,
+	                     span_us(1000000 / PAGES_PER_S), PAGES_AT_ONCE))
+		return REFUSAL_TOO_MANY;
+	if (message->reader.signature != NULL && !statement_equal(body, held) &&
+	    !auth_verify(body->bytes, wire_statement_bytes(body->bytes, body->length),
+	                 &peer->session.keys[message->key], message->reader.signature))
+		return REFUSAL_BAD_SIGNATURE;
+	if (wire_decode(body->bytes, body->length, page, error) != CODE_OK)
+		return REFUSAL_MALFORMED;
+	if (page->cluster != admission->cluster || page->sender != peer->id)
+		return malformed(error, "the statement is of another cluster or member");
+	return REFUSAL_NONE;
+}
+
+/* Only the newest page says which key and which statements are current. */
+static void follow(struct admission_peer *peer, const struct message *message,
+                   struct span heartbeat)
+{
+	const struct statement_reader *reader = &message->reader;
+	const struct instant now = message->arrival.at;
+	struct confirmation *known = &peer->confirmation;
+
+	peer->session.key = message->key;
+	peer->session.heard_until =
+	    instant_later(instant_plus(now, span_ms(HEARD_MS)),
+	                  instant_plus(now, span_times(heartbeat, HEARD_HEARTBEATS)));
+	known->ours = reader->confirmed;
+	known->ours_until = instant_plus(now, span_times(heartbeat, CONFIRMED_HEARTBEATS));
+	if (is_of(known, reader))
+		return;
+	known->theirs = reader->digest;
+	known->page_count = reader->page_count;
+	known->missing = (UINT64_C(1) << reader->page_count) - 1;
+}
+
+static void remember(struct admission *admission, const struct message *message, struct stamp stamp)
+{
+	struct admission_peer *peer = &admission->peers[message->arrival.source];
+	struct admission_recent *recent = &peer->recent;
+	const unsigned index = message->reader.next - 1u;
+	const bool is_renewal = message->reader.signature == NULL;
+
+	if (!is_renewal || index == 0) {
+		recent->ids[recent->next] = message->id;
+		recent->stamps[recent->next] = stamp;
+		recent->seen_on[recent->next] = (uint8_t)(1u << message->arrival.path);
+		recent->next = (uint8_t)((recent->next + 1) % LOSS_WINDOW);
 	}
-	if (!replay_window_is_news(&heard[from], head.stamp))
-		return refuse(admission, from, REFUSAL_REPLAY);
-	struct session_keys *session = &admission->pairs[from];
-	const bool is_paired = paired != SEAL_KEYS_MAX;
-	if (!session_may_check(session, is_paired, arrival.at))
-		return refuse(admission, from, REFUSAL_TOO_MANY);
-	struct offer offer = {.bytes = datagram,
-	                      .length = length,
-	                      .at = arrival.at,
-	                      .sender = from,
-	                      .is_known_incarnation =
-	                          head.stamp.incarnation == heard[from].newest.incarnation,
-	                      .key = paired};
-	struct heartbeat page;
-	reason = check_content(admission, &offer, &page, error);
-	if (reason != REFUSAL_BAD_SIGNATURE && reason != REFUSAL_REPLAY)
-		session_heard(session, offer.key, is_paired, arrival.at);
-	if (reason != REFUSAL_NONE)
-		return refuse(admission, from, reason);
-	remember(recent, head.stamp, signature, arrival.path);
-	heartbeat_copy(heartbeat, &page);
-	*sender = from;
+	if (is_renewal || !is_of(&peer->confirmation, &message->reader))
+		return;
+	struct page_body *held = &admission->held[index][message->arrival.source];
+	held->length = wire_statement_bytes(message->body.bytes, message->body.length);
+	memcpy(held->bytes, message->body.bytes, held->length);
+	peer->confirmation.missing &= ~(UINT64_C(1) << index);
+}
+
+enum refusal admission_next_page(struct admission *admission, struct message *message,
+                                 const struct replay_window heard[MEMBERS_MAX],
+                                 struct heartbeat *page, struct error *error)
+{
+	const uint8_t sender = message->arrival.source;
+
+	assert(admission_has_page(message));
+	if (message->twin.incarnation != 0) {
+		page->stamp = message->twin;
+		message->twin.seq++;
+		message->reader.next++;
+		return refuse(admission, sender, REFUSAL_TWIN);
+	}
+	const enum refusal reason = check_page(admission, message, &heard[sender], page, error);
+	if (reason != REFUSAL_NONE) {
+		message->reader.end = 0;
+		return refuse(admission, sender, reason);
+	}
+	if (stamp_newer(page->stamp, heard[sender].newest))
+		follow(&admission->peers[sender], message, page->timing.heartbeat);
+	remember(admission, message, page->stamp);
 	return REFUSAL_NONE;
 }
 
@@ -249,7 +260,7 @@ const char *refusal_word(enum refusal refusal)
 	    [REFUSAL_VERSION] = "version",
 	    [REFUSAL_WRONG_CLUSTER] = "wrong-cluster",
 	    [REFUSAL_BAD_TAG] = "bad-tag",
-	    [REFUSAL_UNKNOWN_KEY] = "unknown-key",
+	    [REFUSAL_UNKNOWN_MEMBER] = "unknown-member",
 	    [REFUSAL_SOURCE] = "source",
 	    [REFUSAL_REPLAY] = "replay",
 	    [REFUSAL_TOO_MANY] = "too-many",

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Decides whether a received datagram is admitted, checking in order of cost: size and magic,
- * version, cluster, tag, sender, source, replay, signature, content. Counts refusals by member and
- * reason. Apart from queries (query.h), nothing else parses datagrams.
+ * version, cluster, sender, tag, source; then for each of its pages replay, signature and content.
+ * Counts refusals by member and reason.
  */
 #pragma once
 
@@ -11,53 +11,51 @@
 #include <stdint.h>
 
 #include "proto/base/limits.h"
-#include "proto/wire/auth.h"
+#include "proto/wire/envelope.h"
 #include "proto/wire/heartbeat.h"
-#include "proto/wire/renewal.h"
 #include "proto/wire/replay_window.h"
-#include "proto/wire/session_keys.h"
+#include "proto/wire/statement.h"
 
 enum refusal {
-	REFUSAL_NONE,    /* let in */
-	REFUSAL_TWIN,    /* an admitted page again, on another path; counts for that path */
-	REFUSAL_JUNK,    /* not a datagram of this protocol */
-	REFUSAL_VERSION, /* another major version */
-	REFUSAL_WRONG_CLUSTER,
-	REFUSAL_BAD_TAG,     /* made without the configuration file, or for another receiver */
-	REFUSAL_UNKNOWN_KEY, /* no such member here */
-	REFUSAL_SOURCE,      /* a member, but not from one of its addresses */
-	REFUSAL_REPLAY,      /* not newer than what was heard */
-	REFUSAL_TOO_MANY,    /* over the member's limit of signature checks */
+	REFUSAL_NONE,          /* let in */
+	REFUSAL_TWIN,          /* an admitted page again, on another path; counts for that path */
+	REFUSAL_JUNK,          /* not a datagram of this protocol */
+	REFUSAL_VERSION,       /* another major version */
+	REFUSAL_WRONG_CLUSTER, /* for another cluster, or another key than this member has */
+	REFUSAL_UNKNOWN_MEMBER,
+	REFUSAL_BAD_TAG,  /* not sealed with a key that the member has here */
+	REFUSAL_SOURCE,   /* a member, but not from one of its addresses */
+	REFUSAL_REPLAY,   /* not newer than what was heard */
+	REFUSAL_TOO_MANY, /* over the member's limit of pages or queries */
 	REFUSAL_BAD_SIGNATURE,
-	REFUSAL_MALFORMED, /* signed by the member, but not understood */
+	REFUSAL_MALFORMED, /* from the member, but not understood */
 };
 enum { REFUSALS = REFUSAL_MALFORMED + 1 };
 
-/* Short signatures of recent pages, to distinguish a twin from a replay. */
+/* The last admitted datagrams of a peer, to distinguish a twin from a replay. */
 struct admission_recent {
-	uint32_t incarnation;
-	uint64_t seqs[LOSS_WINDOW];
-	uint64_t signatures[LOSS_WINDOW];
-	uint8_t seen_on[LOSS_WINDOW]; /* bit per path */
+	uint8_t next;
+	uint64_t ids[LOSS_WINDOW];
+	struct stamp stamps[LOSS_WINDOW]; /* of the first page of each */
+	uint8_t seen_on[LOSS_WINDOW];     /* bit per path */
 };
 
-struct admission {
-	uint64_t cluster;
-	uint8_t self;
-	uint8_t member_count;
-	uint64_t ids[MEMBERS_MAX];
-	uint8_t key_count[MEMBERS_MAX];
-	struct public_key keys[MEMBERS_MAX][SEAL_KEYS_MAX];
-	struct tag_key tag_keys[SEAL_KEYS_MAX]; /* open ones, for what is sent to this member */
-	uint8_t tag_key_count;
-	struct session_keys pairs[MEMBERS_MAX]; /* with each other member */
-	bool trusts_pairs; /* a tag of the pair is proof enough: see check_content */
-	struct span lease; /* of this member: how long a signature covers renewals */
+struct admission_peer {
+	uint64_t id;
+	struct session session;
+	struct confirmation confirmation;
+	struct instant pages_full_at; /* see rate_limit.h */
+	uint64_t refused[REFUSALS];   /* by sender or, until that is proven, by source address */
+	struct admission_recent recent;
+};
 
-	struct renewal renewals[MEMBERS_MAX];
-	struct admission_recent recent[MEMBERS_MAX];
-	uint64_t refused[MEMBERS_MAX][REFUSALS]; /* by claimed sender or by source address */
-	uint64_t refused_strangers[REFUSALS];    /* neither is known */
+/* Large, but a small cluster touches little of it. */
+struct admission {
+	uint64_t cluster, pseudonym;
+	uint8_t member_count;
+	uint64_t refused_strangers[REFUSALS];
+	struct admission_peer peers[MEMBERS_MAX];
+	struct page_body held[STATEMENT_PAGES_MAX][MEMBERS_MAX]; /* statements, all verified */
 };
 
 /* Where a datagram came from. */
@@ -67,13 +65,36 @@ struct arrival {
 	struct instant at;
 };
 
-/* `heard[i]` is what was accepted from member i. REFUSAL_NONE sets *heartbeat and *sender;
- * REFUSAL_TWIN sets *sender and heartbeat->stamp; any other result changes only the counters.
- * `error` may be NULL; it explains REFUSAL_MALFORMED. */
-enum refusal admission_receive(struct admission *admission, const uint8_t *datagram, size_t length,
-                               struct arrival arrival,
-                               const struct replay_window heard[MEMBERS_MAX],
-                               struct heartbeat *heartbeat, uint8_t *sender, struct error *error);
+/* An authentic message of the member arrival.source. */
+struct message {
+	struct arrival arrival;
+	uint8_t key; /* which of that member's */
+	uint64_t id;
+	size_t length;
+	uint8_t bytes[MESSAGE_BYTES]; /* the first is an enum message_kind, or of a later version */
+	/* Of a heartbeat: */
+	struct statement_reader reader;
+	struct stamp twin;     /* of the next page, if this is a twin; else zero */
+	struct page_body body; /* of the page that was admitted last */
+};
+
+/* Opens the envelope. Only REFUSAL_NONE sets *message. */
+enum refusal admission_open(struct admission *admission, const uint8_t *datagram, size_t length,
+                            struct arrival arrival, struct message *message);
+
+/* Whether pages are left for admission_next_page. A query or a reply has none. */
+bool admission_has_page(const struct message *message);
+
+/* `heard[i]` is what was accepted from member i. REFUSAL_NONE sets *page, and REFUSAL_TWIN its
+ * stamp; any other result ends the message. `error` may be NULL; it explains REFUSAL_MALFORMED. */
+enum refusal admission_next_page(struct admission *admission, struct message *message,
+                                 const struct replay_window heard[MEMBERS_MAX],
+                                 struct heartbeat *page, struct error *error);
+
+/* Writes datagram number `index`, from 0, of the last heartbeat for a peer. Returns its length; 0:
+ * there are no more. */
+size_t admission_seal(const struct admission_peer *peer, const struct statement *statement,
+                      uint8_t index, struct instant now, uint8_t datagram[DATAGRAM_BYTES]);
 
 /* Counts a refusal made elsewhere, for a member or, with NO_MEMBER, for strangers. */
 void admission_count(struct admission *admission, uint8_t member, enum refusal refusal);

@@ -224,7 +224,6 @@ struct heartbeat {
 
 	struct disarm_report disarm;
 	struct dropout_report dropouts;
-	struct receipt receipt;
 
 	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
 	 * any moment that is the same for one incarnation. */

@@ -18,7 +18,7 @@ static const char magic[] = "FOVJOIN1";
 static_assert(sizeof magic == MAGIC_BYTES + 1, "with its zero");
 static_assert(JOIN_TOKEN_BYTES >= crypto_generichash_KEYBYTES_MIN, "a token is a BLAKE2b key");
 static_assert(JOIN_KEY_BYTES == crypto_scalarmult_BYTES, "X25519");
-static_assert((int)JOIN_KEY_BYTES == (int)SEAL_TAG_KEY_BYTES, "a hash is a key");
+static_assert((int)JOIN_KEY_BYTES == (int)AUTH_KEY_BYTES, "a hash is a key");
 
 bool join_token_read(const char *text, struct join_token *token)
 {
@@ -137,7 +137,7 @@ static bool make_session(const struct join_token *token, const struct join_pair 
                          struct join_session *session)
 {
 	uint8_t shared[JOIN_KEY_BYTES], words[JOIN_KEY_BYTES];
-	struct tag_key to_host, to_guest;
+	struct symmetric_key to_host, to_guest;
 	const struct piece_of_hash pieces[] = {
 	    {shared, sizeof shared}, {guest, JOIN_KEY_BYTES}, {host, JOIN_KEY_BYTES}, {NULL, 0}};
 	if (crypto_scalarmult(shared, own->secret, is_guest ? host : guest) != 0)

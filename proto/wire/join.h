@@ -39,7 +39,7 @@ enum {
 	JOIN_WORDS_BYTES = 12,
 	/* The overhead of a sealed message. */
 	JOIN_HEAD_BYTES = AUTH_NONCE_BYTES + 1,
-	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_PROOF_BYTES,
+	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_TAG_BYTES,
 	JOIN_ADDRESS_BYTES = 17, /* 1 family, 16 as in struct address */
 	JOIN_GUEST_BYTES = NAME_BYTES + 2 + PATHS_MAX * JOIN_ADDRESS_BYTES + SEAL_PUBLIC_BYTES,
 };
@@ -69,7 +69,7 @@ bool join_reply_matches(const struct join_token *token, const uint8_t hello[JOIN
                         const uint8_t reply[JOIN_HELLO_BYTES]);
 
 struct join_session {
-	struct tag_key to, from;
+	struct symmetric_key to, from;
 	uint64_t sent, received; /* messages */
 	char words[JOIN_WORDS_BYTES];
 };

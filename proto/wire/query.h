@@ -3,15 +3,13 @@
  * Queries between members: one asks another for a document, and the reply comes in numbered pieces.
  * failoverd-protocol(7) has the same tables. All integers are unsigned and big-endian.
  *
- *   head       4 magic "FOVQ"   1 layout   1 kind: 1 query, 2 piece   8 sender   24 nonce
  *   query      4 incarnation   8 seq   4 incarnation of the receiver   1 document
  *              8 edition (0: the newest)   2 first piece   2 bits: which of the 16 from it on
  *   piece      8 seq of the query   1 document   8 edition   4 length of the whole document
  *              2 number of the piece   8 microseconds since 1970 on the sender's clock
  *              then the bytes of the piece
  *
- * What follows the head is encrypted for one receiver and ends with 16 bytes that authenticate it
- * and the head (XChaCha20-Poly1305). A later minor version may add bytes at the end of a query.
+ * Each is a message (envelope.h), after its kind. A later minor version may extend a query.
  */
 #pragma once
 
@@ -20,14 +18,12 @@
 #include <stdint.h>
 
 #include "proto/base/limits.h"
-#include "proto/wire/auth.h"
+#include "proto/wire/envelope.h"
 #include "proto/wire/heartbeat.h"
 
 enum {
-	QUERY_LAYOUT = 1,
-	QUERY_HEAD_BYTES = 14 + AUTH_NONCE_BYTES,
-	/* What fits into a datagram after 31 bytes of fields. */
-	REPLY_PIECE_BYTES = DATAGRAM_BYTES - QUERY_HEAD_BYTES - AUTH_PROOF_BYTES - 31,
+	/* What fits into a message after 32 bytes of fields. */
+	REPLY_PIECE_BYTES = MESSAGE_BYTES - 32,
 	/* For one query: 19 KB, which 1 Mbit/s carries in 150 ms. No heartbeat waits longer behind
 	 * them. */
 	REPLY_PIECES_MAX = 16,
@@ -43,8 +39,6 @@ enum query_subject {
 	QUERY_CHECKED = 5, /* empty; sent once the facts include a recent `check` */
 };
 enum { QUERY_SUBJECTS = QUERY_CHECKED + 1 };
-
-enum query_kind { DATAGRAM_QUERY = 1, DATAGRAM_REPLY = 2 };
 
 struct query {
 	struct stamp stamp; /* of the sender, against replays */
@@ -69,20 +63,11 @@ struct reply_piece {
 /* The size of piece `number` of a document, or 0 beyond its end. */
 size_t reply_piece_size(uint32_t length, uint16_t number);
 
-/* Reads the unauthenticated head. False if it is not a datagram of this kind and layout. */
-bool query_peek(const uint8_t *datagram, size_t length, enum query_kind *kind, uint64_t *sender);
+/* Each writes a message and returns its length. */
+size_t query_write(const struct query *query, uint8_t message[MESSAGE_BYTES]);
+size_t reply_write(const struct reply_piece *piece, uint8_t message[MESSAGE_BYTES]);
 
-/* Each writes a datagram and returns its length. `nonce` must be random and new. */
-size_t query_write(const struct query *query, uint64_t sender,
-                   const uint8_t nonce[AUTH_NONCE_BYTES], const struct tag_key *key,
-                   uint8_t datagram[DATAGRAM_BYTES]);
-size_t reply_write(const struct reply_piece *piece, uint64_t sender,
-                   const uint8_t nonce[AUTH_NONCE_BYTES], const struct tag_key *key,
-                   uint8_t datagram[DATAGRAM_BYTES]);
-
-/* Each decrypts a datagram that query_peek has accepted into `plain`, which a piece borrows. False,
- * with the output undefined, if the key is wrong or a value invalid. */
-bool query_read(const uint8_t *datagram, size_t length, const struct tag_key *key,
-                uint8_t plain[DATAGRAM_BYTES], struct query *query);
-bool reply_read(const uint8_t *datagram, size_t length, const struct tag_key *key,
-                uint8_t plain[DATAGRAM_BYTES], struct reply_piece *piece);
+/* Each reads a message, which a piece borrows. False, with the output undefined, if it is of
+ * another kind or a value is invalid. */
+bool query_read(const uint8_t *message, size_t length, struct query *query);
+bool reply_read(const uint8_t *message, size_t length, struct reply_piece *piece);

@@ -59,19 +59,16 @@ void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
 	const struct disarm_report *disarm = &heartbeat->disarm;
 	writer_put(writer, disarm->counter, 8);
 	writer_put(writer, disarm->by, 8);
-	writer_put(writer, disarm->left_ms, 4);
 	wire_put_text(writer, disarm->reason, sizeof disarm->reason);
 }
 
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
 {
-	struct disarm_report disarm = {.counter = reader_take(reader, 8)};
+	struct disarm_report *disarm = &heartbeat->disarm;
 	(void)error;
-	disarm.by = reader_take(reader, 8);
-	disarm.left_ms = (uint32_t)reader_take(reader, 4);
-	wire_get_text(reader, disarm.reason, sizeof disarm.reason);
-	if (disarm.counter != 0) /* else nothing was ever typed */
-		heartbeat->disarm = disarm;
+	disarm->counter = reader_take(reader, 8);
+	disarm->by = reader_take(reader, 8);
+	wire_get_text(reader, disarm->reason, sizeof disarm->reason);
 	return CODE_OK;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The smaller parts of a heartbeat: readiness, fencing, dropouts, disarming, receipts, resources,
+ * The smaller parts of a heartbeat: readiness, fencing, dropouts, disarming, resources,
  * matches and the host.
  */
 #pragma once
@@ -65,15 +65,6 @@ struct disarm_report {
 	uint64_t by;                      /* the member where it was typed */
 	uint32_t left_ms;                 /* 0: it is over */
 	char reason[DISARM_REASON_BYTES]; /* why; see byte_of_text */
-};
-
-/* The last page of a witness whose signature the sender has checked; see renewal.c. */
-
-struct receipt {
-	uint64_t member; /* 0: there is none */
-	uint32_t incarnation;
-	uint64_t seq;
-	uint32_t covers_ms; /* how long after the check renewals need no signature */
 };
 
 /* The state of resources, for people only. */

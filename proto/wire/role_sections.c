@@ -77,14 +77,16 @@ static void put_grant(struct writer *writer, const struct role_report *report)
 {
 	writer_put(writer, report->holder, 8);
 	writer_put(writer, report->granted, 8);
-	put_stamp(writer, report->by);
+	writer_put(writer, report->by.incarnation, 4);
+	writer_put(writer, report->by.seq, 8);
 }
 
 static void get_grant(struct reader *reader, struct role_report *report)
 {
 	report->holder = reader_take(reader, 8);
 	report->granted = reader_take(reader, 8);
-	report->by = get_stamp(reader);
+	report->by.incarnation = (uint32_t)reader_take(reader, 4);
+	report->by.seq = reader_take(reader, 8);
 }
 
 static void put_top(struct writer *writer, const struct role_report *report)
@@ -171,12 +173,49 @@ static void get_role(struct reader *reader, struct role_report *report)
 	reader->truncated |= part.truncated;
 }
 
+/* A page that a grant can refer to: the newest of a member that this page names. */
+struct source {
+	uint64_t member;
+	struct stamp newest;
+};
+
+/* 0 is the sender, the others are the echoes. Beyond those, `member` is 0. */
+static struct source source_at(const struct heartbeat *page, uint64_t number)
+{
+	if (number == 0)
+		return (struct source){page->sender, page->stamp};
+	if (number > page->echo_count)
+		return (struct source){0};
+	return (struct source){page->echoes[number - 1].member, page->echoes[number - 1].stamp};
+}
+
+static uint64_t source_of(const struct heartbeat *page, const struct role_report *report)
+{
+	uint64_t number = 0;
+	while (number <= page->echo_count && source_at(page, number).member != report->holder)
+		number++;
+	return number;
+}
+
+/* Turns the page of a grant into its distance from the holder's newest page, and back. So a vote
+ * that is renewed leaves the statement as it is. */
+static void flip_grant(const struct heartbeat *page, struct role_report *report)
+{
+	const struct source source = source_at(page, source_of(page, report));
+	if (source.member != 0 && source.newest.incarnation == report->by.incarnation)
+		report->by.seq = source.newest.seq - report->by.seq;
+}
+
 void wire_put_roles(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	assert(heartbeat->role_count <= PAGE_ROLES_MAX);
-	for (uint8_t i = 0; i < heartbeat->role_count; i++)
-		if (!wire_is_brief(heartbeat, &heartbeat->roles[i]))
-			wire_put_role(writer, &heartbeat->roles[i]);
+	for (uint8_t i = 0; i < heartbeat->role_count; i++) {
+		if (wire_is_brief(heartbeat, &heartbeat->roles[i]))
+			continue;
+		struct role_report report = heartbeat->roles[i];
+		flip_grant(heartbeat, &report);
+		wire_put_role(writer, &report);
+	}
 }
 
 enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
@@ -185,7 +224,9 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
 			return error_set(error, CODE_INVALID, "more than %d of them",
 			                 PAGE_ROLES_MAX);
-		get_role(reader, &heartbeat->roles[heartbeat->role_count++]);
+		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
+		get_role(reader, report);
+		flip_grant(heartbeat, report);
 	}
 	return CODE_OK;
 }
@@ -254,30 +295,6 @@ enum {
 	REPORT_BYTES = 96,
 	LIST_BYTES = 8,
 };
-
-/* A page that a grant can refer to: the newest of a member that this page names. */
-struct source {
-	uint64_t member;
-	struct stamp newest;
-};
-
-/* 0 is the sender, the others are the echoes. Beyond those, `member` is 0. */
-static struct source source_at(const struct heartbeat *page, uint64_t number)
-{
-	if (number == 0)
-		return (struct source){page->sender, page->stamp};
-	if (number > page->echo_count)
-		return (struct source){0};
-	return (struct source){page->echoes[number - 1].member, page->echoes[number - 1].stamp};
-}
-
-static uint64_t source_of(const struct heartbeat *page, const struct role_report *report)
-{
-	uint64_t number = 0;
-	while (number <= page->echo_count && source_at(page, number).member != report->holder)
-		number++;
-	return number;
-}
 
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report)
 {

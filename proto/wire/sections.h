@@ -6,10 +6,15 @@
 
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
-#include "proto/wire/heartbeat.h"
+#include "proto/record/varint.h"
+#include "proto/wire/wire.h"
 
 /* A put function cannot fail: a full writer keeps counting. A get function checks counts before
  * using them, leaves truncation for the caller to see in the reader, and ignores trailing bytes. */
+
+/* Reading completes the stamps of the head and of its echoes. */
+void wire_put_counters(struct writer *writer, const struct heartbeat *page);
+enum code wire_get_counters(struct reader *reader, struct heartbeat *page, struct error *error);
 
 void wire_put_identities(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat,
@@ -42,20 +47,6 @@ void wire_put_role(struct writer *writer, const struct role_report *report);
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report);
 void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
                          const struct role_report *report);
-/* Must follow the echoes and the roles. */
+/* Must follow the roles. */
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
-
-static inline void put_stamp(struct writer *writer, struct stamp stamp)
-{
-	writer_put(writer, stamp.incarnation, 4);
-	writer_put(writer, stamp.seq, 8);
-}
-
-static inline struct stamp get_stamp(struct reader *reader)
-{
-	struct stamp stamp;
-	stamp.incarnation = (uint32_t)reader_take(reader, 4);
-	stamp.seq = reader_take(reader, 8);
-	return stamp;
-}

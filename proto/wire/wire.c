@@ -53,8 +53,7 @@ enum {
 	BIT_LEAVING = 1 << 3,
 	BIT_STRAY = 1 << 4,
 	BIT_UNSURE = 1 << 5,
-	BIT_STATE_ID = 1 << 6, /* in place of relearned_ms, which goes with the initial one only */
-	BIT_GENERATION = 1 << 7,
+	BIT_GENERATION = 1 << 6,
 };
 
 enum {
@@ -101,13 +100,11 @@ static void put_membership(struct writer *writer, const struct heartbeat *heartb
 
 	bits |= heartbeat->stray ? BIT_STRAY : 0u;
 	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
-	bits |= heartbeat->state_id != STATE_ID_INITIAL ? BIT_STATE_ID : 0u;
 	bits |= heartbeat->has_generation ? BIT_GENERATION : 0u;
 	writer_put(writer, heartbeat->voters, 8);
 	writer_put(writer, heartbeat->config, 8);
 	writer_put(writer, bits, 1);
-	writer_put(writer,
-	           (bits & BIT_STATE_ID) != 0 ? heartbeat->state_id : heartbeat->relearned_ms, 4);
+	writer_put(writer, heartbeat->state_id, 4);
 	writer_put(writer, heartbeat->pause_counter, 4);
 	if (heartbeat->unsure_epoch != 0)
 		writer_put(writer, heartbeat->unsure_epoch, 8);
@@ -127,91 +124,14 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
 	heartbeat->stray = (bits & BIT_STRAY) != 0;
 	heartbeat->has_generation = (bits & BIT_GENERATION) != 0;
-	const uint32_t either = (uint32_t)reader_take(reader, 4);
-	heartbeat->state_id = (bits & BIT_STATE_ID) != 0 ? either : STATE_ID_INITIAL;
-	heartbeat->relearned_ms = (bits & BIT_STATE_ID) != 0 ? UINT32_MAX : either;
+	heartbeat->state_id = (uint32_t)reader_take(reader, 4);
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;
 	get_readiness(reader, &heartbeat->readiness);
 	return CODE_OK;
 }
 
-/* Echoes and requests. */
-
-enum {
-	PATH_FAR_BEHIND = 0xff,
-	PATH_LONG_AGO = 0xffffff,
-};
-
-/* Path details are only for display, so one byte and three are enough. Larger values decode as
- * UINT32_MAX, which means unknown. */
-static void put_path(struct writer *writer, const struct path_echo *path)
-{
-	bool far = path->seq_behind > PATH_FAR_BEHIND;
-	bool old = path->age_us > PATH_LONG_AGO;
-
-	writer_put(writer, far ? PATH_FAR_BEHIND : path->seq_behind, 1);
-	writer_put(writer, old ? PATH_LONG_AGO : path->age_us, 3);
-	writer_put(writer, path->loss_percent, 1);
-}
-
-static struct path_echo get_path(struct reader *reader)
-{
-	struct path_echo path;
-	path.seq_behind = (uint32_t)reader_take(reader, 1);
-	path.age_us = (uint32_t)reader_take(reader, 3);
-	path.loss_percent = (uint8_t)reader_take(reader, 1);
-	if (path.seq_behind == PATH_FAR_BEHIND)
-		path.seq_behind = UINT32_MAX;
-	if (path.age_us == PATH_LONG_AGO)
-		path.age_us = UINT32_MAX;
-	return path;
-}
-
-static void put_echoes(struct writer *writer, const struct heartbeat *heartbeat)
-{
-	assert(heartbeat->echo_count <= MEMBERS_MAX);
-	writer_put(writer, heartbeat->echo_count, 1);
-	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
-		const struct echo *echo = &heartbeat->echoes[i];
-		assert(echo->path_count <= PATHS_MAX);
-		writer_put(writer, echo->member, 8);
-		put_stamp(writer, echo->stamp);
-		writer_put(writer, echo->age_us, 4);
-		writer_put(writer, echo->path_count, 1);
-		for (uint8_t path = 0; path < echo->path_count; path++)
-			put_path(writer, &echo->paths[path]);
-	}
-}
-
-static enum code get_echo(struct reader *reader, struct echo *echo, struct error *error)
-{
-	echo->member = reader_take(reader, 8);
-	echo->stamp = get_stamp(reader);
-	echo->age_us = (uint32_t)reader_take(reader, 4);
-	echo->path_count = (uint8_t)reader_take(reader, 1);
-	if (echo->path_count > PATHS_MAX)
-		return error_set(error, CODE_INVALID, "%u paths, at most %d", echo->path_count,
-		                 PATHS_MAX);
-	for (uint8_t i = 0; i < echo->path_count; i++)
-		echo->paths[i] = get_path(reader);
-	return CODE_OK;
-}
-
-static enum code get_echoes(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
-{
-	uint8_t count = (uint8_t)reader_take(reader, 1);
-
-	if (count > MEMBERS_MAX)
-		return error_set(error, CODE_INVALID, "%u of them, at most %d", count, MEMBERS_MAX);
-	for (uint8_t i = 0; i < count; i++) {
-		enum code code = get_echo(reader, &heartbeat->echoes[i], error);
-		if (code != CODE_OK)
-			return code;
-	}
-	heartbeat->echo_count = count;
-	return CODE_OK;
-}
+/* Requests. */
 
 static void put_request(struct writer *writer, const struct request *request)
 {
@@ -287,7 +207,7 @@ static enum code get_requests(struct reader *reader, struct heartbeat *heartbeat
 	return CODE_OK;
 }
 
-/* Fenced nodes, dropouts and the clock. */
+/* Fenced nodes and dropouts. */
 
 static void put_fenced(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -332,23 +252,6 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
 	if (heartbeat->dropouts.member == 0)
 		return error_set(error, CODE_INVALID, "of no member");
-	return CODE_OK;
-}
-
-static void put_clock(struct writer *writer, const struct heartbeat *heartbeat)
-{
-	writer_put(writer, (uint64_t)(heartbeat->clock.ns / 1000), 8);
-}
-
-static enum code get_clock(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
-{
-	uint64_t us = reader_take(reader, 8);
-
-	/* Far beyond any real clock, so that sums stay in range. */
-	if (us > INT64_MAX / 1000 / 8)
-		return error_set(error, CODE_INVALID, "of %llu us", (unsigned long long)us);
-	heartbeat->has_clock = true;
-	heartbeat->clock = (struct instant){(int64_t)us * 1000};
 	return CODE_OK;
 }
 
@@ -459,35 +362,12 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	return CODE_OK;
 }
 
-/* No value in a receipt makes a page invalid; a meaningless one just matches no page. */
-
-static void put_receipt(struct writer *writer, const struct heartbeat *heartbeat)
-{
-	writer_put(writer, heartbeat->receipt.member, 8);
-	writer_put(writer, heartbeat->receipt.incarnation, 4);
-	writer_put(writer, heartbeat->receipt.seq, 8);
-	writer_put(writer, heartbeat->receipt.covers_ms, 4);
-}
-
-static enum code get_receipt(struct reader *reader, struct heartbeat *heartbeat,
-                             struct error *error)
-{
-	struct receipt receipt = {.member = reader_take(reader, 8)};
-	(void)error;
-	receipt.incarnation = (uint32_t)reader_take(reader, 4);
-	receipt.seq = reader_take(reader, 8);
-	receipt.covers_ms = (uint32_t)reader_take(reader, 4);
-	if (receipt.member != 0)
-		heartbeat->receipt = receipt;
-	return CODE_OK;
-}
-
 enum {
-	MAGIC = 0x464f5644, /* "FOVD" */
-	LENGTH_AT = 8,      /* of the body's length in the head */
+	LENGTH_AT = 6, /* of the statement's length in the head */
+	STAMP_AT = 24,
 
-	FIXED_BYTES = WIRE_HEAD_BYTES + 6 * WIRE_SECTION_BYTES + WIRE_TIMING_BYTES +
-	              WIRE_MEMBERSHIP_BYTES + WIRE_CLOCK_BYTES + 1 +
+	FIXED_BYTES = WIRE_HEAD_BYTES + 4 * WIRE_SECTION_BYTES + WIRE_TIMING_BYTES +
+	              WIRE_MEMBERSHIP_BYTES + WIRE_COUNTERS_BYTES + 1 +
 	              (MEMBERS_MAX - 1) * WIRE_ECHO_BYTES,
 	REQUESTS_BYTES = WIRE_SECTION_BYTES + 2 + REQUESTS_MAX * WIRE_REQUEST_BYTES +
 	                 ANSWERS_MAX * WIRE_ANSWER_BYTES,
@@ -524,11 +404,6 @@ static bool has_generation(const struct heartbeat *heartbeat)
 static bool has_requests(const struct heartbeat *heartbeat)
 {
 	return heartbeat->has_requests;
-}
-
-static bool has_clock(const struct heartbeat *heartbeat)
-{
-	return heartbeat->has_clock;
 }
 
 static bool has_fenced(const struct heartbeat *heartbeat)
@@ -570,93 +445,113 @@ static bool has_matches(const struct heartbeat *heartbeat)
 	return heartbeat->match_count > 0;
 }
 
-static bool has_receipt(const struct heartbeat *heartbeat)
-{
-	return heartbeat->receipt.member != 0;
-}
-
 static bool has_list(const struct heartbeat *heartbeat)
 {
 	return heartbeat->roles_id != 0;
 }
 
+/* A section is in the statement, or among the reports after the counters. */
+enum part { STATEMENT, REPORTS };
+
 /* Section order on the wire is the order here. */
 static const struct section {
 	uint8_t kind;
+	enum part part;
 	bool required;
 	const char *name;
 	bool (*is_reported)(const struct heartbeat *heartbeat); /* NULL: always */
 	void (*put)(struct writer *writer, const struct heartbeat *heartbeat);
 	enum code (*get)(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 } sections[] = {
-    {1, true, "timing", NULL, put_timing, get_timing},
-    {2, true, "membership", NULL, put_membership, get_membership},
-    {3, false, "echoes", NULL, put_echoes, get_echoes},
-    {4, false, "requests", has_requests, put_requests, get_requests},
-    {5, false, "roles", NULL, wire_put_roles, wire_get_roles},
-    {6, false, "fenced", has_fenced, put_fenced, get_fenced},
-    {7, false, "clock", has_clock, put_clock, get_clock},
-    {8, false, "identities", has_identities, wire_put_identities, wire_get_identities},
-    {9, false, "resources", has_resources, wire_put_resources, wire_get_resources},
-    {10, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
-    {11, false, "host", has_host, wire_put_host, wire_get_host},
-    {12, false, "matches", has_matches, wire_put_matches, wire_get_matches},
-    {13, false, "brief", has_list, wire_put_brief, wire_get_brief},
-    {14, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
-    {15, false, "generation", has_generation, put_generation, get_generation},
-    {16, false, "receipt", has_receipt, put_receipt, get_receipt},
+    {1, STATEMENT, true, "timing", NULL, put_timing, get_timing},
+    {2, STATEMENT, true, "membership", NULL, put_membership, get_membership},
+    {4, STATEMENT, false, "requests", has_requests, put_requests, get_requests},
+    {5, STATEMENT, false, "roles", NULL, wire_put_roles, wire_get_roles},
+    {6, STATEMENT, false, "fenced", has_fenced, put_fenced, get_fenced},
+    {8, STATEMENT, false, "identities", has_identities, wire_put_identities, wire_get_identities},
+    {10, STATEMENT, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
+    {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},
+    {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},
+    {11, REPORTS, false, "host", has_host, wire_put_host, wire_get_host},
+    {9, REPORTS, false, "resources", has_resources, wire_put_resources, wire_get_resources},
+    {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
+    {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 
-enum code wire_peek(const uint8_t *datagram, size_t length, struct wire_head *head)
+/* The part of a stamp that is not among the counters. */
+static void put_upper_stamp(struct writer *writer, struct stamp stamp)
 {
-	struct reader reader = {datagram, length, false};
-
-	if (length < WIRE_HEAD_BYTES + WIRE_TRAILER_BYTES || length > DATAGRAM_BYTES)
-		return CODE_INVALID;
-	if (reader_take(&reader, 4) != MAGIC)
-		return CODE_INVALID;
-	head->major = (uint8_t)reader_take(&reader, 1);
-	head->minor = (uint8_t)reader_take(&reader, 1);
-	if (head->major != WIRE_MAJOR)
-		return CODE_UNSUPPORTED;
-	reader_part(&reader, 2); /* flags, for later minor versions */
-	if (reader_take(&reader, 2) != length - WIRE_TRAILER_BYTES)
-		return CODE_INVALID;
-	head->cluster = reader_take(&reader, 8);
-	head->sender = reader_take(&reader, 8);
-	head->stamp.incarnation = (uint32_t)reader_take(&reader, 4);
-	head->stamp.seq = reader_take(&reader, 8);
-	return CODE_OK;
+	writer_put(writer, stamp.incarnation, 4);
+	writer_put(writer, stamp.seq >> WIRE_SEQ_LOW_BITS, 4);
 }
 
+static struct stamp get_upper_stamp(struct reader *reader)
+{
+	const uint32_t incarnation = (uint32_t)reader_take(reader, 4);
+	return (struct stamp){incarnation, reader_take(reader, 4) << WIRE_SEQ_LOW_BITS};
+}
+
+size_t wire_statement_bytes(const uint8_t *body, size_t length)
+{
+	struct reader reader = {body, length, false};
+	reader_part(&reader, LENGTH_AT);
+	const size_t stated = (size_t)reader_take(&reader, 2);
+	return stated >= WIRE_HEAD_BYTES && stated <= length ? stated : 0;
+}
+
+bool wire_peek(const uint8_t *body, size_t length, struct stamp *stamp)
+{
+	struct reader rest = {body, length, false};
+	struct reader statement = reader_part(&rest, wire_statement_bytes(body, length));
+	reader_part(&statement, STAMP_AT);
+	*stamp = get_upper_stamp(&statement);
+	stamp->seq |= reader_take(&rest, WIRE_SEQ_LOW_BITS / 8);
+	return !statement.truncated && !rest.truncated;
+}
+
+/* The magic distinguishes a statement from whatever else the same key signs. */
 static void put_head(struct writer *writer, const struct heartbeat *heartbeat)
 {
-	writer_put(writer, MAGIC, 4);
+	writer_put(writer, WIRE_MAGIC, 4);
 	writer_put(writer, WIRE_MAJOR, 1);
 	writer_put(writer, heartbeat->minor, 1);
-	writer_put(writer, 0, 2);
 	writer_put(writer, 0, 2); /* the length, once it is known */
 	writer_put(writer, heartbeat->cluster, 8);
 	writer_put(writer, heartbeat->sender, 8);
-	writer_put(writer, heartbeat->stamp.incarnation, 4);
-	writer_put(writer, heartbeat->stamp.seq, 8);
+	put_upper_stamp(writer, heartbeat->stamp);
+	assert(heartbeat->echo_count <= MEMBERS_MAX);
+	writer_put(writer, heartbeat->echo_count, 1);
+	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
+		const struct echo *echo = &heartbeat->echoes[i];
+		assert(echo->path_count <= PATHS_MAX);
+		writer_put(writer, echo->member, 8);
+		put_upper_stamp(writer, echo->stamp);
+		writer_put(writer, echo->path_count, 1);
+	}
 }
 
-static void put_body(struct writer *writer, const struct heartbeat *heartbeat)
+static void put_sections(struct writer *writer, const struct heartbeat *heartbeat, enum part part)
 {
-	put_head(writer, heartbeat);
 	for (size_t i = 0; i < SECTIONS; i++) {
-		if (sections[i].is_reported != NULL && !sections[i].is_reported(heartbeat))
+		if (sections[i].part != part ||
+		    (sections[i].is_reported != NULL && !sections[i].is_reported(heartbeat)))
 			continue;
 		writer_put(writer, sections[i].kind, 1);
-		writer_put(writer, 0, 1);
 		writer_put(writer, 0, 2);
 		size_t start = writer->used;
 		sections[i].put(writer, heartbeat);
 		writer_patch(writer, start - 2, writer->used - start, 2);
 	}
+}
+
+static void put_body(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	put_head(writer, heartbeat);
+	put_sections(writer, heartbeat, STATEMENT);
 	writer_patch(writer, LENGTH_AT, writer->used, 2);
+	wire_put_counters(writer, heartbeat);
+	put_sections(writer, heartbeat, REPORTS);
 }
 
 enum code wire_encode(const struct heartbeat *heartbeat, uint8_t body[WIRE_BODY_BYTES],
@@ -695,35 +590,42 @@ size_t wire_brief_bytes(const struct heartbeat *page, const struct role_report *
 	return writer.used;
 }
 
-static enum code get_head(struct reader *reader, size_t length, struct heartbeat *heartbeat,
-                          struct error *error)
+static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
 {
-	if (reader_take(reader, 4) != MAGIC)
+	if (reader_take(reader, 4) != WIRE_MAGIC)
 		return error_set(error, CODE_INVALID, "head: not a page of this protocol");
 	uint8_t major = (uint8_t)reader_take(reader, 1);
 	if (major != WIRE_MAJOR)
 		return error_set(error, CODE_INVALID, "head: major version %u, this is %d", major,
 		                 WIRE_MAJOR);
 	heartbeat->minor = (uint8_t)reader_take(reader, 1);
-	reader_part(reader, 2); /* flags */
-	if (reader_take(reader, 2) != length)
-		return error_set(error, CODE_INVALID, "head: length differs from the body's %zu",
-		                 length);
+	reader_part(reader, 2); /* the length */
 	heartbeat->cluster = reader_take(reader, 8);
 	heartbeat->sender = reader_take(reader, 8);
-	heartbeat->stamp.incarnation = (uint32_t)reader_take(reader, 4);
-	heartbeat->stamp.seq = reader_take(reader, 8);
+	heartbeat->stamp = get_upper_stamp(reader);
+	heartbeat->echo_count = (uint8_t)reader_take(reader, 1);
+	if (heartbeat->echo_count > MEMBERS_MAX)
+		return error_set(error, CODE_INVALID, "echoes: %u of them, at most %d",
+		                 heartbeat->echo_count, MEMBERS_MAX);
+	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
+		struct echo *echo = &heartbeat->echoes[i];
+		echo->member = reader_take(reader, 8);
+		echo->stamp = get_upper_stamp(reader);
+		echo->path_count = (uint8_t)reader_take(reader, 1);
+		if (echo->path_count > PATHS_MAX)
+			return error_set(error, CODE_INVALID, "echoes: %u paths, at most %d",
+			                 echo->path_count, PATHS_MAX);
+	}
 	if (reader->truncated)
 		return error_set(error, CODE_INVALID, "head: cut short");
 	return CODE_OK;
 }
 
 /* `seen` collects a bit for each known section. */
-static enum code get_section(struct reader *reader, unsigned *seen, struct heartbeat *heartbeat,
-                             struct error *error)
+static enum code get_section(struct reader *reader, enum part where, unsigned *seen,
+                             struct heartbeat *heartbeat, struct error *error)
 {
 	uint8_t kind = (uint8_t)reader_take(reader, 1);
-	reader_part(reader, 1); /* flags, for later minor versions */
 	size_t length = (size_t)reader_take(reader, 2);
 	struct reader part = reader_part(reader, length);
 	size_t i = 0;
@@ -734,6 +636,8 @@ static enum code get_section(struct reader *reader, unsigned *seen, struct heart
 		i++;
 	if (i == SECTIONS)
 		return CODE_OK;
+	if (sections[i].part != where)
+		return error_set(error, CODE_INVALID, "%s: in the wrong part", sections[i].name);
 	if ((*seen & 1u << i) != 0)
 		return error_set(error, CODE_INVALID, "%s: a second time", sections[i].name);
 	*seen |= 1u << i;
@@ -749,15 +653,22 @@ static enum code get_section(struct reader *reader, unsigned *seen, struct heart
 enum code wire_decode(const uint8_t *body, size_t length, struct heartbeat *heartbeat,
                       struct error *error)
 {
-	struct reader reader = {body, length, false};
+	struct reader rest = {body, length, false};
+	struct reader statement = reader_part(&rest, wire_statement_bytes(body, length));
 	unsigned seen = 0;
 
 	heartbeat_clear(heartbeat);
-	enum code code = get_head(&reader, length, heartbeat, error);
-	while (code == CODE_OK && reader.left > 0)
-		code = get_section(&reader, &seen, heartbeat, error);
+	enum code code = get_head(&statement, heartbeat, error);
+	if (code == CODE_OK)
+		code = wire_get_counters(&rest, heartbeat, error);
+	while (code == CODE_OK && statement.left > 0)
+		code = get_section(&statement, STATEMENT, &seen, heartbeat, error);
+	while (code == CODE_OK && rest.left > 0)
+		code = get_section(&rest, REPORTS, &seen, heartbeat, error);
 	if (code != CODE_OK)
 		return code;
+	if (heartbeat->disarm.counter == 0) /* nothing was ever typed */
+		heartbeat->disarm = (struct disarm_report){0};
 	for (size_t i = 0; i < SECTIONS; i++)
 		if (sections[i].required && (seen & 1u << i) == 0)
 			return error_set(error, CODE_INVALID, "%s: missing", sections[i].name);

@@ -13,7 +13,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static const struct tag_key key = {{1, 2, 3}};
+static const struct symmetric_key key = {{1, 2, 3}};
 static const uint8_t nonce[AUTH_NONCE_BYTES] = {4, 5, 6};
 
 static void stranger(const uint8_t *data, size_t size)
@@ -47,11 +47,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct reply_piece piece;
 
 	/* In memory that ends where it ends, so that the sanitizer sees the first byte too many. */
-	uint8_t *copy = malloc(QUERY_HEAD_BYTES + size + AUTH_PROOF_BYTES);
+	uint8_t *copy = malloc(QUERY_HEAD_BYTES + size + AUTH_TAG_BYTES);
 	assert(copy != NULL);
 	memcpy(copy, data, size);
 	stranger(copy, size);
-	if (QUERY_HEAD_BYTES + size + AUTH_PROOF_BYTES <= DATAGRAM_BYTES) {
+	if (QUERY_HEAD_BYTES + size + AUTH_TAG_BYTES <= DATAGRAM_BYTES) {
 		memset(copy, 0, QUERY_HEAD_BYTES);
 		memcpy(copy + QUERY_HEAD_BYTES, data, size);
 		const size_t length =

@@ -18,7 +18,7 @@ struct keys sealed_keys(uint8_t number)
 	return keys;
 }
 
-static struct tag_key tag_key_of_first(void)
+static struct symmetric_key tag_key_of_first(void)
 {
 	struct keys keys = sealed_keys(0);
 	return auth_tag_key("test", &keys.public);
@@ -45,7 +45,7 @@ struct admission sealed_admission(void)
 struct datagram sealed_body(const uint8_t *body, size_t length, const struct secret_key *secret)
 {
 	struct datagram datagram;
-	struct tag_key tag_key = tag_key_of_first();
+	struct symmetric_key tag_key = tag_key_of_first();
 
 	assert(length <= WIRE_BODY_BYTES);
 	memcpy(datagram.bytes, body, length);

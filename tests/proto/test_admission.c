@@ -144,7 +144,7 @@ START_TEST(a_datagram_tagged_for_somebody_else_is_refused)
 	struct scene s = scene();
 	struct datagram datagram = datagram_of(1, (struct stamp){1, 1});
 	struct keys other = sealed_keys(2);
-	struct tag_key tag_key = auth_tag_key("test", &other.public);
+	struct symmetric_key tag_key = auth_tag_key("test", &other.public);
 
 	auth_tag(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES, &tag_key);
 	ck_assert_int_eq(arrive(&s, &datagram, 1, 0), REFUSAL_BAD_TAG);
@@ -460,7 +460,7 @@ START_TEST(during_a_rotation_the_pair_tag_of_the_second_key_is_good)
 	const struct keys own = sealed_keys(0), its = sealed_keys(1);
 	const struct public_key both[] = {sealed_keys(9).public, its.public};
 	struct datagram datagram = datagram_of(1, (struct stamp){1, 5});
-	struct tag_key to, from;
+	struct symmetric_key to, from;
 
 	give_keys(&s, 1, both, 2);
 	auth_pair_keys("test", &its.secret, &own.public, &to, &from);

@@ -12,7 +12,7 @@
 #include "tests/proto/sealed.h"
 #include "tests/suite.h"
 
-static struct tag_key first_tag_key(void)
+static struct symmetric_key first_tag_key(void)
 {
 	struct keys keys = sealed_keys(0);
 	return auth_tag_key("test", &keys.public);
@@ -65,7 +65,7 @@ START_TEST(tag_and_signature_of_a_sealed_datagram_match)
 	struct heartbeat page = page_crowded();
 	struct keys keys = sealed_keys(1);
 	struct datagram datagram = sealed_page(&page, &keys.secret);
-	struct tag_key tag_key = first_tag_key();
+	struct symmetric_key tag_key = first_tag_key();
 
 	ck_assert(auth_tag_matches(datagram.bytes, datagram.length, &tag_key));
 	ck_assert(auth_signature_matches(datagram.bytes, datagram.length, &keys.public));
@@ -77,8 +77,8 @@ START_TEST(another_receiver_or_cluster_has_another_tag)
 	struct heartbeat page = page_plain();
 	struct keys first = sealed_keys(0), second = sealed_keys(1);
 	struct datagram datagram = sealed_page(&page, &second.secret);
-	struct tag_key other_receiver = auth_tag_key("test", &second.public);
-	struct tag_key other_cluster = auth_tag_key("tes", &first.public);
+	struct symmetric_key other_receiver = auth_tag_key("test", &second.public);
+	struct symmetric_key other_cluster = auth_tag_key("tes", &first.public);
 
 	ck_assert(!auth_tag_matches(datagram.bytes, datagram.length, &other_receiver));
 	ck_assert(!auth_tag_matches(datagram.bytes, datagram.length, &other_cluster));
@@ -100,7 +100,7 @@ START_TEST(every_flipped_bit_breaks_the_tag_and_every_one_of_the_body_the_signat
 	struct heartbeat page = page_plain();
 	struct keys keys = sealed_keys(1);
 	struct datagram datagram = sealed_page(&page, &keys.secret);
-	struct tag_key tag_key = first_tag_key();
+	struct symmetric_key tag_key = first_tag_key();
 
 	for (size_t bit = 0; bit < 8 * datagram.length; bit++) {
 		uint8_t mask = (uint8_t)(1u << bit % 8);
@@ -117,7 +117,7 @@ END_TEST
 START_TEST(lengths_no_datagram_can_have_are_refused_unread)
 {
 	uint8_t byte = 0;
-	struct tag_key tag_key = first_tag_key();
+	struct symmetric_key tag_key = first_tag_key();
 	struct keys keys = sealed_keys(1);
 
 	ck_assert(!auth_tag_matches(&byte, 0, &tag_key));
@@ -133,7 +133,7 @@ END_TEST
 START_TEST(a_good_seal_counts_from_an_empty_body_to_a_full_datagram)
 {
 	static const size_t bodies[] = {0, WIRE_BODY_BYTES, WIRE_BODY_BYTES + 1};
-	const struct tag_key key = first_tag_key();
+	const struct symmetric_key key = first_tag_key();
 	const struct keys keys = sealed_keys(1);
 
 	for (size_t i = 0; i < sizeof bodies / sizeof *bodies; i++) {
@@ -153,8 +153,8 @@ END_TEST
 
 START_TEST(an_empty_text_is_decrypted_and_nothing_shorter)
 {
-	const struct tag_key key = first_tag_key();
-	uint8_t bytes[AUTH_NONCE_BYTES + AUTH_PROOF_BYTES] = {1}, plain[1];
+	const struct symmetric_key key = first_tag_key();
+	uint8_t bytes[AUTH_NONCE_BYTES + AUTH_TAG_BYTES] = {1}, plain[1];
 	const size_t whole = auth_encrypt(bytes, AUTH_NONCE_BYTES, AUTH_NONCE_BYTES, &key);
 
 	ck_assert(auth_decrypt(bytes, AUTH_NONCE_BYTES, whole, &key, plain));
@@ -167,7 +167,7 @@ END_TEST
  * blake2b(b"failoverd match\0abc", key=b"\x66" * 32, digest_size=16).hexdigest()[:16] */
 START_TEST(the_digest_of_a_pair_is_made_as_the_manual_says)
 {
-	struct tag_key to, from;
+	struct symmetric_key to, from;
 
 	memset(to.bytes, 0x55, sizeof to.bytes);
 	memset(from.bytes, 0x33, sizeof from.bytes);

@@ -22,10 +22,10 @@ static const struct query ASKED = {
 };
 
 /* For what member `from` sends to member `to`; the same for both. */
-static struct tag_key key_of(uint8_t from, uint8_t to)
+static struct symmetric_key key_of(uint8_t from, uint8_t to)
 {
 	const struct keys own = sealed_keys(from), other = sealed_keys(to);
-	struct tag_key out, in;
+	struct symmetric_key out, in;
 
 	auth_pair_keys("test", &own.secret, &other.public, &out, &in);
 	return auth_query_key(&out);
@@ -33,7 +33,7 @@ static struct tag_key key_of(uint8_t from, uint8_t to)
 
 START_TEST(a_question_arrives_as_it_was_asked)
 {
-	const struct tag_key key = key_of(0, 1);
+	const struct symmetric_key key = key_of(0, 1);
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
 	enum query_kind kind;
@@ -56,7 +56,7 @@ END_TEST
 START_TEST(a_document_is_cut_into_pieces_that_fill_datagrams)
 {
 	const uint32_t length = 2 * REPLY_PIECE_BYTES + 5;
-	const struct tag_key key = key_of(1, 0);
+	const struct symmetric_key key = key_of(1, 0);
 	uint8_t bytes[REPLY_PIECE_BYTES], datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 
 	memset(bytes, 'x', sizeof bytes);
@@ -88,8 +88,8 @@ END_TEST
 
 START_TEST(only_the_receiver_can_read_or_make_it)
 {
-	const struct tag_key key = key_of(0, 1);
-	const struct tag_key others[] = {key_of(1, 0), key_of(0, 2), key_of(2, 1)};
+	const struct symmetric_key key = key_of(0, 1);
+	const struct symmetric_key others[] = {key_of(1, 0), key_of(0, 2), key_of(2, 1)};
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
 	struct query read;
@@ -111,14 +111,14 @@ END_TEST
 
 START_TEST(what_is_no_question_is_not_decrypted)
 {
-	const struct tag_key key = key_of(0, 1);
+	const struct symmetric_key key = key_of(0, 1);
 	uint8_t datagram[DATAGRAM_BYTES + 1] = {0};
 	const size_t length = query_write(&ASKED, 10, NONCE, &key, datagram);
 	enum query_kind kind;
 	uint64_t sender;
 
-	ck_assert(query_peek(datagram, QUERY_HEAD_BYTES + AUTH_PROOF_BYTES, &kind, &sender));
-	ck_assert(!query_peek(datagram, QUERY_HEAD_BYTES + AUTH_PROOF_BYTES - 1, &kind, &sender));
+	ck_assert(query_peek(datagram, QUERY_HEAD_BYTES + AUTH_TAG_BYTES, &kind, &sender));
+	ck_assert(!query_peek(datagram, QUERY_HEAD_BYTES + AUTH_TAG_BYTES - 1, &kind, &sender));
 	ck_assert(!query_peek(datagram, sizeof datagram, &kind, &sender));
 	datagram[3] = 'D';
 	ck_assert(!query_peek(datagram, length, &kind, &sender));
@@ -134,7 +134,7 @@ END_TEST
 START_TEST(a_member_that_lies_about_lengths_is_not_believed)
 {
 	static const uint8_t bytes[REPLY_PIECE_BYTES];
-	const struct tag_key key = key_of(0, 1);
+	const struct symmetric_key key = key_of(0, 1);
 	const struct reply_piece lies[] = {
 	    {.length = REPLY_BYTES_MAX + 1, .bytes = bytes, .size = REPLY_PIECE_BYTES},
 	    {.length = 10, .bytes = bytes, .size = 9},
@@ -164,7 +164,7 @@ START_TEST(a_piece_says_what_it_answers_from_no_document_to_the_largest)
 	    {.seq = 5, .document = QUERY_FACTS, .edition = 7},
 	    {.length = REPLY_BYTES_MAX, .bytes = bytes, .size = sizeof bytes},
 	};
-	const struct tag_key key = key_of(0, 1);
+	const struct symmetric_key key = key_of(0, 1);
 	uint8_t datagram[DATAGRAM_BYTES], plain[DATAGRAM_BYTES];
 
 	for (size_t i = 0; i < sizeof pieces / sizeof *pieces; i++) {

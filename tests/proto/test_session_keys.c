@@ -21,7 +21,7 @@ static struct session_keys with(uint8_t own, uint8_t other)
 	return session;
 }
 
-static bool is_same(const struct tag_key *a, const struct tag_key *b)
+static bool is_same(const struct symmetric_key *a, const struct symmetric_key *b)
 {
 	return memcmp(a->bytes, b->bytes, sizeof a->bytes) == 0;
 }

@@ -72,7 +72,7 @@ static uint16_t add_digests(const struct matcher *matcher, const struct match_it
 		struct match_digest *digest = &report->digests[report->digest_count];
 
 		if (member == setup->self ||
-		    !session_digest(&matcher->settings.admission->pairs[member], bytes,
+		    !session_digest(&matcher->settings.admission->peers[member].session, bytes,
 		                    sizeof bytes, now, &digest->digest))
 			continue;
 		digest->member = setup->members[member].id;
@@ -91,8 +91,9 @@ static uint16_t heard_nodes(const struct matcher *matcher, const struct match_it
 
 	for (uint8_t i = 0; i < role->node_count; i++)
 		if (role->nodes[i] != setup->self &&
-		    instant_before(now,
-		                   matcher->settings.admission->pairs[role->nodes[i]].heard_until))
+		    instant_before(
+			now,
+			matcher->settings.admission->peers[role->nodes[i]].session.heard_until))
 			set |= (uint16_t)(1u << role->nodes[i]);
 	return set;
 }

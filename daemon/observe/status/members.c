@@ -337,7 +337,7 @@ static void add_member(cJSON *list, const struct status_health *health,
 	paths = cJSON_AddArrayToObject(json, "paths");
 	for (uint8_t i = 0; i < view.path_count; i++)
 		add_path(paths, from, member, i, &view.paths[i]);
-	json_refused(json, from->admission->refused[member]);
+	json_refused(json, from->admission->peers[member].refused);
 	add_fencing(json, health->warnings, from, member, now);
 	add_witness(json, health->causes, from, member, now);
 	if (!is_passive)

@@ -46,7 +46,7 @@ struct peer_place {
  * little. */
 struct incarnation {
 	struct member member;
-	struct receipts receipts;
+	struct statement statement;
 	struct admission admission;
 	struct peer_place peers[MEMBERS_MAX];
 	struct setup setup;
@@ -78,53 +78,45 @@ static void wake_at(struct cluster *cluster, struct instant due)
 
 /* --- effects */
 
-static void send_to_all(struct cluster *cluster, uint8_t *datagram, size_t body_length,
-                        struct instant now)
+static void send_to(struct cluster *cluster, uint8_t member, struct instant now)
 {
-	struct incarnation *incarnation = cluster->incarnation;
+	const struct incarnation *incarnation = cluster->incarnation;
+	const struct peer_place *peer = &incarnation->peers[member];
+	uint8_t datagram[DATAGRAM_BYTES];
 
-	for (uint8_t i = 0; i < incarnation->setup.member_count; i++) {
-		const struct peer_place *peer = &incarnation->peers[i];
-		size_t length;
+	for (uint8_t index = 0; peer->path_count > 0; index++) {
+		const size_t length = admission_seal(&incarnation->admission.peers[member],
+		                                     &incarnation->statement, index, now, datagram);
 
-		if (peer->path_count == 0)
-			continue;
-		length = auth_tag(datagram, body_length,
-		                  session_tag(&incarnation->admission.pairs[i], now));
+		if (length == 0)
+			return;
 		for (uint8_t path = 0; path < peer->path_count; path++)
 			port_send(cluster->ports[path], &peer->addresses[path], peer->port,
 			          datagram, length);
 	}
 }
 
+/* Sends the heartbeat, if one is due. */
 static void send_pages(struct cluster *cluster)
 {
 	struct cluster_site *site = cluster->site;
 	struct incarnation *incarnation = cluster->incarnation;
+	const struct instant now = platform_now();
 	struct host_report own = {0};
-	uint8_t datagram[DATAGRAM_BYTES];
 	struct error error;
-	size_t length;
 
 	memcpy(own.version, failoverd_version, strnlen(failoverd_version, sizeof own.version - 1));
-	for (;;) {
-		const struct instant now = platform_now();
-
-		if (!member_next_page(&incarnation->member, now, &site->page))
-			return;
+	while (!cluster->is_broken && member_next_page(&incarnation->member, now, &site->page)) {
 		host_fill_page(&own, &site->page);
-		if (wire_encode(&site->page, datagram, &length, &error) != CODE_OK) {
+		if (statement_add(&incarnation->statement, &site->page, site->secret, &error) !=
+		    CODE_OK)
 			log_write(site->log, LEVEL_ERROR, "%s: a page was not sent: %s",
 			          cluster->name, error.text);
-			continue;
-		}
-		if (receipts_cover(&incarnation->receipts, &incarnation->member,
-		                   incarnation->admission.pairs, &site->page, now))
-			auth_leave_bare(datagram, length);
-		else
-			auth_sign(datagram, length, site->secret);
-		send_to_all(cluster, datagram, length, now);
 	}
+	if (!statement_finish(&incarnation->statement))
+		return;
+	for (uint8_t i = 0; i < incarnation->setup.member_count; i++)
+		send_to(cluster, i, now);
 }
 
 /* After a step that changed the durable state, or for the first one. */
@@ -168,8 +160,6 @@ static void apply(struct cluster *cluster)
 	}
 	if (effects->persist)
 		cluster_write_state(cluster);
-	if (effects->send)
-		send_pages(cluster);
 }
 
 /* An invariant of this cluster is broken. No effect of the step is applied, and the other clusters
@@ -185,7 +175,7 @@ static void end_broken(struct cluster *cluster, enum event_kind kind)
 	wake_at(cluster, instant_plus(platform_now(), span_ms(RESTART_AFTER_MS)));
 }
 
-static void step(struct cluster *cluster, struct event event)
+static void step_silently(struct cluster *cluster, struct event event)
 {
 	struct effects *effects = &cluster->site->effects;
 
@@ -198,6 +188,12 @@ static void step(struct cluster *cluster, struct event event)
 	}
 	apply(cluster);
 	wake_at(cluster, member_deadline(&cluster->incarnation->member));
+}
+
+static void step(struct cluster *cluster, struct event event)
+{
+	step_silently(cluster, event);
+	send_pages(cluster);
 }
 
 /* --- datagrams */
@@ -224,6 +220,29 @@ static uint8_t member_at(const struct incarnation *incarnation, const struct soc
 	return NO_MEMBER;
 }
 
+static void hear_page(struct cluster *cluster, struct message *message)
+{
+	struct incarnation *incarnation = cluster->incarnation;
+	struct heartbeat *page = &cluster->site->page;
+	struct event event = {.kind = EVENT_HEARTBEAT};
+	const enum refusal refusal = admission_next_page(
+	    &incarnation->admission, message, member_heard(&incarnation->member), page, NULL);
+
+	if (refusal == REFUSAL_NONE) {
+		event.as.heartbeat.page = page;
+		event.as.heartbeat.sender = message->arrival.source;
+		event.as.heartbeat.path = message->arrival.path;
+		step_silently(cluster, event);
+	} else if (refusal == REFUSAL_TWIN) {
+		event.kind = EVENT_TWIN;
+		event.as.twin.stamp = page->stamp;
+		event.as.twin.sender = message->arrival.source;
+		event.as.twin.path = message->arrival.path;
+		step_silently(cluster, event);
+	}
+}
+
+/* Queries are not answered here. */
 void cluster_receive(struct cluster *cluster, const struct port *port, const struct sockaddr *from,
                      const uint8_t *bytes, size_t length)
 {
@@ -231,28 +250,15 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 	const struct arrival arrival = {.source = member_at(incarnation, from),
 	                                .path = path_of(cluster, port),
 	                                .at = platform_now()};
-	struct heartbeat *page = &cluster->site->page;
-	struct event event = {.kind = EVENT_HEARTBEAT};
-	uint8_t sender = NO_MEMBER;
-	enum refusal refusal;
+	struct message message;
 
-	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count)
+	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count ||
+	    admission_open(&incarnation->admission, bytes, length, arrival, &message) !=
+	        REFUSAL_NONE)
 		return;
-	refusal = admission_receive(&incarnation->admission, bytes, length, arrival,
-	                            member_heard(&incarnation->member), page, &sender, NULL);
-	if (refusal == REFUSAL_NONE) {
-		event.as.heartbeat.page = page;
-		event.as.heartbeat.sender = sender;
-		event.as.heartbeat.path = arrival.path;
-		receipts_hear(&incarnation->receipts, &incarnation->member, sender, page);
-		step(cluster, event);
-	} else if (refusal == REFUSAL_TWIN) {
-		event.kind = EVENT_TWIN;
-		event.as.twin.stamp = page->stamp;
-		event.as.twin.sender = sender;
-		event.as.twin.path = arrival.path;
-		step(cluster, event);
-	}
+	while (!cluster->is_broken && admission_has_page(&message))
+		hear_page(cluster, &message);
+	send_pages(cluster);
 }
 
 /* --- the state file */
@@ -368,7 +374,7 @@ static struct incarnation *make_incarnation(const struct cluster_site *site,
 static void end_incarnation(struct incarnation *incarnation)
 {
 	if (incarnation != NULL)
-		sodium_memzero(&incarnation->admission, offsetof(struct admission, recent));
+		sodium_memzero(&incarnation->admission, offsetof(struct admission, held));
 	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
@@ -674,6 +680,11 @@ static size_t place_of(const struct table *table, uint64_t id)
 static bool has(const struct table *table, size_t place, uint64_t id)
 {
 	return place < table->count && table->rows[place].id == id;
+}
+
+uint64_t table_id(const struct table *table, const char *name)
+{
+	return envelope_pseudonym(&table->key, name);
 }
 
 struct cluster *table_find(const struct table *table, uint64_t id)

@@ -21,7 +21,6 @@
 #include "proto/wire/admission.h"
 #include "proto/wire/auth.h"
 #include "proto/wire/heartbeat.h"
-#include "proto/wire/renewal.h"
 
 struct cluster;
 struct log;
@@ -102,8 +101,11 @@ struct table_row {
 struct table {
 	struct table_row *rows; /* owned; ascending */
 	size_t count, room;
+	struct public_key key; /* of this witness */
 };
 
+/* The id of the cluster with this name. */
+uint64_t table_id(const struct table *table, const char *name);
 /* NULL: there is none. */
 struct cluster *table_find(const struct table *table, uint64_t id);
 /* The id is new. CODE_SYSTEM: out of memory. */

@@ -108,7 +108,7 @@ static void end_cluster(struct clusters *witness, struct cluster *cluster)
 {
 	log_write(witness->log, LEVEL_INFO, "%s: no longer a witness of this cluster",
 	          cluster_name(cluster));
-	table_remove(&witness->table, name_id(cluster_name(cluster)));
+	table_remove(&witness->table, table_id(&witness->table, cluster_name(cluster)));
 	cluster_leave(cluster);
 	cluster_close(cluster);
 }
@@ -129,7 +129,7 @@ static enum code check_name(const struct file *file, const char *cluster, struct
 static enum code begin_cluster(struct clusters *witness, struct file *file, struct error *error)
 {
 	const struct config *config = &witness->reading->config;
-	const uint64_t id = config->setup.cluster_id;
+	const uint64_t id = table_id(&witness->table, config->cluster);
 	struct cluster *made = NULL;
 	enum code code;
 
@@ -208,12 +208,12 @@ static void received(void *context, const struct port *port, const struct sockad
                      const uint8_t *bytes, size_t length)
 {
 	const struct clusters *witness = context;
-	struct wire_head head;
+	struct envelope_head head;
 	struct cluster *cluster;
 
-	if (wire_peek(bytes, length, &head) != CODE_OK)
+	if (envelope_peek(bytes, length, &head) != CODE_OK)
 		return;
-	cluster = table_find(&witness->table, head.cluster);
+	cluster = table_find(&witness->table, head.pseudonyms.cluster);
 	if (cluster != NULL)
 		cluster_receive(cluster, port, from, bytes, length);
 }
@@ -264,7 +264,7 @@ static void show_alive(uv_timer_t *timer)
 
 static enum code copy_secrets(struct clusters *witness, struct error *error)
 {
-	witness->public = *witness->settings.public;
+	witness->table.key = witness->public = *witness->settings.public;
 	witness->secret = sodium_malloc(sizeof *witness->secret);
 	witness->reading = malloc(sizeof *witness->reading);
 	if (witness->secret == NULL || witness->reading == NULL)

@@ -17,7 +17,7 @@ enum {
 	BATCH = 16,
 };
 
-/* The first bytes of every page, of any version: see wire.h. Questions are not answered here. */
+/* The first bytes of every datagram, of any version: see envelope.h. */
 static const struct datagram_match match_magic = {
     .offset = 0, .length = 4, .bytes = {'F', 'O', 'V', 'D'}};
 

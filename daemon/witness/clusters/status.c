@@ -136,7 +136,7 @@ static void add_members(cJSON *json, const struct cluster_sources *from, struct 
 			json_ms(member, "age_ms", view.age);
 		else
 			(void)cJSON_AddNullToObject(member, "age_ms");
-		json_refused(member, from->admission->refused[i]);
+		json_refused(member, from->admission->peers[i].refused);
 		(void)cJSON_AddItemToArray(list, member);
 	}
 }
@@ -268,7 +268,8 @@ static void answer_status(const struct console *console, struct control_client *
 		control_reply_json(client, make_list(console, now));
 		return;
 	}
-	cluster = table_find(console->settings.table, name_id(request->cluster));
+	cluster = table_find(console->settings.table,
+	                     table_id(console->settings.table, request->cluster));
 	if (cluster == NULL)
 		control_refuse(client, "this host is not a witness of a cluster of that name; "
 		                       "`failoverd status` lists them");

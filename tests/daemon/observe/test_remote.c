@@ -354,7 +354,7 @@ END_TEST
 /* Whatever a member with a key asks for, what leaves in a second is limited. */
 START_TEST(a_flood_of_questions_gets_a_limited_answer)
 {
-	const struct tag_key *key = &ends[0].remote.keys[1].to[0];
+	const struct symmetric_key *key = &ends[0].remote.keys[1].to[0];
 	const uint64_t begun = uv_hrtime();
 	struct query question = {.stamp = {.incarnation = 9}, .receiver = 5};
 	uint64_t pieces = 0;

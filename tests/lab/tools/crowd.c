@@ -43,8 +43,8 @@ enum {
 
 struct node {
 	uint64_t id;
-	struct tag_key to, from; /* the witness */
-	struct stamp heard;      /* of it */
+	struct symmetric_key to, from; /* the witness */
+	struct stamp heard;            /* of it */
 	int64_t heard_ns;
 	struct stamp checked; /* its last signed page */
 	int64_t checked_ns;

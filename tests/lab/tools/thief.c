@@ -206,7 +206,7 @@ static void ask_everybody(void)
 		                             (uint8_t)(1 + thief.told % (QUERY_SUBJECTS - 1)),
 		                         .wanted = UINT16_MAX};
 		struct peer_view peer;
-		struct tag_key key;
+		struct symmetric_key key;
 
 		if (i == setup->self)
 			continue;
