@@ -281,8 +281,8 @@ void effects_send(struct daemon *daemon)
 	send_pages(daemon);
 }
 
-/* The member gets immediate results of resources in the next turn of the loop. Waiting for that, or for the rest of a renewal,
- * saves a heartbeat, which the other members would have to verify. */
+/* The member gets immediate results of resources in the next turn of the loop. Waiting for that,
+ * or for the rest of a renewal, saves a heartbeat, which the other members would have to verify. */
 static bool is_about_to_change(const struct daemon *daemon)
 {
 	return !is_closing(daemon) &&

@@ -15,6 +15,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests"))
 
 from lab import SHORTEST_MS, Cluster, LabError, Role, boottime, paths  # noqa: E402
+from lab.capture import one_datagram  # noqa: E402
 
 VIP = "10.77.0.100/24"
 PORT = 7360
@@ -138,16 +139,8 @@ def own_processor(cluster, name):
 
 
 def record_one(cluster):
-    """A file with one real heartbeat to the owner, headers taken off."""
-    tape, template = cluster.lab.directory / "tape", cluster.lab.directory / "template"
-    recorder = cluster.members["alpha"].host.start("tape", [
-        paths.tool("tape"), "record", "eth0", PORT, tape])
-    recorder.wait_event("ready")
-    cluster.wait_for(lambda: tape.stat().st_size > 2000, "a few heartbeats")
-    recorder.stop()
-    data = tape.read_bytes()
-    template.write_bytes(data[4 + 14 + 20 + 8:4 + int.from_bytes(data[:4], sys.byteorder)])
-    return str(template)
+    """A file with one real heartbeat of beta to the owner."""
+    return str(one_datagram(cluster, "beta", "alpha"))
 
 
 def move_once(cluster):

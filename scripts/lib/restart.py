@@ -68,9 +68,12 @@ def measure_restart(options):
     runs = options.runs or RUNS
     with Lab() as lab:
         cluster = Cluster(lab, timing=options.timing, settings={"gate": options.gate},
-                          roles=[Role("web", VIP, resources={"app": APP})]).boot()
-        pulse = cluster.members["w1"].host.start(
-            "pulse", [paths.tool("pulse"), cluster.switch.ports["alpha"][0].ipv4])
+                          roles=[Role("web", VIP, resources={"app": APP})])
+        witness = cluster.members["w1"]
+        pulse = witness.host.start("pulse", [
+            paths.tool("pulse"), cluster.switch.ports["alpha"][0].ipv4, cluster.keys["alpha"][0],
+            "lab", witness.directory / "node.key"])
+        cluster.boot()
         pulse.wait_event("ready")
         load(cluster)
         kills, upgrades = Restarts(cluster, pulse, kill_worker), Restarts(cluster, pulse, upgrade)

@@ -13,18 +13,16 @@ from pathlib import Path
 import pytest
 
 from lab import Role, boottime
+from lab.capture import PORT, one_datagram
 from lab.paths import tool
 
 VIP = "10.77.0.100/24"
-PORT = 7360
 ATTACKER_INDEX = 66
 RATE, SIGNED_RATE = 100_000, 10_000
 SECONDS = int(os.environ.get("FAILOVERD_FLOOD_SECONDS", "10"))
 IS_MEASUREMENT = SECONDS >= 60
 #: So much more is offered: a sender that was kept waiting does not make all of it up.
 SURPLUS = 1.05
-#: Headers of Ethernet, IPv4 and UDP in a recorded frame.
-HEADERS = 14 + 20 + 8
 
 
 @pytest.fixture
@@ -60,29 +58,6 @@ def reached(request, capsys):
     return judge
 
 
-def page_of(cluster, name):
-    """A file with a heartbeat that this member sent."""
-    tape = cluster.lab.directory / f"tape-{name}"
-    host = cluster.members[name].host
-    recorder = host.start("tape", [tool("tape"), "record", "eth0", PORT, tape])
-    recorder.wait_event("ready")
-    own = bytes(map(int, cluster.switch.ports[name][0].ipv4.split(".")))
-
-    def sent():
-        data, at = tape.read_bytes(), 0
-        while at + 4 <= len(data):
-            length = int.from_bytes(data[at:at + 4], "little")
-            frame, at = data[at + 4:at + 4 + length], at + 4 + length
-            if len(frame) == length and frame[14 + 12:14 + 16] == own:
-                return frame[HEADERS:]
-        return None
-    page = cluster.wait_for(sent, f"a heartbeat of {name}")
-    recorder.stop()
-    path = cluster.lab.directory / f"page-{name}"
-    path.write_bytes(page)
-    return path
-
-
 @pytest.mark.alone
 @pytest.mark.parametrize("sources, target", [
     pytest.param(("beta",), "alpha", id="one"),
@@ -94,7 +69,7 @@ def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, reached, 
     own address is left out: the kernel drops what comes in with that."""
     cluster, attacker = attacked
     address = {name: cluster.switch.ports[name][0].ipv4 for name in cluster.members}
-    page, worker = page_of(cluster, "beta"), cluster.members[target].daemon.worker
+    page, worker = one_datagram(cluster, "beta", target), cluster.members[target].daemon.worker
     since, before = boottime(), arrived(worker)
     with calm(cluster, seconds=1):
         program = attacker.start("flood", [

@@ -1,26 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Somebody on the network means harm: floods of junk, and recorded heartbeats played again."""
 
-import base64
-import hashlib
 import json
-import os
-import socket
 import struct
 
 import pytest
 
-from lab import Role, boottime
+from lab import Role
+from lab.capture import DATAGRAM_BYTES, PORT, Capture, envelope_head, one_datagram
 from lab.paths import tool
 
 VIP = "10.77.0.100/24"
-PORT = 7360
 ATTACKER_INDEX = 66
 RATE, SECONDS = 100_000, 5
-#: Five times what one processor can check.
-SIGNED_RATE = 100_000
-#: Of a datagram; where the number of a page stands.
-SIGNATURE, TRAILER, SEQ_AT = 64, 80, 30
 
 
 @pytest.fixture
@@ -34,24 +26,11 @@ def attacked(make):
 
 def record(cluster, name, seconds):
     """A file with all heartbeats from and to the member over that time."""
-    path = cluster.lab.directory / f"tape-{name}"
-    host = cluster.members[name].host
-    recorder = host.start("tape", [tool("tape"), "record", "eth0", PORT, path])
-    recorder.wait_event("ready")
-    end = boottime() + seconds
-    cluster.wait_for(lambda: boottime() > end, "the end of the recording", seconds + 5)
-    recorder.stop()
-    assert frames(path)
-    return path
-
-
-def frames(path):
-    data, found, at = path.read_bytes(), [], 0
-    while at < len(data):
-        length, = struct.unpack_from("=I", data, at)
-        found.append(data[at + 4:at + 4 + length])
-        at += 4 + length
-    return found
+    capture = Capture(cluster, name)
+    cluster.pass_time(seconds)
+    capture.stop()
+    assert capture.datagrams()
+    return capture.path
 
 
 def flood(cluster, attacker, template, source):
@@ -94,8 +73,7 @@ def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
 def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm):
     """Fault 60: a flood of junk that looks like ours."""
     cluster, attacker = attacked
-    template = cluster.lab.directory / "template"
-    template.write_bytes(frames(record(cluster, "alpha", 0.5))[0][14 + 20 + 8:])
+    template = one_datagram(cluster, "beta", "alpha")
     with calm(cluster, seconds=1):
         sent = flood(cluster, attacker, str(template), cluster.switch.ports["beta"][0].ipv4)
     assert sent["sent"] > 0.5 * RATE * SECONDS
@@ -103,40 +81,24 @@ def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm
     wait_told(cluster, "alpha", "beta", "bad-tag")
 
 
-def forged(page, cluster, receiver, count):
-    """Pages of the sender of this one with open tags, which everybody can make who has the
-    configuration, and signatures that are wrong; as the tool wants them."""
-    own = base64.b64decode(cluster.keys[receiver][0])
-    key = hashlib.blake2b(b"failoverd tag\0lab\0", key=own, digest_size=32).digest()
-    found = []
-    for number in range(count):
-        body = bytearray(page[:-TRAILER])
-        struct.pack_into(">Q", body, SEQ_AT, 1 << 40 | number)
-        tagged = bytes(body) + os.urandom(SIGNATURE)
-        datagram = tagged + hashlib.blake2b(tagged, key=key, digest_size=16).digest()
-        found.append(struct.pack(">H", len(datagram)) + datagram)
-    return b"".join(found)
-
-
 def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
-    """Fault 60: with open tags and wrong signatures, in the name of a member."""
+    """Fault 60: in the name of a member, and as long as a datagram can be."""
     cluster = make(timing="fast", roles=[Role("web", VIP)]).boot()
     attacker = cluster.lab.host("attacker")
     cluster.switch.connect(attacker, ATTACKER_INDEX)
     source = cluster.switch.ports["beta"][0].ipv4
-    page = next(frame[14 + 20 + 8:] for frame in frames(record(cluster, "alpha", 0.5))
-                if frame[14 + 12:14 + 16] == socket.inet_aton(source))
-    ready = cluster.lab.directory / "ready"
-    ready.write_bytes(forged(page, cluster, "alpha", 256))
+    template = cluster.lab.directory / "template"
+    head = envelope_head(cluster.keys["alpha"][0], "lab", "beta")
+    template.write_bytes(head.ljust(DATAGRAM_BYTES, b"\0"))
     with calm(cluster, seconds=1):
         program = attacker.start("flood", [
-            tool("flood"), SIGNED_RATE, SECONDS, f"ready:{ready}", source,
+            tool("flood"), RATE, SECONDS, template, source,
             f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}"])
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
-    assert json.loads(program.text())["sent"] > 0.5 * SIGNED_RATE * SECONDS
+    assert json.loads(program.text())["sent"] > 0.5 * RATE * SECONDS
     status = cluster.status("alpha")
-    assert status.refused("bad-tag") > 1000 * status.refused("bad-signature"), "none was checked"
+    assert status.refused("bad-tag") > 1000 and status.refused("bad-signature") == 0
     wait_told(cluster, "alpha", "beta", "bad-tag")
 
 

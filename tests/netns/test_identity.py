@@ -54,9 +54,8 @@ def test_keys_are_changed_one_member_after_the_other(make, calm):
 
 
 def refused(cluster, name):
-    """Datagrams that this member refused because of a key or what was made with it."""
-    status = cluster.status(name)
-    return sum(status.refused(why) for why in ("unknown-key", "bad-signature", "bad-tag"))
+    """Datagrams that this member refused because of the key of their sender."""
+    return cluster.status(name).refused("bad-tag")
 
 
 def test_a_copy_of_a_member_takes_nothing_from_the_owner(make):

@@ -47,7 +47,8 @@ def flagged(cluster, flag, name):
 @pytest.mark.parametrize("name, lie, line, flag", [
     ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
     ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
-    ("gamma", "sender", "refused: bad-tag", None),
+    ("gamma", "sender", "of another cluster or member", None),
+    ("gamma", "signature", "datagrams from gamma refused: bad-signature", None),
     ("gamma", "values", "datagrams from gamma refused: malformed", None),
     ("gamma", "lease", "datagrams from gamma refused: malformed", None),
     ("gamma", "roles", "gamma claims more than", "too_many_roles"),

@@ -141,13 +141,13 @@ static void stop_reading(uv_handle_t *handle, void *unused)
 /* As libuv does on Windows after an error. */
 START_TEST(a_socket_that_stopped_reading_reads_again_with_the_next_heartbeat)
 {
-	static struct session_keys pairs[MEMBERS_MAX];
-	uint8_t datagram[DATAGRAM_BYTES] = {0};
+	static struct statement statement;
+	static struct admission admission;
 	struct ear ear;
 	enter();
 	ck_assert_int_eq(ear_open(&ear, 0), CODE_OK);
 	uv_walk(&ear.loop.loop, stop_reading, NULL);
-	net_send(ear.net, datagram, DATAGRAM_BYTES / 2, pairs);
+	net_send(ear.net, &statement, &admission);
 	say(0, STRANGER, "FOVD!", 1);
 	ck_assert(loop_fixture_run(&ear.loop, &ear.has_last, PATIENCE_MS));
 	ear_close(&ear);

@@ -69,7 +69,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 	(void)context;
 	ck_assert_uint_eq(path, 0);
 	memcpy(one.bytes, datagram, length);
-	if (datagram[5] == DATAGRAM_QUERY)
+	if (member == 1)
 		recorded = one;
 	if (air_count < AIR_MAX && random_upto(&chance, 99) >= loss_percent)
 		air[air_count++] = one;
@@ -78,8 +78,14 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 static bool arrive(const struct air *one)
 {
 	const struct arrival arrival = {.source = (uint8_t)(1 - one->to), .at = platform_now()};
+	struct end *end = &ends[one->to];
+	struct message message;
 
-	return remote_receive(&ends[one->to].remote, arrival, one->bytes, one->length);
+	if (admission_open(&end->admission, one->bytes, one->length, arrival, &message) !=
+	    REFUSAL_NONE)
+		return false;
+	remote_receive(&end->remote, &message);
+	return true;
 }
 
 /* Delivers what is in the air, in any order. */
@@ -91,7 +97,7 @@ static void blow(uv_timer_t *timer)
 		const struct air one = air[i];
 
 		air[i] = air[--air_count];
-		ck_assert(arrive(&one));
+		(void)arrive(&one);
 	}
 }
 
@@ -134,6 +140,7 @@ static void open_end(uint8_t self, uint8_t keys_of)
 {
 	struct end *end = &ends[self];
 	const struct keys own = sealed_keys(keys_of), other = sealed_keys(1 - self);
+	const struct session_names names = {"test", self == 0 ? "a" : "b", self == 0 ? "b" : "a"};
 	const struct remote_settings settings = {
 	    .config = &end->config,
 	    .admission = &end->admission,
@@ -149,8 +156,9 @@ static void open_end(uint8_t self, uint8_t keys_of)
 		end->config.setup.members[i].id = 10u + i;
 		end->config.members[i].address_count = end->config.members[i].key_count = 1;
 	}
-	session_begin(&end->admission.pairs[1 - self], "test", &own.secret, &other.public, 1,
-	              span_ms(200));
+	end->admission.pseudonym = envelope_pseudonym(&own.public, "test");
+	session_begin(&end->admission.peers[1 - self].session, names, &own.secret, &other.public,
+	              1);
 	end->is_heard = true;
 	end->incarnation = 5;
 	end->size = LONG;
@@ -252,7 +260,7 @@ END_TEST
 
 START_TEST(a_question_counts_once)
 {
-	const uint64_t *refused = ends[1].admission.refused[0];
+	const uint64_t *refused = ends[1].admission.peers[0].refused;
 
 	ends[1].size = 10;
 	ask(QUERY_STATUS, PATIENCE_MS);
@@ -277,7 +285,7 @@ START_TEST(another_key_is_not_understood)
 	open_end(0, 2);
 	ask(QUERY_STATUS, 300);
 	ck_assert_str_eq(ends[0].why, "no answer in time");
-	ck_assert_uint_gt(ends[1].admission.refused[0][REFUSAL_BAD_TAG], 0);
+	ck_assert_uint_gt(ends[1].admission.peers[0].refused[REFUSAL_BAD_TAG], 0);
 	ck_assert_uint_eq(ends[1].made, 0);
 }
 END_TEST
@@ -285,13 +293,26 @@ END_TEST
 START_TEST(strangers_are_not_answered)
 {
 	const struct arrival arrival = {.source = NO_MEMBER};
+	struct message message;
 
 	ends[1].size = 10;
 	ask(QUERY_STATUS, PATIENCE_MS);
-	ck_assert(remote_receive(&ends[1].remote, arrival, recorded.bytes, recorded.length));
-	ck_assert_uint_eq(ends[1].admission.refused_strangers[REFUSAL_SOURCE], 1);
-	/* What only begins like a question is left to admission. */
-	ck_assert(!remote_receive(&ends[1].remote, arrival, recorded.bytes, 40));
+	ck_assert_int_eq(
+	    admission_open(&ends[1].admission, recorded.bytes, recorded.length, arrival, &message),
+	    REFUSAL_SOURCE);
+}
+END_TEST
+
+START_TEST(a_message_that_is_cut_short_is_counted_unless_its_kind_is_unknown)
+{
+	const struct channel *channel = &ends[0].admission.peers[1].session.to[0];
+	struct air one = {.to = 1};
+
+	for (uint8_t kind = MESSAGE_QUERY; kind <= MESSAGE_REPLY + 1; kind++) {
+		one.length = envelope_seal(channel, &kind, 1, one.bytes);
+		ck_assert(arrive(&one));
+	}
+	ck_assert_uint_eq(ends[1].admission.peers[0].refused[REFUSAL_MALFORMED], 2);
 }
 END_TEST
 
@@ -354,7 +375,7 @@ END_TEST
 /* Whatever a member with a key asks for, what leaves in a second is limited. */
 START_TEST(a_flood_of_questions_gets_a_limited_answer)
 {
-	const struct symmetric_key *key = &ends[0].remote.keys[1].to[0];
+	const struct channel *channel = &ends[0].admission.peers[1].session.to[0];
 	const uint64_t begun = uv_hrtime();
 	struct query question = {.stamp = {.incarnation = 9}, .receiver = 5};
 	uint64_t pieces = 0;
@@ -363,11 +384,12 @@ START_TEST(a_flood_of_questions_gets_a_limited_answer)
 	question.wanted = UINT16_MAX;
 	(void)uv_timer_stop(&wind);
 	while (uv_hrtime() - begun < 500000000) {
-		static const uint8_t nonce[AUTH_NONCE_BYTES];
+		uint8_t message[MESSAGE_BYTES];
 		struct air one = {.to = 1};
 
 		question.stamp.seq++;
-		one.length = query_write(&question, 10, nonce, key, one.bytes);
+		one.length =
+		    envelope_seal(channel, message, query_write(&question, message), one.bytes);
 		ck_assert(arrive(&one));
 		(void)uv_run(&loop.loop, UV_RUN_NOWAIT);
 		pieces += air_count;
@@ -391,6 +413,7 @@ int main(void)
 	    a_question_counts_once,
 	    another_key_is_not_understood,
 	    strangers_are_not_answered,
+	    a_message_that_is_cut_short_is_counted_unless_its_kind_is_unknown,
 	    members_that_cannot_answer_are_not_asked,
 	    a_member_that_is_expected_is_asked_once_it_is_heard,
 	    a_member_that_was_expected_in_vain_is_called_silent,

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """One witness process for many clusters, each with two real nodes, on the loopback interface."""
-import hashlib
 import json
 import os
 import re
@@ -11,18 +10,8 @@ import time
 
 import pytest
 
+from lab.capture import PAGE_BYTES, envelope_head
 from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, Cluster, Member, free_port, until
-
-
-def name_id(name):
-    """As setup.c makes it."""
-    return hashlib.blake2b(name.encode(), digest_size=16).digest()[:8]
-
-
-def head_of(cluster, sender):
-    """The start of a page without sections: see wire.h."""
-    return (b"FOVD" + bytes([1, 3, 0, 0, 0, 38]) + name_id(cluster) + name_id(sender)
-            + bytes([0, 0, 0, 1]) + bytes(8))
 
 
 class Witness(Member):
@@ -109,7 +98,7 @@ def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     assert witness.ask("status", "--cluster-name", "green").returncode == REFUSED
 
 
-def test_nodes_let_the_witness_leave_signatures_out(witness, pair):
+def test_at_rest_the_witness_and_its_nodes_only_renew(witness, pair):
     try:
         tap = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
     except PermissionError:
@@ -119,18 +108,14 @@ def test_nodes_let_the_witness_leave_signatures_out(witness, pair):
     witness.start().ready()
     red.start()
     tap.settimeout(30)
-    signed = []
-
-    def signs_again():
-        packet = tap.recv(2000)
-        if packet[12:16] + packet[20:22] == (socket.inet_aton(witness.address)
-                                             + witness.port.to_bytes(2, "big")):
-            signed.append(any(packet[-80:-16]))
-        return signed[-21:] == [False] * 20 + [True]
+    address, port = socket.inet_aton(witness.address), witness.port.to_bytes(2, "big")
+    sizes, end = [], time.monotonic() + 60
     with tap:
-        end = time.monotonic() + 60
-        while not signs_again():
-            assert time.monotonic() < end, signed
+        while len(sizes) < 80 or max(sizes[-80:]) >= PAGE_BYTES:
+            assert time.monotonic() < end, sizes
+            packet = tap.recv(2000)
+            if address + port in (packet[12:16] + packet[20:22], packet[16:20] + packet[22:24]):
+                sizes.append(len(packet) - 20 - 8)
     for node in red.nodes:
         status = node.status()
         w1 = next(member for member in status["members"] if member["name"] == "w1")
@@ -205,7 +190,7 @@ def test_a_flood_and_a_bad_file_of_one_cluster_concern_no_other(witness, pair, f
 
     # The head is right up to the tag, which is what a stranger can copy.
     template = red.path / "datagram"
-    template.write_bytes(head_of("red", "alpha") + bytes(80))
+    template.write_bytes(envelope_head(witness.public, "red", "alpha") + bytes(80))
     flood(str(template))
     red.file.write_text("[cluster]\nname = blue\n")
     until(lambda: refused("red").get("bad-tag", 0) > 20000, "the flood arrives")

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The nodes of thousands of clusters, as their common witness hears them: real pages at the pace of
- * the timing `lan`, with the tags of each pair, and roles that move from node to node. A node
- * signs only until the witness knows it: after that, the witness does not look at signatures. Nor
- * does a node look at those of the witness, but it gives receipts and counts the pages that it
- * would refuse for lack of one.
+ * The nodes of thousands of clusters, as their common witness hears them: real datagrams at the
+ * pace of the timing `lan`, and roles that move from node to node. A node does not verify the
+ * signatures of the witness, but it confirms its statements and counts the renewals that it would
+ * refuse.
  *
  * usage: crowd write DIRECTORY CLUSTERS KEY PORT      the configuration files
  *        crowd run CLUSTERS KEY PORT SECONDS MOVES    MOVES roles move each second
@@ -25,10 +24,11 @@
 #include "config/load.h"
 #include "proto/wire/auth.h"
 #include "proto/wire/heartbeat.h"
-#include "proto/wire/wire.h"
+#include "proto/wire/statement.h"
 
 enum {
 	NODES = 2,
+	WITNESS_PAGES = 2, /* with that for a generation */
 	HEARTBEAT_MS = 200,
 	/* An owner is early by a 64th, and the others keep step with it. */
 	PERIOD_MS = HEARTBEAT_MS - HEARTBEAT_MS / 64,
@@ -43,14 +43,14 @@ enum {
 
 struct node {
 	uint64_t id;
-	struct symmetric_key to, from; /* the witness */
-	struct stamp heard;            /* of it */
+	struct session session; /* with the witness */
+	struct confirmation confirmation;
+	struct stamp heard; /* of it */
 	int64_t heard_ns;
-	struct stamp checked; /* its last signed page */
-	int64_t checked_ns;
 	uint64_t seq;
 	struct secret_key secret;
-	bool is_known; /* the witness echoes it */
+	struct page_body held[WITNESS_PAGES];
+	struct statement *statement; /* large, and mostly untouched */
 };
 
 struct group {
@@ -66,13 +66,21 @@ struct group {
 	bool has_vote;
 };
 
+/* How a datagram finds its cluster. */
+struct route {
+	uint64_t pseudonym;
+	struct group *group;
+};
+
 struct crowd {
 	unsigned count;
 	struct group *groups;
+	struct statement *statements;
+	struct route *routes; /* one for each node, sorted */
 	int sockets[NODES];
 	struct sockaddr_in witness;
 	uint32_t incarnation;
-	uint64_t sent, received, refused, bare, stale;
+	uint64_t sent, received, refused, renewals, stale;
 	unsigned move_count;
 	double *moves_ms;
 };
@@ -156,8 +164,10 @@ static void make_group(struct group *group, unsigned number, const char *key, un
 		make_key(number, i, &secret, &public);
 		group->nodes[i].secret = secret;
 		group->nodes[i].id = setup->members[i].id;
-		auth_pair_keys(config.cluster, &secret, &config.members[NODES].keys[0],
-		               &group->nodes[i].to, &group->nodes[i].from);
+		const struct session_names names = {config.cluster, setup->members[i].name,
+		                                    setup->members[NODES].name};
+		session_begin(&group->nodes[i].session, names, &secret, config.members[NODES].keys,
+		              1);
 	}
 }
 
@@ -194,7 +204,7 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	static struct heartbeat page;
 	struct node *node = &group->nodes[number], *other = &group->nodes[1 - number];
 	const int64_t now = now_ns();
-	uint8_t datagram[DATAGRAM_BYTES];
+	uint8_t message[MESSAGE_BYTES], datagram[DATAGRAM_BYTES];
 	size_t length;
 	struct error error;
 
@@ -207,7 +217,7 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	page.longest_promise = timing_promise(page.timing);
 	page.voters = group->voters;
 	page.config = group->config;
-	page.relearned_ms = UINT32_MAX;
+	page.relearned_ms = 0; /* a new cluster, or a new witness would wait to be admitted */
 	page.has_requests = true;
 	if (node->heard.incarnation != 0)
 		fill_echo(&page.echoes[page.echo_count++], group->witness, node->heard,
@@ -215,8 +225,6 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	if (other->seq > 0)
 		fill_echo(&page.echoes[page.echo_count++], other->id,
 		          (struct stamp){crowd->incarnation, other->seq}, NS_PER_MS);
-	page.receipt = (struct receipt){group->witness, node->checked.incarnation,
-	                                node->checked.seq, LEASE_MS};
 	page.role_count = 1;
 	fill_role(&page.roles[0], group, number);
 	if (page.roles[0].holder != 0)
@@ -224,13 +232,11 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 		    (struct stamp){crowd->incarnation, group->nodes[group->owner].seq};
 	page.has_clock = true;
 	page.clock = (struct instant){now / 1000 * 1000};
-	if (wire_encode(&page, datagram, &length, &error) != CODE_OK)
+	if (statement_add(node->statement, &page, &node->secret, &error) != CODE_OK)
 		die(error.text);
-	if (node->is_known)
-		memcpy(datagram + length, &page.stamp.seq, sizeof page.stamp.seq);
-	else
-		auth_sign(datagram, length, &node->secret);
-	length = auth_tag(datagram, length, &node->to);
+	(void)statement_finish(node->statement);
+	length = statement_message(node->statement, &node->confirmation, 0, page.clock, message);
+	length = envelope_seal(&node->session.to[0], message, length, datagram);
 	if (sendto(crowd->sockets[number], datagram, length, 0, (struct sockaddr *)&crowd->witness,
 	           sizeof crowd->witness) < 0)
 		crowd->refused++;
@@ -255,70 +261,75 @@ static void follow_vote(struct crowd *crowd, struct group *group, const struct r
 	group->asked_ns = 0;
 }
 
-static void follow_echoes(const struct crowd *crowd, struct group *group,
-                          const struct heartbeat *page)
+static int by_pseudonym(const void *a, const void *b)
 {
-	for (uint8_t i = 0; i < page->echo_count; i++)
-		for (unsigned n = 0; n < NODES; n++)
-			if (page->echoes[i].member == group->nodes[n].id)
-				group->nodes[n].is_known =
-				    page->echoes[i].stamp.incarnation == crowd->incarnation;
+	const struct route *x = a, *y = b;
+	return x->pseudonym < y->pseudonym ? -1 : x->pseudonym > y->pseudonym;
 }
 
-static int by_id(const void *key, const void *group)
+/* As admission.c does, which is too large for thousands; loopback keeps the order. False: a real
+ * node would refuse the message. */
+static bool confirm(struct confirmation *known, const struct statement_reader *reader)
 {
-	const uint64_t a = *(const uint64_t *)key, b = ((const struct group *)group)->id;
-	return a < b ? -1 : a > b;
+	if (reader->signature == NULL && (known->theirs != reader->digest || known->missing != 0))
+		return false;
+	if (known->theirs != reader->digest)
+		known->missing = (UINT64_C(1) << reader->page_count) - 1;
+	known->missing &= ~(UINT64_C(1) << reader->next);
+	known->theirs = reader->digest;
+	known->ours = reader->confirmed;
+	known->ours_until = instant_plus((struct instant){now_ns()}, span_ms(2 * HEARTBEAT_MS));
+	return true;
 }
 
-static int groups_by_id(const void *a, const void *b)
+static void hear(struct crowd *crowd, struct group *group, unsigned number, const uint8_t *message,
+                 size_t length)
 {
-	return by_id(&((const struct group *)a)->id, b);
-}
-
-/* False: a real node would refuse the page. */
-static bool follow_signature(struct crowd *crowd, struct node *node, struct stamp stamp,
-                             bool is_bare)
-{
-	if (!is_bare) {
-		node->checked = stamp;
-		node->checked_ns = now_ns();
+	static struct heartbeat page;
+	struct node *node = &group->nodes[number];
+	struct statement_reader reader;
+	struct page_body body;
+	if (!statement_open(&reader, message, length) || reader.page_count > WITNESS_PAGES)
+		die("a datagram of the witness is not understood");
+	crowd->received++;
+	crowd->renewals += reader.signature == NULL;
+	if (!confirm(&node->confirmation, &reader)) {
+		crowd->stale++;
+		return;
 	}
-	const bool is_stale = now_ns() - node->checked_ns >= span_ms(LEASE_MS).ns;
-	crowd->bare += is_bare;
-	crowd->stale += is_stale;
-	return !is_stale;
+	node->heard_ns = now_ns();
+	while (reader.next < reader.end) {
+		struct page_body *held = &node->held[reader.next];
+		if (!statement_read(&reader, held, &body) ||
+		    !wire_peek(body.bytes, body.length, &node->heard))
+			die("a page of the witness is cut short");
+		held->length = wire_statement_bytes(body.bytes, body.length);
+		memcpy(held->bytes, body.bytes, held->length);
+		/* Both nodes get the same page. */
+		if (number == group->owner &&
+		    wire_decode(body.bytes, body.length, &page, NULL) == CODE_OK &&
+		    page.role_count > 0)
+			follow_vote(crowd, group, &page.roles[0]);
+	}
 }
 
 static void receive(struct crowd *crowd, unsigned number)
 {
-	static struct heartbeat page;
-	uint8_t datagram[DATAGRAM_BYTES];
+	uint8_t datagram[DATAGRAM_BYTES], message[MESSAGE_BYTES];
 	ssize_t length;
 	while ((length = recv(crowd->sockets[number], datagram, sizeof datagram, MSG_DONTWAIT)) >
 	       0) {
-		struct wire_head head;
-		if (wire_peek(datagram, (size_t)length, &head) != CODE_OK)
+		struct envelope_head head;
+		if (envelope_peek(datagram, (size_t)length, &head) != CODE_OK)
 			continue;
-		struct group *group = bsearch(&head.cluster, crowd->groups, crowd->count,
-		                              sizeof *crowd->groups, by_id);
-		if (group == NULL)
+		const struct route wanted = {.pseudonym = head.pseudonyms.cluster};
+		const struct route *route = bsearch(&wanted, crowd->routes, crowd->count * NODES,
+		                                    sizeof wanted, by_pseudonym);
+		if (route == NULL)
 			continue;
-		struct node *node = &group->nodes[number];
-		crowd->received++;
-		if (!follow_signature(crowd, node, head.stamp,
-		                      auth_is_bare(datagram, (size_t)length)))
-			continue;
-		node->heard = head.stamp;
-		node->heard_ns = now_ns();
-		/* Both nodes get the same page. */
-		if (number != group->owner ||
-		    wire_decode(datagram, (size_t)length - WIRE_TRAILER_BYTES, &page, NULL) !=
-		        CODE_OK)
-			continue;
-		follow_echoes(crowd, group, &page);
-		if (page.role_count > 0)
-			follow_vote(crowd, group, &page.roles[0]);
+		const struct channel *channel = &route->group->nodes[number].session.from[0];
+		hear(crowd, route->group, number, message,
+		     envelope_open(channel, datagram, (size_t)length, message));
 	}
 }
 
@@ -388,11 +399,11 @@ static void report(const struct crowd *crowd, double seconds)
 	const unsigned last = crowd->move_count == 0 ? 0 : crowd->move_count - 1;
 	(void)printf("{\"clusters\": %u, \"votes\": %u, \"sent_per_s\": %.0f, "
 	             "\"received_per_s\": %.0f, \"refused\": %llu, \"moves\": %u, "
-	             "\"bare\": %llu, \"stale\": %llu, "
+	             "\"renewals\": %llu, \"stale\": %llu, "
 	             "\"vote_median_ms\": %.2f, \"vote_p99_ms\": %.2f, \"vote_worst_ms\": %.2f}\n",
 	             crowd->count, votes, (double)crowd->sent / seconds,
 	             (double)crowd->received / seconds, (unsigned long long)crowd->refused,
-	             crowd->move_count, (unsigned long long)crowd->bare,
+	             crowd->move_count, (unsigned long long)crowd->renewals,
 	             (unsigned long long)crowd->stale, crowd->moves_ms[last / 2],
 	             crowd->moves_ms[last - last / 100], crowd->moves_ms[last]);
 }
@@ -441,11 +452,20 @@ int main(int argc, char **argv)
 	                      .incarnation = (uint32_t)time(NULL),
 	                      .moves_ms = calloc(MOVES_MAX, sizeof(double))};
 	crowd.groups = calloc(crowd.count, sizeof *crowd.groups);
-	if (crowd.groups == NULL || crowd.moves_ms == NULL || crowd.count == 0)
+	crowd.statements = calloc(crowd.count, NODES * sizeof *crowd.statements);
+	crowd.routes = calloc(crowd.count, NODES * sizeof *crowd.routes);
+	if (crowd.groups == NULL || crowd.statements == NULL || crowd.routes == NULL ||
+	    crowd.moves_ms == NULL || crowd.count == 0)
 		die("out of memory");
 	for (unsigned i = 0; i < crowd.count; i++)
 		make_group(&crowd.groups[i], i, argv[3], port);
-	qsort(crowd.groups, crowd.count, sizeof *crowd.groups, groups_by_id);
+	for (unsigned i = 0; i < crowd.count * NODES; i++) {
+		struct group *group = &crowd.groups[i / NODES];
+		struct node *node = &group->nodes[i % NODES];
+		node->statement = &crowd.statements[i];
+		crowd.routes[i] = (struct route){node->session.from[0].pseudonyms.cluster, group};
+	}
+	qsort(crowd.routes, crowd.count * NODES, sizeof *crowd.routes, by_pseudonym);
 	open_sockets(&crowd, port);
 	(void)printf("{\"ready\": true}\n");
 	(void)fflush(stdout);

@@ -4,6 +4,7 @@
  * puts the functions below in front of those that make, sign and send its pages. THIEF_LIE in the
  * environment names the lie; with THIEF_RATE it sends so many further pages a second, or questions
  * for the largest document with the lie `asks`, which is none. The lie `notes` is in its log only.
+ * With `signature` it seals but cannot sign, like a thief of the receiver's key.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -14,7 +15,7 @@
 #include "daemon/platform/process.h"
 #include "proto/member.h"
 #include "proto/wire/query.h"
-#include "proto/wire/wire.h"
+#include "proto/wire/statement.h"
 
 enum { ROLES_SAID = 16, TICK_MS = 2, TICK_PAGES_MOST = 100 };
 
@@ -23,7 +24,8 @@ static struct {
 	struct member *member;
 	const struct secret_key *secret;
 	struct net *net;
-	struct session_keys *pairs;
+	struct statement *statement;
+	const struct admission *admission;
 	uv_timer_t tick;
 	uint64_t told; /* so many lies */
 	uint64_t sent, begun_ms;
@@ -84,8 +86,9 @@ static void seek_anew(struct heartbeat *page)
 
 static void be_another(struct heartbeat *page)
 {
+	/* With an echo of its sender, the page would be invalid for that reason. */
 	if (page->echo_count > 0)
-		page->sender = page->echoes[0].member;
+		page->sender = page->echoes[--page->echo_count].member;
 }
 
 static void say_the_impossible(struct heartbeat *page)
@@ -105,25 +108,25 @@ static const struct lie {
     {"epochs", say_the_last_epoch}, {"lives", remember_many_lives}, {"lease", ask_for_an_hour},
     {"claims", claim_all},          {"roles", invent_roles},        {"seeks", seek_anew},
     {"sender", be_another},         {"values", say_the_impossible}, {"none", say_the_truth},
-    {"asks", say_the_truth},        {"notes", say_the_truth},
+    {"asks", say_the_truth},        {"notes", say_the_truth},       {"signature", say_the_truth},
 };
 
 void __real_member_step(struct member *m, const struct event *event, struct effects *out);
 void __wrap_member_step(struct member *m, const struct event *event, struct effects *out);
 bool __real_member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 bool __wrap_member_next_page(struct member *m, struct instant now, struct heartbeat *page);
-enum code __real_wire_encode(const struct heartbeat *heartbeat, uint8_t *body, size_t *length,
-                             struct error *error);
-enum code __wrap_wire_encode(const struct heartbeat *heartbeat, uint8_t *body, size_t *length,
-                             struct error *error);
-void __real_auth_sign(uint8_t *datagram, size_t length, const struct secret_key *secret);
-void __wrap_auth_sign(uint8_t *datagram, size_t length, const struct secret_key *secret);
+enum code __real_statement_add(struct statement *statement, const struct heartbeat *truth,
+                               const struct secret_key *secret, struct error *error);
+enum code __wrap_statement_add(struct statement *statement, const struct heartbeat *truth,
+                               const struct secret_key *secret, struct error *error);
 enum code __real_net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                           const struct net_hooks *hooks, struct error *error);
 enum code __wrap_net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                           const struct net_hooks *hooks, struct error *error);
-void __real_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs);
-void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs);
+void __real_net_send(struct net *net, const struct statement *statement,
+                     const struct admission *admission);
+void __wrap_net_send(struct net *net, const struct statement *statement,
+                     const struct admission *admission);
 void __real_net_close(struct net *net, void (*closed)(void *context), void *context);
 void __wrap_net_close(struct net *net, void (*closed)(void *context), void *context);
 
@@ -144,78 +147,63 @@ bool __wrap_member_next_page(struct member *m, struct instant now, struct heartb
 	return __real_member_next_page(m, now, page);
 }
 
-static bool is_own(const struct heartbeat *page)
-{
-	const struct setup *setup = thief.member == NULL ? NULL : thief.member->setup;
-	return setup != NULL && page->sender == setup->members[setup->self].id;
-}
-
-enum code __wrap_wire_encode(const struct heartbeat *heartbeat, uint8_t *body, size_t *length,
-                             struct error *error)
+enum code __wrap_statement_add(struct statement *statement, const struct heartbeat *truth,
+                               const struct secret_key *secret, struct error *error)
 {
 	static struct heartbeat page;
 	const char *name = getenv("THIEF_LIE");
+	struct secret_key signer = *secret;
 	size_t lie = 0;
-	/* The pages of others are encoded as well, to tell renewals: renewal.c. */
-	if (!is_own(heartbeat))
-		return __real_wire_encode(heartbeat, body, length, error);
 	while (name == NULL || strcmp(lies[lie].name, name) != 0) {
 		lie++;
 		assert(lie < sizeof lies / sizeof *lies);
 	}
-	thief.page = page = *heartbeat;
-	lies[lie].tell(&page);
-	return __real_wire_encode(&page, body, length, error);
-}
-
-void __wrap_auth_sign(uint8_t *datagram, size_t length, const struct secret_key *secret)
-{
+	thief.statement = statement;
 	thief.secret = secret;
-	__real_auth_sign(datagram, length, secret);
+	thief.page = page = *truth;
+	lies[lie].tell(&page);
+	if (strcmp(name, "signature") == 0)
+		signer.bytes[0] ^= 1;
+	return __real_statement_add(statement, &page, &signer, error);
 }
 
-void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct session_keys *pairs)
+void __wrap_net_send(struct net *net, const struct statement *statement,
+                     const struct admission *admission)
 {
-	thief.pairs = pairs;
-	__real_net_send(net, datagram, length, pairs);
+	thief.admission = admission;
+	__real_net_send(net, statement, admission);
 }
 
 static void send_one_more(void)
 {
-	uint8_t datagram[DATAGRAM_BYTES];
-	size_t length;
 	struct heartbeat page = thief.page;
 	page.stamp.seq = ++thief.member->seq;
-	if (__wrap_wire_encode(&page, datagram, &length, NULL) != CODE_OK)
-		return;
-	__real_auth_sign(datagram, length, thief.secret);
-	__real_net_send(thief.net, datagram, length, thief.pairs);
+	if (__wrap_statement_add(thief.statement, &page, thief.secret, NULL) == CODE_OK &&
+	    statement_finish(thief.statement))
+		__real_net_send(thief.net, thief.statement, thief.admission);
 }
 
 /* Each is authentic and new, and asks for as much as it may. */
 static void ask_everybody(void)
 {
 	const struct setup *setup = thief.member->setup;
-	uint8_t nonce[AUTH_NONCE_BYTES] = {0}, datagram[DATAGRAM_BYTES];
+	uint8_t message[MESSAGE_BYTES], datagram[DATAGRAM_BYTES];
 
 	thief.told++;
-	memcpy(nonce, &thief.told, sizeof thief.told);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		struct query question = {.stamp = {thief.member->incarnation, thief.told},
 		                         .document =
 		                             (uint8_t)(1 + thief.told % (QUERY_SUBJECTS - 1)),
 		                         .wanted = UINT16_MAX};
 		struct peer_view peer;
-		struct symmetric_key key;
 
 		if (i == setup->self)
 			continue;
 		member_view_peer(thief.member, i, platform_now(), &peer);
 		question.receiver = peer.incarnation;
-		key = auth_query_key(&thief.pairs[i].to[0]);
-		net_send_one(
-		    thief.net, i, 0, datagram,
-		    query_write(&question, setup->members[setup->self].id, nonce, &key, datagram));
+		net_send_one(thief.net, i, 0, datagram,
+		             envelope_seal(&thief.admission->peers[i].session.to[0], message,
+		                           query_write(&question, message), datagram));
 	}
 }
 
@@ -226,7 +214,7 @@ static void on_tick(uv_timer_t *tick)
 	const uint64_t rate = strtoull(getenv("THIEF_RATE"), NULL, 10);
 	if (getenv("THIEF_YIELDS") != NULL)
 		platform_let_processor_go();
-	if (thief.pairs == NULL || thief.begun_ms == 0)
+	if (thief.admission == NULL || thief.begun_ms == 0)
 		thief.begun_ms = now;
 	uint64_t due = (now - thief.begun_ms) * rate / 1000 - thief.sent;
 	thief.sent += due;
