@@ -75,13 +75,13 @@ part_gate_silence() { run_suite; }
 part_unit() { run_suite --no-suite pure --num-processes $((3 * processors)); }
 part_program() { run_suite --num-processes $((3 * processors)); }
 
-# simulate TAKEOVERS FIRST [PROFILE]: one simulation for each processor, each with seeds of its own.
-# Adds to `counted` and sets `code`.
+# simulate TAKEOVERS FIRST [PROFILE [OPTION]]: one simulation for each processor, each with seeds of
+# its own. Adds to `counted` and sets `code`.
 simulate() {
-	local n child out=$log${3:+.$3}
+	local n child out=$log${3:+.$3}${4:-}
 	local -a simulations=()
 	for ((n = 0; n < processors; n++)); do
-		build/tests/sim/sim ${3:+--profile "$3"} --first $(($2 + 1000000 * n)) \
+		build/tests/sim/sim ${3:+--profile "$3"} ${4:+"$4"} --first $(($2 + 1000000 * n)) \
 			--takeovers $((($1 + processors - 1) / processors)) >"$out.$n" 2>&1 &
 		simulations+=($!)
 		counted+=(sim "$out.$n")
@@ -119,11 +119,14 @@ part_sim() {
 		simulate 10000 "$(seed_of_commit)"
 		simulate 10000 "$(seed_of_commit)" changing
 		simulate 2000 "$(seed_of_commit)" random-policy
+		simulate 2000 "$(seed_of_commit)" "" --sealed
 		;;
 	*)
 		simulate 100000 1
 		simulate 50000 "$(seed_of_commit)" changing
 		simulate 50000 "$(seed_of_commit)" random-policy
+		simulate 30000 "$(seed_of_commit)" "" --sealed
+		simulate 10000 "$(seed_of_commit)" changing --sealed
 		;;
 	esac
 	tally "$code" "${counted[@]}"

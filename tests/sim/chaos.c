@@ -357,6 +357,8 @@ void run_fault(struct world *world, void *context)
 		next = plot_go_on(run);
 	else if (run->changes != NULL)
 		next = changes_gap(run, next);
+	if (world->sealing != NULL && rng_chance(&run->rng, 50))
+		sealing_clone(world, (uint8_t)rng_below(&run->rng, world->plan.member_count));
 	check_overdue(world);
 	world_plan(world, next, &(struct happening){.kind = HAPPEN_FAULT});
 }

@@ -21,11 +21,13 @@ simulation_lib = static_library('simulation',
 simulation = declare_dependency(link_with: simulation_lib, dependencies: world,
   link_args: '-Wl,--wrap=election_seek,--wrap=election_update,--wrap=rank_best_of')
 
-sim = executable('sim', 'sim.c', dependencies: [simulation, dependency('threads')])
+sim = executable('sim', 'sim.c', 'signatures.c', dependencies: [simulation, dependency('threads')],
+  link_args: '-Wl,--wrap=auth_sign,--wrap=auth_verify')
 if host_machine.system() != 'linux'
   subdir_done() # Elsewhere the same seeds must tell the same: see ../windows/same.py.
 endif
 test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
+test('sealed', sim, args: ['--sealed', '--takeovers', '1000'], suite: 'sim', timeout: 600)
 test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
   timeout: 600)
 foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing',

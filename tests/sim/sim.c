@@ -21,7 +21,7 @@ struct options {
 	uint64_t takeovers; /* 0: as many as the seeds give */
 	const struct profile *profile;
 	bool verbose;
-	bool no_wire;
+	bool no_wire, sealed;
 	const char *program; /* path of this program; its directory has this length */
 	int directory_length;
 };
@@ -41,7 +41,7 @@ static void print_line(void *context, const char *line)
 static int usage(void)
 {
 	fprintf(stderr, "usage: sim [--seed N | --first N] [--seeds COUNT] [--takeovers COUNT]\n"
-	                "           [--profile NAME] [--verbose] [--no-wire]\n"
+	                "           [--profile NAME] [--verbose] [--no-wire | --sealed]\n"
 	                "profiles:");
 	for (unsigned i = 0; i < run_profile_count; i++)
 		fprintf(stderr, " %s", run_profiles[i].name);
@@ -85,6 +85,8 @@ static bool parse(int argc, char **argv, struct options *options)
 			options->verbose = true;
 		else if (strcmp(argv[i], "--no-wire") == 0)
 			options->no_wire = true;
+		else if (strcmp(argv[i], "--sealed") == 0)
+			options->sealed = true;
 		else if (!with_value(options, argv[i], i + 1 < argc ? argv[i + 1] : NULL))
 			return false;
 		else
@@ -160,10 +162,10 @@ static void report_violation(const struct options *options, struct run *run, uin
 	printf("sim: seed %" PRIu64 " (%s): %s\n", seed, run->profile->name,
 	       run->world->check.violation);
 	write_story(options, run, seed);
-	printf("replay: sim --seed %" PRIu64 "%s%s%s --verbose\n", seed,
+	printf("replay: sim --seed %" PRIu64 "%s%s%s%s --verbose\n", seed,
 	       options->profile != NULL ? " --profile " : "",
 	       options->profile != NULL ? options->profile->name : "",
-	       options->no_wire ? " --no-wire" : "");
+	       options->no_wire ? " --no-wire" : "", options->sealed ? " --sealed" : "");
 }
 
 static void report_timed(const struct total *total)
@@ -208,6 +210,17 @@ static void report(const struct total *total, bool violated, struct timespec sin
 	report_timed(total);
 }
 
+/* False: the run has shown nothing about renewals. */
+static bool report_sealed(struct sealing_counts counts)
+{
+	printf("sim: %" PRIu64 " pages came as renewals and %" PRIu64 " whole, %" PRIu64
+	       " from clones; %" PRIu64 " twins, %" PRIu64 " datagrams refused as replays\n",
+	       counts.renewed, counts.whole, counts.cloned, counts.twins, counts.replays);
+	if (counts.renewed == 0)
+		puts("sim: no statement was ever renewed");
+	return counts.renewed > 0;
+}
+
 int main(int argc, char **argv)
 {
 	struct options options = {.first = 1, .program = argv[0]};
@@ -218,6 +231,7 @@ int main(int argc, char **argv)
 	struct timespec since;
 	clock_gettime(CLOCK_MONOTONIC, &since);
 	struct world *world = world_open();
+	world->sealing = options.sealed ? sealing_open() : NULL;
 	world->story.fine = true;
 	world->story.threshold = LEVEL_DEBUG;
 	world->story.sink = options.verbose ? print_line : NULL;
@@ -230,6 +244,8 @@ int main(int argc, char **argv)
 		if (violated)
 			report_violation(&options, &run, seed);
 	}
+	if (options.sealed && !report_sealed(sealing_counts(world->sealing)))
+		violated = true;
 	report(&total, violated, since);
 	world_close(world);
 	return violated ? 1 : 0;

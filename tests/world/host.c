@@ -35,7 +35,9 @@ static void send_pages(struct world *world, uint8_t h)
 	struct host *host = &world->hosts[h];
 	struct instant now = clock_show(&host->clock, world->now);
 	while (member_next_page(host->member, now, &world->page))
-		net_send(world, h, &world->page);
+		(world->sealing != NULL ? sealing_add : net_send)(world, h, &world->page);
+	if (world->sealing != NULL)
+		sealing_send(world, h);
 }
 
 static void shutdown_done(struct world *world, uint8_t h)

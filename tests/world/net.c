@@ -181,6 +181,22 @@ void net_send(struct world *world, uint8_t from, const struct heartbeat *heartbe
 	net_drop(net, page);
 }
 
+void net_send_datagram(struct world *world, const struct net_datagram *datagram)
+{
+	struct net *net = &world->net;
+	const uint32_t index = page_take(net);
+	struct page *page = net->pages[index];
+	page->from = datagram->from;
+	page->to = datagram->to;
+	page->length = datagram->length;
+	page->contents = *datagram->contents;
+	memcpy(page->body, datagram->bytes, datagram->length);
+	net->sent++;
+	page_send(world, index, page->to, datagram->index == 0);
+	page_record(world, index, page->contents.has_command);
+	net_drop(net, index);
+}
+
 void net_cut(struct net *net, uint8_t from, uint8_t to, bool cut)
 {
 	for (unsigned path = 0; path < WORLD_PATHS_MAX; path++)
@@ -206,6 +222,7 @@ void net_mend(struct net *net, uint8_t from, uint8_t to)
 
 void net_heal(struct net *net)
 {
+	memset(net->has_clone, 0, sizeof net->has_clone);
 	for (unsigned from = 0; from < MEMBERS_MAX; from++)
 		for (unsigned to = 0; to < MEMBERS_MAX; to++)
 			for (unsigned path = 0; path < WORLD_PATHS_MAX; path++) {
@@ -220,7 +237,7 @@ static bool replay_one(struct world *world, unsigned slot, uint8_t to)
 	uint32_t page = world->net.recorded[slot];
 	if (page == NET_NO_PAGE || world->net.pages[page]->from == to)
 		return false;
-	page_deliver(world, page, to, 0);
+	page_deliver(world, page, world->sealing != NULL ? world->net.pages[page]->to : to, 0);
 	return true;
 }
 

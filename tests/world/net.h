@@ -10,7 +10,7 @@
 
 #include "proto/base/limits.h"
 #include "proto/wire/heartbeat.h"
-#include "proto/wire/wire.h"
+#include "proto/wire/statement.h"
 
 #include "tests/world/plan.h"
 
@@ -18,16 +18,34 @@ struct world;
 
 enum { NET_RECORDED_MAX = 64, NET_NO_PAGE = INT32_MAX };
 
-/* A page on its way to several hosts, encoded once and decoded once. */
+/* The heartbeat that a sealed datagram is of. */
+struct net_contents {
+	struct stamp first;
+	uint64_t hashes[STATEMENT_PAGES_MAX];
+	bool has_command;
+};
+
+struct net_datagram {
+	uint8_t from, to;
+	uint8_t index; /* in its heartbeat */
+	const uint8_t *bytes;
+	size_t length;
+	const struct net_contents *contents;
+};
+
+/* A page on its way to several hosts, encoded once and decoded once; or a datagram for `to`. */
 struct page {
 	uint32_t references;
 	uint32_t next_free;
-	uint8_t from;
+	uint8_t from, to;
 	bool decoded;
 	struct stamp stamp;
 	size_t length;
-	uint8_t body[WIRE_BODY_BYTES];
-	struct heartbeat heartbeat;
+	uint8_t body[DATAGRAM_BYTES];
+	union {
+		struct heartbeat heartbeat;
+		struct net_contents contents;
+	};
 };
 
 struct net_link {
@@ -46,6 +64,7 @@ struct net {
 	struct net_link links[MEMBERS_MAX][MEMBERS_MAX][WORLD_PATHS_MAX]; /* [from][to][path] */
 	struct plan_network plan;
 	uint32_t recorded[NET_RECORDED_MAX]; /* pages; NET_NO_PAGE: none yet */
+	bool has_clone[MEMBERS_MAX];         /* see sealing.h */
 	uint64_t sent, lost, delivered;
 };
 
@@ -55,6 +74,8 @@ void net_close(struct net *net);
 
 /* Sends one page of `from` to every other host. */
 void net_send(struct world *world, uint8_t from, const struct heartbeat *heartbeat);
+/* Sends a copy of a sealed datagram. */
+void net_send_datagram(struct world *world, const struct net_datagram *datagram);
 
 /* The page as the receiver reads it; NULL after a violation: what was encoded does not decode. */
 const struct heartbeat *net_read(struct world *world, uint32_t page);
@@ -69,7 +90,8 @@ void net_clog(struct net *net, uint8_t from, uint8_t to, bool clogged);
 void net_mend(struct net *net, uint8_t from, uint8_t to);
 void net_heal(struct net *net); /* all links */
 
-/* Plays a recorded page back to a host, as an attacker or a confused switch would. */
+/* Plays a recorded page back to a host, as an attacker or a confused switch would. A datagram
+ * goes to the host that can open it. */
 void net_replay(struct world *world, uint8_t to);
 /* Plays every recorded page of others back; returns how many, and how many carry commands. */
 unsigned net_replay_all(struct world *world, uint8_t to, unsigned *with_commands);

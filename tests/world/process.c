@@ -154,7 +154,7 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 	assert(world->hosts[h].state == HOST_RUNNING);
 	switch (item->kind) {
 	case HAPPEN_PAGE:
-		receive(world, h, item);
+		(world->sealing != NULL ? sealing_receive : receive)(world, h, item);
 		net_drop(&world->net, item->page);
 		break;
 	case HAPPEN_WAKE:

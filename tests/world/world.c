@@ -44,6 +44,7 @@ void world_close(struct world *world)
 		free(world->hosts[h].inbox);
 	}
 	net_close(&world->net);
+	sealing_close(world->sealing);
 	store_close(&world->store);
 	agenda_close(&world->agenda);
 	copy_free(world->copy);
@@ -163,6 +164,7 @@ void world_reset(struct world *world, const struct plan *plan)
 	world->agenda.next_order = 0;
 	world->steps = 0;
 	net_reset(&world->net, &plan->network);
+	sealing_reset(world->sealing);
 	world->story.count = 0;
 	memset(world->up, 0, sizeof world->up);
 	memset(&world->setup, 0, sizeof world->setup);

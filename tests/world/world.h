@@ -21,6 +21,7 @@
 #include "tests/world/plan.h"
 #include "tests/world/process.h"
 #include "tests/world/rng.h"
+#include "tests/world/sealing.h"
 #include "tests/world/store.h"
 #include "tests/world/story.h"
 
@@ -31,6 +32,7 @@ struct world {
 	struct rng rng;
 	struct agenda agenda;
 	struct net net;
+	struct sealing *sealing; /* owned; NULL: pages travel as they are */
 	struct host hosts[MEMBERS_MAX];
 	struct agent agents[MEMBERS_MAX]; /* by whom they are against */
 	struct store store;
