@@ -42,7 +42,7 @@ static bool needs_paths(const struct echo *echo)
 {
 	for (uint8_t i = 0; i < echo->path_count; i++)
 		if (echo->paths[i].seq_behind != 0 || echo->paths[i].loss_percent != 0 ||
-		    echo->paths[i].age_us != echo->age_us || echo->age_us >= PATH_LONG_AGO)
+		    echo->paths[i].age_us != echo->age_us)
 			return true;
 	return false;
 }
