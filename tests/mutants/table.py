@@ -19,6 +19,7 @@ from table_proofs import PROOFS
 from table_questions import QUESTIONS
 from table_stores import STORES
 from table_votes import VOTES
+from table_wire import WIRE
 
 MUTANTS = [
     Mutant(
@@ -456,4 +457,4 @@ MUTANTS = [
         killers=("scenario/with",)),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR
-MUTANTS += GATES + GENERATIONS + POLICY + PROOFS + QUESTIONS + STORES + VOTES
+MUTANTS += GATES + GENERATIONS + POLICY + PROOFS + QUESTIONS + STORES + VOTES + WIRE

@@ -15,11 +15,10 @@ MATCHES = [
         "the others are compared with the owner",
         killers=("proto/match",)),
     Mutant(
-        "match-digest-for-everybody", "proto/wire/auth.c",
-        "key.bytes[i] = to->bytes[i] ^ from->bytes[i];",
-        "key.bytes[i] = to->bytes[i] ^ to->bytes[i];",
+        "match-digest-for-everybody", "proto/wire/envelope.c",
+        "^= session->from[", "^= session->to[",
         "only the two of a pair can make a digest",
-        killers=("proto/session_keys",)),
+        killers=("proto/envelope",)),
     Mutant(
         "versions-wait-for-each-other", "proto/explain/version_skew.c",
         "standings[view->candidates[i].member] == VERSION_NEAR &&", "",

@@ -14,34 +14,6 @@ VOTES = [
         "endless-vote-said-early", "proto/page.c", " && role->vote_write_seq == 0", "",
         "and is on disk before it counts", killers=("scenario/fence-vote-not-stored",)),
     Mutant(
-        "open-tags-for-ever", "proto/wire/session_keys.c",
-        "return !instant_before(now, session->paired_until);", "return now.ns != 0;",
-        "in the name of a member that was heard with a tag of the pair nobody uses an open one",
-        killers=("proto/session_keys", "proto/admission")),
-    Mutant(
-        "signatures-without-end", "proto/wire/admission.c",
-        "if (!session_may_check(session, is_paired, arrival.at))",
-        "if (session->key_count == 0)",
-        "signatures of one member are checked at a limited rate", killers=("proto/admission",)),
-    Mutant(
-        "witness-believes-any-life", "proto/wire/admission.c", " && offer->is_known_incarnation",
-        "",
-        "a thief of a witness's key cannot silence the nodes there", killers=("proto/renewal",)),
-    Mutant(
-        "renewals-for-ever", "proto/wire/renewal.c",
-        "instant_before(now, renewal->until) &&", "now.ns != 0 &&",
-        "a signature covers renewals for one lease", killers=("proto/renewal",)),
-    Mutant(
-        "changes-are-renewals", "proto/wire/renewal.c",
-        "sizeof statement.bytes) == 0", "0) == 0",
-        "what changes a claim, a vote or a record needs a signature", killers=("proto/renewal",)),
-    Mutant(
-        "renewals-far-ahead", "proto/wire/renewal.c", "<= RENEWAL_AHEAD_MAX", "<= 1 << 30",
-        "a forged renewal makes few real pages look like replays", killers=("proto/renewal",)),
-    Mutant(
-        "changes-without-signature", "proto/wire/renewal.c", "seq < receipts->since_seq ||", "",
-        "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
-    Mutant(
         "move-outlives-its-answer", "proto/policy/request.c", "answer_other(step->m, answer);",
         "(void)answer_other;",
         "the successor does not refuse the move that brought it the role", killers=("proto/pace",)),
@@ -77,50 +49,6 @@ VOTES = [
         "step-never-kept", "proto/member.c",
         "instant_plus(m->heartbeat_at, pace_in_step(", "instant_plus(m->heartbeat_at, pace_of(",
         "who hears the leader sends at once", killers=("proto/pace",)),
-    Mutant(
-        "receipts-for-ever", "proto/wire/renewal.c",
-        "!instant_before(now, receipts->of[p].until)", "false",
-        "a witness signs again before its last signature runs out", killers=("proto/receipt",)),
-    Mutant(
-        "receipts-far-ahead", "proto/wire/renewal.c",
-        "page->stamp.seq - seq > RENEWAL_AHEAD_MAX ||", "",
-        "a witness signs before its numbers are too far ahead", killers=("proto/receipt",)),
-    Mutant(
-        "receipts-outlive-a-start", "proto/wire/renewal.c",
-        "receipts->of[sender].seq = 0;", "",
-        "a page without a receipt ends the last one", killers=("proto/receipt",)),
-    Mutant(
-        "receipts-leave-little", "proto/wire/renewal.c",
-        "PARTS = 4", "PARTS = 5",
-        "a quarter of a lease is left for the way of an unsigned page", killers=("proto/receipt",)),
-    Mutant(
-        "receipts-leave-one-heartbeat", "proto/wire/renewal.c",
-        "WAY_HEARTBEATS = 2", "WAY_HEARTBEATS = 1",
-        "two heartbeats are left for the way of an unsigned page", killers=("proto/receipt",)),
-    Mutant(
-        "unsigned-under-open-tags", "proto/wire/renewal.c",
-        "!session_is_heard(&pairs[p], now)", "pairs == NULL",
-        "a witness signs while it may use an open tag", killers=("proto/receipt",)),
-    Mutant(
-        "signatures-skipped-after-none", "proto/wire/admission.c",
-        "(is_bare || !renewal->saw_bare) &&", "",
-        "the first signature after unsigned pages is checked", killers=("proto/receipt",)),
-    Mutant(
-        "unsigned-is-a-wrong-key", "proto/wire/admission.c",
-        "if (is_bare && is_paired)", "if (false)",
-        "a late unsigned page is not taken for one with a wrong key", killers=("proto/renewal",)),
-    Mutant(
-        "overtaken-pages-renewed", "proto/wire/renewal.c",
-        "page->stamp.seq < renewal->stamp.seq", "false",
-        "a late signed page does not undo a change", killers=("proto/renewal",)),
-    Mutant(
-        "overtaken-by-an-earlier-life", "proto/wire/renewal.c",
-        "page->stamp.incarnation == renewal->stamp.incarnation &&", "",
-        "numbers of different incarnations are not compared", killers=("proto/renewal",)),
-    Mutant(
-        "renewals-under-open-tags", "proto/wire/admission.c",
-        "is_decoded = is_paired && decodes(", "is_decoded = decodes(",
-        "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
     Mutant(
         "records-command-root", "daemon/resource/kinds/script_cleanup.c",
         "const enum code code = is_configured(site->config, recorded)",

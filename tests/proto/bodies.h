@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Bodies of datagrams for tests of their parser: made of pages, and then cut, grown and spoiled.
+ * Bodies for tests of their parser: made of pages, and then cut, grown and spoiled.
  */
 #pragma once
 
@@ -21,10 +21,13 @@ struct heartbeat body_decoded(const struct body *body);
 /* Refused, with and without a place for words, and with `because` in the words. */
 void body_refused(const struct body *body, const char *because);
 
-/* Sets the length here and in the head. */
-void body_set_length(struct body *body, size_t length);
-/* Puts bytes at an offset, moving the rest, and counts them in the body's length. */
+/* The length of the statement, which is the offset of the counters. */
+size_t body_counters(const struct body *body);
+/* These move the rest, and keep the length of the statement right. */
 void body_insert(struct body *body, size_t offset, const uint8_t *bytes, size_t length);
+void body_remove(struct body *body, size_t offset, size_t length);
+/* Offset behind the section that begins at `at`. */
+size_t body_section_end(const struct body *body, size_t at);
 /* Offset of the head of the first section of this kind. */
 size_t body_section(const struct body *body, uint8_t kind);
 /* Makes the section at this offset longer by some bytes at its end. */

@@ -90,7 +90,6 @@ struct heartbeat page_matches(void)
 {
 	struct heartbeat page = page_plain();
 	page.host = (struct host_report){1700000000000, "0.1.0"};
-	page.receipt = (struct receipt){5, 1, 2, 2000};
 	for (; page.match_count < MATCHES_PER_PAGE; page.match_count++) {
 		struct match_report *report = &page.matches[page.match_count];
 		*report = (struct match_report){
@@ -109,7 +108,7 @@ static uint64_t some_id(struct random *random)
 
 static struct stamp some_stamp(struct random *random)
 {
-	return (struct stamp){1 + (uint32_t)random_upto(random, 1000), random_bits(random)};
+	return (struct stamp){1 + (uint32_t)random_upto(random, 1000), random_bits(random) >> 16};
 }
 
 static struct echo some_echo(struct random *random)
@@ -258,9 +257,8 @@ static void add_matches(struct heartbeat *page, struct random *random)
 static void add_state(struct heartbeat *page, struct random *random)
 {
 	page->relearning = random_upto(random, 1) == 0;
-	const uint32_t either = (uint32_t)random_bits(random);
-	page->state_id = page->relearning ? either : STATE_ID_INITIAL;
-	page->relearned_ms = page->relearning ? UINT32_MAX : either;
+	page->state_id = (uint32_t)random_bits(random);
+	page->relearned_ms = page->relearning ? UINT32_MAX : (uint32_t)random_bits(random);
 }
 
 static void add_readiness(struct heartbeat *page, struct random *random)
@@ -420,9 +418,6 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->resource_count == b->resource_count && a->match_count == b->match_count &&
 	       a->host.wall_ms == b->host.wall_ms &&
 	       strcmp(a->host.version, b->host.version) == 0 &&
-	       a->receipt.member == b->receipt.member &&
-	       a->receipt.incarnation == b->receipt.incarnation &&
-	       a->receipt.seq == b->receipt.seq && a->receipt.covers_ms == b->receipt.covers_ms &&
 	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts) &&
 	       a->has_generation == b->has_generation &&
 	       generation_equal(&a->generation, &b->generation);

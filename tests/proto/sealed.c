@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sending half of the protocol, for tests of the receiving half.
+ * Derives keys as daemon/state/keys.c does, without a configuration.
  */
 #include "tests/proto/sealed.h"
 
@@ -18,48 +18,49 @@ struct keys sealed_keys(uint8_t number)
 	return keys;
 }
 
-static struct symmetric_key tag_key_of_first(void)
+struct session sealed_session(uint8_t self, uint8_t peer)
 {
-	struct keys keys = sealed_keys(0);
-	return auth_tag_key("test", &keys.public);
+	const struct keys own = sealed_keys(self), other = sealed_keys(peer);
+	const char own_name[] = {(char)('a' + self), 0}, other_name[] = {(char)('a' + peer), 0};
+	struct session session;
+
+	session_begin(&session, (struct session_names){"test", own_name, other_name}, &own.secret,
+	              &other.public, 1);
+	return session;
 }
 
-struct admission sealed_admission(void)
+void sealed_admission(struct admission *admission, uint8_t self)
 {
-	struct admission admission = {.cluster = 1, .self = 0, .member_count = SEALED_MEMBERS};
+	const struct keys own = sealed_keys(self);
 
+	memset(admission, 0, sizeof *admission);
+	admission->cluster = 1;
+	admission->pseudonym = envelope_pseudonym(&own.public, "test");
+	admission->member_count = SEALED_MEMBERS;
+	for (uint8_t i = 0; i < SEALED_MEMBERS; i++)
+		if (i != self)
+			admission->peers[i] =
+			    (struct admission_peer){.id = 10u + i,
+			                            .session = sealed_session(self, i),
+			                            .pages_full_at = INSTANT_PAST};
+}
+
+void sealed_restart(struct admission *admission)
+{
 	for (uint8_t i = 0; i < SEALED_MEMBERS; i++) {
-		admission.ids[i] = 10u + i;
-		admission.key_count[i] = 1;
-		admission.keys[i][0] = sealed_keys(i).public;
+		struct admission_peer *peer = &admission->peers[i];
+		*peer = (struct admission_peer){
+		    .id = peer->id, .session = peer->session, .pages_full_at = INSTANT_PAST};
+		peer->session.heard_until = INSTANT_PAST;
+		for (size_t page = 0; page < STATEMENT_PAGES_MAX; page++)
+			admission->held[page][i].length = 0;
 	}
-	struct keys own = sealed_keys(0);
-	for (uint8_t i = 1; i < SEALED_MEMBERS; i++)
-		session_begin(&admission.pairs[i], "test", &own.secret, admission.keys[i], 1,
-		              span_ms(200));
-	admission.tag_key_count = 1;
-	admission.tag_keys[0] = tag_key_of_first();
-	return admission;
 }
 
-struct datagram sealed_body(const uint8_t *body, size_t length, const struct secret_key *secret)
+struct datagram sealed_message(const struct channel *channel, const uint8_t *message, size_t length)
 {
 	struct datagram datagram;
-	struct symmetric_key tag_key = tag_key_of_first();
 
-	assert(length <= WIRE_BODY_BYTES);
-	memcpy(datagram.bytes, body, length);
-	auth_sign(datagram.bytes, length, secret);
-	datagram.length = auth_tag(datagram.bytes, length, &tag_key);
+	datagram.length = envelope_seal(channel, message, length, datagram.bytes);
 	return datagram;
-}
-
-struct datagram sealed_page(const struct heartbeat *page, const struct secret_key *secret)
-{
-	uint8_t body[WIRE_BODY_BYTES];
-	size_t length = 0;
-	enum code code = wire_encode(page, body, &length, NULL);
-	assert(code == CODE_OK);
-	(void)code;
-	return sealed_body(body, length, secret);
 }

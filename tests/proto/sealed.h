@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A cluster of three with keys made of fixed seeds, admission of its first member, and datagrams
- * sealed as any of them would.
+ * A cluster of three with keys made of fixed seeds, and what its members derive from them.
  */
 #pragma once
 
@@ -28,10 +27,16 @@ struct datagram {
 /* The same key for the same number, on every machine. */
 struct keys sealed_keys(uint8_t number);
 
-/* Admission of member 0 of cluster "test" (id 1). Member i has id 10 + i and sealed_keys(i). */
-struct admission sealed_admission(void);
+/* The session of member `self` with `peer` in cluster "test". Member i has the name 'a' + i, the
+ * id 10 + i and sealed_keys(i). */
+struct session sealed_session(uint8_t self, uint8_t peer);
 
-/* Signs body bytes with `secret` and tags them for admission above. */
-struct datagram sealed_body(const uint8_t *body, size_t length, const struct secret_key *secret);
-/* Encodes the page first; it must fit. */
-struct datagram sealed_page(const struct heartbeat *page, const struct secret_key *secret);
+/* Admission of member `self` of that cluster, whose id is 1. */
+void sealed_admission(struct admission *admission, uint8_t self);
+
+/* Undoes all that it has heard; much quicker than to derive the keys again. */
+void sealed_restart(struct admission *admission);
+
+/* The datagram for a message. */
+struct datagram sealed_message(const struct channel *channel, const uint8_t *message,
+                               size_t length);

@@ -135,10 +135,10 @@ END_TEST
 START_TEST(the_section_is_laid_out_as_the_manual_says)
 {
 	static const uint8_t golden[] = {
-	    13, 0,    0,    29,   0,    0, 0, 0, 0, 0, 0, LIST, /* head, list */
-	    1,  0x21, 0xb1, 0x09, 0x0a, 0, 0, 2, 2, /* 1: holds it, epoch 1201, own vote */
-	    2,  0xa0, 5,    3,    1,    1, 1, 1,    /* 2: a vote for another; stopped */
-	    3,  0,    0,    0,                      /* 3: nothing is known */
+	    13, 0,    29,   0,    0,    0, 0, 0, 0, 0, LIST, /* head, list */
+	    1,  0x21, 0xb1, 0x09, 0x0a, 0, 0, 2, 2,          /* 1: holds it, epoch 1201, own vote */
+	    2,  0xa0, 5,    3,    1,    1, 1, 1,             /* 2: a vote for another; stopped */
+	    3,  0,    0,    0,                               /* 3: nothing is known */
 	};
 	struct heartbeat page = page_of_five();
 	page.roles[0] = (struct role_report){.number = 1,
@@ -161,7 +161,7 @@ START_TEST(the_section_is_laid_out_as_the_manual_says)
 	page.role_count = 3;
 	struct body body = body_of(&page);
 	size_t at = body_section(&body, 13);
-	ck_assert_uint_eq(body.length - at, sizeof golden);
+	ck_assert_uint_eq(body_section_end(&body, at) - at, sizeof golden);
 	ck_assert_mem_eq(body.bytes + at, golden, sizeof golden);
 }
 END_TEST
@@ -171,7 +171,7 @@ START_TEST(impossible_brief_reports_are_refused)
 	struct heartbeat page = page_of_five();
 	page.roles[page.role_count++] = report_of(1, &page.echoes[0]);
 	struct body body = body_of(&page);
-	const size_t at = body_section(&body, 13) + 4;
+	const size_t at = body_section(&body, 13) + 3;
 	struct body none = body, nobody = body, before = body, cut = body;
 	memset(none.bytes + at, 0, 8);
 	body_refused(&none, "no list");
@@ -180,7 +180,7 @@ START_TEST(impossible_brief_reports_are_refused)
 	body_refused(&nobody, "impossible");
 	before.bytes[at + 8] = 0;
 	body_refused(&before, "impossible");
-	cut.bytes[cut.length - 1] = 0x80;
+	cut.bytes[body_counters(&cut) - 1] = 0x80;
 	body_refused(&cut, "cut short");
 }
 END_TEST

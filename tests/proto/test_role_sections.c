@@ -56,9 +56,9 @@ END_TEST
 START_TEST(identities_are_laid_out_as_role_count_and_ids)
 {
 	static const uint8_t golden[] = {
-	    IDENTITIES, 0, 0, 17,                     /* head */
-	    0,          0, 0, 0,    0, 0, 0, 2,    2, /* role, count */
-	    0,          0, 3, 0xe8, 0, 0, 3, 0xe9,    /* 1000, 1001 */
+	    IDENTITIES, 0, 17,                         /* head */
+	    0,          0, 0,  0,    0, 0, 0, 2,    2, /* role, count */
+	    0,          0, 3,  0xe8, 0, 0, 3, 0xe9,    /* 1000, 1001 */
 	};
 	struct heartbeat page = page_of_candidate();
 	page.roles[1].identities = some_identities(2);
@@ -85,14 +85,13 @@ END_TEST
 
 START_TEST(identities_of_a_role_without_a_candidate_are_skipped)
 {
-	static const uint8_t section[] = {IDENTITIES, 0, 0, 13, 0, 0, 0, 0, 0,
-	                                  0,          0, 1, 1,  0, 0, 0, 7};
+	static const uint8_t section[] = {IDENTITIES, 0, 13, 0, 0, 0, 0, 0, 0, 0, 1, 1, 0, 0, 0, 7};
 
 	for (unsigned is_candidate = 0; is_candidate <= 1; is_candidate++) {
 		struct heartbeat page = page_of_candidate();
 		page.roles[0].is_candidate = is_candidate == 1;
 		struct body body = body_of(&page);
-		body_insert(&body, body.length, section, sizeof section);
+		body_insert(&body, body_counters(&body), section, sizeof section);
 		page = body_decoded(&body);
 		ck_assert_uint_eq(page.roles[0].identities.count, is_candidate);
 	}
@@ -127,6 +126,31 @@ START_TEST(a_gated_claim_arrives_as_such)
 }
 END_TEST
 
+START_TEST(a_grant_counts_back_from_the_newest_page_of_the_same_process)
+{
+	static const struct {
+		uint64_t holder;
+		struct stamp by;
+		uint8_t written;
+	} rows[] = {
+	    {2, {1, 98}, 2}, /* the sender */
+	    {7, {5, 47}, 3}, {7, {5, 51}, 0xff}, {7, {4, 47}, 47}, {8, {5, 47}, 47},
+	};
+	struct heartbeat page = page_plain();
+
+	page.stamp.seq = 100;
+	page.echoes[page.echo_count++] = (struct echo){.member = 7, .stamp = {5, 50}};
+	page.role_count = 1;
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		page.roles[0] = (struct role_report){
+		    .role = 1, .holder = rows[i].holder, .granted = 1, .by = rows[i].by};
+		const struct body body = body_of(&page);
+		ck_assert_uint_eq(body.bytes[body_counters(&body) - 1], rows[i].written);
+		ck_assert(stamp_equal(sent(&page).roles[0].by, rows[i].by));
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -136,6 +160,7 @@ int main(void)
 	    identities_of_a_role_without_a_candidate_are_skipped,
 	    what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it,
 	    a_gated_claim_arrives_as_such,
+	    a_grant_counts_back_from_the_newest_page_of_the_same_process,
 	};
 	return suite_run(&(struct suite){.name = "role_sections"}, tests);
 }

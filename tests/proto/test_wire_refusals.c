@@ -12,24 +12,25 @@
 #include "tests/proto/random.h"
 #include "tests/suite.h"
 
+/* The sections of page_crowded. */
+static const uint8_t KINDS[] = {1, 2, 4, 5};
+
 /* Cut anywhere but behind a whole section, and with the length put right so that only the parser
  * can notice, a body is refused. */
 START_TEST(a_body_cut_at_any_length_is_refused)
 {
-	struct heartbeat page = page_crowded();
+	struct heartbeat page = page_crowded(), arrived;
 	page.roles[page.role_count++] = role_largest(1);
-	struct body whole = body_of(&page);
+	const struct body whole = body_of(&page);
 
-	for (size_t length = 0; length < whole.length; length++) {
+	for (size_t length = 0; length < whole.length; length++)
+		ck_assert_int_eq(wire_decode(whole.bytes, length, &arrived, NULL), CODE_INVALID);
+	for (size_t length = 8; length < body_counters(&whole); length++) {
 		struct body cut = whole;
-		cut.length = length;
-		struct heartbeat arrived;
-		ck_assert_int_eq(wire_decode(cut.bytes, length, &arrived, NULL), CODE_INVALID);
-		body_set_length(&cut, length);
+		body_remove(&cut, length, body_counters(&whole) - length);
 		bool is_whole =
-		    length == body_section(&whole, 3) || length == body_section(&whole, 4) ||
-		    length == body_section(&whole, 5) || length == body_section(&whole, 7);
-		ck_assert_int_eq(wire_decode(cut.bytes, length, &arrived, NULL),
+		    length == body_section(&whole, 4) || length == body_section(&whole, 5);
+		ck_assert_int_eq(wire_decode(cut.bytes, cut.length, &arrived, NULL),
 		                 is_whole ? CODE_OK : CODE_INVALID);
 	}
 }
@@ -40,13 +41,12 @@ START_TEST(each_section_cut_short_inside_itself_is_refused)
 	struct heartbeat page = page_crowded();
 	page.roles[page.role_count++] = role_largest(1);
 
-	for (uint8_t kind = 1; kind <= 5; kind++) {
+	for (size_t i = 0; i < sizeof KINDS; i++) {
+		const uint8_t kind = KINDS[i];
 		struct body body = body_of(&page);
 		size_t at = body_section(&body, kind);
-		size_t end = at + 4u + (size_t)(body.bytes[at + 2] << 8) + body.bytes[at + 3];
-		memmove(body.bytes + end - 1, body.bytes + end, body.length - end);
-		body.bytes[at + 3]--;
-		body_set_length(&body, body.length - 1);
+		body_remove(&body, body_section_end(&body, at) - 1, 1);
+		body.bytes[at + 2]--;
 		body_refused(&body, "cut short");
 	}
 }
@@ -60,9 +60,9 @@ START_TEST(a_role_whose_own_length_is_too_short_for_its_bits_is_refused)
 	struct body body = body_of(&page);
 	size_t at = body_section(&body, 5);
 
-	body.bytes[at + 3]--;
-	body.bytes[at + 4 + 8]--;
-	body_set_length(&body, body.length - 1);
+	body.bytes[at + 2]--;
+	body.bytes[at + 3 + 8]--;
+	body_remove(&body, body_counters(&body) - 1, 1);
 	body_refused(&body, "roles: cut short");
 }
 END_TEST
@@ -89,11 +89,12 @@ START_TEST(a_second_section_of_a_known_kind_is_refused)
 	struct heartbeat page = page_plain();
 	page.has_requests = true;
 
-	for (uint8_t kind = 1; kind <= 5; kind++) {
+	for (size_t i = 0; i < sizeof KINDS; i++) {
+		const uint8_t kind = KINDS[i];
 		struct body body = body_of(&page);
 		size_t at = body_section(&body, kind);
 		uint8_t copy[64];
-		size_t length = 4u + body.bytes[at + 3];
+		size_t length = body_section_end(&body, at) - at;
 		memcpy(copy, body.bytes + at, length);
 		body_insert(&body, at, copy, length);
 		body_refused(&body, "a second time");
@@ -119,20 +120,20 @@ START_TEST(counts_above_their_limits_are_refused)
 	struct heartbeat page = page_crowded();
 	struct body body = body_of(&page);
 
-	body.bytes[body_section(&body, 3) + 4] = MEMBERS_MAX + 1;
+	body.bytes[WIRE_HEAD_BYTES] = MEMBERS_MAX + 1;
 	body_refused(&body, "echoes: 17 of them");
 	body = body_of(&page);
-	body.bytes[body_section(&body, 3) + 4 + 25] = PATHS_MAX + 1;
+	body.bytes[WIRE_HEAD_BYTES + 17] = PATHS_MAX + 1;
 	body_refused(&body, "echoes: 5 paths");
 	body = body_of(&page);
-	body.bytes[body_section(&body, 4) + 4] = REQUESTS_MAX + 1;
+	body.bytes[body_section(&body, 4) + 3] = REQUESTS_MAX + 1;
 	body_refused(&body, "requests: 5 and 4");
 	body = body_of(&page);
-	body.bytes[body_section(&body, 4) + 5] = ANSWERS_MAX + 1;
+	body.bytes[body_section(&body, 4) + 4] = ANSWERS_MAX + 1;
 	body_refused(&body, "requests: 4 and 5");
 	page = page_fenced();
 	body = body_of(&page);
-	body.bytes[body_section(&body, 6) + 4] = MEMBERS_MAX + 1;
+	body.bytes[body_section(&body, 6) + 3] = MEMBERS_MAX + 1;
 	body_refused(&body, "fenced: 17 of them");
 }
 END_TEST
@@ -141,10 +142,10 @@ START_TEST(a_section_of_the_fenced_that_makes_no_sense_is_refused)
 {
 	struct heartbeat page = page_fenced();
 	struct body whole = body_of(&page), body = whole;
-	size_t at = body_section(&whole, 6), first = at + 5;
+	size_t at = body_section(&whole, 6), first = at + 4;
 
-	body.bytes[at + 3]--;
-	body_set_length(&body, body.length - 1);
+	body.bytes[at + 2]--;
+	body_remove(&body, body_counters(&body) - 1, 1);
 	body_refused(&body, "fenced: cut short");
 	body = whole;
 	memset(body.bytes + first, 0, 8);
@@ -158,16 +159,6 @@ START_TEST(a_section_of_the_fenced_that_makes_no_sense_is_refused)
 	body = whole;
 	memcpy(body.bytes + first + WIRE_FENCED_BYTES, body.bytes + first, 8);
 	body_refused(&body, "fenced 1: same member as fenced 0");
-}
-END_TEST
-
-START_TEST(a_clock_beyond_all_clocks_is_refused)
-{
-	struct heartbeat page = page_plain();
-	page.has_clock = true;
-	struct body body = body_of(&page);
-	body.bytes[body_section(&body, 7) + 4] = 0x10;
-	body_refused(&body, "clock: of 1152921504606846976 us");
 }
 END_TEST
 
@@ -189,12 +180,12 @@ START_TEST(what_heartbeat_check_refuses_is_refused_with_its_words)
 {
 	struct heartbeat page = page_plain();
 	struct body body = body_of(&page);
-	memset(body.bytes + body_section(&body, 1) + 4, 0, 4);
+	memset(body.bytes + body_section(&body, 1) + 3, 0, 4);
 	body_refused(&body, "heartbeat of 0 ns");
 }
 END_TEST
 
-START_TEST(another_magic_or_major_version_or_length_is_refused)
+START_TEST(another_magic_or_major_version_is_refused)
 {
 	struct heartbeat page = page_plain();
 	struct body body = body_of(&page);
@@ -204,41 +195,33 @@ START_TEST(another_magic_or_major_version_or_length_is_refused)
 	body = body_of(&page);
 	body.bytes[4] = WIRE_MAJOR + 1;
 	body_refused(&body, "head: major version 2");
-	body = body_of(&page);
-	body.bytes[9]++;
-	body_refused(&body, "head: length differs");
 }
 END_TEST
 
-START_TEST(a_glance_reads_the_head_and_refuses_what_is_none)
+/* Otherwise a renewal could bring claims and votes that nobody has signed. */
+START_TEST(a_section_in_the_wrong_part_is_refused)
 {
-	struct heartbeat page = page_plain();
-	page.stamp = (struct stamp){7, 8};
-	struct body body = body_of(&page);
-	uint8_t datagram[DATAGRAM_BYTES + 1] = {0};
-	size_t length = body.length + WIRE_TRAILER_BYTES;
-	struct wire_head head;
+	const struct heartbeat page = page_plain();
 
-	memcpy(datagram, body.bytes, body.length);
-	ck_assert_int_eq(wire_peek(datagram, length, &head), CODE_OK);
-	ck_assert(head.major == WIRE_MAJOR && head.minor == WIRE_MINOR);
-	ck_assert(head.cluster == 1 && head.sender == 2);
-	ck_assert(head.stamp.incarnation == 7 && head.stamp.seq == 8);
-	for (size_t other = 0; other <= DATAGRAM_BYTES + 1; other++)
-		if (other != length)
-			ck_assert_int_eq(wire_peek(datagram, other, &head), CODE_INVALID);
-	const size_t never[] = {WIRE_TRAILER_BYTES, WIRE_TRAILER_BYTES + WIRE_HEAD_BYTES - 1,
-	                        DATAGRAM_BYTES + 1};
-	for (size_t i = 0; i < sizeof never / sizeof never[0]; i++) {
-		datagram[8] = (uint8_t)((never[i] - WIRE_TRAILER_BYTES) >> 8);
-		datagram[9] = (uint8_t)(never[i] - WIRE_TRAILER_BYTES);
-		ck_assert_int_eq(wire_peek(datagram, never[i], &head), CODE_INVALID);
+	for (uint8_t kind = 1; kind <= 15; kind++) {
+		const bool is_report = kind == 9 || kind == 11 || kind == 12 || kind == 14;
+		const uint8_t section[WIRE_SECTION_BYTES] = {kind};
+		struct body body = body_of(&page);
+		body_insert(&body, is_report ? body_counters(&body) : body.length, section,
+		            sizeof section);
+		if (kind != 3 && kind != 7)
+			body_refused(&body, "in the wrong part");
 	}
-	datagram[4] = WIRE_MAJOR + 1;
-	ck_assert_int_eq(wire_peek(datagram, length, &head), CODE_UNSUPPORTED);
-	ck_assert_uint_eq(head.major, WIRE_MAJOR + 1);
-	datagram[3] ^= 1;
-	ck_assert_int_eq(wire_peek(datagram, length, &head), CODE_INVALID);
+}
+END_TEST
+
+START_TEST(a_good_report_does_not_excuse_a_faulty_statement)
+{
+	struct heartbeat page = page_matches();
+	page.has_requests = true;
+	struct body body = body_of(&page);
+	body.bytes[body_section(&body, 4) + 3] = REQUESTS_MAX + 1;
+	body_refused(&body, "requests: 5 and 0");
 }
 END_TEST
 
@@ -246,7 +229,7 @@ START_TEST(a_head_that_is_cut_short_is_named_as_such)
 {
 	struct heartbeat page = page_plain();
 	struct body body = body_of(&page);
-	body_set_length(&body, WIRE_HEAD_BYTES - 1);
+	body_remove(&body, WIRE_HEAD_BYTES, body_counters(&body) - WIRE_HEAD_BYTES);
 	body_refused(&body, "head: cut short");
 }
 END_TEST
@@ -259,19 +242,20 @@ START_TEST(a_faulty_last_section_is_refused_with_its_reason)
 		uint8_t bytes[24];
 		const char *because;
 	} rows[] = {
-	    {2, {200, 0, 0, 3}, "section of kind 200: cut short"},
-	    {9, {8, 0, 0, 9, [12] = IDENTITIES_MAX + 1}, "of a role, at most"},
-	    {7, {13, 0, 0, 7}, "brief: cut short"},
-	    {17, {14, 0, 0, 17}, "dropouts: of no member"},
-	    {14, {15, 0, 0, 14, [VOTERS_AT] = 0}, "generation: 0 voters"},
-	    {14, {15, 0, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1}, "generation: 17 voters"},
-	    {14, {15, 0, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},
+	    {2, {200, 0, 3}, "section of kind 200: cut short"},
+	    {9, {8, 0, 9, [11] = IDENTITIES_MAX + 1}, "of a role, at most"},
+	    {7, {13, 0, 7}, "brief: cut short"},
+	    {17, {14, 0, 17}, "dropouts: of no member"},
+	    {14, {15, 0, 14, [VOTERS_AT] = 0}, "generation: 0 voters"},
+	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX + 1}, "generation: 17 voters"},
+	    {14, {15, 0, 14, [VOTERS_AT] = MEMBERS_MAX}, "generation: cut short"},
 	};
 	const struct heartbeat page = page_plain();
 
 	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
 		struct body body = body_of(&page);
-		body_insert(&body, body.length, rows[i].bytes, WIRE_SECTION_BYTES + rows[i].length);
+		const size_t end = rows[i].bytes[0] == 14 ? body.length : body_counters(&body);
+		body_insert(&body, end, rows[i].bytes, WIRE_SECTION_BYTES + rows[i].length);
 		body_refused(&body, rows[i].because);
 	}
 }
@@ -288,13 +272,13 @@ int main(void)
 	    timing_and_membership_must_be_there,
 	    counts_above_their_limits_are_refused,
 	    a_section_of_the_fenced_that_makes_no_sense_is_refused,
-	    a_clock_beyond_all_clocks_is_refused,
 	    more_roles_than_a_page_may_have_are_refused,
 	    what_heartbeat_check_refuses_is_refused_with_its_words,
-	    another_magic_or_major_version_or_length_is_refused,
-	    a_glance_reads_the_head_and_refuses_what_is_none,
+	    another_magic_or_major_version_is_refused,
+	    a_section_in_the_wrong_part_is_refused,
+	    a_good_report_does_not_excuse_a_faulty_statement,
 	    a_head_that_is_cut_short_is_named_as_such,
 	    a_faulty_last_section_is_refused_with_its_reason,
 	};
-	return suite_run(&(struct suite){.name = "wire_refusals"}, tests);
+	return suite_run(&(struct suite){.name = "wire_refusals", .seconds = 120}, tests);
 }
