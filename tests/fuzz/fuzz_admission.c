@@ -1,119 +1,130 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Any bytes as a datagram. The first byte says how far the harness helps it past the cryptography,
- * which no fuzzer gets past alone: not at all, to the signature, or to the parser behind it.
+ * Any bytes as a sequence of datagrams. Each follows its length, and a byte that says how far the
+ * harness helps it past the cryptography: not at all, with the envelope, as a thief of the
+ * receiver's key could, or with the signature too. No statement may get in that was not signed.
  */
 #include <assert.h>
-#include <stddef.h>
-#include <stdint.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "proto/base/bytes.h"
-#include "proto/wire/admission.h"
-#include "proto/wire/wire.h"
+#include "tests/fuzz/game.h"
 #include "tests/proto/sealed.h"
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum help { HELP_NONE, HELP_TAG, HELP_ALL };
-enum { HELPS = HELP_ALL + 1 };
+enum help { HELP_NONE, HELP_SEAL, HELP_SIGN, HELPS };
+enum {
+	DATAGRAMS_MOST = 16,
+	SIGNATURE_AT = WIRE_MESSAGE_HEAD_BYTES + 1,
+	BODY_AT = SIGNATURE_AT + AUTH_SIGNATURE_BYTES,
+};
 
-/* Keys take longer to make than a datagram to refuse. */
-static struct {
-	struct admission admission;
-	struct keys keys;
-} fixture;
+static struct admission admission;
+static struct keys keys;
+static struct replay_window heard[MEMBERS_MAX];
+static struct page_body verified[DATAGRAMS_MOST];
+static size_t verified_count;
+static uint64_t pages, renewed;
+
+static void tell(void)
+{
+	game_tell(pages, "pages admitted");
+	game_tell(renewed, "of them from renewals");
+}
 
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
 	(void)argc;
 	(void)argv;
-	fixture.admission = sealed_admission();
-	fixture.keys = sealed_keys(1);
+	if (sodium_init() < 0 || atexit(tell) != 0)
+		abort();
+	sealed_admission(&admission, 0);
+	keys = sealed_keys(1);
 	return 0;
 }
 
-/* Makes the head that of member 1, whatever is in it, but leaves its stamp. */
-static void correct_head(uint8_t *body, size_t length)
+static struct datagram prepared(enum help help, struct reader input)
 {
-	struct writer writer = {body, length, 0};
+	struct datagram datagram = {.length = input.left};
+	const uint8_t *body = datagram.bytes + BODY_AT;
 
-	writer_put(&writer, 0x464f5644, 4);
-	writer_put(&writer, WIRE_MAJOR, 1);
-	writer_patch(&writer, 8, length, 2);
-	writer_patch(&writer, 10, fixture.admission.cluster, 8);
-	writer_patch(&writer, 18, fixture.admission.ids[1], 8);
+	memcpy(datagram.bytes, input.bytes, input.left);
+	if (help == HELP_NONE || input.left > MESSAGE_BYTES)
+		return datagram;
+	if (help == HELP_SIGN && input.left > BODY_AT && datagram.bytes[0] == MESSAGE_PAGE)
+		auth_sign(body, wire_statement_bytes(body, input.left - BODY_AT), &keys.secret,
+		          datagram.bytes + SIGNATURE_AT);
+	return sealed_message(admission.peers[1].session.from, datagram.bytes, datagram.length);
 }
 
-/* The input as the datagram that arrives. */
-static struct datagram prepared(enum help help, const uint8_t *data, size_t size)
+static void expect_signed(const struct message *message)
 {
-	struct datagram datagram = {0};
+	const struct page_body *body = &message->body;
+	const size_t stated = wire_statement_bytes(body->bytes, body->length);
 
-	switch (help) {
-	case HELP_ALL:
-		memcpy(datagram.bytes, data, size);
-		correct_head(datagram.bytes, size);
-		return sealed_body(datagram.bytes, size, &fixture.keys.secret);
-	case HELP_TAG:
-		memcpy(datagram.bytes, data, size);
-		correct_head(datagram.bytes, size);
-		datagram.length = auth_tag(datagram.bytes, size, &fixture.admission.tag_keys[0]);
-		return datagram;
-	case HELP_NONE:
-		memcpy(datagram.bytes, data, size);
-		datagram.length = size;
-		return datagram;
-	}
-	return datagram;
+	for (size_t i = 0; i < verified_count; i++)
+		if (memcmp(verified[i].bytes, body->bytes, stated) == 0)
+			return;
+	assert(auth_verify(body->bytes, stated, &keys.public, message->bytes + SIGNATURE_AT));
+	verified[verified_count++] = *body;
 }
 
-static enum refusal arrive(struct admission *admission, const struct datagram *datagram,
-                           uint8_t path, struct heartbeat *page, uint8_t *sender)
+/* Returns how many pages had the verdict `wanted`. */
+static unsigned arrive(const struct datagram *datagram, uint8_t path, enum refusal wanted)
 {
-	static const struct replay_window heard[MEMBERS_MAX] = {0};
-	struct arrival arrival = {.source = 1, .path = path};
+	static struct heartbeat page;
+	struct message message;
 	struct error error;
-	/* Memory that ends where the datagram ends, for the sanitizer to see the first byte too
-	 * many. */
-	uint8_t *bytes = malloc(datagram->length + 1);
+	unsigned count = 0;
+	/* It ends where the datagram ends, for the sanitizer to see the first byte too many. */
+	uint8_t *bytes = malloc(datagram->length);
+
 	assert(bytes != NULL);
-	memcpy(bytes + 1, datagram->bytes, datagram->length);
-	enum refusal result = admission_receive(admission, bytes + 1, datagram->length, arrival,
-	                                        heard, page, sender, &error);
+	memcpy(bytes, datagram->bytes, datagram->length);
+	const enum refusal opened =
+	    admission_open(&admission, bytes, datagram->length,
+	                   (struct arrival){.source = 1, .path = path}, &message);
 	free(bytes);
-	return result;
+	while (opened == REFUSAL_NONE && admission_has_page(&message)) {
+		const enum refusal verdict =
+		    admission_next_page(&admission, &message, heard, &page, &error);
+		count += verdict == wanted;
+		if (verdict != REFUSAL_NONE)
+			continue;
+		assert(wanted == REFUSAL_NONE && heartbeat_check(&page, NULL) == CODE_OK);
+		assert(page.sender == admission.peers[1].id && page.cluster == admission.cluster);
+		expect_signed(&message);
+		replay_window_add(&heard[1], page.stamp); /* which asserts that it is new */
+		pages++;
+		renewed += message.bytes[0] == MESSAGE_RENEWAL;
+	}
+	return count;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct admission admission = fixture.admission;
-	struct heartbeat page;
-	uint8_t sender = NO_MEMBER;
+	struct reader tape = {data, size, false};
 
-	if (size < 1)
-		return 0;
-	enum help help = (enum help)(data[0] % HELPS);
-	size_t most = help == HELP_NONE ? DATAGRAM_BYTES : WIRE_BODY_BYTES;
-	if (size - 1 > most || (help != HELP_NONE && size - 1 < WIRE_HEAD_BYTES))
-		return 0;
-	struct datagram datagram = prepared(help, data + 1, size - 1);
-	enum refusal result = arrive(&admission, &datagram, 0, &page, &sender);
-	assert(help != HELP_TAG || result != REFUSAL_NONE);
-	assert(help != HELP_ALL || result == REFUSAL_NONE || result == REFUSAL_REPLAY ||
-	       result == REFUSAL_MALFORMED);
-	assert(result != REFUSAL_TWIN);
-	if (result != REFUSAL_NONE) {
-		assert(admission.refused[1][result] == 1);
-		assert(sender == NO_MEMBER);
-		return 0;
+	sealed_restart(&admission);
+	heard[1] = (struct replay_window){0};
+	verified_count = 0;
+	for (unsigned i = 0; i < DATAGRAMS_MOST; i++) {
+		const enum help help = (enum help)(reader_take(&tape, 1) % HELPS);
+		const size_t length = reader_take(&tape, 2) % (DATAGRAM_BYTES + 1);
+		const struct reader input =
+		    reader_part(&tape, length < tape.left ? length : tape.left);
+		if (input.left == 0)
+			break;
+		const struct datagram datagram = prepared(help, input);
+		if (arrive(&datagram, 0, REFUSAL_NONE) == 0)
+			continue;
+		assert(arrive(&datagram, 0, REFUSAL_TWIN) == 0);
+		assert(arrive(&datagram, 1, REFUSAL_TWIN) > 0);
+		assert(arrive(&datagram, 1, REFUSAL_TWIN) == 0);
 	}
-	assert(heartbeat_check(&page, NULL) == CODE_OK);
-	assert(sender == 1 && page.sender == admission.ids[1] && page.cluster == admission.cluster);
-	assert(arrive(&admission, &datagram, 0, &page, &sender) == REFUSAL_REPLAY);
-	assert(arrive(&admission, &datagram, 1, &page, &sender) == REFUSAL_TWIN);
-	assert(arrive(&admission, &datagram, 1, &page, &sender) == REFUSAL_REPLAY);
 	return 0;
 }

@@ -2,7 +2,7 @@
 /*
  * Datagrams of several members on their whole way: admission, parser, step. The bytes of a body are
  * those of the input behind a correct head, or, since few such bodies are legal, those of a page
- * with lies; the signature is right, for no fuzzer finds it.
+ * with lies; signature and envelope are right, for no fuzzer finds them.
  */
 #include <assert.h>
 #include <sodium.h>
@@ -28,11 +28,12 @@ static struct {
 	struct keys keys[SEALED_MEMBERS];
 } fixture;
 
-static uint64_t offered;
+static uint64_t offered, renewals;
 
 static void tell(void)
 {
 	game_tell(offered, "datagrams offered");
+	game_tell(renewals, "of them renewals");
 	game_tell(game_pages(), "through the whole door");
 }
 
@@ -42,14 +43,13 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 	(void)argv;
 	if (sodium_init() < 0 || atexit(tell) != 0)
 		abort();
-	fixture.admission = sealed_admission();
-	fixture.admission.lease = span_ms(200);
+	sealed_admission(&fixture.admission, 0);
 	for (uint8_t i = 0; i < SEALED_MEMBERS; i++)
 		fixture.keys[i] = sealed_keys(i);
 	return 0;
 }
 
-/* Its head is right but for the stamp. */
+/* Its head is right but for length, stamp and echoes. */
 static size_t take_raw(struct game *g, uint8_t sender, size_t length, uint8_t body[WIRE_BODY_BYTES])
 {
 	length = length < g->tape.left ? length : g->tape.left;
@@ -59,11 +59,10 @@ static size_t take_raw(struct game *g, uint8_t sender, size_t length, uint8_t bo
 	g->tape.at += length;
 	g->tape.left -= length;
 	struct writer writer = {body, length, 0};
-	writer_put(&writer, 0x464f5644, 4);
+	writer_put(&writer, WIRE_MAGIC, 4);
 	writer_put(&writer, WIRE_MAJOR, 1);
-	writer_patch(&writer, 8, length, 2);
-	writer_patch(&writer, 10, fixture.admission.cluster, 8);
-	writer_patch(&writer, 18, fixture.admission.ids[sender], 8);
+	writer_patch(&writer, 8, fixture.admission.cluster, 8);
+	writer_patch(&writer, 16, fixture.admission.peers[sender].id, 8);
 	return length;
 }
 
@@ -93,29 +92,52 @@ static size_t take_body(struct game *g, uint8_t sender, uint8_t body[WIRE_BODY_B
 	                      : take_raw(g, sender, how % (WIRE_BODY_BYTES + 1), body);
 }
 
+/* As the only page of a heartbeat, whose digest never changes. */
+static struct datagram sealed_body(uint8_t from, struct page_body *body, bool may_renew)
+{
+	static const uint8_t zeros[WIRE_BODY_BYTES];
+	const size_t stated = wire_statement_bytes(body->bytes, body->length);
+	uint8_t message[MESSAGE_BYTES] = {MESSAGE_PAGE, 1, [WIRE_MESSAGE_HEAD_BYTES - 1] = 1};
+	struct codec codec = varint_writer(message, sizeof message);
+
+	codec.at = WIRE_MESSAGE_HEAD_BYTES;
+	if (may_renew && statement_equal(body, &fixture.admission.held[0][from])) {
+		uint64_t rest = body->length - stated;
+		message[0] = MESSAGE_RENEWAL;
+		varint_u64(&codec, &rest);
+		varint_delta(&codec, body->bytes + stated, zeros, rest);
+		renewals++;
+	} else {
+		auth_sign(body->bytes, stated, &fixture.keys[from].secret, message + codec.at + 1);
+		codec.at += 1 + AUTH_SIGNATURE_BYTES;
+		varint_bytes(&codec, body->bytes, body->length);
+	}
+	return sealed_message(fixture.admission.peers[from].session.from, message, codec.at);
+}
+
 static void arrive(struct game *g, struct admission *admission)
 {
 	static struct heartbeat page;
-	uint8_t datagram[DATAGRAM_BYTES], bits = (uint8_t)game_take(g, 1), sender;
+	const uint8_t bits = (uint8_t)game_take(g, 1);
 	const uint8_t from = (uint8_t)(1 + bits % (SEALED_MEMBERS - 1));
+	struct page_body body;
+	struct message message;
 	struct error error;
-	size_t length = take_body(g, from, datagram);
-	if (length == 0)
+
+	body.length = take_body(g, from, body.bytes);
+	if (body.length == 0)
 		return;
-	auth_sign(datagram, length, &fixture.keys[from].secret);
-	length =
-	    auth_tag(datagram, length,
-	             (bits & 2) != 0 ? &admission->pairs[from].from[0] : &admission->tag_keys[0]);
+	const struct datagram datagram = sealed_body(from, &body, (bits & 2) != 0);
 	offered++;
 	g->now = instant_plus(g->now, span_ms(bits / 4));
-	enum refusal refusal = admission_receive(admission, datagram, length,
-	                                         (struct arrival){.source = from, .at = g->now},
-	                                         member_heard(g->member), &page, &sender, &error);
-	if (refusal != REFUSAL_NONE)
+	if (admission_open(admission, datagram.bytes, datagram.length,
+	                   (struct arrival){.source = from, .at = g->now},
+	                   &message) != REFUSAL_NONE ||
+	    admission_next_page(admission, &message, member_heard(g->member), &page, &error) !=
+	        REFUSAL_NONE)
 		return;
-	assert(sender == from);
 	game_step(g, (struct event){.kind = EVENT_HEARTBEAT,
-	                            .as.heartbeat = {.sender = sender, .page = &page}});
+	                            .as.heartbeat = {.sender = from, .page = &page}});
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -124,7 +146,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	static struct member member;
 	static struct durable durable;
 	struct game *g = &game;
-	struct admission admission = fixture.admission;
+	sealed_restart(&fixture.admission);
 	*g = (struct game){.tape = {data, size}, .member = &member, .now = {GAME_BEGIN_NS}};
 	memset(&member, 0, sizeof member);
 	for (uint8_t i = 0; i < GAME_MEMBERS; i++)
@@ -135,7 +157,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint64_t write_seq = member_durable(g->member, &durable);
 	game_step(g, (struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
 	for (unsigned i = 0; i < DATAGRAMS_MOST && g->tape.left > 0; i++)
-		arrive(g, &admission);
+		arrive(g, &fixture.admission);
 	game_look(g);
 	return 0;
 }

@@ -14,19 +14,28 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* Sections we always write, though others may leave them out: those of echoes and of roles. */
-enum { OPTIONAL_BYTES = 2 * WIRE_SECTION_BYTES + 1 };
+/* We always write the section of roles, though others may leave it out; and spell out paths of
+ * unknown age. */
+static size_t optional_bytes(const struct heartbeat *page)
+{
+	size_t bytes = WIRE_SECTION_BYTES;
+	for (uint8_t i = 0; i < page->echo_count; i++)
+		if (page->echoes[i].paths[0].age_us == UINT32_MAX)
+			bytes += (size_t)page->echoes[i].path_count * WIRE_PATH_BYTES;
+	return bytes;
+}
 
-/* The input with its length put right, or each insertion would fail at the head; in memory that
- * ends where it ends, so that the sanitizer sees the first byte too many. */
+/* In place of the statement's length the input has that of the rest, or each insertion into the
+ * statement would fail at the head. The copy ends where it ends, so that the sanitizer sees the
+ * first byte too many. */
 static uint8_t *with_length(const uint8_t *data, size_t size)
 {
-	uint8_t *copy = malloc(size + 1);
+	uint8_t *copy = malloc(size == 0 ? 1 : size);
 	assert(copy != NULL);
 	memcpy(copy, data, size);
-	struct writer writer = {copy, size, 0};
-	writer_patch(&writer, 8, size, 2);
-	return realloc(copy, size == 0 ? 1 : size);
+	const uint16_t rest = (uint16_t)reader_take(&(struct reader){data, size, false}, 8);
+	writer_patch(&(struct writer){copy, size, 0}, 6, size - rest, 2);
+	return copy;
 }
 
 static void survives(const struct heartbeat *first, size_t size)
@@ -37,12 +46,12 @@ static void survives(const struct heartbeat *first, size_t size)
 	size_t length, again_length;
 
 	assert(heartbeat_check(first, &error) == CODE_OK);
-	assert(wire_bytes(first) <= size + OPTIONAL_BYTES);
 	if (wire_encode(first, body, &length, &error) != CODE_OK) {
-		assert(error.code == CODE_TOO_LARGE && size > WIRE_BODY_BYTES - OPTIONAL_BYTES);
+		assert(error.code == CODE_TOO_LARGE &&
+		       size > WIRE_BODY_BYTES - optional_bytes(first));
 		return;
 	}
-	assert(length == wire_bytes(first));
+	assert(length <= wire_bytes(first) && length <= size + optional_bytes(first));
 	assert(wire_decode(body, length, &second, &error) == CODE_OK);
 	assert(page_equal(first, &second));
 	assert(wire_encode(&second, again, &again_length, &error) == CODE_OK);
@@ -57,8 +66,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (size > WIRE_BODY_BYTES)
 		return 0;
 	uint8_t *input = with_length(data, size);
-	if (wire_decode(input, size, &page, &error) == CODE_OK)
+	if (wire_decode(input, size, &page, &error) == CODE_OK) {
+		struct stamp stamp;
+		assert(wire_peek(input, size, &stamp) && stamp_equal(stamp, page.stamp));
 		survives(&page, size);
+	}
 	free(input);
 	return 0;
 }

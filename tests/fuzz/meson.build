@@ -65,7 +65,7 @@ if get_option('fuzzers')
   }
   foreach name : ['admission',  'config', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
-      'recording', 'records', 'says', 'state', 'store', 'tar', 'wire', 'witness']
+      'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,
       c_args: sanitized, dependencies: fuzz_dependencies,
       link_args: ['-fsanitize=fuzzer,address,undefined', wrapped.get(name, [])])

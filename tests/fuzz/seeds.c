@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Writes the seed corpora of fuzz_wire and fuzz_admission into a directory: `fuzz_seeds
- * tests/fuzz/corpus` after a change of the layout. The same files come out every time.
+ * Writes the seeds that depend on the layout of datagrams into a directory: `fuzz_seeds
+ * tests/fuzz/corpus` after a change of it. The same files come out every time.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/base/bytes.h"
 #include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
 #include "tests/proto/sealed.h"
@@ -25,23 +26,67 @@ static void save(const char *directory, const char *name, const uint8_t *bytes, 
 	}
 }
 
+static void put_record(struct writer *writer, uint8_t first, const uint8_t *bytes, size_t length)
+{
+	writer_put(writer, first, 1);
+	writer_put(writer, length, 2);
+	writer_append(writer, bytes, length);
+}
+
+/* A heartbeat of this page and a plain one, and its renewal; see fuzz_admission.c for `help`. */
+static void put_heartbeats(struct writer *writer, const struct heartbeat *first, uint8_t help)
+{
+	static struct statement statement;
+	const struct keys keys = sealed_keys(1);
+	const struct session session = sealed_session(1, 0);
+	struct confirmation peer = {.ours_until = INSTANT_NEVER};
+	uint8_t message[MESSAGE_BYTES];
+	size_t length;
+
+	memset(&statement, 0, sizeof statement);
+	for (unsigned beat = 0; beat < 2; beat++, peer.ours = statement.digest) {
+		for (unsigned i = 0; i < 2; i++) {
+			struct heartbeat page = i == 0 ? *first : page_plain();
+			page.sender = first->sender;
+			page.stamp = (struct stamp){1, 1 + 2 * beat + i};
+			if (statement_add(&statement, &page, &keys.secret, NULL) != CODE_OK)
+				abort();
+		}
+		statement_finish(&statement);
+		for (uint8_t i = 0;
+		     (length = statement_message(&statement, &peer, i, INSTANT_PAST, message)) > 0;
+		     i++) {
+			const struct datagram sealed = sealed_message(session.to, message, length);
+			put_record(writer, help, help == 0 ? sealed.bytes : message,
+			           help == 0 ? sealed.length : length);
+		}
+	}
+}
+
 static void save_page(const char *directory, const char *name, const struct heartbeat *page)
 {
-	static const char *const helps[] = {"raw", "tagged", "sealed"};
-	struct keys keys = sealed_keys(1);
-	struct datagram datagram = sealed_page(page, &keys.secret);
-	size_t body = datagram.length - WIRE_TRAILER_BYTES;
-	uint8_t input[1 + DATAGRAM_BYTES];
+	static const char *const helps[] = {"raw", "sealed", "signed"};
+	uint8_t input[4 * DATAGRAM_BYTES], body[WIRE_BODY_BYTES];
+	struct writer writer = {input, sizeof input, 0};
 	char path[128];
+	size_t length;
 
-	snprintf(path, sizeof path, "wire/%s", name);
-	save(directory, path, datagram.bytes, body);
-	memcpy(input + 1, datagram.bytes, datagram.length);
-	for (uint8_t help = 0; help < 3; help++) {
-		input[0] = help;
+	for (uint8_t help = 0; help < 3; help++, writer.used = 0) {
+		put_heartbeats(&writer, page, help);
 		snprintf(path, sizeof path, "admission/%s-%s", name, helps[help]);
-		save(directory, path, input, 1 + (help == 0 ? datagram.length : body));
+		save(directory, path, input, writer.used);
 	}
+	if (wire_encode(page, body, &length, NULL) != CODE_OK)
+		abort();
+	const size_t stated = wire_statement_bytes(body, length);
+	/* From each of two members, and then renewed; each with the next seq. */
+	for (uint8_t bits = 0; bits < 3; bits++, body[stated + 1]++)
+		put_record(&writer, bits, body, length);
+	snprintf(path, sizeof path, "door/%s", name);
+	save(directory, path, input, writer.used);
+	writer_patch(&(struct writer){body, length, 0}, 6, length - stated, 2);
+	snprintf(path, sizeof path, "wire/%s", name);
+	save(directory, path, body, length);
 }
 
 int main(int argc, char **argv)
