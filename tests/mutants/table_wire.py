@@ -35,7 +35,7 @@ WIRE = [
     Mutant(
         "votes-among-reports", "proto/wire/wire.c",
         "sections[i].part != where", "sections[i].part > where",
-        "no section of the statement counts behind the signed part", ("proto/wire_refusals",)),
+        "no section of the statement counts behind the signed part", ("proto/statement",)),
     Mutant(
         "pages-without-end", "proto/wire/admission.c",
         "return REFUSAL_TOO_MANY;", "(void)0;",

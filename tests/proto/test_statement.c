@@ -299,6 +299,23 @@ START_TEST(what_is_no_whole_statement_equals_nothing)
 }
 END_TEST
 
+/* Otherwise a renewal could bring claims and votes that nobody has signed. */
+START_TEST(a_section_in_the_wrong_part_is_refused)
+{
+	const struct heartbeat page = page_plain();
+
+	for (uint8_t kind = 1; kind <= 15; kind++) {
+		const bool is_report = kind == 9 || kind == 11 || kind == 12 || kind == 14;
+		const uint8_t section[WIRE_SECTION_BYTES] = {kind};
+		struct body body = body_of(&page);
+		body_insert(&body, is_report ? body_counters(&body) : body.length, section,
+		            sizeof section);
+		if (kind != 3 && kind != 7)
+			body_refused(&body, "in the wrong part");
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -314,6 +331,7 @@ int main(void)
 	    a_head_that_is_cut_or_names_an_impossible_page_is_refused,
 	    a_renewal_that_is_cut_or_overfills_a_body_is_refused,
 	    what_is_no_whole_statement_equals_nothing,
+	    a_section_in_the_wrong_part_is_refused,
 	};
 	return suite_run(&(struct suite){.name = "statement", .setup = setup}, tests);
 }

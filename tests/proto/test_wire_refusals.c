@@ -198,23 +198,6 @@ START_TEST(another_magic_or_major_version_is_refused)
 }
 END_TEST
 
-/* Otherwise a renewal could bring claims and votes that nobody has signed. */
-START_TEST(a_section_in_the_wrong_part_is_refused)
-{
-	const struct heartbeat page = page_plain();
-
-	for (uint8_t kind = 1; kind <= 15; kind++) {
-		const bool is_report = kind == 9 || kind == 11 || kind == 12 || kind == 14;
-		const uint8_t section[WIRE_SECTION_BYTES] = {kind};
-		struct body body = body_of(&page);
-		body_insert(&body, is_report ? body_counters(&body) : body.length, section,
-		            sizeof section);
-		if (kind != 3 && kind != 7)
-			body_refused(&body, "in the wrong part");
-	}
-}
-END_TEST
-
 START_TEST(a_good_report_does_not_excuse_a_faulty_statement)
 {
 	struct heartbeat page = page_matches();
@@ -275,10 +258,9 @@ int main(void)
 	    more_roles_than_a_page_may_have_are_refused,
 	    what_heartbeat_check_refuses_is_refused_with_its_words,
 	    another_magic_or_major_version_is_refused,
-	    a_section_in_the_wrong_part_is_refused,
 	    a_good_report_does_not_excuse_a_faulty_statement,
 	    a_head_that_is_cut_short_is_named_as_such,
 	    a_faulty_last_section_is_refused_with_its_reason,
 	};
-	return suite_run(&(struct suite){.name = "wire_refusals", .seconds = 120}, tests);
+	return suite_run(&(struct suite){.name = "wire_refusals"}, tests);
 }
