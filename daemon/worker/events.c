@@ -27,6 +27,33 @@ _Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind)
 	abort();
 }
 
+/*
+ * Most pages only renew votes, which no other member sees before the next heartbeat. Until anything
+ * leaves this process, ledger, guard and kernel may stay as they are: to a worker that takes over,
+ * it is as if those datagrams had been lost.
+ */
+static bool stays_inside(const struct daemon *daemon, enum event_kind kind)
+{
+	const struct effects *effects = &daemon->effects;
+
+	if ((kind != EVENT_HEARTBEAT && kind != EVENT_TWIN) || effects->count > 0 ||
+	    effects->send || effects->persist || effects->ask_witness || daemon->owes_pages ||
+	    daemon->member.changed)
+		return false;
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		if (member_lease_end(&daemon->member, r).ns != daemon->leases.end[r].ns ||
+		    member_release_limit(&daemon->member, r).ns != daemon->leases.release[r].ns)
+			return false;
+	return true;
+}
+
+static void enforce(struct daemon *daemon)
+{
+	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
+	self_fencing_update(&daemon->self_fencing);
+	strays_update(&daemon->strays);
+}
+
 void events_step(struct daemon *daemon, struct event event)
 {
 	assert(!daemon->stepping);
@@ -38,9 +65,8 @@ void events_step(struct daemon *daemon, struct event event)
 	recorder_step(daemon->recorder, &event, &daemon->effects);
 	if (daemon->effects.broken != NULL)
 		end_broken(daemon, event.kind);
-	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
-	self_fencing_update(&daemon->self_fencing);
-	strays_update(&daemon->strays);
+	if (!stays_inside(daemon, event.kind))
+		enforce(daemon);
 	standby_update(daemon->standby);
 	effects_apply(daemon);
 	if (!is_closing(daemon))
