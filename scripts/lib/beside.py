@@ -7,6 +7,7 @@ import json
 import statistics
 from pathlib import Path
 
+from cost import SETTLE_S, SHAPES, floor, traffic
 from many import ROLES, gathered, many_cluster, outage_once
 from measure import (PORT, PROBE_US, VIP, Row, move_once, processor_seconds, record_one,
                      resident_mib, verdict_of)
@@ -108,18 +109,13 @@ def measure_memory(options):
     return compared("resident memory, fast", pairs, "MiB")
 
 
-def measure_many(options):
-    with both(options, "lan", lambda lab, timing, program:
-              many_cluster(lab, ROLES, timing, program=program)) as clusters:
-        return compared(f"processor, {ROLES} roles", idle_percent(clusters, options), "% core")
-
-
-def one_by_one(options, roles, witnesses, measure):
+def one_by_one(options, measure, *shape):
     """For clusters so large that the machine has no room for two. Pairs up what `measure` lists
-    for each build; the order is such that a drift of the machine hits both alike."""
+    for each build; the order is such that a drift of the machine hits both alike. `shape` is for
+    many_cluster."""
     def of(program):
         with Lab(is_in_memory=True) as lab:
-            cluster = many_cluster(lab, roles, "fast", witnesses, program=program)
+            cluster = many_cluster(lab, *shape, program=program)
             found = measure(cluster)
             if program == paths.FAILOVERD:
                 verdict_of(cluster)
@@ -129,16 +125,32 @@ def one_by_one(options, roles, witnesses, measure):
     return list(zip(first + fourth, second + third))
 
 
-def measure_large(options):
-    def percent(cluster):
-        return [used for used, in idle_percent([cluster], options)]
-    return compared("processor, 16 members, fast", one_by_one(options, 1, 11, percent), "% core")
+def measure_scale(options):
+    def cost(cluster):
+        (before, _), since = traffic(cluster), boottime()
+        percents = idle_percent([cluster], options)
+        rate = (traffic(cluster)[0] - before) / (boottime() - since) / 1000
+        return [(used, rate) for used, in percents]
+
+    def at_rest(cluster):
+        cluster.pass_time(SETTLE_S)
+        return cost(cluster)
+
+    rows = []
+    for shape in SHAPES:
+        pairs = one_by_one(options, at_rest, *shape)
+        for place, (what, unit) in enumerate([("processor", "% core"), ("traffic", "kB/s")]):
+            rows += compared(f"{what}, {shape}",
+                             [(other[place], this[place]) for other, this in pairs], unit)
+        rows += floor(options, shape)
+    return rows
 
 
 def measure_storm(options):
     def outages(cluster):
         return [outage_once(gathered(cluster), ROLES)[0] for _ in range(options.runs or 5)]
-    return compared(f"power-off, {ROLES} roles, fast", one_by_one(options, ROLES, 0, outages), "ms")
+    return compared(f"power-off, {ROLES} roles, fast", one_by_one(options, outages, ROLES, "fast"),
+                    "ms")
 
 
 def flooder(cluster):
@@ -168,8 +180,7 @@ BESIDE_MEASUREMENTS = {
     "move": measure_moves,
     "cost": measure_cost,
     "memory": measure_memory,
-    "many-roles": measure_many,
-    "large": measure_large,
+    "scale": measure_scale,
     "storm": measure_storm,
     "flood": measure_flood,
 }

@@ -5,8 +5,9 @@ clusters, and the least that the same datagrams cost on this machine."""
 import json
 import re
 from pathlib import Path
+from typing import NamedTuple
 
-from many import many_cluster, sent
+from many import ROLES, many_cluster, sent
 from measure import PORT, Row, median_and_worst, processor_seconds, resident_mib, verdict_of
 
 from lab import Lab, LabError, boottime, paths
@@ -19,8 +20,24 @@ SETTLE_S = 4
 HEADER_BYTES = 14 + 20 + 8
 CLUSTERS = 5000
 MOVES_PER_S = 50
-#: At first the witness checks a signature of every node, signs every page and stores every vote.
+#: At first the witness checks the signatures of every node, and stores every vote.
 START_S = 25
+
+
+class Shape(NamedTuple):
+    """The arguments of many_cluster."""
+    roles: int
+    timing: str
+    witnesses: int
+    nodes: int
+
+    def __str__(self):
+        roles = f"{self.roles} roles, " if self.roles > 1 else ""
+        return f"{self.nodes + self.witnesses} members, {roles}{self.timing}"
+
+
+SHAPES = [Shape(ROLES, "lan", 11, 5), Shape(ROLES, "fast", 0, 5), Shape(1, "fast", 0, 5),
+          Shape(1, "fast", 11, 5), Shape(1, "fast", 1, 2)]
 
 
 def busiest_percent(groups, wait, seconds):
@@ -43,23 +60,25 @@ def measure_large(options):
     return median_and_worst("processor, 16 members, fast: busiest", used, "% core", 4)
 
 
-def page_bytes(cluster):
-    """Of a witness, which sends nothing else."""
-    pid = cluster.members["w1"].daemon.wait_both()[1]
+def traffic(cluster):
+    """The bytes, with all headers, and the datagrams that the members have sent so far."""
+    pids = [member.daemon.wait_both()[1] for member in cluster.members.values()]
+    lines = (re.search(r"eth0:(.*)", Path(f"/proc/{pid}/net/dev").read_text()) for pid in pids)
+    return sum(int(line.group(1).split()[8]) for line in lines), sum(map(sent, pids))
 
-    def read():
-        line = re.search(r"eth0:(.*)", Path(f"/proc/{pid}/net/dev").read_text()).group(1)
-        return int(line.split()[8]), sent(pid)
-    before = read()
-    cluster.pass_time(5 * cluster.heartbeat)
-    size, count = (now - was for was, now in zip(before, read()))
+
+def page_bytes(cluster):
+    cluster.pass_time(SETTLE_S)
+    before = traffic(cluster)
+    cluster.pass_time(1)
+    size, count = (now - was for was, now in zip(before, traffic(cluster)))
     return size // count - HEADER_BYTES
 
 
-def floor(options, timing, nodes, witnesses):
+def floor(options, shape):
     """In place of the daemons, a program that only sends and receives as much."""
     with Lab(is_in_memory=True) as lab:
-        cluster = many_cluster(lab, 1, timing, witnesses, nodes)
+        cluster = many_cluster(lab, *shape)
         words = [paths.tool("chatter"), PORT, round(cluster.heartbeat * 1e6), page_bytes(cluster)]
         addresses = {name: cluster.switch.ports[name][0].ipv4 for name in cluster.members}
         for name in cluster.members:
@@ -69,12 +88,11 @@ def floor(options, timing, nodes, witnesses):
             for name, member in cluster.members.items()]
         cluster.pass_time(5 * cluster.heartbeat)
         used = busiest_percent(groups, cluster.pass_time, options.seconds)
-    return median_and_worst(f"datagrams alone, {len(groups)} members, {timing}", used, "% core")
+    return median_and_worst(f"datagrams alone, {shape}", used, "% core")
 
 
 def measure_floor(options):
-    return [*floor(options, "lan", 2, 1), *floor(options, "fast", 2, 1),
-            *floor(options, "fast", 5, 11)]
+    return [row for shape in [*SHAPES, Shape(1, "lan", 1, 2)] for row in floor(options, shape)]
 
 
 def start_witness(lab, host):
