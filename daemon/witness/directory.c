@@ -5,6 +5,10 @@
  * more than in the value it replaces, so two writers that follow the same value compete for the
  * same name. Values older than ten minutes are removed, the oldest first.
  *
+ * Files that somebody renames or deletes leave a gap, and one writer could continue on each side of
+ * it. So votes are signed with their number (seal.c), and a node looks for the highest number
+ * before it takes a vote.
+ *
  * Where no share is mounted, the path leads to an empty local directory, and a share can come and
  * go at any moment. So each access makes it the working directory, checks its identity from inside,
  * and uses relative names.
@@ -78,7 +82,7 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	           : error_set(
 			 error, CODE_INVALID,
 			 "it has a different identity from `id` in the configuration: another "
-	                 "directory is mounted there, or it belongs to another cluster");
+			 "directory is mounted there, or it belongs to another cluster");
 }
 
 static enum code enter(const struct store_place *place, struct error *error)
@@ -165,28 +169,33 @@ static void take_newest(struct directory *directory, const char *name, void *con
 		directory->newest = number;
 }
 
-/* Values are added one after the other, and old ones removed in the same order. So from
- * what was the newest a short while ago, the next missing name is the end. */
+/* Values are added one after the other, and old ones removed in the same order. So from what was
+ * the newest a short while ago, the next missing name is the end, unless somebody has made a gap.
+ * Only a listing shows that, but thousands of names take too long for each renewal. */
 static enum code find_newest(struct directory *directory, struct error *error)
 {
 	const struct instant now = platform_now();
-	int found = directory->newest != 0 &&
-	                    instant_since(now, directory->looked_at).ns < span_ms(SURE_MS).ns
-	                ? is_there(directory, directory->newest)
-	                : 0;
-	if (found == 1) {
-		while ((found = is_there(directory, directory->newest + 1)) == 1)
-			directory->newest++;
-	} else if (found == 0) {
+	int found = directory->newest != 0 ? is_there(directory, directory->newest) : 0;
+	if (found == 0)
 		directory->newest = 0;
+	if (found == 0 || instant_since(now, directory->listed_at).ns >= span_ms(SURE_MS).ns) {
+		directory->listed_at = now;
 		found = list(directory, take_newest, NULL);
 	}
+	/* Also after a listing, which may have come from a cache. */
+	while (found >= 0 && directory->newest < UINT64_MAX &&
+	       (found = is_there(directory, directory->newest + 1)) == 1)
+		directory->newest++;
 	if (found < 0) {
 		directory->newest = 0;
 		return fail(found, "cannot be read", error);
 	}
-	directory->looked_at = now;
 	return CODE_OK;
+}
+
+static void rescan(struct vote_store *store)
+{
+	((struct directory *)store)->listed_at = INSTANT_PAST;
 }
 
 /* --- values */
@@ -406,6 +415,7 @@ enum code directory_open(struct vote_store **store, const struct store_place *pl
 	static const struct store_kind kind = {
 	    .read = read_value,
 	    .write = write_value,
+	    .rescan = rescan,
 	    .try_write = try_write,
 	    .sweep = sweep,
 	    .clear = clear,

@@ -71,6 +71,9 @@ static enum code execute(struct vote_store *store, const struct store_message *m
 	case ACT_READ:
 		return store->kind->read(store, newest, error);
 	case ACT_WRITE:
+	case ACT_TAKE:
+		if (message->what == ACT_TAKE && store->kind->rescan != NULL)
+			store->kind->rescan(store);
 		return store->kind->write(store, &message->mark, message->bytes, message->length,
 		                          newest, error);
 	case ACT_TRY:
@@ -143,7 +146,7 @@ void message_serve(void)
 	if (!transfer_all(uv_fs_read, FROM_WORKER, &place, sizeof place) || !is_configured(&place))
 		return;
 	while (receive(&message)) {
-		const bool has_written = message.what == ACT_WRITE;
+		const bool has_written = message_writes(&message);
 
 		serve(&place, &store, &message);
 		if (!transfer_all(uv_fs_write, TO_WORKER, &message,

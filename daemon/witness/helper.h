@@ -19,8 +19,9 @@
 /* --- messages; both ends are the same program, so a message is a struct, cut after its last
  * byte */
 
-/* The answer to ACT_IDENTIFY has the identity as its bytes, and the number 1 if it is new. */
-enum message_action { ACT_READ, ACT_WRITE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
+/* The answer to ACT_IDENTIFY has the identity as its bytes, and the number 1 if it is new.
+ * ACT_TAKE is ACT_WRITE after a rescan. */
+enum message_action { ACT_READ, ACT_WRITE, ACT_TAKE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
 
 struct store_message {
 	uint64_t id;                 /* of the request; repeated by its answer */
@@ -31,6 +32,12 @@ struct store_message {
 };
 
 enum { MESSAGE_HEAD_BYTES = offsetof(struct store_message, bytes) };
+
+/* Whether a request is to replace the value. */
+static inline bool message_writes(const struct store_message *request)
+{
+	return request->what == ACT_WRITE || request->what == ACT_TAKE;
+}
 
 /* The helper's main loop: reads a struct store_place from standard input, then answers requests
  * until the input ends. May block forever. */

@@ -84,14 +84,15 @@ enum code verified_unseal(struct verified *verified, const struct config *config
                           bool *needs_seal, struct error *error)
 {
 	uint8_t digest[DIGEST_BYTES];
-	const enum code code =
-	    witness_unseal(config, witness, value->bytes, value->length, votes, error);
+	const enum code code = witness_unseal(config, witness, value->mark.number, value->bytes,
+	                                      value->length, votes, error);
 
 	(void)crypto_generichash(digest, sizeof digest, value->bytes, value->length, NULL, 0);
 	if (code == CODE_OK)
 		memcpy(verified->digest, digest, sizeof digest);
 	*needs_seal = code != CODE_OK && memcmp(digest, verified->digest, sizeof digest) == 0 &&
-	              witness_read_unverified(config, witness, value->bytes, value->length, votes);
+	              witness_read_unverified(config, witness, value->mark.number, value->bytes,
+	                                      value->length, votes);
 	return *needs_seal ? CODE_OK : code;
 }
 
@@ -404,7 +405,7 @@ static void on_answered(void *context, const struct store_message *message)
 {
 	struct passive_witness *witness = context;
 	const bool is_latest = witness->passed_on == witness->requests;
-	const bool was_write = witness->message.what == ACT_WRITE;
+	const bool was_write = message_writes(&witness->message);
 	char why[WITNESS_WHY_BYTES] = "";
 
 	if (message->id != witness->passed_on)
@@ -480,6 +481,19 @@ static bool follows_newest(const struct passive_witness *witness)
 	       witness_mark_equal(&witness->request.follows, &witness->votes.mark);
 }
 
+/* Whether the write may begin an ownership, and does not only renew or give back votes. */
+static bool takes_vote(const struct witness_votes *old, const struct witness_votes *next)
+{
+	for (uint8_t i = 0; i < next->count; i++) {
+		const struct witness_vote *before = &old->votes[i], *vote = &next->votes[i];
+
+		if (vote->holder != 0 &&
+		    (vote->holder != before->holder || vote->granted != before->granted))
+			return true;
+	}
+	return false;
+}
+
 /* Rewrites the votes, signed with this member's key, so that other members can verify them. The
  * votes do not change, so no promise gets longer or shorter. Nor does the version: a restored
  * backup must not pass for the newest votes. */
@@ -512,10 +526,11 @@ static void pass_on(struct passive_witness *witness)
 	    instant_reached(platform_now(), witness->reseal_at))
 		reseal(witness);
 	if (witness->request.writes && follows_newest(witness)) {
-		message->what = ACT_WRITE;
-		message->length = (uint32_t)witness_seal(witness->settings.config, witness->index,
-		                                         &witness->request.votes,
-		                                         witness->settings.secret, message->bytes);
+		message->what =
+		    takes_vote(&witness->votes, &witness->request.votes) ? ACT_TAKE : ACT_WRITE;
+		message->length = (uint32_t)witness_seal(
+		    witness->settings.config, witness->index, witness->mark.number + 1,
+		    &witness->request.votes, witness->settings.secret, message->bytes);
 	}
 	set_limit(witness);
 	if (helper_ask(witness->helper, message, &error) == CODE_OK)

@@ -178,7 +178,7 @@ enum code trial_begin(const struct config *config, uint8_t witness, struct witne
 {
 	struct store_message message = {.what = ACT_WRITE};
 
-	message.length = (uint32_t)witness_seal(config, witness, votes, secret, message.bytes);
+	message.length = (uint32_t)witness_seal(config, witness, 1, votes, secret, message.bytes);
 	return ask_once(config, witness, 0, &message, error);
 }
 

@@ -62,6 +62,9 @@ struct store_kind {
 	enum code (*write)(struct vote_store *store, const struct value_mark *follows,
 	                   const uint8_t *bytes, size_t length, struct store_value *newest,
 	                   struct error *error);
+	/* Makes the next access look beyond gaps in the numbers, which takes longer. NULL: the
+	 * store keeps only the newest value. */
+	void (*rescan)(struct vote_store *store);
 	/* Finds out whether a write would be accepted, and changes no value. Errors as above. */
 	enum code (*try_write)(struct vote_store *store, struct error *error);
 	/* Removes some of what is old. To be called after the answer to each write: it may take as
@@ -99,8 +102,8 @@ struct directory {
 	char prefix[VALUE_NAME_BYTES]; /* of the names of its values */
 	uint64_t newest;               /* 0: there is none, or it is not known */
 	uint64_t oldest;               /* the first that may be old enough to be removed */
-	/* When `newest` was last confirmed, and the last sweep, by the clock of this host. */
-	struct instant looked_at, swept_at;
+	/* The last listing for `newest`, and the last sweep, by the clock of this host. */
+	struct instant listed_at, swept_at;
 };
 
 enum code directory_open(struct vote_store **store, const struct store_place *place,

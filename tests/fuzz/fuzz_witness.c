@@ -40,10 +40,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		return 0;
 	if (config.setup.member_count == 0)
 		fill(&config, &secret);
-	assert(witness_unseal(&config, WITNESS, bytes, length, &votes, &error) != CODE_OK);
+	assert(witness_unseal(&config, WITNESS, 1, bytes, length, &votes, &error) != CODE_OK);
 	/* The head is that of the shortest votes. */
 	votes = (struct witness_votes){.mark = {.version = 1, .writer = 11}};
-	const size_t shortest = witness_seal(&config, WITNESS, &votes, &secret, sealed);
+	const size_t shortest = witness_seal(&config, WITNESS, 1, &votes, &secret, sealed);
 	struct codec codec = varint_writer(again, sizeof again);
 	witness_votes_pack(&codec, &votes);
 	const size_t head = shortest - crypto_sign_BYTES - codec.at;
@@ -51,11 +51,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	(void)crypto_sign_detached(sealed + head + length, NULL, sealed, head + length,
 	                           secret.bytes);
 	const size_t whole = head + length + crypto_sign_BYTES;
-	if (witness_unseal(&config, WITNESS, sealed, whole, &votes, &error) != CODE_OK) {
+	if (witness_unseal(&config, WITNESS, 1, sealed, whole, &votes, &error) != CODE_OK) {
 		assert(error.text[0] != '\0');
 		return 0;
 	}
-	const size_t written = witness_seal(&config, WITNESS, &votes, &secret, again);
-	assert(witness_unseal(&config, WITNESS, again, written, &votes, &error) == CODE_OK);
+	const size_t written = witness_seal(&config, WITNESS, 1, &votes, &secret, again);
+	assert(witness_unseal(&config, WITNESS, 1, again, written, &votes, &error) == CODE_OK);
 	return 0;
 }

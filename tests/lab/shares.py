@@ -2,7 +2,9 @@
 """Clusters of two nodes whose third vote is in a store, and the kinds of such stores. Knows nothing
 of single tests."""
 
+import base64
 import contextlib
+import json
 import math
 import os
 import re
@@ -82,7 +84,7 @@ class Server:
     MISSED = "unreachable"
 
     def __init__(self, cluster, path):
-        self.switch = cluster.switch
+        self.switch, self.backup = cluster.switch, path.with_suffix(".backup")
         self.host = cluster.lab.host("server")
         self.address = self.switch.connect(self.host, SERVER_INDEX)[0].ipv4
         self.section = self.start(path)
@@ -92,6 +94,11 @@ class Server:
 
     def bring_back(self):
         self.switch.plug("server")
+
+    def curl(self, path, *words):
+        code, said = self.host.run(["curl", "-sSf", "--noproxy", "*", *words,
+                                    f"http://{self.address}:{PORT}/{path}"])
+        assert code == 0, said
 
 
 class Etcd(Server):
@@ -103,6 +110,14 @@ class Etcd(Server):
         return {"type": "etcd",
                 "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}"}
 
+    def back_up(self):
+        key = base64.b64encode(b"failoverd/lab/votes").decode()
+        self.curl("v3/kv/range", "-d", json.dumps({"key": key}), "-o", self.backup)
+
+    def restore(self):
+        old = json.loads(self.backup.read_text())["kvs"][0]
+        self.curl("v3/kv/put", "-d", json.dumps({"key": old["key"], "value": old["value"]}))
+
 
 class ObjectStore(Server):
     def start(self, path):
@@ -113,6 +128,17 @@ class ObjectStore(Server):
         program.wait_line(str(PORT), READY_S)
         return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket",
                 "login": servers.LOGIN, "password_file": path}
+
+    def access_votes(self, *words):
+        self.curl("bucket/votes", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
+                  f"{servers.LOGIN}:{servers.SECRET}", "-H",
+                  "x-amz-content-sha256: UNSIGNED-PAYLOAD", *words)
+
+    def back_up(self):
+        self.access_votes("-o", self.backup)
+
+    def restore(self):
+        self.access_votes("-X", "PUT", "--data-binary", f"@{self.backup}")
 
 
 def add_witness(cluster, section):

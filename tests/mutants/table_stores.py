@@ -54,6 +54,15 @@ STORES = [
         "? CODE_OK : check_identity(place, error);",
         "nothing is written where the share is not mounted", killers=("daemon/vote_store",)),
     Mutant(
+        "votes-under-any-number", "daemon/witness/seal.c",
+        "memcmp(head, sealed, sizeof head) == 0;", "memcmp(head, sealed, NUMBER_AT) == 0;",
+        "even votes that were verified count only under their own number",
+        killers=("daemon/witness",)),
+    Mutant(
+        "vote-taken-in-a-gap", "daemon/witness/directory.c", ".rescan = rescan,",
+        ".rescan = true ? NULL : rescan,", "a vote is taken only after the highest number",
+        killers=("daemon/witness",)),
+    Mutant(
         "revoked-key-believed", "daemon/witness/passive.c",
         "memcmp(digest, verified->digest, sizeof digest) == 0", "true",
         "of what a revoked key has signed, only the very bytes that were verified are believed",

@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from lab import Role, boottime
-from lab.shares import Directory, Etcd, ObjectStore, Share, add_witness, servers
+from lab.shares import (FORGOT, Directory, Etcd, ObjectStore, Share, add_witness, expect_silence,
+                        servers)
 
 
 @pytest.fixture(params=[
@@ -55,6 +56,35 @@ def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directo
     cluster.wait_for(lambda: "share has no votes, or has lost them"
                      in cluster.command("beta", "status")[1], "it is told")
     assert re.search(r"^share .*; no vote$", cluster.command("beta", "status")[1], re.M)
+
+
+def test_files_renamed_during_a_partition_give_no_node_a_vote(directory):
+    """Otherwise alpha would go on after the gap, and beta before it."""
+    cluster, path = directory.cluster, directory.store.path
+    directory.make_needed()
+    directory.signal(signal.SIGSTOP, "beta")
+    known = set(path.glob("votes.*"))
+    cluster.wait_for(lambda: len(set(path.glob("votes.*")) - known) >= 2, "alpha renews twice")
+    directory.signal(signal.SIGSTOP, "alpha")
+    for file in set(path.glob("votes.*")) - known:
+        file.rename(path / file.name.replace("votes.0", "votes.1"))
+    directory.signal(signal.SIGCONT, "alpha", "beta")
+    for name in cluster.nodes:
+        cluster.wait_log(name, "renamed or copied")
+    expect_silence(cluster, cluster.promise)
+
+
+def test_a_store_that_went_backwards_gives_no_node_a_vote(share):
+    """The backup says that the vote is free, while alpha's lease rests on it."""
+    cluster = share.cluster
+    share.store.back_up()
+    share.make_needed()
+    cluster.wait_for(lambda: "given to alpha" in cluster.command("beta", "status", "share")[1],
+                     "beta has read a later version")
+    share.store.restore()
+    for name in cluster.nodes:
+        cluster.wait_log(name, FORGOT)
+    expect_silence(cluster, cluster.promise)
 
 
 def test_nodes_that_hear_the_share_can_be_reloaded(directory, calm):

@@ -289,6 +289,59 @@ START_TEST(what_an_unknown_member_has_signed_is_told_by_its_mark)
 }
 END_TEST
 
+/* Stores the newest bytes once more, under the next number. That takes no key. */
+static void copy_newest(const struct bench *bench)
+{
+	struct vote_store *store = witness_fixture_store(&bench->fixture);
+	struct store_value old, copy;
+
+	ck_assert_int_eq(store->kind->read(store, &old, NULL), CODE_OK);
+	ck_assert_int_eq(store->kind->write(store, &old.mark, old.bytes, old.length, &copy, NULL),
+	                 CODE_OK);
+	store->kind->close(store);
+}
+
+START_TEST(votes_under_another_number_are_none_until_they_are_replaced)
+{
+	struct bench *bench = open_bench(LEASE_MS);
+
+	ck_assert_int_eq(read_votes(bench, ALPHA), WITNESS_NONE);
+	ck_assert_int_eq(write_votes(bench, ALPHA, 1), WITNESS_VOTES);
+	copy_newest(bench);
+	/* Only alpha has verified these bytes before. */
+	ck_assert_int_eq(read_votes(bench, ALPHA), WITNESS_UNREADABLE);
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_UNREADABLE);
+	ck_assert_int_eq(write_votes(bench, ALPHA, 5), WITNESS_VOTES);
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	close_bench(bench);
+}
+END_TEST
+
+/* Beta has read the first of four files, and the two in the middle are deleted. That one gives the
+ * vote to alpha, or to beta at an earlier epoch. */
+START_TEST(no_vote_is_taken_in_a_gap)
+{
+	struct bench *bench = open_bench(LEASE_MS);
+	const struct witness_fixture *fixture = &bench->fixture;
+	const uint8_t first = _i == 0 ? ALPHA : BETA;
+
+	ck_assert_int_eq(read_votes(bench, first), WITNESS_NONE);
+	ck_assert_int_eq(write_votes(bench, first, 1), WITNESS_VOTES);
+	ck_assert_int_eq(read_votes(bench, ALPHA), WITNESS_VOTES);
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	for (uint64_t version = 2; version <= 4; version++)
+		ck_assert_int_eq(write_votes(bench, ALPHA, version), WITNESS_VOTES);
+	ck_assert_int_eq(unlink(witness_fixture_file(fixture, "votes.0000000000000002")), 0);
+	ck_assert_int_eq(unlink(witness_fixture_file(fixture, "votes.0000000000000003")), 0);
+	struct witness_request request = {.writes = true, .follows = bench->nodes[BETA].votes.mark};
+	witness_fixture_votes(fixture, BETA, 2, &request.votes);
+	request.votes.votes[0].top = request.votes.votes[0].granted += first == BETA;
+	ck_assert_int_eq(ask(bench, BETA, &request), WITNESS_VOTES);
+	ck_assert_uint_eq(bench->nodes[BETA].votes.mark.version, 4);
+	close_bench(bench);
+}
+END_TEST
+
 START_TEST(a_store_that_is_not_mounted_is_silent_until_it_is)
 {
 	struct bench *bench = open_bench(LEASE_MS);
@@ -446,6 +499,7 @@ int main(int argc, char **argv)
 	    nobody_gives_a_vote_without_the_key_of_a_node,
 	    verified_votes_outlast_their_key_and_are_signed_again_unchanged,
 	    what_a_revoked_key_signs_later_is_neither_believed_nor_signed_again,
+	    votes_under_another_number_are_none_until_they_are_replaced,
 	    a_process_that_hangs_is_given_up_and_replaced,
 	    a_process_that_dies_is_no_answer,
 	    a_later_request_takes_the_place_of_one_without_an_answer,
@@ -456,6 +510,7 @@ int main(int argc, char **argv)
 	    .seconds = 50,
 	    .loops = {{a_store_that_is_not_mounted_is_silent_until_it_is, is_directory},
 	              {a_process_may_need_more_time_for_its_first_answer, is_directory},
+	              {no_vote_is_taken_in_a_gap, is_directory ? 2 : 0},
 	              {a_server_without_votes_is_empty, !is_directory},
 	              {a_new_password_is_used_at_once, witness_fixture_has_password()}},
 	};

@@ -18,14 +18,14 @@ static uint8_t sealed[SEALED_BYTES];
 static size_t seal(void)
 {
 	witness_fixture_votes(&fixture, BETA, 17, &votes);
-	return witness_seal(&fixture.config, SHARE, &votes, &fixture.secrets[BETA], sealed);
+	return witness_seal(&fixture.config, SHARE, 1, &votes, &fixture.secrets[BETA], sealed);
 }
 
 static enum code unseal(size_t length)
 {
 	struct error error;
 	const enum code code =
-	    witness_unseal(&fixture.config, SHARE, sealed, length, &again, &error);
+	    witness_unseal(&fixture.config, SHARE, 1, sealed, length, &again, &error);
 
 	ck_assert(code == CODE_OK || error.text[0] != '\0');
 	return code;
@@ -69,10 +69,10 @@ START_TEST(votes_of_another_store_or_writer_are_none)
 
 	id[0] = id[0] == '0' ? '1' : '0';
 	ck_assert_int_eq(unseal(length), CODE_DAMAGED);
-	ck_assert(!witness_read_unverified(&fixture.config, SHARE, sealed, length, &again));
+	ck_assert(!witness_read_unverified(&fixture.config, SHARE, 1, sealed, length, &again));
 	id[0] = id[0] == '0' ? '1' : '0';
 	/* Alpha signs in the name of beta. */
-	(void)witness_seal(&fixture.config, SHARE, &votes, &fixture.secrets[ALPHA], sealed);
+	(void)witness_seal(&fixture.config, SHARE, 1, &votes, &fixture.secrets[ALPHA], sealed);
 	ck_assert_int_eq(unseal(length), CODE_DENIED);
 	/* Beta is no member any more. */
 	(void)seal();
