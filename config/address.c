@@ -182,6 +182,18 @@ void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES])
 		write_v6(address->bytes, out);
 }
 
+bool address_read_authority(const char *text, struct address *address)
+{
+	const bool has_brackets = text[0] == '[';
+	const char *start = text + has_brackets;
+	const size_t length = strcspn(start, has_brackets ? "]" : ":/");
+	char host[ADDRESS_TEXT_BYTES] = "";
+	if (length >= sizeof host || (has_brackets && strcspn(start + length, ":/") != 1))
+		return false;
+	memcpy(host, start, length);
+	return address_read(host, address);
+}
+
 bool address_is_loopback(const struct address *address)
 {
 	static const uint8_t loopback[ADDRESS_BYTES] = {[ADDRESS_BYTES - 1] = 1};

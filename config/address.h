@@ -27,6 +27,9 @@ struct address {
 /* Parses dotted decimal without leading zeros, or IPv6. On failure *address is undefined. */
 bool address_read(const char *text, struct address *address);
 
+/* The same for the host of a URL: "10.0.0.1" or "[::1]", which a port or a path may follow. */
+bool address_read_authority(const char *text, struct address *address);
+
 /* Whether only the host itself can reach it. */
 bool address_is_loopback(const struct address *address);
 

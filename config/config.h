@@ -62,6 +62,7 @@ struct config_store {
 	char path[CONFIG_PATH_BYTES]; /* of a directory */
 	uint8_t url_count;            /* of the others, as the rest */
 	char urls[CONFIG_URLS_MAX][CONFIG_URL_BYTES];
+	bool allows_http; /* beyond loopback */
 	char region[NAME_BYTES];
 	char login[CONFIG_LOGIN_BYTES];
 	char password_file[CONFIG_PATH_BYTES];

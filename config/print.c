@@ -19,6 +19,7 @@
 #include "config/resource_type.h"
 #include "config/schema.h"
 #include "config/text.h"
+#include "config/witness.h"
 
 /* Where the text goes, and in which form. */
 struct printer {
@@ -122,6 +123,9 @@ static void write_keys(struct printer *printer, const struct config *config, enu
 		if (kind == SECTION_RESOURCE && !row_has_type(row, config->resources[index].type))
 			continue;
 		if (kind == SECTION_RESOURCE && is_idle(config, row, index))
+			continue;
+		if (kind == SECTION_WITNESS &&
+		    !witness_accepts_key(config->members[index].type, row->key))
 			continue;
 		if (row->value == VALUE_PROBE) {
 			write_probes(printer, config, index);

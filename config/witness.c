@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/address.h"
 #include "config/value.h"
 
 static const char hex_digits[] = "0123456789abcdefABCDEF";
@@ -32,6 +33,7 @@ static const struct witness_key {
     {"cpus", HOST, 0, NULL},
     {"path", DIRECTORY, DIRECTORY, NULL},
     {"url", SERVERS, SERVERS, NULL},
+    {"allow_http", SERVERS, 0, NULL},
     {"region", S3, 0, NULL},
     {"login", SERVERS, S3, "password_file"},
     {"password_file", SERVERS, S3, "login"},
@@ -41,6 +43,14 @@ static const struct witness_key {
     {"id", STORES, STORES, NULL},
     {"user", STORES, 0, NULL},
 };
+
+bool witness_accepts_key(enum witness_type type, const char *key)
+{
+	for (size_t i = 0; i < sizeof witness_keys / sizeof witness_keys[0]; i++)
+		if (strcmp(witness_keys[i].name, key) == 0)
+			return (witness_keys[i].had_by & 1U << type) != 0;
+	return true;
+}
 
 /* Also records the type as {y}. */
 static bool is_passive(const struct subject *on, const struct section *section,
@@ -106,17 +116,34 @@ static bool witness_has_spare_url(const struct subject *on, struct evidence *evi
 	return member->type == WITNESS_S3 && member->store.url_count > 1;
 }
 
+/* Records the URLs with plain HTTP beyond loopback as {x}. A name may resolve to anything. */
+static bool has_open_url(const struct config_store *store, struct evidence *evidence)
+{
+	static const char plain[] = "http://";
+	for (uint8_t i = 0; i < store->url_count; i++) {
+		const char *url = store->urls[i];
+		struct address address;
+		if (strncmp(url, plain, strlen(plain)) == 0 &&
+		    !(address_read_authority(url + strlen(plain), &address) &&
+		      address_is_loopback(&address)))
+			evidence_add(evidence, 'x', url);
+	}
+	return *evidence->text[0] != '\0';
+}
+
+static bool witness_lacks_tls(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_store *store = &member_of(on->draft, on->a)->store;
+	return !store->allows_http && has_open_url(store, evidence);
+}
+
 /* S3 signs its requests, so its password is never sent. */
 static bool witness_password_is_open(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_member *member = member_of(on->draft, on->a);
 	const struct config_store *store = &member->store;
-	if (member->type != WITNESS_ETCD || store->login[0] == '\0')
-		return false;
-	for (uint8_t i = 0; i < store->url_count; i++)
-		if (strncmp(store->urls[i], "http:", 5) == 0)
-			evidence_add(evidence, 'x', store->urls[i]);
-	return *evidence->text[0] != '\0';
+	return member->type == WITNESS_ETCD && store->login[0] != '\0' &&
+	       has_open_url(store, evidence);
 }
 
 static bool passive_witness_is_idle(const struct subject *on, struct evidence *evidence)
@@ -227,6 +254,10 @@ const struct rule witness_rules[] = {
      .sentence = "{a} has {x}, which needs {y}"},
     {RULE_ERROR, witness_has_spare_url, .a = IN_WITNESS, .keys = {{SECTION_WITNESS, "url"}},
      .sentence = "{a} has {x} URLs; an object store has one"},
+    {RULE_ERROR, witness_lacks_tls, .a = IN_WITNESS,
+     .keys = {{SECTION_WITNESS, "url"}, {SECTION_WITNESS, "allow_http"}},
+     .sentence = "{a} uses {x}, so anybody on the path could give a role two owners; use https, "
+                 "or set allow_http = yes"},
     {RULE_ERROR, passive_witness_is_idle, .a = IN_WITNESS,
      .keys = {{SECTION_WITNESS, "votes"}, {SECTION_WITNESS, "type"}},
      .sentence = "{a} has type = {y} and no vote; remove the section, or votes = 0"},

@@ -11,6 +11,9 @@
  * members whose files name different stores have different voters. */
 uint64_t witness_member_id(const struct config *config, uint8_t member);
 
+/* Whether a witness of this type may have that key of its section. */
+bool witness_accepts_key(enum witness_type type, const char *key);
+
 /* The path or the first URL of the store, for messages. */
 const char *witness_place(const struct config_store *store);
 

@@ -91,6 +91,7 @@ static const struct edit {
     {SECTION_WITNESS, "type", STORE, "address = 10.0.0.4\nkey = " OTHER_KEY "\n", VOTERS},
     {SECTION_WITNESS, "path", "/srv/witness", "/srv/other", SAME},
     {SECTION_WITNESS, "url", PLACE, SERVER, SAME},
+    {SECTION_WITNESS, "allow_http", PLACE, SERVER "allow_http = yes\n", SAME},
     {SECTION_WITNESS, "region", PLACE,
      "type = s3\nurl = https://s3.example.org/votes\nregion = eu-1\n" LOGIN, SAME},
     {SECTION_WITNESS, "login", PLACE, SERVER LOGIN, SAME},

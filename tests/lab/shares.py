@@ -107,7 +107,7 @@ class Etcd(Server):
     def start(self, path):
         program = self.host.start("etcd", servers.etcd_command(path, self.address, PORT, PEER_PORT))
         program.wait_line("ready to serve client requests", READY_S)
-        return {"type": "etcd",
+        return {"type": "etcd", "allow_http": "yes",
                 "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}"}
 
     def back_up(self):
@@ -126,7 +126,7 @@ class ObjectStore(Server):
         program = self.host.start("s3", servers.s3_command("--listen", self.address,
                                                            "--port", PORT))
         program.wait_line(str(PORT), READY_S)
-        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket",
+        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket", "allow_http": "yes",
                 "login": servers.LOGIN, "password_file": path}
 
     def access_votes(self, *words):

@@ -372,7 +372,7 @@ def test_a_directory_votes(make, tmp_path):
 
 
 @pytest.mark.ci
-@pytest.mark.keys(witness="url region login password_file")
+@pytest.mark.keys(witness="url allow_http region login password_file")
 def test_a_bucket_in_another_region_votes(make, tmp_path):
     cluster = make(witnesses=0, timing="lan", roles=[role("web")])
     host = cluster.lab.host("server")
@@ -384,7 +384,7 @@ def test_a_bucket_in_another_region_votes(make, tmp_path):
                                         "eu-north-1")).wait_line("9000", shares.READY_S)
     boot_with_store(cluster, {"type": "s3", "url": f"http://{address}:9000/bucket",
                               "region": "eu-north-1", "login": servers.LOGIN,
-                              "password_file": secret})
+                              "password_file": secret, "allow_http": "yes"})
 
 
 @pytest.mark.skipif(not servers.has_etcd(), reason="etcd is not installed")

@@ -26,7 +26,8 @@ class Servers:
         for program in self.programs.values():
             program.wait_line("ready to serve client requests", READY_S)
         self.names = sorted(self.hosts, key=self.is_follower)
-        self.section = {"type": "etcd", "url": ", ".join(map(self.url, self.names))}
+        self.section = {"type": "etcd", "url": ", ".join(map(self.url, self.names)),
+                        "allow_http": "yes"}
 
     def url(self, name):
         return f"http://{self.addresses[name]}:{PORT}"

@@ -27,7 +27,7 @@ class Bucket(Server):
         secret.chmod(0o600)
         path.mkdir()
         self.launch(path)
-        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket",
+        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket", "allow_http": "yes",
                 "login": servers.LOGIN, "password_file": secret}
 
     def put(self, url, data=""):
