@@ -3,7 +3,8 @@
  * failoverd-web: watches the status of this host's daemon and serves it over HTTP with
  * libmicrohttpd. It is a separate program, which keeps HTTP out of the daemon and needs only the
  * right to read the status. The library's time-out covers idle connections; the deadline here also
- * ends clients that trickle bytes.
+ * ends clients that trickle bytes. A new connection is never refused, because it may be a load
+ * balancer's check: an old one makes room for it.
  */
 #include <errno.h>
 #include <microhttpd.h>
@@ -12,6 +13,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/address.h"
 #include "config/value.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/options.h"
@@ -23,8 +25,11 @@
 #include "daemon/tools/web/site.h"
 
 enum {
-	CONNECTIONS_MAX = 256,
-	CONNECTIONS_OF_ADDRESS = 64, /* so that one host cannot keep all others out */
+	VISITORS_MAX = 256,
+	CONNECTIONS_MAX = VISITORS_MAX + 64, /* with those that the library has yet to close */
+	CROWD =
+	    64, /* an address with more visitors makes room first; more than there are streams */
+	SEND_BYTES = 64 * 1024, /* in the kernel, for a client that does not read */
 	SILENCE_S = 10,
 	REQUEST_MS = 10000,
 	CONNECTION_BYTES = 16 * 1024, /* for headers, and for what is on its way out */
@@ -33,7 +38,9 @@ enum {
 };
 
 struct visitor {
-	bool is_here;
+	enum { VISITOR_NONE, VISITOR_HERE, VISITOR_DROPPED } state;
+	uint8_t address[ADDRESS_BYTES];
+	unsigned fellows; /* visitors that are here from this address, with this one */
 	MHD_socket socket;
 	struct instant since; /* the connection, or the end of its last request */
 };
@@ -42,28 +49,108 @@ struct server {
 	struct site *site; /* borrowed */
 	struct MHD_Daemon *http;
 	uv_mutex_t lock; /* of the visitors */
+	unsigned count;  /* of those that are here */
 	struct visitor visitors[CONNECTIONS_MAX];
 };
 
-static void came_or_went(void *context, struct MHD_Connection *connection, void **visitor,
+static bool is_fellow(const struct visitor *visitor, const struct visitor *other)
+{
+	return other->state == VISITOR_HERE &&
+	       memcmp(visitor->address, other->address, ADDRESS_BYTES) == 0;
+}
+
+static void count_out(struct server *server, const struct visitor *visitor)
+{
+	server->count--;
+	for (unsigned i = 0; i < CONNECTIONS_MAX; i++)
+		server->visitors[i].fellows -= is_fellow(visitor, &server->visitors[i]);
+}
+
+/* The library then closes the socket, which discards what the client has not read. */
+static void drop(struct server *server, struct visitor *visitor)
+{
+	const struct linger at_once = {.l_onoff = 1};
+
+	count_out(server, visitor);
+	visitor->state = VISITOR_DROPPED;
+	(void)setsockopt(visitor->socket, SOL_SOCKET, SO_LINGER, (const char *)&at_once,
+	                 sizeof at_once);
+	(void)shutdown(visitor->socket, BOTH_WAYS);
+}
+
+static bool goes_before(const struct visitor *a, const struct visitor *b)
+{
+	if ((a->fellows > CROWD) != (b->fellows > CROWD))
+		return a->fellows > CROWD;
+	return instant_before(a->since, b->since);
+}
+
+static void make_room(struct server *server)
+{
+	struct visitor *first = NULL;
+
+	for (unsigned i = 0; i < CONNECTIONS_MAX; i++) {
+		struct visitor *visitor = &server->visitors[i];
+
+		if (visitor->state == VISITOR_HERE &&
+		    (first == NULL || goes_before(visitor, first)))
+			first = visitor;
+	}
+	if (first != NULL)
+		drop(server, first);
+}
+
+static struct visitor visitor_of(struct MHD_Connection *connection)
+{
+	const struct sockaddr *from =
+	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+	const void *any = from;
+	struct visitor visitor = {.state = VISITOR_HERE, .fellows = 1, .since = platform_now()};
+
+	visitor.socket =
+	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+	if (from->sa_family == AF_INET6)
+		memcpy(visitor.address, &((const struct sockaddr_in6 *)any)->sin6_addr,
+		       ADDRESS_BYTES);
+	else
+		memcpy(visitor.address, &((const struct sockaddr_in *)any)->sin_addr,
+		       ADDRESS_BYTES_V4);
+	return visitor;
+}
+
+/* Returns its place; NULL only if the library exceeds its limit. */
+static struct visitor *admit(struct server *server, struct visitor visitor)
+{
+	const int size = SEND_BYTES;
+	struct visitor *place = server->visitors;
+
+	while (place->state != VISITOR_NONE)
+		if (++place == server->visitors + CONNECTIONS_MAX)
+			return NULL;
+	if (server->count == VISITORS_MAX)
+		make_room(server);
+	for (unsigned i = 0; i < CONNECTIONS_MAX; i++)
+		if (is_fellow(&visitor, &server->visitors[i]))
+			visitor.fellows = ++server->visitors[i].fellows;
+	(void)setsockopt(visitor.socket, SOL_SOCKET, SO_SNDBUF, (const char *)&size, sizeof size);
+	server->count++;
+	*place = visitor;
+	return place;
+}
+
+static void came_or_went(void *context, struct MHD_Connection *connection, void **place,
                          enum MHD_ConnectionNotificationCode code)
 {
-	const union MHD_ConnectionInfo *info =
-	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
 	struct server *server = context;
+	struct visitor *visitor = *place;
 
 	uv_mutex_lock(&server->lock);
-	if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-		if (*visitor != NULL)
-			((struct visitor *)*visitor)->is_here = false;
-	} else {
-		for (unsigned i = 0; i < CONNECTIONS_MAX && *visitor == NULL; i++) {
-			if (!server->visitors[i].is_here)
-				*visitor = &server->visitors[i];
-		}
-		if (*visitor != NULL)
-			*(struct visitor *)*visitor =
-			    (struct visitor){true, info->connect_fd, platform_now()};
+	if (code == MHD_CONNECTION_NOTIFY_STARTED) {
+		*place = admit(server, visitor_of(connection));
+	} else if (visitor != NULL) {
+		if (visitor->state == VISITOR_HERE)
+			count_out(server, visitor);
+		visitor->state = VISITOR_NONE;
 	}
 	uv_mutex_unlock(&server->lock);
 }
@@ -102,10 +189,11 @@ static enum MHD_Result take_request(void *context, struct MHD_Connection *connec
 		*request = server;
 		return MHD_YES;
 	}
+	const enum MHD_Result result = site_answer(server->site, connection, method, path);
 	/* An event stream never ends; a client that stops reading becomes idle. */
-	if (strcmp(path, "/events") == 0)
+	if (site_is_streaming(server->site, connection))
 		set_since(server, connection, INSTANT_NEVER);
-	return site_answer(server->site, connection, method, path);
+	return result;
 }
 
 /* Closes connections that are too slow to send a request or to read the answer. Call it about once
@@ -118,9 +206,9 @@ static void server_tick(struct server *server)
 	for (unsigned i = 0; i < CONNECTIONS_MAX; i++) {
 		struct visitor *visitor = &server->visitors[i];
 
-		if (visitor->is_here &&
+		if (visitor->state == VISITOR_HERE &&
 		    instant_since(now, visitor->since).ns > span_ms(REQUEST_MS).ns)
-			(void)shutdown(visitor->socket, BOTH_WAYS);
+			drop(server, visitor);
 	}
 	uv_mutex_unlock(&server->lock);
 }
@@ -166,11 +254,10 @@ static enum code server_open(struct server **server, const char *listen, struct 
 	errno = 0;
 	made->http = MHD_start_daemon(
 	    flags, 0, NULL, NULL, take_request, made, MHD_OPTION_SOCK_ADDR, &address,
-	    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
-	    MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)CONNECTIONS_OF_ADDRESS,
-	    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-	    (size_t)CONNECTION_BYTES, MHD_OPTION_NOTIFY_CONNECTION, came_or_went, made,
-	    MHD_OPTION_NOTIFY_COMPLETED, was_answered, made, MHD_OPTION_END);
+	    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT,
+	    (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_BYTES,
+	    MHD_OPTION_NOTIFY_CONNECTION, came_or_went, made, MHD_OPTION_NOTIFY_COMPLETED,
+	    was_answered, made, MHD_OPTION_END);
 	if (made->http == NULL)
 		return error_set(error, errno == EADDRINUSE ? CODE_EXISTS : CODE_SYSTEM,
 		                 "--listen %s: %s", listen, strerror(errno));
@@ -230,7 +317,7 @@ int main(int argc, char **argv)
 		options_print(&command_web);
 		return EXIT_DONE;
 	}
-	if (site_open(&web.site, &error) != CODE_OK ||
+	if (site_open(&web.site, option_text(&options, &web_hosts), &error) != CODE_OK ||
 	    server_open(&web.server, option_text(&options, &web_listen), web.site, &error) !=
 	        CODE_OK)
 		return complain(&error);

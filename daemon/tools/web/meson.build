@@ -9,7 +9,7 @@ if has_web
     input: ['dashboard.html', 'dashboard.css', 'elements.js', 'dashboard.js'],
     output: 'dashboard.c', capture: true, command: [find_program('page.py'), '@INPUT@'])
   web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
-    link_with: static_library('web', 'metrics.c', 'site.c', dashboard,
+    link_with: static_library('web', 'hosts.c', 'metrics.c', 'site.c', dashboard,
       dependencies: [daemon, microhttpd]))
   web_exe = executable('failoverd-web', 'main.c', dependencies: web,
     install: true, install_dir: get_option('sbindir'))

@@ -16,6 +16,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
+#include "daemon/tools/web/hosts.h"
 #include "daemon/tools/web/metrics.h"
 
 /* Server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). A slow
@@ -244,6 +245,7 @@ struct site {
 	struct instant valid_until;
 	struct metrics_pages metrics; /* of `status` */
 
+	struct host_names hosts;
 	struct MHD_Response *dashboard;
 	struct metrics_pages no_metrics;
 	struct events *events;
@@ -317,7 +319,7 @@ static struct MHD_Response *make_dashboard(void)
 
 /* --- status documents */
 
-enum code site_open(struct site **site, struct error *error)
+enum code site_open(struct site **site, const char *hosts, struct error *error)
 {
 	struct site *made = calloc(1, sizeof *made);
 
@@ -326,6 +328,7 @@ enum code site_open(struct site **site, struct error *error)
 	    (made->dashboard = make_dashboard()) == NULL ||
 	    !is_made(made->no_metrics = make_metrics(NULL)))
 		return error_set(error, CODE_SYSTEM, "out of memory");
+	host_names_init(&made->hosts, hosts);
 	*site = made;
 	return CODE_OK;
 }
@@ -418,57 +421,82 @@ static enum MHD_Result answer_events(struct site *site, struct MHD_Connection *c
 	return send_response(connection, MHD_HTTP_OK, response);
 }
 
-/* Renders a page from the document, under the lock. Returns false for an unknown path. */
-static bool answer_status(struct site *site, struct MHD_Connection *connection, const char *path,
-                          enum MHD_Result *result)
+bool site_is_streaming(struct site *site, const struct MHD_Connection *connection)
 {
-	static const char role[] = "/role/";
-	const struct instant now = platform_now();
-	const cJSON *status = instant_before(now, site->valid_until) ? site->status : NULL;
+	bool is_found = false;
+
+	uv_mutex_lock(&site->events->lock);
+	for (unsigned i = 0; i < EVENTS_STREAMS_MAX; i++)
+		is_found |= site->events->streams[i].connection == connection;
+	uv_mutex_unlock(&site->events->lock);
+	return is_found;
+}
+
+/* Under the lock. NULL: there is none that can still be true. */
+static const cJSON *status_at(const struct site *site, struct instant now)
+{
+	return instant_before(now, site->valid_until) ? site->status : NULL;
+}
+
+static enum MHD_Result answer_metrics(struct site *site, struct MHD_Connection *connection)
+{
+	const bool is_open = openmetrics_is_preferred(
+	    MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"));
+
+	uv_mutex_lock(&site->lock);
+	const bool has_metrics = status_at(site, platform_now()) != NULL && is_made(site->metrics);
+	const struct metrics_pages pages = has_metrics ? site->metrics : site->no_metrics;
+	const enum MHD_Result result =
+	    MHD_queue_response(connection, MHD_HTTP_OK, is_open ? pages.open : pages.plain);
+	uv_mutex_unlock(&site->lock);
+	return result;
+}
+
+/* `role` NULL: of the cluster. */
+static enum MHD_Result answer_check(struct site *site, struct MHD_Connection *connection,
+                                    const char *role, bool has_text)
+{
 	struct buffer text = {0};
 
-	if (strcmp(path, "/metrics") == 0) {
-		const struct metrics_pages pages =
-		    status != NULL && is_made(site->metrics) ? site->metrics : site->no_metrics;
-		const bool is_open = openmetrics_is_preferred(
-		    MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"));
-
-		*result =
-		    MHD_queue_response(connection, MHD_HTTP_OK, is_open ? pages.open : pages.plain);
-	} else if (strcmp(path, "/healthz") == 0) {
-		const unsigned code = verdicts_health(status, &text);
-
-		*result = send_text(connection, code, &text);
-	} else if (strncmp(path, role, strlen(role)) == 0) {
-		const unsigned code = verdicts_role(status, path + strlen(role), now, &text);
-
-		*result = send_text(connection, code, &text);
-	} else {
-		return false;
-	}
-	return true;
+	uv_mutex_lock(&site->lock);
+	const struct instant now = platform_now();
+	const cJSON *status = status_at(site, now);
+	const unsigned code =
+	    role == NULL ? verdicts_health(status, &text) : verdicts_role(status, role, now, &text);
+	uv_mutex_unlock(&site->lock);
+	if (!has_text)
+		buffer_clear(&text);
+	return send_text(connection, code, &text);
 }
 
 enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection,
                             const char *method, const char *path)
 {
+	static const char role[] = "/role/";
+	const bool is_known = host_names_match(
+	    &site->hosts, MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Host"));
 	struct buffer text = {0};
-	enum MHD_Result result = MHD_NO;
-	bool is_found;
 
 	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
 		buffer_add(&text, "nothing can be changed here\n");
 		return send_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, &text);
 	}
+	/* A load balancer may send the name of its service, and a refusal would take that down. */
+	if (strcmp(path, "/healthz") == 0)
+		return answer_check(site, connection, NULL, is_known);
+	if (strncmp(path, role, strlen(role)) == 0)
+		return answer_check(site, connection, path + strlen(role), is_known);
+	if (!is_known) {
+		buffer_add(&text,
+		           "unknown host name; use the address, or add the name to --hosts\n");
+		return send_text(connection, MHD_HTTP_MISDIRECTED_REQUEST, &text);
+	}
 	if (strcmp(path, "/") == 0)
 		return MHD_queue_response(connection, MHD_HTTP_OK, site->dashboard);
 	if (strcmp(path, "/events") == 0)
 		return answer_events(site, connection);
-	uv_mutex_lock(&site->lock);
-	is_found = answer_status(site, connection, path, &result);
-	uv_mutex_unlock(&site->lock);
-	if (is_found)
-		return result;
+	if (strcmp(path, "/metrics") == 0)
+		return answer_metrics(site, connection);
 	buffer_add(&text, "no such page; there are /, /metrics, /healthz and /role/NAME\n");
 	return send_text(connection, MHD_HTTP_NOT_FOUND, &text);
 }

@@ -7,6 +7,7 @@
 
 #include <cjson/cJSON.h>
 #include <microhttpd.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "daemon/base/buffer.h"
@@ -26,8 +27,8 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 
 struct site;
 
-/* It lives as long as the process. */
-enum code site_open(struct site **site, struct error *error);
+/* It lives as long as the process. `hosts`: borrowed, for host_names_init. */
+enum code site_open(struct site **site, const char *hosts, struct error *error);
 /* Publishes a status document, and takes ownership of it. */
 void site_publish(struct site *site, cJSON *status);
 /* Publishes why the daemon does not answer. Call it repeatedly: a browser that hears nothing blames
@@ -37,3 +38,5 @@ void site_lose(struct site *site, const char *why);
 /* Answers a request for `path`, from any thread. */
 enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection,
                             const char *method, const char *path);
+/* Whether the connection has one of the few event streams. From any thread. */
+bool site_is_streaming(struct site *site, const struct MHD_Connection *connection);

@@ -25,14 +25,23 @@ MARKUP = "<img src=x onerror=alert(1)>\"&"
 OPEN = "application/openmetrics-text"
 
 
+def ask(client, path, host=None):
+    """Status and text."""
+    header = "" if host is None else f"Host: {host}\r\n"
+    client.sendall(f"GET {path} HTTP/1.0\r\n{header}\r\n".encode())
+    with http.client.HTTPResponse(client) as answer:
+        answer.begin()
+        return answer.status, answer.read(200).decode()
+
+
 class Web:
     """One process beside one member."""
 
-    def __init__(self, member):
+    def __init__(self, member, *options):
         self.member, self.port = member, free_port(socket.SOCK_STREAM)
         self.process = subprocess.Popen(
-            [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run"],
-            stderr=subprocess.PIPE, text=True)
+            [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run",
+             *options], stderr=subprocess.PIPE, text=True)
         assert "listening" in self.process.stderr.readline()
 
     def get(self, path, method="GET"):
@@ -41,6 +50,14 @@ class Web:
             client.request(method, path)
             answer = client.getresponse()
             return answer.status, answer.read().decode()
+
+    def connect(self, source="127.0.0.1"):
+        """Its time-out is shorter than the server's, so waiting for a free place fails."""
+        return socket.create_connection(("127.0.0.1", self.port), 5, (source, 0))
+
+    def get_as(self, host, path):
+        with self.connect() as client:
+            return ask(client, path, host)
 
     def metrics(self, accept):
         """Type and text."""
@@ -249,8 +266,8 @@ def test_clients_that_mean_no_good_change_nothing_for_others(webs):
         crowd = [stack.enter_context(connect()) for _ in range(50)]
         for i, client in enumerate(crowd):
             client.sendall([b"\0\xff\r\n\r\n" * 100, b"GET / HTTP/1.1\r\n", b"GET /" + b"x" * 30000,
-                            b"GET /events HTTP/1.1\r\nHost: x\r\n\r\n",
-                            b"GET / HTTP/1.1\r\nHost: x\r\n\r\n" * 50][i % 5])
+                            b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n",
+                            b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50][i % 5])
         assert web.get("/healthz")[0] == 200
         slow = crowd[1]
         began = time.monotonic()
@@ -259,6 +276,65 @@ def test_clients_that_mean_no_good_change_nothing_for_others(webs):
                 slow.sendall(b"a")
                 time.sleep(0.2)
     assert web.get("/healthz")[0] == 200
+
+
+@pytest.mark.parametrize("host", [None, "10.0.0.11", "127.0.0.1:80", "[::1]", "[fd00::1]:7361",
+                                  "LocalHost:7361", "localhost.", socket.gethostname()])
+def test_addresses_and_the_names_of_this_host_are_known(webs, host):
+    assert webs[0].get_as(host, "/metrics")[0] == 200
+
+
+@pytest.mark.parametrize("host", ["example.org", "localhost.example.org:7361", "local", "[::1",
+                                  "127.0.0.1.example.org", "[::1].example.org", "x" * 300],
+                         ids=lambda host: host[:30])
+def test_an_unknown_name_gets_only_the_codes_of_checks(webs, host):
+    for path in "/", "/metrics", "/events":
+        status, text = webs[0].get_as(host, path)
+        assert status == 421 and "--hosts" in text
+    assert [web.get_as(host, "/role/web") for web in webs] == [(200, ""), (503, "")]
+    assert webs[0].get_as(host, "/healthz") == (200, "")
+
+
+def test_more_names_can_be_made_known(webs):
+    web = Web(webs[0].member, "--hosts", "a.example.org,B.example.org")
+    try:
+        assert [web.get_as(f"{name}example.org:443", "/")[0]
+                for name in ("a.", "b.", "c.", "")] == [200, 200, 421, 421]
+    finally:
+        web.process.terminate()
+        web.process.communicate()
+
+
+@pytest.mark.parametrize("names", ["*", "example.org:443", "a, b", "a,,b", "example.org."])
+def test_names_that_could_never_match_are_refused(names):
+    done = subprocess.run([WEB, "--hosts", names], capture_output=True, text=True, timeout=20,
+                          check=False)
+    assert done.returncode == 1 and "expected host names" in done.stderr
+
+
+LOITERERS = {"idle": b"", "headers": b"GET / HTTP/1.1\r\n",
+             "body": b"GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n",
+             "unread": b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50,
+             "events": b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"}
+
+
+@pytest.mark.parametrize("addresses", [1, 200])
+@pytest.mark.parametrize("kind", LOITERERS)
+def test_idle_and_slow_connections_fail_no_check(webs, kind, addresses):
+    """Some of them, or all, come from the address of the load balancer."""
+    with contextlib.ExitStack() as stack:
+        for i in range(600):
+            client = stack.enter_context(webs[0].connect(f"127.0.0.{1 + i % addresses}"))
+            client.sendall(LOITERERS[kind])
+        for check in [stack.enter_context(webs[0].connect()) for _ in range(10)]:
+            assert ask(check, "/role/web") == (200, "up here\n")
+
+
+def test_a_crowd_from_one_address_displaces_only_itself(webs):
+    with contextlib.ExitStack() as stack:
+        check = stack.enter_context(webs[0].connect())
+        crowd = [stack.enter_context(webs[0].connect("127.0.0.2")) for _ in range(600)]
+        assert ask(crowd[-1], "/role/web")[0] == ask(check, "/role/web")[0] == 200
 
 
 def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):

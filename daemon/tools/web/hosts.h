@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The names under which the status is served. A web site can point its own name at this host, and
+ * have a browser behind the firewall read the pages for it (DNS rebinding). The Host header then
+ * has that name.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <uv.h>
+
+struct host_names {
+	char own[UV_MAXHOSTNAMESIZE];
+	const char *listed; /* borrowed */
+};
+
+/* `listed`: further names, separated by commas; may be NULL. */
+void host_names_init(struct host_names *names, const char *listed);
+/* Whether the value of a Host header is an IP address or a known name, with any port. NULL is
+ * known, because browsers always send one. */
+bool host_names_match(const struct host_names *names, const char *header);
