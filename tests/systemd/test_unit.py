@@ -95,11 +95,14 @@ def test_the_web_pages_have_a_user_who_can_only_read(web):
     assert code == 0, said
     code, _, said = alpha.run(*as_web, "drain", "--keep-roles", "beta")
     assert code == 1 and "permission denied" in said, said
+    for file in "/etc/failoverd/node.key", "/var/lib/failoverd/state":
+        assert "Permission denied" in alpha.run(*as_web[:-1], "cat", file)[2]
     assert alpha.run("systemctl", "is-enabled", "failoverd-web")[1].strip() == "disabled"
     alpha.must("systemctl", "start", "failoverd-web")
     ask = ("exec 3<>/dev/tcp/127.0.0.1/7361 && printf 'GET /role/web HTTP/1.0\\r\\n\\r\\n' >&3 &&"
            " grep -q 'up here' <&3")
     alpha.must("timeout", "20", "bash", "-c", f"until ({ask}) 2>/dev/null; do sleep 0.1; done")
+    assert alpha.must("ss", "-Hltn", "sport = 7361").split()[3::5] == ["127.0.0.1:7361"]
     code, out, _ = alpha.run("systemd-analyze", "security", "--no-pager", "--threshold=15",
                              "failoverd-web")
     assert code == 0, out

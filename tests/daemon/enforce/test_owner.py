@@ -2,6 +2,7 @@
 """Commands that root types beside a daemon which runs as another user: that daemon can use every
 file afterwards, and its user gains nothing by planting links or records.
 Skipped where the tests do not run as root."""
+import base64
 import hashlib
 import os
 import pathlib
@@ -129,6 +130,31 @@ def test_a_credential_of_systemd_is_the_key_where_none_is_named(alpha, monkeypat
     assert "is alpha of cluster local" in result.stdout, result.stderr
     (handed / "node.key").chmod(0o444)
     assert "other users can read the secret" in alpha.command("check", *options).stderr
+
+
+def flags_around(pid, secret):
+    """The flags of each writable mapping that contains these bytes."""
+    maps = pathlib.Path(f"/proc/{pid}/smaps").read_text()
+    with open(f"/proc/{pid}/mem", "rb", buffering=0) as memory:
+        for start, end, flags in re.findall(r"(?ms)^(\w+)-(\w+) rw.*?^VmFlags:(.*?)$", maps):
+            start, size = int(start, 16), int(end, 16) - int(start, 16)
+            # Larger ones are a sanitizer's.
+            if size < 1 << 27 and secret in os.pread(memory.fileno(), size, start):
+                yield set(flags.split())
+
+
+def test_the_secret_key_is_neither_swapped_nor_dumped(alpha):
+    start(alpha, *DROP)
+    worker, text = alpha.worker, (alpha.path / "key").read_bytes().strip()
+    os.kill(worker, signal.SIGSTOP)
+    try:
+        copies = [*flags_around(worker, base64.b64decode(text)), *flags_around(worker, text)]
+    finally:
+        os.kill(worker, signal.SIGCONT)
+    # A sanitizer makes mlock do nothing.
+    wanted = {"dd"} if b"__asan_init" in pathlib.Path(BINARY).read_bytes() else {"dd", "lo"}
+    assert copies and all(wanted <= flags for flags in copies), copies
+    assert os.stat(f"/proc/{worker}/mem").st_uid == 0, "it is not dumpable"
 
 
 def check_with_accounts(alpha, *names):
