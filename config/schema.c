@@ -153,7 +153,7 @@ static const struct row rows[] = {
     {"id", IN_WITNESS, VALUE_WITNESS_ID, false, offsetof(struct config, members[0].store.id),
      MEMBER, .otherwise = "none", .help = "the identity of what keeps its vote"},
     {"user", IN_WITNESS, VALUE_ACCOUNT, false, offsetof(struct config, members[0].user), MEMBER,
-     .otherwise = "failoverd-services", .help = "the user that reads and writes there"},
+     .otherwise = "failoverd-store", .help = "the user that reads and writes there"},
 
     {"nodes", IN_ROLE, VALUE_NODES, false, offsetof(struct config, setup.roles[0]), SETUP_ROLE,
      .otherwise = "all, without preference", .help = "the nodes that may own it, best first"},

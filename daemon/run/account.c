@@ -77,7 +77,8 @@ enum code account_find(const char *name, struct user *user, struct error *error)
 	enum code code = platform_user(name, user, error);
 	if (code != CODE_NOT_FOUND)
 		return code;
-	return strcmp(name, platform_common_account()) == 0
+	return strcmp(name, platform_common_account()) == 0 ||
+	               strcmp(name, platform_store_account()) == 0
 	           ? error_set(error, code,
 	                       "no user is set, and the account for that, %s, does not exist on "
 	                       "this host: set `user`, or create it: useradd -r %s",

@@ -119,7 +119,7 @@ WRITERS = {
     "config push": STAGE + "failoverd internal switch $digest",
     "config rollback": STAGE + "failoverd internal switch $digest\nfailoverd config rollback",
     "bundle": "failoverd bundle /root/made/running.tar",
-    "witness init": "install -d -o failoverd-services /srv/failoverd-witness\n"
+    "witness init": "install -d -o failoverd-store /srv/failoverd-witness\n"
                     "failoverd witness init /srv/failoverd-witness",
     "rehearse": "failoverd rehearse web --stay 100ms",
     "roll": "failoverd roll -- true",

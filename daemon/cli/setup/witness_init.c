@@ -20,7 +20,7 @@
 static const struct cli_option user_option = {
     .name = "--store-user",
     .value = "NAME",
-    .help = "account that accesses the store (failoverd-services)"};
+    .help = "account that accesses the store (failoverd-store)"};
 
 enum { RACES = 20, LEASE_ANSWERS = 4 };
 

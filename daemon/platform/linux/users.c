@@ -78,7 +78,7 @@ const char *platform_fence_account(void)
 
 const char *platform_store_account(void)
 {
-	return platform_common_account();
+	return "failoverd-store";
 }
 
 enum code platform_user(const char *name, struct user *user, struct error *error)

@@ -40,6 +40,16 @@ START_TEST(commands_without_a_user_never_run_as_the_daemon)
 }
 END_TEST
 
+START_TEST(the_store_of_a_witness_shares_no_account_with_services)
+{
+	struct config config = {.setup.member_count = 1, .members = {{.type = WITNESS_ETCD}}};
+	if (geteuid() != 0)
+		return;
+	account_fill(&config);
+	ck_assert_str_eq(config.members[0].user, "failoverd-store");
+}
+END_TEST
+
 START_TEST(probes_run_as_root_only_on_request)
 {
 	static const struct {
@@ -109,6 +119,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    commands_without_a_user_never_run_as_the_daemon,
+	    the_store_of_a_witness_shares_no_account_with_services,
 	    probes_run_as_root_only_on_request,
 	};
 	const struct suite suite = {
