@@ -161,9 +161,10 @@ def beta(web):
 
 
 def closed_to_the_daemon(shell):
-    """What root has left in its directories, and it cannot read."""
+    """What root has left in its directories, and it cannot read. It makes the permits itself."""
     return shell.must("runuser", "-u", "failoverd", "--", "env", "-C", "/", "find",
-                      "/var/lib/failoverd", "/run/failoverd", "-user", "root", "!", "-readable")
+                      "/var/lib/failoverd", "/run/failoverd", "-user", "root", "!", "-readable",
+                      "!", "-path", "/run/failoverd/permits")
 
 
 def test_the_unit_starts_after_root_typed_all_that_only_reads(web, beta):
