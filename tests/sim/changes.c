@@ -214,12 +214,12 @@ static bool arrive(struct run *run)
 }
 
 /* A passive witness without votes and a member without its state are a majority of three voters.
- * Those may be the generation before, while a fourth is new and nothing was handed over. */
+ * That matters until the last change is handed over, which may have added a fourth. */
 static bool has_lost_witness_too(const struct member *m, struct instant now)
 {
 	const uint8_t w = setup_passive(m->setup);
 	struct peer_view witness;
-	if (w == NO_MEMBER || m->voters.count != 4 || !m->membership.stored.is_unsettled)
+	if (w == NO_MEMBER || m->voters.count > 4 || !m->membership.stored.is_unsettled)
 		return false;
 	member_view_peer(m, w, now, &witness);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
