@@ -54,7 +54,7 @@ def measure_large(options):
     with Lab(is_in_memory=True) as lab:
         cluster = many_cluster(lab, 1, "fast", witnesses=11)
         cluster.pass_time(SETTLE_S)
-        groups = [member.daemon.wait_both() for member in cluster.members.values()]
+        groups = [member.daemon.with_starter() for member in cluster.members.values()]
         used = busiest_percent(groups, cluster.pass_time, options.seconds)
         verdict_of(cluster)
     return median_and_worst("processor, 16 members, fast: busiest", used, "% core", 4)

@@ -13,7 +13,7 @@ import unittest
 
 INCIDENT = pathlib.Path(__file__).parent / "owner-loses-power"
 #: Then the tests of that cluster ended it.
-UNTIL = "2026-12-28T21:25:57.400Z"
+UNTIL = "2026-12-29T01:32:01.600Z"
 #: Their names in a scenario.
 MEMBERS = {"alpha": "n1", "beta": "n2", "gamma": "n3"}
 ROLES = {"web": "r1", "db": "r2"}

@@ -312,14 +312,14 @@ static void happen(struct trial *t, const struct future *future)
 }
 
 /* What one member says beforehand. */
-struct statement {
+struct prediction {
 	bool is_made;
 	struct forecast forecast;
 	struct exposure exposures[ROLES_MAX];
 };
 
 static void ask(const struct world *world, uint8_t h, const struct future *future,
-                struct statement *out)
+                struct prediction *out)
 {
 	out->is_made = has_daemon(world, h);
 	if (!out->is_made)
@@ -358,7 +358,7 @@ static bool is_configured_outage(const struct world *world, uint8_t r, uint8_t f
 }
 
 static void compare_status(struct trial *t, const struct future *future, uint8_t h,
-                           const struct statement *said)
+                           const struct prediction *said)
 {
 	bool is_healthy = true;
 	for (uint8_t r = 0; r < t->world->plan.role_count; r++) {
@@ -391,7 +391,7 @@ static bool has_reason_to_doubt(const struct trial *t, const struct forecast_rol
 }
 
 static void compare(struct trial *t, const struct future *future, uint8_t h,
-                    const struct statement *said)
+                    const struct prediction *said)
 {
 	t->totals->comparisons++;
 	for (uint8_t r = 0; r < t->world->plan.role_count; r++) {
@@ -410,7 +410,7 @@ static void compare(struct trial *t, const struct future *future, uint8_t h,
 
 static void live_future(struct trial *t, const struct future *future)
 {
-	static struct statement statements[MEMBERS_MAX];
+	static struct prediction statements[MEMBERS_MAX];
 	if (t->is_told)
 		printf("--- moment %u, future %d: member %d, r%d, target %d\n", t->moment,
 		       future->kind, (int8_t)future->member + 1, (int8_t)future->role + 1,
