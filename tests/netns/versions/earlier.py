@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "0acc78612f8a1ab422cd0e0347787d4f092ad5d4"
+COMMIT = "0f0dfba409a2127e4fd9bc8786fdf909ff6c3a0d"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
