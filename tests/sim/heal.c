@@ -76,8 +76,18 @@ static bool has_old_copy(const struct world *world, uint8_t h)
 	return false;
 }
 
+/* The others have taken its vote, whatever the file says. */
+static bool was_dropped(const struct world *world, uint8_t h)
+{
+	const struct durable *newest = voters_newest(world);
+	return !generation_is_first(newest->succession.id) &&
+	       !voters_contain(&newest->voters, world->setup.members[h].id);
+}
+
 static bool counts_for_core(const struct world *world, uint8_t h)
 {
+	if (was_dropped(world, h))
+		return false;
 	if (world->plan.members[h].is_passive)
 		return world->plan.members[h].votes && store_is_whole(world);
 	return world->plan.members[h].votes && !world->check.lost[h] &&

@@ -179,7 +179,7 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 		return;
 	/* An only voter wins in the step in which it seeks, and may die within that step. */
 	const bool is_again = decision->total == 1 && decision->epoch == check->taken_epoch[role] &&
-	                      check->taken_by[role] == h &&
+	                      (check->taken_by[role] == h || check->taken_unkept[role]) &&
 	                      check->last_epoch[role] < decision->epoch;
 	if (decision->epoch <= check->taken_epoch[role] && !is_again)
 		check_violation(world,
@@ -188,6 +188,7 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 		                story_host(world, check->taken_by[role]), check->taken_epoch[role]);
 	check->taken_epoch[role] = decision->epoch;
 	check->taken_by[role] = h;
+	check->taken_unkept[role] = world->hosts[h].doom == DOOM_DIES_UNKEPT;
 	check->taken_at[role] = world->now;
 	check_alone(world, h, role);
 }

@@ -59,6 +59,7 @@ struct check {
 	uint8_t last_owner[WORLD_ROLES_MAX];
 	uint64_t taken_epoch[WORLD_ROLES_MAX];
 	uint8_t taken_by[WORLD_ROLES_MAX];
+	bool taken_unkept[WORLD_ROLES_MAX]; /* in a step of which nothing outlived its process */
 	int64_t taken_at[WORLD_ROLES_MAX];
 	int64_t up_at[WORLD_ROLES_MAX];     /* the last moment that it was */
 	unsigned contests[WORLD_ROLES_MAX]; /* somebody asked for votes while another did */
