@@ -307,7 +307,7 @@ static enum code open_loop(struct daemon *daemon, struct error *error)
 enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
                       struct error *error)
 {
-	struct daemon *made = calloc(1, sizeof *made);
+	struct daemon *made = platform_pages_take(sizeof *made);
 	enum code code;
 
 	if (made == NULL)
@@ -398,5 +398,5 @@ void daemon_close(struct daemon *daemon)
 		wiring_close(daemon);
 	log_close(daemon->log);
 	sodium_free(daemon->secret);
-	free(daemon);
+	platform_pages_return(daemon, sizeof *daemon);
 }
