@@ -112,7 +112,8 @@ def main(setup, actor):
         path_after = read_path()
         write_path(before)
     assert path_after == path
-    assert {file.name for file in PLACE.iterdir()} == {"failoverd.ini", "node.key", "state"}
+    assert {file.name for file in PLACE.iterdir()} == {
+        "failoverd.ini", "failoverd.ini.applied", "node.key", "state"}
     (PLACE / "failoverd.ini").unlink()  # the broken one, with which no service would start
     run(setup, "/S")
     uninstall("/PURGE")
