@@ -242,14 +242,17 @@ static int64_t fencing_wait(const struct world *world, const struct loss *loss)
 }
 
 /* Nodes that have asked a passive witness at the same time may have split the votes. And it takes
- * no renewal back that a deaf owner has written. */
+ * no renewal back that a deaf owner has written. Nor does its vote count for deferring the epochs
+ * of an owner that has rebooted (rejoin.c), so those may have to be stored first. */
 static int64_t passive_wait(const struct world *world, const struct loss *loss, uint8_t role)
 {
 	const struct host *host = &world->hosts[loss->owner];
 	const int64_t contests = shorter(world->check.contests[role], CONTESTS_MAX);
 	if (setup_passive(&world->setup) == NO_MEMBER)
 		return 0;
+	const bool has_rebooted = loss->kind == LOSS_POWER && loss->back_at != INT64_MAX;
 	return loss->polling + contests * retry(world) +
+	       (has_rebooted ? world->plan.write_max : 0) +
 	       (loss->kind == LOSS_DEAF ? clock_true_span(&host->clock, host->setup.timing.lease)
 	                                : 0);
 }
