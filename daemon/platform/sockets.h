@@ -95,7 +95,7 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 /* False: the connection comes from another host, and is to be closed unanswered. */
 bool platform_access_is_local(const uv_pipe_t *connection);
 
-/* A client can attach things to its bytes that block whoever reads or closes them. These three keep
+/* A client can send attachments that block the thread that reads or closes them. These three keep
  * that out of the loop. */
 
 /* Call before each read, and read no more than it leaves of `room`, which may be nothing. False:

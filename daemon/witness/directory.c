@@ -5,7 +5,7 @@
  * more than in the value it replaces, so two writers that follow the same value compete for the
  * same name. Values older than ten minutes are removed, the oldest first.
  *
- * Files that somebody renames or deletes leave a gap, and one writer could continue on each side of
+ * Renamed or deleted files leave a gap, and one writer could continue on each side of
  * it. So votes are signed with their number (seal.c), and a node looks for the highest number
  * before it takes a vote.
  *
@@ -170,7 +170,7 @@ static void take_newest(struct directory *directory, const char *name, void *con
 }
 
 /* Values are added one after the other, and old ones removed in the same order. So from what was
- * the newest a short while ago, the next missing name is the end, unless somebody has made a gap.
+ * the newest a short while ago, the next missing name is the end, unless there is a gap.
  * Only a listing shows that, but thousands of names take too long for each renewal. */
 static enum code find_newest(struct directory *directory, struct error *error)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Loads a library from the directory of this program or from System32, and likewise those that it
- * needs. The usual search goes on to the working directory and PATH, where others may write.
+ * needs. The usual search includes the working directory and PATH, where others may write.
  */
 #include "daemon/platform/library.h"
 
