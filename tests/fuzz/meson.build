@@ -47,6 +47,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/sockets.c',
       '../../daemon/platform/linux/loop.c',
       '../../daemon/platform/linux/guard_channel.c',
+      '../../daemon/platform/linux/starter_link.c',
       '../../daemon/resource/kinds/dns_records.c',
       '../../daemon/run/output_lines.c',
       '../../daemon/resource/kinds/sd_notify.c',
