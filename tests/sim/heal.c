@@ -61,6 +61,22 @@ static bool has_not_learned(const struct world *world, uint8_t h)
 	        (is_up && host->member->relearning));
 }
 
+/* The others formed the cluster without it, and have not admitted it yet. It has drawn a state id of
+ * its own, or will after its next boot, so it is not the voter that they count with. */
+static bool missed_formation(const struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	const uint32_t state_id = host->disk.has ? host->disk.now.state_id : STATE_ID_UNKNOWN;
+	if (state_id != STATE_ID_UNKNOWN)
+		return voters_have_other_state(&voters_newest(world)->voters,
+		                               world->setup.members[h].id, state_id);
+	for (uint8_t i = 0; host->state == HOST_OFF && i < world->plan.member_count; i++)
+		if (world->hosts[i].disk.has &&
+		    world->hosts[i].disk.now.state_id == STATE_ID_INITIAL)
+			return true;
+	return false;
+}
+
 /* Somebody remembers a later incarnation of it: an old copy of its disk was put back, and it loses
  * its trust in that as soon as it is told. */
 static bool has_old_copy(const struct world *world, uint8_t h)
@@ -91,8 +107,8 @@ static bool counts_for_core(const struct world *world, uint8_t h)
 	if (world->plan.members[h].is_passive)
 		return world->plan.members[h].votes && store_is_whole(world);
 	return world->plan.members[h].votes && !world->check.lost[h] &&
-	       !has_not_learned(world, h) && !has_old_copy(world, h) &&
-	       !world->plan.members[h].has_other_file;
+	       !has_not_learned(world, h) && !missed_formation(world, h) &&
+	       !has_old_copy(world, h) && !world->plan.members[h].has_other_file;
 }
 
 /* Random members until those with a vote and a memory are a majority; then perhaps some more. */

@@ -40,6 +40,9 @@ endforeach
 test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds', '20'],
   suite: 'sim', timeout: 600)
 
+# A member that had missed the first start was counted towards the healed majority.
+test('late', sim, args: ['--seed', '482438130'], suite: 'sim', timeout: 600)
+
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 
