@@ -11,7 +11,6 @@ import os
 import platform
 import re
 import shutil
-import socket
 import subprocess
 from pathlib import Path
 
@@ -97,15 +96,6 @@ def lacks_history():
     return done.stdout.strip() != "false"
 
 
-def lacks_internet():
-    """Whether the host with the source of libmnl cannot be reached."""
-    try:
-        socket.create_connection(("www.netfilter.org", 443), 10).close()
-        return False
-    except OSError:
-        return True
-
-
 def always():
     return True
 
@@ -126,7 +116,6 @@ EXCUSES = [
     (r"wine", lambda: platform.machine() != "x86_64" or lacks_packages()),
     (r"micromamba", lambda: shutil.which("micromamba") is None),
     (r"chromium", lacks_chromium),
-    (r"cannot be downloaded", lacks_internet),
     (r"not installed", lacks_packages),
 ]
 

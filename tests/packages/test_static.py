@@ -4,7 +4,6 @@
 import json
 import os
 import shutil
-import subprocess
 import sys
 
 import pytest
@@ -14,10 +13,8 @@ from conftest import ROOT, make, run
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory):
-    sources = subprocess.run(["meson", "subprojects", "download", "cjson", "libmnl"], cwd=ROOT,
-                             capture_output=True)
-    if sources.returncode != 0:
-        pytest.skip("the source of libmnl or cJSON cannot be downloaded")
+    if not list(ROOT.glob("subprojects/libmnl-*/")):
+        run(ROOT / "scripts/fetch-sources")
     place = tmp_path_factory.mktemp("static")
     tarball, = make("package-static", place / "out")
     run("tar", "-C", place, "--strip-components=1", "-xf", tarball)
