@@ -217,7 +217,8 @@ void check_find_daemon(struct check *check)
 void check_daemon(struct check *check)
 {
 	if (check->lock.code == CODE_DENIED)
-		check_warning(check, "daemon", "cannot tell whether it runs: %s; run this as root",
+		check_warning(check, "daemon",
+		              "cannot tell whether it runs: %s; run this as root or administrator",
 		              check->lock.text);
 	else
 		check_ok(check, "daemon", "%s",

@@ -70,11 +70,10 @@ static void report_dependency(void *context, const struct dependency *dependency
 		"which may be on another node: remove the dependency, or use one "
 		"role or `with`",
 	    [DEPENDENCY_TRIGGER] = "which stays active after a move and can start the role's "
-				   "units: give it PartOf=",
+				   "units: ",
 	    [DEPENDENCY_BOUND] = "which may be on another node: either role can stop or fail the "
 				 "other",
-	    [DEPENDENCY_LEFT] = "which is in no role and stays active after a move: add it to the "
-				"role, enable it, or give it PartOf=",
+	    [DEPENDENCY_LEFT] = "which is in no role and stays active after a move: ",
 	    [DEPENDENCY_FOLLOWER] = "which stops with it",
 	    [DEPENDENCY_LOCAL] = "which is on the same node",
 	};
@@ -83,15 +82,19 @@ static void report_dependency(void *context, const struct dependency *dependency
 	const struct managed_unit *managed = dependency->managed;
 	const bool early = kind == DEPENDENCY_LOCAL && is_early(report, managed->resource);
 	const bool is_direct = strcmp(dependency->from, report->unit) == 0;
-	char text[TEXT_BYTES];
+	char text[TEXT_BYTES], remedy[SERVICE_REMEDY_BYTES] = "";
 
+	if (kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_LEFT)
+		services_remedy(kind == DEPENDENCY_LEFT ? SERVICE_FAULT_LEFT
+		                                        : SERVICE_FAULT_TRIGGER,
+		                report->unit, remedy);
 	(void)snprintf(text, sizeof text, "%s %s %s (%s%s%s)%s%s, %s%s", report->unit,
 	               kind == DEPENDENCY_BOUND ? "is tied to" : "pulls in", dependency->unit,
 	               dependency->word, is_direct ? "" : " of ", is_direct ? "" : dependency->from,
 	               managed == NULL ? "" : " of role ",
 	               managed == NULL ? "" : first_role(report->check->config, managed->resource),
 	               early ? "out of order: list that resource first" : consequences[kind],
-	               kind == DEPENDENCY_TRIGGER || kind == DEPENDENCY_LEFT ? report->unit : "");
+	               remedy);
 	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER) {
 		check_missing(report->check, report->row, "%s", text);
 	} else if (kind == DEPENDENCY_BOUND || kind == DEPENDENCY_LEFT || early) {
@@ -247,10 +250,10 @@ static enum code ask_permission(const struct config_resource *resource, struct e
 	                                                                    : CODE_UNSUPPORTED;
 }
 
-/* The service manager obeys root. Other users need a polkit rule. */
+/* The service manager obeys root. Other users need a right, such as a polkit rule. */
 static void check_permission(struct check *check, const struct config_resource *resource)
 {
-	char what[NAME_BYTES + 16];
+	char what[NAME_BYTES + 16], remedy[SERVICE_REMEDY_BYTES];
 	struct error error;
 	const bool has_user = resource->user[0] != '\0';
 	const bool is_root = has_user ? strcmp(resource->user, "root") == 0 : !check->is_in_unit;
@@ -259,15 +262,13 @@ static void check_permission(struct check *check, const struct config_resource *
 	(void)snprintf(what, sizeof what, "%s permission", resource->name);
 	const enum code code = ask_permission(resource, &error);
 	if (code == CODE_OK)
-		check_ok(check, what, "polkit has a rule for it");
+		check_ok(check, what, "its user may start and stop it");
 	else if (code == CODE_DENIED)
 		check_missing(check, what, "%s", error.text);
 	if (code != CODE_UNSUPPORTED)
 		return;
-	check_warning(check, what,
-	              "systemd lets user %s start no service, unless polkit has a rule for it: "
-	              "set user = root",
-	              has_user ? resource->user : "failoverd");
+	services_remedy(SERVICE_FAULT_USER, has_user ? resource->user : "failoverd", remedy);
+	check_warning(check, what, "%s", remedy);
 }
 
 bool check_services(struct check *check, const struct config_resource *resource)

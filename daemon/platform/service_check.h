@@ -34,7 +34,10 @@ enum service_fault {
 	SERVICE_FAULT_HOLLOW,
 	SERVICE_FAULT_OUTDATED,
 	SERVICE_FAULT_RESTARTED,
-	SERVICE_FAULT_SILENT, /* the manager does not answer */
+	SERVICE_FAULT_SILENT,  /* the manager does not answer */
+	SERVICE_FAULT_TRIGGER, /* what it pulls in stays active, and can start it */
+	SERVICE_FAULT_LEFT,    /* what it pulls in stays active */
+	SERVICE_FAULT_USER,    /* may lack the right to start it; the name is that of the user */
 	SERVICE_FAULTS
 };
 

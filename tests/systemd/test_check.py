@@ -322,7 +322,7 @@ def test_an_ordinary_user_is_told_to_ask_as_root(web):
     code, _, err = web.containers["beta"].run("setpriv", "--reuid=sam", "--regid=sam",
                                               "--init-groups", PROGRAM, "check")
     assert code == 5
-    assert "/etc/failoverd/node.key: user sam cannot read it: run this as root\n" in err
+    assert "/etc/failoverd/node.key: user sam cannot read it: run this as root or admin" in err
 
 
 def test_check_tries_a_file_that_only_root_can_read(web):
@@ -478,7 +478,7 @@ def test_services_can_be_started_without_root(unit):
     rule = shell.must(PROGRAM, "config", "polkit", "--config", FILE)
     shell.must("tee", "/etc/polkit-1/rules.d/50-failoverd.rules", text=rule)
     try:
-        unit.wait_for(lambda: "ok       other permission: polkit has a rule for it"
+        unit.wait_for(lambda: "ok       other permission: its user may start and stop it"
                       in rows(unit, resource), "the rule is in force")
         assert shell.must(*start, "other.service") == ""
         assert unit.systemctl("beta", "is-active", "other.service").strip() == "active"

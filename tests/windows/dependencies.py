@@ -31,6 +31,7 @@ unit = front
 type = service
 unit = DB.Service
 """
+SYSTEMD = "PartOf|systemd|systemctl|polkit"
 
 
 def main(program, actor):
@@ -45,12 +46,18 @@ def main(program, actor):
         said = run(program, "check", expected=1)
         assert re.search(r"MISSING +front dependency: front pulls in db.service "
                          r"\(DependOnService of between\) of role db", said), said
+        assert re.search(r"warning +front dependency: .* between .* Automatic", said), said
+        assert not re.search(SYSTEMD, said), said
         daemon = start(program, LOG)
         try:
             wait_until(lambda: "front pulls in db" in read_log(), LOG)
         finally:
             stop(daemon)
         assert not (DRIVE / "db.service.beats").exists()
+        config = DRIVE / "ProgramData/failoverd/failoverd.ini"
+        config.write_text(config.read_text().replace("unit = front", "unit = front\nuser = nobody"))
+        said = run(program, "check", expected=1)
+        assert "front permission" in said and not re.search(SYSTEMD, said), said
     finally:
         for name in ("front", "between", "db.service"):
             run("sc", "delete", name)

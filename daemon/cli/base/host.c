@@ -43,7 +43,8 @@ static void explain_denied(const char *path, const char *owner, const char *mode
 
 	(void)platform_self(&self, NULL);
 	if (strcmp(self.name, "failoverd") != 0)
-		(void)error_set(error, CODE_DENIED, "%s: user %s cannot read it: run this as root",
+		(void)error_set(error, CODE_DENIED,
+		                "%s: user %s cannot read it: run this as root or administrator",
 		                path, self.name);
 	else
 		(void)error_set(error, CODE_DENIED, "%s: the daemon cannot read it: %s %s && %s %s",

@@ -34,9 +34,9 @@ static enum code ask_daemon(const struct options *options, uint64_t *meaning, st
 	*meaning = strtoull(json_string(answer, "digest", "0"), NULL, DIGEST_BASE);
 	cJSON_Delete(answer);
 	if (code == CODE_OK && *meaning == 0)
-		code = error_set(
-		    error, CODE_DENIED,
-		    "the daemon does not say which configuration it uses: run this as root");
+		code = error_set(error, CODE_DENIED,
+		                 "the daemon does not say which configuration it uses: run this as "
+		                 "root or administrator");
 	return code;
 }
 

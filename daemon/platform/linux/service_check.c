@@ -360,6 +360,10 @@ static const struct {
     [SERVICE_FAULT_OUTDATED] = {"systemctl daemon-reload", NULL},
     [SERVICE_FAULT_RESTARTED] = {"set Restart=no with systemctl edit ", ""},
     [SERVICE_FAULT_SILENT] = {"is dbus installed?", NULL},
+    [SERVICE_FAULT_TRIGGER] = {"give it PartOf=", ""},
+    [SERVICE_FAULT_LEFT] = {"add it to the role, enable it, or give it PartOf=", ""},
+    [SERVICE_FAULT_USER] = {"systemd lets user ",
+                            " start no service, unless polkit has a rule for it: set user = root"},
 };
 
 enum code services_fix(const char *name, void (*changed)(const char *service, const char *how),

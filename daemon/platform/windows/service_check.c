@@ -312,6 +312,10 @@ void services_remedy(enum service_fault fault, const char *name, char out[SERVIC
 		remedy = iis_is_unit(name) ? "stop it in IIS Manager" : "stop it in services.msc";
 	else if (fault == SERVICE_FAULT_SILENT)
 		remedy = "run this as an administrator";
+	else if (fault == SERVICE_FAULT_LEFT)
+		remedy = "add it to the role, or set its startup type to Automatic";
+	else if (fault == SERVICE_FAULT_USER)
+		remedy = "by default only administrators may start a service: remove the key user";
 	(void)snprintf(out, SERVICE_REMEDY_BYTES, "%s", remedy);
 }
 
