@@ -11,6 +11,7 @@
 
 #include "config/command.h"
 #include "config/print.h"
+#include "config/text.h"
 #include "config/value.h"
 
 /* One watch lasts 30 s, plus the grace period if the unit is restarting, and systemd may be slow to
@@ -170,16 +171,56 @@ void unit_add_commands(struct config_resource *resource, const struct config_mem
 	resource->status_interval = WATCH_INTERVAL;
 }
 
-/* Each resource would stop the unit under the other. Windows ignores case. */
+/* Windows ignores case by a table that changes with its version. So outside the common alphabets
+ * and the scripts without case, any character may be the same as any other. */
+uint32_t unit_fold(const char **at)
+{
+	enum { ANY = 0xfffd };
+	static const struct {
+		uint32_t first, last, to;
+	} ranges[] = {
+	    {'A', 'Z', 'a'},          /* ASCII: capitals */
+	    {0, 0x7f, 0},             /* the rest */
+	    {0xc0, 0xde, 0xe0},       /* Latin-1: capitals */
+	    {0xdf, 0xfe, 0xdf},       /* small letters */
+	    {0x391, 0x3a9, 0x3b1},    /* Greek: capitals */
+	    {0x3c2, 0x3c2, 0x3c3},    /* the final sigma */
+	    {0x3b1, 0x3c9, 0x3b1},    /* small letters */
+	    {0x410, 0x42f, 0x430},    /* Cyrillic: capitals */
+	    {0x430, 0x44f, 0x430},    /* small letters */
+	    {0x590, 0x109f, 0x590},   /* Hebrew to Myanmar */
+	    {0x3000, 0x9fff, 0x3000}, /* Chinese and Japanese */
+	    {0xac00, 0xd7ff, 0xac00}, /* Korean */
+	};
+	const uint8_t *bytes = (const uint8_t *)*at;
+	const size_t length = plain_character(bytes, bytes + strlen(*at));
+	*at += length == 0 ? 1 : length;
+	if (length == 0)
+		return ANY;
+	uint32_t character = length == 1 ? *bytes : *bytes & 0x7fU >> length;
+	for (size_t i = 1; i < length; i++)
+		character = character << 6 | (bytes[i] & 0x3fU);
+	for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++)
+		if (character >= ranges[i].first && character <= ranges[i].last)
+			return character - ranges[i].first + ranges[i].to;
+	return ANY;
+}
+
+bool unit_may_be_same(const char *one, const char *other)
+{
+	while (*one != '\0' && *other != '\0')
+		if (unit_fold(&one) != unit_fold(&other))
+			return false;
+	const char *rest = *one != '\0' ? one : other;
+	return *rest == '\0' || strcmp(rest, SERVICE) == 0;
+}
+
+/* Each resource would stop the unit under the other. */
 static bool units_are_the_same(const struct subject *on, struct evidence *evidence)
 {
 	const char *one = on->draft->config->resources[on->a->index].unit;
 	const char *other = on->draft->config->resources[on->b->index].unit;
-	size_t at = 0;
-	while (one[at] != '\0' &&
-	       tolower((unsigned char)one[at]) == tolower((unsigned char)other[at]))
-		at++;
-	if (at == 0 || one[at] != other[at])
+	if (one[0] == '\0' || !unit_may_be_same(one, other))
 		return false;
 	evidence_add(evidence, 'x', one);
 	return true;

@@ -19,6 +19,10 @@ static const struct span UNIT_GRACE = {60 * 1000000000LL};
 /* Adds a missing suffix: "nginx" becomes "nginx.service", on every system, so that members agree.
  * A name that only Windows can have, such as MSSQL$LEDGER, stays as it is. */
 enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error);
+/* Reads a character of a name, and returns the same number for all that Windows may take for it. */
+uint32_t unit_fold(const char **at);
+/* Whether two names may be one service on some host. Every member gets the same answer. */
+bool unit_may_be_same(const char *one, const char *other);
 /* As value_words, within what fits into the start command. */
 enum code unit_parse_parameters(const char *text, struct command *words, struct error *doubt,
                                 struct error *error);

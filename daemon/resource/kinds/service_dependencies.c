@@ -5,7 +5,6 @@
  */
 #include "daemon/resource/kinds/service_dependencies.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,8 +29,8 @@ static uint32_t digest_of(const char *unit)
 	            suffix != NULL && strcmp(suffix, ".service") == 0 ? "" : ".service");
 	const struct service_title title = service_title(whole);
 	uint32_t digest = 2166136261U;
-	for (const char *at = title.text; *at != '\0'; at++)
-		digest = (digest ^ (uint32_t)tolower((unsigned char)*at)) * 16777619U;
+	for (const char *at = title.text; *at != '\0';)
+		digest = (digest ^ unit_fold(&at)) * 16777619U;
 	return digest;
 }
 

@@ -9,6 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "config/service.h"
+
 static bool is_program(const struct part *part)
 {
 	return part->kind->fate == FATE_SERVICE || part->kind->fate == FATE_PROCESS;
@@ -38,7 +40,7 @@ static bool is_kept_service(const struct import *import, const struct part *part
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
 	bool is_kept = import->kept_count == NAMES_MAX;
 	for (unsigned i = 0; i < import->kept_count && !is_kept; i++)
-		is_kept = strcasecmp(import->kept[i], service) == 0;
+		is_kept = unit_may_be_same(import->kept[i], service);
 	return part->kind->fate == FATE_SERVICE && is_kept;
 }
 
