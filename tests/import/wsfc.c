@@ -134,6 +134,53 @@ START_TEST(command_lines_are_split_as_windows_does)
 }
 END_TEST
 
+/* --- what differs from the Windows cluster */
+
+/* Imports a case with the first `old` after `place` replaced. */
+static bool says(const char *name, const char *place, const char *old, const char *new,
+                 const char *said)
+{
+	size_t length;
+	struct output *output = golden_allocate(sizeof *output);
+	char *text = (char *)golden_read(name, ".json", &length);
+	const size_t size = length + strlen(new) + 1;
+	char *changed = golden_allocate(size);
+	const char *at = strstr(strstr(text, place), old);
+	text_append(changed, size, "%.*s%s%s", (int)(at - text), text, new, at + strlen(old));
+	import_bytes((const uint8_t *)changed, strlen(changed), output);
+	const bool is_said = strstr(output->text, said) != NULL;
+	free(changed);
+	free(text);
+	free(output);
+	return is_said;
+}
+
+START_TEST(a_paused_node_is_reported)
+{
+	static const char nodes[] = "\"Get-ClusterNode\"", up[] = "\"State\":  0";
+	ck_assert(says("generic-service", nodes, up, "\"State\": 2", "was paused"));
+	ck_assert(says("generic-service", nodes, up, "\"State\": \"Paused\"", "was paused"));
+	ck_assert(!says("generic-service", nodes, up, "\"State\": 1", "was paused"));
+}
+END_TEST
+
+START_TEST(a_changed_prefix_is_reported)
+{
+	static const char own[] = "\"Value\":  \"10.0.0.60\"", mask[] = "255.255.255.0";
+	ck_assert(says("generic-service", own, mask, "255.255.255.255", "/32"));
+	ck_assert(!says("generic-service", own, mask, mask, "/32"));
+}
+END_TEST
+
+/* CreateProcess tries each blank as the end of a path that has no quotes. */
+START_TEST(an_unquoted_path_with_a_blank_is_not_split)
+{
+	ck_assert(
+	    says("staying", "", "job.exe two", "my job.exe two", "<absolute path of the program"));
+	ck_assert(says("staying", "", "job.exe two", "job.exe 2", "job.exe' 2"));
+}
+END_TEST
+
 /* --- the commands for the Windows cluster */
 
 /* Apart from the golden file, which an update would rewrite. */
@@ -173,6 +220,9 @@ int main(int argc, char **argv)
 	    text_of_windows_becomes_utf8,
 	    what_is_no_export_is_refused,
 	    command_lines_are_split_as_windows_does,
+	    a_paused_node_is_reported,
+	    a_changed_prefix_is_reported,
+	    an_unquoted_path_with_a_blank_is_not_split,
 	    nothing_that_stays_is_stopped_or_removed,
 	    names_are_literal_for_powershell,
 	};

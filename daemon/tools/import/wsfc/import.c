@@ -150,6 +150,13 @@ static bool has_vote(const struct import_node *node)
 	return wsfc_number(node->source->settings, "NodeWeight", NULL, 1) != 0;
 }
 
+static bool is_paused(const struct import_node *node)
+{
+	enum { PAUSED = 2 };
+	static const char *const states[] = {"Up", "Down", "Paused", NULL};
+	return wsfc_number(node->source->settings, "State", states, 0) == PAUSED;
+}
+
 static void write_nodes(struct import *import, const struct networks *networks)
 {
 	struct sheet *sheet = &import->sheet;
@@ -166,6 +173,11 @@ static void write_nodes(struct import *import, const struct networks *networks)
 		write_key(sheet, node->name);
 		if (!has_vote(node))
 			sheet_key(sheet, "votes", "0 ; NodeWeight");
+		if (is_paused(node))
+			sheet_remark(sheet,
+			             "Node \"%.100s\": it was paused, and takes roles here until "
+			             "`failoverd drain %s`.",
+			             node->source->name, node->name);
 	}
 }
 

@@ -198,6 +198,17 @@ static void format_network(struct address address, unsigned bits, char out[NETWO
 	text_append(out, NETWORK_BYTES, "/%u", bits);
 }
 
+static void remark_prefix(struct sheet *sheet, const struct wsfc_role *role,
+                          const struct part *part, unsigned bits)
+{
+	char subject[SUBJECT_BYTES];
+	name_subject(role, part, subject);
+	sheet_remark(sheet,
+	             "%s: its prefix was /32, and is that of its network here, /%u. Change it back "
+	             "only behind a load balancer: neighbours may miss the move of a /32.",
+	             subject, bits);
+}
+
 /* An interface can be named by an IPv4 network in which it has an address. */
 static void write_address(struct import *import, const struct wsfc_role *role,
                           const struct part *part)
@@ -221,6 +232,8 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 		sheet_key(sheet, "address", "<fixed address, with the length of its prefix>");
 	if (role->is_beside)
 		return;
+	if (is_ipv4 && bits < BITS_V4 && bits_of(wsfc_text(parameters, "SubnetMask")) == BITS_V4)
+		remark_prefix(sheet, role, part, bits);
 	if (is_ipv4) {
 		format_network(address, bits, network);
 		sheet_key(sheet, "interface", "%s", network);
@@ -304,6 +317,13 @@ static void write_service(struct import *import, const struct part *part)
 		sheet_key(sheet, "unit", "<name of the service>");
 }
 
+/* Without an ending, the first word may be a part of a path with blanks: "C:\Program". */
+static bool has_ending(const char *program)
+{
+	const char *dot = strrchr(program, '.');
+	return dot != NULL && strpbrk(dot, "\\/") == NULL;
+}
+
 static void write_process(struct import *import, const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
@@ -314,8 +334,8 @@ static void write_process(struct import *import, const struct part *part)
 	char path[CONFIG_PATH_BYTES];
 	sheet_key(sheet, "type", "process");
 	if (command_line_read(wsfc_text(parameters, "CommandLine"), &command) &&
-	    command_format(&command, &text) && sheet_can_hold(text.bytes) &&
-	    value_command(text.bytes, &again, NULL) == CODE_OK)
+	    has_ending(command.words) && command_format(&command, &text) &&
+	    sheet_can_hold(text.bytes) && value_command(text.bytes, &again, NULL) == CODE_OK)
 		sheet_key(sheet, "command", "%s", text.bytes);
 	else
 		sheet_key(sheet, "command", "<absolute path of the program, and its arguments>");
