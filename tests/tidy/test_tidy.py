@@ -20,6 +20,7 @@ import parts  # noqa: E402
 import rows  # noqa: E402
 import symbols  # noqa: E402
 import tidy  # noqa: E402
+import windows  # noqa: E402
 import writers  # noqa: E402
 
 HEAD = ("/* SPDX-License-Identifier: Apache-2.0 */\n"
@@ -243,6 +244,23 @@ MUTANTS = {
     "a function that was renamed": ({"killers": ("daemon/test_a.py::test_b",)},
                                     "m: there is no test daemon/test_a.py::test_b"),
 }
+
+
+class Windows(unittest.TestCase):
+    def test_text_about_windows_without_a_mark_is_reported(self):
+        mark, note = ".Pq not verified .\n", ".Em Not verified :\nthe rest.\n"
+        for name, text, count in (
+                ("a.5", "On Windows it waits.\n", 1),
+                ("a.5", f"On Windows it waits\n{mark}", 0),
+                ("a.5", f"On Windows it waits.\n.Pp\nIt ends\n{mark}", 1),
+                ("a.5", f"On Windows it waits\n{mark}IIS does not.\n", 1),
+                ("a.5", "It is as in a Windows cluster.\n", 0),
+                ("a.5", ".Ss With Windows nodes\nIt waits.\n", 1),
+                ("failoverd-guide-a.7", f"It waits.\n.Ss B\nIt ends.\n{note}", 0),
+                ("failoverd-guide-a.7", f"{note}.Ss B\nIt ends.\n", 1),
+                ("failoverd-guide-a.7", ".Em Not verified :\nthe path.\n", 1)):
+            with self.subTest(text):
+                self.assertEqual(len(list(windows.unmarked(name, ".Sh A\n" + text))), count)
 
 
 class Mutants(unittest.TestCase):

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the manual lists about Windows is what there is: `windows.py ROOT`.
 
-The numbers of events, and the points of verify.ps1. Each section says how far it is tested.
+The numbers of events, and the points of verify.ps1. All text about Windows says whether it is
+tested: in a note that ends its section, or in parentheses in its paragraph.
 """
 
 import re
@@ -15,26 +16,50 @@ LISTS = [
     ("daemon/platform/windows/meson.build", r"'(\d+)': (\d+)", r"^\.It (\d+) Ta .* Ta (\d+)$"),
     ("scripts/windows/verify.ps1", r"^    '([^']+)' += '", r"^\.It \"(.*)\" Ta"),
 ]
-MARK = re.compile(r"^\.Em (Tested under wine|Not verified) :$", re.M)
-WITHOUT_MARK = ("NAME", "DESCRIPTION", "EXAMPLES", "SEE ALSO")
+#: Pages and headings that are about Windows throughout.
+WHOLLY = re.compile(r"failoverd-windows|failoverd-guide-|WINDOWS|Windows nodes")
+WITHOUT_MARK = ("NAME", "SEE ALSO")
+#: It leaves nothing unmarked, and no paragraph follows it.
+NOTE = re.compile(r"^\.Em Not verified :\n(the rest|all of )(?![\s\S]*^\.(Pp|Ss)\b)", re.M)
+#: Comparisons with a Windows cluster say nothing about failoverd on Windows.
+MENTION = re.compile(r"(?<!For )\bWindows\b(?!\s(cluster|Server Failover))|PowerShell|IIS|\.exe\b")
+MARK = re.compile(r"^\.Pq (?:tested under wine|not verified).*", re.M)
+
+
+def unmarked(name, page):
+    """A note at the end of a section also covers its earlier subsections."""
+    for section in re.split(r"^\.Sh ", page, flags=re.M)[1:]:
+        title = section.partition("\n")[0]
+        if title in WITHOUT_MARK:
+            continue
+        parts = [section] if WHOLLY.search(name + title) else re.split(r"(?m)^\.Ss ", section)
+        for part in parts:
+            heading, _, text = part.partition("\n")
+            if WHOLLY.search(name + heading):
+                if not NOTE.search(text):
+                    yield (f"{name}: {heading}: end it with `.Em Not verified :`, and "
+                           "'the rest' or 'all of'")
+                continue
+            for paragraph in re.split(r"^\.(?:Pp|It)\b", text, flags=re.M):
+                found = MENTION.search(MARK.split(paragraph)[-1])
+                if found:
+                    yield (f"{name}: {heading}: follow '{found.string[found.start():][:40]}' by "
+                           "`.Pq tested under wine` or `.Pq not verified`").replace("\n", " ")
 
 
 def main(root):
     manual = (root / MANUAL).read_text()
-    status = 0
+    problems = []
     for file, item, line in LISTS:
         known = re.findall(item, (root / file).read_text(), re.M)
         told = re.findall(line, manual, re.M)
         if not known or known != told:
-            print(f"{file} has {known},\n{MANUAL} has {told}")
-            status = 1
-    for section in re.split(r"^\.S[hs] ", manual, flags=re.M)[1:]:
-        title, _, text = section.partition("\n")
-        if text and title not in WITHOUT_MARK and not MARK.search(text):
-            print(f"{MANUAL}: {title}: end it with `.Em Tested under wine :` or "
-                  "`.Em Not verified :`, and what that holds for")
-            status = 1
-    return status
+            problems.append(f"{file} has {known},\n{MANUAL} has {told}")
+    for page in sorted(root.glob("man/*.[1-9]")):
+        problems += unmarked(page.name, page.read_text())
+    for problem in problems:
+        print(problem)
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":
