@@ -61,8 +61,8 @@ static bool has_not_learned(const struct world *world, uint8_t h)
 	        (is_up && host->member->relearning));
 }
 
-/* The others formed the cluster without it, and have not admitted it yet. It has drawn a state id of
- * its own, or will after its next boot, so it is not the voter that they count with. */
+/* The others formed the cluster without it, and have not admitted it yet. It has drawn a state id
+ * of its own, or will after its next boot, so it is not the voter that they count with. */
 static bool missed_formation(const struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
