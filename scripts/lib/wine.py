@@ -31,6 +31,11 @@ ROLES = [
 class Pair(WindowsNodes, Cluster):
     with_windows = ("alpha",)
 
+    def __init__(self, *arguments, **wishes):
+        super().__init__(*arguments, **wishes)
+        for machine in self._machines.values():
+            machine.leave_sending_to_wine()     # the shortcut of the tests would flatter us
+
     def service_of(self, name):
         return "actor", ACTOR, "service"
 

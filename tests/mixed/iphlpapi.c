@@ -243,3 +243,61 @@ DWORD WINAPI our_ResolveIpNetEntry2(MIB_IPNET_ROW2 *row, const SOCKADDR_INET *so
 	call(SYS_CLOSE, by, 0, 0, NULL, 0);
 	return NO_ERROR;
 }
+
+/*
+ * Wine keeps the port of a process that is killed while it sends: see
+ * findings/wine-killed-sender-keeps-its-port.sh. So a program that loads this library sends each
+ * datagram with one system call, unless C:\wine-sends exists. Binding, reading and closing remain
+ * wine's, and a handle that outlives its worker still holds the port.
+ */
+
+static int (*descriptor_of)(HANDLE handle, unsigned access, int *fd, unsigned *options);
+
+static bool send_directly(SOCKET from, const WSABUF *datagram, const void *to, int size)
+{
+	SOCKADDR_INET there;
+	int fd;
+	if (size > (int)sizeof there || descriptor_of((HANDLE)from, 0, &fd, NULL) != 0)
+		return false;
+	memcpy(&there, to, size);
+	there.si_family = there.si_family == AF_INET ? INET : INET6;
+	const int64_t sent =
+	    call(SYS_SENDTO, fd, (int64_t)datagram->buf, datagram->len, &there, size);
+	call(SYS_CLOSE, fd, 0, 0, NULL, 0);
+	return sent >= 0;
+}
+
+/* After a failure wine tries, too, and sets the error. */
+static int WSAAPI send_to(SOCKET from, WSABUF *buffers, DWORD count, DWORD *sent, DWORD flags,
+                          const struct sockaddr *to, int size, WSAOVERLAPPED *overlapped,
+                          LPWSAOVERLAPPED_COMPLETION_ROUTINE routine)
+{
+	if (count != 1 || flags != 0 || to == NULL || overlapped != NULL ||
+	    !send_directly(from, buffers, to, size))
+		return WSASendTo(from, buffers, count, sent, flags, to, size, overlapped, routine);
+	*sent = buffers->len;
+	return 0;
+}
+
+/* A copy of ws2_32.dll would not find its half for Linux, so the program's import is replaced. */
+BOOL WINAPI DllMain(HINSTANCE self, DWORD reason, void *unused)
+{
+	char *program = (char *)GetModuleHandleA(NULL);
+	const IMAGE_NT_HEADERS *head = (void *)(program + ((IMAGE_DOS_HEADER *)program)->e_lfanew);
+	const IMAGE_DATA_DIRECTORY table =
+	    head->OptionalHeader.DataDirectory[IMAGE_DIRECTORY_ENTRY_IAT];
+	void **imports = (void **)(program + table.VirtualAddress);
+	DWORD rights;
+	(void)self, (void)unused;
+	if (reason != DLL_PROCESS_ATTACH ||
+	    GetFileAttributesA("C:\\wine-sends") != INVALID_FILE_ATTRIBUTES)
+		return TRUE;
+	descriptor_of =
+	    (void *)GetProcAddress(GetModuleHandleA("ntdll.dll"), "wine_server_handle_to_fd");
+	const void *wines = (void *)GetProcAddress(GetModuleHandleA("ws2_32.dll"), "WSASendTo");
+	for (size_t i = 0; i < table.Size / sizeof *imports; i++)
+		if (imports[i] == wines &&
+		    VirtualProtect(&imports[i], sizeof *imports, PAGE_READWRITE, &rights))
+			imports[i] = send_to;
+	return descriptor_of != NULL;
+}

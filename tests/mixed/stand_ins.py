@@ -40,6 +40,6 @@ def install(prefix):
             library.read_bytes().replace(BUILTIN, bytes(len(BUILTIN)), 1))
         library.unlink()
         subprocess.run([TOOLS + "gcc", "-shared", "-Wall", "-Wextra", "-Werror", "-o", library,
-                        source, exports], check=True)
+                        source, exports, "-lws2_32"], check=True)
         with open(prefix / "user.reg", "a", encoding="ascii") as registry:
             registry.write(f'\n[Software\\\\Wine\\\\DllOverrides]\n"{name}"="native"\n')

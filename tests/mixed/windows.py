@@ -80,6 +80,10 @@ class Windows:
     def ignore_lifetimes(self):
         (self._disk / "drive_c/no-lifetimes").touch()
 
+    def leave_sending_to_wine(self):
+        """A daemon that is killed may then keep its port until the next boot: see iphlpapi.c."""
+        (self._disk / "drive_c/wine-sends").touch()
+
     def stop_filtering(self):
         shutil.rmtree(self._disk / "drive_c/wfp.old", ignore_errors=True)
         with contextlib.suppress(FileNotFoundError):
