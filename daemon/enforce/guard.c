@@ -456,6 +456,22 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	return CODE_OK;
 }
 
+/* After the death of both guard and worker, which neither could log. */
+static void catch_up(struct guard *guard)
+{
+	struct shared_memory *memory = guard->memory;
+	const struct enforce_filter filter = {may_kill, guard};
+	const struct worker_id last = {atomic_load(&memory->worker_pid),
+	                               atomic_load(&memory->worker_started)};
+	if (last.pid == 0 || !ledger_is_used(memory) || guard_host_worker_lives(&last))
+		return;
+	guard_log(LEVEL_WARNING,
+	          "guard: the previous daemon ended without releasing its roles, and no lease was "
+	          "renewed since; %s",
+	          GUARD_HOST_AFTERMATH);
+	guard_enforce_late(memory, guard->network, platform_now(), &filter);
+}
+
 /* Expired addresses go first, or they would answer again. The permit comes before the worker of an
  * earlier guard is killed, which holds the only other one. */
 static struct filter *permit_addresses(struct guard *guard, const char *run_dir)
@@ -483,6 +499,8 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	                      .overdue_at = INSTANT_NEVER,
 	                      .manager_at = platform_now()};
 	enum code code = open_guard(&guard, settings, error);
+	if (code == CODE_OK)
+		catch_up(&guard);
 	struct filter *permit = code == CODE_OK && fallback_exists()
 	                            ? permit_addresses(&guard, settings->run_dir)
 	                            : NULL;

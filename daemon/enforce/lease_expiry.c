@@ -49,6 +49,7 @@ struct round {
 	struct instant now;
 	bool everything;
 	const struct enforce_filter *filter;
+	bool is_late; /* no daemon ran at the lease end, and the system may have acted instead */
 };
 
 static bool is_due(const struct shared_memory *memory, const struct ledger_entry *entry,
@@ -91,8 +92,14 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 	/* Fails if the worker has dropped the entry meanwhile; then it was already down. */
 	if (!ledger_release(memory, i, entry))
 		return;
-	guard_log(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
-	          round->everything ? "no worker is running" : "its lease had expired");
+	if (round->is_late)
+		guard_log(LEVEL_WARNING,
+		          "guard: resource %s: down; its lease expired while no daemon ran",
+		          entry->resource);
+	else
+		guard_log(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource,
+		          what,
+		          round->everything ? "no worker is running" : "its lease had expired");
 }
 
 /* Returns when to retry what did not go away. */
@@ -145,6 +152,16 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 	return next;
 }
 
+static struct instant enforce_all(struct shared_memory *memory, struct network *network,
+                                  const struct round *round)
+{
+	struct instant a = enforce_kind(memory, network, round, LEDGER_ADDRESS);
+	struct instant b = enforce_kind(memory, network, round, LEDGER_CHILD);
+	struct instant c = enforce_kind(memory, network, round, LEDGER_COMMAND);
+	struct instant d = enforce_services(memory, round);
+	return instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
+}
+
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything)
 {
@@ -155,15 +172,18 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter)
 {
-	const struct round round = {now, everything, filter};
-	struct instant a = enforce_kind(memory, network, &round, LEDGER_ADDRESS);
-	struct instant b = enforce_kind(memory, network, &round, LEDGER_CHILD);
-	struct instant c = enforce_kind(memory, network, &round, LEDGER_COMMAND);
-	struct instant d = enforce_services(memory, &round);
-	struct instant next = instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
+	const struct round round = {.now = now, .everything = everything, .filter = filter};
+	struct instant next = enforce_all(memory, network, &round);
 	/* Include roles that have nothing up: an entry added later falls under one of these lease
 	 * ends. */
 	return everything ? next : instant_earlier(next, shared_memory_next_end(memory, now));
+}
+
+void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
+                        const struct enforce_filter *filter)
+{
+	const struct round round = {.now = now, .filter = filter, .is_late = true};
+	(void)enforce_all(memory, network, &round);
 }
 
 static bool has_script(const struct shared_memory *memory, uint64_t role)

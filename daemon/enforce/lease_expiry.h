@@ -30,6 +30,10 @@ struct enforce_filter {
 struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter);
+/* The first round after a time without guard and worker. It does not log as its own work what the
+ * system may have done meanwhile. */
+void guard_enforce_late(struct shared_memory *memory, struct network *network, struct instant now,
+                        const struct enforce_filter *filter);
 
 /* Whether the worker has not run since the lease of a script or an agent expired. *grace: how long
  * to wait for it, a quarter of `release` but more than a busy host usually delays it. */

@@ -66,6 +66,8 @@ void guard_host_kill_worker(struct guard_host *host);
 bool guard_host_end_orphan(const struct worker_id *worker);
 
 bool guard_host_worker_lives(const struct worker_id *worker);
+/* For the log: what becomes of resources on this system when guard and worker have both ended. */
+extern const char GUARD_HOST_AFTERMATH[];
 
 /* With the worker gone, switches to the program that is now in our file. If a process can replace
  * its program, the guard does so with `argv`, and this does not return; otherwise only workers

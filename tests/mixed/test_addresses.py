@@ -144,6 +144,7 @@ class TestWithLifetimes:
             cluster.said("address filter: active", since)
             calls = len(cluster.windows.calls())
             cluster.until(lambda: len(cluster.windows.calls()) > calls + 4, "they are renewed")
+        assert not cluster.alpha.daemon.said("ended without releasing", since)
         assert "block" not in verdicts and "permit" in verdicts
         assert cluster.watch.intervals(VIP) == stays
         assert {(address, seconds <= LEASE_S) for what, address, seconds
@@ -162,6 +163,11 @@ class TestWithLifetimes:
         cluster.alpha.daemon.kill_both()
         cluster.wait_up("web", "beta", PATIENCE, seen_by="w1")
         assert "alpha" not in cluster.watch.standing(VIP) + cluster.watch.standing(VIP6)
+        cluster.start_daemon("alpha")
+        cluster.said("web: released")
+        log = cluster.alpha.daemon.text()
+        assert "ended without releasing its roles" in log and "address removed" not in log
+        assert "web-ip: down; its lease expired while no daemon ran" in log
 
 
 class TestWithoutLifetimes:

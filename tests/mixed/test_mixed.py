@@ -127,7 +127,7 @@ def test_a_service_of_windows_does_not_notice_that_the_daemon_is_killed(shared, 
     daemon = shared.members[owner].daemon
     for kill in (daemon.kill_worker, daemon.kill_guard):
         since = kill()
-        shared.wait_log(owner, "resource beacon: continues", since, PATIENCE)
+        shared.wait_log(owner, "resource beacon: adopted", since, PATIENCE)
         shared.wait_log(owner, " quorum: ", since, PATIENCE)
     assert shared.beats(owner, ROLE)[-1][1] == writer
     assert shared.is_beating(owner, ROLE)

@@ -126,6 +126,15 @@ def test_a_service_started_by_hand_in_maintenance_ends_with_the_daemon(node):
     node.wait_for(lambda: not runs(), "the service has ended")
 
 
+def test_the_next_daemon_says_that_services_ended_with_the_last(node):
+    node.up()
+    node.alpha.daemon.kill_both()
+    node.start_daemon("alpha")
+    node.wait_log("alpha", "joined as", timeout=PATIENCE)
+    log = node.alpha.daemon.text()
+    assert "Windows has ended its processes and services" in log and "sql: continues" not in log
+
+
 def test_what_starts_without_its_role_is_stopped_and_shown(node):
     node.up()
     node.must("w1", "stop", "app")

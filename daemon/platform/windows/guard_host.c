@@ -323,6 +323,9 @@ static HANDLE open_worker(const struct worker_id *worker)
 	return NULL;
 }
 
+const char GUARD_HOST_AFTERMATH[] = "Windows has ended its processes and services, except for IIS "
+				    "and services that share a process";
+
 bool guard_host_worker_lives(const struct worker_id *worker)
 {
 	HANDLE process = worker->pid == 0 ? NULL : open_worker(worker);

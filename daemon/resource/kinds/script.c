@@ -369,9 +369,10 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	*found = find_state(resource, &record);
 	script->is_left_over = *found == FOUND_REMAINS;
 	script->start_ended = record.is_up || record.is_stopping;
+	/* Only the record was read: it may have ended while no worker ran. */
 	if (*found != FOUND_REMAINS)
-		log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
-		          resource->config->name, *found == FOUND_STARTING ? " to start" : "");
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: adopted; last seen %s",
+		          resource->config->name, *found == FOUND_STARTING ? "starting" : "up");
 	if (*found == FOUND_STARTING) {
 		script->phase = SCRIPT_STARTING;
 		script->is_start_adopted = true;
