@@ -109,6 +109,7 @@ enum resource_type {
 	RESOURCE_SERVICE,
 	RESOURCE_FOLLOW,
 	RESOURCE_DNS,
+	RESOURCE_PROBE,
 	RESOURCE_TYPES
 };
 
@@ -133,6 +134,7 @@ struct config_resource {
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
 	uint16_t probe_rise, probe_fall; /* consecutive successes to start, failures to fail */
+	uint16_t probe_weight;           /* the penalty while one fails; 0: they do not rank */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role keeps the lease only while they succeed */
 	bool restart_dependents;         /* see needs_dependents */

@@ -150,6 +150,11 @@ uint64_t digest_follow(const struct config_resource *resource)
 	return digest_program(resource) ^ digest_address(resource);
 }
 
+uint64_t digest_by_name(const struct config_resource *resource)
+{
+	return name_id(resource->name);
+}
+
 uint32_t digest_identity(const struct config_resource *resource)
 {
 	return (uint32_t)type_at(resource->type)->identity(resource);
@@ -158,8 +163,8 @@ uint32_t digest_identity(const struct config_resource *resource)
 uint32_t digest_public_identity(const struct config *config, const struct config_resource *resource)
 {
 	struct digest hash;
-	if (type_key(resource->type, "environment") == NULL)
-		return digest_identity(resource); /* an address, a unit or a DNS name */
+	if (type_key(resource->type, "environment") == NULL || type_at(resource->type)->is_inert)
+		return digest_identity(resource); /* an address, a unit or a name */
 	digest_begin(&hash);
 	digest_write(&hash, resource->start.words, strlen(resource->start.words) + 1);
 	digest_write(&hash, resource->user, strlen(resource->user) + 1);

@@ -59,6 +59,7 @@ uint64_t digest_status(const struct config_resource *resource);
 uint64_t digest_unit(const struct config_resource *resource);
 /* Of what it follows. */
 uint64_t digest_follow(const struct config_resource *resource);
+uint64_t digest_by_name(const struct config_resource *resource);
 /* Of the DNS name, without its target. */
 uint64_t digest_record(const struct config_resource *resource);
 /* Of the virtual address, without its interface. */

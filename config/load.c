@@ -412,6 +412,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	config->local_digest = digest_config(config, FOR_THIS_HOST);
 	digest_identities(config);
 	paths_find(config);
+	probe_find_waits(config);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
 		config->setup.roles[i].definition = digest_role(config, i, FOR_OTHERS);
 	return CODE_OK;

@@ -151,6 +151,21 @@ void local_apply(struct config *config)
 	address_list_update(config);
 }
 
+void local_resolve(struct config *config, uint8_t resource, uint8_t member,
+                   struct config_resource *out)
+{
+	const struct config_resource for_all = config->resources[resource];
+	const struct config_local *local = NULL;
+	while ((local = local_next(config, resource, local)) != NULL) {
+		struct findings findings = {0};
+		if (local->member == member)
+			(void)parse(config, local, 0, &findings,
+			            config->local_values + local->value);
+	}
+	*out = config->resources[resource];
+	config->resources[resource] = for_all;
+}
+
 const struct config_local *local_next(const struct config *config, uint8_t resource,
                                       const struct config_local *before)
 {

@@ -17,6 +17,9 @@ bool local_take(struct draft *draft, const struct section *section, unsigned lin
 void local_check(struct draft *draft);
 /* Applies the values for setup.self, on a host that is to run the roles. */
 void local_apply(struct config *config);
+/* The resource with the values for `member`. *config is left as it was. */
+void local_resolve(struct config *config, uint8_t resource, uint8_t member,
+                   struct config_resource *out);
 /* Iterates over the values of a resource: NULL before the first and after the last. */
 const struct config_local *local_next(const struct config *config, uint8_t resource,
                                       const struct config_local *before);

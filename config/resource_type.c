@@ -11,6 +11,7 @@
 #include "config/digest.h"
 #include "config/dns.h"
 #include "config/ocf.h"
+#include "config/probe.h"
 #include "config/service.h"
 #include "config/vip.h"
 
@@ -120,6 +121,12 @@ static const struct type types[RESOURCE_TYPES] = {
                                    {"restart", "32/1m"},
                                    {"restart_dependents", "no"},
                                    {"user", "root"}}},
+    [RESOURCE_PROBE] = {.word = "probe",
+                        .is_inert = true,
+                        .identity = digest_by_name,
+                        .rules = probe_type_rules,
+                        .keys = {{"directory", OPTIONAL}, {"environment", OPTIONAL}},
+                        .defaults = {{"restart_dependents", "no"}}},
 };
 
 const struct type *type_at(enum resource_type type)
@@ -199,7 +206,8 @@ struct action_times times_of(const struct config_resource *resource,
 	struct span start =
 	    choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS, most);
 	/* An agent's advice does not cover the probes that complete the start. */
-	if (resource->start_timeout.ns == 0 && resource->probe_rise > 0)
+	if (resource->start_timeout.ns == 0 && resource->probe_rise > 0 &&
+	    !probe_is_of_node(resource))
 		start = span_plus(span_plus(start, resource->probe_delay),
 		                  span_times(resource->probe_interval, resource->probe_rise - 1));
 	return (struct action_times){

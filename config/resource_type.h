@@ -23,6 +23,8 @@ struct type {
 	bool is_address;
 	/* Later resources do not wait for it to be up. */
 	bool is_in_background;
+	/* It starts and stops nothing, and only carries probes. */
+	bool is_inert;
 	/* Equal for two resources that are the same thing, whatever their names and other
 	 * settings. */
 	uint64_t (*identity)(const struct config_resource *resource);

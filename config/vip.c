@@ -58,6 +58,7 @@ static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t tu
 	resource->turn = turn;
 	resource->whole = whole;
 	resource->probe_standby = resource->probe_lease = false;
+	resource->probe_weight = 0;
 	give_station(config, index);
 }
 

@@ -9,6 +9,7 @@
 
 #include "config/print.h"
 #include "config/redact.h"
+#include "config/resource_type.h"
 #include "config/suggest.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
@@ -411,8 +412,9 @@ static void check_resource(struct check *check, const struct config_resource *re
 	};
 
 	(void)context;
-	assert(by_type[resource->type] != NULL);
-	by_type[resource->type](check, resource);
+	assert(by_type[resource->type] != NULL || type_at(resource->type)->is_inert);
+	if (by_type[resource->type] != NULL)
+		by_type[resource->type](check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
 	check_probes(check, resource);
 }

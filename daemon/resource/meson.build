@@ -18,6 +18,7 @@ resource_sources = files(
   'engine/transition.c',
   'interference.c',
   'kinds/follow.c',
+  'kinds/inert.c',
   'kinds/table.c',
   'kinds/vip.c',
   'kinds/vip_announce.c',

@@ -62,6 +62,9 @@ struct setup_role {
 	struct span failback; /* with fails_back: after the better node was fit for this long */
 	/* Only at this time of the day, in minutes since midnight; both the same: always. */
 	uint16_t failback_from, failback_to;
+	/* How far apart two nodes may notice the same change with its ranking probes; 0: it has
+	 * none. See penalty.c. */
+	struct span penalty_wait;
 	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */
 	uint8_t failovers;
 	struct span failover_window;

@@ -154,6 +154,8 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "probe_standby", "[resource web]", "[resource web]\nprobe_standby = yes",
      DEFINITION},
+    {SECTION_RESOURCE, "probe_weight", "[resource web]", "[resource web]\nprobe_weight = 5",
+     DEFINITION},
     {SECTION_RESOURCE, "probe_user", "[resource web]", "[resource web]\nprobe_user = sam",
      DEFINITION},
     {SECTION_RESOURCE, "probe_lease", "[resource web]",
