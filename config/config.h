@@ -27,6 +27,7 @@ enum {
 	DSCP_DEFAULT = 48,           /* CS6: network control */
 	CONFIG_SIGNAL_BYTES = 8,     /* of a name of value_signal */
 	CONFIG_INTERFACE_BYTES = 48, /* a GUID of Windows in braces; Linux has 15 characters */
+	CONFIG_TRACKED_MAX = 8,      /* interfaces in one `track` */
 	CONFIG_PATH_BYTES = 256,
 	CONFIG_AGENT_BYTES = 96,        /* "ocf:PROVIDER:NAME" */
 	CONFIG_UNIT_BYTES = 256,        /* UNIT_NAME_MAX of systemd */
@@ -121,6 +122,11 @@ struct config_network {
 /* What a node does about a resource that runs there although it does not own its role. */
 enum config_stray { STRAY_STOP, STRAY_REPORT, STRAY_IGNORE };
 
+struct config_interfaces {
+	uint8_t count;
+	char names[CONFIG_TRACKED_MAX][CONFIG_INTERFACE_BYTES];
+};
+
 struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
@@ -151,6 +157,7 @@ struct config_resource {
 	uint8_t turn;  /* 0: from the file; else it is for more[turn - 1] of resources[whole] */
 	uint8_t whole; /* where `turn` is not 0 */
 	char interface[CONFIG_INTERFACE_BYTES];
+	struct config_interfaces track; /* others that have to be up as well */
 	uint16_t vlan;                  /* of the interface; 0: none */
 	bool mac_is_virtual;            /* the address has its own MAC address */
 	uint8_t station[STATION_BYTES]; /* that MAC address, the same on all nodes; zeros: none */

@@ -545,6 +545,8 @@ static const struct kind {
     [VALUE_NETWORKS] = {"list of 1 to 8 address/length", take_network, format_networks,
                         .is_list = true},
     [VALUE_INTERFACE] = {"interface name", .parse = value_interface},
+    [VALUE_INTERFACES] = {"list of 1 to 8 interface names", take_interface, format_interfaces,
+                          .is_list = true},
     [VALUE_ENVIRONMENT] = {"list of NAME=value", take_environment, format_command,
                            .is_list = false},
     [VALUE_SIGNAL] = {"signal name", .parse = value_signal},
@@ -569,6 +571,8 @@ static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 8 
                   CONFIG_CPUS == 64 && CONFIG_URLS_MAX == 3 && MEMBERS_MAX == 16 &&
                   CONFIG_ROLE_RESOURCES_MAX == 16 && CONFIG_SECRETS_MAX == 4,
               "the descriptions name these limits");
+
+static_assert(CONFIG_TRACKED_MAX == 8, "its description names this limit");
 
 static bool take(const struct field *field, const char *text)
 {

@@ -58,6 +58,9 @@ static bool parse(struct config *config, const struct config_local *local, unsig
 	                            .variant = &variant,
 	                            .line = line,
 	                            .findings = findings};
+	/* The list of a node replaces that of all, to which parsing would append. */
+	if (field.row->value == VALUE_INTERFACES)
+		config->resources[local->resource].track = (struct config_interfaces){.count = 0};
 	return field_parse(&field, value);
 }
 

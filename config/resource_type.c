@@ -27,6 +27,7 @@ static const struct type types[RESOURCE_TYPES] = {
                       .rules = address_rules,
                       .keys = {{"address", REQUIRED},
                                {"interface", REQUIRED},
+                               {"track", OPTIONAL},
                                {"vlan", OPTIONAL},
                                {"mac", OPTIONAL}},
                       .defaults = {{"start_timeout", "5s"},

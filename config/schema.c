@@ -262,6 +262,8 @@ static const struct row rows[] = {
     {"interface", IN_RESOURCE, VALUE_INTERFACE, false,
      offsetof(struct config, resources[0].interface), RESOURCE,
      .help = "the network interface that gets the address"},
+    {"track", IN_RESOURCE, VALUE_INTERFACES, false, offsetof(struct config, resources[0].track),
+     RESOURCE, .otherwise = "none", .help = "further interfaces that have to be up on the owner"},
     {"vlan", IN_RESOURCE, VALUE_NUMBER, false, offsetof(struct config, resources[0].vlan), RESOURCE,
      .otherwise = "none", .low = "1", .high = "4094",
      .help = "the VLAN of the address on that interface"},

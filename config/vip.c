@@ -162,6 +162,31 @@ bool format_networks(const void *at, const struct config *config, struct text *o
 	return true;
 }
 
+enum code take_interface(const struct field *field, void *at, const char *text, struct error *error)
+{
+	struct config_interfaces *list = at;
+	(void)field;
+	for (uint8_t i = 0; i < list->count; i++)
+		if (strcmp(list->names[i], text) == 0)
+			return error_set(error, CODE_INVALID, "'%s' is listed twice", text);
+	if (list->count == CONFIG_TRACKED_MAX)
+		return value_too_many(CONFIG_TRACKED_MAX, "interfaces", error);
+	const enum code code = value_interface(text, list->names[list->count], error);
+	if (code == CODE_OK)
+		list->count++;
+	return code;
+}
+
+bool format_interfaces(const void *at, const struct config *config, struct text *out)
+{
+	const struct config_interfaces *list = at;
+	const size_t start = out->length;
+	(void)config;
+	for (uint8_t i = 0; i < list->count; i++)
+		text_add_item(out, start, list->names[i]);
+	return list->count > 0;
+}
+
 static const struct config_resource *resource_of(const struct subject *on,
                                                  const struct section *section)
 {

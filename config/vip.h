@@ -25,6 +25,10 @@ enum code take_network(const struct field *field, void *at, const char *text, st
 
 bool format_networks(const void *at, const struct config *config, struct text *out);
 
+enum code take_interface(const struct field *field, void *at, const char *text,
+                         struct error *error);
+bool format_interfaces(const void *at, const struct config *config, struct text *out);
+
 /* For resource_type.c. */
 extern const struct rule address_rules[];
 extern const struct rule follow_rules[];

@@ -260,6 +260,35 @@ static void list_interfaces(char out[LIST_BYTES])
 	uv_free_interface_addresses(all, count);
 }
 
+/* The further addresses of a list have the same keys. */
+static void check_tracked(struct check *check, struct network *network,
+                          const struct config_resource *resource, unsigned index)
+{
+	const struct config_interfaces *track = &resource->track;
+	struct network_link link;
+
+	if (resource->turn != 0)
+		return;
+	if (track->count == 0 && index != 0 && network_hides_uplink(network, index, &link))
+		check_warning(check, resource->name,
+		              "bridge %s keeps its carrier, and this node the role, if its uplink "
+		              "fails; name the uplink, probably by track = %s",
+		              resource->interface, link.interface);
+	for (uint8_t i = 0; i < track->count; i++) {
+		const enum link_state state = network_link(network, track->names[i], &link);
+		if (state == LINK_ABSENT)
+			check_missing(check, resource->name,
+			              "tracked interface %s does not exist on this host",
+			              track->names[i]);
+		else if (state == LINK_DOWN)
+			check_warning(
+			    check, resource->name,
+			    "tracked interface %s is down or has no carrier: its role cannot "
+			    "run here",
+			    track->names[i]);
+	}
+}
+
 void check_vip(struct check *check, const struct config_resource *resource)
 {
 	struct network *network = NULL;
@@ -287,6 +316,7 @@ void check_vip(struct check *check, const struct config_resource *resource)
 		check_link(check, resource, &link);
 		break;
 	}
+	check_tracked(check, network, resource, link.index);
 	check_subinterface(check, network, resource);
 	check_arp(check, network, resource);
 	check_leftover(check, network, resource);

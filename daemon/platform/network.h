@@ -148,6 +148,9 @@ enum link_state network_link(struct network *network, const char *interface,
                              struct network_link *link);
 /* The same by its index; false: there is none. */
 bool network_link_of(struct network *network, unsigned index, struct network_link *link);
+/* A question of `check`: is the interface a bridge to which the ports of guests lend a carrier when
+ * its uplink has none? If so, `uplink` is the port that most likely is that. Waits as network_add. */
+bool network_hides_uplink(struct network *network, unsigned index, struct network_link *uplink);
 /* The outgoing interface from an address of this host to another host.
  * CODE_NOT_FOUND: no route. Waits as network_add. */
 enum code network_route(struct network *network, const struct address *from,

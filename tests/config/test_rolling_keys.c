@@ -163,6 +163,7 @@ static const struct edit {
     {SECTION_RESOURCE, "address", "10.0.9.1/24", "10.0.9.2/24", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "address", "10.0.9.1/24", "10.0.9.1/24, 10.0.9.2/24", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "interface", "eth0", "eth1", DEFINITION},
+    {SECTION_RESOURCE, "track", "[resource ip]", "[resource ip]\ntrack = eth1", DEFINITION},
     {SECTION_RESOURCE, "vlan", "[resource ip]", "[resource ip]\nvlan = 7", DEFINITION},
     {SECTION_RESOURCE, "mac", "[resource ip]", "[resource ip]\nmac = virtual", DEFINITION},
     {SECTION_RESOURCE, "command", "/opt/app", "/opt/new", DEFINITION | IDENTITY},

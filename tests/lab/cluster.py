@@ -313,6 +313,12 @@ class Cluster(Faults, base.Cluster):
             raise LabError(f"{name}: failoverd {' '.join(words)}: exit code {code}: {out}{err}")
         return out
 
+    def checked(self, name):
+        """What `failoverd check` says inside the machine of this member."""
+        member = self.members[name]
+        options = member.options("config", "key", "state-dir", "run-dir")
+        return member.host.run([member.binary, "check", *options])[1]
+
     def status(self, name):
         """What this member sees; None when its daemon does not answer."""
         status = ask(self.members[name].directory / "run")

@@ -84,21 +84,94 @@ static int collect(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-enum code network_interfaces(struct network *network, unsigned *indexes, size_t *count,
-                             struct error *error)
+static int each_link(struct network *network, mnl_cb_t each, void *context)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct netlink_interfaces list = {.indexes = indexes};
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = RTM_GETLINK;
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
 	(void)mnl_nlmsg_put_extra_header(message, sizeof(struct ifinfomsg));
-	int reason = netlink_ask(network, message, collect, &list);
+	return netlink_ask(network, message, each, context);
+}
+
+enum code network_interfaces(struct network *network, unsigned *indexes, size_t *count,
+                             struct error *error)
+{
+	struct netlink_interfaces list = {.indexes = indexes};
+	int reason = each_link(network, collect, &list);
 	if (reason != 0)
 		return error_set(error, CODE_SYSTEM, "cannot list the interfaces: %s",
 		                 strerror(reason));
 	*count = list.count;
 	return CODE_OK;
+}
+
+/* The ports of a bridge. In a container the uplink is a veth, too, but is seldom called so. */
+
+enum uplink_odds { ODDS_NONE, ODDS_VETH_BY_NAME, ODDS_VETH, ODDS_CARD };
+
+struct ports {
+	unsigned bridge, count;
+	bool has_guest;
+	enum uplink_odds best;
+	struct network_link *uplink;
+};
+
+struct sought_kind {
+	uint16_t type; /* IFLA_INFO_ */
+	const char *kind;
+	bool is_found;
+};
+
+static int match_kind(const struct nlattr *attribute, void *context)
+{
+	struct sought_kind *sought = context;
+	if (mnl_attr_get_type(attribute) == sought->type)
+		sought->is_found = strncmp(mnl_attr_get_str(attribute), sought->kind,
+		                           mnl_attr_get_payload_len(attribute)) == 0;
+	return MNL_CB_OK;
+}
+
+static int take_info(const struct nlattr *attribute, void *context)
+{
+	return mnl_attr_get_type(attribute) == IFLA_LINKINFO
+	           ? mnl_attr_parse_nested(attribute, match_kind, context)
+	           : MNL_CB_OK;
+}
+
+static bool has_kind(const struct nlmsghdr *message, uint16_t type, const char *kind)
+{
+	struct sought_kind sought = {.type = type, .kind = kind};
+	(void)mnl_attr_parse(message, sizeof(struct ifinfomsg), take_info, &sought);
+	return sought.is_found;
+}
+
+static int take_port(const struct nlmsghdr *message, void *context)
+{
+	struct ports *ports = context;
+	struct network_link link;
+	enum uplink_odds odds = ODDS_CARD;
+	if (message->nlmsg_type != RTM_NEWLINK || !netlink_read_link(message, &link) ||
+	    link.master != ports->bridge || !has_kind(message, IFLA_INFO_SLAVE_KIND, "bridge"))
+		return MNL_CB_OK;
+	if (has_kind(message, IFLA_INFO_KIND, "tun") || has_kind(message, IFLA_INFO_KIND, "dummy"))
+		odds = ODDS_NONE;
+	else if (has_kind(message, IFLA_INFO_KIND, "veth"))
+		odds = strncmp(link.interface, "veth", 4) == 0 ? ODDS_VETH_BY_NAME : ODDS_VETH;
+	ports->count++;
+	ports->has_guest |= odds != ODDS_CARD;
+	if (odds > ports->best) {
+		ports->best = odds;
+		*ports->uplink = link;
+	}
+	return MNL_CB_OK;
+}
+
+bool network_hides_uplink(struct network *network, unsigned index, struct network_link *uplink)
+{
+	struct ports ports = {.bridge = index, .uplink = uplink};
+	return each_link(network, take_port, &ports) == 0 && ports.count > 1 && ports.has_guest &&
+	       ports.best != ODDS_NONE;
 }
 
 enum { PATH_BYTES = 96 };

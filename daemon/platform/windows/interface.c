@@ -646,6 +646,13 @@ enum code network_clear(struct network *network, const struct network_address *a
 	return CODE_OK; /* there is none */
 }
 
+/* Windows does not say which adapter a virtual switch is bound to. */
+bool network_hides_uplink(struct network *network, unsigned index, struct network_link *uplink)
+{
+	(void)network, (void)index, (void)uplink;
+	return false;
+}
+
 /* Windows answers for every address that it has. */
 enum code network_answers(struct network *network, const struct network_address *address,
                           char why[NETWORK_WHY_BYTES])

@@ -566,6 +566,26 @@ static void restore(struct vip *vip)
 	complete(vip);
 }
 
+static void announce_again(struct vip *vip, const char *interface)
+{
+	if (!is_on_link(vip) || !vip->is_present)
+		return;
+	log_write(vip->resource->site->log, LEVEL_INFO,
+	          "resource %s: interface %s has changed; announcing %s again",
+	          vip->resource->config->name, interface, vip->text);
+	vip_begin_burst(vip);
+}
+
+static void on_tracked(struct vip *vip, const struct network_change *change)
+{
+	if (vip->resource->config->track.count == 0)
+		return;
+	const char *returned = vip_update_tracked(vip, change);
+	vip_report_fitness(vip);
+	if (returned != NULL)
+		announce_again(vip, returned);
+}
+
 static void link_changed(struct vip *vip, unsigned change)
 {
 	if (vip->state == VIP_ADDING && vip->interface_state.link.state == LINK_UP)
@@ -573,12 +593,8 @@ static void link_changed(struct vip *vip, unsigned change)
 	if (is_on_link(vip) && (change & INTERFACE_RESTORE) != 0)
 		restore(vip);
 	vip_report_fitness(vip);
-	if (!is_on_link(vip) || (change & INTERFACE_ANNOUNCE) == 0 || !vip->is_present)
-		return;
-	log_write(vip->resource->site->log, LEVEL_INFO,
-	          "resource %s: interface %s has changed; announcing %s again",
-	          vip->resource->config->name, vip->address.interface, vip->text);
-	vip_begin_burst(vip);
+	if ((change & INTERFACE_ANNOUNCE) != 0)
+		announce_again(vip, vip->address.interface);
 }
 
 /* An interface that only the address has was changed, or switched off: that takes the address off
@@ -650,6 +666,7 @@ static void vip_network(struct resource *resource, const struct network_change *
 	switch (change->news) {
 	case NEWS_LINK:
 		on_link_event(vip, change);
+		on_tracked(vip, change);
 		break;
 	case NEWS_ADDRESS_GONE:
 	case NEWS_ADDRESS_HERE:
@@ -657,6 +674,7 @@ static void vip_network(struct resource *resource, const struct network_change *
 		break;
 	case NEWS_MISSED:
 		link_changed(vip, vip_query_link(vip));
+		on_tracked(vip, NULL);
 		if (is_on_link(vip))
 			look_for_removal(vip, "");
 		break;
@@ -698,6 +716,7 @@ static enum code vip_open(struct resource *resource, struct error *error)
 	(void)network_link(resource->site->network, vip->address.interface, &link);
 	vip->address.index = link.index;
 	interface_state_init(&vip->interface_state, &link, vip_has_own(vip));
+	(void)vip_update_tracked(vip, NULL);
 	vip_report_fitness(vip);
 	return CODE_OK;
 }

@@ -76,12 +76,19 @@ struct vip_draft {
 	unsigned index; /* of the interface */
 };
 
+/* An interface of the key `track`. */
+struct tracked {
+	unsigned index; /* 0: absent */
+	enum link_state state;
+};
+
 struct vip {
 	struct resource *resource;
 	struct network_address address;
 	char text[ADDRESS_TEXT_BYTES];
 	enum vip_state state;
 	struct interface_state interface_state;
+	struct tracked tracked[CONFIG_TRACKED_MAX];
 	bool is_present;                     /* here, and seen on its interface */
 	bool is_waiting;                     /* and that was logged */
 	bool is_doubted;                     /* added, and ARP replies are not verified yet */
@@ -123,5 +130,8 @@ void vip_confirm_link(struct vip *vip);
 bool vip_has_own(const struct vip *vip);
 /* Whether the absent address must wait for one; logs that once. */
 bool vip_waits(struct vip *vip);
-/* Reports whether the interface is usable. */
+/* Updates the tracked interfaces from an event about a link, or from the kernel (NULL). Returns the
+ * name of one that has come back, or NULL. */
+const char *vip_update_tracked(struct vip *vip, const struct network_change *change);
+/* Reports whether the interface and those tracked are usable. */
 void vip_report_fitness(struct vip *vip);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tracks the interface under a virtual address, and decides whether it is usable. Never touches the
- * address.
+ * Follows the interface under a virtual address and those of its key `track`, and decides whether
+ * they are usable. Never touches the address.
  */
 #include <stdio.h>
 #include <string.h>
@@ -75,19 +75,18 @@ struct instant interface_state_deadline(const struct interface_state *state, str
 	return instant_before(now, state->grace) ? state->grace : state->waits_for;
 }
 
+static const char *const link_problems[] = {
+    [LINK_ABSENT] = "does not exist", [LINK_DOWN] = "is down or has no carrier", [LINK_UP] = NULL};
+
 bool interface_state_is_fit(const struct interface_state *state, bool is_owner, bool is_present,
                             struct instant now, char *why, size_t size)
 {
 	const struct network_link *link = &state->link;
 	bool has_grace = is_owner && instant_before(now, state->grace);
-	const char *problem = NULL;
-	if (link->state == LINK_ABSENT)
-		problem = "does not exist";
-	else if (link->is_part)
+	const char *problem = link_problems[link->state];
+	if (link->state != LINK_ABSENT && link->is_part)
 		problem = "is part of another interface, which receives its traffic";
-	else if (link->state == LINK_DOWN)
-		problem = "is down or has no carrier";
-	else if (!is_present && !has_grace && interface_state_waits(state, now))
+	else if (problem == NULL && !is_present && !has_grace && interface_state_waits(state, now))
 		problem = "has no address of its own yet";
 	(void)snprintf(why, size, "%s", problem == NULL ? "is up" : problem);
 	return problem == NULL;
@@ -95,14 +94,46 @@ bool interface_state_is_fit(const struct interface_state *state, bool is_owner, 
 
 /* --- queries of the kernel */
 
+const char *vip_update_tracked(struct vip *vip, const struct network_change *change)
+{
+	const struct config_interfaces *track = &vip->resource->config->track;
+	struct network *network = vip->resource->site->network;
+	const char *returned = NULL;
+	for (uint8_t i = 0; i < track->count; i++) {
+		struct tracked *known = &vip->tracked[i];
+		struct network_link link = {.index = 0};
+		if (change != NULL && known->index != 0 && known->index != change->index)
+			continue;
+		/* Use the state in the event, so that a brief loss of carrier is noticed. */
+		if (change != NULL && network_index(network, track->names[i]) == change->index)
+			link = change->link;
+		else
+			(void)network_link(network, track->names[i], &link);
+		if (link.state == LINK_UP &&
+		    (known->state != LINK_UP || known->index != link.index ||
+		     (change != NULL && change->is_failover)))
+			returned = track->names[i];
+		known->index = link.state == LINK_ABSENT ? 0 : link.index;
+		known->state = link.state;
+	}
+	return returned;
+}
+
 void vip_report_fitness(struct vip *vip)
 {
+	const struct config_interfaces *track = &vip->resource->config->track;
 	char problem[DETAIL_BYTES / 2], why[DETAIL_BYTES];
 	struct instant now = platform_now();
 	struct instant due = interface_state_deadline(&vip->interface_state, now);
 	bool is_fit = interface_state_is_fit(&vip->interface_state, vip->state == VIP_PRESENT,
 	                                     vip->is_present, now, problem, sizeof problem);
 	snprintf(why, sizeof why, "interface %s %s", vip->address.interface, problem);
+	for (uint8_t i = 0; is_fit && i < track->count; i++) {
+		is_fit = vip->tracked[i].state == LINK_UP;
+		if (!is_fit)
+			snprintf(why, sizeof why, "tracked interface %s %s", track->names[i],
+			         link_problems[vip->tracked[i].state]);
+	}
 	if (instant_before(due, INSTANT_NEVER))
 		timer_set(vip->waiter, instant_since(due, now));
 	resource_set_fit(vip->resource, is_fit, why);
