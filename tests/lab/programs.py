@@ -46,7 +46,8 @@ def _missing(packages):
 
 
 def _download(groups, directory):
-    _run("apt-get", "download", *sorted(set().union(*map(_missing, groups))), cwd=directory)
+    if missing := set().union(*map(_missing, groups)):
+        _run("apt-get", "download", *sorted(missing), cwd=directory)
 
 
 def unpack(name, groups):
