@@ -194,8 +194,7 @@ struct config_resource {
 	/* dns */
 	char record[CONFIG_HOST_BYTES]; /* lower case, without the final dot */
 	char target[CONFIG_HOST_BYTES]; /* a name or comma-separated addresses; "": the node's */
-	struct address server;
-	uint16_t server_port;
+	char server[CONFIG_HOST_BYTES]; /* comma-separated, for dns_servers_read */
 	struct span ttl;
 	char tsig_key[CONFIG_PATH_BYTES]; /* one of both signs, or none */
 	char keytab[CONFIG_PATH_BYTES];

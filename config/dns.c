@@ -16,12 +16,12 @@
 
 enum {
 	LABEL_MAX = 63, /* characters: RFC 1035 */
-	/* How a command is divided between record, target and key, and its fixed words. */
-	OWN_WORDS_BYTES = 128 + SPAN_TEXT_BYTES,
+	/* How a command is divided between record, target, server and key, and its fixed words. */
+	OWN_WORDS_BYTES = 64 + SPAN_TEXT_BYTES,
 	FREE_WORDS_BYTES = CONFIG_COMMAND_BYTES - OWN_WORDS_BYTES - ADDRESS_TEXT_BYTES,
 };
 
-/* An action is a query, an update and another query. */
+/* An action is a query, an update and another query, at each server if need be. */
 static const struct span ACT_TIME = {30 * 1000000000LL};
 
 static const char SMALL[] = "abcdefghijklmnopqrstuvwxyz";
@@ -152,20 +152,25 @@ static enum code add_target(const char *text, char target[CONFIG_HOST_BYTES], st
 	return CODE_OK;
 }
 
+/* Copies the first item of a list without its blanks. Returns the rest, or NULL after the last. */
+static const char *next_item(const char *text, char item[CONFIG_HOST_BYTES + 1])
+{
+	text += strspn(text, " \t");
+	const size_t length = strcspn(text, ",");
+	size_t used = length;
+	while (used > 0 && strchr(" \t", text[used - 1]) != NULL)
+		used--;
+	(void)snprintf(item, CONFIG_HOST_BYTES + 1, "%.*s", (int)used, text);
+	return text[length] == ',' ? text + length + 1 : NULL;
+}
+
 enum code dns_targets(const char *text, char target[CONFIG_HOST_BYTES], struct error *error)
 {
 	char item[CONFIG_HOST_BYTES + 1], found[CONFIG_HOST_BYTES] = "";
 	enum code code = CODE_OK;
-	for (bool more = true; more && code == CODE_OK;) {
-		text += strspn(text, " \t");
-		const size_t length = strcspn(text, ",");
-		size_t used = length;
-		while (used > 0 && strchr(" \t", text[used - 1]) != NULL)
-			used--;
-		(void)snprintf(item, sizeof item, "%.*s", (int)used, text);
+	while (text != NULL && code == CODE_OK) {
+		text = next_item(text, item);
 		code = add_target(item, found, error);
-		more = text[length] == ',';
-		text += length + 1;
 	}
 	if (code == CODE_OK)
 		memcpy(target, found, sizeof found);
@@ -198,27 +203,62 @@ enum code dns_server(const char *text, struct address *address, uint16_t *port, 
 	return code;
 }
 
-void dns_server_text(const struct address *address, uint16_t port, char out[DNS_SERVER_BYTES])
+void dns_server_text(const struct dns_server *server, char out[DNS_SERVER_BYTES])
 {
 	char text[ADDRESS_TEXT_BYTES];
-	const bool is_v6 = address->family == ADDRESS_IPV6;
-	address_format(address, text);
-	if (port == DNS_PORT)
+	const bool is_v6 = server->address.family == ADDRESS_IPV6;
+	address_format(&server->address, text);
+	if (server->port == DNS_PORT)
 		(void)snprintf(out, DNS_SERVER_BYTES, "%s", text);
 	else
 		(void)snprintf(out, DNS_SERVER_BYTES, "%s%s%s:%u", is_v6 ? "[" : "", text,
-		               is_v6 ? "]" : "", port);
+		               is_v6 ? "]" : "", server->port);
+}
+
+enum code dns_servers_read(const char *text, struct dns_servers *servers, struct error *error)
+{
+	char item[CONFIG_HOST_BYTES + 1], texts[DNS_SERVERS_MAX][DNS_SERVER_BYTES];
+	for (servers->count = 0; text != NULL; servers->count++) {
+		if (servers->count == DNS_SERVERS_MAX)
+			return error_set(error, CODE_TOO_LARGE, "there are more than %d servers",
+			                 DNS_SERVERS_MAX);
+		struct dns_server *server = &servers->at[servers->count];
+		text = next_item(text, item);
+		const enum code code = dns_server(item, &server->address, &server->port, error);
+		if (code != CODE_OK)
+			return code;
+		dns_server_text(server, texts[servers->count]);
+		for (unsigned i = 0; i < servers->count; i++)
+			if (strcmp(texts[i], texts[servers->count]) == 0)
+				return error_set(error, CODE_INVALID, "'%s' is listed twice",
+				                 texts[i]);
+	}
+	return CODE_OK;
+}
+
+enum code dns_servers(const char *text, char list[CONFIG_HOST_BYTES], struct error *error)
+{
+	static_assert(DNS_SERVERS_MAX * DNS_SERVER_BYTES <= CONFIG_HOST_BYTES, "they have room");
+	char item[DNS_SERVER_BYTES];
+	struct dns_servers servers;
+	const enum code code = dns_servers_read(text, &servers, error);
+	memset(list, 0, CONFIG_HOST_BYTES);
+	for (unsigned i = 0; code == CODE_OK && i < servers.count; i++) {
+		dns_server_text(&servers.at[i], item);
+		text_append_item(list, CONFIG_HOST_BYTES, ",", item);
+	}
+	return code;
 }
 
 /* The size of the words that come from the file. */
 static size_t bytes_of(const struct config_resource *resource)
 {
-	return strlen(resource->record) + strlen(resource->target) + strlen(resource->tsig_key) +
-	       strlen(resource->keytab);
+	return strlen(resource->record) + strlen(resource->target) + strlen(resource->server) +
+	       strlen(resource->tsig_key) + strlen(resource->keytab);
 }
 
-static_assert(sizeof "failoverd internal dns status --server --ttl --tsig-key" + DNS_SERVER_BYTES +
-                      SPAN_TEXT_BYTES + 3 <=
+static_assert(sizeof "failoverd internal dns status --server --ttl --tsig-key" + SPAN_TEXT_BYTES +
+                      4 <=
                   OWN_WORDS_BYTES,
               "the commands below fit");
 static_assert((int)FREE_WORDS_BYTES >= (int)CONFIG_HOST_BYTES, "and so does every name");
@@ -226,14 +266,13 @@ static_assert((int)FREE_WORDS_BYTES >= (int)CONFIG_HOST_BYTES, "and so does ever
 static void act_on(const struct config_resource *resource, const char *target, const char *act,
                    struct command *command)
 {
-	char server[DNS_SERVER_BYTES], ttl[SPAN_TEXT_BYTES];
-	dns_server_text(&resource->server, resource->server_port, server);
+	char ttl[SPAN_TEXT_BYTES];
 	span_text(resource->ttl, ttl);
 	command_begin_self(command, "dns", act);
 	command_add(command, resource->record);
 	command_add(command, target);
 	command_add(command, "--server");
-	command_add(command, server);
+	command_add(command, resource->server);
 	command_add(command, "--ttl");
 	command_add(command, ttl);
 	if (resource->tsig_key[0] != '\0') {
@@ -252,7 +291,7 @@ void dns_add_commands(struct config_resource *resource, const struct config_memb
 	const char *target = resource->target[0] != '\0' ? resource->target : own;
 	if (has_own)
 		address_format(&self->addresses[0], own);
-	if (resource->record[0] == '\0' || resource->server.family == 0 || *target == '\0' ||
+	if (resource->record[0] == '\0' || resource->server[0] == '\0' || *target == '\0' ||
 	    bytes_of(resource) > FREE_WORDS_BYTES)
 		return; /* refused, or not for this host */
 	act_on(resource, target, "start", &resource->start);
@@ -317,6 +356,17 @@ static bool moves_role(const struct subject *on, struct evidence *evidence)
 	return resource_of(on, on->a)->critical;
 }
 
+static bool misses_last_server(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = resource_of(on, on->a);
+	struct dns_servers servers;
+	if (dns_servers_read(resource->server, &servers, NULL) != CODE_OK || servers.count == 1)
+		return false;
+	const unsigned seconds = servers.count * DNS_SILENCE_S;
+	evidence_number(evidence, 'x', seconds);
+	return resource->start_timeout.ns < span_ms(1000 * (int64_t)seconds).ns;
+}
+
 const struct rule dns_rules[] = {
     {RULE_ERROR, records_are_the_same, .a = IN_RESOURCE, .b = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "record"}, {SECTION_RESOURCE, "type"}},
@@ -332,30 +382,17 @@ const struct rule dns_rules[] = {
               {SECTION_RESOURCE, "target"},
               {SECTION_RESOURCE, "tsig_key"},
               {SECTION_RESOURCE, "keytab"}},
-     .sentence = "{a}: record, target and key file have {x} characters together; at most {y} are "
-                 "allowed"},
+     .sentence = "{a}: record, target, server and key file have {x} characters together; at most "
+                 "{y} are allowed"},
     {RULE_ERROR, has_two_keys, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "keytab"}, {SECTION_RESOURCE, "tsig_key"}},
      .sentence = "{a}: an update is signed with tsig_key or with keytab, not with both"},
     {RULE_WARNING, moves_role, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "critical"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: with critical = yes a name server that does not answer can stop the role"},
+    {RULE_WARNING, misses_last_server, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "start_timeout"}, {SECTION_RESOURCE, "server"}},
+     .sentence = "{a}: if servers are silent, the last is not reached within start_timeout; allow "
+                 "at least {x}s"},
     {.sentence = NULL},
 };
-
-enum code take_server(const struct field *field, void *at, const char *text, struct error *error)
-{
-	struct config_resource *resource = at;
-	(void)field;
-	return dns_server(text, &resource->server, &resource->server_port, error);
-}
-
-bool format_server(const void *at, const struct config *config, struct text *out)
-{
-	const struct config_resource *resource = at;
-	char text[DNS_SERVER_BYTES];
-	(void)config;
-	dns_server_text(&resource->server, resource->server_port, text);
-	text_add(out, text);
-	return true;
-}

@@ -13,7 +13,19 @@
 enum {
 	DNS_TARGETS_MAX = 4,                        /* addresses of one name */
 	DNS_SERVER_BYTES = ADDRESS_TEXT_BYTES + 10, /* "[ADDRESS]:PORT" */
+	DNS_SERVERS_MAX = 4,
 	DNS_PORT = 53,
+	DNS_SILENCE_S = 2, /* that a server has for answering a query */
+};
+
+struct dns_server {
+	struct address address;
+	uint16_t port;
+};
+
+struct dns_servers {
+	unsigned count;
+	struct dns_server at[DNS_SERVERS_MAX];
 };
 
 /* Parses a full host name (RFC 1035) into its canonical form: lower case, without the final dot. */
@@ -25,12 +37,12 @@ enum code dns_targets(const char *text, char target[CONFIG_HOST_BYTES], struct e
 /* "10.0.0.53", "10.0.0.53:5353", "2001:db8::53", "[2001:db8::53]:5353" */
 enum code dns_server(const char *text, struct address *address, uint16_t *port,
                      struct error *error);
-void dns_server_text(const struct address *address, uint16_t port, char out[DNS_SERVER_BYTES]);
+void dns_server_text(const struct dns_server *server, char out[DNS_SERVER_BYTES]);
+/* Parses comma-separated servers. */
+enum code dns_servers_read(const char *text, struct dns_servers *servers, struct error *error);
+/* The same, into their canonical text. */
+enum code dns_servers(const char *text, char list[CONFIG_HOST_BYTES], struct error *error);
 
 void dns_add_commands(struct config_resource *resource, const struct config_member *self);
 
 extern const struct rule dns_rules[];
-
-/* For field.c; `at` is a struct config_resource. */
-enum code take_server(const struct field *field, void *at, const char *text, struct error *error);
-bool format_server(const void *at, const struct config *config, struct text *out);

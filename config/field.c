@@ -557,7 +557,7 @@ static const struct kind {
     [VALUE_HOST] = {"full host name", .parse = dns_host},
     [VALUE_SPN] = {"service principal name", .parse = dns_spn},
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
-    [VALUE_SERVER] = {"address, or address:port", take_server, format_server, .is_list = false},
+    [VALUE_SERVER] = {"list of 1 to 4 address or address:port", .parse = dns_servers},
     [VALUE_AGENT] = {"program name or absolute path", .parse = value_agent},
     [VALUE_OWNED_ROLE] = {"role name", take_match_role, format_match_role, .is_list = false},
     [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,

@@ -72,8 +72,9 @@ void check_by_helper(struct check *check, const char *row, const struct config_r
 /* --- names.c */
 
 void check_names(struct check *check);
-/* Whether this node may update the record of a resource of type dns. */
-void check_update_right(struct check *check, const struct config_resource *resource);
+/* Whether this node may update the record of a resource of type dns at this server. */
+void check_update_right(struct check *check, const struct config_resource *resource,
+                        const char *server);
 
 /* --- service.c */
 

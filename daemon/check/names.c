@@ -16,15 +16,19 @@
 #include "daemon/platform/service_manager.h"
 #include "daemon/resource/kinds/dns.h"
 
-void check_update_right(struct check *check, const struct config_resource *resource)
+void check_update_right(struct check *check, const struct config_resource *resource,
+                        const char *server)
 {
+	const struct command *start = &resource->start;
 	struct command command;
-	if (check->is_periodic || resource->keytab[0] == '\0')
+	if (check->is_periodic || start->word_count == 0)
 		return;
 	command_begin_self(&command, "dns", "try");
-	for (unsigned i = command.word_count; i < resource->start.word_count; i++)
-		command_add(&command, command_word(&resource->start, i));
-	check_by_helper(check, check_name(resource->name, "owner").text, resource, &command);
+	for (unsigned i = command.word_count; i < start->word_count; i++)
+		command_add(&command, strcmp(command_word(start, i - 1), "--server") == 0
+		                          ? server
+		                          : command_word(start, i));
+	check_by_helper(check, check_name(resource->name, "update").text, resource, &command);
 }
 
 /* --- the record */

@@ -319,20 +319,26 @@ static void check_key(struct check_subject *on, const char *key, const char *pat
 }
 
 static void check_server(struct check *check, const struct config_resource *config,
-                         const struct dns_name *name)
+                         const struct dns_name *name, const struct dns_server *server)
 {
-	char row[ROW_BYTES], is[DNS_TEXT_BYTES];
+	char row[ROW_BYTES], is[DNS_TEXT_BYTES], text[DNS_SERVER_BYTES];
 	struct dns_records found;
 	struct error error;
 	(void)snprintf(row, sizeof row, "%s server", config->name);
-	const enum code code = dns_ask(name, &found, &error);
+	dns_server_text(server, text);
+	if (name->tsig_key != NULL &&
+	    platform_may_use(NULL, name->tsig_key, USE_READ, &error) != CODE_OK) {
+		check_unknown(check, row, "not asked: tsig_key %s: %s", name->tsig_key, error.text);
+		return;
+	}
+	const enum code code = dns_ask(name, server, &found, &error);
 	if (code == CODE_OK) {
 		dns_records_text(&found, is);
-		check_ok(check, row, "%s points to %s", config->record, is);
-		if (dns_needs_programs(name))
-			check_update_right(check, config);
+		check_ok(check, row, "%s points to %s at %s", config->record, is, text);
+		if (dns_needs_programs(name, server))
+			check_update_right(check, config, text);
 		else if (found.count == 0 && check->config->setup.member_count > 1)
-			check_warning(check, check_name(config->name, "owner").text, "%s %s",
+			check_warning(check, check_name(config->name, "update").text, "%s %s",
 			              config->record, DNS_FIRST_OWNS);
 	} else if (code == CODE_INVALID) {
 		check_missing(check, row, "%s", error.text);
@@ -360,11 +366,9 @@ static bool check_programs(struct check_subject *on, const struct config_resourc
 
 static void check_dns(struct check *check, const struct config_resource *config)
 {
-	const struct dns_name name = {.record = config->record,
-	                              .server = config->server,
-	                              .port = config->server_port,
-	                              .tsig_key =
-	                                  config->tsig_key[0] == '\0' ? NULL : config->tsig_key};
+	struct dns_name name = {.record = config->record,
+	                        .tsig_key = config->tsig_key[0] == '\0' ? NULL : config->tsig_key};
+	bool needs_programs = false;
 	struct check_subject on = {.check = check, .resource = config->name};
 	struct user user;
 	struct error error;
@@ -374,8 +378,13 @@ static void check_dns(struct check *check, const struct config_resource *config)
 		return;
 	}
 	on.user = config->user[0] != '\0' ? &user : NULL;
-	if (!dns_needs_programs(&name) || check_programs(&on, config))
-		check_server(check, config, &name);
+	(void)dns_servers_read(config->server, &name.servers, NULL); /* the file was valid */
+	for (unsigned i = 0; i < name.servers.count; i++)
+		needs_programs |= dns_needs_programs(&name, &name.servers.at[i]);
+	if (needs_programs && !check_programs(&on, config))
+		return;
+	for (unsigned i = 0; i < name.servers.count; i++)
+		check_server(check, config, &name, &name.servers.at[i]);
 }
 
 /* --- all types */

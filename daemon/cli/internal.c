@@ -20,7 +20,7 @@
 #include "daemon/witness/helper.h"
 
 static const struct cli_option server_option = {
-    .name = "--server", .value = "ADDRESS", .help = "the name server, or ADDRESS:PORT; required"};
+    .name = "--server", .value = "LIST", .help = "name servers, as ADDRESS[:PORT],...; required"};
 static const struct cli_option ttl_option = {.name = "--ttl",
                                              .value = "TIME",
                                              .help = "how long others may cache the record",
@@ -92,8 +92,8 @@ static enum exit_code run_dns(const struct options *options)
 	if (code == CODE_OK && option_text(options, &server_option) == NULL)
 		code = error_set(&error, CODE_INVALID, "--server is missing");
 	if (code == CODE_OK)
-		code = dns_server(option_text(options, &server_option), &name.server, &name.port,
-		                  &error);
+		code =
+		    dns_servers_read(option_text(options, &server_option), &name.servers, &error);
 	for (size_t i = 0; code == CODE_OK && i < sizeof actions / sizeof *actions; i++)
 		if (strcmp(options->operands[0], actions[i].word) == 0)
 			return actions[i].action(&name) ? EXIT_DONE : EXIT_REFUSED;
@@ -219,8 +219,8 @@ const struct subcommand command_dns = {
     .details = "For resources of type dns. ACTION is start, which points NAME to TARGET; watch, "
 	       "which does so if it points elsewhere; status, which only queries; try, which "
 	       "sends an update that changes nothing; or stop, which "
-	       "does nothing.\nExit code 0: NAME points to TARGET; 1: it does not, or the server "
-	       "does not answer.",
+	       "does nothing.\nExit code 0: NAME points to TARGET; 1: it does not, or no server "
+	       "answers.",
 };
 
 const struct subcommand command_spn = {

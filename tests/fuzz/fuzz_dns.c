@@ -30,6 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	assert(strlen(shown) < sizeof shown);
 	dns_records_wanted("10.0.0.100", &wanted);
 	assert(!dns_records_equal(&answer.records, &wanted) || strcmp(shown, "A 10.0.0.100") == 0);
+	assert(memchr(answer.bad_key, '\0', sizeof answer.bad_key) != NULL);
 	dns_update_explain(text, why);
 	assert(memchr(why, '\0', sizeof why) != NULL && why[0] != '\0');
 	return 0;

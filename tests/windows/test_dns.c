@@ -37,6 +37,8 @@ static DNS_STATUS WINAPI query(PCSTR record, WORD type, DWORD options, IP4_ARRAY
 {
 	static DNS_RECORDA glue = {.wType = DNS_TYPE_A, .Flags.S.Section = DnsSectionAddtional};
 	(void)reserved;
+	if (servers->AddrArray[0] == htonl(0x0a000034)) /* 10.0.0.52 is off */
+		return ERROR_TIMEOUT;
 	expect_place(record, servers);
 	ck_assert(options & DNS_QUERY_BYPASS_CACHE);
 	if (server.query_status != NO_ERROR)
@@ -113,10 +115,9 @@ static void setup(void)
 {
 	memset(&server, 0, sizeof server);
 	name = (struct dns_name){.record = "db.example.org",
-	                         .port = DNS_PORT,
 	                         .ttl = span_ms(1000 * TTL_S),
 	                         .keytab = "/etc/of-a-node-with-linux"};
-	ck_assert(address_read("10.0.0.53", &name.server));
+	ck_assert_int_eq(dns_servers_read("10.0.0.53", &name.servers, NULL), CODE_OK);
 }
 
 static void teardown(void)
@@ -169,24 +170,34 @@ START_TEST(a_wrong_server_is_told_from_a_silent_one)
 	struct dns_records found;
 	struct error error;
 	server.query_status = DNS_ERROR_RCODE_NAME_ERROR;
-	ck_assert_int_eq(dns_ask(&name, &found, &error), CODE_OK);
+	ck_assert_int_eq(dns_ask(&name, name.servers.at, &found, &error), CODE_OK);
 	ck_assert_uint_eq(found.count, 0);
 	server.query_status = ERROR_TIMEOUT;
-	ck_assert_int_eq(dns_ask(&name, &found, &error), CODE_SYSTEM);
+	ck_assert_int_eq(dns_ask(&name, name.servers.at, &found, &error), CODE_SYSTEM);
 	server.query_status = DNS_ERROR_RCODE_REFUSED;
-	ck_assert_int_eq(dns_ask(&name, &found, &error), CODE_INVALID);
+	ck_assert_int_eq(dns_ask(&name, name.servers.at, &found, &error), CODE_INVALID);
 	ck_assert_ptr_nonnull(strstr(error.text, "name server 10.0.0.53"));
+}
+END_TEST
+
+START_TEST(a_silent_server_is_passed_over)
+{
+	ck_assert_int_eq(dns_servers_read("10.0.0.52, 10.0.0.53", &name.servers, NULL), CODE_OK);
+	ck_assert(start("10.0.0.11") && dns_watch(&name) && dns_status(&name));
+	ck_assert_int_eq(server.updates, 1);
 }
 END_TEST
 
 START_TEST(what_windows_cannot_do_is_left_to_nsupdate)
 {
-	struct dns_name keyed = name, other_port = name, ipv6 = name;
+	struct dns_name keyed = name;
+	struct dns_servers others;
 	keyed.tsig_key = "C:/dns.key";
-	other_port.port = 5353;
-	ck_assert(address_read("2001:db8::53", &ipv6.server));
-	ck_assert(!dns_needs_programs(&name) && dns_needs_programs(&keyed));
-	ck_assert(dns_needs_programs(&other_port) && dns_needs_programs(&ipv6));
+	ck_assert_int_eq(dns_servers_read("10.0.0.53:5353, 2001:db8::53", &others, NULL), CODE_OK);
+	ck_assert(!dns_needs_programs(&name, name.servers.at));
+	ck_assert(dns_needs_programs(&keyed, name.servers.at));
+	ck_assert(dns_needs_programs(&name, &others.at[0]));
+	ck_assert(dns_needs_programs(&name, &others.at[1]));
 }
 END_TEST
 
@@ -197,6 +208,7 @@ int main(void)
 	    an_address_is_replaced_in_one_update_and_watched_without_any,
 	    success_is_what_the_server_answers_afterwards,
 	    a_wrong_server_is_told_from_a_silent_one,
+	    a_silent_server_is_passed_over,
 	    what_windows_cannot_do_is_left_to_nsupdate,
 	};
 	const struct suite suite = {.name = "dns", .setup = setup, .teardown = teardown};

@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/dns.h"
+#include "config/text.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/dns_records.h"
@@ -50,7 +51,7 @@ static enum code run_tool(const char *const *words, const char *input,
 	                               uv_strerror(result));
 }
 
-enum { QUESTIONS = 2, PORT_BYTES = 8 };
+enum { PORT_BYTES = 8 };
 
 static bool print_result(bool result, const char *text)
 {
@@ -58,66 +59,96 @@ static bool print_result(bool result, const char *text)
 	return result;
 }
 
-bool dns_needs_programs(const struct dns_name *name)
+bool dns_needs_programs(const struct dns_name *name, const struct dns_server *server)
 {
-	return name->tsig_key != NULL || name->server.family != ADDRESS_IPV4 ||
-	       name->port != DNS_PORT || !dns_client_exists();
+	return name->tsig_key != NULL || server->address.family != ADDRESS_IPV4 ||
+	       server->port != DNS_PORT || !dns_client_exists();
 }
 
-/* An alias is the answer to both questions. */
-static enum code run_dig(const struct dns_name *name, struct dns_records *found,
-                         struct error *error)
-{
-	char at[ADDRESS_TEXT_BYTES + 1] = "@", port[PORT_BYTES], record[CONFIG_HOST_BYTES + 1];
-	const char *const words[] = {
-	    "dig",    "-r",        at,        "-p",   port, "+time=1", "+tries=2", "+norecurse",
-	    "+noall", "+comments", "+answer", record, "A",  record,    "AAAA",     NULL};
-	char server[DNS_SERVER_BYTES];
-	char output[TOOL_OUTPUT_BYTES];
-	struct dns_answer answer;
-	address_format(&name->server, at + 1);
-	dns_server_text(&name->server, name->port, server);
-	(void)snprintf(port, sizeof port, "%u", name->port);
-	(void)snprintf(record, sizeof record, "%s.", name->record);
-	const enum code code = run_tool(words, "", output, error);
-	if (code != CODE_OK)
-		return code;
-	dns_answer_read(output, name->record, &answer);
-	if (answer.refusal[0] != '\0')
-		return error_set(
-		    error, CODE_INVALID,
-		    "name server %s answers %s: it must be a server for the zone of %s", server,
-		    answer.refusal, name->record);
-	if (answer.answers < QUESTIONS)
-		return error_set(error, CODE_SYSTEM, "name server %s does not answer%s%s", server,
-		                 answer.silence[0] == '\0' ? "" : ": ", answer.silence);
-	if (!answer.is_authoritative)
-		return error_set(error, CODE_INVALID,
-		                 "name server %s is not authoritative for %s: set `server` to the "
-		                 "primary of its zone",
-		                 server, name->record);
-	*found = answer.records;
-	return CODE_OK;
-}
-
-enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct error *error)
-{
-	const struct dns_place place = {name->record, name->server};
-	char server[DNS_SERVER_BYTES];
-	if (dns_needs_programs(name))
-		return run_dig(name, found, error);
-	if (dns_client_ask(&place, found, error) == CODE_OK)
-		return CODE_OK;
-	dns_server_text(&name->server, name->port, server);
-	return error_wrap(error, "name server %s", server);
-}
-
-/* Without the file, nsupdate would send the update unsigned. */
+/* Without the file, dig and nsupdate would go on unsigned. */
 static enum code find_key(const char *what, const char *path, struct error *error)
 {
 	if (path == NULL || platform_may_use(NULL, path, USE_READ, error) == CODE_OK)
 		return CODE_OK;
 	return error_wrap(error, "%s %s", what, path);
+}
+
+static enum code judge_answer(const struct dns_name *name, const char *server,
+                              const struct dns_answer *answer, unsigned questions,
+                              struct error *error)
+{
+	char why[DNS_WHY_BYTES];
+	if (answer->bad_key[0] != '\0') {
+		dns_update_explain(answer->bad_key, why);
+		return error_set(error, CODE_INVALID, "name server %s: %s", server, why);
+	}
+	if (answer->refusal[0] != '\0')
+		return error_set(
+		    error, CODE_INVALID,
+		    "name server %s answers %s: it must be a server for the zone of %s, "
+		    "and allow the query",
+		    server, answer->refusal, name->record);
+	if (answer->answers < questions)
+		return error_set(error, CODE_SYSTEM, "name server %s does not answer%s%s", server,
+		                 answer->silence[0] == '\0' ? "" : ": ", answer->silence);
+	if (!answer->is_authoritative)
+		return error_set(error, CODE_INVALID,
+		                 "name server %s is not authoritative for %s: set `server` to the "
+		                 "primary of its zone",
+		                 server, name->record);
+	return CODE_OK;
+}
+
+/* Appends what dig prints. The key may select the view of the zone that the update went to. */
+static enum code run_dig(const struct dns_name *name, const struct dns_server *server,
+                         const char *type, char outputs[TOOL_OUTPUT_BYTES], struct error *error)
+{
+	static_assert(DNS_SILENCE_S == 2, "two tries of a second");
+	char at[ADDRESS_TEXT_BYTES + 1] = "@", port[PORT_BYTES], record[CONFIG_HOST_BYTES + 1];
+	const char *const key = name->tsig_key, *const sign = key != NULL ? "-k" : NULL;
+	const char *const words[] = {"dig",     "-r",          at,           "-p",     port,
+	                             "+time=1", "+tries=2",    "+norecurse", "+noall", "+comments",
+	                             "+answer", "+additional", record,       type,     sign,
+	                             key,       NULL};
+	char output[TOOL_OUTPUT_BYTES];
+	address_format(&server->address, at + 1);
+	(void)snprintf(port, sizeof port, "%u", server->port);
+	(void)snprintf(record, sizeof record, "%s.", name->record);
+	enum code code = find_key("tsig_key", key, error);
+	if (code == CODE_OK)
+		code = run_tool(words, "", output, error);
+	if (code != CODE_OK)
+		return code;
+	if (key != NULL && strstr(output, "Couldn't read key") != NULL)
+		return error_set(error, CODE_INVALID,
+		                 "tsig_key %s is not a key as tsig-keygen prints it", key);
+	text_append(outputs, TOOL_OUTPUT_BYTES, "%s\n", output);
+	return CODE_OK;
+}
+
+enum code dns_ask(const struct dns_name *name, const struct dns_server *server,
+                  struct dns_records *found, struct error *error)
+{
+	/* One at a time, to wait only once for a silent server. An alias is the answer to both. */
+	static const char *const types[] = {"A", "AAAA"};
+	const struct dns_place place = {name->record, server->address};
+	char text[DNS_SERVER_BYTES], outputs[TOOL_OUTPUT_BYTES] = "";
+	struct dns_answer answer;
+	dns_server_text(server, text);
+	if (!dns_needs_programs(name, server))
+		return dns_client_ask(&place, found, error) == CODE_OK
+		           ? CODE_OK
+		           : error_wrap(error, "name server %s", text);
+	for (unsigned i = 0; i < sizeof types / sizeof *types; i++) {
+		enum code code = run_dig(name, server, types[i], outputs, error);
+		dns_answer_read(outputs, name->record, &answer);
+		if (code == CODE_OK)
+			code = judge_answer(name, text, &answer, i + 1, error);
+		if (code != CODE_OK)
+			return code;
+	}
+	*found = answer.records;
+	return CODE_OK;
 }
 
 struct reply {
@@ -128,8 +159,8 @@ struct reply {
 static enum code run_nsupdate(const struct dns_name *name, const char *text, struct reply *reply,
                               struct error *error)
 {
-	/* No retries: one could arrive when the role has another owner. */
-	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", NULL, NULL, NULL};
+	/* No retries: one could arrive when the role has another owner. -t is for TCP. */
+	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", "-t", "5", NULL, NULL, NULL};
 	*reply = (struct reply){0};
 	enum code code = find_key("tsig_key", name->tsig_key, error);
 	if (code == CODE_OK)
@@ -137,69 +168,113 @@ static enum code run_nsupdate(const struct dns_name *name, const char *text, str
 	if (code != CODE_OK)
 		return code;
 	if (name->tsig_key != NULL) {
-		words[5] = "-k";
-		words[6] = name->tsig_key;
+		words[7] = "-k";
+		words[8] = name->tsig_key;
 	} else if (name->keytab != NULL) {
-		words[5] = "-g";
+		words[7] = "-g";
 		code = keytab_use(name->keytab, reply->account, error);
 	}
 	return code == CODE_OK ? run_tool(words, text, reply->output, error) : code;
 }
 
-/* Only a later query shows whether the update took effect; `why` explains it if not. */
-static enum code update(const struct dns_name *name, const struct dns_records *wanted,
-                        const struct dns_records *before, char why[DNS_WHY_BYTES],
+/* What happened at one server. */
+struct attempt {
+	struct dns_records before, after;
+	bool is_accepted;        /* the update, which does not mean that it took effect */
+	char why[DNS_WHY_BYTES]; /* if it did not */
+};
+
+static enum code update(const struct dns_name *name, const struct dns_server *server,
+                        const struct dns_records *wanted, struct attempt *attempt,
                         struct error *error)
 {
-	const struct dns_place place = {name->record, name->server};
+	const struct dns_place place = {name->record, server->address};
 	struct error failure;
-	if (dns_needs_programs(name)) {
+	if (dns_needs_programs(name, server)) {
 		char text[DNS_UPDATE_BYTES];
 		struct reply reply;
-		dns_update_write(name->record, wanted, name->ttl, &name->server, name->port, text);
+		dns_update_write(name->record, wanted, name->ttl, &server->address, server->port,
+		                 text);
 		const enum code code = run_nsupdate(name, text, &reply, error);
-		dns_update_explain(reply.output, why);
+		attempt->is_accepted = reply.output[0] == '\0';
+		dns_update_explain(reply.output, attempt->why);
 		return code;
 	}
-	if (dns_client_replace(&place, before, wanted, name->ttl, &failure) == CODE_OK)
-		dns_update_explain("", why);
+	attempt->is_accepted =
+	    dns_client_replace(&place, &attempt->before, wanted, name->ttl, &failure) == CODE_OK;
+	if (attempt->is_accepted)
+		dns_update_explain("", attempt->why);
 	else
-		(void)snprintf(why, DNS_WHY_BYTES, "%.*s", DNS_WHY_BYTES - 1, failure.text);
+		(void)snprintf(attempt->why, DNS_WHY_BYTES, "%.*s", DNS_WHY_BYTES - 1,
+		               failure.text);
 	return CODE_OK;
 }
 
-static enum code replace(const struct dns_name *name, const struct dns_records *wanted,
-                         const struct dns_records *before, struct error *error)
+enum updating { NEVER, IF_WRONG, ALWAYS };
+
+enum record_state {
+	WRONG,
+	RIGHT,
+	CORRECTED,
+	/* Right, but the server took no update: it may be a secondary that lags. */
+	DOUBTFUL,
+};
+
+/* Describes the result in `said`. */
+static enum record_state visit(const struct dns_name *name, const struct dns_server *server,
+                               enum updating updating, struct error *said)
 {
-	char why[DNS_WHY_BYTES], was[DNS_TEXT_BYTES], is[DNS_TEXT_BYTES], server[DNS_SERVER_BYTES];
-	struct dns_records after;
-	enum code code = update(name, wanted, before, why, error);
-	if (code == CODE_OK)
-		code = dns_ask(name, &after, error);
-	if (code != CODE_OK)
-		return code;
-	dns_server_text(&name->server, name->port, server);
-	dns_records_text(before, was);
-	dns_records_text(&after, is);
-	if (!dns_records_equal(&after, wanted))
-		return error_set(error, CODE_DENIED, "name server %s: %s; %s points to %s", server,
-		                 why, name->record, is);
-	if (!dns_records_equal(before, wanted))
-		return error_set(error, CODE_OK, "%s points to %s; previously to %s", name->record,
-		                 is, was);
-	return error_set(error, CODE_OK, "%s points to %s", name->record, is);
+	char was[DNS_TEXT_BYTES], is[DNS_TEXT_BYTES], text[DNS_SERVER_BYTES];
+	struct dns_records wanted;
+	struct attempt attempt;
+	dns_records_wanted(name->target, &wanted);
+	dns_server_text(server, text);
+	if (dns_ask(name, server, &attempt.before, said) != CODE_OK)
+		return WRONG;
+	const bool was_right = dns_records_equal(&attempt.before, &wanted);
+	dns_records_text(&attempt.before, was);
+	(void)error_set(said, CODE_OK, "%s points to %s at %s", name->record, was, text);
+	if (updating == NEVER || (updating == IF_WRONG && was_right))
+		return was_right ? RIGHT : WRONG;
+	if (update(name, server, &wanted, &attempt, said) != CODE_OK ||
+	    dns_ask(name, server, &attempt.after, said) != CODE_OK)
+		return WRONG;
+	dns_records_text(&attempt.after, is);
+	if (!dns_records_equal(&attempt.after, &wanted)) {
+		(void)error_set(said, CODE_DENIED, "name server %s: %s; %s points to %s", text,
+		                attempt.why, name->record, is);
+		return WRONG;
+	}
+	if (was_right)
+		return attempt.is_accepted ? RIGHT : DOUBTFUL;
+	(void)error_set(said, CODE_OK, "%s points to %s; previously to %s at %s", name->record, is,
+	                was, text);
+	return CORRECTED;
+}
+
+/* Prints what each server said, unless a watch has found all as it should be. */
+static bool visit_all(const struct dns_name *name, enum updating updating)
+{
+	char line[DNS_SERVERS_MAX * ERROR_TEXT_BYTES] = "";
+	bool is_right = false;
+	for (unsigned i = 0; i < name->servers.count; i++) {
+		struct error said;
+		const enum record_state state = visit(name, &name->servers.at[i], updating, &said);
+		if (state == RIGHT && updating == IF_WRONG)
+			return true;
+		if (strstr(line, said.text) == NULL) /* a missing key is missing for all */
+			text_append_item(line, sizeof line, "; ", said.text);
+		is_right |= state != WRONG;
+		if (state == RIGHT || state == CORRECTED)
+			break;
+	}
+	return print_result(is_right, line);
 }
 
 /* Updates even a correct name, as its TTL may differ. */
 bool dns_start(const struct dns_name *name)
 {
-	struct dns_records wanted, found;
-	struct error error;
-	dns_records_wanted(name->target, &wanted);
-	enum code code = dns_ask(name, &found, &error);
-	if (code == CODE_OK)
-		code = replace(name, &wanted, &found, &error);
-	return print_result(code == CODE_OK, error.text);
+	return visit_all(name, ALWAYS);
 }
 
 bool dns_stop(const struct dns_name *name)
@@ -210,28 +285,12 @@ bool dns_stop(const struct dns_name *name)
 
 bool dns_status(const struct dns_name *name)
 {
-	struct dns_records wanted, found;
-	struct error error;
-	char text[DNS_TEXT_BYTES];
-	dns_records_wanted(name->target, &wanted);
-	if (dns_ask(name, &found, &error) != CODE_OK)
-		return print_result(false, error.text);
-	dns_records_text(&found, text);
-	(void)error_set(&error, CODE_OK, "%s points to %s", name->record, text);
-	return print_result(dns_records_equal(&found, &wanted), error.text);
+	return visit_all(name, NEVER);
 }
 
 bool dns_watch(const struct dns_name *name)
 {
-	struct dns_records wanted, found;
-	struct error error;
-	dns_records_wanted(name->target, &wanted);
-	enum code code = dns_ask(name, &found, &error);
-	if (code == CODE_OK && dns_records_equal(&found, &wanted))
-		return true;
-	if (code == CODE_OK)
-		code = replace(name, &wanted, &found, &error);
-	return print_result(code == CODE_OK, error.text);
+	return visit_all(name, IF_WRONG);
 }
 
 static bool is_computer(const char *account)
@@ -242,15 +301,18 @@ static bool is_computer(const char *account)
 /* Deletes an address that no name has, so it is harmless while another node owns the role. */
 bool dns_try(const struct dns_name *name)
 {
-	char text[DNS_UPDATE_BYTES], server[ADDRESS_TEXT_BYTES], why[DNS_WHY_BYTES];
+	const struct dns_server *first = &name->servers.at[0];
+	char text[DNS_UPDATE_BYTES], address[ADDRESS_TEXT_BYTES], why[DNS_WHY_BYTES];
+	char server[DNS_SERVER_BYTES];
 	struct dns_records found;
 	struct reply reply;
 	struct error error;
-	address_format(&name->server, server);
+	address_format(&first->address, address);
+	dns_server_text(first, server);
 	(void)snprintf(text, sizeof text,
-	               "server %s %u\nupdate delete %s. A 0.0.0.0\nsend\nanswer\n", server,
-	               name->port, name->record);
-	if (dns_ask(name, &found, &error) != CODE_OK ||
+	               "server %s %u\nupdate delete %s. A 0.0.0.0\nsend\nanswer\n", address,
+	               first->port, name->record);
+	if (dns_ask(name, first, &found, &error) != CODE_OK ||
 	    run_nsupdate(name, text, &reply, &error) != CODE_OK)
 		return print_result(false, error.text);
 	const char *who = reply.account[0] != '\0' ? reply.account : "this host";
@@ -259,14 +321,14 @@ bool dns_try(const struct dns_name *name)
 		if (answer != NULL)
 			*answer = '\0';
 		dns_update_explain(reply.output, why);
-		(void)printf("%s cannot update %s: %s\n", who, name->record, why);
+		(void)printf("%s cannot update %s at %s: %s\n", who, name->record, server, why);
 		return false;
 	}
 	if (found.count == 0 && is_computer(reply.account)) {
 		(void)printf("%s %s\n", name->record, DNS_FIRST_OWNS);
 		return false;
 	}
-	(void)printf("the server accepts a trial update of %s from %s\n", name->record, who);
+	(void)printf("%s accepts a trial update of %s from %s\n", server, name->record, who);
 	return true;
 }
 

@@ -47,6 +47,9 @@ static void read_comment(const char *line, struct dns_answer *answer)
 			memcpy(answer->refusal, status, sizeof status);
 	} else if (find_value(line, ";; flags:", ";", flags)) {
 		answer->is_authoritative &= strstr(flags, " aa") != NULL;
+	} else if (strstr(line, "Couldn't verify signature") != NULL) {
+		(void)snprintf(answer->bad_key, sizeof answer->bad_key,
+		               "its answer is not signed with the key");
 	} else {
 		read_silence(line, answer);
 	}
@@ -79,6 +82,16 @@ static void add_found(struct dns_records *records, const char *type, const char 
 	add(records, type, text);
 }
 
+/* What follows the algorithm in a record of type TSIG: "1798539384 300 0 4711 BADSIG 0" */
+static void read_signature(const char *rest, struct dns_answer *answer)
+{
+	static const char *const errors[] = {" BADKEY ", " BADSIG ", " BADTIME "};
+	for (size_t i = 0; i < sizeof errors / sizeof *errors; i++)
+		if (strstr(rest, errors[i]) != NULL)
+			(void)snprintf(answer->bad_key, sizeof answer->bad_key, "NOTAUTH(%.*s)",
+			               (int)strlen(errors[i]) - 2, errors[i] + 1);
+}
+
 /* "db.example.org. 30 IN A 10.0.0.100" */
 static void read_record(char *line, const char *name, struct dns_answer *answer)
 {
@@ -92,7 +105,9 @@ static void read_record(char *line, const char *name, struct dns_answer *answer)
 		if (*line != '\0')
 			*line++ = '\0';
 	}
-	if (dns_host(fields[0], owner, NULL) == CODE_OK && strcmp(owner, name) == 0)
+	if (strcmp(fields[3], "TSIG") == 0)
+		read_signature(line, answer);
+	else if (dns_host(fields[0], owner, NULL) == CODE_OK && strcmp(owner, name) == 0)
 		add_found(&answer->records, fields[3], fields[4]);
 }
 
@@ -208,9 +223,10 @@ void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
 	const size_t skipped = length < sizeof copy ? 0 : length - sizeof copy + 1;
 	length -= length > 1 && last[length - 1] == '.';
 	(void)snprintf(copy, sizeof copy, "%.*s", (int)(length - skipped), last + skipped);
-	const char *line = length > 0 ? copy
-	                              : "it accepts the update and ignores it: does the "
-	                                "name have records of other types?";
+	const char *line = length > 0
+	                       ? copy
+	                       : "it accepts the update but does not show it: is it a secondary, "
+	                         "or does the name have records of other types?";
 	for (size_t i = 0; i < sizeof heads / sizeof *heads; i++) {
 		const char *at = strstr(line, heads[i]);
 		if (at != NULL && at[strlen(heads[i])] != '\0')

@@ -19,12 +19,13 @@ struct dns_answer {
 	unsigned answers;               /* that came, to how many questions ever */
 	bool is_authoritative;          /* all of them */
 	char refusal[DNS_REASON_BYTES]; /* "REFUSED", "SERVFAIL"; "": none */
+	char bad_key[DNS_REASON_BYTES]; /* "NOTAUTH(BADSIG)", as nsupdate says it; "": none */
 	char silence[DNS_REASON_BYTES]; /* why no answer came: "timed out"; "": unknown */
 	struct dns_records records;
 };
 
-/* `text` is what dig prints with +noall +comments +answer; it ends with a zero. Records of other
- * names and of other types are left out. */
+/* `text` is what dig prints with +noall +comments +answer +additional; it ends with a zero. Records
+ * of other names and of other types are left out. */
 void dns_answer_read(const char *text, const char *name, struct dns_answer *answer);
 /* `target` as in struct config_resource. */
 void dns_records_wanted(const char *target, struct dns_records *records);

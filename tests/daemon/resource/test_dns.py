@@ -44,6 +44,12 @@ controls {{ }};
 zone "example.org" {{ type primary; file "{path}/zone"; allow-update {{ key failover; }}; }};
 """)
 
+    def edit(self, old, new):
+        config = self.path / "named.conf"
+        assert old in config.read_text()
+        config.write_text(config.read_text().replace(old, new))
+        return self
+
     @property
     def address(self):
         return f"127.0.0.1:{self.port}"
@@ -64,8 +70,9 @@ zone "example.org" {{ type primary; file "{path}/zone"; allow-update {{ key fail
 
     def dig(self, name, kind):
         done = subprocess.run(
-            ["dig", "-r", "@127.0.0.1", "-p", str(self.port), "+time=1", "+tries=1", "+noall",
-             "+answer", name, kind], capture_output=True, text=True, check=False)
+            ["dig", "-r", "-k", self.key, "@127.0.0.1", "-p", str(self.port), "+time=1",
+             "+tries=1", "+noall", "+answer", name, kind],
+            capture_output=True, text=True, check=False)
         lines = [line.split() for line in done.stdout.splitlines() if line[:1] not in ("", ";")]
         return sorted((line[3], line[4]) for line in lines if line[0] == name + ".")
 
@@ -85,12 +92,39 @@ def make_server(tmp_path):
     server.end()
 
 
-def add_name(cluster, server, key=True):
+@pytest.fixture(name="other")
+def make_other(tmp_path):
+    server = NameServer(tmp_path / "other")
+    yield server
+    server.end()
+
+
+@pytest.fixture(name="silent")
+def make_silent():
+    """The address of a server whose host is off."""
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as silent:
+        silent.bind(("127.0.0.1", 0))
+        yield f"127.0.0.1:{silent.getsockname()[1]}"
+
+
+def follow(secondary, primary, forwards):
+    """Starts a secondary that copies the zone once, and then lags."""
+    primary.edit("recursion no;", "recursion no; notify no; allow-transfer { any; };").start()
+    secondary.edit("type primary;",
+                   f"type secondary; primaries {{ 127.0.0.1 port {primary.port}; }};")
+    secondary.edit("allow-update { key failover; };",
+                   f"allow-update-forwarding {{ {'any' if forwards else 'none'}; }};")
+    (secondary.path / "zone").unlink()
+    secondary.start()
+
+
+def add_name(cluster, server, key=True, servers=None):
     """Before the program, which must not wait for it."""
     text = cluster.config.read_text().replace("resources = app", "resources = name, app")
     signed = f"tsig_key = {server.key}\n" if key else ""
     cluster.config.write_text(text + f"[resource name]\ntype = dns\nrecord = {NAME}\n{signed}"
-                              f"server = {server.address}\nstatus_interval = 200ms\n{USER}")
+                              f"server = {servers or server.address}\n"
+                              f"status_interval = 200ms\n{USER}")
 
 
 def resource(member, name):
@@ -156,12 +190,31 @@ def test_a_server_that_refuses_moves_nothing(cluster, server):
     assert server.leads_to() == [("CNAME", "old.example.org.")]
 
 
+def test_the_name_stays_up_and_moves_when_the_first_server_is_lost(cluster, server, other):
+    server.start()
+    other.start()
+    add_name(cluster, server, servers=f"{server.address}, {other.address}")
+    owner, standby = owner_of(cluster.start())
+    until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
+    assert server.leads_to() == [("A", owner.address)]
+    assert other.leads_to() == [("CNAME", "old.example.org.")]
+    server.end()
+    until(lambda: f"{server.address} does not answer" in owner.log, "the log tells of the first")
+    assert other.leads_to() == [("A", owner.address)]
+    assert resource(owner, "name")["restarts"] == 0
+    assert owner.ask("move", "web", standby.name, "--wait").returncode == DONE
+    until(lambda: resource(standby, "name")["state"] == "up", "the name is up")
+    assert other.leads_to() == [("A", standby.address)]
+    assert resource(standby, "name")["restarts"] == 0
+
+
 # --- the acts by themselves
 
 
-def act(server, word, target, *options, name=NAME):
+def act(server, word, target, *options, name=NAME, servers=()):
     options = options or ("--tsig-key", server.key)
-    words = [BINARY, "internal", "dns", word, name, target, "--server", server.address, *options]
+    words = [BINARY, "internal", "dns", word, name, target,
+             "--server", ",".join(servers) or server.address, *options]
     return subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
 
 
@@ -195,6 +248,77 @@ def test_a_wrong_key_is_told(server, tmp_path, change, says):
     assert done.returncode == REFUSED and says in done.stdout
     done = act(server, "start", "10.0.0.100", "--tsig-key", tmp_path / "missing")
     assert done.returncode == REFUSED and "missing: No such file" in done.stdout
+
+
+def hide_behind_key(server):
+    server.edit("recursion no;", "recursion no; allow-query { key failover; };")
+
+
+def put_into_views(server):
+    """Whoever lacks the key sees another zone, in which the name never changes."""
+    (server.path / "public").write_text(ZONE)
+    server.edit('zone "example.org"', 'view inner { match-clients { key failover; };\n'
+                'zone "example.org"')
+    server.edit("allow-update { key failover; }; };", "allow-update { key failover; }; }; };\n"
+                'view public { zone "example.org" { type primary; file "public"; }; };')
+
+
+@pytest.mark.parametrize("arrange", [hide_behind_key, put_into_views])
+def test_queries_are_signed_like_the_update(server, tmp_path, arrange):
+    arrange(server)
+    server.start()
+    for word in "start", "status", "watch":
+        done = act(server, word, "10.0.0.100")
+        assert done.returncode == DONE, done.stdout
+    assert done.stdout == "", "nothing had to be put right"
+    assert server.leads_to() == [("A", "10.0.0.100")]
+    result = check(tmp_path, server, f"tsig_key = {server.key}\n")
+    assert f"name server: {NAME} points to A 10.0.0.100" in result.out, result.text
+
+
+def test_a_file_that_is_no_key_is_told(server):
+    server.start()
+    done = act(server, "start", "10.0.0.100", "--tsig-key", server.path / "zone")
+    assert done.returncode == REFUSED and "is not a key" in done.stdout, done.stdout
+
+
+def test_servers_are_tried_until_one_has_the_name(server, other, silent):
+    server.start()
+    other.edit("allow-update { key failover; }", "allow-update { none; }").start()
+    servers = [silent, f"127.0.0.1:{free_port()}", other.address, server.address]
+    for word in "start", "status", "watch":
+        done = act(server, word, "10.0.0.100", servers=servers)
+        assert done.returncode == DONE, done.stdout
+    assert server.leads_to() == [("A", "10.0.0.100")]
+    server.end()
+    done = act(server, "start", "10.0.0.100", servers=servers)
+    assert done.returncode == REFUSED
+    for address, says in zip(servers, (" does not answer: timed out", " does not answer: conn",
+                                       ": REFUSED", " does not answer: conn")):
+        assert f"name server {address}{says}" in done.stdout
+
+
+@pytest.mark.parametrize("forwards", [False, True])
+@pytest.mark.parametrize("order", [1, -1], ids=["secondary first", "primary first"])
+def test_a_secondary_that_lags_fails_nothing(server, other, forwards, order):
+    follow(other, server, forwards)
+    servers = [other.address, server.address][::order]
+    for word in "start", "status", "watch":
+        done = act(server, word, "10.0.0.100", servers=servers)
+        assert done.returncode == DONE, done.stdout
+    assert done.stdout == "", "nothing to log at each interval"
+    assert server.leads_to() == [("A", "10.0.0.100")]
+    assert other.leads_to() == [("CNAME", "old.example.org.")]
+
+
+@pytest.mark.parametrize("forwards", [False, True])
+def test_a_start_is_not_content_with_the_old_answer_of_a_secondary(server, other, forwards):
+    """The role returns to a node before the secondary has learnt that it was away."""
+    follow(other, server, forwards)
+    server.update(f"update delete {NAME}", f"update add {NAME} 30 A 10.0.0.12")
+    done = act(server, "start", "old.example.org", servers=[other.address, server.address])
+    assert done.returncode == DONE, done.stdout
+    assert server.leads_to() == [("CNAME", "old.example.org.")]
 
 
 @contextlib.contextmanager
@@ -268,7 +392,8 @@ def test_an_update_is_signed_with_kerberos(server, tmp_path, monkeypatch):
             done = act(server, word, "10.0.0.101", "--keytab", joined)
             assert done.returncode == DONE and server.leads_to() == [("A", address)], done.stdout
         done = act(server, "try", "10.0.0.101", "--keytab", joined, name="old.example.org")
-        assert done.returncode == REFUSED and "update old.example.org: REFUSED" in done.stdout
+        assert done.returncode == REFUSED and \
+            f"update old.example.org at {server.address}: REFUSED" in done.stdout
 
 
 def test_a_name_with_records_of_other_types_cannot_be_an_alias(server):
@@ -300,13 +425,13 @@ def test_words_that_mean_nothing_are_refused(server):
 # --- failoverd check
 
 
-def check(tmp_path, server, more=""):
+def check(tmp_path, server, more="", servers=()):
     path = tmp_path / "host"
     path.mkdir()
     host = Host(path)
     host.write(host.good().replace("resources = app", "resources = app, name") +
-               f"[resource name]\ntype = dns\nrecord = {NAME}\nserver = {server.address}\n"
-               f"{USER}{more}")
+               f"[resource name]\ntype = dns\nrecord = {NAME}\n"
+               f"server = {', '.join(servers) or server.address}\n{USER}{more}")
     return host.check()
 
 
@@ -322,7 +447,19 @@ def test_check_tells_what_is_missing(tmp_path, server):
     result = check(tmp_path, server, "tsig_key = /nowhere/key\n")
     assert result.code == REFUSED
     assert "MISSING  name tsig_key: /nowhere/key: No such file" in result.out, result.text
-    assert f"name server: name server {server.address} does not answer" in result.out
+    assert "name server: not asked: tsig_key /nowhere/key" in result.out
+
+
+def test_check_covers_each_server(tmp_path, server, other, silent):
+    follow(other, server, forwards=False)
+    result = check(tmp_path, server, f"tsig_key = {server.key}\n",
+                   servers=[silent, other.address, server.address])
+    assert result.code == DONE, result.text
+    assert f"name server: name server {silent} does not answer" in result.out
+    for address in other.address, server.address:
+        assert f"points to CNAME old.example.org at {address}" in result.out
+    assert f"cannot update {NAME} at {other.address}: REFUSED" in result.out, result.text
+    assert f"{server.address} accepts a trial update" in result.out
 
 
 @pytest.mark.parametrize("spn", ["a.example.org", "HTTP/a", "/a.example.org", "HTTP/",

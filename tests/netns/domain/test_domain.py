@@ -103,14 +103,14 @@ def test_a_name_belongs_to_the_joined_host_that_made_it(domain):
     first = shell(domain.cluster.members["alpha"].host, "klist -k").splitlines()[3]
     assert "/" in first, "Kerberos alone would take a principal that cannot log in"
     role = named("first", JOINED)
-    assert "warning: first.example.org does not" in domain.check("beta", role)["first-dns owner"]
+    assert "warning: first.example.org does not" in domain.check("beta", role)["first-dns update"]
     code, text = domain.update("alpha", "first", JOINED)
     assert code == 0, text
     code, text = domain.update("beta", "first", JOINED)
     assert code == 1 and "SERVFAIL" in text and "belongs to another account" in text
-    assert domain.check("alpha", role)["first-dns owner"].startswith("ok: ")
+    assert domain.check("alpha", role)["first-dns update"].startswith("ok: ")
     assert re.match(r"warning: BETA\$ cannot .*another account",
-                    domain.check("beta", role)["first-dns owner"])
+                    domain.check("beta", role)["first-dns update"])
     assert domain.address("first") == "10.77.0.11"
 
 
@@ -149,7 +149,7 @@ def test_names_follow_the_owner_with_either_recipe(domain):
                          f"the names point to {node}", 60)
     for node in cluster.nodes:
         rows = domain.check(node, *roles)
-        assert [rows[f"{role.name}-dns owner"][:3] for role in roles] == ["ok:"] * 2, rows
+        assert [rows[f"{role.name}-dns update"][:3] for role in roles] == ["ok:"] * 2, rows
     assert (domain.address("app"), domain.address("web")) == ("10.0.0.100", ""), "as before"
     cluster.boot()
     wait_names("alpha")
