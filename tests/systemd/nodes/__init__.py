@@ -4,10 +4,11 @@
 Built on the machines of tests/lab: its switch, its client, its watcher.
 """
 
+from lab.manual import Manual
+
 from .base import make_base, make_product, why_impossible
 from .beacons import BEACON, PATIENCE, Beacons
 from .cluster import PROGRAM, UNIT, UnitCluster
-from .examples import Manual
 from .fresh import FreshCluster, make_fresh
 from .services import ADDRESSES, EquippedCluster, make_services
 

@@ -3,7 +3,7 @@
 
 import re
 
-from lab import paths
+from . import paths
 
 
 class Manual:
