@@ -161,6 +161,7 @@ struct config_resource {
 	uint16_t vlan;                  /* of the interface; 0: none */
 	bool mac_is_virtual;            /* the address has its own MAC address */
 	uint8_t station[STATION_BYTES]; /* that MAC address, the same on all nodes; zeros: none */
+	bool tickle;                    /* the next owner tickles its connections */
 
 	/* A process has its command in `start`. A script sets all three; other types fill them in,
 	 * see resource_type.h. */

@@ -270,6 +270,8 @@ static const struct row rows[] = {
     {"mac", IN_RESOURCE, VALUE_SWITCH, false, offsetof(struct config, resources[0].mac_is_virtual),
      RESOURCE, .defaults = {"interface"}, .words = mac_words,
      .help = "the MAC address by which neighbours know the address"},
+    {"tickle", IN_RESOURCE, VALUE_BOOL, false, offsetof(struct config, resources[0].tickle),
+     RESOURCE, .defaults = {"no"}, .help = "whether a new owner tells the clients of a lost one"},
 
     {"command", IN_RESOURCE, VALUE_COMMAND, false, offsetof(struct config, resources[0].start),
      RESOURCE, .otherwise = "none", .help = "the program to run, which stays in the foreground"},

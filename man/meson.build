@@ -7,6 +7,7 @@ manuals = files(
   'failoverd-guide-scale-out.7',
   'failoverd-guide-secret-server.7',
   'failoverd-guide-ssis.7',
+  'failoverd-network.7',
   'failoverd-notify.7',
   'failoverd-protocol.7',
   'failoverd-rollout.7',

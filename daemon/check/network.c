@@ -11,6 +11,7 @@
 #include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
+#include "daemon/platform/connections.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
@@ -233,6 +234,10 @@ static void check_arp(struct check *check, struct network *network,
 	if (network_can_announce(network, &address, &error) != CODE_OK)
 		check_warning(check, resource->name,
 		              "neighbours may miss a move of its address: %s", error.text);
+	if (connections_can_reset(address.address.family, &error) != CODE_OK)
+		check_warning(
+		    check, resource->name, "waiting clients do not notice a planned move%s: %s",
+		    resource->tickle ? " at once" : " without `tickle = yes`", error.text);
 	if (network_answers(network, &address, why) == CODE_OK)
 		return;
 	check_warning(

@@ -374,7 +374,7 @@ static enum query_subject find_document(const char *word)
 {
 	unsigned i = QUERY_SUBJECTS - 1;
 
-	while (i > 0 && strcmp(documents[i].word, word) != 0)
+	while (i > 0 && (documents[i].word == NULL || strcmp(documents[i].word, word) != 0))
 		i--;
 	return (enum query_subject)i;
 }

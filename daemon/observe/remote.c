@@ -10,7 +10,6 @@
 #include "daemon/observe/remote.h"
 
 #include <assert.h>
-#include <cjson/cJSON.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,6 +23,7 @@
 enum {
 	/* However often it is asked for, a document is made at most once in this time. */
 	AGAIN_MS = 1000,
+	AGAIN_CONNECTIONS_MS = 50, /* that one is only copied */
 	/* A new edition would make a member start over that asked for a piece this recently, */
 	CONTINUES_MS = 500,
 	/* but no member keeps the others from a new edition for longer than this. */
@@ -167,9 +167,9 @@ static void ask(struct remote *remote, struct fetch *fetch)
 {
 	struct query *question = &fetch->asked;
 
-	*question = (struct query){.document = fetch->document,
-	                           .edition = fetch->edition,
-	                           .wanted = fetch->edition == 0 ? UINT16_MAX : 0};
+	*question = (struct query){.document = fetch->document, .edition = fetch->edition};
+	if (fetch->edition == 0)
+		question->wanted = fetch->known == 0 ? UINT16_MAX : 1;
 	while (fetch->edition != 0 && fetch->has[question->first])
 		question->first++;
 	for (unsigned i = 0; fetch->edition != 0 && i < REPLY_PIECES_MAX; i++)
@@ -217,8 +217,10 @@ static void end(struct remote *remote, struct fetch *fetch, const char *why)
 {
 	const struct fetch_result result = {
 	    .member = fetch->member,
+	    .document = (enum query_subject)fetch->document,
 	    .text = why == NULL ? fetch->bytes : NULL,
 	    .length = fetch->length,
+	    .edition = fetch->edition,
 	    .why = why,
 	    .round_trip = fetch->round_trip,
 	    .ahead_us = fetch->ahead_us,
@@ -247,8 +249,10 @@ static bool begin_edition(struct fetch *fetch, const struct reply_piece *piece)
 	fetch->missing = pieces_of(piece->length);
 	memset(fetch->has, 0, sizeof fetch->has);
 	/* What was asked for belongs to the edition before: this one comes from its start. */
-	fetch->asked.first = 0;
-	fetch->asked.wanted = UINT16_MAX;
+	if (fetch->asked.edition != 0) {
+		fetch->asked.first = 0;
+		fetch->asked.wanted = UINT16_MAX;
+	}
 	return true;
 }
 
@@ -297,8 +301,9 @@ static void take_piece(struct remote *remote, uint8_t member, const struct reply
 	fetch->moved_at = now;
 	fetch->patience =
 	    span_plus(span_ms(PAUSE_MS), span_times(fetch->round_trip, PATIENT_TRIPS));
-	if (piece->length == 0) {
-		end(remote, fetch, "it has no such document");
+	if (piece->length == 0 || piece->edition == fetch->known) {
+		end(remote, fetch,
+		    piece->length == 0 ? "it has no such document" : "it is unchanged");
 		return;
 	}
 	/* What is left of an earlier edition may be overtaken by the next one. */
@@ -364,6 +369,13 @@ static void tick(void *context)
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum query_subject document, struct span limit, struct error *error)
 {
+	return remote_poll(remote, asker, member, document, 0, limit, error);
+}
+
+enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
+                      enum query_subject document, uint64_t known, struct span limit,
+                      struct error *error)
+{
 	const enum code code = check_peer(remote, member, error);
 	struct fetch *fetch = remote->fetches;
 
@@ -377,6 +389,7 @@ enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
 	fetch->asker = asker;
 	fetch->member = member;
 	fetch->document = (uint8_t)document;
+	fetch->known = known;
 	fetch->until = instant_plus(platform_now(), limit);
 	fetch->patience = span_ms(PATIENCE_MS);
 	begin_next(remote, member);
@@ -393,13 +406,14 @@ void remote_forget(struct remote *remote, const void *asker)
 
 /* --- the server side */
 
-static bool is_too_old(const struct document *document, struct instant now)
+static bool is_too_old(const struct document *document, uint8_t number, struct instant now)
 {
+	const int64_t again_ms = number == QUERY_CONNECTIONS ? AGAIN_CONNECTIONS_MS : AGAIN_MS;
 	const struct span age = instant_since(now, document->made_at);
 
 	if (age.ns >= span_ms(OLDEST_MS).ns)
 		return true;
-	return age.ns >= span_ms(AGAIN_MS).ns &&
+	return age.ns >= span_ms(again_ms).ns &&
 	       instant_since(now, document->continued_at).ns >= span_ms(CONTINUES_MS).ns;
 }
 
@@ -407,20 +421,22 @@ static bool is_too_old(const struct document *document, struct instant now)
 static bool make(struct remote *remote, uint8_t number, struct instant now)
 {
 	struct document *document = &remote->answers.documents[number];
-	bool is_later = false;
-	char *text = remote->settings.hooks.make(remote->settings.hooks.context,
-	                                         (enum query_subject)number, &is_later);
-	size_t length;
+	const struct remote_hooks *hooks = &remote->settings.hooks;
+	const uint8_t self = remote->settings.config->setup.self;
+	struct buffer made = {0};
 
-	if (is_later)
+	if (!hooks->make(hooks->context, (enum query_subject)number, &made))
 		return false;
-	cJSON_free(document->bytes);
-	document->bytes = text;
-	length = document->bytes == NULL ? 0 : strlen(document->bytes);
-	if (length > REPLY_BYTES_MAX)
-		length = 0;
-	document->length = (uint32_t)length;
-	document->edition = ++remote->answers.editions;
+	if (made.has_failed || made.length > REPLY_BYTES_MAX)
+		buffer_clear(&made);
+	/* With the incarnation, so that no later process uses the same number. */
+	if (made.length != document->length ||
+	    (made.length > 0 && memcmp(made.text, document->bytes, made.length) != 0))
+		document->edition = ((uint64_t)peer_of(remote, self).incarnation << 32) +
+		                    ++remote->answers.editions;
+	free(document->bytes);
+	document->bytes = made.text;
+	document->length = (uint32_t)made.length;
 	document->made_at = now;
 	document->continued_at = INSTANT_PAST;
 	/* Facts from before the check lack its findings. */
@@ -441,7 +457,7 @@ static const struct document *find_document(struct remote *remote, uint8_t numbe
 	document = &remote->answers.documents[number];
 	if (edition != 0 && edition == document->edition)
 		document->continued_at = now;
-	else if (is_too_old(document, now))
+	else if (is_too_old(document, number, now))
 		*is_later = !make(remote, number, now);
 	return document->length == 0 || *is_later ? NULL : document;
 }
@@ -449,7 +465,7 @@ static const struct document *find_document(struct remote *remote, uint8_t numbe
 static void free_documents(struct remote *remote)
 {
 	for (unsigned i = 0; i < QUERY_SUBJECTS; i++) {
-		cJSON_free(remote->answers.documents[i].bytes);
+		free(remote->answers.documents[i].bytes);
 		remote->answers.documents[i] = (struct document){.made_at = INSTANT_PAST};
 	}
 }
@@ -468,7 +484,7 @@ static struct answers_waiting *find_next(struct answers *answers)
 	return NULL;
 }
 
-/* The member knows another edition, or none: it gets this one from the start. */
+/* The member knows another edition: it gets this one from the start. */
 static void restart_edition(struct answers_waiting *waiting, uint64_t edition)
 {
 	waiting->question.edition = edition;
@@ -506,6 +522,8 @@ static void send_one(struct remote *remote, struct answers_waiting *waiting, str
 			send_piece(remote, &waiting->way, &piece);
 		return;
 	}
+	if (question->edition == 0)
+		question->edition = document->edition;
 	if (question->edition != document->edition)
 		restart_edition(waiting, document->edition);
 	while ((waiting->wanted & 1U << bit) == 0)

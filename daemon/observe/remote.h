@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/base/buffer.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
@@ -23,9 +24,9 @@ struct timer;
 
 /* Kept while other members fetch it piece by piece. */
 struct document {
-	char *bytes;      /* owned, freed by cJSON_free; may be NULL */
+	char *bytes;      /* owned; may be NULL */
 	uint32_t length;  /* 0: there is none */
-	uint64_t edition; /* 0: not made yet */
+	uint64_t edition; /* changes with the bytes; 0: not made yet */
 	struct instant made_at, continued_at;
 };
 
@@ -63,8 +64,10 @@ enum {
 /* The outcome of one query to one member. */
 struct fetch_result {
 	uint8_t member;
+	enum query_subject document;
 	const char *text; /* with a NUL, borrowed for the call; NULL: see `why` */
 	size_t length;
+	uint64_t edition;
 	const char *why;
 	struct span round_trip; /* the shortest; 0: not measured */
 	int64_t ahead_us;       /* how far its clock is ahead, to within half of that */
@@ -75,6 +78,7 @@ struct fetch {
 	uint8_t member, document;
 	bool is_asking; /* false: another document of the same member comes first */
 	struct instant until;
+	uint64_t known; /* see remote_poll */
 
 	char *bytes; /* owned */
 	uint32_t length;
@@ -111,9 +115,9 @@ struct remote_hooks {
 	struct remote_peer (*peer)(void *context, uint8_t member);
 	void (*send)(void *context, uint8_t member, uint8_t path, const uint8_t *datagram,
 	             size_t length);
-	/* The text of a document, which cJSON_free frees; NULL: this member has none, or with
-	 * *is_later not yet. */
-	char *(*make)(void *context, enum query_subject document, bool *is_later);
+	/* Appends a document to the empty `out`; nothing if this member has none. False: not
+	 * yet. */
+	bool (*make)(void *context, enum query_subject document, struct buffer *out);
 	/* Called once for each fetch that was begun and not forgotten. */
 	void (*done)(void *context, void *asker, const struct fetch_result *result);
 };
@@ -145,6 +149,11 @@ void remote_receive(struct remote *remote, const struct message *message);
  * *error says why the member cannot be asked. */
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum query_subject document, struct span limit, struct error *error);
+/* The same for a document that the asker has in the edition `known`, or 0. If that is still the
+ * newest, the fetch fails after one piece. */
+enum code remote_poll(struct remote *remote, void *asker, uint8_t member,
+                      enum query_subject document, uint64_t known, struct span limit,
+                      struct error *error);
 /* `asker` is gone, and gets no more results. */
 void remote_forget(struct remote *remote, const void *asker);
 

@@ -23,6 +23,7 @@ resource_sources = files(
   'kinds/vip.c',
   'kinds/vip_announce.c',
   'kinds/vip_interface.c',
+  'kinds/vip_teardown.c',
   'leftover.c',
   'resource.c',
   'run_record.c',

@@ -479,6 +479,7 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 	daemon->roles[role].failure[0] = '\0';
 	daemon->roles[role].is_adopting = false;
 	unfencer_started(daemon->unfencer, role);
+	tickler_started(daemon->tickler, role);
 	resources_step(daemon, EVENT_STARTED, role, epoch);
 	refresh_maintenance(daemon, role);
 }

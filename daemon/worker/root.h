@@ -33,6 +33,7 @@
  *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
  *   │  ├─ remote               questions to other members, and answers to theirs
+ *   │  ├─ tickler              the connections of addresses, for their next owner
  *   │  └─ control              the socket for commands; dispatcher answers what comes in
  *
  * wiring.c has the order of opening and closing. Only the loop's thread touches any of it; the
@@ -68,6 +69,7 @@
 #include "daemon/standby/address_use.h"
 #include "daemon/standby/standby.h"
 #include "daemon/standby/strays.h"
+#include "daemon/standby/tickle.h"
 #include "daemon/state/host_role.h"
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
@@ -144,6 +146,7 @@ struct daemon {
 	struct standby *standby;
 	struct address_use *address_use; /* owned; NULL: no role of this node has an address */
 	struct remote remote;
+	struct tickler *tickler;           /* owned; NULL: no address of this node has `tickle` */
 	struct journal_tail *journal_tail; /* owned */
 	struct control *control;           /* owned */
 	struct control *readers;           /* owned; NULL: this host has no group for them */

@@ -8,6 +8,7 @@
 #include "daemon/check/facts.h"
 #include "daemon/control/handlers.h"
 #include "daemon/io/file.h"
+#include "daemon/observe/journal/events.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
@@ -372,7 +373,15 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 	net_send_one(daemon->net, member, path, datagram, length);
 }
 
-static char *make_document(void *context, enum query_subject document, bool *is_later)
+/* Frees `text`, which cJSON has allocated. */
+static void add_text(struct buffer *out, char *text)
+{
+	if (text != NULL)
+		buffer_add_bytes(out, text, strlen(text));
+	cJSON_free(text);
+}
+
+static bool make_document(void *context, enum query_subject document, struct buffer *out)
 {
 	struct daemon *daemon = context;
 	const struct status_sources sources = status_sources(context);
@@ -391,25 +400,67 @@ static char *make_document(void *context, enum query_subject document, bool *is_
 		break;
 	case QUERY_JOURNAL:
 		text = journal_tail_take(daemon->journal_tail, daemon->journal);
-		*is_later = text == NULL;
-		return text;
+		if (text == NULL)
+			return false;
+		add_text(out, text);
+		return true;
 	case QUERY_CHECKED:
-		*is_later = !self_check_refresh(&daemon->self_check);
-		if (*is_later)
-			return NULL;
+		if (!self_check_refresh(&daemon->self_check))
+			return false;
 		json = cJSON_CreateObject();
 		break;
+	case QUERY_CONNECTIONS:
+		tickler_document(daemon->tickler, out);
+		return true;
 	}
-	text = cJSON_PrintUnformatted(json);
+	add_text(out, cJSON_PrintUnformatted(json));
 	cJSON_Delete(json);
-	return text;
+	return true;
 }
 
 static void answered(void *context, void *asker, const struct fetch_result *result)
 {
 	const struct daemon *daemon = context;
 
-	ask_done(&daemon->config, asker, result);
+	if (result->document == QUERY_CONNECTIONS)
+		tickler_receive(asker, result->member, result->text, result->length,
+		                result->edition);
+	else
+		ask_done(&daemon->config, asker, result);
+}
+
+static uint64_t roles_up(void *context, uint8_t member)
+{
+	const struct daemon *daemon = context;
+	uint64_t roles = 0;
+
+	if (member != daemon->config.setup.self)
+		return journal_roles_up(&daemon->member, member);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		if (daemon->member.roles[r].phase == PHASE_UP &&
+		    member_may_act(&daemon->member, r, platform_now()))
+			roles |= UINT64_C(1) << r;
+	return roles;
+}
+
+static bool fetch_connections(void *context, uint8_t member, uint64_t known)
+{
+	struct daemon *daemon = context;
+
+	return remote_poll(&daemon->remote, daemon->tickler, member, QUERY_CONNECTIONS, known,
+	                   span_ms(TICKLE_FETCH_MS), &(struct error){0}) == CODE_OK;
+}
+
+static enum code open_tickler(struct daemon *daemon, struct error *error)
+{
+	const struct tickler_settings settings = {
+	    .config = &daemon->config,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .hooks = {.context = daemon, .roles_up = roles_up, .fetch = fetch_connections},
+	};
+
+	return tickler_open(&daemon->tickler, &settings, error);
 }
 
 static void witness_answered(void *context, uint64_t id, enum witness_answer answer,
@@ -484,23 +535,15 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 		enum wiring_phase phase;
 		enum code (*open)(struct daemon *daemon, struct error *error);
 	} parts[] = {
-	    {BEFORE_MEMBER, open_shutdown},
-	    {BEFORE_MEMBER, events_open},
-	    {BEFORE_MEMBER, open_guard_link},
-	    {BEFORE_RUNNER, open_recorder},
-	    {BEFORE_RUNNER, open_journal},
-	    {BEFORE_RUNNER, events_open_self_fencing},
-	    {BEFORE_RUNNER, events_open_strays},
-	    {BEFORE_RUNNER, events_open_net},
-	    {BEFORE_RUNNER, events_open_fencer},
-	    {BEFORE_RUNNER, open_unfencer},
-	    {AFTER_RUNNER, open_news},
-	    {AFTER_RUNNER, open_notifier},
-	    {AFTER_RUNNER, open_self_check},
-	    {AFTER_RUNNER, open_address_use},
-	    {AFTER_RUNNER, open_rehearsals},
-	    {AFTER_RUNNER, open_remote},
-	    {AFTER_RUNNER, open_control},
+	    {BEFORE_MEMBER, open_shutdown},      {BEFORE_MEMBER, events_open},
+	    {BEFORE_MEMBER, open_guard_link},    {BEFORE_RUNNER, open_recorder},
+	    {BEFORE_RUNNER, open_journal},       {BEFORE_RUNNER, events_open_self_fencing},
+	    {BEFORE_RUNNER, events_open_strays}, {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, events_open_fencer}, {BEFORE_RUNNER, open_unfencer},
+	    {AFTER_RUNNER, open_news},           {AFTER_RUNNER, open_notifier},
+	    {AFTER_RUNNER, open_self_check},     {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, open_rehearsals},     {AFTER_RUNNER, open_remote},
+	    {AFTER_RUNNER, open_tickler},        {AFTER_RUNNER, open_control},
 	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
 	};
 	enum code code = CODE_OK;
@@ -524,6 +567,8 @@ void wiring_close(struct daemon *daemon)
 		control_close(daemon->readers, one_closed, NULL);
 	dispatcher_close(&daemon->dispatcher);
 	remote_close(&daemon->remote);
+	tickler_close(daemon->tickler);
+	daemon->tickler = NULL;
 	passive_witness_close(daemon->witness);
 	daemon->witness = NULL;
 	journal_tail_close(daemon->journal_tail);

@@ -32,13 +32,14 @@ enum {
 };
 
 enum query_subject {
-	QUERY_STATUS = 1,  /* what the control socket answers to `status` */
-	QUERY_FACTS = 2,   /* what `check --all` compares */
-	QUERY_CONFIG = 3,  /* the lines of the configuration that is in use, without secrets */
-	QUERY_JOURNAL = 4, /* the last lines of the journal */
-	QUERY_CHECKED = 5, /* empty; sent once the facts include a recent `check` */
+	QUERY_STATUS = 1,      /* what the control socket answers to `status` */
+	QUERY_FACTS = 2,       /* what `check --all` compares */
+	QUERY_CONFIG = 3,      /* the lines of the configuration that is in use, without secrets */
+	QUERY_JOURNAL = 4,     /* the last lines of the journal */
+	QUERY_CHECKED = 5,     /* empty; sent once the facts include a recent `check` */
+	QUERY_CONNECTIONS = 6, /* the TCP connections of its addresses with `tickle` */
 };
-enum { QUERY_SUBJECTS = QUERY_CHECKED + 1 };
+enum { QUERY_SUBJECTS = QUERY_CONNECTIONS + 1 };
 
 struct query {
 	struct stamp stamp; /* of the sender, against replays */

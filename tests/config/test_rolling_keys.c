@@ -166,6 +166,7 @@ static const struct edit {
     {SECTION_RESOURCE, "track", "[resource ip]", "[resource ip]\ntrack = eth1", DEFINITION},
     {SECTION_RESOURCE, "vlan", "[resource ip]", "[resource ip]\nvlan = 7", DEFINITION},
     {SECTION_RESOURCE, "mac", "[resource ip]", "[resource ip]\nmac = virtual", DEFINITION},
+    {SECTION_RESOURCE, "tickle", "[resource ip]", "[resource ip]\ntickle = yes", DEFINITION},
     {SECTION_RESOURCE, "command", "/opt/app", "/opt/new", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "start", "/opt/start", "/opt/new", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "stop", "/opt/stop", "/opt/new", DEFINITION},

@@ -25,6 +25,7 @@ if get_option('fuzzers')
       '../../daemon/fence/redaction.c',
       '../../daemon/enforce/ledger.c',
       '../../daemon/http/tag.c',
+      '../../daemon/base/buffer.c',
       '../../daemon/base/json.c',
       '../../daemon/base/utc.c',
       '../../daemon/observe/journal/cause.c',
@@ -54,6 +55,7 @@ if get_option('fuzzers')
       '../../daemon/resource/run_record.c',
       '../../daemon/io/run_file.c',
       '../../daemon/base/keyvalue.c',
+      '../../daemon/standby/connection_list.c',
       '../../daemon/state/state_file.c',
       '../../daemon/witness/cell.c',
       '../../daemon/witness/etcd_answer.c',
@@ -64,7 +66,7 @@ if get_option('fuzzers')
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
-  foreach name : ['admission',  'config', 'control', 'dns', 'door', 'import', 'join',
+  foreach name : ['admission',  'config', 'connections', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

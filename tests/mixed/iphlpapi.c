@@ -221,6 +221,25 @@ DWORD WINAPI our_DeleteUnicastIpAddressEntry(const MIB_UNICASTIPADDRESS_ROW *row
 	return change(row, DELETE_ADDRESS, 0);
 }
 
+/* By SOCK_DESTROY of sock_diag(7). */
+DWORD WINAPI our_SetTcpEntry(MIB_TCPROW *row)
+{
+	enum { SOCK_DIAG = 4, DESTROY = 21 };
+	uint32_t message[18] = {sizeof message, DESTROY | (REQUEST | ACK) << 16};
+	if (row->dwState != MIB_TCP_STATE_DELETE_TCB)
+		return ERROR_INVALID_PARAMETER;
+	message[4] = INET | IPPROTO_TCP << 8;
+	message[6] = row->dwLocalPort | row->dwRemotePort << 16;
+	message[7] = row->dwLocalAddr;
+	message[11] = row->dwRemoteAddr;
+	message[16] = message[17] = UINT32_MAX; /* no cookie */
+	const int64_t by = call(SYS_SOCKET, NETLINK, DATAGRAM, SOCK_DIAG, NULL, 0);
+	call(SYS_WRITE, by, (int64_t)message, sizeof message, NULL, 0);
+	call(SYS_READ, by, (int64_t)message, sizeof message, NULL, 0);
+	call(SYS_CLOSE, by, 0, 0, NULL, 0);
+	return message[4] == 0 ? NO_ERROR : ERROR_MR_MID_NOT_FOUND;
+}
+
 /* Broadcasts the ARP request, and waits for no answer. That its sender is `source` is what the
  * daemon hopes of Windows. */
 DWORD WINAPI our_ResolveIpNetEntry2(MIB_IPNET_ROW2 *row, const SOCKADDR_INET *source)

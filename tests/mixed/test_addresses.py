@@ -8,6 +8,7 @@ import pytest
 
 from conftest import OPEN_CLUSTERS
 from lab import Cluster, Lab, Role, boottime
+from lab.clients import hold, serve
 from nodes import PATIENCE
 from windows import ACTOR, PROGRAM, WindowsDaemon, WindowsNodes
 
@@ -21,7 +22,8 @@ class AddressCluster(WindowsNodes, Cluster):
     with_windows = ("alpha",)
 
     def __init__(self, lab):
-        super().__init__(lab, timing="lan", roles=[Role("web", f"{VIP}/24, {VIP6}/64")],
+        super().__init__(lab, timing="lan", roles=[
+                             Role("web", f"{VIP}/24, {VIP6}/64", vip_keys={"tickle": "yes"})],
                          settings={"lease": f"{LEASE_S}s", "release": f"{RELEASE_S}s"})
         self.alpha, self.windows = self.members["alpha"], self._machines["alpha"]
         self.alpha.host.ip(f"route add default via {GATEWAY}")
@@ -135,6 +137,31 @@ class TestWithLifetimes:
         cluster.until(lambda: {GATEWAY, "10.77.0.12", "10.77.0.13"} <= {
             address for what, address, _ in cluster.windows.calls()[known:] if what == "resolve"},
             "they are asked")
+
+    def test_a_move_resets_clients_over_ipv4_and_tickles_the_others(self, cluster):
+        cluster.probe("web")
+        server = serve(cluster.alpha.host, 7001, VIP), serve(cluster.alpha.host, 7001, VIP6)
+        clients, since = [hold(cluster.client, at, port=7001) for at in (VIP, VIP6)], boottime()
+        cluster.pass_time(2)    # for the standby to learn of them
+        assert "Windows cannot reset TCP connections over IPv6" in cluster.check()
+        cluster.bring("beta")
+        cluster.said(f"reset 1 connection of {VIP}", since)
+        for client in clients:
+            client.wait_event("told", PATIENCE)
+        for program in server:
+            program.stop()
+
+    def test_it_tickles_the_clients_of_a_lost_owner(self, cluster):
+        cluster.bring("beta").probe("web")
+        serve(cluster.members["beta"].host)
+        clients = [hold(cluster.client, address) for address in (VIP, VIP6)]
+        cluster.pass_time(2)
+        cluster.power_off("beta")
+        try:
+            for client in clients:
+                client.wait_event("told", PATIENCE)
+        finally:
+            cluster.power_on("beta")
 
     @pytest.mark.parametrize("how", ["reload", "kill_worker", "kill_guard"])
     def test_one_process_is_replaced_without_a_gap(self, cluster, how):

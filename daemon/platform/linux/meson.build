@@ -8,6 +8,7 @@ platform_sources = files(
   'child.c',
   'clock.c',
   'confine.c',
+  'connections.c',
   'discard.c',
   'dns_client.c',
   'fallback.c',

@@ -37,6 +37,8 @@ static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
 	    {"GetIpNetTable2", offsetof(struct ip_api, get_neighbours)},
 	    {"ResolveIpNetEntry2", offsetof(struct ip_api, resolve)},
 	    {"GetBestRoute2", offsetof(struct ip_api, get_route)},
+	    {"GetExtendedTcpTable", offsetof(struct ip_api, get_connections)},
+	    {"SetTcpEntry", offsetof(struct ip_api, set_connection)},
 	    {"NotifyIpInterfaceChange", offsetof(struct ip_api, notify_links)},
 	    {"NotifyUnicastIpAddressChange", offsetof(struct ip_api, notify_addresses)},
 	    {"CancelMibChangeNotify2", offsetof(struct ip_api, cancel_notify)},

@@ -9,6 +9,7 @@ platform_sources = files(
   'child.c',
   'child_output.c',
   'clock.c',
+  'connections.c',
   'directory_check.c',
   'dns_api.c',
   'dns_client.c',

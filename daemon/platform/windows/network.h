@@ -35,6 +35,10 @@ struct ip_api {
 	DWORD(WINAPI *get_route)
 	(NET_LUID *luid, NET_IFINDEX index, const SOCKADDR_INET *from, const SOCKADDR_INET *to,
 	 ULONG options, MIB_IPFORWARD_ROW2 *route, SOCKADDR_INET *source);
+	DWORD(WINAPI *get_connections)
+	(void *table, DWORD *size, BOOL sorted, ULONG family, TCP_TABLE_CLASS which,
+	 ULONG reserved);
+	DWORD(WINAPI *set_connection)(MIB_TCPROW *row);
 	DWORD(WINAPI *notify_links)
 	(ADDRESS_FAMILY family, PIPINTERFACE_CHANGE_CALLBACK changed, void *context,
 	 BOOLEAN at_once, HANDLE *news);

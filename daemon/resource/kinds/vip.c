@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Kind `vip`: a virtual IP address on an interface, announced to the neighbours while it is here.
- * Every action completes and is answered at once.
+ * Every action completes and is answered at once, but for a stop that has connections to reset.
  */
 #include "daemon/resource/kinds/vip.h"
 
@@ -12,6 +12,7 @@
 
 #include "config/print.h"
 #include "daemon/enforce/address_lifetime.h"
+#include "daemon/platform/connections.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/tracking.h"
@@ -127,63 +128,6 @@ static enum code vip_remove(struct vip *vip, struct error *error)
 	return CODE_OK;
 }
 
-/* Removing the address's own subinterface takes the kernel tens of milliseconds, so a thread does
- * it once the address is down. The address is not added meanwhile: its new interface could be
- * mistaken for the old one. */
-
-struct clearing {
-	uv_work_t work;
-	struct network_address address;
-	struct vip *vip; /* NULL: it is closed */
-	void (*done)(void *vip);
-};
-
-static void clear(uv_work_t *work)
-{
-	const struct clearing *clearing = work->data;
-	struct network *network = NULL;
-	/* If this fails, the interface stays switched off and the next worker removes it. */
-	if (network_open_unsubscribed(&network, NULL) == CODE_OK)
-		(void)network_clear(network, &clearing->address, NULL);
-	network_close(network);
-}
-
-static void cleared(uv_work_t *work, int status)
-{
-	struct clearing *clearing = work->data;
-	struct vip *vip = clearing->vip;
-	(void)status;
-	if (vip != NULL) {
-		vip->clearing = NULL;
-		clearing->done(vip);
-	}
-	free(clearing);
-}
-
-/* Has an interface of its own removed, in a thread; `done` is called in the loop, unless
- * vip_forget_clearing comes first. */
-static void vip_clear(struct vip *vip, void (*done)(void *vip))
-{
-	if (!network_has_subinterface(&vip->address) || vip->clearing != NULL)
-		return;
-	struct clearing *clearing = calloc(1, sizeof *clearing);
-	if (clearing == NULL)
-		return;
-	*clearing = (struct clearing){.address = vip->address, .vip = vip, .done = done};
-	clearing->work.data = clearing;
-	if (uv_queue_work(vip->resource->site->loop, &clearing->work, clear, cleared) == 0)
-		vip->clearing = clearing;
-	else
-		free(clearing);
-}
-
-static void vip_forget_clearing(struct vip *vip)
-{
-	if (vip->clearing != NULL)
-		vip->clearing->vip = NULL;
-	vip->clearing = NULL;
-}
-
 /* Adopting or removing an address that an earlier worker left. It need not have a record: a
  * configured address that is present before the daemon has added anything can have no other
  * owner. */
@@ -272,7 +216,13 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 static enum code end(const struct cleaning *cleaning, const struct leftover *leftover,
                      struct error *error)
 {
-	return remove_address(cleaning, leftover->resource, &leftover->address, error);
+	size_t count;
+	const enum code code =
+	    remove_address(cleaning, leftover->resource, &leftover->address, error);
+	/* Only afterwards: another node may have the address by now. */
+	if (code == CODE_OK && connections_may_exist())
+		(void)connections_reset(&leftover->address.address, &count, NULL);
+	return code;
 }
 
 /* Each question lists all addresses, and the leases wait: usually one is enough. */
@@ -307,6 +257,7 @@ static enum code vip_adopt(struct resource *resource, enum group_found *found, s
 	if (code != CODE_OK || !is_here)
 		return code;
 	vip->is_present = is_present;
+	vip->has_connections = true;
 	vip->state = VIP_PRESENT;
 	/* The name may refer to another interface by now. */
 	if (!vip->is_present)
@@ -382,9 +333,10 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 
 static void resume(void *context);
 
-/* Removes its subinterface, unless that is needed again. */
+/* Clears what is left of it, unless it is needed again. */
 static void clear_up(struct vip *vip)
 {
+	vip->needs_clearing = true;
 	if (vip->state == VIP_ABSENT)
 		vip_clear(vip, resume);
 }
@@ -394,7 +346,8 @@ static void come(struct vip *vip)
 	struct resource *resource = vip->resource;
 	struct error error;
 	bool had_right = false;
-	if (vip->clearing != NULL || vip_waits(vip)) {
+	vip_cancel_teardown(vip);
+	if (vip->teardown != NULL || vip_waits(vip)) {
 		vip->state = VIP_ADDING;
 		return;
 	}
@@ -408,6 +361,7 @@ static void come(struct vip *vip)
 		clear_up(vip);
 	} else {
 		vip->state = VIP_PRESENT;
+		vip->has_connections = true;
 		vip_watch_conflicts(vip);
 		vip->is_doubted = true;
 		resource_report(resource, REPORT_UP);
@@ -437,6 +391,8 @@ static void leave(struct vip *vip)
 	struct error error;
 	bool is_here = true;
 	const struct resource_site *site = resource->site;
+	vip_cancel_teardown(vip);
+	timer_stop(vip->retry);
 	enum code code = vip_remove(vip, &error);
 	if (code == CODE_OK)
 		code = network_present(site->network, &vip->address, &is_here, &error);
@@ -454,17 +410,26 @@ static void leave(struct vip *vip)
 	clear_up(vip);
 }
 
+/* With a million connections, or with every thread waiting for a disk, it goes regardless. */
 static void vip_stop(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
+	const bool reaches_clients = vip->is_present && vip->interface_state.link.state == LINK_UP;
+	if (vip->state == VIP_REMOVING)
+		return;
 	stop_announcing(vip, VIP_REMOVING);
-	leave(vip);
+	if (reaches_clients && vip_reset_connections(vip, resume))
+		timer_set(vip->retry, span_ms(VIP_RESET_MS));
+	else
+		leave(vip);
 }
 
 static void vip_kill(struct resource *resource, struct span limit)
 {
+	struct vip *vip = resource->kind;
 	(void)limit;
-	vip_stop(resource);
+	stop_announcing(vip, VIP_REMOVING);
+	leave(vip);
 }
 
 /* Restores the address on its own interface only: the name may now refer to another. */
@@ -530,6 +495,7 @@ static void resume(void *context)
 	struct vip *vip = context;
 	switch (vip->state) {
 	case VIP_ABSENT:
+		vip_clear(vip, resume);
 		break;
 	case VIP_ADDING:
 		if (vip->interface_state.link.state == LINK_UP)
@@ -689,7 +655,7 @@ static void vip_close(struct resource *resource)
 	timer_close(vip->counter);
 	timer_close(vip->retry);
 	network_conflicts_close(vip->conflicts);
-	vip_forget_clearing(vip);
+	vip_forget_teardown(vip);
 	vip_discard_draft(vip);
 	free(vip);
 }

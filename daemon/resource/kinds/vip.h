@@ -68,7 +68,10 @@ enum vip_state {
 	VIP_REMOVING,
 };
 
-enum { VIP_RETRY_MS = 20 }; /* before what failed is tried again */
+enum {
+	VIP_RETRY_MS = 20,   /* before what failed is tried again */
+	VIP_RESET_MS = 1000, /* a stop waits this long at most for the reset of connections */
+};
 
 /* What its record was drafted for. */
 struct vip_draft {
@@ -100,7 +103,9 @@ struct vip {
 	struct timer *retry;                 /* owned */
 	struct timer *counter;       /* owned; for lines about repairs that are not due yet */
 	struct instant announced_at; /* the last announcement */
-	struct clearing *clearing;   /* under way; NULL: none is */
+	struct teardown *teardown;   /* under way; NULL: none is */
+	bool has_connections;        /* perhaps: it was up since they were last reset */
+	bool needs_clearing;         /* see vip_clear */
 	struct vip_draft draft;
 };
 
@@ -118,6 +123,18 @@ void vip_begin_burst(struct vip *vip);
 void vip_announce_soon(struct vip *vip);
 /* Starts conflict detection, if the link supports it. */
 void vip_watch_conflicts(struct vip *vip);
+
+/* Each has a thread do its work, and calls `done` from the loop afterwards. */
+
+/* Resets the connections of the address, which is about to be removed. False: there are none, and
+ * `done` is not called. */
+bool vip_reset_connections(struct vip *vip, void (*done)(void *vip));
+/* If `needs_clearing` is set: drops the connections and the subinterface of the removed address. */
+void vip_clear(struct vip *vip, void (*done)(void *vip));
+/* Withdraws a reset for which no thread was free yet; `done` is still called. */
+void vip_cancel_teardown(struct vip *vip);
+/* `done` is not called. */
+void vip_forget_teardown(struct vip *vip);
 
 /* Updates the interface state from the kernel or from an event; returns enum
  * interface_state_change. */

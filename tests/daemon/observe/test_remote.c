@@ -42,6 +42,8 @@ struct end {
 	size_t length;
 	char text[LONG + 1], why[128];
 	int64_t ahead_us;
+	uint64_t edition;
+	unsigned sent; /* datagrams */
 };
 
 static struct loop_fixture loop;
@@ -66,7 +68,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 {
 	struct air one = {.to = member, .length = length};
 
-	(void)context;
+	((struct end *)context)->sent++;
 	ck_assert_uint_eq(path, 0);
 	memcpy(one.bytes, datagram, length);
 	if (member == 1)
@@ -101,25 +103,17 @@ static void blow(uv_timer_t *timer)
 	}
 }
 
-static char *make(void *context, enum query_subject document, bool *is_later)
+static bool make(void *context, enum query_subject document, struct buffer *out)
 {
 	struct end *end = context;
-	char *text = malloc(end->size + 1);
 
-	ck_assert_ptr_nonnull(text);
-	if (end->made++ < end->late) {
-		free(text);
-		*is_later = true;
-		return NULL;
-	}
-	if (document != QUERY_STATUS && document != QUERY_FACTS) {
-		free(text);
-		return NULL;
-	}
+	if (end->made++ < end->late)
+		return false;
+	if (document != QUERY_STATUS && document != QUERY_FACTS && document != QUERY_CONNECTIONS)
+		return true;
 	for (size_t i = 0; i < end->size; i++)
-		text[i] = (char)('a' + i * 7 % 26 + i / 1000 % 3);
-	text[end->size] = '\0';
-	return text;
+		buffer_add(out, "%c", (char)('a' + i * 7 % 26 + i / 1000 % 3));
+	return true;
 }
 
 static void done(void *context, void *asker, const struct fetch_result *result)
@@ -131,6 +125,7 @@ static void done(void *context, void *asker, const struct fetch_result *result)
 	end->results++;
 	end->length = result->text == NULL ? 0 : result->length;
 	end->ahead_us = result->ahead_us;
+	end->edition = result->edition;
 	(void)snprintf(end->why, sizeof end->why, "%s", result->text == NULL ? result->why : "");
 	if (result->text != NULL)
 		memcpy(end->text, result->text, result->length + 1);
@@ -194,13 +189,13 @@ static void ask(enum query_subject document, int limit_ms)
 
 static void is_whole(void)
 {
-	bool is_later;
-	char *expected = make(&ends[1], QUERY_STATUS, &is_later);
+	struct buffer expected = {0};
 
+	ck_assert(make(&ends[1], QUERY_STATUS, &expected));
 	ck_assert_str_eq(ends[0].why, "");
 	ck_assert_uint_eq(ends[0].length, ends[1].size);
-	ck_assert_int_eq(memcmp(ends[0].text, expected, ends[1].size + 1), 0);
-	free(expected);
+	ck_assert_int_eq(memcmp(ends[0].text, expected.text, ends[1].size + 1), 0);
+	buffer_clear(&expected);
 }
 
 START_TEST(a_document_arrives_whole_and_is_made_once)
@@ -210,6 +205,50 @@ START_TEST(a_document_arrives_whole_and_is_made_once)
 	is_whole();
 	/* Both have the same clock. */
 	ck_assert_int_lt(llabs(ends[0].ahead_us), 1000000);
+}
+END_TEST
+
+/* As if the last edition had been made long ago. */
+static void poll_later(uint64_t known)
+{
+	struct document *document = &ends[1].remote.answers.documents[QUERY_CONNECTIONS];
+
+	document->made_at = document->continued_at = INSTANT_PAST;
+	ends[0].is_done = false;
+	ends[0].sent = ends[1].sent = 0;
+	ck_assert_int_eq(remote_poll(&ends[0].remote, &ends[0], 1, QUERY_CONNECTIONS, known,
+	                             span_ms(PATIENCE_MS), NULL),
+	                 CODE_OK);
+	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
+}
+
+START_TEST(a_poll_fetches_a_document_only_if_it_has_changed)
+{
+	poll_later(0);
+	const uint64_t first = ends[0].edition;
+	is_whole();
+
+	poll_later(first);
+	ck_assert_str_eq(ends[0].why, "it is unchanged");
+	ck_assert_uint_le(ends[1].sent, ends[0].sent);
+
+	ends[1].size--;
+	poll_later(first);
+	is_whole();
+}
+END_TEST
+
+START_TEST(a_later_process_reuses_no_edition)
+{
+	poll_later(0);
+	const uint64_t first = ends[0].edition;
+
+	remote_close(&ends[1].remote);
+	open_end(1, 1);
+	ends[1].incarnation++;
+	ends[1].size = 10;
+	poll_later(first);
+	is_whole();
 }
 END_TEST
 
@@ -418,6 +457,8 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_document_arrives_whole_and_is_made_once,
+	    a_poll_fetches_a_document_only_if_it_has_changed,
+	    a_later_process_reuses_no_edition,
 	    facts_from_before_a_check_are_not_sent_after_it,
 	    a_third_of_all_datagrams_may_be_lost,
 	    a_document_that_takes_time_to_make_is_asked_for_again,

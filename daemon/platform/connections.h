@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The TCP connections that end on this host: lists and resets them, and sends bare segments.
+ * Connections that the host only forwards are never seen here. Nothing here logs, and any thread
+ * may call it.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "config/address.h"
+#include "daemon/platform/network.h"
+#include "proto/base/error.h"
+
+/* An IPv4 connection of an IPv6 socket has IPv4 addresses. Ports are in host byte order. */
+struct connection {
+	struct address local, remote;
+	uint16_t local_port, remote_port;
+};
+
+/* False: the host has no TCP socket, not even one that listens. Does not block. */
+bool connections_may_exist(void);
+
+/* Calls `each` for every connection whose peer may still wait for something. Blocks: about a
+ * microsecond for each connection of the host. */
+enum code connections_list(void (*each)(void *context, const struct connection *connection),
+                           void *context, struct error *error);
+
+/* Where the system can, the address receives nothing from now until it is removed, but still sends.
+ * So peers that are reset do not connect to this host again. Waits as network_add. */
+void connections_refuse(struct network *network, const struct address *address);
+
+/* Aborts the connections of a local address, and counts them. Their peers get a reset only while
+ * the host has the address. On failure some are left. Blocks: some microseconds for each. */
+enum code connections_reset(const struct address *address, size_t *count, struct error *error);
+
+/* For `check`: whether connections_reset would work for addresses of this family. CODE_OK where it
+ * cannot be known. */
+enum code connections_can_reset(uint8_t family, struct error *error);
+
+enum { SEGMENT_BYTES = 20 }; /* a TCP header without options */
+
+struct segment_socket;
+
+/* A raw socket that sends TCP segments from an address of this host. Waits as network_add. */
+enum code segment_socket_open(struct segment_socket **socket, const struct network_address *from,
+                              struct error *error);
+/* The system adds the IP header. False: it was not sent. Does not block. */
+bool segment_socket_send(struct segment_socket *socket, const struct address *to,
+                         const uint8_t segment[SEGMENT_BYTES]);
+void segment_socket_close(struct segment_socket *socket); /* accepts NULL */

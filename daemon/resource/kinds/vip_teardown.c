@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The slow parts of taking a virtual address down, which a thread does.
+ *
+ * Before an orderly removal its TCP connections are reset, because a client that waits for an
+ * answer never notices that the address has gone. After any other removal they are aborted all the
+ * same: they would come back to life with the address, and deliver old data. Its subinterface, if
+ * any, is deleted last.
+ *
+ * The address is not added meanwhile, or the thread would take the new one for the old.
+ */
+#include "daemon/resource/kinds/vip.h"
+
+#include <stdlib.h>
+
+#include "daemon/platform/connections.h"
+#include "daemon/resource/tracking.h"
+
+struct teardown {
+	uv_work_t work;
+	struct network_address address;
+	bool resets, is_removed;
+	size_t count; /* of connections */
+	struct error error;
+	struct vip *vip; /* NULL: it is closed */
+	void (*done)(void *vip);
+};
+
+static void run(uv_work_t *work)
+{
+	struct teardown *teardown = work->data;
+	struct network *network = NULL;
+	if (teardown->resets)
+		(void)connections_reset(&teardown->address.address, &teardown->count,
+		                        &teardown->error);
+	/* If this fails, the interface stays switched off and the next worker removes it. */
+	if (teardown->is_removed && network_has_subinterface(&teardown->address) &&
+	    network_open_unsubscribed(&network, NULL) == CODE_OK)
+		(void)network_clear(network, &teardown->address, NULL);
+	network_close(network);
+}
+
+static void log_reset(const struct vip *vip, const struct teardown *teardown)
+{
+	const struct resource *resource = vip->resource;
+	if (teardown->error.code != CODE_OK)
+		log_write(resource->site->log, LEVEL_WARNING,
+		          "resource %s: %s; clients of %s may wait until their own time-out",
+		          resource->config->name, teardown->error.text, vip->text);
+	else if (teardown->count > 0)
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: %s %zu connection%s of %s",
+		          resource->config->name, teardown->is_removed ? "dropped" : "reset",
+		          teardown->count, teardown->count == 1 ? "" : "s", vip->text);
+}
+
+static void ended(uv_work_t *work, int status)
+{
+	struct teardown *teardown = work->data;
+	struct vip *vip = teardown->vip;
+	if (vip != NULL) {
+		vip->teardown = NULL;
+		vip->has_connections |= status == UV_ECANCELED && teardown->resets;
+		log_reset(vip, teardown);
+		teardown->done(vip);
+	}
+	free(teardown);
+}
+
+static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
+{
+	const bool resets = vip->has_connections && connections_may_exist();
+	vip->has_connections = resets;
+	if (!resets && !(is_removed && network_has_subinterface(&vip->address)))
+		return false;
+	struct teardown *teardown = calloc(1, sizeof *teardown);
+	if (teardown == NULL)
+		return false;
+	if (!is_removed) {
+		/* First, so that no later worker adopts an address that receives nothing. */
+		tracking_update(vip->resource, MARK_STOPPING);
+		connections_refuse(vip->resource->site->network, &vip->address.address);
+	}
+	*teardown = (struct teardown){.work.data = teardown,
+	                              .address = vip->address,
+	                              .resets = resets,
+	                              .is_removed = is_removed,
+	                              .vip = vip,
+	                              .done = done};
+	if (uv_queue_work(vip->resource->site->loop, &teardown->work, run, ended) != 0) {
+		free(teardown);
+		return false;
+	}
+	vip->teardown = teardown;
+	vip->has_connections = false;
+	return true;
+}
+
+bool vip_reset_connections(struct vip *vip, void (*done)(void *vip))
+{
+	return vip->teardown == NULL && begin(vip, false, done);
+}
+
+void vip_clear(struct vip *vip, void (*done)(void *vip))
+{
+	if (vip->teardown != NULL || !vip->needs_clearing)
+		return;
+	vip->needs_clearing = false;
+	(void)begin(vip, true, done);
+}
+
+void vip_cancel_teardown(struct vip *vip)
+{
+	if (vip->teardown != NULL && vip->teardown->resets)
+		(void)uv_cancel((uv_req_t *)&vip->teardown->work);
+}
+
+void vip_forget_teardown(struct vip *vip)
+{
+	if (vip->teardown != NULL)
+		vip->teardown->vip = NULL;
+	vip->teardown = NULL;
+}
