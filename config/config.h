@@ -19,8 +19,9 @@
 
 enum {
 	CONFIG_RESOURCES_MAX = 128,     /* two for each role, all together */
-	CONFIG_ROLE_RESOURCES_MAX = 16, /* of one role */
-	CONFIG_ADDRESSES_MAX = 8,       /* of one resource; each counts against its role */
+	CONFIG_ROLE_RESOURCES_MAX = 64, /* of one role */
+	CONFIG_PLACES_MAX = 1024,       /* in the lists of all roles, which may share them */
+	CONFIG_ADDRESSES_MAX = 64,      /* of one resource; each counts against its role */
 	CONFIG_COMMAND_BYTES = 512,     /* a command line with its words */
 	CONFIG_WORDS_MAX = 32,          /* words of one command */
 	DSCP_MAX = 63,
@@ -34,7 +35,7 @@ enum {
 	CONFIG_HOST_BYTES = 254,        /* of a full host name, without the final dot: RFC 1035 */
 	CONFIG_FILE_BYTES = 256 * 1024, /* a larger file is refused */
 	CONFIG_TIMES_MAX = 32,          /* restarts or failovers in one window */
-	CONFIG_LINE_BYTES = 2048,       /* the longest command, fully quoted */
+	CONFIG_LINE_BYTES = 4096,       /* the longest list of addresses */
 	CONFIG_FENCES_MAX = 32,         /* fence agents of all nodes together */
 	CONFIG_NODE_FENCES_MAX = 4,     /* of one node, tried one after the other */
 	CONFIG_OPTIONS_BYTES = 1024,    /* names and values for one agent, with their zeros */
@@ -51,6 +52,16 @@ enum {
 	CONFIG_URL_BYTES = 256,
 	CONFIG_LOGIN_BYTES = 129, /* the longest access key ID */
 };
+
+/* Resources of one role: bit i stands for the one at place i of its list. */
+typedef uint64_t slot_set;
+static_assert(CONFIG_ROLE_RESOURCES_MAX <= 64, "a slot_set has a bit for each");
+
+/* Empty for a place that no role has. */
+static inline slot_set slot_bit(unsigned place)
+{
+	return place < CONFIG_ROLE_RESOURCES_MAX ? (slot_set)1 << place : 0;
+}
 
 enum { CONFIG_CPUS = 64 }; /* the size of a processor group on Windows */
 
@@ -202,18 +213,19 @@ struct config_resource {
 };
 
 static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has two identities");
+static_assert(CONFIG_PLACES_MAX + CONFIG_RESOURCES_MAX <= (int)IDENTITIES_TOTAL_MAX,
+              "a shared one has one in each role");
 
 struct config_role {
 	uint8_t resource_count;
 	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, started in this order */
 	struct command notify;                        /* overrides that of the cluster */
-	uint16_t optional;        /* bit i: the role survives the failure of resources[i] */
-	struct command hook;      /* no words: that of the cluster */
-	struct span hook_timeout; /* 0: likewise */
+	slot_set optional;                            /* the role survives their failure */
+	struct command hook;                          /* no words: that of the cluster */
+	struct span hook_timeout;                     /* 0: likewise */
 
 	char spn[CONFIG_HOST_BYTES]; /* "HTTP/app.example.org"; "": none */
 };
-static_assert(CONFIG_ROLE_RESOURCES_MAX <= 16, "a set of them fits `optional`");
 
 extern const char COMMAND_SELF[];
 

@@ -531,7 +531,7 @@ static const struct kind {
     [VALUE_URLS] = {"list of 1 to 3 URLs", take_witness_url, format_witness_urls, .is_list = true},
     [VALUE_LOGIN] = {"name", .parse = parse_login},
     [VALUE_NODES] = {"list of 1 to 16 nodes", take_role_node, format_role_nodes, .is_list = true},
-    [VALUE_RESOURCES] = {"list of 1 to 16 resources", take_role_resource, format_role_resources,
+    [VALUE_RESOURCES] = {"list of 1 to 64 resources", take_role_resource, format_role_resources,
                          .is_list = true},
     [VALUE_FAILBACK] = {"never or a duration", take_failback, format_failback, .is_list = false},
     [VALUE_HOURS] = {"time of day", take_hours, format_hours, .is_list = false},
@@ -542,7 +542,7 @@ static const struct kind {
     [VALUE_RESTART] = {"number/duration or none", take_restart, format_restart, .is_list = false},
     [VALUE_NEEDS] = {"none, or list of resources", take_need, format_needs, .is_list = true},
     [VALUE_PROBE] = {"tcp, http, tls, exec or file, and what to check", .take = take_probe},
-    [VALUE_NETWORKS] = {"list of 1 to 8 address/length", take_network, format_networks,
+    [VALUE_NETWORKS] = {"list of 1 to 64 address/length", take_network, format_networks,
                         .is_list = true},
     [VALUE_INTERFACE] = {"interface name", .parse = value_interface},
     [VALUE_INTERFACES] = {"list of 1 to 8 interface names", take_interface, format_interfaces,
@@ -567,9 +567,9 @@ static const struct kind {
     [VALUE_WINDOWS_SERVICE] = {"service name", .parse = parse_windows_service},
 };
 
-static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 8 &&
+static_assert(PATHS_MAX == 4 && SEAL_KEYS_MAX == 2 && CONFIG_ADDRESSES_MAX == 64 &&
                   CONFIG_CPUS == 64 && CONFIG_URLS_MAX == 3 && MEMBERS_MAX == 16 &&
-                  CONFIG_ROLE_RESOURCES_MAX == 16 && CONFIG_SECRETS_MAX == 4,
+                  CONFIG_ROLE_RESOURCES_MAX == 64 && CONFIG_SECRETS_MAX == 4,
               "the descriptions name these limits");
 
 static_assert(CONFIG_TRACKED_MAX == 8, "its description names this limit");

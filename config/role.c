@@ -337,7 +337,7 @@ enum code take_role_resource(const struct field *field, void *at, const char *te
 		if (role->resource_count == CONFIG_ROLE_RESOURCES_MAX)
 			return value_too_many(CONFIG_ROLE_RESOURCES_MAX, "resources in one role",
 			                      error);
-		role->optional |= (uint16_t)(is_optional << role->resource_count);
+		role->optional |= (slot_set)is_optional << role->resource_count;
 		role->resources[role->resource_count++] = i;
 		return CODE_OK;
 	}
@@ -462,46 +462,60 @@ bool format_needs(const void *at, const struct config *config, struct text *out)
 }
 
 /* Its direct needs. */
-static uint16_t needs_directly(const struct config *config, const struct config_role *role,
+static slot_set needs_directly(const struct config *config, const struct config_role *role,
                                uint8_t place)
 {
 	const struct config_resource *resource = &config->resources[role->resources[place]];
-	uint16_t needs = 0;
+	slot_set needs = 0;
 	if (!resource->has_needs)
-		return (uint16_t)((1U << place) - 1);
-	for (uint8_t i = 0; i < role->resource_count; i++)
-		if (memchr(resource->needs, role->resources[i], resource->need_count) != NULL)
-			needs |= (uint16_t)(1U << i);
+		return slot_bit(place) - 1;
+	for (uint8_t i = 0; i < resource->need_count; i++) {
+		const uint8_t *at =
+		    memchr(role->resources, resource->needs[i], role->resource_count);
+		if (at != NULL)
+			needs |= slot_bit((unsigned)(at - role->resources));
+	}
 	return needs;
 }
 
-uint16_t needs_of(const struct config *config, uint8_t role, uint8_t place)
+slot_set needs_of(const struct config *config, uint8_t role, uint8_t place)
 {
 	const struct config_role *of = &config->roles[role];
-	uint16_t needs = needs_directly(config, of, place), before;
-	do {
-		before = needs;
-		for (uint8_t i = 0; i < of->resource_count; i++)
-			if (set_has(before, i))
+	slot_set needs = needs_directly(config, of, place), followed = 0;
+	while (needs != followed)
+		for (uint8_t i = of->resource_count; i-- > 0;)
+			if (set_has(needs & ~followed, i)) {
+				followed |= slot_bit(i);
 				needs |= needs_directly(config, of, i);
-	} while (needs != before);
+			}
 	return needs;
 }
 
-uint16_t needs_dependents(const struct config *config, uint8_t role, uint8_t place)
+slot_set needs_restarted_by(const struct config *config, uint8_t role, uint8_t place)
 {
 	const struct config_role *of = &config->roles[role];
-	uint16_t dependents = 0;
+	const slot_set needs = needs_of(config, role, place);
+	const slot_set named = config->resources[of->resources[place]].has_needs
+	                           ? needs_directly(config, of, place)
+	                           : 0;
+	slot_set causes = 0;
+	for (uint8_t i = 0; i < of->resource_count; i++)
+		if (set_has(needs, i) && config->resources[of->resources[i]].restart_dependents &&
+		    (set_has(named, i) || config_is_critical(config, role, i) ||
+		     !config_is_critical(config, role, place)))
+			causes |= slot_bit(i);
+	return causes;
+}
+
+slot_set needs_dependents(const struct config *config, uint8_t role, uint8_t place)
+{
+	const struct config_role *of = &config->roles[role];
+	slot_set dependents = 0;
 	if (!config->resources[of->resources[place]].restart_dependents)
 		return 0;
-	for (uint8_t i = 0; i < of->resource_count; i++) {
-		const bool names_it = config->resources[of->resources[i]].has_needs &&
-		                      set_has(needs_directly(config, of, i), place);
-		if (set_has(needs_of(config, role, i), place) &&
-		    (names_it || config_is_critical(config, role, place) ||
-		     !config_is_critical(config, role, i)))
-			dependents |= (uint16_t)(1U << i);
-	}
+	for (uint8_t i = 0; i < of->resource_count; i++)
+		if (set_has(needs_restarted_by(config, role, i), place))
+			dependents |= slot_bit(i);
 	return dependents;
 }
 

@@ -30,9 +30,10 @@ static bool address_list_has(const struct config_resource *resource, const struc
 static void address_list_name(const struct config_resource *resource, uint8_t turn,
                               char out[NAME_BYTES])
 {
-	static_assert(CONFIG_ADDRESSES_MAX < 10, "one digit is enough");
+	static_assert(CONFIG_ADDRESSES_MAX < 100, "two digits are enough");
 	assert(strlen(resource->name) <= ADDRESS_LIST_NAME_MAX);
-	snprintf(out, NAME_BYTES, "%.*s.%c", ADDRESS_LIST_NAME_MAX, resource->name, '1' + turn);
+	snprintf(out, NAME_BYTES, "%.*s.%u", ADDRESS_LIST_NAME_MAX, resource->name,
+	         (turn + 1U) % 100);
 }
 
 static void give_station(struct config *config, uint8_t index)
@@ -65,7 +66,7 @@ static void fill(struct config *config, uint8_t index, uint8_t whole, uint8_t tu
 static void list(struct config_role *role, uint8_t resource, bool is_optional)
 {
 	assert(role->resource_count < CONFIG_ROLE_RESOURCES_MAX);
-	role->optional |= (uint16_t)(is_optional << role->resource_count);
+	role->optional |= (slot_set)is_optional << role->resource_count;
 	role->resources[role->resource_count++] = resource;
 }
 
@@ -243,16 +244,34 @@ static bool list_name_is_taken(const struct subject *on, struct evidence *eviden
 	return *evidence->text[0] != '\0';
 }
 
-static bool list_role_has_too_many(const struct subject *on, struct evidence *evidence)
+static unsigned count_places(const struct config *config, const struct config_role *role)
 {
-	const struct config *config = on->draft->config;
-	const struct config_role *role = &config->roles[on->a->index];
 	unsigned count = role->resource_count;
 	for (uint8_t i = 0; i < role->resource_count; i++)
 		count += config->resources[role->resources[i]].more_count;
+	return count;
+}
+
+static bool list_role_has_too_many(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const unsigned count = count_places(config, &config->roles[on->a->index]);
 	evidence_number(evidence, 'x', count);
 	evidence_number(evidence, 'y', CONFIG_ROLE_RESOURCES_MAX);
 	return count > CONFIG_ROLE_RESOURCES_MAX;
+}
+
+/* Reported for the first role that does not fit. */
+static bool places_are_too_many(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	unsigned count = 0, before = 0;
+	for (uint8_t r = 0; r <= on->a->index; r++) {
+		before = count;
+		count += count_places(config, &config->roles[r]);
+	}
+	evidence_number(evidence, 'x', CONFIG_PLACES_MAX);
+	return count > CONFIG_PLACES_MAX && before <= CONFIG_PLACES_MAX;
 }
 
 /* Reported for the first resource that does not fit. */
@@ -315,6 +334,9 @@ const struct rule address_rules[] = {
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "address"}},
      .sentence = "{a} has {x} resources, because each address counts as one; at most {y} are "
                  "allowed"},
+    {RULE_ERROR, places_are_too_many, .a = IN_ROLE, .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "with {a}, the roles list more than {x} resources together; expected fewer "
+                 "shared resources"},
     {RULE_ERROR, list_are_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "address"}},
      .sentence = "there are too many resources, because each address counts as one; at most {x} "
                  "are allowed"},

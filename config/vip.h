@@ -14,7 +14,7 @@
 #include "config/rules.h"
 
 /* The longest name of a resource with several addresses. */
-enum { ADDRESS_LIST_NAME_MAX = NAME_BYTES - 1 - 2 };
+enum { ADDRESS_LIST_NAME_MAX = NAME_BYTES - sizeof ".64" };
 
 /* Adds those resources and assigns virtual MAC addresses. The rules have checked that they fit. */
 void address_list_expand(struct config *config);

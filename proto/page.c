@@ -4,6 +4,7 @@
  * that will answer it, so each has its own sequence number.
  */
 #include <assert.h>
+#include <string.h>
 
 #include "proto/fence/fence.h"
 #include "proto/lease/gated.h"
@@ -181,6 +182,19 @@ static void fill_list(const struct member *m, bool is_common, struct heartbeat *
 		page->roles_id = 0;
 }
 
+/* Makes room for roles with many resources in a large cluster; the first page has told of the
+ * paths. Returns the bytes that this saves. */
+static size_t drop_paths(struct heartbeat *page)
+{
+	size_t saved = 0;
+	for (struct echo *echo = page->echoes; echo < page->echoes + page->echo_count; echo++) {
+		saved += (size_t)echo->path_count * WIRE_PATH_BYTES;
+		echo->path_count = 0;
+		memset(echo->paths, 0, sizeof echo->paths);
+	}
+	return saved;
+}
+
 /* Fills the page with the roles that come next, as many as fit. */
 static void fill_roles(struct member *m, struct instant now, struct heartbeat *page)
 {
@@ -201,7 +215,10 @@ static void fill_roles(struct member *m, struct instant now, struct heartbeat *p
 			report->number = (uint8_t)(m->next_page_role + 1);
 		const size_t brief = wire_brief_bytes(page, report);
 		length += brief > 0 ? brief : wire_role_bytes(report);
-		if (length > WIRE_BODY_BYTES - (brief > 0 ? NEWS_BYTES : 0u))
+		const size_t room = WIRE_BODY_BYTES - (brief > 0 ? NEWS_BYTES : 0u);
+		if (length > room && !m->first_page && page->role_count < 2)
+			length -= drop_paths(page);
+		if (length > room)
 			break;
 		long_ones = (uint8_t)(long_ones + (brief == 0));
 		if (report->gated)

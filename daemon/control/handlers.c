@@ -539,22 +539,27 @@ void handle_rehearsed(const struct call *call)
 
 /* --- maintenance; only the owner knows the resources, and spares a shared one in all its roles */
 
-/* What the name means for this role, a bit for each scope. A role hides a resource of the same
- * name; a list of addresses has a place for each. */
-static uint32_t scopes_of(const struct config *config, uint8_t role, const char *name)
+struct scopes {
+	bool is_role;
+	slot_set slots;
+};
+
+/* What the name means for this role. A role hides a resource of the same name; a list of addresses
+ * has a place for each. */
+static struct scopes scopes_of(const struct config *config, uint8_t role, const char *name)
 {
-	uint32_t scopes = 0;
+	struct scopes scopes = {0};
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		if (strcmp(config->setup.roles[r].name, name) == 0)
-			return r == role ? 1U << MAINTENANCE_ROLE : 0;
+			return (struct scopes){.is_role = r == role};
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const struct config_resource *one =
 		    &config->resources[config->roles[role].resources[i]];
 
 		if (strcmp(one->name, name) == 0 ||
 		    (one->turn != 0 && strcmp(config->resources[one->whole].name, name) == 0))
-			scopes |= 1U << i;
+			scopes.slots |= slot_bit(i);
 	}
 	return scopes;
 }
@@ -574,12 +579,12 @@ static bool is_in_maintenance(const struct call *call, uint8_t role, uint8_t sco
 	                      runner_maintenance(call_sources(call).runner, role, scope)->until);
 }
 
-static void maintain_here(const struct call *call, uint8_t r, uint32_t scopes,
+static void maintain_here(const struct call *call, uint8_t r, struct scopes scopes,
                           struct maintenance_survey *found)
 {
 	const struct control_request *request = call->request;
 	const struct config *config = call->daemon->config;
-	const bool is_role = scopes == 1U << MAINTENANCE_ROLE;
+	const bool is_role = scopes.is_role;
 	/* Each maintenance replaces the previous one, so the shortest ends it. */
 	struct maintenance maintenance = {
 	    .until = instant_plus(platform_now(), request->ends ? span_ms(1) : request->limit)};
@@ -588,7 +593,7 @@ static void maintain_here(const struct call *call, uint8_t r, uint32_t scopes,
 	               MAINTENANCE_REASON_BYTES - 1, request->reason);
 	found->is_here = true;
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
-		if ((scopes >> scope & 1) == 0)
+		if (scope == MAINTENANCE_ROLE ? !is_role : !set_has(scopes.slots, scope))
 			continue;
 		const bool was_on = is_in_maintenance(call, r, scope);
 
@@ -652,10 +657,10 @@ void handle_maintenance(const struct call *call)
 	struct maintenance_survey found = {0};
 
 	for (uint8_t r = 0; r < call->setup->role_count; r++) {
-		const uint32_t scopes = scopes_of(call->daemon->config, r, name);
+		const struct scopes scopes = scopes_of(call->daemon->config, r, name);
 		struct role_view view;
 
-		if (scopes == 0)
+		if (!scopes.is_role && scopes.slots == 0)
 			continue;
 		member_view_role(call->daemon->member, r, platform_now(), &view);
 		/* Until its resources start, the runner has no epoch for the maintenance. */

@@ -22,7 +22,15 @@ static uint64_t layout(void)
 	return (uint64_t)sizeof(struct shared_memory) << 16 | LAYOUT_VERSION;
 }
 
-/* Runs after most steps, so it covers only the roles in use. It detects torn writes, not forgery:
+static void add_identities(crypto_onetimeauth_poly1305_state *state, const struct identities *set)
+{
+	const size_t count = set->count < IDENTITIES_MAX ? set->count : IDENTITIES_MAX;
+	crypto_onetimeauth_poly1305_update(state, (const uint8_t *)set,
+	                                   offsetof(struct identities, ids) +
+	                                       count * sizeof set->ids[0]);
+}
+
+/* Runs after most steps, so it covers only what is in use. It detects torn writes, not forgery:
  * Poly1305 under a fixed key does that in a fraction of the time of a hash. */
 static void checksum(const struct kept *kept, uint64_t sequence, uint8_t out[16])
 {
@@ -32,8 +40,14 @@ static void checksum(const struct kept *kept, uint64_t sequence, uint8_t out[16]
 	crypto_onetimeauth_poly1305_init(&state, key);
 	crypto_onetimeauth_poly1305_update(&state, (const uint8_t *)&sequence, sizeof sequence);
 	crypto_onetimeauth_poly1305_update(&state, (const uint8_t *)kept,
-	                                   offsetof(struct kept, roles) +
-	                                       kept->role_count * sizeof kept->roles[0]);
+	                                   offsetof(struct kept, roles));
+	for (const struct kept_role *role = kept->roles; role < kept->roles + kept->role_count;
+	     role++) {
+		crypto_onetimeauth_poly1305_update(&state, (const uint8_t *)role,
+		                                   offsetof(struct kept_role, promised));
+		add_identities(&state, &role->promised);
+		add_identities(&state, &role->covers);
+	}
 	crypto_onetimeauth_poly1305_final(&state, out);
 }
 

@@ -35,7 +35,7 @@ struct resource_heard {
 };
 
 /* Of one member; any more are not named. */
-enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
+enum { STRAYS_HEARD_MAX = 16 };
 
 /* After the resources, one for each role: what resource_news_add_faults reports. */
 enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };

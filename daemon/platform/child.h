@@ -22,7 +22,7 @@ enum {
 	CHILD_MARK_BYTES = 64,
 	CHILD_CAUSE_BYTES = 32,
 	CHILD_INPUT_BYTES = 4096,      /* input that is passed at the start */
-	CHILD_QUEUE_BYTES = 32 * 1024, /* input that waits for a child that keeps reading */
+	CHILD_QUEUE_BYTES = 52 * 1024, /* input that waits for a child that keeps reading */
 };
 
 /* PATH of programs whose configuration does not say otherwise. */

@@ -20,7 +20,7 @@
 enum {
 	GATE_SLOTS = 64,
 	GATE_ADDRESSES_MAX = 256,
-	GATE_INTERFACES_MAX = 64,
+	GATE_INTERFACES_MAX = 256, /* each virtual MAC address is one */
 	GATE_NAME_BYTES = 64,
 };
 static_assert((int)GATE_SLOTS >= (int)ROLES_MAX, "every role has a slot");

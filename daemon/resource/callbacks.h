@@ -51,7 +51,7 @@ struct runner_callbacks {
 	void (*stop_failed)(void *context, uint8_t role, uint64_t epoch);
 	/* These slots (bits) are down during a release of the role; 0 before its start. Repeated,
 	 * and called from anywhere. May be NULL. */
-	void (*stopped)(void *context, uint8_t role, uint16_t slots);
+	void (*stopped)(void *context, uint8_t role, slot_set slots);
 	void (*failed)(void *context, uint8_t role, uint64_t epoch, const char *why);
 	/* Answers runner_restart. `problem` NULL: all is up again. May be NULL. */
 	void (*restarted)(void *context, uint8_t role, const char *problem);

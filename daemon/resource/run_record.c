@@ -318,11 +318,12 @@ static void add_of_role(struct leftover_place *place, const struct config *confi
                         uint8_t own)
 {
 	const struct config_role *of = &config->roles[role];
-	const unsigned needs = needs_of(config, role, own);
+	const slot_set needs = needs_of(config, role, own);
+	const slot_set causes = needs_restarted_by(config, role, own);
 	for (uint8_t i = 0; i < of->resource_count; i++)
 		if ((needs >> i & 1) != 0)
 			add_need(place, config->resources[of->resources[i]].name,
-			         (needs_dependents(config, role, i) >> own & 1) != 0);
+			         set_has(causes, i));
 }
 
 /* Resources that it shares with the leader are ordered by its own role. */

@@ -217,7 +217,7 @@ void strays_update(struct strays *strays)
 	look_soon(strays);
 }
 
-void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots)
+void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots)
 {
 	if (strays->stopped[role] == slots)
 		return;

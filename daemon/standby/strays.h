@@ -72,7 +72,7 @@ struct strays {
 	bool is_open;                /* `look` is a handle of the loop */
 	bool is_any;                 /* as last passed to `changed` */
 	uint64_t claims;             /* the roles that this host holds or is releasing */
-	uint16_t stopped[ROLES_MAX]; /* of each of them: the slots that its release has stopped */
+	slot_set stopped[ROLES_MAX]; /* of each of them: the slots that its release has stopped */
 	uint64_t changes;            /* counts those of the two */
 	uint64_t unchecked;          /* roles whose strays are not known well enough to unfence */
 	struct stray of[CONFIG_RESOURCES_MAX];
@@ -84,7 +84,7 @@ enum code strays_open(struct strays *strays, const struct strays_settings *setti
 /* After each step of the member: claims that came or went. Writes to memory and nothing else. */
 void strays_update(struct strays *strays);
 /* The claim to the role no longer covers these slots (bits). Writes to memory and nothing else. */
-void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots);
+void strays_set_stopped(struct strays *strays, uint8_t role, slot_set slots);
 /* A change of a role's address schedules a check. */
 void strays_hear(struct strays *strays, const struct network_change *change);
 /* Whether this host has a claim to a role that lists the resource, or another that cannot be told

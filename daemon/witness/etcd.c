@@ -30,6 +30,7 @@ enum {
 	STATUS_DONE = 200,
 	STATUS_FAILED = 500, /* and above: the fault is the server's, not the request's */
 };
+static_assert(BASE64_BYTES + KEY_BYTES + 1024 <= (int)HTTP_BODY_BYTES, "an answer holds the value");
 
 struct etcd {
 	struct cell_store base;

@@ -503,7 +503,7 @@ static void stop_failed(void *context, uint8_t role, uint64_t epoch)
 	resources_step(context, EVENT_STOP_FAILED, role, epoch);
 }
 
-static void stopped(void *context, uint8_t role, uint16_t slots)
+static void stopped(void *context, uint8_t role, slot_set slots)
 {
 	struct daemon *daemon = context;
 

@@ -20,10 +20,12 @@ bool identities_meet(const struct identities *a, const struct identities *b)
 	return false;
 }
 
+/* Every heartbeat asks this, mostly of two sets from the same file: those need no search. */
 bool identities_cover(const struct identities *whole, const struct identities *part)
 {
 	for (uint8_t i = 0; i < part->count; i++)
-		if (!identities_have(whole, part->ids[i]))
+		if ((i >= whole->count || whole->ids[i] != part->ids[i]) &&
+		    !identities_have(whole, part->ids[i]))
 			return false;
 	return true;
 }

@@ -10,7 +10,9 @@
 #include <stdint.h>
 
 /* Two for each resource of a role (CONFIG_ROLE_RESOURCES_MAX). */
-enum { IDENTITIES_MAX = 32 };
+enum { IDENTITIES_MAX = 128 };
+/* Of all roles of a file together; it bounds the pages of a heartbeat. */
+enum { IDENTITIES_TOTAL_MAX = 1152 };
 
 struct identities {
 	uint8_t count;

@@ -26,8 +26,8 @@ enum {
 	 * at most so many. */
 	PAGE_ROLES_MAX = ROLES_MAX,
 	PAGE_LONG_ROLES_MAX = 32,
-	/* Pages of one heartbeat: ROLES_MAX large entries must fit (asserted in wire.c). */
-	PAGES_MAX = 33,
+	/* Pages of one heartbeat: all roles with their identities must fit (see wire.c). */
+	PAGES_MAX = 44,
 	/* Commands one member may have under way at once, and answers it may owe to the others at a
 	 * time: as many as fit into the first page beside 15 echoes of 4 paths. */
 	REQUESTS_MAX = 4,

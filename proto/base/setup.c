@@ -183,7 +183,7 @@ uint64_t roles_digest(const struct setup *setup)
 		is_own |= role->retired;
 		writer_put(&writer, role->id, ID_BYTES);
 		writer_put(&writer, role->definition, 4);
-		writer_put(&writer, role->identities.count | (role->is_gated ? GATED : 0u), 1);
+		writer_put(&writer, role->identities.count ^ (role->is_gated ? GATED : 0u), 1);
 		for (uint8_t i = 0; i < role->identities.count; i++)
 			writer_put(&writer, role->identities.ids[i], 4);
 	}

@@ -72,7 +72,7 @@ enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };
 void witness_mark_pack(struct codec *codec, struct witness_mark *mark);
 bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b);
 
-enum { WITNESS_VOTES_BYTES = 20480 }; /* all roles, each with the most identities, fit */
+enum { WITNESS_VOTES_BYTES = 46 * 1024 }; /* all roles, each with the most identities, fit */
 
 /* Writes the votes, or reads them into memory that is all zero. Reading sets has_failed if they are
  * invalid. */

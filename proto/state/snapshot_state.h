@@ -55,12 +55,10 @@ struct kept_role {
 	struct stamp by;
 	struct instant until, renewed_at;
 	bool endless;
-	struct identities promised; /* what the vote is for */
 	uint64_t top;
 	/* as claimant */
 	enum claim_state claim;
 	uint64_t claim_epoch, won;
-	struct identities covers; /* what may be up under it */
 	struct instant lease_end;
 	struct span release_limit;  /* promised together with lease_end */
 	bool releasing;             /* a release was under way */
@@ -69,6 +67,9 @@ struct kept_role {
 	bool is_gated;              /* its lease rests on the packet gate */
 	enum release_reason reason; /* of that release; RELEASE_RESTARTED if it was forced */
 	enum role_phase phase;      /* of the resources, as this member saw them */
+	/* Last, because they are mostly empty space. */
+	struct identities promised; /* what the vote is for */
+	struct identities covers;   /* what may be up under the claim */
 };
 
 struct kept_peer {

@@ -371,11 +371,14 @@ enum {
 	              (MEMBERS_MAX - 1) * WIRE_ECHO_BYTES,
 	REQUESTS_BYTES = WIRE_SECTION_BYTES + 2 + REQUESTS_MAX * WIRE_REQUEST_BYTES +
 	                 ANSWERS_MAX * WIRE_ANSWER_BYTES,
+	PATHS_BYTES = (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
 	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
-	/* Only a resource of one role has two identities, so few roles have more than half. */
-	LARGE_BYTES = LARGEST_BYTES - IDENTITIES_MAX / 2 * 4,
-	ROLES_FIRST_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES - REQUESTS_BYTES) / LARGE_BYTES,
-	ROLES_OTHER_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES) / LARGE_BYTES,
+	/* For roles, on a later page that names the list of roles and has no paths; see page.c. */
+	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES - 2 * WIRE_SECTION_BYTES - 8,
+	/* Two roles with so many identities fit there. A page has only one role if that and the next
+	 * have more, and a role is in two such pairs at most. */
+	PAIR_IDENTITIES = (ROOM_BYTES - 2 * (LARGEST_BYTES - IDENTITIES_MAX * 4)) / 4,
+	SINGLE_PAGES = 2 * IDENTITIES_TOTAL_MAX / (PAIR_IDENTITIES + 1),
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,
 };
 
@@ -384,16 +387,16 @@ enum {
 static_assert(FIXED_BYTES + REQUESTS_BYTES + WIRE_SECTION_BYTES + WIRE_DISARM_BYTES <=
                   WIRE_BODY_BYTES,
               "the first page holds all echoes, all requests and answers, and why nothing moves");
-static_assert(ROLES_FIRST_PAGE + (PAGES_MAX - 1) * ROLES_OTHER_PAGE >= ROLES_MAX,
-              "PAGES_MAX pages hold ROLES_MAX of large role reports");
-static_assert(FIXED_BYTES + LARGEST_BYTES <= WIRE_BODY_BYTES, "a page holds the largest report");
+static_assert(1 + SINGLE_PAGES + (ROLES_MAX - SINGLE_PAGES + 1) / 2 <= PAGES_MAX,
+              "PAGES_MAX pages hold the reports of all roles");
+static_assert(LARGEST_BYTES <= ROOM_BYTES, "a page holds the largest report");
 
 /* Fenced nodes are reported on an extra page; see page.c. */
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,
               "a page holds all echoes and everybody who was switched off");
 
 static_assert(FIXED_BYTES + WIRE_SECTION_BYTES + WIRE_GENERATION_BYTES <=
-                  WIRE_BODY_BYTES + (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
+                  WIRE_BODY_BYTES + PATHS_BYTES,
               "a page holds a generation, and all echoes without their paths");
 
 static bool has_generation(const struct heartbeat *heartbeat)

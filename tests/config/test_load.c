@@ -288,6 +288,37 @@ static void add_full(struct load *load, int more)
 	}
 }
 
+/* Each of its resources needs the next. */
+static void add_largest_role(struct load *load)
+{
+	add(load, members);
+	add(load, "[role r]\nnodes = alpha\nresources = a0");
+	for (int i = 1; i < CONFIG_ROLE_RESOURCES_MAX; i++)
+		add_numbered(load, ", a", i, "");
+	add(load, "\n");
+	for (int i = 0; i < CONFIG_ROLE_RESOURCES_MAX; i++) {
+		add_numbered(load, "[resource a", i, "]\ntype = process\n");
+		add_numbered(load, "command = /opt/a", i, "\n");
+		if (i + 1 < CONFIG_ROLE_RESOURCES_MAX)
+			add_numbered(load, "needs = a", i + 1, "\n");
+		else
+			add(load, "needs = none\n");
+	}
+}
+
+START_TEST(the_largest_role_has_all_its_needs_and_identities)
+{
+	struct load *load = begin();
+	add_largest_role(load);
+	ck_assert_int_eq(finish(load), CODE_OK);
+	ck_assert_uint_eq(needs_of(&load->config, 0, 0), UINT64_MAX - 1);
+	ck_assert_uint_eq(needs_dependents(&load->config, 0, CONFIG_ROLE_RESOURCES_MAX - 1),
+	                  UINT64_MAX >> 1);
+	ck_assert_uint_eq(load->config.setup.roles[0].identities.count, IDENTITIES_MAX);
+	free(load);
+}
+END_TEST
+
 START_TEST(full_file_loads_and_prints_and_loads_again)
 {
 	struct load *load = begin(), *again = begin();
@@ -412,6 +443,7 @@ int main(void)
 	    file_larger_than_the_limit_is_refused_unread,
 	    more_findings_than_are_kept_are_counted_and_the_first_lines_kept,
 	    error_found_late_in_an_early_line_displaces_a_later_one,
+	    the_largest_role_has_all_its_needs_and_identities,
 	    full_file_loads_and_prints_and_loads_again,
 	    one_role_and_one_resource_too_many_are_reported_before_any_warning,
 	    print_says_how_much_room_it_needs,

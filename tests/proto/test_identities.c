@@ -43,9 +43,9 @@ START_TEST(nothing_is_added_unless_all_of_it_fits)
 	for (; set.count < IDENTITIES_MAX - 1; set.count++)
 		set.ids[set.count] = set.count;
 	const struct identities before = set;
-	ck_assert(!identities_add(&set, &(struct identities){2, {100, 101}}));
+	ck_assert(!identities_add(&set, &(struct identities){2, {1000, 1001}}));
 	expect_set(&set, before);
-	ck_assert(identities_add(&set, &(struct identities){2, {100, 1}}));
+	ck_assert(identities_add(&set, &(struct identities){2, {1000, 1}}));
 	ck_assert_uint_eq(set.count, IDENTITIES_MAX);
 }
 END_TEST

@@ -255,6 +255,39 @@ START_TEST(only_long_reports_are_limited_in_number)
 }
 END_TEST
 
+/* The pages of a heartbeat of the largest cluster, if it owns all roles; every `step`th of them has
+ * `many` identities, as far as a file allows. */
+static unsigned count_pages(uint8_t many, unsigned step)
+{
+	struct solo *s = large(MEMBERS_MAX, ROLES_MAX, A);
+	unsigned left = IDENTITIES_TOTAL_MAX, pages = 0, roles = 0;
+	for (unsigned r = 0; r < ROLES_MAX; r++) {
+		struct claim *claim = &s->m.roles[r].claim;
+		claim->state = CLAIM_HOLDING;
+		claim->epoch = 500;
+		claim->covers.count = r % step == 0 && left >= many ? many : 0;
+		left -= claim->covers.count;
+	}
+	struct heartbeat page = first_page(s);
+	ck_assert_uint_eq(page.echoes[0].path_count, PATHS_MAX);
+	do {
+		ck_assert_uint_le(wire_bytes(&page), WIRE_BODY_BYTES);
+		roles += page.role_count;
+		pages++;
+	} while (member_next_page(&s->m, s->now, &page));
+	ck_assert_uint_eq(roles, ROLES_MAX);
+	free(s);
+	return pages;
+}
+
+START_TEST(roles_of_every_size_fit_the_pages_of_the_largest_cluster)
+{
+	for (uint8_t many = 1; many <= IDENTITIES_MAX; many++)
+		for (unsigned step = 1; step <= 3; step++)
+			ck_assert_uint_le(count_pages(many, step), PAGES_MAX);
+}
+END_TEST
+
 START_TEST(a_node_of_two_is_mute_while_it_stores_that_it_goes_on_alone)
 {
 	struct solo *s = large(2, 1, A);
@@ -282,6 +315,7 @@ int main(void)
 	    brief_reports_fill_a_page_but_for_the_news,
 	    long_reports_fill_a_page_to_its_end,
 	    only_long_reports_are_limited_in_number,
+	    roles_of_every_size_fit_the_pages_of_the_largest_cluster,
 	    a_node_of_two_is_mute_while_it_stores_that_it_goes_on_alone,
 	};
 	return suite_run(&(struct suite){.name = "page"}, tests);

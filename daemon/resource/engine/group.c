@@ -46,9 +46,9 @@ static uint8_t index_of(const struct group *group, const struct group_slot *slot
 	return (uint8_t)(slot - group->slots);
 }
 
-static uint16_t bit_of(const struct group *group, const struct group_slot *slot)
+static slot_set bit_of(const struct group *group, const struct group_slot *slot)
 {
-	return (uint16_t)(1U << index_of(group, slot));
+	return slot_bit(index_of(group, slot));
 }
 
 static void emit(struct group *group, enum group_action_kind kind, const struct group_slot *slot)
@@ -215,7 +215,7 @@ static void come_up(struct group *group, struct group_slot *slot)
 	slot->given_up = slot->is_restarting = false;
 	if (group->awaited == bit_of(group, slot))
 		emit(group, ACTION_RESTARTED, NULL);
-	group->awaited &= (uint16_t)~bit_of(group, slot);
+	group->awaited &= ~bit_of(group, slot);
 }
 
 static void wait_again(struct group *group, struct group_slot *slot)
@@ -249,7 +249,7 @@ static void doubt_stopped(struct group *group)
 	for (uint8_t i = 0; i < group->count && group->phase == GROUP_STOPPING; i++)
 		if (group->slots[i].state == SLOT_DOWN &&
 		    instant_since(group->now, group->slots[i].seen_down_at).ns > SEEN_DOWN_FOR.ns)
-			group->unconfirmed |= (uint16_t)(group->watched & 1U << i);
+			group->unconfirmed |= group->watched & slot_bit(i);
 }
 
 static void go_down(struct group *group, struct group_slot *slot)
@@ -365,7 +365,7 @@ static void settle_up(struct group *group)
 	if (group->is_suspended)
 		return;
 	/* Nothing that is started here is up at once. */
-	const uint16_t blocked = group_slots_blocked(group->slots, group->count);
+	const slot_set blocked = group_slots_blocked(group->slots, group->count);
 	for (uint8_t i = 0; i < group->count; i++) {
 		struct group_slot *slot = &group->slots[i];
 		if ((blocked >> i & 1) == 0)
@@ -381,7 +381,7 @@ static void settle_up(struct group *group)
 
 static void settle_down(struct group *group)
 {
-	uint16_t needed = group_slots_needed(group->slots, group->count);
+	slot_set needed = group_slots_needed(group->slots, group->count);
 	bool is_down = group->unconfirmed == 0;
 	for (uint8_t i = 0; i < group->count; i++)
 		if ((group->unconfirmed >> i & 1) != 0)
@@ -412,7 +412,8 @@ static void settle(struct group *group)
 void group_init(struct group *group, const struct group_slot_options *options, uint8_t count)
 {
 	assert(count <= GROUP_SLOTS_MAX);
-	memset(group, 0, sizeof *group);
+	/* Unused slots are not touched, so they take up no memory. */
+	memset(group, 0, offsetof(struct group, slots) + count * sizeof group->slots[0]);
 	group->count = count;
 	for (uint8_t i = 0; i < count; i++) {
 		group->slots[i].options = options[i];
@@ -465,13 +466,13 @@ static void resume_restarts(struct group *group)
 			schedule(group, &group->slots[i]);
 }
 
-void group_restart(struct group *group, uint16_t slots, struct instant now)
+void group_restart(struct group *group, slot_set slots, struct instant now)
 {
 	assert(group_is_active(group) && group->awaited == 0);
-	assert(slots != 0 && slots >> group->count == 0);
+	assert(slots != 0 && slots <= slot_bit(group->count) - 1);
 	group->now = now;
 	for (uint8_t i = 0; i < group->count; i++)
-		slots |= (uint16_t)((group->slots[i].state == SLOT_BROKEN) << i);
+		slots |= (slot_set)(group->slots[i].state == SLOT_BROKEN) << i;
 	group->awaited = slots;
 	if (group->phase == GROUP_FAILED) {
 		group->phase = GROUP_STARTING;
@@ -508,15 +509,15 @@ void group_resume(struct group *group, uint8_t index, struct instant now)
 	slot->until = after(group, slot->options.start_timeout);
 }
 
-uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
+slot_set group_retry(struct group *group, slot_set slots, struct instant now)
 {
-	uint16_t retried = 0;
+	slot_set retried = 0;
 	group->now = now;
 	for (uint8_t i = 0; i < group->count && is_running(group); i++) {
 		if ((slots >> i & 1) == 0 || !group->slots[i].given_up)
 			continue;
 		forgive(group, &group->slots[i]);
-		retried |= (uint16_t)(1U << i);
+		retried |= slot_bit(i);
 	}
 	settle(group);
 	return retried;
@@ -594,7 +595,7 @@ void group_confirm(struct group *group, uint8_t index, bool is_down, struct inst
 	if (group->phase != GROUP_STOPPING || slot->state != SLOT_DOWN)
 		return;
 	group->now = now;
-	group->unconfirmed &= (uint16_t)~bit_of(group, slot);
+	group->unconfirmed &= ~bit_of(group, slot);
 	if (is_down)
 		slot->seen_down_at = now;
 	else

@@ -54,16 +54,16 @@ struct group {
 	/* Likewise, followed by group_tick: the answer to group_interrupts_followers. */
 	bool followers_are_down;
 	bool is_suspended; /* see group_suspend */
-	uint16_t awaited;  /* slots, as bits, that group_restart waits for; 0: none is under way */
+	slot_set awaited;  /* slots, as bits, that group_restart waits for; 0: none is under way */
 	/* Set by the caller, followed by group_tick: slots whose restart waits for dependents that
 	 * are not in any group of a role. */
-	uint16_t pinned;
-	uint16_t watched; /* set by the caller: slots that it can check while they are down */
+	slot_set pinned;
+	slot_set watched; /* set by the caller: slots that it can check while they are down */
 	/* Those of them that an orderly release waits for: see group_confirm. */
-	uint16_t unconfirmed;
+	slot_set unconfirmed;
 	uint8_t count;
+	uint16_t action_count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
-	uint8_t action_count;
 	struct group_action actions[GROUP_ACTIONS_MAX];
 };
 
@@ -92,14 +92,14 @@ void group_confirm(struct group *group, uint8_t slot, bool is_down, struct insta
  * `awaited` 0; one that has failed is starting again. Answered by ACTION_RESTARTED or
  * ACTION_NOT_RESTARTED.
  */
-void group_restart(struct group *group, uint16_t slots, struct instant now);
+void group_restart(struct group *group, slot_set slots, struct instant now);
 /* Defers the consequences of a failed start: the slot stays starting without a time-out, and a
  * restart that waits for it fails. */
 void group_defer(struct group *group, uint8_t slot, struct instant now);
 /* Ends that: it has its time-out again for a report. */
 void group_resume(struct group *group, uint8_t slot, struct instant now);
 /* Starts again, with all their restarts, those of these slots that were given up. Returns them. */
-uint16_t group_retry(struct group *group, uint16_t slots, struct instant now);
+slot_set group_retry(struct group *group, slot_set slots, struct instant now);
 /* Restarts a slot that is starting or up, and its dependents, for the sake of another role. */
 void group_interrupt(struct group *group, uint8_t slot, struct instant now);
 /* While the role that this one is `with` restarts: everything stops in order, and starts again when

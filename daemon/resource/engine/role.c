@@ -460,22 +460,22 @@ void role_resume(struct local_role *role)
 }
 
 /* A list of addresses has a slot for each. */
-static uint16_t slots_in(const struct local_role *role, uint8_t scope)
+static slot_set slots_in(const struct local_role *role, uint8_t scope)
 {
 	const struct config_resource *all = role->site->config->resources;
-	uint16_t slots = 0;
+	slot_set slots = 0;
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		const struct config_resource *config = role->resources[i].config;
 		if (scope == MAINTENANCE_ROLE || scope == i ||
 		    (config->turn != 0 && &all[config->whole] == role->resources[scope].config))
-			slots |= (uint16_t)(1U << i);
+			slots |= slot_bit(i);
 	}
 	return slots;
 }
 
 enum code role_restart(struct local_role *role, uint8_t scope, struct error *error)
 {
-	uint16_t slots = slots_in(role, scope);
+	slot_set slots = slots_in(role, scope);
 	if (!group_is_active(&role->group) || slots == 0)
 		return error_set(error, CODE_NOT_FOUND, "role %s does not run on this node",
 		                 role_name(role));
@@ -490,7 +490,7 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (role->is_ignored[i] && role->group.slots[i].state == SLOT_STARTING &&
 		    role->group.slots[i].options.critical)
-			slots |= (uint16_t)(1U << i);
+			slots |= slot_bit(i);
 	group_restart(&role->group, slots, platform_now());
 	if (scope != MAINTENANCE_ROLE) /* the restart of one role does not disturb another */
 		shared_restart(&role->resources[scope]);
@@ -500,7 +500,7 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 
 unsigned role_retry(struct local_role *role, uint8_t scope)
 {
-	const uint16_t retried = group_retry(&role->group, slots_in(role, scope), platform_now());
+	const slot_set retried = group_retry(&role->group, slots_in(role, scope), platform_now());
 	unsigned count = 0;
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		if ((retried >> i & 1) == 0)

@@ -130,7 +130,7 @@ void role_on_outgoing_failed(struct local_role *role, const struct resource *out
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
 /* Slots, as bits, that have outgoing dependents in any role. */
-uint16_t role_pinned(const struct local_role *role);
+slot_set role_pinned(const struct local_role *role);
 /* Holds up its start and its restarts, or lets them continue at the next call of the group. */
 void role_hold(struct local_role *role);
 /* Whether it is not critical and cannot start now: it is unfit, or its earlier version may still

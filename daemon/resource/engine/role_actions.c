@@ -213,12 +213,12 @@ bool role_omits(const struct local_role *role, uint8_t slot)
 	       role_consequence(role, slot, TROUBLE_UNFIT) == CONSEQUENCE_OMISSION;
 }
 
-uint16_t role_pinned(const struct local_role *role)
+slot_set role_pinned(const struct local_role *role)
 {
-	uint16_t slots = 0;
+	slot_set slots = 0;
 	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
 		if (outgoing_restarts_with(role->site->outgoing, role->resources[i].config->name))
-			slots |= (uint16_t)(1U << i);
+			slots |= slot_bit(i);
 	return slots;
 }
 
@@ -361,9 +361,9 @@ void role_on_outgoing_failed(struct local_role *role, const struct resource *out
 void role_note_stopped(const struct local_role *role)
 {
 	const struct runner_callbacks *hooks = &role->site->hooks;
-	uint16_t slots = 0;
+	slot_set slots = 0;
 	for (uint8_t i = 0; role->is_releasing && i < role->group.count; i++)
-		slots |= (uint16_t)((role->group.slots[i].state == SLOT_DOWN) << i);
+		slots |= (slot_set)(role->group.slots[i].state == SLOT_DOWN) << i;
 	if (hooks->stopped != NULL)
 		hooks->stopped(hooks->context, role->index, slots);
 }

@@ -282,8 +282,7 @@ static uint8_t slot_of(const struct local_role *role, uint8_t resource)
 void runner_watch(struct runner *runner, uint8_t resource)
 {
 	for (uint8_t r = 0; r < runner->role_count; r++)
-		runner->roles[r].group.watched |=
-		    (uint16_t)(1U << slot_of(&runner->roles[r], resource));
+		runner->roles[r].group.watched |= slot_bit(slot_of(&runner->roles[r], resource));
 }
 
 enum release_need runner_release_need(const struct runner *runner, uint8_t resource)

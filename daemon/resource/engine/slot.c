@@ -16,18 +16,18 @@ static bool holds_up(const struct group_slot *slot)
 	return slot->options.critical || !slot->has_failed;
 }
 
-uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count)
+slot_set group_slots_blocked(const struct group_slot *slots, uint8_t count)
 {
-	uint16_t missing = 0, blocked = 0;
+	slot_set missing = 0, blocked = 0;
 	for (uint8_t i = 0; i < count; i++) {
-		missing |= (uint16_t)(holds_up(&slots[i]) << i);
+		missing |= (slot_set)holds_up(&slots[i]) << i;
 		if (slots[i].is_omitted)
-			blocked |= (uint16_t)(1U << i);
+			blocked |= slot_bit(i);
 		else if (slots[i].is_restarting)
 			blocked |= slots[i].options.dependents;
 	}
 	for (uint8_t i = 0; i < count; i++)
-		blocked |= (uint16_t)(((slots[i].options.needs & missing) != 0) << i);
+		blocked |= (slot_set)((slots[i].options.needs & missing) != 0) << i;
 	return blocked;
 }
 
@@ -51,9 +51,9 @@ bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t
 	return false;
 }
 
-uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count)
+slot_set group_slots_needed(const struct group_slot *slots, uint8_t count)
 {
-	uint16_t needed = 0;
+	slot_set needed = 0;
 	for (uint8_t i = 0; i < count; i++)
 		needed |= slots[i].state != SLOT_DOWN ? slots[i].options.needs : 0;
 	return needed;

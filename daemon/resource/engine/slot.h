@@ -34,8 +34,8 @@ struct group_slot_options {
 	bool restarts_followers; /* the roles `with` its own are among its dependents */
 	/* Slots, as bits: it starts when they are up, and they stop when it is down. With what
 	 * those need, and never itself. */
-	uint16_t needs;
-	uint16_t dependents; /* those of the slots that need it which restart with it */
+	slot_set needs;
+	slot_set dependents; /* those of the slots that need it which restart with it */
 	struct span start_timeout, stop_timeout;
 	uint8_t restarts;
 	struct span window;
@@ -62,11 +62,11 @@ struct group_slot {
 };
 
 /* Slots, as bits, that must not start yet because of what they need. */
-uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count);
+slot_set group_slots_blocked(const struct group_slot *slots, uint8_t count);
 /* Whether the pending slot `index` has to wait for another one to stop. */
 bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t index);
 /* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
-uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
+slot_set group_slots_needed(const struct group_slot *slots, uint8_t count);
 /* Within the window that ends now. */
 uint8_t group_slot_restarts(const struct group_slot *slot, struct instant now);
 void group_slot_count_restart(struct group_slot *slot, struct instant now);

@@ -157,12 +157,13 @@ static bool awaits_need_in(const struct transition *transition, const struct tra
                            const struct config *config, uint8_t role)
 {
 	const struct config_role *of = &config->roles[role];
-	unsigned own = 0;
+	slot_set causes = 0;
 	for (uint8_t i = 0; i < of->resource_count; i++)
-		own |= (unsigned)(&config->resources[of->resources[i]] == step->config) << i;
-	for (uint8_t i = 0; own != 0 && i < of->resource_count; i++)
-		if (is_to_start(transition, step, &config->resources[of->resources[i]]) &&
-		    (needs_dependents(config, role, i) & own) != 0)
+		if (&config->resources[of->resources[i]] == step->config)
+			causes |= needs_restarted_by(config, role, i);
+	for (uint8_t i = 0; causes != 0 && i < of->resource_count; i++)
+		if (set_has(causes, i) &&
+		    is_to_start(transition, step, &config->resources[of->resources[i]]))
 			return true;
 	return false;
 }

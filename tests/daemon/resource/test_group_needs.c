@@ -9,7 +9,7 @@
 #include "tests/proto/random.h"
 #include "tests/suite.h"
 
-static struct group_slot_options needing(uint16_t needs)
+static struct group_slot_options needing(slot_set needs)
 {
 	struct group_slot_options options = play_critical();
 	options.needs = needs;
@@ -99,12 +99,12 @@ static void fill_needs(struct world *world, struct group_slot_options *options, 
 		for (uint8_t j = 0; j < i; j++)
 			if (any(world, 3) == 0)
 				options[order[i]].needs |=
-				    (uint16_t)(1U << order[j] | options[order[j]].needs);
+				    slot_bit(order[j]) | options[order[j]].needs;
 	}
 	for (uint8_t i = 0; i < count; i++) {
 		const bool restarts_dependents = any(world, 4) != 0;
 		for (uint8_t j = 0; j < count && restarts_dependents; j++)
-			options[i].dependents |= (uint16_t)((options[j].needs >> i & 1) << j);
+			options[i].dependents |= (options[j].needs >> i & 1) << j;
 	}
 }
 
@@ -116,7 +116,7 @@ static bool is_excused(const struct group_slot *slot)
 
 static void check_start(const struct world *world, uint8_t slot)
 {
-	const uint16_t needs = world->group.slots[slot].options.needs;
+	const slot_set needs = world->group.slots[slot].options.needs;
 	for (uint8_t i = 0; i < world->group.count; i++)
 		ck_assert_msg(
 		    (needs >> i & 1) == 0 || world->up[i] || is_excused(&world->group.slots[i]),
