@@ -24,6 +24,7 @@ from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 from restart import measure_restart
 from takeovers import measure_gated_takeover, measure_takeover
+from waiting import measure_clients
 from wine import measure_windows, measure_windows_move
 from witness import measure_witness
 
@@ -162,7 +163,7 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
 ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows,
-        "windows-move": measure_windows_move, "calm": measure_calm}
+        "windows-move": measure_windows_move, "calm": measure_calm, "clients": measure_clients}
 
 
 def parse():
@@ -172,6 +173,7 @@ def parse():
                         "Pacemaker), or some of it: " + ", ".join(PEERS) +
                         "; beside (this build beside another), or some of it: " +
                         ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
+                        "clients (that wait on a TCP connection, beside keepalived; as root); "
                         "windows (under wine); windows-move (likewise, beside another "
                         "failoverd.exe); calm (half an hour without a fault)")
     parser.add_argument("--other", type=Path, metavar="PROGRAM",

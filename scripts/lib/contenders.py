@@ -140,6 +140,9 @@ class Pair:
         for name in NODES:
             self.power_on(name)
 
+    def host(self, name):
+        return self.hosts[name]
+
     def power_on(self, name):
         host = self.hosts[name] = self.lab.host(name)
         self.switch.connect(host, NODES[name])
@@ -262,14 +265,18 @@ class Pacemaker(Pair):
 class Failoverd:
     """With a witness, as failoverd.ini(5) has two nodes."""
 
-    def __init__(self, lab, timing):
+    def __init__(self, lab, timing, **vip_keys):
         self.lab = lab
-        self.cluster = Cluster(lab, nodes=2, witnesses=1, timing=timing, roles=[Role("web", VIP)])
+        self.cluster = Cluster(lab, nodes=2, witnesses=1, timing=timing,
+                               roles=[Role("web", VIP, vip_keys=vip_keys)])
         self.switch = self.cluster.switch
         self.power_off, self.power_on = self.cluster.power_off, self.cluster.power_on
         self.cluster.may_stand_in_silence = True    # only answers are compared
         self.cluster.start_all()
         self.cluster.wait_up("web")
+
+    def host(self, name):
+        return self.cluster.members[name].host
 
     def move(self, _owner, other):
         self.cluster.must("w1", "move", "web", other, "--wait")
