@@ -194,6 +194,12 @@ bool address_read_authority(const char *text, struct address *address)
 	return address_read(host, address);
 }
 
+bool address_is_link_local(const struct address *address)
+{
+	return address->family == ADDRESS_IPV6 && address->bytes[0] == 0xfe &&
+	       (address->bytes[1] & 0xc0) == 0x80;
+}
+
 bool address_is_loopback(const struct address *address)
 {
 	static const uint8_t loopback[ADDRESS_BYTES] = {[ADDRESS_BYTES - 1] = 1};

@@ -33,5 +33,8 @@ bool address_read_authority(const char *text, struct address *address);
 /* Whether only the host itself can reach it. */
 bool address_is_loopback(const struct address *address);
 
+/* Whether it is in fe80::/10, and so means another host on every link. */
+bool address_is_link_local(const struct address *address);
+
 /* Prints IPv6 as in RFC 5952. The family must be valid. */
 void address_format(const struct address *address, char out[ADDRESS_TEXT_BYTES]);

@@ -252,8 +252,8 @@ struct config_local {
 	unsigned line;
 };
 
-enum probe_kind { PROBE_TCP, PROBE_HTTP, PROBE_TLS, PROBE_EXEC, PROBE_FILE, PROBE_KEY };
-enum { PROBE_KINDS = PROBE_KEY + 1 };
+enum probe_kind { PROBE_TCP, PROBE_HTTP, PROBE_TLS, PROBE_EXEC, PROBE_FILE, PROBE_KEY, PROBE_PING };
+enum { PROBE_KINDS = PROBE_PING + 1 };
 
 /* A health check of a resource; see probe.h. */
 struct config_probe {

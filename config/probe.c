@@ -153,6 +153,65 @@ static enum code take_certificate(const char *text, struct probe_question *quest
 	return value_path(text, path, error);
 }
 
+/* Anybody might answer for a group, and the host itself for 0.0.0.0. */
+static bool is_one_host(const struct address *address)
+{
+	static const uint8_t unspecified[ADDRESS_BYTES];
+	return memcmp(address->bytes, unspecified, ADDRESS_BYTES) != 0 &&
+	       address->bytes[0] < (address->family == ADDRESS_IPV4 ? 224 : 0xff);
+}
+
+static enum code take_target(const char *text, struct probe_question *question, struct error *error)
+{
+	char address[ADDRESS_TEXT_BYTES + 1];
+	const size_t length = strcspn(text, "%");
+	if (question->targets.count == PING_TARGETS_MAX)
+		return error_set(error, CODE_TOO_LARGE, "there are more than %d addresses",
+		                 PING_TARGETS_MAX);
+	struct ping_target *target = &question->targets.items[question->targets.count++];
+	(void)snprintf(address, sizeof address, "%.*s", (int)length, text);
+	if (!address_read(address, &target->address) || !is_one_host(&target->address))
+		return error_set(
+		    error, CODE_INVALID,
+		    "'%s' is not the address of a host; expected addresses with blanks "
+		    "between them, such as 10.0.0.1 fe80::1%%eth0",
+		    excerpt_of(text).text);
+	return text[length] == '\0' ? CODE_OK
+	                            : value_interface(text + length + 1, target->interface, error);
+}
+
+static enum code take_interface(const char *text, struct probe_question *question,
+                                struct error *error)
+{
+	enum code code = CODE_OK;
+	for (unsigned i = 0; code == CODE_OK && i < question->targets.count; i++)
+		if (question->targets.items[i].interface[0] == '\0')
+			code = value_interface(text, question->targets.items[i].interface, error);
+	return code;
+}
+
+void ping_target_format(const struct ping_target *target, char out[PING_TARGET_BYTES])
+{
+	address_format(&target->address, out);
+	if (target->interface[0] != '\0')
+		text_append(out, PING_TARGET_BYTES, "%%%s", target->interface);
+}
+
+static enum code check_zones(const struct ping_targets *targets, struct error *error)
+{
+	char text[PING_TARGET_BYTES];
+	for (unsigned i = 0; i < targets->count; i++) {
+		const struct ping_target *target = &targets->items[i];
+		if (!address_is_link_local(&target->address) || target->interface[0] != '\0')
+			continue;
+		ping_target_format(target, text);
+		return error_set(error, CODE_INVALID,
+		                 "%s is link-local; name its interface, as in %s%%eth0", text,
+		                 text);
+	}
+	return CODE_OK;
+}
+
 /* Kinds. */
 
 static const struct kind {
@@ -165,22 +224,32 @@ static const struct kind {
 		enum code (*take)(const char *text, struct probe_question *question,
 		                  struct error *error);
 	} options[OPTIONS_MAX];
+	bool has_list; /* of targets, up to the first option */
 } kinds[PROBE_KINDS] = {
-    [PROBE_TCP] = {"tcp", "tcp HOST:PORT", take_endpoint, {{0}}},
+    [PROBE_TCP] = {"tcp", "tcp HOST:PORT", take_endpoint, {{0}}, false},
     [PROBE_HTTP] = {"http",
                     "http URL [status NUMBER] [match TEXT]",
                     take_url,
-                    {{"status", take_status}, {"match", take_match}}},
+                    {{"status", take_status}, {"match", take_match}},
+                    false},
     [PROBE_TLS] = {"tls",
                    "tls HOST:PORT [cn NAME] [days NUMBER]",
                    take_endpoint,
-                   {{"cn", take_name}, {"days", take_days}}},
-    [PROBE_EXEC] = {"exec", "exec COMMAND", NULL, {{0}}},
-    [PROBE_FILE] = {"file", "file PATH [newer DURATION]", take_path, {{"newer", take_newer}}},
+                   {{"cn", take_name}, {"days", take_days}},
+                   false},
+    [PROBE_EXEC] = {"exec", "exec COMMAND", NULL, {{0}}, false},
+    [PROBE_FILE] =
+	{"file", "file PATH [newer DURATION]", take_path, {{"newer", take_newer}}, false},
     [PROBE_KEY] = {"key",
                    "key PATH [certificate PATH]",
                    take_path,
-                   {{"certificate", take_certificate}}},
+                   {{"certificate", take_certificate}},
+                   false},
+    [PROBE_PING] = {"ping",
+                    "ping ADDRESS... [interface NAME]",
+                    take_target,
+                    {{"interface", take_interface}},
+                    true},
 };
 
 /* "tcp", "http", ... */
@@ -230,7 +299,14 @@ enum code probe_read(const struct config_probe *probe, struct probe_question *qu
 	if (probe->words.word_count == 0)
 		return error_set(error, CODE_INVALID, "expected %s", kind->form);
 	enum code code = kind->target(word, question, error);
-	for (uint8_t i = 1; code == CODE_OK && i < probe->words.word_count; i += 2) {
+	uint8_t i = 1;
+	for (; code == CODE_OK && kind->has_list && i < probe->words.word_count &&
+	       find_option(kind, next_word(word)) == NULL;
+	     i++) {
+		word = next_word(word);
+		code = kind->target(word, question, error);
+	}
+	for (; code == CODE_OK && i < probe->words.word_count; i += 2) {
 		word = next_word(word);
 		const struct option *option = find_option(kind, word);
 		if (option == NULL || i + 1 == probe->words.word_count)
@@ -243,7 +319,7 @@ enum code probe_read(const struct config_probe *probe, struct probe_question *qu
 		if (option->take(word, question, error) != CODE_OK)
 			return error_wrap(error, "%s", option->word);
 	}
-	return code;
+	return code == CODE_OK ? check_zones(&question->targets, error) : code;
 }
 
 enum code probe_parse(const char *text, struct config_probe *probe, struct error *doubt,

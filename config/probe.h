@@ -13,8 +13,21 @@ struct text;
 
 enum {
 	PROBE_HOST_BYTES = 254, /* the longest name in DNS, with its zero */
-	PROBE_WORDS_MAX = 6,    /* http URL status N match TEXT */
+	PING_TARGETS_MAX = 8,
+	PING_TARGET_BYTES = ADDRESS_TEXT_BYTES + CONFIG_INTERFACE_BYTES,
+	PROBE_WORDS_MAX = PING_TARGETS_MAX + 2, /* ping ADDRESS... interface NAME */
 };
+
+struct ping_targets {
+	unsigned count;
+	struct ping_target {
+		struct address address;
+		char interface[CONFIG_INTERFACE_BYTES]; /* "": as the routes say */
+	} items[PING_TARGETS_MAX];
+};
+
+/* "10.0.0.1" or "fe80::1%eth0" */
+void ping_target_format(const struct ping_target *target, char out[PING_TARGET_BYTES]);
 
 /* What a probe checks. Strings point into its words; NULL or 0 means not checked. */
 struct probe_question {
@@ -28,6 +41,7 @@ struct probe_question {
 	const char *path;
 	struct span newer;       /* the file was changed within that time */
 	const char *certificate; /* that the key belongs to; NULL: it is in the same file */
+	struct ping_targets targets;
 };
 
 /* CODE_NOT_FOUND for an unknown kind. */

@@ -268,6 +268,39 @@ static void check_directory(struct check_subject *on, const struct config_resour
 	on->is_wanting = true;
 }
 
+/* Its answer does not depend on the resource, so a failure is always worth a warning. */
+static void try_ping(struct check *check, const struct config_resource *resource,
+                     const struct config_probe *probe)
+{
+	const struct check_name row = check_name(resource->name, "ping");
+	char output[OUTPUT_BYTES] = "";
+	struct program_result result = {.text = output, .size = sizeof output - 1};
+	struct check_subject on = {.check = check, .resource = resource->name};
+	struct config_resource anywhere = *resource;
+	struct text words = {0};
+	struct command command;
+	struct user user;
+	struct error error;
+	const char *line;
+
+	if (account_common()[0] != '\0' && account_find(account_common(), &user, NULL) == CODE_OK)
+		on.user = &user;
+	anywhere.directory[0] = '\0';
+	probe_command(probe, &command);
+	probe_format(probe, &words);
+	const enum code code = run(&on, &anywhere, "probe", &command, span_ms(ONE_MS), &result, &error);
+	output[strcspn(output, "\r\n")] = '\0';
+	if (result.end.is_late)
+		check_warning(check, row.text, "%s: no answer", words.bytes);
+	else if (code != CODE_OK)
+		check_unknown(check, row.text, "%s", error.text);
+	else if (program_status(&result.end) == 0)
+		check_ok(check, row.text, "%s succeeds", words.bytes);
+	else
+		(find_symptom(output, &line) != NULL ? check_missing : check_warning)(
+		    check, row.text, "%s%s", result.end.problem, output);
+}
+
 void check_probes(struct check *check, const struct config_resource *resource)
 {
 	const uint8_t index = (uint8_t)(resource - check->config->resources);
@@ -281,6 +314,8 @@ void check_probes(struct check *check, const struct config_resource *resource)
 	check_probe_user(&on, resource, &user);
 	while ((probe = probe_next(check->config, index, probe)) != NULL) {
 		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
+		if (probe->kind == PROBE_PING && !check->is_periodic)
+			try_ping(check, resource, probe);
 		if (probe->kind != PROBE_EXEC)
 			continue;
 		check_directory(&on, resource);

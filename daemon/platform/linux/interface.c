@@ -343,6 +343,25 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 	return route.seconds;
 }
 
+int netlink_link_to(struct network *network, const struct address *to, unsigned index,
+                    unsigned *link)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct route route = {.index = 0};
+	const size_t width = to->family == ADDRESS_IPV4 ? 4 : ADDRESS_BYTES;
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST;
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = to->family;
+	body->rtm_dst_len = (uint8_t)(width * 8);
+	mnl_attr_put(message, RTA_DST, width, to->bytes);
+	mnl_attr_put_u32(message, RTA_OIF, index);
+	const int reason = netlink_ask(network, message, take_route, &route);
+	*link = reason != 0 ? index : route.has_gateway ? 0 : route.index;
+	return reason;
+}
+
 enum code network_route(struct network *network, const struct address *from,
                         const struct address *to, unsigned *index, struct error *error)
 {

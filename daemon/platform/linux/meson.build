@@ -25,6 +25,7 @@ platform_sources = files(
   'loop.c',
   'netlink.c',
   'permits.c',
+  'ping.c',
   'process.c',
   'procfs.c',
   'readiness.c',

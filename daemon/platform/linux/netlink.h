@@ -91,6 +91,12 @@ int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsi
 uint32_t netlink_on_link_for(struct network *network, const struct network_address *address,
                              unsigned index);
 
+/* *link is the interface on which `to` is a neighbour; 0: it is behind a gateway. Unless `index` is
+ * 0, only that interface counts, and what has no route there is taken for a neighbour. Returns 0,
+ * or why there is no route. */
+int netlink_link_to(struct network *network, const struct address *to, unsigned index,
+                    unsigned *link);
+
 /* Whether an address is one of the host's own; see network_has_own. */
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags);
 

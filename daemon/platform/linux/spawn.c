@@ -28,6 +28,7 @@
 
 #include "daemon/platform/child.h"
 #include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/ping.h"
 #include "daemon/platform/linux/users.h"
 
 enum stage {
@@ -109,6 +110,16 @@ static void limit_processes(uint64_t processes)
 	setrlimit(RLIMIT_NPROC, &limit);
 }
 
+/* The kernel lets a process trace another, or take its descriptors, only if their groups are the
+ * same, too. So this one keeps the raw sockets of a ping from other programs of its account. It
+ * does not exist in every user namespace. */
+static void set_apart(const struct launch *launch)
+{
+	enum { NO_GROUP = 65534 };
+	if (ping_is_command(launch->words))
+		(void)!setgid(NO_GROUP);
+}
+
 static void become_user(const struct launch *launch)
 {
 	if (launch->user == NULL)
@@ -117,7 +128,10 @@ static void become_user(const struct launch *launch)
 	/* Staying the same user needs no privilege. */
 	const bool is_same = identity.user == geteuid() && identity.group == getegid();
 	if ((setgroups(identity.group_count, identity.groups) != 0 && !is_same) ||
-	    setgid(identity.group) != 0 || setuid(identity.user) != 0)
+	    setgid(identity.group) != 0)
+		give_up(launch, STAGE_USER);
+	set_apart(launch);
+	if (setuid(identity.user) != 0)
 		give_up(launch, STAGE_USER);
 	if (identity.user != 0)
 		limit_processes(launch->processes);
@@ -202,6 +216,22 @@ static void read_secrets(const struct launch *launch, struct child_environment *
 	_exit(EXIT_NOT_RUN);
 }
 
+/* Takes the place of descriptors that exec would close. The probe reports what it lacks. Returns
+ * the first descriptor that the program does not inherit. */
+static unsigned open_ping_sockets(const struct launch *launch)
+{
+	if (!ping_is_command(launch->words))
+		return PING_FIRST_FD;
+	for (unsigned kind = 0; kind < PING_SOCKETS; kind++) {
+		const int place = PING_FIRST_FD + (int)kind, fd = ping_open_socket(kind);
+		if (fd < 0 || dup2(fd, place) < 0 || fcntl(place, F_SETFD, 0) != 0)
+			(void)close(place);
+		if (fd >= 0 && fd != place)
+			(void)close(fd);
+	}
+	return PING_FIRST_FD + PING_SOCKETS;
+}
+
 _Noreturn void launch_run(const struct launch *launch)
 {
 	struct launch moved = *launch;
@@ -225,13 +255,14 @@ _Noreturn void launch_run(const struct launch *launch)
 	lift_limit();
 	be_first_to_end();
 	read_secrets(&moved, &environment);
+	const unsigned kept = open_ping_sockets(&moved);
 	become_user(&moved);
 	drop_rights(&moved);
 	drop_priority(&moved);
 	if (chdir(launch->directory[0] == '\0' ? "/" : launch->directory) != 0)
 		give_up(&moved, STAGE_DIRECTORY);
 	/* Ours are all close-on-exec; this is for those the daemon itself inherited. */
-	syscall(SYS_close_range, 3U, ~0U, CLOSE_ON_EXEC);
+	syscall(SYS_close_range, kept, ~0U, CLOSE_ON_EXEC);
 	const char *program = launch->words[0][0] == '/' ? launch->words[0] : "/proc/self/exe";
 	execve(program, (char *const *)launch->words, (char *const *)environment.words);
 	give_up(&moved, STAGE_PROGRAM);

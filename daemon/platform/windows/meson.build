@@ -33,6 +33,7 @@ platform_sources = files(
   'logon.c',
   'loop.c',
   'lsa.c',
+  'ping.c',
   'process.c',
   'run_as.c',
   'scm.c',

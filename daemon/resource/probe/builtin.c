@@ -9,9 +9,11 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/io/certificate.h"
 #include "daemon/io/file.h"
+#include "daemon/platform/ping.h"
 #include "daemon/platform/process.h"
 
 /* --- tcp */
@@ -94,6 +96,25 @@ static enum code probe_ask_key(const struct probe_question *question, struct err
 	                             question->path, error);
 }
 
+/* --- ping */
+
+/* The daemon's time-out is usually shorter; this one is for a run by hand. */
+enum { PING_LIMIT_S = 5 };
+
+static enum code probe_ask_ping(const struct probe_question *question, struct error *error)
+{
+	char list[ERROR_TEXT_BYTES] = "", text[PING_TARGET_BYTES];
+	const enum code code =
+	    platform_ping(&question->targets, span_ms(PING_LIMIT_S * 1000), error);
+	if (code != CODE_TIMEOUT)
+		return code;
+	for (unsigned i = 0; i < question->targets.count; i++) {
+		ping_target_format(&question->targets.items[i], text);
+		text_append_item(list, sizeof list, ", ", text);
+	}
+	return error_set(error, code, "no answer from %s within %ds", list, PING_LIMIT_S);
+}
+
 /* --- all */
 
 enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
@@ -103,7 +124,7 @@ enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
 	                                             struct error *error) = {
 	    [PROBE_TCP] = probe_ask_tcp, [PROBE_HTTP] = probe_ask_http,
 	    [PROBE_TLS] = probe_ask_tls, [PROBE_FILE] = probe_ask_file,
-	    [PROBE_KEY] = probe_ask_key,
+	    [PROBE_KEY] = probe_ask_key, [PROBE_PING] = probe_ask_ping,
 	};
 	if (kinds[kind] == NULL)
 		return error_set(error, CODE_UNSUPPORTED, "this is a command: run it by itself");

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Windows sends echo requests and resolves neighbours for any user. Both calls block, so each
+ * target has a thread for either.
+ */
+#include "daemon/platform/windows/network.h"
+
+#include <icmpapi.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/platform/ping.h"
+#include "daemon/platform/windows/sockets.h"
+#include "daemon/platform/windows/system.h"
+
+enum { REPLY_BYTES = 256 };
+
+struct request {
+	HANDLE answered; /* an event, shared by all */
+	const struct ip_api *api;
+	SOCKADDR_INET to, from; /* `from` is unspecified unless the target names an interface */
+	unsigned link;          /* the interface on which it is a neighbour; 0: it is none */
+	SOCKADDR_INET source;   /* this host's address there */
+	DWORD limit_ms;
+};
+
+/* The headers of MinGW lack this function, and the reply for IPv6. */
+typedef DWORD(WINAPI *send_echo)(HANDLE icmp, HANDLE event, void *routine, void *context,
+                                 IPAddr from, IPAddr to, void *data, WORD data_bytes, void *options,
+                                 void *reply, DWORD reply_bytes, DWORD limit_ms);
+struct reply_v6 {
+	uint8_t address[26];
+	ULONG status;
+};
+
+static bool echo_v4(const struct request *request)
+{
+	const send_echo call = (send_echo)system_function("iphlpapi.dll", "IcmpSendEcho2Ex");
+	char data[] = "failoverd";
+	union {
+		ICMP_ECHO_REPLY head;
+		char bytes[REPLY_BYTES];
+	} reply;
+	const HANDLE icmp = call != NULL ? IcmpCreateFile() : INVALID_HANDLE_VALUE;
+	if (icmp == INVALID_HANDLE_VALUE)
+		return false;
+	const DWORD count = call(icmp, NULL, NULL, NULL, request->from.Ipv4.sin_addr.s_addr,
+	                         request->to.Ipv4.sin_addr.s_addr, data, sizeof data, NULL, &reply,
+	                         sizeof reply, request->limit_ms);
+	(void)IcmpCloseHandle(icmp);
+	/* A router's "unreachable" is a reply, too. */
+	return count > 0 && reply.head.Status == IP_SUCCESS;
+}
+
+static bool echo_v6(struct request *request)
+{
+	char data[] = "failoverd";
+	union {
+		struct reply_v6 head;
+		char bytes[REPLY_BYTES];
+	} reply;
+	const HANDLE icmp = Icmp6CreateFile();
+	if (icmp == INVALID_HANDLE_VALUE)
+		return false;
+	const DWORD count =
+	    Icmp6SendEcho2(icmp, NULL, NULL, NULL, &request->from.Ipv6, &request->to.Ipv6, data,
+	                   sizeof data, NULL, &reply, sizeof reply, request->limit_ms);
+	(void)IcmpCloseHandle(icmp);
+	return count > 0 && reply.head.status == IP_SUCCESS;
+}
+
+static DWORD WINAPI echo(void *context)
+{
+	struct request *request = context;
+	if (request->to.si_family == AF_INET ? echo_v4(request) : echo_v6(request))
+		(void)SetEvent(request->answered);
+	return 0;
+}
+
+static bool is_permanent(const struct request *request)
+{
+	MIB_IPNET_TABLE2 *table = NULL;
+	struct address wanted, address;
+	bool is = false;
+	if (request->api->get_neighbours == NULL || !sockaddr_read(&request->to, &wanted) ||
+	    request->api->get_neighbours(request->to.si_family, &table) != NO_ERROR)
+		return false;
+	for (ULONG i = 0; i < table->NumEntries; i++)
+		is |= table->Table[i].State == NlnsPermanent &&
+		      sockaddr_read(&table->Table[i].Address, &address) &&
+		      memcmp(&address, &wanted, sizeof address) == 0;
+	request->api->free_table(table);
+	return is;
+}
+
+/* This flushes the entry of the neighbour, which makes the answer fresh. So it is done only if ICMP
+ * gets none, and never to an entry that an administrator has set. */
+static DWORD WINAPI resolve(void *context)
+{
+	const struct request *request = context;
+	MIB_IPNET_ROW2 row = {.Address = request->to, .InterfaceIndex = request->link};
+	if (WaitForSingleObject(request->answered, PING_AGAIN_MS / 5) == WAIT_TIMEOUT &&
+	    !is_permanent(request) && request->api->resolve(&row, &request->source) == NO_ERROR &&
+	    row.State == NlnsReachable)
+		(void)SetEvent(request->answered);
+	return 0;
+}
+
+/* NULL, or why the target cannot be asked. */
+static const char *find_way(struct network *network, const struct ping_target *target,
+                            struct request *request)
+{
+	const bool is_bound = target->interface[0] != '\0';
+	const unsigned index = is_bound ? network_index(network, target->interface) : 0;
+	MIB_IPFORWARD_ROW2 route = {0};
+	struct address hop;
+	if (is_bound && index == 0)
+		return "no such interface";
+	(void)sockaddr_fill(&target->address, 0, &request->to);
+	request->from.si_family = request->to.si_family;
+	if (address_is_link_local(&target->address))
+		request->to.Ipv6.sin6_scope_id = index;
+	const DWORD failed = network->api->get_route == NULL
+	                         ? ERROR_NOT_SUPPORTED
+	                         : network->api->get_route(NULL, index, NULL, &request->to, 0,
+	                                                   &route, &request->source);
+	if (failed != NO_ERROR)
+		return failed == ERROR_NOT_SUPPORTED && !is_bound ? NULL : "no route";
+	if (is_bound)
+		request->from =
+		    request->source; /* Windows sends by the interface that has the source */
+	if (network->api->resolve != NULL && sockaddr_read(&route.NextHop, &hop) &&
+	    memcmp(hop.bytes, (const uint8_t[ADDRESS_BYTES]){0}, ADDRESS_BYTES) == 0)
+		request->link = route.InterfaceIndex;
+	return NULL;
+}
+
+static void start(LPTHREAD_START_ROUTINE work, struct request *request)
+{
+	const HANDLE thread = CreateThread(NULL, 0, work, request, 0, NULL);
+	if (thread != NULL)
+		(void)CloseHandle(thread);
+}
+
+static enum code ask_until(struct request *requests, unsigned count, DWORD limit_ms)
+{
+	for (unsigned i = 0; i < count; i++)
+		if (requests[i].link != 0)
+			start(resolve, &requests[i]);
+	for (DWORD ms = 0; ms < limit_ms; ms += PING_AGAIN_MS) {
+		for (unsigned i = 0; i < count; i++)
+			start(echo, &requests[i]);
+		if (WaitForSingleObject(requests->answered, PING_AGAIN_MS) == WAIT_OBJECT_0)
+			return CODE_OK;
+	}
+	return CODE_TIMEOUT;
+}
+
+/* The requests and their event are left to the threads. */
+enum code platform_ping(const struct ping_targets *targets, struct span limit, struct error *error)
+{
+	const DWORD limit_ms = (DWORD)(limit.ns / 1000000);
+	const HANDLE answered = CreateEventW(NULL, TRUE, FALSE, NULL);
+	struct request *requests = calloc(PING_TARGETS_MAX, sizeof *requests);
+	struct network *network = NULL;
+	char text[PING_TARGET_BYTES];
+	unsigned count = 0;
+	if (answered == NULL || requests == NULL)
+		(void)error_set(error, CODE_SYSTEM, "out of memory");
+	else
+		(void)network_open_unsubscribed(&network, error);
+	/* Backwards, so that the error is about the first. */
+	for (unsigned i = targets->count; network != NULL && i-- > 0;) {
+		requests[count] = (struct request){
+		    .answered = answered, .api = network->api, .limit_ms = limit_ms};
+		const char *problem = find_way(network, &targets->items[i], &requests[count]);
+		ping_target_format(&targets->items[i], text);
+		if (problem != NULL)
+			(void)error_set(error, CODE_SYSTEM, "cannot ping %s: %s", text, problem);
+		else
+			count++;
+	}
+	network_close(network);
+	if (count > 0)
+		return ask_until(requests, count, limit_ms);
+	free(requests);
+	return error->code;
+}
