@@ -122,6 +122,7 @@ enum resource_type {
 	RESOURCE_FOLLOW,
 	RESOURCE_DNS,
 	RESOURCE_PROBE,
+	RESOURCE_HEALTH_PORT,
 	RESOURCE_TYPES
 };
 
@@ -210,6 +211,8 @@ struct config_resource {
 	struct span ttl;
 	char tsig_key[CONFIG_PATH_BYTES]; /* one of both signs, or none */
 	char keytab[CONFIG_PATH_BYTES];
+	/* health_port */
+	uint16_t port;
 };
 
 static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has two identities");

@@ -314,20 +314,6 @@ static bool records_are_the_same(const struct subject *on, struct evidence *evid
 	return strcmp(one, resource_of(on, on->b)->record) == 0;
 }
 
-static bool is_in_several_roles(const struct subject *on, struct evidence *evidence)
-{
-	const struct config *config = on->draft->config;
-	unsigned count = 0;
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		const struct config_role *role = &config->roles[r];
-		if (memchr(role->resources, on->a->index, role->resource_count) == NULL)
-			continue;
-		evidence_add(evidence, 'x', config->setup.roles[r].name);
-		count++;
-	}
-	return count > 1;
-}
-
 static bool leads_to_itself(const struct subject *on, struct evidence *evidence)
 {
 	const struct config_resource *resource = resource_of(on, on->a);

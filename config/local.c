@@ -45,7 +45,7 @@ static bool may_differ(const struct row *row)
 {
 	return row->value != VALUE_TYPE && row->value != VALUE_NETWORKS &&
 	       row->value != VALUE_PROBE && row->value != VALUE_HOST && row->value != VALUE_NEEDS &&
-	       strcmp(row->key, "mac") != 0;
+	       strcmp(row->key, "mac") != 0 && strcmp(row->key, "port") != 0;
 }
 
 static bool parse(struct config *config, const struct config_local *local, unsigned line,

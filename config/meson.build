@@ -11,6 +11,7 @@ config_sources = files(
   'fence.c',
   'field.c',
   'findings.c',
+  'health_port.c',
   'ini_lines.c',
   'load.c',
   'local.c',

@@ -10,6 +10,7 @@
 
 #include "config/digest.h"
 #include "config/dns.h"
+#include "config/health_port.h"
 #include "config/ocf.h"
 #include "config/probe.h"
 #include "config/service.h"
@@ -129,6 +130,12 @@ static const struct type types[RESOURCE_TYPES] = {
                         .rules = probe_type_rules,
                         .keys = {{"directory", OPTIONAL}, {"environment", OPTIONAL}},
                         .defaults = {{"restart_dependents", "no"}}},
+    [RESOURCE_HEALTH_PORT] = {.word = "health_port",
+                              .identity = digest_program,
+                              .add_commands = health_port_add_commands,
+                              .rules = health_port_rules,
+                              .keys = {{"port", REQUIRED}, {"user", OPTIONAL}},
+                              .defaults = {{"stop_timeout", "1s"}, {"restart_dependents", "no"}}},
 };
 
 const struct type *type_at(enum resource_type type)

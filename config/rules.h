@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <string.h>
+
 #include "config/draft.h"
 #include "config/findings.h"
 
@@ -48,3 +50,18 @@ struct rule {
  * of other types are left out. */
 void rules_apply(const struct draft *draft, const struct rule *rules,
                  const enum resource_type *only);
+
+/* For rules about a resource `a`; {x} names the roles. */
+static inline bool is_in_several_roles(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	unsigned count = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *role = &config->roles[r];
+		if (memchr(role->resources, on->a->index, role->resource_count) == NULL)
+			continue;
+		evidence_add(evidence, 'x', config->setup.roles[r].name);
+		count++;
+	}
+	return count > 1;
+}

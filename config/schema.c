@@ -355,6 +355,8 @@ static const struct row rows[] = {
     {"keytab", IN_RESOURCE, VALUE_PATH, false, offsetof(struct config, resources[0].keytab),
      RESOURCE, .otherwise = "no Kerberos",
      .help = "the Kerberos key by which updates are signed, as for Active Directory"},
+    {"port", IN_RESOURCE, VALUE_NUMBER, false, offsetof(struct config, resources[0].port), RESOURCE,
+     .low = "1", .high = "65535", .help = "the TCP port that a load balancer probes"},
 
     {"agent", IN_FENCE, VALUE_AGENT, true, offsetof(struct config, fences[0].agent), FENCE,
      .help = "the program that powers the node off"},

@@ -26,8 +26,13 @@ void check_state(struct check *check);
 /* --- network.c */
 
 void check_port(struct check *check);
+void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port);
 void check_paths(struct check *check);
 void check_vip(struct check *check, const struct config_resource *resource);
+
+/* --- cloud.c */
+
+void check_cloud(struct check *check);
 
 /* --- running.c */
 
@@ -63,6 +68,7 @@ void check_notify(struct check *check);
 /* Checks the commands of a resource. `key` is the name of its `start`. */
 void check_program(struct check *check, const struct config_resource *resource, const char *key);
 void check_probes(struct check *check, const struct config_resource *resource);
+void check_health_port(struct check *check, const struct config_resource *resource);
 void check_matches(struct check *check);
 /* Runs a command of failoverd as the user of the resource. Its line becomes the row, a warning if
  * it fails. */

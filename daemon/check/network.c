@@ -350,9 +350,8 @@ static void check_reach(struct check *check, const struct address *own, uint8_t 
 }
 
 /* Only a warning: a firewall may pass heartbeats as replies to those of this host. */
-static void check_firewall(struct check *check, bool is_tcp, uint16_t port)
+void check_firewall(struct check *check, const char *subject, bool is_tcp, uint16_t port)
 {
-	const char *subject = is_tcp ? "firewall for joining" : "firewall";
 	struct error error;
 	const enum code code = platform_check_firewall(is_tcp, port, &error);
 
@@ -382,7 +381,7 @@ void check_port(struct check *check)
 	}
 	/* A running daemon knows which members it hears. */
 	if (!check->is_periodic && !address_is_loopback(&self->addresses[0])) {
-		check_firewall(check, false, self->port);
-		check_firewall(check, true, self->port);
+		check_firewall(check, "firewall", false, self->port);
+		check_firewall(check, "firewall for joining", true, self->port);
 	}
 }

@@ -417,7 +417,7 @@ static void check_resource(struct check *check, const struct config_resource *re
 	    [RESOURCE_VIP] = check_vip,         [RESOURCE_PROCESS] = check_process,
 	    [RESOURCE_SCRIPT] = check_script,   [RESOURCE_OCF] = check_ocf,
 	    [RESOURCE_SERVICE] = check_service, [RESOURCE_FOLLOW] = check_follow,
-	    [RESOURCE_DNS] = check_dns,
+	    [RESOURCE_DNS] = check_dns,         [RESOURCE_HEALTH_PORT] = check_health_port,
 	};
 
 	(void)context;

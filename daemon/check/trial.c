@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/health_port.h"
 #include "config/match.h"
 #include "config/print.h"
 #include "config/probe.h"
@@ -211,6 +212,38 @@ void check_by_helper(struct check *check, const char *row, const struct config_r
 		    check, row, "%s%.*s", result.end.problem, (int)strcspn(output, "\r\n"), output);
 }
 
+/* Another program on the port would draw the clients to a node that does not own the role. */
+void check_health_port(struct check *check, const struct config_resource *resource)
+{
+	const struct check_name row = check_name(resource->name, "port");
+	char output[OUTPUT_BYTES] = "";
+	struct program_result result = {.text = output, .size = sizeof output - 1};
+	struct check_subject on = {.check = check, .resource = resource->name};
+	struct command command;
+	struct user user;
+	struct error error;
+
+	if (!check->is_periodic)
+		check_firewall(check, check_name(resource->name, "firewall").text, true,
+		               resource->port);
+	if (resource->user[0] != '\0' && !subject_user(&on, resource->user, &user))
+		return;
+	health_port_command(resource, "try", &command);
+	if (run(&on, resource, "status", &command, span_ms(ONE_MS), &result, &error) != CODE_OK)
+		check_unknown(check, row.text, "%s", error.text);
+	else if (program_status(&result.end) == 0)
+		check_ok(check, row.text, "TCP port %u is free", resource->port);
+	else if (strstr(output, uv_strerror(UV_EADDRINUSE)) == NULL ||
+	         check_is_down(check, resource))
+		check_missing(check, row.text, "%s%.*s", result.end.problem,
+		              (int)strcspn(output, "\r\n"), output);
+	else if (check->is_periodic || check_is_file_in_use(check))
+		check_ok(check, row.text, "TCP port %u is open: the role is here", resource->port);
+	else
+		check_unknown(check, row.text, "TCP port %u is in use, perhaps by the role",
+		              resource->port);
+}
+
 /* --- probes */
 
 static void check_library(struct check *check, const struct config_resource *resource)
@@ -288,7 +321,8 @@ static void try_ping(struct check *check, const struct config_resource *resource
 	anywhere.directory[0] = '\0';
 	probe_command(probe, &command);
 	probe_format(probe, &words);
-	const enum code code = run(&on, &anywhere, "probe", &command, span_ms(ONE_MS), &result, &error);
+	const enum code code =
+	    run(&on, &anywhere, "probe", &command, span_ms(ONE_MS), &result, &error);
 	output[strcspn(output, "\r\n")] = '\0';
 	if (result.end.is_late)
 		check_warning(check, row.text, "%s: no answer", words.bytes);

@@ -11,10 +11,12 @@
 
 #include "config/dns.h"
 #include "config/probe.h"
+#include "config/value.h"
 #include "daemon/cli/commands.h"
 #include "daemon/io/certificate.h"
 #include "daemon/platform/process.h"
 #include "daemon/resource/kinds/dns.h"
+#include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/service_action.h"
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/witness/helper.h"
@@ -108,6 +110,25 @@ static enum exit_code run_dns(const struct options *options)
 static enum exit_code run_spn(const struct options *options)
 {
 	return dns_try_spn(options->operands[0], options->operands[1]) ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* --- health-port */
+
+static enum exit_code run_health_port(const struct options *options)
+{
+	const bool is_trial = strcmp(options->operands[0], "try") == 0;
+	struct error error;
+	uint32_t port = 0;
+	if ((is_trial || strcmp(options->operands[0], "serve") == 0
+	         ? value_number(options->operands[1], 1, UINT16_MAX, &port, &error)
+	         : error_set(&error, CODE_INVALID, "expected serve or try, not %s",
+	                     options->operands[0])) != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: health-port: %s\n", error.text);
+		return EXIT_USAGE;
+	}
+	const enum code code = health_port_serve((uint16_t)port, is_trial, &error);
+	(void)printf("%s\n", code == CODE_OK ? "ok" : error.text);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
 /* --- probe */
@@ -232,6 +253,18 @@ const struct subcommand command_spn = {
     .summary = "try a service principal name",
     .details = "Gets a Kerberos ticket for NAME. Exit code 0: KEYTAB decrypts it; 1: it does not, "
 	       "or there is none.",
+};
+
+const struct subcommand command_health_port = {
+    .name = "internal health-port",
+    .operands = "ACTION PORT",
+    .least = 2,
+    .most = 2,
+    .run = run_health_port,
+    .summary = "answer the health probes of a load balancer",
+    .details = "For resources of type health_port. ACTION is serve, which does not consult the "
+	       "cluster; or try, which only finds out whether the TCP port can be opened.\nExit "
+	       "code 1: it cannot.",
 };
 
 const struct subcommand command_probe = {

@@ -35,6 +35,7 @@ resource_sources = files(
 resource_program_sources = files(
   'kinds/dns.c',
   'kinds/dns_records.c',
+  'kinds/health_port.c',
   'kinds/keytab.c',
   'kinds/ocf.c',
   'kinds/process.c',

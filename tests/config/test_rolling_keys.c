@@ -35,7 +35,8 @@ static const char base[] =
     "server = 10.0.9.53\n"
     "[role mail]\nnodes = alpha, beta\nresources = post\n"
     "[resource post]\ntype = process\ncommand = /opt/post\n"
-    "[role front]\nnodes = alpha, beta\nresources = door\n"
+    "[role front]\nnodes = alpha, beta\nresources = door, lb\n"
+    "[resource lb]\ntype = health_port\nport = 59999\n"
     "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
     "[fence alpha]\nagent = /opt/off\n[fence beta]\nagent = /opt/off\n"
     "[match file]\nrole = ledger\nfile = /etc/a\n[match glob]\nrole = ledger\nglob = /etc/b*\n"
@@ -205,6 +206,7 @@ static const struct edit {
     {SECTION_RESOURCE, "tsig_key", "[resource name]", "[resource name]\ntsig_key = /etc/k",
      DEFINITION},
     {SECTION_RESOURCE, "keytab", "[resource name]", "[resource name]\nkeytab = /etc/k", DEFINITION},
+    {SECTION_RESOURCE, "port", "59999", "59998", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "unit", "nginx", "apache2", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "start_parameters", "[resource web]",
      "[resource web]\nstart_parameters = -m", DEFINITION},

@@ -106,7 +106,7 @@ READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear
            "replay",
            "replay --audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
            "internal complete -- sta", "internal spn HTTP/a.example.org /dev/null",
-           "force-quorum --voters alpha --reason none",
+           "force-quorum --voters alpha --reason none", "internal health-port try 59999",
            "import keepalived /dev/null", "import wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
          "digest=$(b2sum -l 256 /root/made/new.ini | cut -c-16)\n"

@@ -374,3 +374,14 @@ const struct resource_ops process_ops = {
     .reload = process_reload,
     .parts = parts,
 };
+
+/* A process of our own, which has nothing to reload. */
+const struct resource_ops health_port_ops = {
+    .open = process_open,
+    .close = process_close,
+    .adopt = process_adopt,
+    .start = process_start,
+    .stop = process_stop,
+    .kill = process_kill,
+    .parts = parts,
+};
