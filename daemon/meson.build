@@ -124,6 +124,7 @@ optional_sources = files(
 # What only commands run.
 command_sources = files(
   'check/check.c',
+  'check/cloud.c',
   'check/cluster.c',
   'check/fencing.c',
   'check/host.c',

@@ -36,6 +36,7 @@ static const struct {
     {"witness", check_witness, ALWAYS},
     {"lease", check_short_lease, ALWAYS},
     {"resources", check_resources, ALWAYS},
+    {"cloud", check_cloud, ALWAYS},
     {"names", check_names, ALWAYS},
     {"notify", check_notify, ALWAYS},
     {"matches", check_matches, ALWAYS},

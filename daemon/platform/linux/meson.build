@@ -13,6 +13,7 @@ platform_sources = files(
   'dns_client.c',
   'fallback.c',
   'files.c',
+  'firmware.c',
   'fsuid.c',
   'guard_channel.c',
   'guard_host.c',

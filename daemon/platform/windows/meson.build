@@ -18,6 +18,7 @@ platform_sources = files(
   'files.c',
   'filter.c',
   'firewall.c',
+  'firmware.c',
   'gate.c',
   'guard_channel.c',
   'guard_host.c',
