@@ -172,6 +172,20 @@ START_TEST(a_changed_prefix_is_reported)
 }
 END_TEST
 
+START_TEST(a_probe_port_becomes_a_health_port)
+{
+	static const char own[] =
+	    "10.0.0.60\",\n                                     \"IsReadOnly\":  false,\n"
+	    "                                     \"Name\":  \"ProbePort\"";
+	static const char off[] = "\"Value\":  0", on[] = "\"Value\": 59999";
+	ck_assert(says("generic-service", own, off, on, "= health_port\nport"));
+	ck_assert(says("generic-service", own, off, on, "= 59999\n"));
+	ck_assert(says("generic-service", own, off, on, ", health-port\n"));
+	ck_assert(says("generic-service", own, off, "\"Value\": 70000", "it was 70000>"));
+	ck_assert(!says("generic-service", own, off, off, "health_port"));
+}
+END_TEST
+
 /* CreateProcess tries each blank as the end of a path that has no quotes. */
 START_TEST(an_unquoted_path_with_a_blank_is_not_split)
 {
@@ -222,6 +236,7 @@ int main(int argc, char **argv)
 	    command_lines_are_split_as_windows_does,
 	    a_paused_node_is_reported,
 	    a_changed_prefix_is_reported,
+	    a_probe_port_becomes_a_health_port,
 	    an_unquoted_path_with_a_blank_is_not_split,
 	    nothing_that_stays_is_stopped_or_removed,
 	    names_are_literal_for_powershell,

@@ -528,6 +528,19 @@ static bool has_name(const struct wsfc_role *role, const char *name)
 	return false;
 }
 
+/* They come last, so that a load balancer finds the role when all of it is up. `count`: the
+ * resources so far. */
+static void name_ports(struct import *import, struct wsfc_role *role, unsigned count)
+{
+	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
+		struct part *part = &role->parts[i];
+		if (role->is_beside || part->name == NULL || part_probe_port(part) == 0)
+			continue;
+		part->port = names_add_small(&import->resources, "health-port");
+		count++;
+	}
+}
+
 /* Names the resources that are imported, up to the limit of a role. */
 static void name_parts(struct import *import, struct wsfc_role *role)
 {
@@ -549,6 +562,7 @@ static void name_parts(struct import *import, struct wsfc_role *role)
 		part->name = name;
 		count++;
 	}
+	name_ports(import, role, count);
 }
 
 /* --- the section of the role */
@@ -575,6 +589,9 @@ static void write_resources(struct import *import, const struct wsfc_role *role)
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].name != NULL)
 			text_add_item(&list, 0, role->parts[i].name);
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].port != NULL)
+			text_add_item(&list, 0, role->parts[i].port);
 	sheet_key(&import->sheet, "resources", "%s", list.bytes);
 }
 
@@ -731,6 +748,9 @@ static void write_parts(struct import *import, const struct wsfc_role *role)
 		else
 			part_write(import, role, part);
 	}
+	for (unsigned i = 0; i < role->part_count && !role->is_beside; i++)
+		if (part_probe_port(&role->parts[i]) != 0)
+			part_write_port(import, role, &role->parts[i]);
 }
 
 static void import_role(struct import *import, struct wsfc_role *role)

@@ -38,6 +38,8 @@ struct import {
 	struct import_service services[NAMES_MAX];
 	unsigned kept_count;
 	const char *kept[NAMES_MAX]; /* services that a remaining resource depends on */
+	unsigned port_count;
+	uint16_t ports[NAMES_MAX]; /* of the health ports so far */
 	unsigned role_count;
 	struct import_role roles[ROLES_MAX];
 	struct names members, role_names, resources;
@@ -89,6 +91,7 @@ struct part {
 	const struct wsfc_object *source;
 	const struct kind *kind;
 	const char *name; /* in the configuration; NULL: it is not there */
+	const char *port; /* the resource for its ProbePort; NULL: none */
 	bool is_written;  /* by another role */
 	bool is_seen;     /* while they are put in order */
 	bool is_kept;     /* it remains in the Windows cluster */
@@ -111,6 +114,10 @@ bool role_reaches(const struct import *import, const struct wsfc_role *role,
 
 /* The section of one resource, with remarks on what is lost. */
 void part_write(struct import *import, const struct wsfc_role *role, const struct part *part);
+/* The ProbePort of an address; 0: it has none. */
+double part_probe_port(const struct part *part);
+/* The section of the resource for it. */
+void part_write_port(struct import *import, const struct wsfc_role *role, const struct part *part);
 /* Only a remark: what to do instead. */
 void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part);
 /* Offers the key `spn`, if the role had a name. */

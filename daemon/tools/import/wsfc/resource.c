@@ -223,8 +223,10 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 	const bool is_known = is_fixed && value_address(text, &address, NULL) == CODE_OK;
 	const bool is_ipv4 = is_known && address.family == ADDRESS_IPV4 && bits > 0;
 	sheet_key(sheet, "type", "%s", role->is_beside ? "follow" : "vip");
+	const bool is_alone = bits_of(wsfc_text(parameters, "SubnetMask")) == BITS_V4;
 	if (is_ipv4)
-		sheet_key(sheet, "address", "%s/%u", text, bits);
+		sheet_key(sheet, "address", "%s/%u", text,
+		          is_alone && part->port != NULL ? BITS_V4 : bits);
 	else if (is_known && address.family == ADDRESS_IPV6)
 		sheet_key(sheet, "address", "%s/%.0f", text,
 		          wsfc_number(parameters, "PrefixLength", NULL, 64));
@@ -232,7 +234,7 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 		sheet_key(sheet, "address", "<fixed address, with the length of its prefix>");
 	if (role->is_beside)
 		return;
-	if (is_ipv4 && bits < BITS_V4 && bits_of(wsfc_text(parameters, "SubnetMask")) == BITS_V4)
+	if (is_ipv4 && bits < BITS_V4 && is_alone && part->port == NULL)
 		remark_prefix(sheet, role, part, bits);
 	if (is_ipv4) {
 		format_network(address, bits, network);
@@ -240,6 +242,51 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 	} else {
 		sheet_key(sheet, "interface", "<name of the interface, such as Ethernet>");
 	}
+}
+
+double part_probe_port(const struct part *part)
+{
+	return part->kind->fate == FATE_ADDRESS
+	           ? wsfc_number(part->source->parameters, "ProbePort", NULL, 0)
+	           : 0;
+}
+
+/* False: it is no port, or is taken. */
+static bool claim_port(struct import *import, double port)
+{
+	enum { CLUSTER_PORT = 7360 };
+	for (unsigned i = 0; i < import->port_count; i++)
+		if (import->ports[i] == port)
+			return false;
+	if (!(port >= 1 && port <= UINT16_MAX) || port != (uint16_t)port || port == CLUSTER_PORT)
+		return false;
+	import->ports[import->port_count++] = (uint16_t)port;
+	return true;
+}
+
+void part_write_port(struct import *import, const struct wsfc_role *role, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const double port = part_probe_port(part);
+	char subject[SUBJECT_BYTES];
+	name_subject(role, part, subject);
+	if (part->port == NULL) {
+		sheet_remark(
+		    sheet,
+		    "%s: ProbePort = %.6g is left out: a load balancer finds the role only by a "
+		    "resource of type health_port.",
+		    subject, port);
+		return;
+	}
+	sheet_gap(sheet);
+	sheet_comment(sheet, "The ProbePort of %s, by which a load balancer finds the owner.",
+	              subject);
+	sheet_section(sheet, "resource", part->port);
+	sheet_key(sheet, "type", "health_port");
+	if (claim_port(import, port))
+		sheet_key(sheet, "port", "%.0f", port);
+	else
+		sheet_key(sheet, "port", "<a port that nothing else uses; it was %.6g>", port);
 }
 
 /* --- names */

@@ -61,9 +61,7 @@ static const struct known table[] = {
     {"IP Address", "EnableDhcp", EVERY, NULL},
     {"IP Address", "EnableNetBIOS", "0|1|2", NULL},
     {"IP Address", "OverrideAddressMatch", "0", NULL},
-    {"IP Address", "ProbePort", "0",
-     "a load balancer asks this port where the role is: add a process to the role that listens "
-     "there"},
+    {"IP Address", "ProbePort", EVERY, NULL},
     {"IP Address", "ProbeFailureThreshold", "0", NULL},
     {"IP Address", "Lease*", EVERY, NULL},
     {"IP Address", "Dhcp*", EVERY, NULL},
