@@ -58,9 +58,9 @@ bool network_expires(void);
  * rather than early. The host does not choose it as a source while the interface has another
  * suitable address, whichever was added first, and removing it removes no other. The network of its
  * prefix is reachable from it even if the host has no other address there. Repeat the call after
- * the interface was down or its own addresses changed, to update the route. CODE_OK even if it was
- * present. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: no answer; it may have
- * been added. Waits at most a second for the system's network lock.
+ * the interface was down or its own addresses changed, to update the route and the order. CODE_OK
+ * even if it was present. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: no answer;
+ * it may have been added. Waits at most a second for the system's network lock.
  */
 enum code network_add(struct network *network, const struct network_address *address,
                       uint32_t seconds, struct error *error);
@@ -87,6 +87,9 @@ enum code network_present(struct network *network, const struct network_address 
 /* Whether it is on its own interface, as network_add would have it there. */
 enum code network_is_in_place(struct network *network, const struct network_address *address,
                               bool *stands, struct error *error);
+
+/* Whether it precedes an address of the host's own, and network_add would put that right. */
+bool network_is_ahead(struct network *network, const struct network_address *address);
 
 /* Where an address was found on this host. */
 struct network_place {
@@ -149,7 +152,8 @@ enum link_state network_link(struct network *network, const char *interface,
 /* The same by its index; false: there is none. */
 bool network_link_of(struct network *network, unsigned index, struct network_link *link);
 /* A question of `check`: is the interface a bridge to which the ports of guests lend a carrier when
- * its uplink has none? If so, `uplink` is the port that most likely is that. Waits as network_add. */
+ * its uplink has none? If so, `uplink` is the port that most likely is that. Waits as network_add.
+ */
 bool network_hides_uplink(struct network *network, unsigned index, struct network_link *uplink);
 /* The outgoing interface from an address of this host to another host.
  * CODE_NOT_FOUND: no route. Waits as network_add. */

@@ -102,17 +102,17 @@ def test_an_address_that_comes_and_goes_on_a_standby_does_not_fill_the_log(make)
 
 
 def test_an_interface_that_answers_for_no_role_is_told(make):
-    """Fault 36: with arp_ignore 3 or 8 the kernel answers no question for the address of a role."""
+    """Fault 36: with arp_ignore 8 the kernel answers no question for the address of a role."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     beta = cluster.members["beta"]
     check = [paths.FAILOVERD, "check", *beta.options("config", "key", "state-dir", "run-dir")]
     before = beta.host.run(check)[1]
     assert "arp_ignore" not in before, before
-    beta.host.run(["sysctl", "-qw", "net.ipv4.conf.eth0.arp_ignore=3"])
+    beta.host.run(["sysctl", "-qw", "net.ipv4.conf.eth0.arp_ignore=8"])
     after = beta.host.run(check)[1]
-    assert "net.ipv4.conf.eth0.arp_ignore is 3" in after, after
+    assert "net.ipv4.conf.eth0.arp_ignore is 8" in after, after
     cluster.must("alpha", "move", "web", "beta", "--wait")
-    cluster.wait_log("beta", "net.ipv4.conf.eth0.arp_ignore is 3")
+    cluster.wait_log("beta", "net.ipv4.conf.eth0.arp_ignore is 8")
 
 
 def test_roles_with_the_same_command_are_no_strays(make):

@@ -3,11 +3,14 @@
  * Adds, removes and finds addresses on interfaces. Every operation is idempotent, so one whose
  * answer was lost can be repeated.
  *
- * A role's IPv4 address is a /32 of scope "host". It is therefore never the primary address of the
- * host's network, which would be the source of its connections and whose removal would take the
- * host's own address along, and no route without a source selects it. If the host has no address in
- * that network, a route of lowest priority leads there. A role's IPv6 address is deprecated, to the
- * same effect.
+ * A role's address is deprecated. That tells it from the host's own on every kernel, and keeps an
+ * IPv6 address from being chosen as a source.
+ *
+ * An IPv4 address is also a /32, and so never the primary address of the host's network, which
+ * would be the source of its connections and whose removal would take the host's own address along.
+ * Where no network decides, Linux takes the first address of the interface, so a role's is kept
+ * behind the host's own. If the host has no address in its network, a route of lowest priority
+ * leads there.
  */
 #include <errno.h>
 #include <linux/if_addr.h>
@@ -26,8 +29,17 @@
 struct own {
 	unsigned index;
 	const struct network_address *role; /* NULL: any will do */
-	bool has; /* one, whose network has the role's address in it and all around it */
+	bool has;       /* one, whose network has the role's address in it and all around it */
+	bool is_passed; /* the role's address has been listed */
+	bool is_ahead;  /* and a primary address of the host after it */
 };
+
+static bool is_equal(const struct nlattr *attribute, const struct address *address)
+{
+	const size_t width = address_bytes(address->family);
+	return attribute != NULL && mnl_attr_get_payload_len(attribute) == width &&
+	       memcmp(mnl_attr_get_payload(attribute), address->bytes, width) == 0;
+}
 
 static bool is_around(const struct nlattr *local, uint8_t prefix,
                       const struct network_address *role)
@@ -54,9 +66,12 @@ static int look_for_own(const struct nlmsghdr *message, void *context)
 	    table[IFA_FLAGS] == NULL ? body->ifa_flags : mnl_attr_get_u32(table[IFA_FLAGS]);
 	const struct nlattr *local =
 	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
-	if (netlink_is_own(body, flags) &&
-	    (own->role == NULL || is_around(local, body->ifa_prefixlen, own->role)))
-		own->has = true;
+	if (!netlink_is_own(body, flags)) {
+		own->is_passed |= own->role != NULL && is_equal(local, &own->role->address);
+		return MNL_CB_OK;
+	}
+	own->has |= own->role == NULL || is_around(local, body->ifa_prefixlen, own->role);
+	own->is_ahead |= own->is_passed && (flags & IFA_F_SECONDARY) == 0;
 	return MNL_CB_OK;
 }
 
@@ -72,15 +87,23 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
 	                 strerror(reason));
 }
 
-int netlink_is_among_own(struct network *network, const struct network_address *address, bool *is)
+/* Looks at the interface of a role's address, or at the one below where that has a link address for
+ * itself. 0, or an errno. */
+static int look_around(struct network *network, const struct network_address *address,
+                       struct own *own)
 {
 	struct network_address shared = *address;
 	memset(shared.station, 0, sizeof shared.station);
-	struct own own = {.index = netlink_place(network, &shared), .role = address};
-	const int reason =
-	    netlink_each_address(network, address->address.family, own.index, look_for_own, &own);
-	*is = own.has;
-	return reason;
+	*own = (struct own){.index = netlink_place(network, &shared), .role = address};
+	return netlink_each_address(network, address->address.family, own->index, look_for_own,
+	                            own);
+}
+
+bool network_is_ahead(struct network *network, const struct network_address *address)
+{
+	struct own own;
+	return address->address.family == AF_INET && look_around(network, address, &own) == 0 &&
+	       own.is_ahead;
 }
 
 /* Unless promote_secondaries is set, Linux removes all IPv4 addresses of a network from an
@@ -157,12 +180,15 @@ struct search {
 		unsigned index;
 		uint8_t prefix;
 		uint32_t flags;
+		bool is_twin; /* see step_behind */
 	} found[FOUND_MAX];
 };
 
 static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flags,
-                                      const struct network_address *address, unsigned index)
+                                      const struct network_address *address, unsigned index,
+                                      bool is_twin)
 {
+	static const uint8_t nobody[ADDRESS_BYTES];
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = type;
 	message->nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags);
@@ -170,10 +196,10 @@ static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flag
 	body->ifa_family = address->address.family;
 	body->ifa_prefixlen = address->prefix;
 	body->ifa_index = index;
-	body->ifa_scope = address->address.family == AF_INET ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE;
+	body->ifa_scope = RT_SCOPE_UNIVERSE;
 	size_t width = address_bytes(address->address.family);
 	mnl_attr_put(message, IFA_LOCAL, width, address->address.bytes);
-	mnl_attr_put(message, IFA_ADDRESS, width, address->address.bytes);
+	mnl_attr_put(message, IFA_ADDRESS, width, is_twin ? nobody : address->address.bytes);
 	return message;
 }
 
@@ -210,15 +236,14 @@ static int collect(const struct nlmsghdr *message, void *context)
 	mnl_attr_parse(message, sizeof *body, netlink_take_ifa, table);
 	const struct nlattr *local =
 	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
-	size_t width = address_bytes(body->ifa_family);
-	if (local == NULL || mnl_attr_get_payload_len(local) != width ||
-	    memcmp(mnl_attr_get_payload(local), search->address->bytes, width) != 0)
+	if (!is_equal(local, search->address))
 		return MNL_CB_OK;
 	if (search->count < FOUND_MAX) {
 		search->found[search->count].index = body->ifa_index;
 		search->found[search->count].prefix = body->ifa_prefixlen;
 		search->found[search->count].flags =
 		    table[IFA_FLAGS] == NULL ? body->ifa_flags : mnl_attr_get_u32(table[IFA_FLAGS]);
+		search->found[search->count].is_twin = table[IFA_ADDRESS] == NULL;
 		search->count++;
 	}
 	return MNL_CB_OK;
@@ -245,29 +270,60 @@ static struct network_address form_of(const struct network_address *address)
 	return form;
 }
 
-/* The kernel looks at the end of an address only when it is not preferred for ever. */
-static void put_lifetimes(struct nlmsghdr *message, const struct network_address *address,
-                          uint32_t seconds)
+/* Without a preferred lifetime it is deprecated. */
+static void put_lifetimes(struct nlmsghdr *message, uint32_t seconds)
 {
-	struct ifa_cacheinfo lifetimes = {.ifa_valid = seconds};
-	if (seconds == NETWORK_FOR_EVER)
-		lifetimes.ifa_valid = FOREVER;
-	lifetimes.ifa_prefered = address->address.family == AF_INET6 ? 0 : lifetimes.ifa_valid;
+	const struct ifa_cacheinfo lifetimes = {.ifa_valid = seconds == NETWORK_FOR_EVER ? FOREVER
+	                                                                                 : seconds};
 	mnl_attr_put(message, IFA_CACHEINFO, sizeof lifetimes, &lifetimes);
 }
 
-/* A way to the network of an IPv4 address, where the host has none by an address of its own. One
- * that is not needed must not be there: it may be for a smaller network than the host's, and then
- * the host would prefer it, and talk from the address of the role. */
-static int set_route(struct network *network, const struct network_address *address, unsigned index,
-                     bool is_new)
+/*
+ * Linux lists the IPv4 addresses of one scope in the order in which they came, and cannot move one.
+ * So this one is removed and added again. Meanwhile its twin, the same address with the peer
+ * 0.0.0.0, keeps it local: no packet is refused, and routes that have it as their source stay. The
+ * last step is for programs that follow the notifications and take the two for one. 0, or an errno.
+ */
+static int step_behind(struct network *network, const struct network_address *address,
+                       unsigned index, uint32_t seconds)
 {
-	bool has_way = false;
-	int reason = netlink_is_among_own(network, address, &has_way);
+	static const struct {
+		bool adds, is_twin;
+	} steps[] = {{true, true}, {false, false}, {true, false}, {false, true}, {true, false}};
+	const struct network_address form = form_of(address);
+	int reason = 0;
+	for (size_t i = 0; reason == 0 && i < sizeof steps / sizeof *steps; i++) {
+		char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+		const bool adds = steps[i].adds;
+		struct nlmsghdr *message =
+		    begin_address(buffer, adds ? RTM_NEWADDR : RTM_DELADDR,
+		                  adds ? NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE : NLM_F_ACK,
+		                  &form, index, steps[i].is_twin);
+		if (adds)
+			put_lifetimes(message, seconds);
+		reason = netlink_ask(network, message, NULL, NULL);
+	}
+	return reason;
+}
+
+/* Puts an IPv4 address behind the host's own, and makes a way to its network where the host has
+ * none by an address of its own. A route that is not needed must not be there: it may be for a
+ * smaller network than the host's, and then the host would prefer it, and talk from the address of
+ * the role.
+ */
+static enum code fit_in(struct network *network, const struct network_address *address,
+                        unsigned index, uint32_t seconds, bool is_new, struct error *error)
+{
+	struct own own;
+	int reason = look_around(network, address, &own);
 	/* A new address has no route yet that would have to go. */
-	if (reason != 0 || (is_new && has_way))
-		return reason;
-	return netlink_set_route(network, address, index, !has_way);
+	if (reason == 0 && !(is_new && own.has))
+		reason = netlink_set_route(network, address, index, !own.has);
+	if (reason != 0)
+		return failure(address, "add a route for", reason, error);
+	if (own.is_ahead && own.index == index)
+		reason = step_behind(network, address, index, seconds);
+	return reason == 0 ? CODE_OK : failure(address, "reorder", reason, error);
 }
 
 /* Adds what is not there, or changes what is. */
@@ -295,11 +351,11 @@ static uint32_t flags_of_new(struct network *network, const struct network_addre
                              unsigned index, uint32_t seconds)
 {
 	enum { ABOUT_AS_SOON = 10 };
-	bool has_way = false;
+	struct own own;
 	/* On another interface than the host's own route, that of the kernel would compete with it.
 	 */
-	if (network_has_subinterface(address) &&
-	    netlink_is_among_own(network, address, &has_way) == 0 && has_way)
+	if (network_has_subinterface(address) && look_around(network, address, &own) == 0 &&
+	    own.has)
 		return IFA_F_NODAD | IFA_F_NOPREFIXROUTE;
 	if (seconds != NETWORK_FOR_EVER && address->prefix < 128 &&
 	    netlink_on_link_for(network, address, index) > 2 * seconds + ABOUT_AS_SOON)
@@ -319,18 +375,19 @@ enum code network_add(struct network *network, const struct network_address *add
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	const struct network_address form = form_of(address);
 	struct nlmsghdr *message =
-	    begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE, &form, index);
+	    begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE, &form, index, false);
 	bool is_new = false;
 	if (form.address.family == AF_INET6)
 		mnl_attr_put_u32(message, IFA_FLAGS, flags_of_new(network, &form, index, seconds));
-	put_lifetimes(message, &form, seconds);
+	put_lifetimes(message, seconds);
 	int reason = put_address(network, message, &is_new);
 	if (reason == ENODEV)
 		return interface_missing(address, error);
 	if (reason != 0)
 		return failure(address, "add", reason, error);
-	reason = form.address.family == AF_INET ? set_route(network, address, index, is_new) : 0;
-	return reason == 0 ? CODE_OK : failure(address, "add a route for", reason, error);
+	return form.address.family == AF_INET
+	           ? fit_in(network, address, index, seconds, is_new, error)
+	           : CODE_OK;
 }
 
 bool network_expires(void)
@@ -351,9 +408,9 @@ static int extend_one(struct network *network, const struct network_address *add
 		return 0;
 	found.prefix = search->found[i].prefix;
 	struct nlmsghdr *message = begin_address(buffer, RTM_NEWADDR, NLM_F_ACK | NLM_F_REPLACE,
-	                                         &found, search->found[i].index);
+	                                         &found, search->found[i].index, false);
 	mnl_attr_put_u32(message, IFA_FLAGS, flags & (IFA_F_NODAD | IFA_F_NOPREFIXROUTE));
-	put_lifetimes(message, &found, seconds);
+	put_lifetimes(message, seconds);
 	return netlink_ask(network, message, NULL, NULL);
 }
 
@@ -364,10 +421,15 @@ enum code network_extend(struct network *network, const struct network_address *
 {
 	struct search search = {.address = &address->address};
 	int reason = look_up(network, &search);
-	if (reason == 0 && search.count == 0)
-		return error_set(error, CODE_NOT_FOUND, "the address is not on this host");
-	for (unsigned i = 0; reason == 0 && i < search.count; i++)
+	bool is_found = false;
+	for (unsigned i = 0; reason == 0 && i < search.count; i++) {
+		if (search.found[i].is_twin)
+			continue;
+		is_found = true;
 		reason = extend_one(network, address, &search, i, seconds);
+	}
+	if (reason == 0 && !is_found)
+		return error_set(error, CODE_NOT_FOUND, "the address is not on this host");
 	return reason == 0 ? CODE_OK : failure(address, "extend", reason, error);
 }
 
@@ -381,7 +443,8 @@ static int remove_one(struct network *network, const struct network_address *add
 	struct network_address found = *address;
 	unsigned index = search->found[i].index;
 	found.prefix = search->found[i].prefix;
-	struct nlmsghdr *request = begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index);
+	struct nlmsghdr *request =
+	    begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index, search->found[i].is_twin);
 	const bool is_first = found.address.family == AF_INET && found.prefix < SINGLE_BITS &&
 	                      (search->found[i].flags & IFA_F_SECONDARY) == 0;
 	int reason = is_first ? netlink_remove_first(network, request, index, loss)
@@ -444,7 +507,7 @@ enum code network_is_in_place(struct network *network, const struct network_addr
 		return CODE_OK;
 	int reason = look_up(network, &search);
 	for (unsigned i = 0; i < search.count; i++)
-		*stands = *stands || search.found[i].prefix == form.prefix;
+		*stands |= search.found[i].prefix == form.prefix && !search.found[i].is_twin;
 	return reason == 0 ? CODE_OK : failure(address, "look for", reason, error);
 }
 
@@ -482,20 +545,35 @@ enum code network_find(struct network *network, const struct address *address,
 }
 
 /* Settings that suppress answers to neighbours. Each counts as the larger of what the interface has
- * and what "all" has. An IPv4 address of a role has scope "host": with arp_ignore 3 the
- * kernel answers for no such address, with 8 for none at all, and 4 to 7 are reserved. Answers from
- * an interface of its own may leave by the one below it, which rp_filter 1 refuses. (Linux,
- * ip-sysctl.) */
+ * and what "all" has. With arp_ignore 8 the kernel answers nobody, and with 2 only those in a
+ * network of the interface, which a /32 does not bring. With 3 to 7 every interface answers, each
+ * with its own link address. Answers from an interface of its own may leave by the one below it,
+ * which rp_filter 1 refuses. (Linux, ip-sysctl.) */
+enum affected { AFFECTS_ALL, AFFECTS_APART, AFFECTS_STATION, AFFECTS_ALONE };
+
 static const struct obstacle {
 	const char *name;
 	unsigned number;
 	uint32_t from, to;
-	bool is_for_apart;
+	enum affected affected;
 	const char *expected;
 } obstacles[] = {
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "expected 0, 1 or 2"},
-    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "expected 0 or 2"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 8, 8, AFFECTS_ALL, "expected 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 7, AFFECTS_STATION, "its own MAC needs 0 or 1"},
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 2, 2, AFFECTS_ALONE, "expected 0 or 1"},
+    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, AFFECTS_APART, "expected 0 or 2"},
 };
+
+static bool is_affected(struct network *network, const struct network_address *address,
+                        enum affected affected)
+{
+	struct own own;
+	if (affected == AFFECTS_ALONE)
+		return look_around(network, address, &own) == 0 && !own.has;
+	if (affected == AFFECTS_STATION)
+		return netlink_has_station(address);
+	return affected == AFFECTS_ALL || network_has_subinterface(address);
+}
 
 enum code network_answers(struct network *network, const struct network_address *address,
                           char why[NETWORK_WHY_BYTES])
@@ -505,16 +583,20 @@ enum code network_answers(struct network *network, const struct network_address 
 	why[0] = '\0';
 	if (address->address.family != AF_INET || index == 0)
 		return CODE_OK;
+	uint32_t here = 0, all = 0;
 	for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
 		const struct obstacle *at = &obstacles[i];
-		char path[sizeof "/proc/sys/net/ipv4/conf/all/" + 32];
-		snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
-		/* What there is not yet gets no such setting of its own. */
-		const bool is_made = !at->is_for_apart || own != 0;
-		const uint32_t here = is_made ? netlink_setting(network, index, at->number) : 0;
-		const uint32_t all = netlink_read_sysctl(path), value = all > here ? all : here;
+		if (i == 0 || at->number != at[-1].number) {
+			char path[sizeof "/proc/sys/net/ipv4/conf/all/" + 32];
+			snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
+			/* What there is not yet gets no such setting of its own. */
+			const bool is_made = at->affected != AFFECTS_APART || own != 0;
+			here = is_made ? netlink_setting(network, index, at->number) : 0;
+			all = netlink_read_sysctl(path);
+		}
+		const uint32_t value = all > here ? all : here;
 		if (value < at->from || value > at->to ||
-		    (at->is_for_apart && !network_has_subinterface(address)))
+		    !is_affected(network, address, at->affected))
 			continue;
 		snprintf(why, NETWORK_WHY_BYTES, "net.ipv4.conf.%s.%s is %u; %s",
 		         all > here ? "all" : address->interface, at->name, value, at->expected);

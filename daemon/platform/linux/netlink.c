@@ -198,8 +198,10 @@ int netlink_take_ifa(const struct nlattr *attribute, void *context)
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
 {
 	/* The scope of an IPv6 address marks it as link-local; that of an IPv4 address is whatever
-	 * was set. */
-	return body->ifa_scope < RT_SCOPE_LINK && (flags & IFA_F_DEPRECATED) == 0;
+	 * was set. Late in a DHCP lease the host's own may be deprecated, and is still used. */
+	const bool may_be_of_role = body->ifa_family == AF_INET6 || body->ifa_prefixlen == 32;
+	return body->ifa_scope < RT_SCOPE_LINK &&
+	       !(may_be_of_role && (flags & IFA_F_DEPRECATED) != 0);
 }
 
 static int take_part(const struct nlattr *attribute, void *context)

@@ -71,6 +71,8 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
  * Codes as network_add. */
 enum code netlink_make_place(struct network *network, const struct network_address *address,
                              unsigned *place, struct error *error);
+/* Whether the address has a link address for itself. */
+bool netlink_has_station(const struct network_address *address);
 /* Switches off the address's private link address. Returns 0 or an errno. */
 int netlink_silence(struct network *network, const struct network_address *address);
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is);
@@ -99,10 +101,6 @@ int netlink_link_to(struct network *network, const struct address *to, unsigned 
 
 /* Whether an address is one of the host's own; see network_has_own. */
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags);
-
-/* Whether the host has an address of its own in the network of a role's address: on the same
- * interface, or on the one below where the role's has a link address for itself. 0, or an errno. */
-int netlink_is_among_own(struct network *network, const struct network_address *address, bool *is);
 
 /* Has the network of an IPv4 address be reached from it over the interface, behind all other ways,
  * or not any more. The route goes with the address, too. 0, or an errno. */

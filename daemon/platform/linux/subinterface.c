@@ -211,7 +211,7 @@ enum { IGNORE_OTHERS = 1, ANNOUNCE_BEST = 2 };
 static const char OURS[] = "failoverd";
 static const char NOTE[] = "failoverd arp_ignore %u arp_announce %u";
 
-static bool has_station(const struct network_address *address)
+bool netlink_has_station(const struct network_address *address)
 {
 	static const uint8_t none[STATION_BYTES];
 	return memcmp(address->station, none, sizeof none) != 0;
@@ -219,7 +219,7 @@ static bool has_station(const struct network_address *address)
 
 bool network_has_subinterface(const struct network_address *address)
 {
-	return address->vlan != 0 || has_station(address);
+	return address->vlan != 0 || netlink_has_station(address);
 }
 
 static bool is_its_macvlan(const struct upper_search *search, const struct upper *link)
@@ -289,7 +289,7 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
 	unsigned place = bottom_of(network, address);
 	if (place != 0 && address->vlan != 0)
 		place = find_vlan(network, address, &vlan) == 0 ? vlan.index : 0;
-	if (place == 0 || !has_station(address))
+	if (place == 0 || !netlink_has_station(address))
 		return place;
 	if (find_macvlan(network, address, &own) != 0 || (own.flags & IFF_UP) == 0 ||
 	    own.below != real_one(network, place))
@@ -460,7 +460,7 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 		reason = have_vlan(network, address, place);
 	if (reason != 0)
 		return failure(address, UPPER_VLAN, reason, error);
-	if (has_station(address))
+	if (netlink_has_station(address))
 		reason = have_macvlan(network, address, place);
 	return reason == 0 ? CODE_OK : failure(address, UPPER_MACVLAN, reason, error);
 }
@@ -522,7 +522,7 @@ static int find_left(struct network *network, const struct network_address *addr
 {
 	int reason = 0;
 	memset(link, 0, sizeof *link);
-	if (has_station(address))
+	if (netlink_has_station(address))
 		reason = find_macvlan(network, address, link);
 	if (reason == 0 && link->index == 0 && address->vlan != 0)
 		reason = find_idle_vlan(network, address, link);
@@ -549,8 +549,9 @@ enum code network_clear(struct network *network, const struct network_address *a
 int netlink_silence(struct network *network, const struct network_address *address)
 {
 	struct upper own;
-	int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
-	if (!has_station(address) || reason != 0 || own.index == 0 || (own.flags & IFF_UP) == 0)
+	int reason = netlink_has_station(address) ? find_macvlan(network, address, &own) : 0;
+	if (!netlink_has_station(address) || reason != 0 || own.index == 0 ||
+	    (own.flags & IFF_UP) == 0)
 		return reason;
 	reason = upper_switch(network, own.index, false);
 	if (reason == 0)
@@ -561,7 +562,7 @@ int netlink_silence(struct network *network, const struct network_address *addre
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is)
 {
 	struct upper own = {.index = 0};
-	const int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
+	const int reason = netlink_has_station(address) ? find_macvlan(network, address, &own) : 0;
 	*is = (own.flags & IFF_UP) == 0;
 	return reason;
 }
@@ -586,7 +587,7 @@ enum code network_can_make_subinterface(struct network *network,
 	snprintf(path, sizeof path, "/sys/class/net/%s/phy80211", address->interface);
 	if (address->vlan != 0 && !is_kind_known(network, UPPER_VLAN))
 		return failure(address, UPPER_VLAN, EOPNOTSUPP, error);
-	if (!has_station(address))
+	if (!netlink_has_station(address))
 		return CODE_OK;
 	if (!is_kind_known(network, UPPER_MACVLAN))
 		return failure(address, UPPER_MACVLAN, EOPNOTSUPP, error);

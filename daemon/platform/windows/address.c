@@ -270,6 +270,13 @@ enum code network_find(struct network *network, const struct address *address,
 	return CODE_OK;
 }
 
+/* SkipAsSource does not depend on an order. */
+bool network_is_ahead(struct network *network, const struct network_address *address)
+{
+	(void)network, (void)address;
+	return false;
+}
+
 enum code network_has_own(struct network *network, unsigned index, uint8_t family, bool *has,
                           struct error *error)
 {

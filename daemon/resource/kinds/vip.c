@@ -259,8 +259,8 @@ static enum code vip_adopt(struct resource *resource, enum group_found *found, s
 	vip->is_present = is_present;
 	vip->has_connections = true;
 	vip->state = VIP_PRESENT;
-	/* The name may refer to another interface by now. */
-	if (!vip->is_present)
+	/* The name may refer to another interface by now, or the host's own address be new. */
+	if (!vip->is_present || network_is_ahead(site->network, &vip->address))
 		timer_set(vip->retry, span_ms(VIP_RETRY_MS));
 	log_write(site->log, LEVEL_INFO, "resource %s: %s on interface %s continues",
 	          resource->config->name, vip->text, vip->address.interface);
@@ -464,11 +464,17 @@ static bool looks_fine(struct vip *vip)
 	return vip->is_present;
 }
 
-/* It may have vanished with the link, which is not a removal. */
+/* It may have vanished with the link, which is not a removal. If it is there, it is added once
+ * more, for what went with the carrier or has to follow the host's own addresses: the way to its
+ * network, and its place behind them. */
 static void look_for_address(struct vip *vip)
 {
+	const struct resource_site *site = vip->resource->site;
 	if (!looks_fine(vip))
 		put_back(vip);
+	else if (resource_may_act(vip->resource))
+		(void)address_lifetime_add(site->lifetime, site->network,
+		                           resource_role(vip->resource), &vip->address, NULL);
 }
 
 /* Another program may have removed it. */
@@ -514,22 +520,11 @@ static void resume(void *context)
 
 /* --- network events */
 
-/* Added once more, for what belongs to it and went with the carrier or has to follow the host's own
- * addresses: the way to its network. */
-static void complete(struct vip *vip)
-{
-	const struct resource_site *site = vip->resource->site;
-	if (vip->is_present && resource_may_act(vip->resource))
-		(void)address_lifetime_add(site->lifetime, site->network,
-		                           resource_role(vip->resource), &vip->address, NULL);
-}
-
 /* The interface may have changed, and the old one may not have supported conflict detection. */
 static void restore(struct vip *vip)
 {
 	vip_watch_conflicts(vip);
 	look_for_address(vip);
-	complete(vip);
 }
 
 static void announce_again(struct vip *vip, const char *interface)
@@ -605,15 +600,14 @@ static void on_own_address(struct vip *vip)
 {
 	(void)interface_state_set_own(&vip->interface_state, vip_has_own(vip), platform_now());
 	resume(vip);
-	if (is_on_link(vip))
-		complete(vip);
 }
 
 static void on_address_event(struct vip *vip, const struct network_change *change)
 {
 	const bool is_its_link = change->index == vip->address.index;
 	if (!is_same(&change->address, &vip->address.address)) {
-		if (is_its_link && change->is_own &&
+		/* The host may have an interface of its own for the VLAN. */
+		if ((is_its_link || vip->address.vlan != 0) && change->is_own &&
 		    change->address.family == vip->address.address.family)
 			on_own_address(vip);
 	} else if (!is_its_link && !network_has_subinterface(&vip->address)) {

@@ -152,7 +152,8 @@ START_TEST(removing_an_address_somebody_else_added_first_leaves_the_hosts_own)
 }
 END_TEST
 
-static bool are_settings_ignored;
+static bool are_settings_ignored, is_watching_steps;
+static unsigned steps_watched;
 
 ssize_t __real_mnl_socket_sendto(const void *socket, const void *request, size_t length);
 ssize_t __wrap_mnl_socket_sendto(const void *socket, void *request, size_t length);
@@ -163,6 +164,10 @@ ssize_t __wrap_mnl_socket_sendto(const void *socket, void *request, size_t lengt
 	struct nlmsghdr *message = request;
 	if (are_settings_ignored && message->nlmsg_type == RTM_SETLINK)
 		length = message->nlmsg_len = NLMSG_LENGTH(sizeof(struct ifinfomsg));
+	if (is_watching_steps) {
+		ck_assert(net_fixture_ip_says("route show table local", "local 10.9.0.100 "));
+		steps_watched++;
+	}
 	return __real_mnl_socket_sendto(socket, request, length);
 }
 
@@ -284,18 +289,23 @@ START_TEST(an_interface_that_answers_for_no_role_says_by_which_setting)
 	struct network_address address = address_on_left("10.9.0.100/24"),
 			       six = address_on_left("fd00:9::100/64");
 	char why[NETWORK_WHY_BYTES];
-	for (int value = 0; value <= 2; value++) {
+	net_fixture_ip("address add 10.9.0.1/24 dev left0");
+	for (int value = 0; value <= 3; value++) {
 		set_ignored("left0", value);
 		ck_assert_int_eq(network_answers(network, &address, why), CODE_OK);
 	}
-	set_ignored("left0", 3);
+	struct network_address apart = address;
+	apart.station[0] = 2;
+	ck_assert_int_eq(network_answers(network, &apart, why), CODE_UNSUPPORTED);
+	net_fixture_ip("address del 10.9.0.1/24 dev left0");
+	set_ignored("left0", 2);
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 3; expected 0, 1 or 2");
+	ck_assert_str_eq(why, "net.ipv4.conf.left0.arp_ignore is 2; expected 0 or 1");
 	ck_assert_int_eq(network_answers(network, &six, why), CODE_OK);
 	set_ignored("left0", 0);
 	set_ignored("all", 8);
 	ck_assert_int_eq(network_answers(network, &address, why), CODE_UNSUPPORTED);
-	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; expected 0, 1 or 2");
+	ck_assert_str_eq(why, "net.ipv4.conf.all.arp_ignore is 8; expected 0 or 1");
 	set_ignored("all", 0);
 	network_close(network);
 }
@@ -323,6 +333,57 @@ START_TEST(an_address_of_a_role_is_none_of_the_hosts_own)
 	ck_assert(has_own(network, AF_INET6));
 	net_fixture_ip("address del 10.9.0.1/24 dev left0");
 	ck_assert(!has_own(network, AF_INET));
+	net_fixture_ip("address add 10.9.0.1/32 dev left0");
+	ck_assert(has_own(network, AF_INET));
+	net_fixture_ip("address del 10.9.0.1/32 dev left0");
+	net_fixture_ip("address add 10.9.0.1/24 dev left0 valid_lft 100 preferred_lft 0");
+	ck_assert(has_own(network, AF_INET));
+	network_close(network);
+}
+END_TEST
+
+START_TEST(an_address_stays_local_while_it_steps_behind_the_hosts_own)
+{
+	struct network *network = open_lab();
+	struct network_address address = address_on_left("10.9.0.100/32");
+	address_must_add(network, &address);
+	net_fixture_ip("route add 10.8.0.0/16 dev left0 src 10.9.0.100");
+	net_fixture_ip("address add 10.9.0.1/32 dev left0");
+	ck_assert(network_is_ahead(network, &address));
+	steps_watched = 0;
+	is_watching_steps = true;
+	address_must_add(network, &address);
+	is_watching_steps = false;
+	ck_assert_uint_gt(steps_watched, 0);
+	ck_assert(!network_is_ahead(network, &address));
+	ck_assert(
+	    net_fixture_ip_says("-brief -4 address show left0", " 10.9.0.1/32 10.9.0.100/32 \n"));
+	ck_assert(net_fixture_ip_says("route show", "10.8.0.0/16"));
+
+	/* Secondary addresses come last whatever is done, until one is promoted. */
+	net_fixture_write(PROMOTE, "1");
+	net_fixture_ip("address add 10.7.0.1/24 dev left0");
+	net_fixture_ip("address add 10.7.0.2/24 dev left0");
+	address_must_add(network, &address);
+	ck_assert(!network_is_ahead(network, &address));
+	net_fixture_ip("address del 10.7.0.1/24 dev left0");
+	ck_assert(network_is_ahead(network, &address));
+	network_close(network);
+}
+END_TEST
+
+START_TEST(what_a_worker_leaves_in_the_middle_of_that_is_found_and_removed)
+{
+	struct network *network = open_lab();
+	struct network_address address = address_on_left("10.9.0.100/24");
+	bool stands = true;
+	net_fixture_ip("address add 10.9.0.100 peer 0.0.0.0/32 dev left0");
+	ck_assert(address_is_present(network, &address));
+	ck_assert_int_eq(network_is_in_place(network, &address, &stands, NULL), CODE_OK);
+	ck_assert(!stands);
+	ck_assert_int_eq(network_extend(network, &address, 5, NULL), CODE_NOT_FOUND);
+	address_must_add(network, &address);
+	must_remove(network, &address);
 	network_close(network);
 }
 END_TEST
@@ -338,6 +399,8 @@ int main(void)
 	    an_interface_has_the_same_index_under_its_alternative_name,
 	    a_part_of_a_bridge_is_known_as_such,
 	    an_address_of_a_role_is_none_of_the_hosts_own,
+	    an_address_stays_local_while_it_steps_behind_the_hosts_own,
+	    what_a_worker_leaves_in_the_middle_of_that_is_found_and_removed,
 	    a_network_on_the_loopback_interface_is_known_as_taken,
 	    an_interface_that_answers_for_no_role_says_by_which_setting,
 	};
