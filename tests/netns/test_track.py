@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The key `track`: nodes whose address is on a bridge, which keeps its carrier without its uplink."""
+"""The key `track`: an address on a bridge, which keeps its carrier without its uplink."""
+
+import re
+from pathlib import Path
 
 import pytest
 
 from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
+MANUAL = Path(__file__).resolve().parents[2] / "man/failoverd-network.7"
 
 
 def bridged(make, **keys):
@@ -16,15 +20,17 @@ def bridged(make, **keys):
         cluster.members[name].host.ip(
             f"link add br0 address {port.mac} type bridge forward_delay 0 mcast_snooping 0",
             "link add veth0 type veth peer name guest0", "addr flush dev eth0",
-            "link set veth0 master br0 up", "link set guest0 arp off up", "link set eth0 master br0",
-            "link set br0 up", f"addr add {port.ipv4}/24 dev br0")
+            "link set veth0 master br0 up", "link set guest0 arp off up",
+            "link set eth0 master br0", "link set br0 up",
+            f"addr add {port.ipv4}/24 dev br0")
     return cluster
 
 
 @pytest.mark.ci
 @pytest.mark.keys(resource="track")
 def test_a_bridge_whose_uplink_is_pulled_gives_the_role_away(make):
-    cluster = bridged(make, track="eth0").boot()
+    recipe = MANUAL.read_text().partition(".Ss Bridges and bonds")[2].partition(".Ed")[0]
+    cluster = bridged(make, **dict(re.findall(r"^(track) = (.*)", recipe, re.M))).boot()
     reason = "tracked interface eth0 is down or has no carrier"
     cluster.switch.carrier("alpha", False, network=0)
     cluster.probe("web").wait_owner("beta")
