@@ -256,3 +256,13 @@ def test_a_new_worker_restores_the_order_that_was_lost_before_it(make):
     os.kill(worker, signal.SIGKILL)
     router.cluster.wait_log("alpha", f"{VIP} on interface eth0 continues")
     router.cluster.wait_for(lambda: router.addresses()[0]["local"] == OWN, "the order")
+
+
+def test_the_order_is_restored_although_the_notification_was_lost(make):
+    router = Router(make)
+    worker = router.cluster.members["alpha"].daemon.worker
+    os.kill(worker, signal.SIGSTOP)
+    router.host.ip(*["addr replace 192.0.2.7/32 dev lo"] * 6000,    # more than its socket holds
+                   f"addr del {OWN}/24 dev eth0", f"addr add {OWN}/24 dev eth0")
+    os.kill(worker, signal.SIGCONT)
+    router.cluster.wait_for(lambda: router.addresses()[0]["local"] == OWN, "the order")

@@ -637,6 +637,8 @@ static void vip_network(struct resource *resource, const struct network_change *
 		on_tracked(vip, NULL);
 		if (is_on_link(vip))
 			look_for_removal(vip, "");
+		if (is_on_link(vip) && vip->is_present)
+			look_for_address(vip); /* the host's own may have changed */
 		break;
 	}
 }
