@@ -68,7 +68,8 @@ subdir('scripts' / 'systemd')
 if host_machine.system() == 'windows'
   subdir('scripts' / 'windows')
 endif
-install_data('scripts/notify-mail', 'scripts/notify-webhook', 'scripts/postgresql',
+install_data('scripts/notify-keepalived', 'scripts/notify-mail',
+  'scripts/notify-webhook', 'scripts/postgresql',
   install_dir: get_option('datadir') / 'failoverd', install_mode: 'rwxr-xr-x')
 install_data('scripts/windows/export-wsfc.ps1', install_dir: get_option('datadir') / 'failoverd')
 install_data('scripts/completion/failoverd.bash', rename: 'failoverd',

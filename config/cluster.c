@@ -194,7 +194,8 @@ static bool notify_timeout_is_idle(const struct subject *on, struct evidence *ev
 	const struct config *config = on->draft->config;
 	(void)evidence;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if (config->roles[r].notify.word_count > 0)
+		if (config->roles[r].notify.word_count > 0 ||
+		    config->roles[r].notify_state.word_count > 0)
 			return false;
 	return config->notify.word_count == 0 &&
 	       config->notify_timeout.ns != span_ms(TIMEOUT_DEFAULT_MS).ns;

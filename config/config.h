@@ -227,6 +227,8 @@ struct config_role {
 	struct command hook;                          /* no words: that of the cluster */
 	struct span hook_timeout;                     /* 0: likewise */
 
+	struct command notify_state; /* runs when this node enters another state in it */
+
 	char spn[CONFIG_HOST_BYTES]; /* "HTTP/app.example.org"; "": none */
 };
 

@@ -223,6 +223,7 @@ void redact_text(const struct config *config, char *text)
 	mark_arguments(&search, &config->hook);
 	for (uint8_t i = 0; i < config->setup.role_count; i++) {
 		mark_arguments(&search, &config->roles[i].notify);
+		mark_arguments(&search, &config->roles[i].notify_state);
 		mark_arguments(&search, &config->roles[i].hook);
 	}
 	for (uint8_t i = 0; i < config->resource_count; i++)

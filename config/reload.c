@@ -172,6 +172,7 @@ static void take_resources(struct config *config, const struct config *before,
 	to->resource_count = 0;
 	to->optional = from->optional;
 	to->notify = from->notify;
+	to->notify_state = from->notify_state;
 	to->hook = from->hook;
 	to->hook_timeout = from->hook_timeout;
 	memcpy(to->spn, from->spn, sizeof to->spn);

@@ -177,6 +177,8 @@ static const struct row rows[] = {
      .help = "what a takeover waits for after the lease"},
     {"notify", IN_ROLE, VALUE_COMMAND, false, offsetof(struct config, roles[0].notify), ROLE,
      .otherwise = "that of [cluster]", .help = "the command to run for each of its events"},
+    {"notify_state", IN_ROLE, VALUE_COMMAND, false, offsetof(struct config, roles[0].notify_state),
+     ROLE, .otherwise = "none", .help = "the command to run when a node's state in it changes"},
     {"hook", IN_ROLE, VALUE_COMMAND, false, offsetof(struct config, roles[0].hook), ROLE,
      .otherwise = "that of [cluster]",
      .help = "the command to wait for before it starts and after it stops"},

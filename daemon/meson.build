@@ -104,6 +104,7 @@ optional_sources = files(
   'observe/match/digest.c',
   'observe/match/scanner.c',
   'observe/notify/spool.c',
+  'observe/notify/states.c',
   'run/foreground.c',
   'witness/cell.c',
   'witness/cell_store.c',

@@ -466,8 +466,9 @@ void check_notify(struct check *check)
 	struct user user;
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		words +=
-		    (unsigned)config->roles[r].notify.word_count + config->roles[r].hook.word_count;
+		words += (unsigned)config->roles[r].notify.word_count +
+		         config->roles[r].notify_state.word_count +
+		         config->roles[r].hook.word_count;
 	if (words == 0)
 		return;
 	/* It has no commands, so this checks only the user, which all of them share. */
@@ -478,5 +479,6 @@ void check_notify(struct check *check)
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		on.resource = config->setup.roles[r].name;
 		check_notify_of(&on, &config->roles[r].notify, &config->roles[r].hook);
+		check_command(&on, "notify_state", &config->roles[r].notify_state);
 	}
 }

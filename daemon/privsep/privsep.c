@@ -205,9 +205,12 @@ static void issue_all(struct privsep *privsep, char *const *argv)
 	if (!config->setup.members[config->setup.self].is_node)
 		return;
 	issue_plain(privsep, &config->hook, secrets, notifier, PERMIT_UNTIL_REBOOT);
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		issue_plain(privsep, &config->roles[r].hook, secrets, notifier,
 		            PERMIT_UNTIL_REBOOT);
+		issue_plain(privsep, &config->roles[r].notify_state, secrets, notifier,
+		            PERMIT_UNTIL_REBOOT);
+	}
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		issue_resource(privsep, i);
 	for (uint8_t i = 0; i < config->match_count; i++)

@@ -28,6 +28,7 @@ typedef void fitness_hook(void *context, uint8_t role, enum fitness_source sourc
 
 struct host_role {
 	bool active;      /* started, and not yet released */
+	bool is_up;       /* while it is active: its start has succeeded */
 	bool is_adopting; /* taken over from an earlier worker, and not found up yet */
 	uint64_t epoch;   /* of the last start or release */
 	uint64_t sought;  /* epoch of a request for votes that is not prepared for yet; 0: none */

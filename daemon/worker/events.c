@@ -367,6 +367,8 @@ static void arm_deadline(uv_prepare_t *prepare)
 	hosts_turn(&daemon->hosts, platform_now());
 	effects_send(daemon);
 	effects_prepare(daemon);
+	if (daemon->states != NULL && !runner_has_pending(daemon->runner))
+		states_update(daemon->states, daemon->shutdown.stage != LEAVE_NOT);
 	self_fencing_turn(&daemon->self_fencing);
 	daemon->due = member_deadline(&daemon->member);
 	if (!instant_before(daemon->rang, daemon->due))
@@ -478,6 +480,7 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 
 	daemon->roles[role].failure[0] = '\0';
 	daemon->roles[role].is_adopting = false;
+	daemon->roles[role].is_up = true;
 	unfencer_started(daemon->unfencer, role);
 	tickler_started(daemon->tickler, role);
 	resources_step(daemon, EVENT_STARTED, role, epoch);
@@ -494,7 +497,7 @@ static void released(void *context, uint8_t role, uint64_t epoch)
 	struct daemon *daemon = context;
 
 	if (daemon->roles[role].epoch == epoch)
-		daemon->roles[role].active = false;
+		daemon->roles[role].active = daemon->roles[role].is_up = false;
 	resources_step(daemon, EVENT_RELEASED, role, epoch);
 }
 

@@ -29,6 +29,7 @@
  *   │  ├─ unfencer             gives this node access to its storage
  *   │  ├─ rehearsals           when each role was last on all of its nodes
  *   │  ├─ notifier             runs the commands of `notify`
+ *   │  ├─ states               and those of `notify_state`
  *   │  ├─ self_check           what `check` finds here now
  *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
@@ -59,6 +60,7 @@
 #include "daemon/observe/hosts.h"
 #include "daemon/observe/match/matcher.h"
 #include "daemon/observe/notify/notifier.h"
+#include "daemon/observe/notify/states.h"
 #include "daemon/observe/recorder/recorder.h"
 #include "daemon/observe/remote.h"
 #include "daemon/observe/resource_news.h"
@@ -142,6 +144,7 @@ struct daemon {
 	struct journal *journal; /* owned */
 	struct command_log command_log;
 	struct notifier *notifier; /* owned; NULL: there are no such commands */
+	struct states *states;     /* NULL: no role of this node has notify_state */
 	struct self_check self_check;
 	struct standby *standby;
 	struct address_use *address_use; /* owned; NULL: no role of this node has an address */

@@ -8,6 +8,7 @@
 
 #include "config/config.h"
 #include "daemon/io/log.h"
+#include "daemon/observe/notify/states.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
@@ -30,6 +31,7 @@ enum {
 	/* Units extend their time-outs while they stop. */
 	RECOMPUTE_MS = 1000,
 	STRAYS_POLL_MS = 50,
+	NOTIFY_STATE_MS = 5000,
 };
 
 static void limit_reached(uv_timer_t *timer);
@@ -149,6 +151,17 @@ static bool wait_for_strays(struct shutdown *leave)
 	return true;
 }
 
+/* False: notify_state has run for the shutdown, or the time is over. */
+static bool wait_for_states(struct shutdown *leave)
+{
+	states_update(*leave->settings.states, true);
+	if (!states_are_pending(*leave->settings.states) ||
+	    instant_reached(platform_now(), instant_plus(leave->left_at, span_ms(NOTIFY_STATE_MS))))
+		return false;
+	set_limit(leave, span_ms(STRAYS_POLL_MS));
+	return true;
+}
+
 /* The next stage, by a signal or because the present one took too long. */
 static void advance(struct shutdown *leave)
 {
@@ -179,7 +192,7 @@ static void limit_reached(uv_timer_t *timer)
 
 	if (leave->stage == LEAVE_ASKED && wait_gracefully(leave))
 		return;
-	if (leave->stage == LEAVE_STRAYS && wait_for_strays(leave))
+	if (leave->stage == LEAVE_STRAYS && (wait_for_strays(leave) || wait_for_states(leave)))
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown is taking too long");
@@ -223,6 +236,8 @@ void shutdown_done(struct shutdown *leave)
 		leave->stage = LEAVE_STRAYS;
 		log_write(leave->settings.log, LEVEL_INFO,
 		          "shutting down: stopping strays first (signal again to exit)");
+	} else if (leave->stage == LEAVE_ASKED && wait_for_states(leave)) {
+		leave->stage = LEAVE_STRAYS;
 	} else {
 		finish(leave);
 	}

@@ -20,6 +20,7 @@ struct host_role;
 struct log;
 struct runner;
 struct standby;
+struct states;
 
 /* Called from the loop. */
 struct shutdown_hooks {
@@ -32,10 +33,11 @@ struct shutdown_hooks {
 };
 
 struct shutdown_settings {
-	const struct config *config;    /* borrowed until shutdown_close, as are the next five */
+	const struct config *config;    /* borrowed until shutdown_close, as are the next six */
 	const struct host_role *roles;  /* by index of the configuration */
 	struct runner *const *runner;   /* open before the loop runs */
 	struct standby *const *standby; /* likewise, if there is one */
+	struct states *const *states;   /* likewise */
 	struct log *log;
 	uv_loop_t *loop; /* stopped when it is over */
 	struct shutdown_hooks hooks;
@@ -45,7 +47,7 @@ enum leave_stage {
 	LEAVE_NOT,      /* running */
 	LEAVE_ASKED,    /* handing over, releasing */
 	LEAVE_FORCED,   /* forcing release */
-	LEAVE_STRAYS,   /* the roles are down; each stray gets one stop */
+	LEAVE_STRAYS,   /* the roles are down; each stray gets one stop, and notify_state runs */
 	LEAVE_DONE,     /* everything is down; the last heartbeats go out */
 	LEAVE_GIVEN_UP, /* something may still be up */
 };

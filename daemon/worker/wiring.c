@@ -162,6 +162,7 @@ static enum code open_shutdown(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .runner = &daemon->runner,
 	    .standby = &daemon->standby,
+	    .states = &daemon->states,
 	    .roles = daemon->roles,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
@@ -326,6 +327,17 @@ static enum code open_notifier(struct daemon *daemon, struct error *error)
 	};
 
 	return notifier_open(&daemon->notifier, &settings, error);
+}
+
+static enum code open_states(struct daemon *daemon, struct error *error)
+{
+	const struct states_settings settings = {.loop = &daemon->loop,
+	                                         .config = &daemon->config,
+	                                         .roles = daemon->roles,
+	                                         .log = daemon->log,
+	                                         .run_dir = daemon->run_dir};
+
+	return states_open(&daemon->states, &settings, error);
 }
 
 static enum code open_self_check(struct daemon *daemon, struct error *error)
@@ -535,15 +547,25 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 		enum wiring_phase phase;
 		enum code (*open)(struct daemon *daemon, struct error *error);
 	} parts[] = {
-	    {BEFORE_MEMBER, open_shutdown},      {BEFORE_MEMBER, events_open},
-	    {BEFORE_MEMBER, open_guard_link},    {BEFORE_RUNNER, open_recorder},
-	    {BEFORE_RUNNER, open_journal},       {BEFORE_RUNNER, events_open_self_fencing},
-	    {BEFORE_RUNNER, events_open_strays}, {BEFORE_RUNNER, events_open_net},
-	    {BEFORE_RUNNER, events_open_fencer}, {BEFORE_RUNNER, open_unfencer},
-	    {AFTER_RUNNER, open_news},           {AFTER_RUNNER, open_notifier},
-	    {AFTER_RUNNER, open_self_check},     {AFTER_RUNNER, open_address_use},
-	    {AFTER_RUNNER, open_rehearsals},     {AFTER_RUNNER, open_remote},
-	    {AFTER_RUNNER, open_tickler},        {AFTER_RUNNER, open_control},
+	    {BEFORE_MEMBER, open_shutdown},
+	    {BEFORE_MEMBER, events_open},
+	    {BEFORE_MEMBER, open_guard_link},
+	    {BEFORE_RUNNER, open_recorder},
+	    {BEFORE_RUNNER, open_journal},
+	    {BEFORE_RUNNER, events_open_self_fencing},
+	    {BEFORE_RUNNER, events_open_strays},
+	    {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, events_open_fencer},
+	    {BEFORE_RUNNER, open_unfencer},
+	    {AFTER_RUNNER, open_news},
+	    {AFTER_RUNNER, open_notifier},
+	    {AFTER_RUNNER, open_states},
+	    {AFTER_RUNNER, open_self_check},
+	    {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, open_rehearsals},
+	    {AFTER_RUNNER, open_remote},
+	    {AFTER_RUNNER, open_tickler},
+	    {AFTER_RUNNER, open_control},
 	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
 	};
 	enum code code = CODE_OK;
@@ -576,6 +598,8 @@ void wiring_close(struct daemon *daemon)
 	daemon->unfencer = NULL;
 	fencer_close(&daemon->fencer);
 	notifier_close(daemon->notifier);
+	states_close(daemon->states);
+	daemon->states = NULL;
 	journal_close(daemon->journal);
 	rehearsals_close(&daemon->rehearsals);
 	self_check_close(&daemon->self_check);

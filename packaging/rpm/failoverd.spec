@@ -132,6 +132,7 @@ fi
 %{_datadir}/failoverd/drop-ins/credential.conf
 %{_datadir}/failoverd/drop-ins/operators.conf
 %{_datadir}/failoverd/examples/linux
+%{_datadir}/failoverd/notify-keepalived
 %{_datadir}/failoverd/notify-mail
 %{_datadir}/failoverd/notify-webhook
 

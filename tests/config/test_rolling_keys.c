@@ -115,6 +115,8 @@ static const struct edit {
      DEFINITION},
     {SECTION_ROLE, "fence", "[role ledger]", "[role ledger]\nfence = before-takeover", DEFINITION},
     {SECTION_ROLE, "notify", "[role ledger]", "[role ledger]\nnotify = /opt/tell", DEFINITION},
+    {SECTION_ROLE, "notify_state", "[role ledger]", "[role ledger]\nnotify_state = /opt/tell",
+     DEFINITION},
     {SECTION_ROLE, "hook", "[role ledger]", "[role ledger]\nhook = /opt/tell", DEFINITION},
     {SECTION_ROLE, "hook_timeout", "[role ledger]",
      "[role ledger]\nhook = /opt/tell\nhook_timeout = 9s", DEFINITION},

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Runs `notify_state` of a role whenever this node enters another state in it: one command at a
+ * time for each role, in order. Unlike a notice, a state is never delivered late: a new worker
+ * drops what was waiting, and reports the present state if that was not the last one delivered.
+ */
+#pragma once
+
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/io/log.h"
+#include "daemon/state/host_role.h"
+#include "proto/base/error.h"
+
+struct states;
+
+struct states_settings {
+	uv_loop_t *loop;
+	const struct config *config; /* this and the others: borrowed until closed */
+	const struct host_role *roles;
+	struct log *log;
+	const char *run_dir;
+};
+
+/* Blocks to read what the previous worker has delivered. Leaves *states alone if no role of this
+ * node has the command. */
+enum code states_open(struct states **states, const struct states_settings *settings,
+                      struct error *error);
+/* Looks at the roles. Starts no process and does not block. Accepts NULL. */
+void states_update(struct states *states, bool is_leaving);
+/* Whether a command runs or waits. Accepts NULL. */
+bool states_are_pending(const struct states *states);
+/* Kills the commands that run; the next worker reports again. Accepts NULL. */
+void states_close(struct states *states);

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The command that follows the state of each node in a role."""
+
+import signal
+
+import pytest
+
+from lab import Role
+
+
+class Scene:
+    """The command fails each time, and hangs while a file NODE-STATE exists."""
+
+    def __init__(self, make, place):
+        self.place = place
+        (place / "tell").write_text(f"""cd {place}
+echo $FAILOVERD_EVENT >>$FAILOVERD_NODE
+while test -e $FAILOVERD_NODE-$FAILOVERD_EVENT; do sleep 0.05; done
+exit 1
+""")
+        role = Role("web", "10.78.0.100/24", vip_keys={"interface": "eth1"},
+                    notify_state=f"/bin/sh {place}/tell")
+        self.cluster = make(timing="lan", networks=2, settings={"notify_user": "root"},
+                            roles=[role])
+        self.cluster.start_all()
+        self.cluster.wait_admitted()
+        self.cluster.wait_up_on_best("web", "alpha")
+        self.cluster.wait_for(lambda: self.told("alpha")[-1:] == ["owner"]
+                              and self.told("beta")[-1:] == ["standby"], "both have been told")
+        self.first = {name: self.told(name) for name in self.cluster.nodes}
+
+    def told(self, name):
+        file = self.place / name
+        return file.read_text().split() if file.exists() else []
+
+    def expect(self, name, *states):
+        wanted = self.first[name] + list(states)
+        self.cluster.wait_for(lambda: self.told(name) == wanted,
+                              lambda: f"{name} is told {wanted}, not {self.told(name)}")
+
+
+@pytest.fixture
+def scene(make, tmp_path):
+    return Scene(make, tmp_path)
+
+
+@pytest.mark.ci
+@pytest.mark.keys(role="notify_state")
+def test_each_node_is_told_each_of_its_states_once(scene):
+    cluster = scene.cluster
+    assert [told[0] for told in scene.first.values()] == ["standby", "standby"]
+    cluster.wait_log("alpha", "notify_state for 'owner': exited with status 1")
+    for name in cluster.nodes:
+        cluster.must(name, "reload", "--force")
+    cluster.switch.carrier("alpha", False, network=1)
+    scene.expect("alpha", "unfit")
+    scene.expect("beta", "owner")
+    cluster.switch.carrier("alpha", True, network=1)
+    scene.expect("alpha", "unfit", "standby")
+    cluster.end_daemon("beta", signal.SIGTERM)
+    assert scene.told("beta") == scene.first["beta"] + ["owner", "shutdown"]
+    scene.expect("alpha", "unfit", "standby", "owner")
+    cluster.start("beta")
+    scene.expect("beta", "owner", "shutdown", "standby")
+    assert not (scene.place / "w1").exists()
+
+
+def test_a_command_that_hangs_delays_no_move_and_loses_no_change(scene):
+    (scene.place / "beta-owner").touch()
+    for name in ("beta", "alpha", "beta"):
+        scene.cluster.must("w1", "move", "web", name, "--wait")
+    scene.expect("beta", "owner")
+    (scene.place / "beta-owner").unlink()
+    scene.expect("beta", "owner", "standby", "owner")
+
+
+def test_a_new_worker_reports_only_the_present_state(scene):
+    (scene.place / "beta-owner").touch()
+    for name in ("beta", "alpha", "beta", "alpha"):
+        scene.cluster.must("w1", "move", "web", name, "--wait")
+    scene.expect("beta", "owner")
+    scene.cluster.members["beta"].daemon.kill_worker()
+    scene.expect("beta", "owner", "standby")
+    scene.cluster.end_daemon("beta", signal.SIGTERM)
+    scene.expect("beta", "owner", "standby", "shutdown")
