@@ -9,6 +9,7 @@ import_sources = files(
   'import/sheet.c',
   'import/wsfc/cluster.c',
   'import/wsfc/import.c',
+  'import/wsfc/members.c',
   'import/wsfc/removal.c',
   'import/wsfc/resource.c',
   'import/wsfc/settings.c',

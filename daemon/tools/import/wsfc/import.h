@@ -49,6 +49,8 @@ struct import {
  * the size of a configuration. */
 enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error);
 
+/* Writes the sections of the cluster and its members. */
+void import_members(struct import *import);
 void import_group(struct import *import, const struct wsfc_object *group);
 
 /* The interface of a node in a network, or NULL. */
