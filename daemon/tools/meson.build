@@ -13,6 +13,7 @@ import_sources = files(
   'import/wsfc/removal.c',
   'import/wsfc/resource.c',
   'import/wsfc/settings.c',
+  'import/wsfc/unused.c',
 )
 # failoverd-tools, without its main.
 tools_sources = import_sources + files(

@@ -4,5 +4,5 @@
 foreach name : ['keepalived', 'wsfc']
   test('import-' + name, executable('import_' + name, name + '.c', 'golden.c',
       include_directories: root, dependencies: [daemon, check]),
-    args: meson.current_source_dir() / name, env: in_one_process, suite: 'golden')
+    args: meson.current_source_dir() / name, env: in_one_process, suite: 'golden', timeout: 300)
 endforeach

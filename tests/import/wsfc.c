@@ -3,6 +3,7 @@
  * Exports of Windows clusters (golden.h), their encodings and command lines.
  */
 #include <check.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -195,6 +196,113 @@ START_TEST(an_unquoted_path_with_a_blank_is_not_split)
 }
 END_TEST
 
+/* --- nothing is dropped in silence */
+
+enum { SPARE_BYTES = 64 };
+
+struct trial {
+	char *text, *changed;
+	size_t length;
+	struct output before, after;
+};
+
+/* Imports the case with `cut` bytes at `at` replaced; no line moves. */
+static const char *import_changed(struct trial *trial, const char *at, size_t cut, const char *new)
+{
+	const int length = snprintf(trial->changed, trial->length + SPARE_BYTES, "%.*s%s%s",
+	                            (int)(at - trial->text), trial->text, new, at + cut);
+	trial->after.length = 0;
+	import_bytes((const uint8_t *)trial->changed, (size_t)length, &trial->after);
+	trial->after.text[trial->after.length] = '\0';
+	return trial->after.text;
+}
+
+/* Whether the lines in brackets behind some `word` of the output include this one. */
+static bool reports(const char *output, const char *word, long line)
+{
+	for (const char *at = output; (at = strstr(at + 1, word)) != NULL;) {
+		const char *list = at + strcspn(at, "(");
+		for (char *end; *list != '\0' && *list != ')'; list = end) {
+			list += strspn(list, "(, \n;");
+			if (strtol(list, &end, 10) == line)
+				return true;
+			if (end == list)
+				break;
+		}
+	}
+	return false;
+}
+
+/* The value of a parameter is not shown, as it may be secret; its line must be. */
+static void check_change(struct trial *trial, const char *at, size_t cut, const char *new,
+                         long line, bool may_be_secret)
+{
+	const char *output = import_changed(trial, at, cut, new);
+	ck_assert_msg(strcmp(output, trial->before.text) != 0 ||
+	                  (may_be_secret && reports(output, " ...", line)),
+	              "the value in line %ld makes no difference", line);
+}
+
+/* Changes the value that begins at `at` as little as possible. Returns its end. */
+static const char *check_value(struct trial *trial, const char *at, const char *key, long line)
+{
+	const bool is_parameter = strncmp(key, "\"Value\"", strlen("\"Value\"")) == 0;
+	const char *end = at + strcspn(at, ",]} \r\n");
+	if (*at == '"') {
+		for (end = at + 1; *end != '"'; end++)
+			end += *end == '\\';
+		if (end[1] != ':')
+			check_change(trial, end, 0, "x", line, is_parameter);
+		return end + 1;
+	}
+	if (strchr("tfn", *at) != NULL)
+		check_change(trial, at, (size_t)(end - at), *at == 't' ? "false" : "true", line,
+		             is_parameter);
+	else
+		check_change(trial, end - 1, 1, (const char[]){(char)(end[-1] ^ 1), '\0'}, line,
+		             is_parameter);
+	return end;
+}
+
+START_TEST(every_value_and_every_unknown_key_makes_a_difference)
+{
+	struct trial *trial = golden_allocate(sizeof *trial);
+	const char *key = "";
+	long line = 1;
+	trial->text = (char *)golden_read(names[_i], ".json", &trial->length);
+	trial->changed = golden_allocate(trial->length + SPARE_BYTES);
+	import_case(names[_i], &trial->before);
+	for (const char *at = strchr(trial->text, '{'); *at != '\0';) {
+		if (*at == '{')
+			ck_assert_msg(reports(import_changed(trial, at + 1, 0, "\"Unheard\":1,"),
+			                      "Unheard", line),
+			              "a key in line %ld is not reported", line);
+		if (strchr("{}[],: \r\n", *at) != NULL) {
+			line += *at++ == '\n';
+			continue;
+		}
+		const char *end = check_value(trial, at, key, line);
+		key = *end == ':' ? at : key;
+		at = end;
+	}
+	free(trial->changed);
+	free(trial->text);
+	free(trial);
+}
+END_TEST
+
+START_TEST(what_is_not_used_is_named_but_no_secret_is_shown)
+{
+	static const char list[] = "\"Get-ClusterParameter\"";
+	static const char pin[] = "[{\"Object\": \"Job\", \"Name\": \"Pin\", \"Value\": 471147},";
+	static const char other[] = "{\"Other\": {\"Pin\": 471147},";
+	ck_assert(says("staying", list, "[", pin, "Pin ="));
+	ck_assert(!says("staying", list, "[", pin, "471147"));
+	ck_assert(says("staying", "", "{", other, "Left of Other: Pin = ... (1)."));
+	ck_assert(says("staying", "", "{", "{\"Get-ClusterNode\": []}\n{", "from line 2 on"));
+}
+END_TEST
+
 /* --- the commands for the Windows cluster */
 
 /* Apart from the golden file, which an update would rewrite. */
@@ -238,10 +346,15 @@ int main(int argc, char **argv)
 	    a_changed_prefix_is_reported,
 	    a_probe_port_becomes_a_health_port,
 	    an_unquoted_path_with_a_blank_is_not_split,
+	    what_is_not_used_is_named_but_no_secret_is_shown,
 	    nothing_that_stays_is_stopped_or_removed,
 	    names_are_literal_for_powershell,
 	};
-	const struct suite suite = {.name = "import", .loops = {{utf16_is_read_as_well, CASES}}};
+	const struct suite suite = {
+	    .name = "import",
+	    .seconds = 300,
+	    .loops = {{utf16_is_read_as_well, CASES},
+	              {every_value_and_every_unknown_key_makes_a_difference, CASES}}};
 	const struct golden golden = {names, CASES, import_case};
 	return golden_main(argc, argv, &golden, &suite, tests);
 }

@@ -7,7 +7,7 @@
  *   a list        [a, b], a alone for [a], {"value": [a, b], "Count": 2}, or "a b" or
  *                 "System.Object[]" where -Depth ended
  *
- * All text goes to one block of memory, so that the tree of cJSON can be freed at once.
+ * All text goes to one block of memory. The tree of cJSON is kept to account for its values.
  */
 #include "daemon/tools/import/wsfc/cluster.h"
 
@@ -19,6 +19,7 @@
 #include <strings.h>
 
 #include "config/text.h"
+#include "daemon/tools/import/wsfc/unused.h"
 
 /* --- look-ups; names in Windows ignore case */
 
@@ -122,8 +123,8 @@ size_t encoding_to_utf8(const uint8_t *bytes, size_t length, char *out)
 }
 
 enum {
-	/* The smallest object in JSON has 13 bytes and becomes 110. */
-	GROWTH = 9,
+	/* The smallest object in JSON has 13 bytes and becomes 134. */
+	GROWTH = 11,
 	SPARE_BYTES = 4096,
 	SHAPES_MAX = 4, /* nesting, as in {"value": [{"Name": ...}]} */
 	NUMBER_BYTES = 32,
@@ -189,6 +190,13 @@ static void add_string(struct reader *reader, const char *text)
 	}
 }
 
+/* The member that stands for an object, or NULL. */
+static cJSON *inner_of(const cJSON *item)
+{
+	cJSON *inner = cJSON_GetObjectItem(item, "value");
+	return inner != NULL ? inner : cJSON_GetObjectItem(item, "Name");
+}
+
 static void add_value(struct reader *reader, const cJSON *item, unsigned depth);
 
 static void add_list(struct reader *reader, const cJSON *list, unsigned depth)
@@ -205,9 +213,7 @@ static void add_list(struct reader *reader, const cJSON *list, unsigned depth)
 static void add_value(struct reader *reader, const cJSON *item, unsigned depth)
 {
 	char number[NUMBER_BYTES];
-	const cJSON *inner = cJSON_GetObjectItem(item, "value");
-	if (inner == NULL)
-		inner = cJSON_GetObjectItem(item, "Name");
+	const cJSON *inner = inner_of(item);
 	if (depth == SHAPES_MAX) {
 		reader->wsfc->lost++;
 	} else if (cJSON_IsString(item)) {
@@ -237,6 +243,35 @@ static const char *text_of(struct reader *reader, const cJSON *item)
 	return text;
 }
 
+/* Follows add_value. A string of which that takes only a part, or nothing, is not marked. */
+static void use_value(cJSON *item, const struct wsfc_object *objects, unsigned depth)
+{
+	if (item == NULL || depth == SHAPES_MAX)
+		return;
+	const char *text = cJSON_IsString(item) ? item->valuestring : "";
+	if (cJSON_IsObject(item))
+		use_value(inner_of(item), objects, depth + 1);
+	else if (item->child != NULL)
+		for (cJSON *member = item->child; member != NULL; member = member->next)
+			use_value(member, objects, depth + 1);
+	else if (!is_type(text) && strncmp(text, "@{", 2) != 0 &&
+	         (objects == NULL || cJSON_IsArray(item) || wsfc_find(objects, text) != NULL))
+		unused_mark(item);
+}
+
+void wsfc_use_source(cJSON *source, const struct wsfc_object *objects)
+{
+	use_value(source, objects, 0);
+}
+
+void wsfc_use(const struct wsfc_setting *settings, const char *name)
+{
+	while (settings != NULL && strcasecmp(settings->name, name) != 0)
+		settings = settings->next;
+	if (settings != NULL)
+		wsfc_use_source(settings->source, NULL);
+}
+
 /* --- objects */
 
 /* A section is a list, a single object, or a list with a count. */
@@ -258,13 +293,14 @@ static struct wsfc_setting *settings_of(struct reader *reader, const cJSON *obje
 	struct wsfc_setting *first = NULL, **end = &first;
 	if (!cJSON_IsObject(object))
 		return NULL;
-	for (const cJSON *item = object->child; item != NULL; item = item->next) {
+	for (cJSON *item = object->child; item != NULL; item = item->next) {
 		struct wsfc_setting *setting = take(reader, sizeof *setting);
 		if (setting == NULL)
 			break;
 		const cJSON name = {.type = cJSON_String, .valuestring = item->string};
 		setting->name = text_of(reader, &name);
 		setting->text = text_of(reader, item);
+		setting->source = item;
 		*end = setting;
 		end = &setting->next;
 	}
@@ -305,7 +341,7 @@ static void read_details(struct reader *reader, const cJSON *section, struct wsf
 	static const char *const keys[] = {"ClusterObject", "Object", "Resource", "ResourceName"};
 	struct wsfc_object *last = NULL;
 	for (const cJSON *item = first_of(section); item != NULL; item = next_of(section, item)) {
-		const cJSON *of = NULL;
+		cJSON *of = NULL;
 		for (size_t i = 0; of == NULL && i < sizeof keys / sizeof *keys; i++)
 			of = cJSON_GetObjectItem(item, keys[i]);
 		char *const before = reader->at;
@@ -313,42 +349,48 @@ static void read_details(struct reader *reader, const cJSON *section, struct wsf
 		if (last == NULL || strcmp(last->name, name) != 0)
 			last = (struct wsfc_object *)(uintptr_t)wsfc_find(objects, name);
 		reader->at = before;
-		if (last != NULL)
-			apply(reader, last, item);
+		if (last == NULL)
+			continue;
+		wsfc_use_source(of, NULL);
+		apply(reader, last, item);
 	}
 }
 
 static void take_owners(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
 	const unsigned lost = reader->wsfc->lost;
-	const char *owners = text_of(reader, cJSON_GetObjectItem(item, "OwnerNodes"));
+	object->owners_source = cJSON_GetObjectItem(item, "OwnerNodes");
+	const char *owners = text_of(reader, object->owners_source);
 	object->owners = reader->wsfc->lost == lost ? owners : NULL;
 }
 
 static void take_needs(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
-	object->needs = text_of(reader, cJSON_GetObjectItem(item, "DependencyExpression"));
+	object->needs_source = cJSON_GetObjectItem(item, "DependencyExpression");
+	object->needs = text_of(reader, object->needs_source);
 }
 
-static void add_setting(struct reader *reader, struct wsfc_setting **list, const cJSON *item)
+static void add_setting(struct reader *reader, struct wsfc_setting **list, const cJSON *item,
+                        const char *source)
 {
 	struct wsfc_setting *setting = take(reader, sizeof *setting);
 	if (setting == NULL)
 		return;
 	setting->name = text_of(reader, cJSON_GetObjectItem(item, "Name"));
 	setting->text = text_of(reader, cJSON_GetObjectItem(item, "Value"));
+	setting->source = cJSON_GetObjectItem(item, source);
 	setting->next = *list;
 	*list = setting;
 }
 
 static void take_parameter(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
-	add_setting(reader, &object->parameters, item);
+	add_setting(reader, &object->parameters, item, "Value");
 }
 
 static void take_checkpoint(struct reader *reader, struct wsfc_object *object, const cJSON *item)
 {
-	add_setting(reader, &object->checkpoints, item);
+	add_setting(reader, &object->checkpoints, item, "Name");
 }
 
 static void reverse(struct wsfc_setting **list)
@@ -434,14 +476,20 @@ enum code wsfc_read(const uint8_t *bytes, size_t length, struct wsfc *wsfc, stru
 		return error_set(error, CODE_SYSTEM, "no memory for its %zu bytes", length);
 	const size_t used = encoding_to_utf8(bytes, length, text);
 	cJSON *json = cJSON_ParseWithLength(text, used);
+	if (cJSON_IsObject(json))
+		wsfc->rest_line = unused_begin(json, text, used);
 	const enum code code = read_json(json, used, wsfc, error);
-	cJSON_Delete(json);
+	if (code == CODE_OK)
+		wsfc->json = json;
+	else
+		cJSON_Delete(json);
 	free(text);
 	return code;
 }
 
 void wsfc_free(struct wsfc *wsfc)
 {
+	cJSON_Delete(wsfc->json);
 	free(wsfc->memory);
 	memset(wsfc, 0, sizeof *wsfc);
 }

@@ -11,10 +11,13 @@
 
 #include "proto/base/error.h"
 
+struct cJSON;
+
 struct wsfc_setting {
 	const char *name;
 	const char
 	    *text; /* numbers in decimal; yes and no as 1 and 0; the items of a list, one a line */
+	struct cJSON *source; /* of the text; of a checkpoint: of the name */
 	struct wsfc_setting *next;
 };
 
@@ -27,6 +30,7 @@ struct wsfc_object {
 	const char *owners;               /* names of nodes; NULL: unknown */
 	const char *needs;                /* of a resource: "([A]) and ([B])" */
 	struct wsfc_setting *checkpoints; /* of a resource: what Windows copies from node to node */
+	struct cJSON *owners_source, *needs_source;
 	struct wsfc_object *next;
 };
 
@@ -34,8 +38,10 @@ struct wsfc {
 	struct wsfc_object cluster;
 	struct wsfc_setting *quorum;
 	struct wsfc_object *nodes, *networks, *interfaces, *groups, *resources;
-	unsigned lost; /* values that were exported as a type name only */
-	char *memory;  /* owned: all of the above */
+	unsigned lost;      /* values that were exported as a type name only */
+	unsigned rest_line; /* of text behind the JSON; 0: there is none */
+	struct cJSON *json; /* owned */
+	char *memory;       /* owned: all of the above */
 };
 
 /* The text of a setting; "" if there is none of this name. Letter case does not matter. */
@@ -46,6 +52,12 @@ const char *wsfc_text(const struct wsfc_setting *settings, const char *name);
  * neither. */
 double wsfc_number(const struct wsfc_setting *settings, const char *name, const char *const *words,
                    double otherwise);
+
+/* Marks a setting as used, if there is one of this name; see unused.h. */
+void wsfc_use(const struct wsfc_setting *settings, const char *name);
+/* The same for the source of a text; NULL is accepted. With `objects`, only for the items that name
+ * one of them. */
+void wsfc_use_source(struct cJSON *source, const struct wsfc_object *objects);
 
 /* The object of this name in a list; NULL: there is none. */
 const struct wsfc_object *wsfc_find(const struct wsfc_object *list, const char *name);

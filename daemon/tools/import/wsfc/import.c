@@ -11,6 +11,7 @@
 
 #include "config/text.h"
 #include "daemon/tools/import/wsfc/settings.h"
+#include "daemon/tools/import/wsfc/unused.h"
 
 /* --- the import */
 
@@ -19,6 +20,7 @@ static void write_head(struct import *import)
 	struct sheet *sheet = &import->sheet;
 	sheet_comment(sheet, "Made by `failoverd import wsfc` from the Windows cluster \"%.100s\".",
 	              import->wsfc->cluster.name);
+	wsfc_use(import->wsfc->cluster.settings, "Name");
 	sheet_comment(sheet, "Replace each <...>, read the remarks at the end, copy the file to "
 	                     "every member, and run `failoverd check` there.");
 	sheet_comment(sheet,
@@ -34,6 +36,10 @@ static void write_lost(struct import *import)
 		             "Values that the source lacks: %u. It has only their type, such as "
 		             "System.Object[]: export it again with a larger -Depth.",
 		             import->wsfc->lost);
+	if (import->wsfc->rest_line > 0)
+		sheet_remark(&import->sheet,
+		             "Not used: the text behind the export, from line %u on.",
+		             import->wsfc->rest_line);
 }
 
 static void find_kept_services(struct import *import);
@@ -53,6 +59,8 @@ enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct err
 		              "No role can be imported: leave the Windows cluster as it is.");
 	}
 	write_lost(import);
+	if (!unused_remark(&import->sheet, wsfc->json))
+		return error_set(error, CODE_SYSTEM, "no memory for the list of its values");
 	if (!sheet_is_whole(&import->sheet))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "its roles need more than the %d bytes that a configuration may "
@@ -301,6 +309,9 @@ static void write_role_nodes(struct import *import, const struct wsfc_role *role
 	const char *preferred = role->group->owners;
 	for (unsigned i = 0; i < role->node_count; i++)
 		text_add_item(&list, 0, role->nodes[i]->name);
+	wsfc_use_source(role->group->owners_source, import->wsfc->nodes);
+	for (unsigned i = 0; i < role->part_count; i++)
+		wsfc_use_source(role->parts[i].source->owners_source, import->wsfc->nodes);
 	if (role->node_count == 0)
 		sheet_key(&import->sheet, "nodes", "<nodes: none could own all of its resources>");
 	else
@@ -309,14 +320,38 @@ static void write_role_nodes(struct import *import, const struct wsfc_role *role
 		                                                  : "");
 }
 
+/* Whether the order of the role says all of it: "([A]) and ([B])", of resources that it has. */
+static bool is_order(const struct wsfc_role *role, const char *needs)
+{
+	static const char between[] = " and ";
+	while (strncmp(needs, "([", 2) == 0) {
+		const size_t length = strcspn(needs += 2, "]");
+		bool is_listed = false;
+		for (const struct part *at = role->parts; at < role->parts + role->part_count; at++)
+			is_listed |= at->name != NULL && strlen(at->source->name) == length &&
+			             strncasecmp(at->source->name, needs, length) == 0;
+		if (!is_listed || strncmp(needs + length, "])", 2) != 0)
+			return false;
+		needs += length + 2;
+		if (strncmp(needs, between, sizeof between - 1) == 0)
+			needs += sizeof between - 1;
+	}
+	return *needs == '\0';
+}
+
 static void write_resources(struct import *import, const struct wsfc_role *role)
 {
 	struct text list = {0};
 	if (role->follow != NULL)
 		text_add(&list, role->follow);
-	for (unsigned i = 0; i < role->part_count; i++)
-		if (role->parts[i].name != NULL)
-			text_add_item(&list, 0, role->parts[i].name);
+	for (unsigned i = 0; i < role->part_count; i++) {
+		const struct wsfc_object *source = role->parts[i].source;
+		if (role->parts[i].name == NULL)
+			continue;
+		text_add_item(&list, 0, role->parts[i].name);
+		if (source->needs != NULL && is_order(role, source->needs))
+			wsfc_use_source(source->needs_source, NULL);
+	}
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].port != NULL)
 			text_add_item(&list, 0, role->parts[i].port);
@@ -333,9 +368,14 @@ static void write_failback(struct import *import, const struct wsfc_role *role)
 	    (role->group->owners != NULL && *role->group->owners == '\0'))
 		return;
 	sheet_key(&import->sheet, "failback", "0 ; AutoFailbackType = 1");
-	if (start >= 0 && start < HOURS && end >= 0 && end < HOURS && start != end)
-		sheet_key(&import->sheet, "failback_between", "%02d:00-%02d:00 ; FailbackWindow",
-		          (int)start, (int)end);
+	if (wsfc_number(of, "AutoFailbackType", NULL, 0) == 1)
+		wsfc_use(of, "AutoFailbackType");
+	if (start < 0 || start >= HOURS || end < 0 || end >= HOURS || start == end)
+		return;
+	sheet_key(&import->sheet, "failback_between", "%02d:00-%02d:00 ; FailbackWindow",
+	          (int)start, (int)end);
+	wsfc_use(of, "FailbackWindowStart");
+	wsfc_use(of, "FailbackWindowEnd");
 }
 
 static double priority_of(const struct wsfc_object *group)
@@ -351,6 +391,8 @@ static void write_priority(struct import *import, const struct wsfc_role *role)
 	for (const struct wsfc_object *at = import->wsfc->groups; at != NULL; at = at->next)
 		if (type_of(at) == ORDINARY && priority_of(at) != priority) {
 			sheet_key(&import->sheet, "priority", "%.0f ; Priority", priority);
+			if (priority == wsfc_number(role->group->settings, "Priority", NULL, -1))
+				wsfc_use(role->group->settings, "Priority");
 			return;
 		}
 }
@@ -403,6 +445,8 @@ static void write_role(struct import *import, struct wsfc_role *role)
 	sheet_gap(sheet);
 	sheet_comment(sheet, "Role \"%.100s\"%s%.400s", role->group->name,
 	              *description != '\0' ? ": " : "", description);
+	wsfc_use(role->group->settings, "Name");
+	wsfc_use(role->group->settings, "Description");
 	if (role->is_beside)
 		sheet_comment(sheet,
 		              "The group stays in the Windows cluster, with its name and address. "

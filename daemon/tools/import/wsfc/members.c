@@ -17,9 +17,10 @@ static const char *const network_roles[] = {"None", "Cluster", "Client", "Cluste
 
 /* --- networks */
 
-/* Formats the address of a node in a network. Returns false if it has no usable one. */
-static bool address_in(const struct import *import, const struct import_node *node,
-                       const char *network, char text[ADDRESS_TEXT_BYTES])
+/* Formats the address of a node in a network. Returns the setting of the interface that has it;
+ * NULL: there is no usable one. */
+static const char *address_in(const struct import *import, const struct import_node *node,
+                              const char *network, char text[ADDRESS_TEXT_BYTES])
 {
 	static const char *const keys[] = {"Address", "Ipv4Addresses", "Ipv6Addresses"};
 	const struct wsfc_object *found = import_interface(import, node, network);
@@ -28,16 +29,16 @@ static bool address_in(const struct import *import, const struct import_node *no
 		const char *list = wsfc_text(found->settings, keys[i]);
 		(void)snprintf(text, ADDRESS_TEXT_BYTES, "%.*s", (int)strcspn(list, "\n "), list);
 		if (value_address(text, &address, NULL) == CODE_OK)
-			return true;
+			return keys[i];
 	}
-	return false;
+	return NULL;
 }
 
 static bool is_shared(const struct import *import, const char *network)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	for (unsigned i = 0; i < import->node_count; i++)
-		if (!address_in(import, &import->nodes[i], network, text))
+		if (address_in(import, &import->nodes[i], network, text) == NULL)
 			return false;
 	return true;
 }
@@ -81,7 +82,12 @@ static double patience_s(const struct import *import, bool is_one_subnet)
 	const struct wsfc_setting *of = import->wsfc->cluster.settings;
 	const char *delay = is_one_subnet ? "SameSubnetDelay" : "CrossSubnetDelay";
 	const char *threshold = is_one_subnet ? "SameSubnetThreshold" : "CrossSubnetThreshold";
-	return wsfc_number(of, delay, NULL, 0) * wsfc_number(of, threshold, NULL, 0) / 1000;
+	const double ms = wsfc_number(of, delay, NULL, 0) * wsfc_number(of, threshold, NULL, 0);
+	if (ms > 0) {
+		wsfc_use(of, delay);
+		wsfc_use(of, threshold);
+	}
+	return ms / 1000;
 }
 
 enum {
@@ -130,8 +136,18 @@ static void write_addresses(struct import *import, const struct import_node *nod
 	char address[ADDRESS_TEXT_BYTES];
 	unsigned count = 0;
 	for (unsigned i = 0; i < networks->count && count < PATHS_MAX; i++) {
-		if (!address_in(import, node, networks->names[i], address))
+		const char *key = address_in(import, node, networks->names[i], address);
+		if (key == NULL)
 			continue;
+		const struct wsfc_setting *of =
+		    import_interface(import, node, networks->names[i])->settings;
+		const struct wsfc_setting *network =
+		    wsfc_find(import->wsfc->networks, networks->names[i])->settings;
+		if (strcmp(wsfc_text(of, key), address) == 0)
+			wsfc_use(of, key);
+		wsfc_use(of, "Node");
+		wsfc_use(of, "Network");
+		wsfc_use(network, "Name");
 		text_add_item(&list, 0, address);
 		count++;
 	}
@@ -165,6 +181,9 @@ static void write_nodes(struct import *import, const struct networks *networks)
 		if (i > 0)
 			sheet_gap(sheet);
 		sheet_section(sheet, "node", node->name);
+		wsfc_use(node->source->settings, "Name");
+		if (wsfc_number(node->source->settings, "NodeWeight", NULL, -1) == has_vote(node))
+			wsfc_use(node->source->settings, "NodeWeight");
 		write_addresses(import, node, networks);
 		write_key(sheet, node->name);
 		if (!has_vote(node))
@@ -237,7 +256,9 @@ static void write_witness(struct import *import)
 	if (import->node_count == MEMBERS_MAX || count_votes(import) % 2 != 0)
 		return;
 	sheet_gap(sheet);
+	wsfc_use(import->wsfc->quorum, "QuorumResource");
 	if (*share != '\0') {
+		wsfc_use(found->parameters, "SharePath");
 		write_share(import, share);
 		return;
 	}

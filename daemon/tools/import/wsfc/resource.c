@@ -157,6 +157,13 @@ enum {
 	MAY_FAIL_OVER = 2,
 };
 
+static void use_subject(const struct part *part)
+{
+	wsfc_use(part->source->settings, "Name");
+	wsfc_use(part->source->settings, "ResourceType");
+	wsfc_use(part->source->settings, "OwnerGroup");
+}
+
 static void name_subject(const struct wsfc_role *role, const struct part *part,
                          char out[SUBJECT_BYTES])
 {
@@ -232,6 +239,13 @@ static void write_address(struct import *import, const struct wsfc_role *role,
 		          wsfc_number(parameters, "PrefixLength", NULL, 64));
 	else
 		sheet_key(sheet, "address", "<fixed address, with the length of its prefix>");
+	if (is_ipv4 || (is_known && address.family == ADDRESS_IPV6))
+		wsfc_use(parameters, "Address");
+	if (is_ipv4 && bits == bits_of(wsfc_text(parameters, "SubnetMask")))
+		wsfc_use(parameters, "SubnetMask");
+	if (is_known && address.family == ADDRESS_IPV6 &&
+	    wsfc_number(parameters, "PrefixLength", NULL, -1) >= 0)
+		wsfc_use(parameters, "PrefixLength");
 	if (role->is_beside)
 		return;
 	if (is_ipv4 && bits < BITS_V4 && is_alone && part->port == NULL)
@@ -352,16 +366,25 @@ static void remark_kerberos(struct sheet *sheet, const char *subject)
 
 /* --- programs */
 
+/* A key that has a parameter as its value; `value` is NULL if that cannot be. */
+static void write_parameter(struct sheet *sheet, const char *key, const char *value,
+                            const char *wanted, const struct wsfc_setting *parameters,
+                            const char *name)
+{
+	sheet_key(sheet, key, "%s", value != NULL ? value : wanted);
+	if (value != NULL)
+		wsfc_use(parameters, name);
+}
+
 static void write_service(struct import *import, const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
 	const char *service = wsfc_text(part->source->parameters, "ServiceName");
 	char unit[CONFIG_UNIT_BYTES];
 	sheet_key(sheet, "type", "service");
-	if (unit_parse(service, unit, NULL) == CODE_OK && sheet_can_hold(service))
-		sheet_key(sheet, "unit", "%s", service);
-	else
-		sheet_key(sheet, "unit", "<name of the service>");
+	const bool is_valid = unit_parse(service, unit, NULL) == CODE_OK && sheet_can_hold(service);
+	write_parameter(sheet, "unit", is_valid ? service : NULL, "<name of the service>",
+	                part->source->parameters, "ServiceName");
 }
 
 /* Without an ending, the first word may be a part of a path with blanks: "C:\Program". */
@@ -380,16 +403,18 @@ static void write_process(struct import *import, const struct part *part)
 	struct text text = {0};
 	char path[CONFIG_PATH_BYTES];
 	sheet_key(sheet, "type", "process");
-	if (command_line_read(wsfc_text(parameters, "CommandLine"), &command) &&
-	    has_ending(command.words) && command_format(&command, &text) &&
-	    sheet_can_hold(text.bytes) && value_command(text.bytes, &again, NULL) == CODE_OK)
-		sheet_key(sheet, "command", "%s", text.bytes);
-	else
-		sheet_key(sheet, "command", "<absolute path of the program, and its arguments>");
-	if (value_path(directory, path, NULL) == CODE_OK && sheet_can_hold(path))
-		sheet_key(sheet, "directory", "%s", path);
-	else if (*directory != '\0')
-		sheet_key(sheet, "directory", "<absolute path of the directory it runs in>");
+	const bool is_valid = command_line_read(wsfc_text(parameters, "CommandLine"), &command) &&
+	                      has_ending(command.words) && command_format(&command, &text) &&
+	                      sheet_can_hold(text.bytes) &&
+	                      value_command(text.bytes, &again, NULL) == CODE_OK;
+	write_parameter(sheet, "command", is_valid ? text.bytes : NULL,
+	                "<absolute path of the program, and its arguments>", parameters,
+	                "CommandLine");
+	const bool is_path = value_path(directory, path, NULL) == CODE_OK && sheet_can_hold(path);
+	if (*directory != '\0')
+		write_parameter(sheet, "directory", is_path ? path : NULL,
+		                "<absolute path of the directory it runs in>", parameters,
+		                "CurrentDirectory");
 }
 
 static void write_start_parameters(struct sheet *sheet, const struct wsfc_setting *parameters)
@@ -400,12 +425,11 @@ static void write_start_parameters(struct sheet *sheet, const struct wsfc_settin
 	struct text text = {0};
 	if (given[strspn(given, " \t")] == '\0')
 		return;
-	if (command_line_read(given, &words) && command_format(&words, &text) &&
-	    sheet_can_hold(text.bytes) &&
-	    unit_parse_parameters(text.bytes, &words, &doubt, NULL) == CODE_OK)
-		sheet_key(sheet, "start_parameters", "%s", text.bytes);
-	else
-		sheet_key(sheet, "start_parameters", "<its StartupParameters>");
+	const bool is_valid = command_line_read(given, &words) && command_format(&words, &text) &&
+	                      sheet_can_hold(text.bytes) &&
+	                      unit_parse_parameters(text.bytes, &words, &doubt, NULL) == CODE_OK;
+	write_parameter(sheet, "start_parameters", is_valid ? text.bytes : NULL,
+	                "<its StartupParameters>", parameters, "StartupParameters");
 }
 
 /* Only a comment: the export has no port, and a wrong one would fail a healthy service. */
@@ -428,6 +452,7 @@ static void write_timeouts(struct sheet *sheet, const struct wsfc_setting *setti
 	if (ms < 100 || ms > MS_MAX)
 		return;
 	span_text(span_ms((int64_t)ms), text);
+	wsfc_use(settings, "PendingTimeout");
 	sheet_key(sheet, "start_timeout", "%s ; PendingTimeout", text);
 	sheet_key(sheet, "stop_timeout", "%s ; PendingTimeout", text);
 }
@@ -440,9 +465,16 @@ static void write_restarts(struct sheet *sheet, const struct wsfc_setting *setti
 	char text[SPAN_TEXT_BYTES];
 	times = times > CONFIG_TIMES_MAX ? CONFIG_TIMES_MAX : times;
 	ms = ms > MS_MAX ? MS_MAX : ms < 1000 ? 1000 : ms;
+	const bool restarts = action != DONT_RESTART && times >= 1;
+	if (action == wsfc_number(settings, "RestartAction", NULL, -1))
+		wsfc_use(settings, "RestartAction");
+	if (restarts && times == wsfc_number(settings, "RestartThreshold", NULL, -1))
+		wsfc_use(settings, "RestartThreshold");
+	if (restarts && ms == wsfc_number(settings, "RestartPeriod", NULL, -1))
+		wsfc_use(settings, "RestartPeriod");
 	if (action != MAY_FAIL_OVER)
 		sheet_key(sheet, "critical", "no ; RestartAction = %.0f", action);
-	if (action == DONT_RESTART || times < 1) {
+	if (!restarts) {
 		sheet_key(sheet, "restart", "none ; RestartAction, RestartThreshold");
 	} else if (times != RESTARTS_DEFAULT || ms != RESTART_PERIOD_DEFAULT_MS) {
 		span_text(span_ms((int64_t)ms), text);
@@ -454,10 +486,12 @@ static void write_restarts(struct sheet *sheet, const struct wsfc_setting *setti
 static void remark_checkpoints(struct import *import, const char *subject,
                                const struct wsfc_setting *checkpoints)
 {
-	for (; checkpoints != NULL; checkpoints = checkpoints->next)
+	for (; checkpoints != NULL; checkpoints = checkpoints->next) {
+		wsfc_use_source(checkpoints->source, NULL);
 		sheet_remark(&import->sheet,
 		             "%s: Windows copied %.300s from node to node: set it on each node.",
 		             subject, checkpoints->name);
+	}
 }
 
 void part_write(struct import *import, const struct wsfc_role *role, const struct part *part)
@@ -493,6 +527,8 @@ void part_write(struct import *import, const struct wsfc_role *role, const struc
 		write_restarts(sheet, source->settings);
 	if (fate == FATE_SERVICE || fate == FATE_PROCESS)
 		write_probe(sheet, role);
+	use_subject(part);
+	wsfc_use(source->settings, "Description");
 	name_subject(role, part, subject);
 	if (fate == FATE_NAME)
 		remark_kerberos(sheet, subject);
@@ -548,6 +584,7 @@ void part_remark(struct import *import, const struct wsfc_role *role, const stru
 	struct sheet *sheet = &import->sheet;
 	const struct wsfc_object *source = part->source;
 	char subject[SUBJECT_BYTES], settings[SETTINGS_BYTES], name[256];
+	use_subject(part);
 	name_subject(role, part, subject);
 	known_list(part->kind->type, source->parameters, settings);
 	full_name(import, part, name);

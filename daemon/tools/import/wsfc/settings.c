@@ -140,6 +140,36 @@ static const char *shown(const char *of, const struct wsfc_setting *setting)
 	return find(of, setting->name) == NULL ? "(see the cluster)" : setting->text;
 }
 
+bool known_is_public(const char *name)
+{
+	for (size_t i = 0; i < sizeof table / sizeof *table; i++)
+		if (table[i].values != EVERY && fits(table[i].name, name))
+			return true;
+	return false;
+}
+
+bool known_is_section(const char *name)
+{
+	static const char *const endings[] = {"",
+	                                      "Quorum",
+	                                      "Node",
+	                                      "Network",
+	                                      "NetworkInterface",
+	                                      "Group",
+	                                      "Resource",
+	                                      "OwnerNode -Group",
+	                                      "OwnerNode -Resource",
+	                                      "ResourceDependency",
+	                                      "Parameter",
+	                                      "Checkpoint"};
+	static const char head[] = "Get-Cluster";
+	for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
+		if (strncasecmp(name, head, sizeof head - 1) == 0 &&
+		    strcasecmp(name + sizeof head - 1, endings[i]) == 0)
+			return true;
+	return false;
+}
+
 void known_remark(struct sheet *sheet, const char *subject, const char *of,
                   const struct wsfc_setting *settings)
 {

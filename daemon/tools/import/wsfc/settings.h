@@ -17,3 +17,8 @@ enum { SETTINGS_BYTES = 1000 };
 
 /* A summary for an object that is not imported: " It had A = 1, B = 2.", or "". */
 void known_list(const char *of, const struct wsfc_setting *settings, char out[SETTINGS_BYTES]);
+
+/* Whether a parameter of this name is known to be no secret. */
+bool known_is_public(const char *name);
+/* Whether export-wsfc.ps1 writes a member of this name. */
+bool known_is_section(const char *name);
