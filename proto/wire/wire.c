@@ -375,8 +375,8 @@ enum {
 	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
 	/* For roles, on a later page that names the list of roles and has no paths; see page.c. */
 	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES - 2 * WIRE_SECTION_BYTES - 8,
-	/* Two roles with so many identities fit there. A page has only one role if that and the next
-	 * have more, and a role is in two such pairs at most. */
+	/* Two roles with so many identities fit there. A page has only one role if that and the
+	 * next have more, and a role is in two such pairs at most. */
 	PAIR_IDENTITIES = (ROOM_BYTES - 2 * (LARGEST_BYTES - IDENTITIES_MAX * 4)) / 4,
 	SINGLE_PAGES = 2 * IDENTITIES_TOTAL_MAX / (PAIR_IDENTITIES + 1),
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,

@@ -21,7 +21,8 @@ def vip(network, count, first=0):
 
 
 def gateway(last=21):
-    return Role("gw", resources={"wan": vip(1, 22), "dmz": vip(1, 21, first=50), "lan": vip(0, last)})
+    return Role("gw", resources={"wan": vip(1, 22), "dmz": vip(1, 21, first=50),
+                                 "lan": vip(0, last)})
 
 
 def addresses(role):
