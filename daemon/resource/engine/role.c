@@ -246,9 +246,18 @@ static void explain_late(struct resource *resource)
 	plain_make(resource->detail); /* it may end within a character */
 }
 
+static void take_turn(struct local_role *role)
+{
+	if (!role->awaits_turn)
+		return;
+	role->awaits_turn = false;
+	role_hold(role);
+}
+
 void role_wake(struct local_role *role)
 {
 	struct instant now = platform_now();
+	take_turn(role);
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		if (role_is_maintained(role, scope) &&
 		    instant_reached(now, role->maintenance[scope].until))
@@ -424,6 +433,7 @@ static bool awaits_outgoing(const struct local_role *role)
 
 void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit)
 {
+	take_turn(role);
 	role->pending.started = role->pending.failed = role->pending.dropped = false;
 	role->is_dropping = false;
 	role->is_releasing = true;

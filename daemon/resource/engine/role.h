@@ -69,6 +69,7 @@ struct local_role {
 	struct instant proven_at; /* as the callback `proven` last had it */
 	bool awaits_hook;         /* its start does */
 	bool awaits_leader;       /* its start does, until that is up; see role.h */
+	bool awaits_turn;         /* its start does, for a later turn of the loop */
 	bool is_retiring;         /* adopted only to be given up, and not down yet */
 	bool is_releasing;        /* from the request of a release until its answer */
 	bool is_release_due;      /* its release waits for outgoing resources */

@@ -226,7 +226,7 @@ void role_hold(struct local_role *role)
 {
 	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
 		role->group.slots[i].is_omitted = role_omits(role, i);
-	role->group.is_held = role->awaits_hook || role->awaits_leader ||
+	role->group.is_held = role->awaits_hook || role->awaits_leader || role->awaits_turn ||
 	                      role->site->is_blocked(role->site, role->index);
 	/* Nothing may start on top of it. */
 	for (uint8_t i = 0; i < role->group.count; i++)
@@ -287,7 +287,9 @@ void role_set_alarm(struct local_role *role)
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		if (role_is_maintained(role, scope))
 			deadline = instant_earlier(deadline, role->maintenance[scope].until);
-	if (instant_before(deadline, INSTANT_NEVER))
+	if (role->awaits_turn)
+		timer_set(role->alarm, span_ms(1));
+	else if (instant_before(deadline, INSTANT_NEVER))
 		timer_set(role->alarm, instant_since(deadline, platform_now()));
 	else
 		timer_stop(role->alarm);
@@ -382,8 +384,15 @@ void role_run_actions(struct local_role *role)
 	if (role->is_busy)
 		return;
 	role->is_busy = true;
-	while (group_next(&role->group, &action))
+	const struct instant until =
+	    instant_plus(platform_now(), role->site->config->setup.timing.heartbeat);
+	while (group_next(&role->group, &action)) {
+		/* An address is up at once, which starts the next: dozens would cost the lease. */
+		if (action.kind == ACTION_START && role->group.phase == GROUP_STARTING &&
+		    instant_reached(platform_now(), until))
+			role->awaits_turn = role->group.is_held = true;
 		actions[action.kind](role, &action);
+	}
 	role->is_busy = false;
 	role_track_outage(role);
 	if (role->is_releasing)

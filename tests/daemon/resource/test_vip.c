@@ -92,6 +92,32 @@ START_TEST(an_address_that_comes_back_in_a_moment_is_announced_at_once)
 }
 END_TEST
 
+static bool has_started(struct stage *stage)
+{
+	return stage->roles[0].started > 0;
+}
+
+START_TEST(a_start_that_outlasts_a_heartbeat_returns_to_the_loop)
+{
+	net_fixture_enter();
+	struct stage *stage = stage_new();
+	stage->config.setup.timing.heartbeat = (struct span){1};
+	stage_vip(stage, 0, "a", "10.9.0.100/24");
+	stage_vip(stage, 0, "b", "10.9.0.101/24");
+	stage_vip(stage, 0, "c", "10.9.0.102/24");
+	stage_open(stage);
+	runner_start(stage->runner, 0, 1);
+	ck_assert(stage_has_address("10.9.0.100") && !stage_has_address("10.9.0.102"));
+	stage_release(stage, 0, 1, false);
+	ck_assert(!stage_has_address("10.9.0.100") && !stage_has_address("10.9.0.102"));
+	runner_start(stage->runner, 0, 2);
+	stage_until(stage, has_started, "the rest follows");
+	ck_assert(stage_has_address("10.9.0.102"));
+	stage_release(stage, 0, 2, false);
+	stage_close(stage);
+}
+END_TEST
+
 /* Fault 38: an announcement could not leave. */
 START_TEST(carrier_that_comes_back_begins_a_new_burst)
 {
@@ -227,6 +253,7 @@ int main(void)
 	    an_address_is_announced_in_a_burst_of_five,
 	    nothing_is_announced_without_the_right_to_act,
 	    an_address_that_comes_back_in_a_moment_is_announced_at_once,
+	    a_start_that_outlasts_a_heartbeat_returns_to_the_loop,
 	    carrier_that_comes_back_begins_a_new_burst,
 	    a_rival_is_answered_by_a_burst_and_never_by_a_storm,
 	    a_rival_of_an_ipv6_address_is_counted_while_it_is_here,
