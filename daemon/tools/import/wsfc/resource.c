@@ -297,6 +297,7 @@ void part_write_port(struct import *import, const struct wsfc_role *role, const 
 	              subject);
 	sheet_section(sheet, "resource", part->port);
 	sheet_key(sheet, "type", "health_port");
+	wsfc_use(part->source->parameters, "ProbePort");
 	if (claim_port(import, port))
 		sheet_key(sheet, "port", "%.0f", port);
 	else
