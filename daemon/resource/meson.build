@@ -49,5 +49,6 @@ resource_program_sources = files(
   'kinds/service_dependencies.c',
   'probe/builtin.c',
   'probe/probe.c',
+  'probe/run.c',
 )
 resource_program_sources += files(has_curl ? 'probe/curl.c' : 'probe/curl_absent.c')

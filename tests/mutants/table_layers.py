@@ -83,7 +83,7 @@ LAYERS = [
         "script->not_installed && says", "says",
         "what was up is not down because its program is gone", killers=("daemon/ocf",)),
     Mutant(
-        "late-probe-goes-on", "daemon/resource/probe/probe.c",
+        "late-probe-goes-on", "daemon/resource/probe/run.c",
         "\tif (is_late)\n\t\ttask_kill(run->task);\n", "",
         "a probe that takes too long is killed", killers=("daemon/probing",)),
 ]

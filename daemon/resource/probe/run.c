@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Runs one probe in a process of its own, one run at a time.
+ */
+#include "daemon/resource/probe/run.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/probe.h"
+#include "config/redact.h"
+#include "config/text.h"
+#include "daemon/base/timer.h"
+#include "daemon/resource/task.h"
+#include "proto/base/backoff.h"
+
+/* --- rise and fall */
+
+enum probe_change probe_count_add(struct probe_count *count, bool has_succeeded)
+{
+	if (has_succeeded == count->is_up) {
+		count->in_row = 0;
+		return PROBE_SAME;
+	}
+	count->in_row++;
+	if (count->in_row < (count->is_up ? count->fall : count->rise))
+		return PROBE_SAME;
+	count->is_up = has_succeeded;
+	count->in_row = 0;
+	return has_succeeded ? PROBE_ROSE : PROBE_FELL;
+}
+
+/* Running one probe. Its timer has one meaning at a time. Without a run: the next is due. Before a
+ * run has answered: it is late. After a killed run has failed to die, as on a hung disk: one more
+ * failure. */
+
+static const struct span FIRST_PAUSE = {100 * 1000000LL};
+
+enum { REASON_BYTES = 128 };
+
+struct probe_run {
+	struct probe_run_options options;
+	struct task *task;   /* owned; NULL: nothing is left of the last run */
+	struct timer *timer; /* owned */
+	struct instant began;
+	struct span pause; /* from the start of one run to that of the next */
+	struct log_throttle throttle;
+	bool is_on;
+	bool has_answered; /* what is left of it is being killed */
+	bool is_due;       /* the next one waits for that */
+};
+
+static struct span interval_of(const struct probe_run *run)
+{
+	return run->options.resource->config->probe_interval;
+}
+
+static struct span limit_of(const struct probe_run *run)
+{
+	return probe_time_limit(run->options.resource->config);
+}
+
+/* Call this last: the callback may stop or start all probes. */
+static void answer(const struct probe_run *run, const char *reason)
+{
+	run->options.answered(run->options.context, reason);
+}
+
+static void set_next(struct probe_run *run, bool has_succeeded)
+{
+	const struct span interval = interval_of(run);
+	if (has_succeeded || run->pause.ns > interval.ns)
+		run->pause = interval;
+	timer_set(run->timer, instant_since(instant_plus(run->began, run->pause), platform_now()));
+	run->pause = backoff(run->pause, interval, 1);
+}
+
+static void on_ended(void *context, const char *problem)
+{
+	struct probe_run *run = context;
+	const struct resource *resource = run->options.resource;
+	const struct task_end end = task_end(run->task);
+	char reason[REASON_BYTES];
+	if (run->has_answered)
+		return; /* by being too late */
+	run->has_answered = true;
+	/* The output of a built-in probe is the complete reason. */
+	const bool is_plain =
+	    run->options.probe->kind != PROBE_EXEC && end.exited && end.last_line[0] != '\0';
+	(void)snprintf(reason, sizeof reason, "%s", is_plain ? end.last_line : problem);
+	/* What the reason hides is for this host alone. */
+	if (problem != NULL && !is_plain && strstr(problem, end.last_line) == NULL &&
+	    log_throttle_is_due(&run->throttle, problem))
+		log_output(resource->site->log, resource->config->name, LEVEL_INFO,
+		           "resource %s: probe: %s", resource->config->name, end.last_line);
+	task_kill(run->task); /* and what it left */
+	set_next(run, problem == NULL);
+	answer(run, problem == NULL ? NULL : reason);
+}
+
+static void begin(struct probe_run *run);
+
+static void on_task_gone(void *context)
+{
+	struct probe_run *run = context;
+	task_close(run->task);
+	run->task = NULL;
+	if (!run->is_on)
+		run->options.gone(run->options.context);
+	else if (run->is_due)
+		begin(run);
+}
+
+static enum code start(struct probe_run *run, struct error *error)
+{
+	struct command command;
+	probe_command(run->options.probe, &command);
+	const struct task_options options = {
+	    .resource = run->options.resource,
+	    .what = run->options.what,
+	    .event = "probe",
+	    .command = &command,
+	    .user = account_user(run->options.account),
+	    .is_quiet = true,
+	    /* Built-in probes take absolute paths, and their account may not be allowed there. */
+	    .ignores_directory = run->options.probe->kind != PROBE_EXEC,
+	};
+	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_task_gone};
+	*error = run->options.account->error;
+	return error->code == CODE_OK ? task_start(&run->task, &options, &events, error)
+	                              : error->code;
+}
+
+static void begin(struct probe_run *run)
+{
+	struct error error;
+	run->has_answered = run->is_due = false;
+	run->began = platform_now();
+	timer_set(run->timer, limit_of(run));
+	if (start(run, &error) == CODE_OK)
+		return;
+	set_next(run, false);
+	answer(run, error.text);
+}
+
+static void on_timer(void *context)
+{
+	struct probe_run *run = context;
+	char limit[SPAN_TEXT_BYTES], reason[REASON_BYTES];
+	if (run->task == NULL) {
+		begin(run);
+		return;
+	}
+	const bool is_late = !run->has_answered, was_due = run->is_due;
+	run->has_answered = run->is_due = true;
+	timer_set(run->timer, limit_of(run));
+	if (is_late)
+		task_kill(run->task);
+	if (!is_late && !was_due)
+		return;
+	span_text(limit_of(run), limit);
+	(void)snprintf(reason, sizeof reason,
+	               is_late ? "no answer within %s" : "killed, and still there after %s", limit);
+	answer(run, reason);
+}
+
+void probe_run_begin(struct probe_run *run, bool is_up)
+{
+	const struct span delay =
+	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
+	if (run->task != NULL && !run->has_answered)
+		task_kill(run->task); /* its answer would be about the past */
+	run->is_on = run->has_answered = true;
+	run->is_due = delay.ns == 0;
+	run->pause = is_up ? interval_of(run) : FIRST_PAUSE;
+	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
+}
+
+struct instant probe_run_began(const struct probe_run *run)
+{
+	return run->began;
+}
+
+bool probe_run_end(struct probe_run *run)
+{
+	run->is_on = false;
+	run->has_answered = true;
+	timer_stop(run->timer);
+	if (run->task != NULL)
+		task_kill(run->task);
+	return run->task != NULL;
+}
+
+struct probe_run *probe_run_open(const struct probe_run_options *options)
+{
+	struct probe_run *run = calloc(1, sizeof *run);
+	if (run == NULL)
+		return NULL;
+	run->options = *options;
+	run->timer = timer_open(options->resource->site->loop, on_timer, run);
+	if (run->timer != NULL)
+		return run;
+	free(run);
+	return NULL;
+}
+
+void probe_run_close(struct probe_run *run)
+{
+	if (run == NULL)
+		return;
+	task_close(run->task);
+	timer_close(run->timer);
+	free(run);
+}
+
+/* Network probes need no privileges, and read untrusted input. A private key must be usable by the
+ * resource itself. */
+const char *probe_user(const struct config_resource *resource, enum probe_kind kind,
+                       bool has_common)
+{
+	const char *name = kind == PROBE_KEY ? resource->user
+	                   : kind == PROBE_EXEC || kind == PROBE_FILE || !has_common
+	                       ? account_of_probe(resource)
+	                       : "";
+	return name[0] != '\0' ? name : account_common();
+}
+
+const struct account *probe_account(struct account *account, const struct resource *resource,
+                                    enum probe_kind kind)
+{
+	const struct user *self = resource->site->self;
+	account_choose(account, probe_user(resource->config, kind, true), self);
+	if (account->error.code != CODE_OK)
+		account_choose(account, probe_user(resource->config, kind, false), self);
+	return account;
+}
+
+struct excerpt probe_name(const struct config_probe *probe)
+{
+	struct text text;
+	text_clear(&text);
+	(void)redact_probe(probe, &text);
+	return excerpt_of(text.bytes);
+}
