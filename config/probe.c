@@ -450,6 +450,8 @@ void probe_find_waits(struct config *config)
 			if (probe_next(config, index, NULL) == NULL)
 				continue;
 			const struct span wait = wait_for(config, role, index);
+			role->probes_nodes |=
+			    wait.ns > 0 || probe_is_of_node(&config->resources[index]);
 			if (wait.ns > role->penalty_wait.ns)
 				role->penalty_wait = wait;
 		}

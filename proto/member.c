@@ -30,6 +30,7 @@
 #include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/pace.h"
+#include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
@@ -52,6 +53,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		struct role *role = &m->roles[i];
 		role->id = setup->roles[i].id;
 		role->resources_fit = true;
+		penalty_begin(m, i);
 		claim_begin(role, now);
 		role->claim.policy.seek_after = now;
 		role->claim.policy.open_since = role->claim.policy.reserved_since = INSTANT_NEVER;
@@ -267,6 +269,8 @@ static void hear_of_host(struct step *step, const struct event *event)
 {
 	if (event->kind == EVENT_FITNESS) {
 		fitness(step, event);
+	} else if (event->kind == EVENT_PENALTY) {
+		penalty_hear(step, event);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {
@@ -330,6 +334,7 @@ static void dispatch(struct step *step, const struct event *event)
 		hear_of_resources(step, event);
 		break;
 	case EVENT_FITNESS:
+	case EVENT_PENALTY:
 	case EVENT_STRAY:
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:

@@ -144,6 +144,7 @@ struct candidate_view {
 	enum readiness readiness;     /* to take over if the owner failed now */
 	bool mismatch;                /* its definition of the role differs from ours */
 	uint8_t failures;
+	uint16_t penalty;       /* or PENALTY_UNKNOWN */
 	bool failed_known;      /* since when this member has known of the last one: */
 	struct span failed_ago; /* not when it was before the daemon here started */
 	struct span retry_in;   /* what is left of its back-off; 0: nothing, or not known */

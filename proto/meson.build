@@ -47,6 +47,7 @@ proto_sources = files(
   'policy/flapping.c',
   'policy/maintenance.c',
   'policy/pace.c',
+  'policy/penalty.c',
   'policy/placement.c',
   'policy/quarantine.c',
   'policy/rank.c',

@@ -111,6 +111,7 @@ static void fill_candidate(const struct member *m, uint8_t r, struct instant now
 	report->readiness = readiness_of_role(m, r, now);
 	report->phase = role->phase;
 	report->failures = role->failures;
+	report->penalty = role->penalty;
 	report->definition = m->setup->roles[r].definition;
 	report->fences = m->setup->roles[r].fences;
 	report->may_run = role->claim.may_run;

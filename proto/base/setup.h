@@ -50,6 +50,14 @@ struct setup_member {
 	struct span fence_limit; /* switching it off takes at most so long; 0: it cannot be done */
 };
 
+/* A node's probes have no result yet. It is worse than any sum of weights. */
+enum { PENALTY_UNKNOWN = UINT16_MAX };
+
+static inline uint16_t penalty_add(uint16_t a, uint16_t b)
+{
+	return a + b < PENALTY_UNKNOWN ? (uint16_t)(a + b) : PENALTY_UNKNOWN;
+}
+
 struct setup_role {
 	char name[NAME_BYTES];
 	uint64_t id;
@@ -62,8 +70,9 @@ struct setup_role {
 	struct span failback; /* with fails_back: after the better node was fit for this long */
 	/* Only at this time of the day, in minutes since midnight; both the same: always. */
 	uint16_t failback_from, failback_to;
-	/* How far apart two nodes may notice the same change with its ranking probes; 0: it has
-	 * none. See penalty.c. */
+	/* Each node probes itself for it, and reports a penalty; see penalty.c. */
+	bool probes_nodes;
+	/* How far apart two nodes may notice the same change; 0: no probe has a weight. */
 	struct span penalty_wait;
 	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */
 	uint8_t failovers;

@@ -54,6 +54,7 @@ static const char *release_text(uint8_t reason)
 	    [RELEASE_NETWORK] = network,
 	    [RELEASE_RETIRED] = "the configuration no longer lets this node own it",
 	    [RELEASE_CONSTRAINT] = "another role does not allow it here",
+	    [RELEASE_PENALTY] = "another node has a lower penalty",
 	};
 	return reason < RELEASE_REASONS ? texts[reason] : "?";
 }
@@ -155,6 +156,13 @@ static void write_unfit(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: this node cannot own it: %s", w->role,
 	         unfit_word((enum unfit)w->decision->detail));
+}
+
+static void write_penalty(const struct words *w, char *out, size_t size)
+{
+	const char *why = w->decision->text != NULL ? w->decision->text : "";
+	snprintf(out, size, "%s: penalty %" PRIu32 " on this node%s%s", w->role, w->decision->count,
+	         why[0] != '\0' ? ": " : "", why);
 }
 
 static void write_wanted(const struct words *w, char *out, size_t size)
@@ -452,6 +460,9 @@ static const struct sentence {
     [DECISION_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = write_failed_here},
     [DECISION_UNFIT] = {"unfit", LEVEL_WARNING, .write = write_unfit},
     [DECISION_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
+    [DECISION_PENALTY] = {"penalty", LEVEL_WARNING, .write = write_penalty},
+    [DECISION_PENALTY_GONE] = {"penalty-gone", LEVEL_INFO, .text =
+	"{role}: no penalty on this node any more"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
 	"paused, requested on {peer}: acquires no roles"},

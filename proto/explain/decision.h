@@ -112,8 +112,10 @@ enum decision_kind {
 	DECISION_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
 	DECISION_DEFERRED,   /* role, epoch; detail: enum release_reason that maintenance blocks */
 	DECISION_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */
+	DECISION_PENALTY,    /* role; count: the new one; text: the probes that fail */
+	DECISION_PENALTY_GONE, /* role */
 };
-enum { DECISIONS = DECISION_RESTARTING + 1 };
+enum { DECISIONS = DECISION_PENALTY_GONE + 1 };
 
 /* Why a voter did not grant (DECISION_REFUSED). */
 enum refusal_reason {
@@ -139,8 +141,9 @@ enum release_reason {
 	RELEASE_RETIRED,    /* the configuration does not let this member own it any more */
 	RELEASE_NETWORK,    /* see client_path.c */
 	RELEASE_CONSTRAINT, /* decision.constraint */
+	RELEASE_PENALTY,    /* another node has a lower one */
 };
-enum { RELEASE_REASONS = RELEASE_CONSTRAINT + 1 };
+enum { RELEASE_REASONS = RELEASE_PENALTY + 1 };
 
 /* What keeps this node from seeking a role; the first that applies. */
 enum obstacle {

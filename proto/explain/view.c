@@ -249,6 +249,9 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 		member == owner ? READY : readiness_to_acquire(m, r, member, owner, down, now),
 	    .mismatch = standing.mismatch,
 	    .failures = standing.failures,
+	    .penalty = m->setup->roles[r].probes_nodes && !(standing.reachable && standing.known)
+	                   ? PENALTY_UNKNOWN
+	                   : standing.penalty,
 	    .failed_known = standing.failures > 0 && failed_at.ns != INSTANT_PAST.ns,
 	    .failed_ago = instant_since(now, failed_at),
 	    .retry_in = until(now, retry_at),

@@ -123,7 +123,7 @@ static void take_out_claim(struct role_report *report)
 {
 	report->is_candidate = false;
 	report->claim = CLAIM_NONE;
-	report->claim_epoch = report->successor = 0;
+	report->claim_epoch = report->successor = report->penalty = 0;
 	report->placed = report->expired = report->gated = false;
 }
 

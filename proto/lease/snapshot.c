@@ -121,6 +121,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	                    ? kept->reason
 	                    : RELEASE_RESTARTED;
 	claim->policy.placed = holds && kept->placed;
+	claim->policy.ignores_penalties = holds && kept->ignores_penalties;
 	claim->first_seq = 1;
 	claim->release_due = !holds;
 	/* What was not proven before is no better proven now. */
@@ -306,6 +307,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .reason = role->claim.forced ? RELEASE_RESTARTED : role->claim.reason,
 		    .may_run = role->claim.may_run,
 		    .placed = role->claim.policy.placed,
+		    .ignores_penalties = role->claim.policy.ignores_penalties,
 		    .is_gated = role->claim.is_gated,
 		    .phase = role->phase,
 		};

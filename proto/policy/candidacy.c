@@ -11,6 +11,7 @@
 #include "proto/lease/sharing.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
+#include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/rejoin.h"
@@ -475,7 +476,7 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 	bool is_successor = fitness_is_successor(step, r);
 	bool is_added = added_holds_back(step, r);
 	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
-	    (is_added || better_is_still_starting(step, r)))
+	    (is_added || better_is_still_starting(step, r) || penalty_holds_back(step, r)))
 		role->obstacle = OBSTACLE_BOOT;
 	if (role->obstacle != OBSTACLE_NONE)
 		claim->policy.reserved_since = INSTANT_NEVER;

@@ -15,6 +15,7 @@
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
+#include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
@@ -247,6 +248,7 @@ static void take(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	role->better_since = INSTANT_NEVER;
 	failback_taken(step, r);
+	penalty_taken(m, r, role->successor_placed && fitness_is_successor(step, r));
 	if (role->successor_placed && fitness_is_successor(step, r))
 		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
@@ -351,6 +353,8 @@ static void holding_update(struct step *step, uint8_t r)
 		release_to_best(step, r, RELEASE_CONSTRAINT);
 	else if (role->record.wanted == WANTED_STOPPED && !role->operation.active)
 		election_release(step, r, RELEASE_STOP, 0);
+	else if ((better = failback_better_node(step, r)) != NO_MEMBER)
+		election_release(step, r, RELEASE_PENALTY, m->setup->members[better].id);
 	else if ((better = failback_target(step, r)) != NO_MEMBER)
 		election_release(step, r, RELEASE_FAILBACK, m->setup->members[better].id);
 	else if (role->phase == PHASE_UP && role->failures > 0 &&

@@ -4,15 +4,21 @@
  * operator moved the role to: a person who works on the preferred node would get it back in the
  * midst of that. And later each time to a node that does not keep it, such as one that reboots over
  * and over: each return is an outage, and so is each loss.
+ *
+ * An owner hands a role to a node with a lower penalty (penalty.c) in the same way. That lowers the
+ * penalty of the role, and failback never raises it, so the two do not undo each other.
  */
 #include "proto/policy/failback.h"
 
+#include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
+#include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/scheduler.h"
 #include "proto/state/disarm.h"
+#include "proto/state/peers.h"
 
 enum {
 	/* A node that loses the role again so soon after it got it back ... */
@@ -22,23 +28,56 @@ enum {
 	RETURNS_MAX = 7,
 };
 
+static void count_return(uint8_t *returns, struct instant left_at, struct instant now)
+{
+	struct instant lasting = instant_plus(left_at, span_ms(LASTING_S * 1000));
+	if (left_at.ns == INSTANT_PAST.ns || !instant_before(now, lasting))
+		*returns = 0;
+	else if (*returns < RETURNS_MAX)
+		(*returns)++;
+}
+
+/* By an operator, or by failback from a node that is as good: that has a back-off of its own. */
+static bool is_given_back(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const uint8_t from = member_index(m, m->roles[r].last_owner);
+	return fitness_is_successor(step, r) &&
+	       (m->roles[r].successor_placed ||
+	        (from != NO_MEMBER && penalty_of(m, r, from) == penalty_of(m, r, m->setup->self)));
+}
+
 void failback_taken(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
-	struct instant lasting = instant_plus(role->returned_at, span_ms(LASTING_S * 1000));
-	if (role->returned_at.ns == INSTANT_PAST.ns || !instant_before(step->now, lasting))
-		role->returns = 0;
-	else if (role->returns < RETURNS_MAX)
-		role->returns++;
+	count_return(&role->returns, role->returned_at, step->now);
+	if (is_given_back(step, r))
+		role->ranking.left_at = INSTANT_PAST;
+	count_return(&role->ranking.returns, role->ranking.left_at, step->now);
+	role->ranking.better = 0;
 }
 
-static struct span wait_of(const struct member *m, uint8_t r)
+static struct span wait_of(struct span wait, uint8_t returns)
 {
-	struct span wait = m->setup->roles[r].failback;
-	uint8_t returns = m->roles[r].returns;
 	int64_t seconds = returns == 0 ? 0 : (int64_t)FIRST_S << (returns - 1);
 	struct span least = span_ms((seconds < LASTING_S ? seconds : LASTING_S) * 1000);
 	return wait.ns > least.ns ? wait : least;
+}
+
+/* The preferred node may look as good only because it has yet to notice what the owner has. */
+static struct span failback_wait(const struct member *m, uint8_t r)
+{
+	struct span wait = m->setup->roles[r].failback;
+	if (penalty_of(m, r, m->setup->self) > 0 && penalty_wait(m, r).ns > wait.ns)
+		wait = penalty_wait(m, r);
+	return wait_of(wait, m->roles[r].returns);
+}
+
+static bool may_hand_over(const struct step *step, uint8_t r, enum release_reason reason)
+{
+	const struct member *m = step->m;
+	return m->roles[r].phase == PHASE_UP && !m->paused && !disarm_is_on(m, step->now) &&
+	       !maintenance_blocks(m, r, m->setup->self, reason);
 }
 
 /* The time may include midnight, as from 22:00 to 04:00. */
@@ -69,6 +108,7 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 	const struct setup_role *role = &m->setup->roles[r];
 	const uint64_t avoided = role->avoid == 0 ? 0 : role->avoid & placement_earlier(m, r);
 	const bool is_crowded = has_any(m, avoided, m->setup->self);
+	const uint16_t own = penalty_of(m, r, m->setup->self);
 	bool is_earlier = true;
 	uint16_t nodes = 0;
 	for (uint8_t i = 0; i < role->node_count && (is_earlier || is_crowded); i++) {
@@ -76,7 +116,8 @@ static uint16_t preferred_nodes(const struct member *m, uint8_t r, struct instan
 		is_earlier &= node != m->setup->self;
 		const bool is_better =
 		    has_any(m, avoided, node) ? is_crowded && is_earlier : is_crowded || is_earlier;
-		if (is_better && quarantine_left(m, node, now).ns == 0 &&
+		if (is_better && own != PENALTY_UNKNOWN && penalty_of(m, r, node) <= own &&
+		    quarantine_left(m, node, now).ns == 0 &&
 		    (m->roles[r].failures > 0 || m->peers[node].roles[r].report.failures == 0))
 			nodes |= member_bit(node);
 	}
@@ -99,15 +140,15 @@ uint8_t failback_target(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	const struct setup_role *setup = &m->setup->roles[r];
 	uint16_t nodes = 0;
-	if (setup->fails_back && !role->claim.policy.placed && role->phase == PHASE_UP &&
-	    !m->paused && !disarm_is_on(m, step->now) &&
-	    !maintenance_blocks(m, r, m->setup->self, RELEASE_FAILBACK))
+	if (setup->fails_back && !role->claim.policy.placed &&
+	    may_hand_over(step, r, RELEASE_FAILBACK))
 		nodes = preferred_nodes(m, r, step->now);
 	if (nodes == 0)
 		role->better_since = INSTANT_NEVER;
 	else if (role->better_since.ns == INSTANT_NEVER.ns)
 		role->better_since = step->now;
-	if (nodes == 0 || !step_reached(step, instant_plus(role->better_since, wait_of(m, r))) ||
+	if (nodes == 0 ||
+	    !step_reached(step, instant_plus(role->better_since, failback_wait(m, r))) ||
 	    !is_time_for_it(setup, m->minute))
 		return NO_MEMBER;
 	const uint8_t target = harmless_target(m, r, nodes, step->now);
@@ -116,5 +157,46 @@ uint8_t failback_target(struct step *step, uint8_t r)
 		role->better_since = instant_plus(step->now, m->timing.lease);
 	else
 		role->returned_at = step->now;
+	return target;
+}
+
+/* The nodes to which the role could move now, and that have a lower penalty than this one. */
+static uint16_t better_nodes(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint16_t own = penalty_of(m, r, m->setup->self);
+	uint16_t nodes = 0;
+	if (own == 0 || own == PENALTY_UNKNOWN || role->with != 0 ||
+	    !may_hand_over(step, r, RELEASE_PENALTY))
+		return 0;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		if (penalty_of(m, r, node) < own && quarantine_left(m, node, step->now).ns == 0 &&
+		    !placement_is_broken(m, r, node))
+			nodes |= member_bit(node);
+	}
+	return nodes == 0 ? 0 : nodes & rank_targets(m, r, step->now);
+}
+
+uint8_t failback_better_node(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct ranking *ranking = &m->roles[r].ranking;
+	const uint16_t nodes = penalty_is_ignored(m, r) ? 0 : better_nodes(step, r);
+	ranking->better &= nodes;
+	if (ranking->better == 0) {
+		ranking->better = nodes;
+		ranking->better_since = step->now;
+	}
+	if (nodes == 0 ||
+	    !step_reached(step, instant_plus(ranking->better_since,
+	                                     wait_of(penalty_wait(m, r), ranking->returns))))
+		return NO_MEMBER;
+	const uint8_t target = harmless_target(m, r, nodes, step->now);
+	if (target == NO_MEMBER)
+		ranking->better_since = step->now;
+	else
+		ranking->left_at = step->now;
 	return target;
 }

@@ -48,7 +48,8 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 		return (struct standing){.reachable = true,
 		                         .known = true,
 		                         .unfit = fitness_of(m, r, now),
-		                         .failures = m->roles[r].failures};
+		                         .failures = m->roles[r].failures,
+		                         .penalty = m->roles[r].penalty};
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	struct standing standing = {.reachable = peer_is_fresh(m, member, now),
 	                            .known = heard->known && heard->report.is_candidate,
@@ -67,6 +68,7 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 	standing.mismatch = (role != NULL && heard->report.definition != role->definition) ||
 	                    standing.has_other_voters;
 	standing.failures = heard->report.failures;
+	standing.penalty = heard->report.penalty;
 	return standing;
 }
 
@@ -183,6 +185,7 @@ static struct candidates candidates_of(const struct member *m, uint8_t r, uint16
 			candidates.fit |= bit;
 		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
 			candidates.ready |= bit;
+		candidates.penalties[node] = standing.penalty;
 		if (standing.mismatch)
 			candidates.mismatch |= bit;
 		if (standing.failures > 0)

@@ -17,6 +17,7 @@ struct standing {
 	bool mismatch;
 	bool has_other_voters; /* then there is a mismatch, too */
 	uint8_t failures;
+	uint16_t penalty;
 };
 struct standing rank_standing(const struct member *m, uint8_t role, uint8_t member,
                               struct instant now);

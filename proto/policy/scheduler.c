@@ -15,6 +15,8 @@
 static_assert(MEMBERS_MAX <= (int)COST_AVOIDED,
               "a place in `nodes` weighs less than any other cost");
 
+static_assert(MEMBERS_MAX - 1 <= COST_PENALTY / COST_PENALTY_ONE, "all other nodes may be better");
+
 static_assert(ROLES_MAX <= 64, "the followers of a role fit COST_SPLITS");
 
 static const struct constraint UNCONSTRAINED = {CONSTRAINT_NONE, 0};
@@ -320,6 +322,24 @@ static struct offer offer_of(const struct run *run, uint8_t r, uint64_t family, 
 	                                : (struct constraint){CONSTRAINT_FOLLOWER, first(left)}};
 }
 
+static void sum_penalties(const struct schedule *s, uint64_t family, uint16_t sums[MEMBERS_MAX])
+{
+	memset(sums, 0, MEMBERS_MAX * sizeof *sums);
+	for (; family != 0; family &= family - 1)
+		for (uint8_t node = 0; node < s->setup->member_count; node++)
+			sums[node] =
+			    penalty_add(sums[node], s->candidates[first(family)].penalties[node]);
+}
+
+/* Only the order of the penalties matters, and that takes fewer bits than their sum. */
+static unsigned penalty_cost(const struct setup_role *role, const uint16_t *sums, uint8_t node)
+{
+	unsigned cost = 0;
+	for (uint8_t i = 0; sums[node] != 0 && i < role->node_count; i++)
+		cost += sums[role->nodes[i]] < sums[node] ? COST_PENALTY_ONE : 0;
+	return cost;
+}
+
 /* --- the whole */
 
 static void unstick(struct stickiness *stickiness, uint64_t roles)
@@ -378,10 +398,12 @@ static bool place(struct run *run, uint8_t r, uint16_t targets, unsigned fatal)
 	const uint64_t family = (scheduler_family(s->setup, r) & s->wanted) | role_bit(r);
 	uint8_t best = NO_MEMBER;
 	struct constraint blame = UNCONSTRAINED;
+	uint16_t penalties[MEMBERS_MAX];
+	sum_penalties(s, family, penalties);
 	for (uint8_t i = role->node_count; i-- > 0;) {
 		const uint8_t node = role->nodes[i];
 		const struct offer offer = offer_of(run, r, family, node);
-		s->costs[r][node] = offer.cost | i;
+		s->costs[r][node] = offer.cost | penalty_cost(role, penalties, node) | i;
 		if (!set_has(targets, node))
 			continue;
 		if (offer.constraint.kind != CONSTRAINT_NONE &&

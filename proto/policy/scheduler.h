@@ -31,20 +31,23 @@ struct candidates {
 	uint16_t mismatch; /* have another definition of it: fit for a takeover, not for a move */
 	uint16_t failed;   /* it has failed there */
 	uint16_t broken;   /* so often that no other role is stopped for it there */
+	uint16_t penalties[MEMBERS_MAX];
 };
 
 /* What speaks against a node, the worst first. The low bits hold its place in `nodes`. */
 enum cost {
-	COST_UNFIT = 1 << 19, /* only with the next one */
-	COST_NOT_READY = 1 << 18,
-	COST_EXCLUDED = 1 << 17, /* by another role that is there, or is to go there */
-	COST_MISMATCH = 1 << 16,
-	COST_SPLITS = 63 << 10, /* how many followers could not run there */
-	COST_SPLITS_ONE = 1 << 10,
-	COST_FAILED = 1 << 9,
-	COST_DISPLACES = 1 << 8, /* another role would be stopped */
-	COST_LAST_NODE = 1 << 7, /* another role needs a node, and has only this one */
-	COST_QUARANTINE = 1 << 6,
+	COST_UNFIT = 1 << 23, /* only with the next one */
+	COST_NOT_READY = 1 << 22,
+	COST_EXCLUDED = 1 << 21, /* by another role that is there, or is to go there */
+	COST_MISMATCH = 1 << 20,
+	COST_SPLITS = 63 << 14, /* how many followers could not run there */
+	COST_SPLITS_ONE = 1 << 14,
+	COST_FAILED = 1 << 13,
+	COST_DISPLACES = 1 << 12, /* another role would be stopped */
+	COST_LAST_NODE = 1 << 11, /* another role needs a node, and has only this one */
+	COST_QUARANTINE = 1 << 10,
+	COST_PENALTY = 15 << 6, /* how many nodes have a lower one */
+	COST_PENALTY_ONE = 1 << 6,
 	COST_AVOIDED = 1 << 5,
 };
 

@@ -39,7 +39,10 @@ enum event_kind {
 	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
 	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
 	EVENT_WRITES,      /* state file or passive witness cannot be written, or the guard died */
+	EVENT_PENALTY,     /* the sum of the weights of the role's probes that fail on this host */
 };
+
+enum { PENALTY_WHY_BYTES = 128 };
 
 /* What a fence agent says of a node. */
 enum power {
@@ -82,6 +85,11 @@ struct event {
 			bool follows; /* not fit, and only for the reason of UNFIT_FOLLOW */
 			bool yields;  /* likewise UNFIT_YIELDS */
 		} fitness;
+		struct {
+			uint8_t role;
+			uint16_t sum;    /* or PENALTY_UNKNOWN */
+			const char *why; /* borrowed until the next step; see PENALTY_WHY_BYTES */
+		} penalty;
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */

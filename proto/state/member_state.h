@@ -125,9 +125,10 @@ struct claim_policy {
 	struct span turn_delay;    /* after that */
 	struct instant reserved_since; /* only OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
 	uint16_t repeated_for;         /* members that have spent an epoch of this attempt */
-	bool was_split;      /* a node that is not heard here had the votes that it needs */
-	uint8_t waits_noted; /* lines logged about a start that waits for another role */
-	bool placed;         /* an operator moved the role: here, or to the successor */
+	bool was_split;         /* a node that is not heard here had the votes that it needs */
+	uint8_t waits_noted;    /* lines logged about a start that waits for another role */
+	bool placed;            /* an operator moved the role: here, or to the successor */
+	bool ignores_penalties; /* an operator moved it here, and they have not changed since */
 	enum start_cause cause;
 	uint64_t previous; /* who owned the role before; 0: not known */
 	/* Only while it is holding; see maintenance.c. */
@@ -179,6 +180,16 @@ struct operation {
 	bool already; /* nothing had to change */
 };
 
+/* See penalty.c. */
+struct ranking {
+	uint16_t better;              /* nodes that have had a lower penalty than this owner ... */
+	struct instant better_since;  /* ... all the time since then */
+	struct instant left_at;       /* it last handed the role to one; INSTANT_PAST: not yet */
+	uint8_t returns;              /* such hand-overs in a row that did not last */
+	uint16_t seen[MEMBERS_MAX];   /* while penalties are ignored: each plus 1; 0: not known */
+	struct instant awaited_since; /* results, at a cold start; INSTANT_NEVER: not yet */
+};
+
 struct role {
 	uint64_t id;
 	struct voter voter;
@@ -199,6 +210,8 @@ struct role {
 	enum role_phase phase;
 	bool resources_fit;
 	bool follows, yields; /* as in EVENT_FITNESS */
+	uint16_t penalty;     /* as in EVENT_PENALTY */
+	struct ranking ranking;
 	uint8_t failures;
 	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
 	struct instant retry_at;

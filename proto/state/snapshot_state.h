@@ -64,6 +64,7 @@ struct kept_role {
 	bool releasing;             /* a release was under way */
 	bool may_run;               /* which nothing proved in time */
 	bool placed;                /* an operator put it here */
+	bool ignores_penalties;     /* as in claim_policy */
 	bool is_gated;              /* its lease rests on the packet gate */
 	enum release_reason reason; /* of that release; RELEASE_RESTARTED if it was forced */
 	enum role_phase phase;      /* of the resources, as this member saw them */

@@ -70,6 +70,7 @@ const char *release_word(enum release_reason reason)
 	    [RELEASE_RETIRED] = "reload",
 	    [RELEASE_NETWORK] = "network-lost",
 	    [RELEASE_CONSTRAINT] = "constraint",
+	    [RELEASE_PENALTY] = "penalty",
 	};
 	assert((unsigned)reason < RELEASE_REASONS);
 	return words[reason];

@@ -151,6 +151,9 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 		                 index);
 	if (report->placed && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: placed, but no candidate", index);
+	if (report->penalty != 0 && !report->is_candidate)
+		return error_set(error, CODE_INVALID, "role %u: a penalty, but no candidate",
+		                 index);
 	if (report->readiness != READY && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: not ready, but no candidate",
 		                 index);
@@ -332,7 +335,7 @@ const char *resource_word(enum resource_state state)
 	    [RESOURCE_UP] = "up",         [RESOURCE_STOPPING] = "stopping",
 	    [RESOURCE_FAILED] = "failed", [RESOURCE_STOPPED] = "stopped",
 	    [RESOURCE_STRAY] = "stray",   [RESOURCE_WAS_STRAY] = "was-stray",
-	    [RESOURCE_UNFIT] = "unfit",
+	    [RESOURCE_UNFIT] = "unfit",   [RESOURCE_PENALTY] = "penalty",
 	};
 	return words[state];
 }

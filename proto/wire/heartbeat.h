@@ -157,6 +157,7 @@ struct role_report {
 	enum unfit unfit;
 	enum role_phase phase;
 	uint8_t failures;    /* recent failures of the role here, clamped */
+	uint16_t penalty;    /* of its ranking probes that fail, or PENALTY_UNKNOWN */
 	uint32_t definition; /* as setup_role.definition */
 	uint64_t successor;  /* with CLAIM_NONE after a move: who should seek now; else 0 */
 	bool fences;         /* its claim binds a vote until it frees it, or was switched off */

@@ -79,9 +79,10 @@ enum resource_state {
 	/* Of a role that the sender does not own: */
 	RESOURCE_STRAY,     /* it runs there */
 	RESOURCE_WAS_STRAY, /* it did so recently */
-	RESOURCE_UNFIT, /* the role cannot run there; `reason` continues the reason in `detail` */
+	RESOURCE_UNFIT,   /* the role cannot run there; `reason` continues the reason in `detail` */
+	RESOURCE_PENALTY, /* likewise why the sender has a penalty; also of an owner */
 };
-enum { RESOURCE_STATES = RESOURCE_UNFIT + 1 };
+enum { RESOURCE_STATES = RESOURCE_PENALTY + 1 };
 
 /* One resource of a role that the sender owns, or a stray. */
 struct resource_report {

@@ -24,6 +24,7 @@ enum {
 	MORE_GATED = 1 << 2,
 	MORE_MAINTENANCE = 1 << 3,
 	MORE_READINESS = 1 << 4, /* a number of two bits */
+	MORE_PENALTY = 1 << 6,
 };
 
 /* An idle role on a witness is ten bytes because of these. */
@@ -140,12 +141,15 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 	const unsigned more =
 	    (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
 	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
-	    (unsigned)report->readiness * MORE_READINESS;
+	    (unsigned)report->readiness * MORE_READINESS |
+	    (report->penalty != 0 ? MORE_PENALTY : 0u);
 	if (report->is_candidate && more != 0)
 		writer_put(writer, more, 1);
 	/* An owner names no successor, so the report is no longer than WIRE_ROLE_BYTES. */
 	if (report->is_candidate && report->in_maintenance)
 		writer_put(writer, report->maintenance_s, 4);
+	if (report->is_candidate && report->penalty != 0)
+		writer_put(writer, report->penalty, 2);
 	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
 }
 
@@ -170,6 +174,8 @@ static void get_role(struct reader *reader, struct role_report *report)
 	report->readiness = (enum readiness)(more / MORE_READINESS & 3);
 	if (report->in_maintenance)
 		report->maintenance_s = (uint32_t)reader_take(&part, 4);
+	if ((more & MORE_PENALTY) != 0)
+		report->penalty = (uint16_t)reader_take(&part, 2);
 	reader->truncated |= part.truncated;
 }
 
@@ -286,7 +292,7 @@ enum {
 	BRIEF_FENCES = 1 << 1,
 	BRIEF_MAY_RUN = 1 << 2,
 	BRIEF_PLACED = 1 << 3,
-	BRIEF_FAILURES = 1 << 4,
+	BRIEF_FAILURES = 1 << 4, /* or a penalty */
 	BRIEF_GRANT = 1 << 5,
 	BRIEF_ENDLESS = 1 << 6,
 	BRIEF_OTHER_EPOCHS = 1 << 7, /* of the grant and of the record: not the highest one */
@@ -327,7 +333,7 @@ static uint8_t bits_of(const struct role_report *report)
 	                 (report->fences ? BRIEF_FENCES : 0) |
 	                 (report->may_run ? BRIEF_MAY_RUN : 0) |
 	                 (report->placed ? BRIEF_PLACED : 0) |
-	                 (report->failures != 0 ? BRIEF_FAILURES : 0) |
+	                 (report->failures != 0 || report->penalty != 0 ? BRIEF_FAILURES : 0) |
 	                 (report->holder != 0 ? BRIEF_GRANT : 0) |
 	                 (report->endless ? BRIEF_ENDLESS : 0) |
 	                 (has_other_epochs ? BRIEF_OTHER_EPOCHS : 0));
@@ -342,6 +348,15 @@ static void pack_candidate(struct codec *codec, struct role_report *report)
 	report->phase = (enum role_phase)(state >> 2 & 3);
 	report->unfit = (enum unfit)(state >> 4);
 	pack_distance(codec, &report->claim_epoch, report->top);
+}
+
+static void pack_failures(struct codec *codec, struct role_report *report)
+{
+	uint64_t number = (uint64_t)report->penalty << 8 | report->failures;
+	varint_u64(codec, &number);
+	codec->has_failed |= number >> 8 > UINT16_MAX;
+	report->failures = (uint8_t)number;
+	report->penalty = (uint16_t)(number >> 8);
 }
 
 static void pack_grant(struct codec *codec, const struct heartbeat *page,
@@ -397,7 +412,7 @@ static void pack_report(struct codec *codec, const struct heartbeat *page,
 	if (report->is_candidate)
 		pack_candidate(codec, report);
 	if ((bits & BRIEF_FAILURES) != 0)
-		pack_u8(codec, &report->failures);
+		pack_failures(codec, report);
 	if ((bits & BRIEF_GRANT) != 0)
 		pack_grant(codec, page, report);
 	pack_epochs(codec, bits, report);

@@ -194,6 +194,7 @@ static void lie_of_a_claim(struct game *g, struct heartbeat *page)
 	if (report->claim == CLAIM_NONE && (bits & 64) != 0)
 		report->successor = take_member(g);
 	report->placed = (bits & 128) != 0;
+	report->penalty = report->failures % 4 == 3 ? (uint16_t)(report->failures * 257) : 0;
 	report->expired = (bits & 64) != 0 && report->claim == CLAIM_RELEASING;
 	report->gated = report->failures % 2 != 0 && report->claim != CLAIM_NONE;
 }

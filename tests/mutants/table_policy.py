@@ -25,6 +25,19 @@ POLICY = [
         "no role fails back to a node in quarantine",
         killers=("scenario/quarantine-cleared",)),
     Mutant(
+        "hand-over-without-wait", "proto/policy/penalty.c",
+        "longest = wait.ns > longest.ns ? wait : longest;", "longest.ns = wait.ns * 0;",
+        "a target that fails for all nodes moves no role", killers=("scenario/penalty",)),
+    Mutant(
+        "failback-to-a-worse-node", "proto/policy/failback.c",
+        " && penalty_of(m, r, node) <= own", "",
+        "failback never raises the penalty of a role", killers=("scenario/penalty-failback",)),
+    Mutant(
+        "restart-undoes-a-move", "proto/lease/snapshot.c",
+        "holds && kept->ignores_penalties", "false",
+        "a role stays on the worse node that an operator chose",
+        killers=("scenario/penalty-after-move",)),
+    Mutant(
         "quarantine-without-quorum", "proto/policy/quarantine.c",
         "!m->quorum_seen || ", "",
         "an outage of the whole network is no dropout",

@@ -30,6 +30,7 @@ struct role_report role_largest(uint64_t role)
 	    .unfit = UNFIT_LEAVING,
 	    .phase = PHASE_STOPPING,
 	    .failures = 6,
+	    .penalty = 16,
 	    .definition = 7,
 	    .successor = 8,
 	    .holder = 9,
@@ -172,6 +173,7 @@ static struct role_report some_role(struct random *random)
 		report.placed = random_upto(random, 1) == 0;
 		report.gated = report.claim != CLAIM_NONE && report.failures % 2 == 0;
 		report.in_maintenance = report.claim == CLAIM_HOLDING && report.failures % 3 == 0;
+		report.penalty = report.failures % 5 == 0 ? (uint16_t)report.definition : 0;
 		report.maintenance_s = report.in_maintenance ? report.failures : 0;
 		report.readiness = (enum readiness)random_upto(random, READINESS_LIMIT);
 	}
@@ -369,7 +371,7 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
 	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated &&
 	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s &&
-	       a->readiness == b->readiness;
+	       a->readiness == b->readiness && a->penalty == b->penalty;
 }
 
 static bool generation_equal(const struct generation_report *a, const struct generation_report *b)

@@ -72,6 +72,8 @@ static struct role_report some_brief(struct random *random, const struct heartbe
 		report.fences = random_upto(random, 1) == 0;
 		report.may_run = report.claim == CLAIM_RELEASING;
 		report.placed = random_upto(random, 1) == 0;
+		report.failures = report.placed ? 0 : report.failures;
+		report.penalty = report.fences ? (uint16_t)random_bits(random) : 0;
 	}
 	if (random_upto(random, 3) != 0) {
 		const struct stamp newest = echo == PEERS ? page->stamp : page->echoes[echo].stamp;

@@ -256,6 +256,8 @@ START_TEST(a_role_report_contradicting_itself_is_refused)
 	page.roles[0].successor = 0;
 	refused(&page, "role 0: placed, but no candidate");
 	page.roles[0].placed = false;
+	refused(&page, "role 0: a penalty, but no candidate");
+	page.roles[0].penalty = 0;
 	page.roles[0].readiness = READINESS_DISK;
 	refused(&page, "role 0: not ready, but no candidate");
 	page.roles[0].readiness = READY;

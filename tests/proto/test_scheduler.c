@@ -122,6 +122,60 @@ START_TEST(a_takeover_leaves_a_follower_down_only_if_it_must)
 }
 END_TEST
 
+static void penalize(struct input *in, uint8_t r, uint16_t a, uint16_t b, uint16_t c)
+{
+	memcpy(in->s.candidates[r].penalties, (uint16_t[]){a, b, c}, NODES * sizeof a);
+}
+
+START_TEST(the_lowest_penalty_wins_and_ties_follow_the_list)
+{
+	static const struct {
+		uint16_t a, b, c;
+		uint8_t node;
+	} rows[] = {
+	    {1, 0, 0, B},
+	    {7, 7, 7, A},
+	    {9000, 8999, 8998, C},
+	    {PENALTY_UNKNOWN, 255, 255, B},
+	    {PENALTY_UNKNOWN, PENALTY_UNKNOWN, PENALTY_UNKNOWN, A},
+	};
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct input *in = input_of(1);
+		penalize(in, R0, rows[i].a, rows[i].b, rows[i].c);
+		run(in);
+		ck_assert_msg(in->s.nodes[R0] == rows[i].node, "row %zu", i);
+	}
+}
+END_TEST
+
+START_TEST(the_penalties_of_a_family_add_up)
+{
+	struct input *in = input_of(3);
+	in->setup.roles[R1].with = in->setup.roles[R2].with = role_bit(R0);
+	in->s.wanted &= ~role_bit(R2);
+	penalize(in, R0, 0, 5, 3);
+	penalize(in, R1, 5, 0, 1);
+	penalize(in, R2, 0, 0, 9);
+	run(in);
+	ck_assert_uint_eq(in->s.nodes[R0], C);
+}
+END_TEST
+
+START_TEST(a_penalty_outweighs_avoid_but_stops_no_role)
+{
+	struct input *in = input_of(3);
+	in->setup.roles[R0].priority = 1;
+	in->setup.roles[R0].avoid = role_bit(R1);
+	separate(in, R0, R2);
+	up(in, R1, B);
+	up(in, R2, C);
+	penalize(in, R0, 2, 1, 0);
+	run(in);
+	ck_assert_uint_eq(in->s.nodes[R0], B);
+	ck_assert_uint_eq(in->s.nodes[R2], C);
+}
+END_TEST
+
 START_TEST(the_last_node_of_another_role_is_spared)
 {
 	struct input *in = input_of(2);
@@ -218,6 +272,9 @@ int main(void)
 	    a_move_needs_room_for_the_followers_of_followers,
 	    a_follower_that_is_down_does_not_prevent_a_move,
 	    a_takeover_leaves_a_follower_down_only_if_it_must,
+	    the_lowest_penalty_wins_and_ties_follow_the_list,
+	    the_penalties_of_a_family_add_up,
+	    a_penalty_outweighs_avoid_but_stops_no_role,
 	    the_last_node_of_another_role_is_spared,
 	    a_broken_role_displaces_nothing,
 	    every_result_keeps_the_constraints_and_is_at_rest,

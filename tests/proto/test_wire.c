@@ -48,7 +48,8 @@ START_TEST(the_most_crowded_first_page_has_room_for_a_role)
 {
 	struct heartbeat page = page_crowded();
 	page.roles[page.role_count] = role_largest(1);
-	/* One that an operator has moved may have to wait for the second page. */
+	/* One that was moved or has a penalty may have to wait for the second page. */
+	page.roles[page.role_count].penalty = 0;
 	page.roles[page.role_count++].placed = false;
 	struct body body = body_of(&page);
 	struct heartbeat arrived = body_decoded(&body);

@@ -56,6 +56,7 @@ START_TEST(a_role_whose_own_length_is_too_short_for_its_bits_is_refused)
 {
 	struct heartbeat page = page_plain();
 	page.roles[page.role_count] = role_largest(1);
+	page.roles[page.role_count].penalty = 0;
 	page.roles[page.role_count++].placed = false; /* whose byte may be absent */
 	struct body body = body_of(&page);
 	size_t at = body_section(&body, 5);

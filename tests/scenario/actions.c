@@ -13,6 +13,7 @@ const struct action actions[] = {
      "timing=lan                    or fast, ultra, wan, HEARTBEAT/LEASE/RELEASE\n"
      "roles=1, r1=n1,n2             roles on all nodes in order, or on these\n"
      "failback=10s                  of all roles\n"
+     "ranks=2s                      all roles have ranking probes, whose results lag this much\n"
      "failover_limit=2/10m          of all roles\n"
      "boot_wait=15s                 of the cluster\n"
      "no_quorum=hold                of all roles\n"
@@ -99,6 +100,7 @@ const struct action actions[] = {
      "hangs       they have just answered for the last time, and the lease depends on that\n"
      "broken      from now on they do not start; works: they do\n"
      "unfit, fit  the host lacks what they need, such as a carrier\n"
+     "penalty=N   of its ranking probes from now on; unknown: they have no result\n"
      "start=20ms stop=30ms kill=5ms   how long they take from now on\n"
      "script=8s   only its stop ends it, which takes this long by force, too",
      true, action_resource},

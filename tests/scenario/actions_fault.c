@@ -375,6 +375,15 @@ static bool change_time(struct stub *stub, const char *word)
 	return false;
 }
 
+static bool change_penalty(const struct target *target, const char *value)
+{
+	uint64_t penalty = PENALTY_UNKNOWN;
+	if (strcmp(value, "unknown") != 0 && !word_number(value, &penalty))
+		return false;
+	host_set_penalty(target->stage->world, target->host, target->role, (uint16_t)penalty);
+	return penalty <= PENALTY_UNKNOWN;
+}
+
 static bool change(const struct target *target, const char *word)
 {
 	struct world *world = target->stage->world;
@@ -384,6 +393,8 @@ static bool change(const struct target *target, const char *word)
 		changes[i].make(target);
 		return true;
 	}
+	if (word_value(word, "penalty") != NULL)
+		return change_penalty(target, word_value(word, "penalty"));
 	return change_time(&world->hosts[target->host].stubs[target->role], word);
 }
 

@@ -25,7 +25,7 @@ struct draft {
 	struct plan plan;
 	uint64_t nodes, witnesses, roles, seed;
 	struct timing timing;
-	int64_t failback, failover_window;
+	int64_t failback, failover_window, penalty_wait;
 	uint64_t failovers;
 	const char *off, *mismatch;
 	bool together, on_second, holds, passive, on_proof;
@@ -58,6 +58,7 @@ static bool role_fill(struct draft *draft, uint8_t r, const char *list)
 	struct plan_role *role = &draft->plan.roles[r];
 	*role = (struct plan_role){.fails_back = draft->failback > 0,
 	                           .failback = {draft->failback},
+	                           .penalty_wait = {draft->penalty_wait},
 	                           .failovers = (uint8_t)draft->failovers,
 	                           .failover_window = {draft->failover_window},
 	                           .holds = draft->holds,
@@ -189,6 +190,8 @@ static bool take_word(struct draft *draft, const char *word)
 		return word_timing(value, &draft->timing);
 	if ((value = word_value(word, "failback")) != NULL)
 		return word_duration(value, &draft->failback);
+	if ((value = word_value(word, "ranks")) != NULL)
+		return word_duration(value, &draft->penalty_wait);
 	if ((value = word_value(word, "failover_limit")) != NULL)
 		return take_limit(draft, value);
 	if (strcmp(word, "no_quorum=hold") == 0)

@@ -332,6 +332,7 @@ static void (*const faults[FAULTS])(struct run *run) = {
     [FAULT_VERSION] = chaos_version,
     [FAULT_STORE] = harm_store,
     [FAULT_GATE] = chaos_gate,
+    [FAULT_PENALTY] = chaos_penalty,
 };
 
 static enum fault_kind draw_fault(struct run *run)

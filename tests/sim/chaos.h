@@ -37,6 +37,7 @@ void chaos_disarm(struct run *run);
 int64_t chaos_disarm_wait(const struct world *world);
 void chaos_break(struct run *run);
 void chaos_fitness(struct run *run);
+void chaos_penalty(struct run *run);
 void chaos_version(struct run *run);
 void chaos_disk_lost(struct run *run);
 void chaos_disk_damaged(struct run *run);

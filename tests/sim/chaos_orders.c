@@ -87,6 +87,15 @@ void chaos_fitness(struct run *run)
 		.kind = HAPPEN_FITNESS, .host = h, .role = role, .as.fit = !host->unfit[role]});
 }
 
+void chaos_penalty(struct run *run)
+{
+	static const uint16_t penalties[] = {0, 0, 10, 10, 20, 300, PENALTY_UNKNOWN};
+	const uint8_t role = (uint8_t)rng_below(&run->rng, run->world->plan.role_count);
+	const uint8_t h = rng_chance(&run->rng, 500) ? chaos_owner(run) : chaos_host(run);
+	host_set_penalty(run->world, h, role,
+	                 penalties[rng_below(&run->rng, sizeof penalties / sizeof *penalties)]);
+}
+
 void chaos_version(struct run *run)
 {
 	struct world *world = run->world;

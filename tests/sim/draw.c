@@ -176,6 +176,8 @@ static void draw_role(struct run *run, struct plan *plan, struct plan_role *role
 	role->node_count = listed;
 	role->fails_back = rng_chance(rng, 100);
 	role->failback = (struct span){rng_between(rng, 0, run->lease)};
+	if (run->profile->faults[FAULT_PENALTY] > 0 && rng_chance(rng, 800))
+		role->penalty_wait = (struct span){rng_between(rng, 1, run->lease)};
 }
 
 static void draw_roles(struct run *run, struct plan *plan)

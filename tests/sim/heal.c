@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "proto/policy/retry.h"
+#include "proto/policy/scheduler.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
 #include "tests/sim/takeover.h"
@@ -406,6 +407,12 @@ static bool may_return(const struct world *world, uint8_t role)
 		if (world->plan.roles[r].fails_back &&
 		    (r == role || (world->plan.roles[role].with >> r & 1) != 0))
 			return true;
+	/* The penalty of any role of a family moves all of it. */
+	const uint64_t leader = world->plan.roles[role].with | role_bit(role);
+	for (uint8_t r = 0; r < world->plan.role_count; r++)
+		if (world->plan.roles[r].penalty_wait.ns > 0 &&
+		    ((world->plan.roles[r].with | role_bit(r)) & leader) != 0)
+			return true;
 	return false;
 }
 
@@ -441,10 +448,47 @@ static bool failback_is_ahead(const struct world *world, int64_t within)
 			return true;
 		for (uint8_t r = 0; r < host->setup.role_count; r++)
 			if (host->member->roles[r].phase == PHASE_UP &&
-			    host->member->roles[r].better_since.ns != INSTANT_NEVER.ns)
+			    (host->member->roles[r].better_since.ns != INSTANT_NEVER.ns ||
+			     host->member->roles[r].ranking.better != 0))
 				return true;
 	}
 	return false;
+}
+
+static bool could_take(const struct run *run, uint8_t h, uint8_t r)
+{
+	const struct host *host = &run->world->hosts[h];
+	struct peer_view view;
+	if (!run->in_core[h] || host->state != HOST_RUNNING ||
+	    run->world->plan.members[h].other_definition)
+		return false;
+	member_view_peer(host->member, h, clock_show(&host->clock, run->world->now), &view);
+	return !view.paused && view.quarantine.ns == 0 && host->member->roles[r].failures == 0;
+}
+
+/* At rest, a role that no other role and no operator holds in place is on one of its best nodes. */
+static bool are_on_best(const struct run *run)
+{
+	struct world *world = run->world;
+	for (uint8_t r = 0; r < world->plan.role_count; r++) {
+		const struct plan_role *role = &world->plan.roles[r];
+		const uint8_t owner = world_owner(world, r);
+		if (role->penalty_wait.ns == 0 || owner == NO_MEMBER || !could_take(run, owner, r))
+			continue;
+		const struct host *host = &world->hosts[owner];
+		if (scheduler_scope(&host->setup, r) != role_bit(r) ||
+		    host->member->roles[r].claim.policy.ignores_penalties ||
+		    host->penalties[r] == PENALTY_UNKNOWN)
+			continue;
+		for (uint8_t i = 0; i < role->node_count; i++)
+			if (could_take(run, role->nodes[i], r) &&
+			    world->hosts[role->nodes[i]].penalties[r] < host->penalties[r])
+				check_violation(world,
+				                "%s stays on %s, although %s has a lower penalty",
+				                story_role(world, r), story_host(world, owner),
+				                story_host(world, role->nodes[i]));
+	}
+	return !world->check.violated;
 }
 
 /* Roles that return to preferred nodes may make way for others, but not for ever. A failback that
@@ -470,7 +514,7 @@ static bool come_to_rest(struct run *run, unsigned starts)
 		           ? 0
 		           : (uint8_t)(calm + 1);
 	}
-	return stay(run, false) && constraints_check_moves(world, starts);
+	return stay(run, false) && constraints_check_moves(world, starts) && are_on_best(run);
 }
 
 void heal_begin(struct run *run)

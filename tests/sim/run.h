@@ -54,8 +54,9 @@ enum fault_kind {
 	FAULT_VERSION, /* a host gets another version of failoverd */
 	FAULT_STORE,   /* the passive witness loses what it had, or gets an old copy back */
 	FAULT_GATE,    /* the packet gate of a role falls away on a host, or stands again */
+	FAULT_PENALTY, /* the ranking probes of a role have another result on a host, for good */
 };
-enum { FAULTS = FAULT_GATE + 1 };
+enum { FAULTS = FAULT_PENALTY + 1 };
 
 /* A layer that is missing, or comes too late. */
 enum lack { LACKS_NOTHING, LACKS_GUARD, LACKS_KERNEL, LACKS_WATCHDOG, LACKS_MEMORY_FIRST };

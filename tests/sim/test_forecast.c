@@ -21,7 +21,7 @@
 #include "tests/suite.h"
 #include "tests/world/world.h"
 
-enum { MS = 1000000, FUTURES = 4000, MOMENTS = 6, STEADY_TRIES = 600 };
+enum { MS = 1000000, FUTURES = 4000, MOMENTS = 6, STEADY_TRIES = 600, RANKED_WORLDS = 3 };
 
 static const struct timing TIMING = {{25 * MS}, {150 * MS}, {50 * MS}};
 
@@ -97,6 +97,9 @@ static void draw(struct run *run, struct plan *plan, uint64_t seed)
 		                         .timing = TIMING};
 	if (rng_chance(rng, 750))
 		constraints_draw(run, plan);
+	/* A forecast says where a role goes, not where a hand-over takes it later. */
+	for (uint8_t r = 0; seed % RANKED_WORLDS == 0 && r < plan->role_count; r++)
+		plan->roles[r].penalty_wait = span_ms(3600 * 1000);
 }
 
 static void print_line(void *context, const char *line)
@@ -227,6 +230,11 @@ static void damage(struct trial *t)
 	const bool is_node = h != NO_MEMBER && world->plan.members[h].is_node;
 	if (t->is_told)
 		printf("--- damage %u: member %d, other %d, r%d\n", kind, h + 1, other + 1, r + 1);
+	for (uint8_t o = 0; is_node && t->seed % RANKED_WORLDS == 0 && o < world->plan.role_count;
+	     o++)
+		host_set_penalty(world, h, o,
+		                 rng_chance(rng, 100) ? PENALTY_UNKNOWN
+		                                      : (uint16_t)rng_below(rng, 3));
 	if (kind <= 2) {
 		heal(t);
 	} else if (kind <= 4 && other != h) {

@@ -321,6 +321,29 @@ static void begin(struct world *world, uint8_t h)
 		host_step(world, h,
 		          &(struct event){.kind = EVENT_FITNESS,
 		                          .as.fitness = {.role = r, .fit = !host->unfit[r]}});
+	for (uint8_t r = 0; r < host->setup.role_count; r++)
+		host_tell_penalty(world, h, r);
+}
+
+void host_set_penalty(struct world *world, uint8_t h, uint8_t role, uint16_t penalty)
+{
+	world->hosts[h].penalties[role] = penalty;
+	world_plan(world, 0,
+	           &(struct happening){.kind = HAPPEN_FITNESS,
+	                               .host = h,
+	                               .role = role,
+	                               .as.fit = !world->hosts[h].unfit[role]});
+}
+
+void host_tell_penalty(struct world *world, uint8_t h, uint8_t role)
+{
+	const struct host *host = &world->hosts[h];
+	if (host->state == HOST_RUNNING && role < host->setup.role_count &&
+	    host->setup.roles[role].probes_nodes &&
+	    setup_role_lists(&host->setup.roles[role], host->setup.self))
+		host_step(world, h,
+		          &(struct event){.kind = EVENT_PENALTY,
+		                          .as.penalty = {role, host->penalties[role], ""}});
 }
 
 void host_cleaned(struct world *world, uint8_t h)

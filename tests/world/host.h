@@ -68,6 +68,7 @@ struct host {
 	int64_t resumed_until; /* it may not have heard of the world since it was resumed */
 	struct stub stubs[WORLD_ROLES_MAX];
 	bool unfit[WORLD_ROLES_MAX];
+	uint16_t penalties[WORLD_ROLES_MAX];
 	char version[VERSION_BYTES];        /* of failoverd; "": not said */
 	bool yields[WORLD_ROLES_MAX];       /* because of its version, as of its last deadline */
 	struct agent_run runs[MEMBERS_MAX]; /* of fence agents, by whom they are against */
@@ -115,3 +116,8 @@ void host_drift(struct world *world, uint8_t host, int64_t ppm);
 void host_slew(struct world *world, uint8_t host, int64_t ppm);
 
 bool host_is_up(const struct host *host); /* a daemon lives there, frozen or not */
+
+/* The ranking probes of a role give this result from now on, also to later processes. */
+void host_set_penalty(struct world *world, uint8_t host, uint8_t role, uint16_t penalty);
+/* Tells it to a process that runs, if the role has such probes. */
+void host_tell_penalty(struct world *world, uint8_t host, uint8_t role);

@@ -23,6 +23,7 @@ struct plan_role {
 	uint16_t failback_from, failback_to; /* minutes of the day, which begins with the world */
 	uint8_t failovers;                   /* as in setup_role */
 	struct span failover_window;
+	struct span penalty_wait; /* likewise; 0: it has no ranking probes */
 	bool holds;
 	bool fences, on_proof;
 	bool is_gated; /* only an address, which counts as down once it is silent */

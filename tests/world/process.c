@@ -98,6 +98,7 @@ static void fitness(struct world *world, uint8_t h, const struct happening *item
 			      .kind = EVENT_FITNESS,
 			      .as.fitness = {.role = item->role,
 		                             .fit = item->as.fit && !host->yields[item->role]}});
+	host_tell_penalty(world, h, item->role);
 }
 
 static void request(struct world *world, uint8_t h, const struct happening *item)

@@ -91,6 +91,8 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->failback_to = role->failback_to;
 		out->failovers = role->failovers;
 		out->failover_window = role->failover_window;
+		out->probes_nodes = role->penalty_wait.ns > 0;
+		out->penalty_wait = role->penalty_wait;
 		out->holds = role->holds;
 		out->fences = role->fences;
 		out->on_proof = role->on_proof;

@@ -319,6 +319,18 @@ static void pack_writes(struct codec *codec, struct entry_history *history, stru
 	pack_flag(codec, &entry->event.as.writes.lacks_guard);
 }
 
+static_assert((int)PENALTY_WHY_BYTES <= (int)ENTRY_REASON_BYTES, "it is recorded whole");
+
+static void pack_penalty(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	uint64_t sum = entry->event.as.penalty.sum;
+
+	pack_role(codec, &entry->event.as.penalty.role);
+	varint_u64(codec, &sum);
+	entry->event.as.penalty.sum = (uint16_t)sum;
+	pack_reason(codec, history, &entry->event.as.penalty.why);
+}
+
 static void pack_nothing(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)codec;
@@ -341,7 +353,7 @@ static pack_event *const events[] = {
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
     [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
-    [EVENT_WRITES] = pack_writes,
+    [EVENT_WRITES] = pack_writes,       [EVENT_PENALTY] = pack_penalty,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 
