@@ -191,6 +191,21 @@ static bool is_away_from_home(const cJSON *role, const char *node)
 	       is_leader(role) && json_equals(first, "member", node);
 }
 
+/* With that of its followers. */
+static double penalty_on(const cJSON *status, const cJSON *role, const char *node)
+{
+	double sum = json_double(view_node(role, node), "penalty");
+	const cJSON *other;
+
+	cJSON_ArrayForEach(other, json_get(status, "roles"))
+	{
+		if (json_equals(other, "with", json_string(role, "name", "?")) &&
+		    !json_equals(other, "wanted", "stopped"))
+			sum += penalty_on(status, other, node);
+	}
+	return sum;
+}
+
 static enum exit_code fail_back(const struct options *options, const char *node)
 {
 	cJSON *status = NULL;
@@ -200,8 +215,14 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 	role_order_apply(status, ORDER_PRIORITY);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		if (is_away_from_home(role, node) &&
-		    move_back(options, json_string(role, "name", "?"), node) != EXIT_DONE)
+		const char *name = json_string(role, "name", "?"),
+			   *owner = json_string(role, "owner", "");
+
+		if (!is_away_from_home(role, node))
+			continue;
+		if (penalty_on(status, role, node) > penalty_on(status, role, owner))
+			(void)printf("%s stays on %s, which has a lower penalty\n", name, owner);
+		else if (move_back(options, name, node) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
 	cJSON_Delete(status);

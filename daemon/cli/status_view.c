@@ -357,6 +357,11 @@ static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, 
 		return ", but might not get the role: see `failoverd what-if`";
 	if (is_quarantined)
 		return ", but only as a last resort";
+	if (cJSON_IsNull(json_get(node, "penalty")))
+		return ", but its probes have no result yet";
+	if (json_double(node, "penalty") >
+	    json_double(view_node(role, json_string(role, "next", "")), "penalty"))
+		return ", but ranked lower for that";
 	return is_later ? ", but listed later" : ", but ranked lower because of another role";
 }
 
@@ -369,12 +374,15 @@ static void print_node(const cJSON *status, const cJSON *role, const cJSON *node
 	const bool takes_over = ready && json_string(node, "no_takeover", NULL) == NULL;
 	const long quarantine_ms =
 	    (long)json_double(json_named(json_get(status, "members"), name), "quarantine_ms");
-	char text[TEXT_BYTES], failed[VIEW_CELL_BYTES] = "", quarantine[2 * VIEW_CELL_BYTES] = "";
+	char text[TEXT_BYTES], failed[2 * VIEW_CELL_BYTES] = "",
+					  quarantine[2 * VIEW_CELL_BYTES] = "";
 
 	if (json_double(node, "failures") > 0)
 		(void)snprintf(failed, sizeof failed, ", failed %.0f time%s",
 		               json_double(node, "failures"),
 		               json_double(node, "failures") == 1 ? "" : "s");
+	if (json_double(node, "penalty") > 0)
+		text_append(failed, sizeof failed, ", penalty %.0f", json_double(node, "penalty"));
 	if (quarantine_ms > 0)
 		(void)snprintf(quarantine, sizeof quarantine, "; in quarantine for another %lds",
 		               (quarantine_ms + 999) / 1000);
@@ -388,7 +396,10 @@ static void print_node(const cJSON *status, const cJSON *role, const cJSON *node
 	               owns ? "" : rank_of(role, node, is_later, quarantine_ms > 0), quarantine);
 	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
-	paint_rest(paint, owns || takes_over ? PAINT_GOOD : PAINT_WARN, text, NAME_WIDTH + 3);
+	paint_rest(paint,
+	           (owns || takes_over) && json_double(node, "penalty") <= 0 ? PAINT_GOOD
+	                                                                     : PAINT_WARN,
+	           text, NAME_WIDTH + 3);
 }
 
 static void print_nodes(const cJSON *status, const cJSON *role, const struct paint *paint)

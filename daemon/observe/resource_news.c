@@ -50,11 +50,16 @@ static bool is_due(const struct resource_sent *sent, const struct resource_repor
 	       instant_since(now, sent->at).ns >= REPEAT.ns;
 }
 
+static bool is_of_node(enum resource_state state)
+{
+	return state == RESOURCE_UNFIT || state == RESOURCE_PENALTY;
+}
+
 /* False: it is due and does not fit. */
 static bool add_report(struct resource_news *news, uint8_t resource,
                        const struct resource_view *view, struct heartbeat *page, struct instant now)
 {
-	struct resource_sent *sent = view->state == RESOURCE_UNFIT
+	struct resource_sent *sent = is_of_node(view->state)
 	                                 ? &news->unfit_sent[news->role_of[resource]]
 	                                 : &news->sent[resource];
 	struct resource_report *report = &page->resources[page->resource_count];
@@ -127,23 +132,47 @@ struct owner_faults resource_news_faults(const struct resource_news *news, uint8
 	                     : (struct owner_faults){"", ""};
 }
 
-void resource_news_add_why(struct resource_news *news, uint8_t role, const char *why,
-                           struct heartbeat *page, struct instant now)
+static void add_of_node(struct resource_news *news, uint8_t role, enum resource_state state,
+                        const char *why, struct heartbeat *page, struct instant now)
 {
 	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_PER_PAGE)
 		return;
 	const int part = RESOURCE_DETAIL_BYTES - 1;
-	struct resource_view view = {.state = RESOURCE_UNFIT};
+	struct resource_view view = {.state = state};
 	(void)snprintf(view.detail, sizeof view.detail, "%.*s", part, why);
 	(void)snprintf(view.reason, sizeof view.reason, "%.*s", part, why + strlen(view.detail));
 	(void)add_report(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
 }
 
+void resource_news_add_why(struct resource_news *news, uint8_t role, const char *why,
+                           struct heartbeat *page, struct instant now)
+{
+	add_of_node(news, role, RESOURCE_UNFIT, why, page, now);
+}
+
+void resource_news_add_penalty(struct resource_news *news, uint8_t role, const char *why,
+                               struct heartbeat *page, struct instant now)
+{
+	add_of_node(news, role, RESOURCE_PENALTY, why, page, now);
+}
+
+static const char *text_of(const struct unfit_heard *heard, enum resource_state state,
+                           struct instant now)
+{
+	return heard->state == state && instant_since(now, heard->at).ns < STALE.ns ? heard->why
+	                                                                            : "";
+}
+
 const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
                               struct instant now)
 {
-	const struct unfit_heard *heard = &news->unfit[role][member];
-	return instant_since(now, heard->at).ns < STALE.ns ? heard->why : "";
+	return text_of(&news->unfit[role][member], RESOURCE_UNFIT, now);
+}
+
+const char *resource_news_penalty(const struct resource_news *news, uint8_t role, uint8_t member,
+                                  struct instant now)
+{
+	return text_of(&news->unfit[role][member], RESOURCE_PENALTY, now);
 }
 
 static bool is_about(const struct resource_news *news, uint8_t resource,
@@ -179,10 +208,11 @@ static void keep(struct resource_news *news, const struct resource_heard *heard)
 {
 	const enum resource_state state = heard->report.state;
 	struct resource_heard *stray = place_of(news->strays[heard->member], heard);
-	if (state == RESOURCE_UNFIT) {
+	if (is_of_node(state)) {
 		struct unfit_heard *unfit =
 		    &news->unfit[news->role_of[heard->resource]][heard->member];
 		unfit->at = heard->at;
+		unfit->state = state;
 		(void)snprintf(unfit->why, sizeof unfit->why, "%s%s", heard->report.detail,
 		               heard->report.reason);
 		return;

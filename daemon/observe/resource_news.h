@@ -40,9 +40,10 @@ enum { STRAYS_HEARD_MAX = 16 };
 /* After the resources, one for each role: what resource_news_add_faults reports. */
 enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };
 
-/* Why a role cannot run on a member, as that last reported it. */
+/* Why a role cannot run on a member, or has a penalty there, as that last reported it. */
 struct unfit_heard {
 	struct instant at;
+	enum resource_state state;
 	char why[2 * RESOURCE_DETAIL_BYTES - 1]; /* "": it never did */
 };
 
@@ -92,6 +93,11 @@ void resource_news_add_why(struct resource_news *news, uint8_t role, const char 
 /* That reason, as the member has reported it lately, or "". Borrowed until the next call. */
 const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
                               struct instant now);
+/* The same two for the ranking probes that fail. A member reports only one of the two reasons. */
+void resource_news_add_penalty(struct resource_news *news, uint8_t role, const char *why,
+                               struct heartbeat *page, struct instant now);
+const char *resource_news_penalty(const struct resource_news *news, uint8_t role, uint8_t member,
+                                  struct instant now);
 /* Takes the reports from an admitted page of that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);

@@ -43,6 +43,9 @@ enum event_id {
 	EVENT_ID_DISARMED = 40,
 	EVENT_ID_ARMED = 41,
 
+	EVENT_ID_PENALTY = 50,
+	EVENT_ID_PENALTY_GONE = 51,
+
 	EVENT_ID_MAX = 99, /* as many have a text in the program for Windows */
 };
 

@@ -48,6 +48,7 @@ resource_program_sources = files(
   'kinds/service_action.c',
   'kinds/service_dependencies.c',
   'probe/builtin.c',
+  'probe/node.c',
   'probe/probe.c',
   'probe/run.c',
 )

@@ -72,6 +72,7 @@ struct resource;
 struct resource_listener {
 	void (*report)(struct resource *resource, enum group_report report);
 	void (*fitness)(struct resource *resource); /* is_fit or unfit_why has changed */
+	void (*penalty)(struct resource *resource); /* penalty or penalty_why has changed */
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
 	void (*proven)(struct resource *resource);  /* proven_at has changed */
@@ -143,7 +144,10 @@ struct resource {
 	bool awaits_probe;        /* it was started, and its probes have not succeeded yet */
 	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */
 	const struct leftover *recorded;
-	struct probing *probing; /* between it and its listener; NULL: it has no probes */
+	struct probing *probing;         /* between it and its listener; NULL: it has no probes */
+	struct node_probes *node_probes; /* in place of those; see probe/node.h */
+	uint16_t penalty;                /* what they add to that of the node, or PENALTY_UNKNOWN */
+	char penalty_why[DETAIL_BYTES];  /* the one that fails; "": none */
 	const struct action_times *advised; /* borrowed from its kind; NULL: no advice */
 
 	/* The listener's side. */
@@ -157,6 +161,7 @@ struct resource {
 
 struct cleaning;
 struct dialect;
+struct node_probes;
 struct probing;
 
 /* A part of a resource that can outlive the daemon. It has a record in the run directory and, if

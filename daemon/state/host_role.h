@@ -34,7 +34,8 @@ struct host_role {
 	uint64_t sought;  /* epoch of a request for votes that is not prepared for yet; 0: none */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	bool is_last_resort;                              /* with FIT_MATCH; see matcher_settings */
-	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
+	char failure[HOST_ROLE_WHY_BYTES];     /* of the last failure here, "" for none */
+	char penalty_why[HOST_ROLE_WHY_BYTES]; /* the ranking probes that fail here */
 };
 
 /* The first reason why the role cannot run here; "": it can. */

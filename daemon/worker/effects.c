@@ -272,9 +272,15 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	                        &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		add_faults(daemon, r, now);
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		resource_news_add_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
-		                      &daemon->page, now);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
+		const char *why = host_role_why(&daemon->roles[r]);
+
+		if (why[0] != '\0')
+			resource_news_add_why(&daemon->resource_news, r, why, &daemon->page, now);
+		else
+			resource_news_add_penalty(&daemon->resource_news, r,
+			                          daemon->roles[r].penalty_why, &daemon->page, now);
+	}
 }
 
 /* All pages get the same time, so that a renewal needs their counters only once. */

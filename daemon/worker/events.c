@@ -598,6 +598,16 @@ static void fitness(void *context, uint8_t role, bool fit, const char *why)
 		refresh_maintenance(context, role);
 }
 
+static void penalty(void *context, uint8_t role, uint16_t sum, const char *why)
+{
+	struct daemon *daemon = context;
+	char *known = daemon->roles[role].penalty_why;
+
+	(void)snprintf(known, HOST_ROLE_WHY_BYTES, "%s", why);
+	events_step(daemon,
+	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known}});
+}
+
 static void changed(void *context, const struct resource_change *change)
 {
 	const struct daemon *daemon = context;
@@ -656,6 +666,7 @@ struct runner_callbacks events_runner_hooks(struct daemon *daemon)
 	    .stopped = stopped,
 	    .failed = failed,
 	    .fitness = fitness,
+	    .penalty = penalty,
 	    .proven = proven,
 	    .restarted = restarted,
 	    .answered = answered,

@@ -59,6 +59,9 @@ static void observe_node(struct candidates *candidates, uint8_t node, const cJSO
 	if (member != NULL && obstacle_of(member, report) != NULL)
 		return;
 	candidates->ready |= member_bit(node);
+	candidates->penalties[node] = cJSON_IsNull(json_get(report, "penalty"))
+	                                  ? PENALTY_UNKNOWN
+	                                  : (uint16_t)json_double(report, "penalty");
 	if (member == NULL || doubt_of(report) != NULL || json_double(report, "failures") > 0)
 		candidates->failed |= member_bit(node);
 }

@@ -154,6 +154,18 @@ static void describe_unfit(struct cause *cause, const struct incident *incident,
 		describe(cause, ": %s", after_name(after_name(unable->text)));
 }
 
+static void describe_penalty(struct cause *cause, const struct incident *incident,
+                             const struct journal_entry *loss)
+{
+	struct incident whole = *incident;
+	whole.first = 0; /* the penalty may be older than the ownership */
+	const struct journal_entry *own = own_last(&whole, loss, "penalty");
+	describe(cause, "%s had a lower penalty than %s", loss->peer, incident->from);
+	if (own != NULL)
+		describe(cause, ", which had %u: %s", (unsigned)journal_number(own, "penalty"),
+		         after_name(after_name(own->text)));
+}
+
 static void describe_shutdown(struct cause *cause, const struct incident *incident,
                               const struct journal_entry *loss)
 {
@@ -240,7 +252,8 @@ static void describe_release(struct cause *cause, const struct incident *inciden
 	} releases[] = {
 	    {"move", describe_move},         {"stop", describe_stop},
 	    {"failed", describe_failure},    {"unfit", describe_unfit},
-	    {"shutdown", describe_shutdown}, {"", describe_reason},
+	    {"shutdown", describe_shutdown}, {"penalty", describe_penalty},
+	    {"", describe_reason},
 	};
 	size_t i = 0;
 	while (releases[i].reason[0] != '\0' && strcmp(releases[i].reason, releasing->reason) != 0)

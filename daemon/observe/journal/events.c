@@ -46,8 +46,11 @@ static void list_candidates(struct journal_entry *entry, const struct member *me
 	for (uint8_t i = 0; i < view.candidate_count; i++) {
 		const struct candidate_view *node = &view.candidates[i];
 		const char *word = candidate_word(node);
-		add_item(entry, " %s %s", setup->members[node->member].name,
-		         word[0] == '\0' ? "ready" : word);
+		char penalty[32] = "";
+		if (node->penalty != 0 && node->penalty != PENALTY_UNKNOWN)
+			(void)snprintf(penalty, sizeof penalty, " with penalty %u", node->penalty);
+		add_item(entry, " %s %s%s", setup->members[node->member].name,
+		         word[0] == '\0' ? "ready" : word, penalty);
 	}
 }
 
@@ -197,6 +200,7 @@ static const struct evidence {
     [DECISION_RELEASED] = {.span = "stop_ms", .wsfc = WSFC_ROLE_DOWN},
     [DECISION_FAILED_HERE] = {.count = "failures", .span = "retry_ms", .wsfc = WSFC_ROLE_FAILED},
     [DECISION_UNFIT] = {.reason = word_of_unfit},
+    [DECISION_PENALTY] = {.count = "penalty"},
     [DECISION_WANTED] = {.reason = word_of_wanted, .is_asked = true},
     [DECISION_PAUSED] = {.is_asked = true},
     [DECISION_RESUMED] = {.is_asked = true},

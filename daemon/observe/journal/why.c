@@ -35,6 +35,7 @@ static const struct rule {
     {"resource-failed", ABOUT_ROLE, true},
     {"probe-failed", ABOUT_ROLE, true},
     {"unable", ABOUT_ROLE, true},
+    {"penalty", ABOUT_ROLE, true},
     {"command", ABOUT_ROLE, false},
     {"wanted", ABOUT_ROLE, true},
     {"restarting", ABOUT_ROLE, true},

@@ -26,6 +26,8 @@ static const struct event {
     [DECISION_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER},
     [DECISION_MAY_RUN] = {.id = EVENT_ID_MAY_RUN},
     [DECISION_UNOWNED] = {.id = EVENT_ID_UNOWNED},
+    [DECISION_PENALTY] = {.id = EVENT_ID_PENALTY},
+    [DECISION_PENALTY_GONE] = {.id = EVENT_ID_PENALTY_GONE},
     [DECISION_FENCED] = {.id = EVENT_ID_FENCED},
     [DECISION_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
     [DECISION_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .subject = SUBJECT_QUORUM},
@@ -114,7 +116,10 @@ bool notice_make(const struct config *config, struct notice_past *past,
 		(void)snprintf(number, sizeof number, "%" PRIu64, decision->epoch);
 		add(notice, "FAILOVERD_EPOCH=", number);
 	}
-	if (role < setup->role_count && decision->kind != DECISION_UNOWNED) {
+	if (decision->kind == DECISION_PENALTY || decision->kind == DECISION_PENALTY_GONE) {
+		(void)snprintf(number, sizeof number, "%" PRIu32, decision->count);
+		add(notice, "FAILOVERD_PENALTY=", number);
+	} else if (role < setup->role_count && decision->kind != DECISION_UNOWNED) {
 		add(notice, "FAILOVERD_REASON=", reason_of(past, decision, role));
 		add(notice, "FAILOVERD_PREVIOUS_OWNER=", past->previous_owners[role]);
 	}

@@ -36,6 +36,19 @@ static void add_detail(cJSON *json, const struct status_sources *from, uint8_t r
 		          view->reachable && view->unfit != UNFIT_NOT);
 }
 
+static bool has_penalty(const struct candidate_view *view)
+{
+	return view->penalty != 0 && view->penalty != PENALTY_UNKNOWN;
+}
+
+static const char *penalty_why(const struct status_sources *from, uint8_t role,
+                               const struct candidate_view *view, struct instant now)
+{
+	return view->member == from->config->setup.self
+	           ? from->roles[role].penalty_why
+	           : resource_news_penalty(from->resource_news, role, view->member, now);
+}
+
 static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
                           const struct candidate_view *view, struct instant now)
 {
@@ -50,6 +63,8 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
 	json_number(json, "failures", view->failures);
 	json_ms_if(json, "failed_ago_ms", view->failed_ago, view->failed_known);
+	json_number_if(json, "penalty", view->penalty, view->penalty != PENALTY_UNKNOWN);
+	json_text(json, "penalty_detail", penalty_why(from, role, view, now), has_penalty(view));
 	json_bool(json, "may_still_run", view->may_run);
 	json_bool(json, "config_differs", view->mismatch);
 }
@@ -92,6 +107,24 @@ static void warn_of_standbys(cJSON *risks, const struct status_sources *from,
 		json_sentence(risks, "%s cannot run on %s%s%.160s",
 		              setup->roles[view->setup_role].name,
 		              setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
+	}
+}
+
+/* Only on the owner does a failing probe affect the clients. */
+static void warn_of_penalties(const struct status_health *health, const struct status_sources *from,
+                              const char *name, const struct role_view *view, struct instant now)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		const char *why = penalty_why(from, view->setup_role, node, now);
+		const bool owns = node->member == view->owner;
+
+		if (has_penalty(node))
+			json_sentence(owns ? health->risks : health->warnings,
+			              "%s %s on %s with penalty %u%s%.160s", name,
+			              owns ? "runs" : "would run",
+			              from->config->setup.members[node->member].name, node->penalty,
+			              why[0] != '\0' ? ": " : "", why);
 	}
 }
 
@@ -555,6 +588,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	status_missing(health, from, view, now);
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
+	warn_of_penalties(health, from, name, view, now);
 	if (view->owner != NO_MEMBER)
 		warn_of_standbys(health->risks, from, view, now);
 }

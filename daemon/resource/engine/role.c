@@ -17,6 +17,7 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
 #include "daemon/resource/tracking.h"
+#include "proto/state/event.h"
 
 /* --- reports from resources */
 
@@ -117,6 +118,13 @@ static void on_fitness(struct resource *resource)
 	role->site->schedule_callbacks(role->site);
 }
 
+static void on_penalty(struct resource *resource)
+{
+	struct local_role *role = resource->owner;
+	role->pending.penalty = true;
+	role->site->schedule_callbacks(role->site);
+}
+
 static uint8_t index_of_role(const struct resource *resource)
 {
 	const struct local_role *role = resource->owner;
@@ -172,6 +180,7 @@ static const struct resource_listener listener = {.report = on_report,
                                                   .interrupted = on_interruption,
                                                   .probe_failed = on_probe_failed,
                                                   .fitness = on_fitness,
+                                                  .penalty = on_penalty,
                                                   .observed = on_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
@@ -321,6 +330,22 @@ static void report_fitness(struct local_role *role)
 	hooks->fitness(hooks->context, role->index, unfit == NULL, unfit == NULL ? "" : unfit);
 }
 
+static void report_penalty(const struct local_role *role)
+{
+	const struct runner_callbacks *hooks = &role->site->hooks;
+	char why[PENALTY_WHY_BYTES] = "";
+	uint16_t sum = 0;
+	for (uint8_t i = 0; i < role->group.count; i++) {
+		const struct resource *resource = shared_instance(&role->resources[i]);
+		sum = penalty_add(sum, resource->penalty);
+		if (resource->penalty_why[0] != '\0')
+			text_append(why, sizeof why, "%s%s: %s", why[0] != '\0' ? "; " : "",
+			            resource->config->name, resource->penalty_why);
+	}
+	plain_make(why); /* it may end within a character */
+	hooks->penalty(hooks->context, role->index, sum, sum == PENALTY_UNKNOWN ? "" : why);
+}
+
 static void report_proven(struct local_role *role)
 {
 	const struct runner_callbacks *hooks = &role->site->hooks;
@@ -340,6 +365,8 @@ void role_run_callbacks(struct local_role *role)
 		report_proven(role);
 	if (take(&role->pending.fitness))
 		report_fitness(role);
+	if (take(&role->pending.penalty) && hooks->penalty != NULL)
+		report_penalty(role);
 	if (take(&role->pending.dropped))
 		hooks->dropped(hooks->context, role->index, role->group.epoch);
 	if (take(&role->pending.started))
@@ -583,6 +610,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 	if (!role->is_listed)
 		return CODE_OK;
 	role->pending.fitness = true;
+	role->pending.penalty = site->config->setup.roles[index].probes_nodes;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);

@@ -23,7 +23,7 @@ enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 /* Callbacks to run in the next turn of the loop. */
 struct pending {
 	bool fitness, dropped, started, failed, released, proven, maintenance, restarted;
-	bool answered, stop_failed;
+	bool answered, stop_failed, penalty;
 	enum verdict verdict; /* of runner_command */
 	uint64_t epoch;       /* of the release */
 	char why[WHY_BYTES];

@@ -278,7 +278,7 @@ bool role_has_pending(const struct local_role *role)
 	return role->pending.maintenance || role->pending.answered || role->pending.proven ||
 	       role->pending.fitness || role->pending.dropped || role->pending.started ||
 	       role->pending.failed || role->pending.released || role->pending.restarted ||
-	       role->pending.stop_failed;
+	       role->pending.stop_failed || role->pending.penalty;
 }
 
 void role_set_alarm(struct local_role *role)

@@ -542,6 +542,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 		view_left_alone(resource, view);
 	else if (view->state == RESOURCE_UP && role->is_ignored[slot])
 		view->detail[0] = '\0'; /* it has recovered */
+	if (view->detail[0] == '\0')
+		memcpy(view->detail, resource->penalty_why, sizeof view->detail);
 	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
 		repairs_text(&resource->repairs, platform_now(), view->detail);
 	view_action(role, slot, view);

@@ -124,6 +124,13 @@ static void on_fitness(struct resource *instance)
 		resource_set_fit(proxy->resource, instance->is_fit, instance->unfit_why);
 }
 
+static void on_penalty(struct resource *instance)
+{
+	const struct shared *shared = instance->owner;
+	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		proxy->resource->listener->penalty(proxy->resource);
+}
+
 static void on_observation(struct resource *instance)
 {
 	const struct shared *shared = instance->owner;
@@ -198,6 +205,7 @@ static void on_probe_failed(struct resource *instance, unsigned fall)
 static const struct resource_listener listener = {.report = on_report,
                                                   .probe_failed = on_probe_failed,
                                                   .fitness = on_fitness,
+                                                  .penalty = on_penalty,
                                                   .observed = on_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
@@ -308,8 +316,9 @@ static enum code adopt_instance(struct shared *shared, struct error *error)
 	                                    [FOUND_STARTING] = IS_STARTING,
 	                                    [FOUND_REMAINS] = IS_BROKEN};
 	enum group_found found = FOUND_NOTHING;
-	struct leftover record;
-	if (!tracking_find_any(&shared->instance, &record))
+	struct leftover record = {.epoch = 0};
+	if (!type_at(shared->instance.config->type)->is_inert &&
+	    !tracking_find_any(&shared->instance, &record))
 		return CODE_OK;
 	for (const struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
 		if (strcmp(proxy->resource->role, record.role) == 0)

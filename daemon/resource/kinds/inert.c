@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Kind `probe`: starts and stops nothing. It exists for its probes, which probe/probe.c runs.
+ * Kind `probe`: starts and stops nothing. It exists for its probes, which probe/node.c runs.
  */
 #include "daemon/resource/kinds/table.h"
 

@@ -12,6 +12,7 @@
 #include "config/probe.h"
 #include "config/text.h"
 #include "daemon/resource/leftover.h"
+#include "daemon/resource/probe/node.h"
 #include "daemon/resource/tracking.h"
 #include "daemon/run/account.h"
 
@@ -458,6 +459,8 @@ enum code probing_open(struct resource *resource, struct error *error)
 	const uint8_t index = (uint8_t)(resource->config - config->resources);
 	if (probe_next(config, index, NULL) == NULL)
 		return kind->open(resource, error);
+	if (probe_is_of_node(resource->config))
+		return node_probes_open(resource, error);
 	struct probing *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -18,13 +18,16 @@ function roleState(role) {
 function nodeState(node, role) {
 	if (node.may_still_run)
 		return ["may still run it: see the log there", "bad"];
+	const penalty = node.penalty > 0 ?
+		[`, penalty ${node.penalty}`, node.penalty_detail].filter(Boolean).join(": ") : "";
 	if (node.member === role.owner)
-		return ["owner", "good"];
-	const failures = node.failures > 0 ? `, failed ${node.failures} times` : "";
+		return ["owner" + penalty, penalty ? "warn" : "good"];
+	const failures = (node.failures > 0 ? `, failed ${node.failures} times` : "") + penalty;
 	const why = [node.reason, node.detail].filter(Boolean).join(": ");
 	if (node.ready && node.no_takeover)
 		return [`ready for a move only: ${node.detail}${failures}`, "warn"];
-	return [(node.ready ? "ready" : why || "not ready") + failures, node.ready ? "" : "warn"];
+	return [(node.ready ? "ready" : why || "not ready") + failures,
+		node.ready && !penalty ? "" : "warn"];
 }
 
 function makeRole(role) {

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Probes that describe the node rather than their resource (probe_is_of_node). They run for as long
+ * as the resource is open, whatever its state. With a weight they set its `penalty`, and without
+ * one its fitness. Either way `penalty` is PENALTY_UNKNOWN until they have a result.
+ */
+#pragma once
+
+#include "daemon/resource/resource.h"
+
+/* Opens the resource and its probes. They are closed with it. */
+enum code node_probes_open(struct resource *resource, struct error *error);

@@ -1,0 +1,175 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Probes of the node: with a weight they rank the nodes of a role, and without one they bar them.
+The scenarios `penalty*` have the decisions; these tests have real probes and what people see."""
+
+import pytest
+
+from lab import Role, boottime
+from lab.own_files import give_place
+from lab.status import named
+
+VIP = "10.77.0.100/24"
+#: Interval and time-out of these probes, and the lease of `lan`: the wait of a hand-over.
+WAIT_S = 0.2 + 0.2 + 2
+
+
+def probe(place, name, **keys):
+    return {"type": "probe", "probe": f"file {place}/{name}", "probe_interval": "200ms", **keys}
+
+
+def set_file(cluster, name, exists, *nodes):
+    for node in nodes:
+        path = cluster.members[node].directory / "etc" / name
+        path.touch() if exists else path.unlink()
+
+
+def prepare(make, place, files, *roles, **wishes):
+    """`files`: for each name, the nodes that have it. Nothing is started."""
+    cluster = make(timing="lan", roles=roles, **wishes)
+    give_place(cluster, place)
+    for name, nodes in files.items():
+        set_file(cluster, name, True, *nodes)
+    return cluster
+
+
+def penalties(cluster, seen_by, role="web"):
+    status = cluster.status(seen_by)
+    return status and [node["penalty"] for node in status.role(role)["nodes"]]
+
+
+def wait_penalties(cluster, *expected, role="web"):
+    for name in cluster.running():
+        cluster.wait_for(lambda: penalties(cluster, name, role) == list(expected),
+                         lambda: f"{name} sees {expected}, not {penalties(cluster, name, role)}")
+
+
+def stays(cluster, node, role="web"):
+    epoch = cluster.status("w1").epoch(role)
+    return cluster.holds_for(2 * WAIT_S, lambda: cluster.owner(role, "w1") == node
+                             and cluster.status("w1").epoch(role) == epoch)
+
+
+def new_worker(cluster, node):
+    daemon = cluster.members[node].daemon
+    _, worker = daemon.wait_both()
+    daemon.kill_worker()
+    daemon.wait_both(other_than=(worker,))
+
+
+@pytest.mark.ci
+@pytest.mark.keys(resource="probe_weight")
+def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everywhere(
+        make, tmp_path):
+    place, told = tmp_path / "etc", tmp_path / "told"
+    place.mkdir()
+    notify = tmp_path / "notify"
+    notify.write_text("#!/bin/sh\necho $FAILOVERD_NODE $FAILOVERD_EVENT $FAILOVERD_PENALTY "
+                      f"$FAILOVERD_REASON >>{told}\n")
+    notify.chmod(0o755)
+    cluster = prepare(make, place, {"up": ("alpha", "beta")},
+                      Role("web", VIP, resources={"gateway": probe(place, "up", probe_weight=10)}),
+                      settings={"notify": notify, "notify_user": "root"}).boot()
+    wait_penalties(cluster, 0, 0)
+
+    set_file(cluster, "up", False, "alpha")
+    cluster.wait_up("web", "beta", seen_by="w1")
+    cluster.probe("web").wait_owner("beta", 10)
+    cause = "beta had a lower penalty than alpha, which had 10: gateway: probe file "
+    cluster.wait_for(lambda: cause in cluster.must("w1", "why", "web"),
+                     lambda: cluster.must("w1", "why", "web"))
+    assert not cluster.status("w1").json["degraded"]
+    assert "ready, penalty 10" in cluster.must("w1", "status", "web")
+
+    set_file(cluster, "up", False, "beta")
+    wait_penalties(cluster, 10, 10)
+    assert stays(cluster, "beta")
+    for name in cluster.running():
+        status = cluster.status(name)
+        assert status.json["degraded"]
+        assert status.json["risks"][0].startswith(
+            "web runs on beta with penalty 10: gateway: probe file ")
+        assert "gateway" in named(status.role("web")["nodes"], "alpha", "member")["penalty_detail"]
+
+    set_file(cluster, "up", True, "alpha", "beta")
+    wait_penalties(cluster, 0, 0)
+    assert stays(cluster, "beta")
+    assert {"alpha penalty 10", "alpha released penalty", "alpha penalty-gone 0"} \
+        <= set(told.read_text().splitlines())
+
+
+def test_a_cold_start_takes_the_lowest_sum_and_no_probe_delays_its_resource(make, tmp_path):
+    app = {"type": "process", "command": "/bin/sleep infinity", "probe": f"file {tmp_path}/never",
+           "probe_interval": "200ms", "probe_weight": 1}
+    cluster = prepare(make, tmp_path, {"a": ("alpha",), "b": ("beta",)}, Role("web", resources={
+        "a": probe(tmp_path, "a", probe_weight=20), "b": probe(tmp_path, "b", probe_weight=30),
+        "app": app}))
+    cluster.start_all()
+    assert cluster.wait_up("web") == "beta"
+    wait_penalties(cluster, 31, 21)
+    assert stays(cluster, "beta")
+    assert cluster.status("beta").restarts("app") == 0
+    assert "probe file" in cluster.status("beta").resource("app")["detail"]
+    assert not cluster.said_anywhere("releasing")
+
+
+def test_a_move_to_a_worse_node_outlasts_new_workers_but_not_a_change(make, tmp_path):
+    cluster = prepare(make, tmp_path, {"a": ("alpha",), "b": ("alpha", "beta")}, Role(
+        "web", resources={"a": probe(tmp_path, "a", probe_weight=10),
+                          "b": probe(tmp_path, "b", probe_weight=1)})).boot()
+    wait_penalties(cluster, 0, 10)
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    new_worker(cluster, "beta")
+    cluster.must("alpha", "reload")
+    wait_penalties(cluster, 0, 10)
+    assert stays(cluster, "beta")
+    set_file(cluster, "b", False, "beta")
+    cluster.wait_up("web", "alpha")
+
+
+def test_drain_and_resume_go_by_penalty(make, tmp_path):
+    cluster = prepare(make, tmp_path, {"up": ("alpha", "gamma")}, Role(
+        "web", resources={"up": probe(tmp_path, "up", probe_weight=10)}), nodes=3).boot()
+    wait_penalties(cluster, 0, 10, 0)
+    cluster.wait_for(lambda: cluster.status("w1").role("web")["next"] == "gamma", "gamma is next")
+    cluster.must("w1", "drain", "alpha")
+    assert cluster.wait_up("web") == "gamma"
+    set_file(cluster, "up", False, "alpha")
+    wait_penalties(cluster, 10, 10, 0)
+    assert "web stays on gamma" in cluster.must("w1", "resume", "alpha", "--failback")
+    assert cluster.owner("web") == "gamma"
+
+
+@pytest.mark.parametrize("is_shared", [False, True], ids=["own", "shared"])
+def test_without_a_weight_a_probe_bars_a_node(make, tmp_path, is_shared):
+    app = {"type": "process", "command": "/bin/sleep infinity"}
+    roles = [Role("web", resources={"disk": probe(tmp_path, "disk", probe_fall=5), "app": app})]
+    roles += [Role("db", others=["disk"])] if is_shared else []
+    cluster = prepare(make, tmp_path, {"disk": ("beta",)}, *roles)
+    cluster.start_all()
+    assert cluster.wait_up("web") == "beta"
+    assert "web: acquired" not in cluster.log("alpha")
+
+    pid = cluster.status("beta").process("app")
+    new_worker(cluster, "beta")
+    wait_penalties(cluster, 0, 0)
+    assert (cluster.wait_up("web"), cluster.status("beta").process("app")) == ("beta", pid)
+
+    moment = boottime()
+    set_file(cluster, "disk", False, "beta")
+    cluster.wait_log("beta", "web: released", moment)
+    assert cluster.said_anywhere("web: not possible here: probe file ", moment)
+    assert cluster.holds_for(WAIT_S, lambda: cluster.status("beta").owner("web") is None)
+    set_file(cluster, "disk", True, "alpha")
+    cluster.wait_up("web", "alpha")
+
+
+def test_the_probe_of_a_process_is_not_hurt_by_its_stop(make, tmp_path):
+    app = {"type": "process", "command": "/bin/sleep infinity", "probe": "exec /bin/sleep 0.9",
+           "probe_interval": "1s", "probe_timeout": "5s", "probe_fall": 1, "probe_weight": 1}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})]).boot()
+    for target in ("beta", "alpha", "beta"):
+        wait_penalties(cluster, 0, 0)
+        cluster.must("w1", "move", "web", target, "--wait")
+    cluster.must("w1", "restart", "web")
+    assert stays(cluster, "beta")
+    assert not cluster.said_anywhere("penalty 1")
