@@ -5,6 +5,7 @@ The scenarios `penalty*` have the decisions; these tests have real probes and wh
 import pytest
 
 from lab import Role, boottime
+from lab.manual import Manual
 from lab.own_files import give_place
 from lab.status import named
 
@@ -173,3 +174,24 @@ def test_the_probe_of_a_process_is_not_hurt_by_its_stop(make, tmp_path):
     cluster.must("w1", "restart", "web")
     assert stays(cluster, "beta")
     assert not cluster.said_anywhere("penalty 1")
+
+
+def test_the_gateway_of_the_manual(make):
+    block = Manual("failoverd-network.7").block("[resource gateway]", "probe_weight")
+    keys = dict(map(str.strip, line.split("=")) for line in block.splitlines()[1:])
+    keys["probe"] = keys["probe"].replace("10.0.0.1", "10.77.0.254")
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"gateway": keys})])
+    gateway = cluster.lab.host("gateway")
+    cluster.switch.connect(gateway, 254)
+    cluster.boot()
+    wait_penalties(cluster, 0, 0)
+    gateway.plumb(["nft", "-f", "-"], f"""table netdev cut {{ chain in {{
+        type filter hook ingress device eth0 priority 0;
+        ether saddr {cluster.switch.ports["alpha"][0].mac} drop; }}; }}""")
+    cluster.wait_up("web", "beta", timeout=60)
+
+    gateway.plumb(["nft", "delete", "table", "netdev", "cut"])
+    wait_penalties(cluster, 0, 0)
+    gateway.ip("link set eth0 down")
+    wait_penalties(cluster, 10, 10)
+    assert stays(cluster, "beta") and cluster.status("w1").json["degraded"]
