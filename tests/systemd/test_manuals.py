@@ -50,7 +50,8 @@ def examples():
         r"^```ini\n(.*?)^```", (paths.ROOT / "README.md").read_text(), re.M | re.S)]
     texts += [(path.name, text) for path in sorted(paths.ROOT.glob("man/*.[578]"))
               if not re.match("failoverd-(examples|guide-)", path.name)   # these are run
-              for text in Manual(path.name).blocks()]
+              for text in Manual(path.name).blocks()
+              if not re.search("bgp-role|aws-vpc-move-ip", text)]    # in tests/netns/routed
     texts += [(path.name, path.read_text()) for path in paths.ROOT.glob("examples/linux/*.ini")]
     for source, text in texts:
         (_, _, loose), *sections = claims.sections(text)
