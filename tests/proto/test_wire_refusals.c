@@ -263,5 +263,5 @@ int main(void)
 	    a_head_that_is_cut_short_is_named_as_such,
 	    a_faulty_last_section_is_refused_with_its_reason,
 	};
-	return suite_run(&(struct suite){.name = "wire_refusals"}, tests);
+	return suite_run(&(struct suite){.name = "wire_refusals", .seconds = 60}, tests);
 }
