@@ -23,6 +23,7 @@
 #include "config/option.h"
 #include "config/print.h"
 #include "config/probe.h"
+#include "config/ranking.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/rules.h"
@@ -412,7 +413,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	config->local_digest = digest_config(config, FOR_THIS_HOST);
 	digest_identities(config);
 	paths_find(config);
-	probe_find_waits(config);
+	ranking_find(config);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
 		config->setup.roles[i].definition = digest_role(config, i, FOR_OTHERS);
 	return CODE_OK;

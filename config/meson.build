@@ -21,6 +21,7 @@ config_sources = files(
   'option.c',
   'print.c',
   'probe.c',
+  'ranking.c',
   'redact.c',
   'reload.c',
   'resource_type.c',

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "config/command.h"
-#include "config/local.h"
 #include "config/print.h"
 #include "config/resource_type.h"
 #include "config/suggest.h"
@@ -397,65 +396,6 @@ struct span probe_time_limit(const struct config_resource *resource)
 		return interval;
 	const int64_t seconds = interval.ns * (fall - 1) / fall / second.ns;
 	return seconds > 1 ? span_times(second, seconds) : second;
-}
-
-bool probe_is_of_node(const struct config_resource *resource)
-{
-	return resource->probe_weight > 0 || type_at(resource->type)->is_inert;
-}
-
-/* The longest time between the moments at which two nodes notice the same change. One may begin a
- * run at once and get its answers without delay. The other has just begun one, and each of its runs
- * takes the whole time-out. */
-static struct span skew_of(const struct config_resource *resource)
-{
-	const struct span interval = resource->probe_interval, limit = probe_time_limit(resource);
-	const struct span overrun = {limit.ns > interval.ns ? limit.ns - interval.ns : 0};
-	const uint16_t runs = resource->probe_rise > resource->probe_fall ? resource->probe_rise
-	                                                                  : resource->probe_fall;
-	return span_plus(span_plus(interval, limit), span_times(overrun, runs));
-}
-
-/* From the start of a change until the last run that is needed to notice it begins, at least. */
-static struct span delay_of(const struct config_resource *resource, uint16_t runs)
-{
-	return span_times(resource->probe_interval, runs - 1);
-}
-
-/* Nodes may have different values, so the slowest is compared with the fastest. */
-static struct span wait_for(struct config *config, const struct setup_role *role, uint8_t index)
-{
-	int64_t first[2] = {INT64_MAX, INT64_MAX}, last[2] = {0, 0}, wait = 0;
-	for (uint8_t n = 0; n < role->node_count; n++) {
-		struct config_resource on;
-		local_resolve(config, index, role->nodes[n], &on);
-		for (unsigned i = 0; i < 2 && on.probe_weight > 0; i++) {
-			const int64_t early =
-			    delay_of(&on, i == 0 ? on.probe_rise : on.probe_fall).ns;
-			const int64_t late = early + skew_of(&on).ns;
-			first[i] = early < first[i] ? early : first[i];
-			last[i] = late > last[i] ? late : last[i];
-			wait = last[i] - first[i] > wait ? last[i] - first[i] : wait;
-		}
-	}
-	return (struct span){wait};
-}
-
-void probe_find_waits(struct config *config)
-{
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		struct setup_role *role = &config->setup.roles[r];
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			const uint8_t index = config->roles[r].resources[i];
-			if (probe_next(config, index, NULL) == NULL)
-				continue;
-			const struct span wait = wait_for(config, role, index);
-			role->probes_nodes |=
-			    wait.ns > 0 || probe_is_of_node(&config->resources[index]);
-			if (wait.ns > role->penalty_wait.ns)
-				role->penalty_wait = wait;
-		}
-	}
 }
 
 static bool has_no_probe(const struct subject *on, struct evidence *evidence)

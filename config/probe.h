@@ -67,12 +67,6 @@ const struct config_probe *probe_next(const struct config *config, uint8_t resou
 /* How long one run of a probe of this resource may take. */
 struct span probe_time_limit(const struct config_resource *resource);
 
-/* Whether its probes describe the node rather than the resource. They then run on every node of its
- * roles all the time, and have no part in its start or its failure. */
-bool probe_is_of_node(const struct config_resource *resource);
-/* Sets probes_nodes and penalty_wait of each role. */
-void probe_find_waits(struct config *config);
-
 /* For field.c; called for each line with the key. */
 enum code take_probe(const struct field *field, void *at, const char *text, struct error *error);
 

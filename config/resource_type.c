@@ -156,6 +156,11 @@ bool type_is_address(const struct config_resource *resource)
 	return type_at(resource->type)->is_address;
 }
 
+bool probe_is_of_node(const struct config_resource *resource)
+{
+	return resource->probe_weight > 0 || type_at(resource->type)->is_inert;
+}
+
 bool type_find(const char *word, enum resource_type *type)
 {
 	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++) {
