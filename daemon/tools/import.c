@@ -24,7 +24,7 @@
 /* --- includes of keepalived.conf. They may occur anywhere, even within a block, so this works on
  * lines. Names are relative to the including file; only their last part may have wildcards. */
 
-enum { DEPTH_MAX = 8, FILES_MAX = 256 };
+enum { DEPTH_MAX = 8 };
 
 static const char BLANKS[] = " \t\r";
 static const char HERE[] = "${_PWD}/"; /* the directory of this file */
@@ -43,11 +43,6 @@ static void directory_of(const char *path, char out[FILE_PATH_BYTES])
 		memcpy(out, ".", sizeof ".");
 }
 
-static void add_name(struct included *out, const char *path)
-{
-	text_append_item(out->files, sizeof out->files, ", ", path);
-}
-
 /* Adds the matching files of the directory, sorted by name. */
 static enum code add_matching(struct included *out, const char *directory, const char *pattern,
                               unsigned depth, unsigned *count, struct error *error)
@@ -62,8 +57,6 @@ static enum code add_matching(struct included *out, const char *directory, const
 		    !match_name_fits(pattern, entry.name))
 			continue;
 		code = file_path(path, directory, entry.name, error);
-		if (code == CODE_OK)
-			add_name(out, path);
 		if (code == CODE_OK)
 			code = add_file(out, path, depth + 1, error);
 		(*count)++;
@@ -81,6 +74,9 @@ static enum code add_included(struct included *out, const char *from, const char
 	at += strspn(at, " \t\r\"'");
 	at += strncmp(at, HERE, sizeof HERE - 1) == 0 ? sizeof HERE - 1 : 0;
 	(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " \t\r\n\"'#!"), at);
+	at += strlen(name);
+	if (strchr("\n#!", at[strspn(at, " \t\r\"'")]) == NULL)
+		return CODE_OK; /* further words are reported with their line */
 	directory_of(from, directory);
 	if (value_is_absolute(name))
 		(void)snprintf(path, sizeof path, "%s", name);
@@ -103,6 +99,7 @@ static enum code add_line(struct included *out, const char *line, size_t length,
 	out->length += length;
 	out->text[out->length++] = '\n';
 	out->text[out->length] = '\0';
+	out->line_count++;
 	return CODE_OK;
 }
 
@@ -111,7 +108,8 @@ static enum code add_text(struct included *out, const char *path, const char *te
 {
 	static const char keyword[] = "include";
 	enum code code = CODE_OK;
-	while (code == CODE_OK && *text != '\0') {
+	out->origins[out->origin_count++] = (struct keepalived_origin){out->line_count, 1, path};
+	for (unsigned next = 2; code == CODE_OK && *text != '\0'; next++) {
 		const size_t length = strcspn(text, "\n");
 		const char *word = text + strspn(text, BLANKS);
 		unsigned count = 0;
@@ -120,6 +118,9 @@ static enum code add_text(struct included *out, const char *path, const char *te
 			code = add_included(out, path, word, depth, &count, error);
 		if (code == CODE_OK && count == 0)
 			code = add_line(out, text, length, error);
+		else if (code == CODE_OK)
+			out->origins[out->origin_count++] =
+			    (struct keepalived_origin){out->line_count, next, path};
 		text += length + (text[length] == '\n');
 	}
 	return code;
@@ -128,10 +129,12 @@ static enum code add_text(struct included *out, const char *path, const char *te
 static enum code add_file(struct included *out, const char *path, unsigned depth,
                           struct error *error)
 {
-	if (out->file_count++ == FILES_MAX)
+	if (out->file_count == INCLUDED_FILES_MAX)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "%s: more than %d files; perhaps one includes itself", path,
-		                 FILES_MAX);
+		                 INCLUDED_FILES_MAX);
+	char *kept = out->paths[out->file_count++];
+	(void)snprintf(kept, FILE_PATH_BYTES, "%s", path);
 	char *text = malloc(KEEPALIVED_BYTES);
 	size_t length = 0;
 	if (text == NULL)
@@ -144,7 +147,7 @@ static enum code add_file(struct included *out, const char *path, unsigned depth
 		code = error_set(error, CODE_INVALID, "%s: not a text file", path);
 	if (code == CODE_OK) {
 		text[length] = '\0';
-		code = add_text(out, path, text, depth, error);
+		code = add_text(out, kept, text, depth, error);
 	}
 	free(text);
 	return code;
@@ -152,7 +155,9 @@ static enum code add_file(struct included *out, const char *path, unsigned depth
 
 enum code include_read(const char *path, struct included *out, struct error *error)
 {
-	*out = (struct included){0};
+	out->file_count = out->origin_count = out->line_count = 0;
+	out->length = 0;
+	out->text[0] = '\0';
 	return add_file(out, path, 0, error);
 }
 
@@ -184,13 +189,15 @@ static enum code import_files(struct work *work, const struct options *options, 
 {
 	enum code code = CODE_OK;
 	for (int i = 0; i < options->operand_count && code == CODE_OK; i++) {
-		work->sources[i] = (struct keepalived_source){
-		    options->operands[i], work->texts[i].files, work->texts[i].text};
-		code = include_read(options->operands[i], &work->texts[i], error);
+		struct included *text = &work->texts[i];
+		code = include_read(options->operands[i], text, error);
+		work->sources[i] = (struct keepalived_source){options->operands[i], text->text,
+		                                              text->origin_count, text->origins};
 	}
-	return code == CODE_OK ? keepalived_import(&work->import, work->sources,
-	                                           (unsigned)options->operand_count, error)
-	                       : code;
+	if (code == CODE_OK)
+		code = keepalived_read(&work->import, work->sources,
+		                       (unsigned)options->operand_count, error);
+	return code == CODE_OK ? keepalived_translate(&work->import, error) : code;
 }
 
 enum exit_code tool_import_keepalived(const struct options *options)

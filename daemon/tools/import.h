@@ -6,12 +6,16 @@
 
 #include <stddef.h>
 
-#include "daemon/tools/import/keepalived/parser.h"
+#include "daemon/io/file.h"
+#include "daemon/tools/import/keepalived/import.h"
 #include "proto/base/error.h"
 
+enum { INCLUDED_FILES_MAX = 256 };
+
 struct included {
-	unsigned file_count;
-	char files[1024]; /* those that were included, with commas */
+	unsigned file_count, origin_count, line_count;
+	char paths[INCLUDED_FILES_MAX][FILE_PATH_BYTES];
+	struct keepalived_origin origins[2 * INCLUDED_FILES_MAX];
 	size_t length;
 	char text[KEEPALIVED_BYTES]; /* NUL-terminated */
 };

@@ -2,8 +2,10 @@
 # The importers read no files, so that the fuzzers can link them.
 import_sources = files(
   'import/keepalived/addresses.c',
+  'import/keepalived/checks.c',
   'import/keepalived/import.c',
   'import/keepalived/parser.c',
+  'import/keepalived/report.c',
   'import/keepalived/role.c',
   'import/keepalived/scripts.c',
   'import/sheet.c',

@@ -13,7 +13,7 @@ waiting_ci=(systemd sanitizers windows netns chaos powershell)
 computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
 	sanitizers-pure windows-pure mutants-generated)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
-	powershell mixed chaos mutants packages vm versions stores domain routed agents)
+	powershell mixed chaos mutants packages vm versions stores domain routed keepalived agents)
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
@@ -23,7 +23,7 @@ declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
-	[routed]=tests/netns/routed)
+	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -316,6 +316,7 @@ part_versions() { run_directory; }
 part_agents() { run_directory; }
 part_domain() { run_directory; }
 part_routed() { run_directory --numprocesses "$processors"; }
+part_keepalived() { run_directory --numprocesses $((4 * processors)); }
 part_stores() { run_directory; }
 part_powershell() { run_directory; }
 part_packages() { run_directory; }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Any bytes as the files of keepalived of two hosts, with a zero between them.
+ * Any bytes as the files of keepalived of two hosts, with a zero between them. One word, which the
+ * bytes choose, is then replaced: that must change the output.
  */
 #include <stdint.h>
 #include <stdlib.h>
@@ -12,20 +13,61 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+static const char UNHEARD[] = "unheard";
+
+/* False: the word may make no difference, as a password is not shown. */
+static bool replace_word(struct keepalived *import, size_t choice)
+{
+	const struct tree *tree = &import->hosts[choice % import->host_count].tree;
+	const size_t index = choice / import->host_count % tree->word_count;
+	for (size_t i = 0; i < index; i++)
+		if (strcmp(tree->words[i].text, "auth_pass") == 0)
+			return false;
+	tree->words[index].text = UNHEARD;
+	return true;
+}
+
+static bool is_same(const struct sheet *one, const struct sheet *other)
+{
+	return memcmp(one->text, other->text, sizeof one->text) == 0 &&
+	       memcmp(one->remarks, other->remarks, sizeof one->remarks) == 0;
+}
+
+static void check_word(const struct keepalived *first, size_t choice)
+{
+	static struct keepalived import;
+	memset(&import, 0, sizeof import);
+	if (keepalived_read(&import, first->sources, first->source_count, NULL) != CODE_OK)
+		abort();
+	if (import.hosts[choice % import.host_count].tree.word_count > 0 &&
+	    replace_word(&import, choice) && keepalived_translate(&import, NULL) == CODE_OK &&
+	    import.sheet.remarks_left_out == 0 && is_same(&import.sheet, &first->sheet))
+		abort();
+	keepalived_free(&import);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct keepalived import;
+	size_t choice = 0;
 	if (size >= KEEPALIVED_BYTES)
 		return 0;
 	char *text = calloc(1, size + 2);
 	if (text == NULL)
 		abort();
 	memcpy(text, data, size);
+	for (size_t i = 0; i < size; i++)
+		choice = choice * 31 + data[i];
 	const char *other = text + strlen(text) + 1;
-	const struct keepalived_source sources[] = {{"one", "", text}, {"other", "", other}};
+	const struct keepalived_source sources[] = {{.path = "one", .text = text},
+	                                            {.path = "other", .text = other}};
 	memset(&import, 0, sizeof import);
-	if (keepalived_import(&import, sources, *other != '\0' ? 2 : 1, NULL) == CODE_OK)
+	if (keepalived_read(&import, sources, *other != '\0' ? 2 : 1, NULL) == CODE_OK &&
+	    keepalived_translate(&import, NULL) == CODE_OK) {
 		imported_check(&import.sheet);
+		if (strstr(text, UNHEARD) == NULL && strstr(other, UNHEARD) == NULL)
+			check_word(&import, choice);
+	}
 	keepalived_free(&import);
 	free(text);
 	return 0;

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Files of keepalived (golden.h): NAME.conf, and NAME.2.conf of the other host where there is one;
- * and what is no such file.
+ * that every word of them counts; and what is no such file.
  */
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/tools/import.h"
 #include "daemon/tools/import/keepalived/import.h"
@@ -22,7 +23,8 @@ static void import_texts(const struct keepalived_source *sources, unsigned count
 {
 	struct keepalived *import = golden_allocate(sizeof *import);
 	struct error error;
-	if (keepalived_import(import, sources, count, &error) == CODE_OK)
+	if (keepalived_read(import, sources, count, &error) == CODE_OK &&
+	    keepalived_translate(import, &error) == CODE_OK)
 		sheet_write(&import->sheet, &(struct sink){.write = golden_add, .context = output});
 	else
 		golden_add(output, error.text, strlen(error.text));
@@ -30,41 +32,178 @@ static void import_texts(const struct keepalived_source *sources, unsigned count
 	free(import);
 }
 
-static struct included *read_file(const char *name, const char *ending)
+/* The files of one or two hosts. */
+struct files {
+	unsigned count;
+	struct included texts[2];
+	struct keepalived_source sources[2];
+};
+
+static struct files *read_case(const char *name)
 {
-	char path[GOLDEN_PATH_BYTES];
-	struct included *text = golden_allocate(sizeof *text);
-	struct error error;
-	golden_path(name, ending, path);
-	if (include_read(path, text, &error) != CODE_OK)
-		(void)fprintf(stderr, "%s\n", error.text);
-	return text;
+	static const char *const endings[] = {".conf", ".2.conf"};
+	char path[GOLDEN_PATH_BYTES], directory[GOLDEN_PATH_BYTES];
+	struct files *files = golden_allocate(sizeof *files);
+	golden_path("", "", directory);
+	for (; files->count < 2; files->count++) {
+		struct included *text = &files->texts[files->count];
+		golden_path(name, endings[files->count], path);
+		if (include_read(path, text, NULL) != CODE_OK)
+			break;
+		/* The same on every machine. */
+		for (char *at = text->paths[0];
+		     at < text->paths[text->file_count - 1] + FILE_PATH_BYTES; at++)
+			*at = *at == '\\' ? '/' : *at;
+		for (unsigned i = 0; i < text->origin_count; i++)
+			text->origins[i].path += strlen(directory);
+		files->sources[files->count] = (struct keepalived_source){
+		    text->origins[0].path, text->text, text->origin_count, text->origins};
+	}
+	return files;
 }
 
 static void import_case(const char *name, struct output *output)
 {
-	const bool has_other = strcmp(name, "two-files") == 0;
-	struct included *one = read_file(name, ".conf");
-	struct included *other = has_other ? read_file(name, ".2.conf") : NULL;
-	const struct keepalived_source sources[] = {
-	    {"keepalived.conf", "", one->text}, {"other.conf", "", has_other ? other->text : ""}};
-	import_texts(sources, has_other ? 2 : 1, output);
-	free(other);
-	free(one);
+	struct files *files = read_case(name);
+	import_texts(files->sources, files->count, output);
+	free(files);
 }
+
+/* --- every word counts */
+
+struct trial {
+	struct files *files;
+	unsigned index; /* of the file that is edited */
+	struct output before, after;
+	char text[KEEPALIVED_BYTES];
+	unsigned count;
+};
+
+/* The output must be another one if `length` bytes at `at` are replaced. */
+static void try_edit(struct trial *trial, const char *at, size_t length, const char *instead)
+{
+	struct keepalived_source *source = &trial->files->sources[trial->index];
+	const char *original = source->text;
+	(void)snprintf(trial->text, sizeof trial->text, "%.*s%s%s", (int)(at - original), original,
+	               instead, at + length);
+	source->text = trial->text;
+	trial->after.length = 0;
+	import_texts(trial->files->sources, trial->files->count, &trial->after);
+	source->text = original;
+	trial->count++;
+	ck_assert_msg(trial->before.length != trial->after.length ||
+	                  memcmp(trial->before.text, trial->after.text, trial->after.length) != 0,
+	              "%s: nothing changes with '%s' for %d bytes of '%.40s'", source->path,
+	              instead, (int)length, at);
+}
+
+static void try_word(struct trial *trial, const char *word, size_t length)
+{
+	char other[32], *end;
+	const long number = strtol(word, &end, 10);
+	try_edit(trial, word, length, "unheard");
+	try_edit(trial, word + length, 0, " unheard");
+	(void)snprintf(other, sizeof other, "%ld", number + 1);
+	if (end == word + length)
+		try_edit(trial, word, length, other);
+}
+
+/* A line is repeated in place, so that no other gets a new number. A password is not shown. */
+static void try_line(struct trial *trial, const char *line, size_t length)
+{
+	char copy[256];
+	(void)snprintf(copy, sizeof copy, "%.*s", (int)length, line);
+	if (strstr(copy, "auth_pass") != NULL || copy[strspn(copy, " \t")] == '\0')
+		return;
+	for (const char *at = line + strspn(line, " \t"); at < line + length;
+	     at += strspn(at, " \t")) {
+		const size_t size = strcspn(at, " \t\n");
+		try_word(trial, at, size);
+		at += size;
+	}
+	(void)snprintf(copy, sizeof copy, "%.*s { } ", (int)length, line);
+	if (strpbrk(copy, "{}@$") == copy + length + 1)
+		try_edit(trial, line, 0, copy);
+}
+
+static unsigned try_case(const char *name)
+{
+	struct trial *trial = golden_allocate(sizeof *trial);
+	trial->files = read_case(name);
+	import_texts(trial->files->sources, trial->files->count, &trial->before);
+	for (; trial->index < trial->files->count; trial->index++)
+		for (const char *at = trial->files->texts[trial->index].text; *at != '\0';
+		     at += strcspn(at, "\n") + 1)
+			try_line(trial, at, strcspn(at, "\n#!"));
+	const unsigned count = trial->count;
+	free(trial->files);
+	free(trial);
+	return count;
+}
+
+START_TEST(adding_or_changing_any_word_changes_the_output)
+{
+	char name[GOLDEN_PATH_BYTES];
+	uv_fs_t request;
+	uv_dirent_t entry;
+	for (unsigned i = 0; i < CASES; i++)
+		ck_assert_uint_gt(try_case(names[i]), 20);
+	golden_path("compared", "", name);
+	ck_assert_int_ge(uv_fs_scandir(NULL, &request, name, 0, NULL), 20);
+	while (uv_fs_scandir_next(&request, &entry) == 0) {
+		(void)snprintf(name, sizeof name, "compared/%.*s", (int)strcspn(entry.name, "."),
+		               entry.name);
+		if (strstr(entry.name, ".2.") == NULL)
+			ck_assert_uint_gt(try_case(name), 20);
+	}
+	uv_fs_req_cleanup(&request);
+}
+END_TEST
+
+START_TEST(what_is_not_used_is_reported_with_its_line)
+{
+	static const struct {
+		const char *inside, *outside, *row;
+	} cases[] = {
+	    {"virtual_ipaddress {\n10.0.0.2 label a dev b brd +\n}", "",
+	     "f:5: 10.0.0.2 [label a] dev b [brd +]\n"},
+	    {"priority 1\npriority 2", "", "counts:\n;     f:4: priority 1\n"},
+	    {"notify a\nnotify b", "", "counts:\n;     f:5: notify b\n"},
+	    {"", "vrrp_instance A {\nstate MASTER\n}",
+	     "f:6: vrrp_instance A\n;     f:7: state MASTER\n"},
+	    {"", "vrrp_script s {\nscript x\n}", "f:6: vrrp_script s\n;     f:7: script x\n"},
+	    {"track_script { s }", "vrrp_script s {\nscript x y\n}", "f:7: script x [y]\n"},
+	    {"authentication { auth_pass 1234 }", "", "f:4: auth_pass (hidden)\n"},
+	    {"", "$A=1\n$PASS=1234\n@^a @^b x",
+	     "f:6: $A=1\n;     f:7: $PASS\n;     f:8: @^a @^b x\n"},
+	};
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		char text[512];
+		struct output *output = golden_allocate(sizeof *output);
+		(void)snprintf(
+		    text, sizeof text,
+		    "vrrp_instance A {\ninterface e\nvirtual_ipaddress { 10.0.0.1 }\n%s\n}\n%s\n",
+		    cases[i].inside, cases[i].outside);
+		import_texts(&(struct keepalived_source){.path = "f", .text = text}, 1, output);
+		ck_assert_msg(strstr(output->text, cases[i].row) != NULL, "no %s", cases[i].row);
+		ck_assert_ptr_null(strstr(output->text, "1234"));
+		free(output);
+	}
+}
+END_TEST
 
 START_TEST(lines_are_those_of_the_host)
 {
 	static const struct {
 		const char *id, *text, *lines;
 	} cases[] = {
-	    {"a", "x 1 # comment\n! comment \\\ny \"#2\" !3\n", "x 1 \n\ny \"#2\" \n"},
+	    {"a", "x 1 # comment\n! comment \\\ny \"#2\" !3\n", "x 1 \ny \"#2\" \n"},
 	    {"a", "@a x\n@b y\n@^a z\n@^b w\n", "x\nw\n"},
 	    {"a", "$N=eth0\ninterface $N\ndev ${N}.5 $NO ${NO}\n",
 	     "interface eth0\ndev eth0.5 $NO ${NO}\n"},
 	    {"a", "$A=1.${B}\n$B=2\nx ${A}\n$B=3\nx ${A}\n", "x 1.2\nx 1.3\n"},
 	    {"b", "@a $P=1\n@b $P=2\npriority $P\n", "priority 2\n"},
-	    {"a", "$I= \\\nx ${N} { \\\n@a y \\\n@b z \\\n}\n$N=7\n$I\n", "\nx 7 { \ny \n}\n"},
+	    {"a", "$I= \\\nx ${N} { \\\n@a y \\\n@b z \\\n}\n$N=7\n$I\n", "x 7 { \ny \n}\n"},
 	    {"a", "x \\\n y\n", "x   y\n"},
 	    {"a", "$A=$A\nx $A\n", "x $A\n"}, /* it ends */
 	};
@@ -99,13 +238,14 @@ START_TEST(what_is_no_file_of_keepalived_is_refused)
 	    {"", "f: no vrrp_instance in it; expected a keepalived.conf(5) with the addresses that "
 	         "move (virtual_server has no equivalent: keep keepalived for that)"},
 	    {"vrrp_instance VI_1 {\n state MASTER\n",
-	     "f: no '}' closes the block 'vrrp_instance VI_1'"},
-	    {"a {\n b\n}\n}\n", "f: a '}' closes nothing, after the line that begins with 'b'"},
-	    {"{\n}\n", "f: a '{' has no keyword before it"},
+	     "f:1: no '}' closes the block 'vrrp_instance VI_1'"},
+	    {"a {\n b\n}\n}\n", "f:4: a '}' closes nothing, after the line that begins with 'b'"},
+	    {"{\n}\n", "f:1: a '{' has no keyword before it"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct output *output = golden_allocate(sizeof *output);
-		import_texts(&(struct keepalived_source){"f", "", cases[i].text}, 1, output);
+		import_texts(&(struct keepalived_source){.path = "f", .text = cases[i].text}, 1,
+		             output);
 		ck_assert_str_eq(output->text, cases[i].sentence);
 		free(output);
 	}
@@ -115,6 +255,8 @@ END_TEST
 int main(int argc, char **argv)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    adding_or_changing_any_word_changes_the_output,
+	    what_is_not_used_is_reported_with_its_line,
 	    lines_are_those_of_the_host,
 	    parameters_that_grow_are_refused,
 	    what_is_no_file_of_keepalived_is_refused,

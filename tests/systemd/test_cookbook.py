@@ -215,4 +215,5 @@ def test_keepalived_is_replaced(members):
     members.wait_for(lambda: members.owner("VI_1") == "lb1" and is_master("alpha"),
                      "the first host is master", PATIENCE)
     members.must("alpha", "move", "VI_1", "lb2", "--wait")
-    assert is_master("beta") and not is_master("alpha")
+    members.wait_for(lambda: is_master("beta") and not is_master("alpha"),
+                     "the scripts have followed", PATIENCE)

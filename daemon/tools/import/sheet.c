@@ -193,21 +193,31 @@ void sheet_cluster(struct sheet *sheet, const char *name)
 	          sheet->digest_key[0] != '\0' ? sheet->digest_key : "<32 hexadecimal digits>");
 }
 
-void sheet_remark(struct sheet *sheet, const char *format, ...)
+static void add_remark(struct sheet *sheet, const char *first, const char *other, char *text)
 {
 	const struct buffer buffer = remarks_of(sheet);
 	const size_t before = sheet->remarks_length;
+	if (sheet->remarks_left_out == 0)
+		add_comment(&buffer, first, other, text);
+	if (sheet->remarks_left_out > 0 || sheet->remarks_length == buffer.size) {
+		sheet->remarks_length = before;
+		sheet->remarks_left_out++;
+	}
+}
+
+void sheet_remark(struct sheet *sheet, const char *format, ...)
+{
 	char text[COMMENT_BYTES];
 	va_list arguments;
 	va_start(arguments, format);
 	(void)vsnprintf(text, sizeof text, format, arguments);
 	va_end(arguments);
-	if (sheet->remarks_left_out == 0)
-		add_comment(&buffer, "; - ", ";   ", text);
-	if (sheet->remarks_left_out > 0 || sheet->remarks_length == buffer.size) {
-		sheet->remarks_length = before;
-		sheet->remarks_left_out++;
-	}
+	add_remark(sheet, "; - ", ";   ", text);
+}
+
+void sheet_remark_more(struct sheet *sheet, char *text)
+{
+	add_remark(sheet, ";     ", ";         ", text);
 }
 
 static void reverse(char *begin, char *end)

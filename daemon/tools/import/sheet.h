@@ -52,6 +52,8 @@ void sheet_key(struct sheet *sheet, const char *key, const char *format, ...)
 /* Adds an entry to the list of remarks. */
 void sheet_remark(struct sheet *sheet, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
+/* Adds an indented line to the last entry. */
+void sheet_remark_more(struct sheet *sheet, char *text);
 /* Puts the remarks made since remarks_length was `from` before all that are not urgent. */
 void sheet_make_urgent(struct sheet *sheet, size_t from);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Translates the addresses and routes of a keepalived instance into resources. The addresses of one
- * interface become one resource.
+ * Translates the addresses, routes and rules of a keepalived instance into resources. The addresses
+ * of one interface become one resource.
  */
 #include <stdio.h>
 #include <string.h>
@@ -11,242 +11,237 @@
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"
 
-struct part *role_add(struct keepalived *import, struct keepalived_role *role, const char *source,
-                      const char *ending, const char *what)
+static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
+static const char INVALID[] =
+    "Left out, as this is no address that a role can have: see 'address' in failoverd.ini(5)";
+static const char TAKEN[] = "Left out, as an earlier line has this address";
+static const char NOT_EVERYWHERE[] =
+    "The files of the hosts differ in this. Here all nodes do as the first file says";
+static const char OTHER_MAC[] =
+    "The virtual MAC address is another one here, and so is the name of its interface";
+
+/* --- parts */
+
+bool role_take_slot(struct keepalived *import, struct keepalived_role *role, struct block *line)
 {
-	char name[NAME_BYTES];
-	/* Leaves room for the numbers of this name and of further addresses. */
-	const size_t room = NAME_BYTES - sizeof "-128" - sizeof ".8" - strlen(ending);
-	(void)snprintf(name, sizeof name, "%.*s-%s", (int)room, source, ending);
-	const char *made = NULL;
-	if (role->slots < CONFIG_ROLE_RESOURCES_MAX && role->part_count < CONFIG_ROLE_RESOURCES_MAX)
-		made = names_add(&import->resources, name);
-	if (made == NULL) {
-		sheet_remark(&import->sheet,
-		             "%.60s: %.200s: left out, as a role has at most %d resources, and "
-		             "each address is one. Give it a role of its own, with the key 'with'.",
-		             source, what, CONFIG_ROLE_RESOURCES_MAX);
-		return NULL;
+	if (role->slots == CONFIG_ROLE_RESOURCES_MAX ||
+	    import->slot_count == CONFIG_RESOURCES_MAX) {
+		block_note(line, NO_ROOM);
+		return false;
 	}
-	struct part *part = &role->parts[role->part_count++];
-	*part = (struct part){.name = made, .source = source};
 	role->slots++;
+	import->slot_count++;
+	return true;
+}
+
+struct part *role_add(struct keepalived *import, struct keepalived_role *role, enum part_kind kind,
+                      const char *source, const char *ending)
+{
+	char name[2 * NAME_BYTES] = "";
+	/* Leaves room for the numbers of this name and of further addresses. */
+	const int room = NAME_BYTES - (int)sizeof "-ip-128.64";
+	text_append(name, sizeof name, "%.*s-%s", kind == PART_CHECK ? NAME_BYTES / 3 : room,
+	            source, ending);
+	for (char *dot = name; (dot = strchr(dot, '.')) != NULL;)
+		*dot = '-';
+	struct part *part = &role->parts[role->part_count++];
+	part->kind = kind;
+	part->name = names_add(&import->resources, name);
 	return part;
 }
 
-enum { NETWORK_BYTES = ADDRESS_TEXT_BYTES + 4 };
-
-static const char *const blocks[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
-enum { BLOCKS = sizeof blocks / sizeof *blocks };
-
-/* The argument of an option such as "dev", or "". */
-static const char *option_of(const struct block *line, const char *option)
+struct part *role_add_action(struct keepalived *import, struct keepalived_role *role,
+                             enum part_kind kind, const struct action *action, unsigned host,
+                             struct block *line)
 {
-	for (unsigned i = 0; i < line->word_count; i++)
-		if (strcmp(block_word(line, i), option) == 0)
-			return block_word(line, i + 1);
-	return "";
+	struct part *part = role->parts;
+	while (part < role->parts + role->part_count &&
+	       memcmp(&part->action, action, sizeof *action) != 0)
+		part++;
+	if (part == role->parts + role->part_count) {
+		if (!role_take_slot(import, role, line))
+			return NULL;
+		part = role_add(import, role, kind, role->source, action->name);
+		memcpy(&part->action, action, sizeof *action);
+	}
+	part->hosts |= 1U << host;
+	part->lines[host] = line;
+	return part;
 }
 
+/* --- addresses */
+
+enum { NETWORK_BYTES = ADDRESS_TEXT_BYTES + 8 };
+
+static const char *const lists[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
+enum { LISTS = sizeof lists / sizeof *lists };
+
 /* Without a prefix length, keepalived adds a host address. */
-static enum code read_network(const char *word, char out[NETWORK_BYTES], struct address *address,
-                              struct error *error)
+static bool read_network(const char *word, char out[NETWORK_BYTES], struct address *address)
 {
 	uint8_t prefix;
 	const char *own = strchr(word, ':') != NULL ? "/128" : "/32";
-	(void)snprintf(out, NETWORK_BYTES, "%.*s%s", ADDRESS_TEXT_BYTES - 1, word,
+	(void)snprintf(out, NETWORK_BYTES, "%.*s%s", ADDRESS_TEXT_BYTES + 3, word,
 	               strchr(word, '/') == NULL ? own : "");
-	return value_network(out, address, &prefix, error);
+	return value_network(out, address, &prefix, NULL) == CODE_OK;
 }
 
-static const char *interface_of(const struct block *lines, const struct block *line)
+static struct block *line_of(const struct block *instance, const char *address)
 {
-	const char *own = line != NULL ? option_of(line, "dev") : "";
-	return *own != '\0' ? own : block_value(lines, "interface");
+	for (size_t i = 0; i < LISTS; i++)
+		for (struct block *at = NULL; (at = block_item(instance, lists[i], at)) != NULL;)
+			if (block_has(at, 0, address))
+				return at;
+	return NULL;
 }
 
-bool address_is_on(const struct block *lines, const char *interface)
+/* The index of the word after "dev"; 0: there is none. */
+static unsigned device_at(const struct block *line)
 {
-	if (strcmp(block_value(lines, "interface"), interface) == 0)
-		return true;
-	for (size_t i = 0; i < BLOCKS; i++) {
-		const struct block *block = block_find(lines, blocks[i]);
-		const struct block *at = block != NULL ? block->inner : NULL;
-		for (; at != NULL; at = at->next)
-			if (strcmp(option_of(at, "dev"), interface) == 0)
-				return true;
+	for (unsigned i = 1; line != NULL && i + 1 < line->word_count; i++)
+		if (block_has(line, i, "dev"))
+			return i + 1;
+	return 0;
+}
+
+static bool is_interface(const char *word)
+{
+	char name[CONFIG_INTERFACE_BYTES];
+	return value_interface(word, name, NULL) == CODE_OK && sheet_can_hold(word) &&
+	       *word != '\0';
+}
+
+static const char *interface_of(const struct block *instance, const struct block *line)
+{
+	const char *name = device_at(line) > 0 ? block_word(line, device_at(line))
+	                                       : block_word(block_last(instance, "interface"), 1);
+	return is_interface(name) ? name : "";
+}
+
+/* A host without the line has the address on the interface of its instance. */
+static void describe(const struct keepalived_instance *instance, const struct block *line,
+                     struct part *out)
+{
+	out->instance = instance;
+	out->has_own_mac = block_last(instance->first, "use_vmac") != NULL && device_at(line) == 0;
+	for (unsigned host = 0; host < MEMBERS_MAX; host++) {
+		const struct block *own =
+		    instance->on[host] != NULL ? instance->on[host] : instance->first;
+		out->interfaces[host] = interface_of(own, line_of(own, block_word(line, 0)));
 	}
-	return false;
 }
-
-/* --- finding */
 
 static struct part *part_for(struct keepalived *import, struct keepalived_role *role,
-                             const struct keepalived_instance *instance, const char *source,
-                             const struct block *line)
+                             const struct keepalived_instance *instance, const struct block *line)
 {
-	const struct block *lines = keepalived_first(instance);
-	const char *interface = interface_of(lines, line);
-	const bool has_own_mac = block_find(lines, "use_vmac") != NULL;
-	for (unsigned i = 0; i < role->part_count; i++) {
-		struct part *part = &role->parts[i];
-		if (part->kind == PART_ADDRESS && part->has_own_mac == has_own_mac &&
-		    part->instance == instance && part->address_count < CONFIG_ADDRESSES_MAX &&
-		    strcmp(part->interface, interface) == 0 &&
-		    role->slots < CONFIG_ROLE_RESOURCES_MAX) {
-			role->slots++;
+	struct part wanted;
+	describe(instance, line, &wanted);
+	for (struct part *part = role->parts; part < role->parts + role->part_count; part++) {
+		bool is_same = part->instance == instance &&
+		               part->has_own_mac == wanted.has_own_mac &&
+		               part->address_count < CONFIG_ADDRESSES_MAX;
+		for (unsigned host = 0; is_same && host < import->host_count; host++)
+			is_same = strcmp(part->interfaces[host], wanted.interfaces[host]) == 0;
+		if (is_same)
 			return part;
-		}
 	}
-	struct part *part = role_add(import, role, source, "ip", line->words);
-	if (part != NULL) {
-		part->kind = PART_ADDRESS;
-		part->instance = instance;
-		part->interface = interface;
-		part->has_own_mac = has_own_mac;
-	}
+	struct part *part =
+	    role_add(import, role, PART_ADDRESS, block_word(instance->first, 1), "ip");
+	describe(instance, line, part);
 	return part;
 }
 
 /* An address belongs to one role only. */
-static bool is_taken(struct keepalived *import, const struct address *address)
+static bool is_taken(const struct keepalived *import, const struct address *address)
 {
 	for (unsigned i = 0; i < import->address_count; i++)
 		if (memcmp(&import->addresses[i], address, sizeof *address) == 0)
 			return true;
-	if (import->address_count < CONFIG_RESOURCES_MAX)
-		import->addresses[import->address_count++] = *address;
-	else
-		return true;
 	return false;
 }
 
+static void use_address(const struct keepalived_role *role, const struct part *part,
+                        struct block *line)
+{
+	struct block *mac =
+	    part->has_own_mac ? block_last(part->instance->first, "use_vmac") : NULL;
+	block_note(mac, OTHER_MAC);
+	for (unsigned host = 0; host < MEMBERS_MAX; host++) {
+		struct block *own = line_of(part->instance->on[host], block_word(line, 0));
+		if ((role->hosts >> host & 1) == 0)
+			continue;
+		if (own == NULL)
+			block_note(line, NOT_EVERYWHERE);
+		if (mac != NULL && !block_use_flag(part->instance->on[host], "use_vmac"))
+			block_note(mac, NOT_EVERYWHERE);
+		(void)block_use(own, 0);
+		if (device_at(own) > 0 && *part->interfaces[host] != '\0') {
+			(void)block_use(own, device_at(own) - 1);
+			(void)block_use(own, device_at(own));
+		}
+	}
+}
+
 static void add_address(struct keepalived *import, struct keepalived_role *role,
-                        const struct keepalived_instance *instance, const char *source,
-                        const struct block *line)
+                        const struct keepalived_instance *instance, struct block *line)
 {
 	char network[NETWORK_BYTES];
 	struct address address = {0};
-	struct error error;
-	if (read_network(line->words, network, &address, &error) != CODE_OK) {
-		sheet_remark(&import->sheet, "%.60s: an address was left out: %.300s.", source,
-		             error.text);
-		return;
+	(void)block_use(line->outer, 0);
+	if (!read_network(block_word(line, 0), network, &address)) {
+		block_note(line, INVALID);
+	} else if (is_taken(import, &address)) {
+		block_note(line, TAKEN);
+	} else if (role_take_slot(import, role, line)) {
+		struct part *part = part_for(import, role, instance, line);
+		import->addresses[import->address_count++] = address;
+		part->addresses[part->address_count++] = block_word(line, 0);
+		use_address(role, part, line);
 	}
-	if (is_taken(import, &address)) {
-		sheet_remark(
-		    &import->sheet,
-		    "%.60s: %.60s was left out: it is in another role already, or there are "
-		    "too many.",
-		    source, line->words);
-		return;
-	}
-	struct part *part = part_for(import, role, instance, source, line);
-	if (part != NULL)
-		part->addresses[part->address_count++] = line->words;
-}
-
-static const char *name_of(const struct keepalived_instance *instance)
-{
-	unsigned host = 0;
-	while (instance->on[host] == NULL)
-		host++;
-	return block_word(instance->on[host], 1);
-}
-
-/* Addresses that only another host's file has. */
-static const struct block *line_of(const struct block *lines, const char *address)
-{
-	for (size_t i = 0; i < BLOCKS; i++) {
-		const struct block *block = block_find(lines, blocks[i]);
-		const struct block *found =
-		    block_find(block != NULL ? block->inner : NULL, address);
-		if (found != NULL)
-			return found;
-	}
-	return NULL;
-}
-
-static void remark_others(struct keepalived *import, const struct keepalived_instance *instance)
-{
-	const struct block *first = keepalived_first(instance);
-	for (unsigned host = 0; host < import->host_count; host++)
-		for (size_t i = 0; i < BLOCKS; i++) {
-			const struct block *block =
-			    block_find(keepalived_on(instance, host), blocks[i]);
-			const struct block *at = block != NULL ? block->inner : NULL;
-			for (; at != NULL; at = at->next)
-				if (line_of(first, at->words) == NULL)
-					sheet_remark(&import->sheet,
-					             "%.60s: only the file of %s has %.60s; add it "
-					             "to the addresses if it is used.",
-					             name_of(instance), import->hosts[host].name,
-					             at->words);
-		}
 }
 
 void role_find_addresses(struct keepalived *import, struct keepalived_role *role)
 {
-	for (unsigned i = 0; i < role->instance_count; i++) {
-		const struct keepalived_instance *instance = role->instances[i];
-		for (size_t k = 0; k < BLOCKS; k++) {
-			const struct block *block =
-			    block_find(keepalived_first(instance), blocks[k]);
-			const struct block *line = block != NULL ? block->inner : NULL;
-			for (; line != NULL; line = line->next)
-				add_address(import, role, instance, name_of(instance), line);
-		}
-		remark_others(import, instance);
+	for (unsigned i = 0; i < role->instance_count * LISTS; i++) {
+		const struct keepalived_instance *instance = role->instances[i / LISTS];
+		const char *list = lists[i % LISTS];
+		for (struct block *at = NULL; (at = block_item(instance->first, list, at)) != NULL;)
+			add_address(import, role, instance, at);
+		for (unsigned host = 0; host < import->host_count; host++)
+			for (struct block *at = NULL;
+			     (at = block_item(instance->on[host], list, at)) != NULL;)
+				if (line_of(instance->first, block_word(at, 0)) == NULL)
+					block_note(at, NOT_EVERYWHERE);
 	}
 }
 
-/* The interface may have another name on each host. */
-static void remark_route(struct keepalived *import, const struct keepalived_instance *instance,
-                         const struct part *part)
+bool role_has_address_on(const struct keepalived_role *role, unsigned host, const char *interface)
 {
-	for (unsigned host = 0; host < import->host_count; host++) {
-		const struct block *lines = keepalived_on(instance, host);
-		const struct block *routes = block_find(lines, "virtual_routes");
-		const struct block *at = routes != NULL ? routes->inner : NULL;
-		while (at != NULL && !block_is_same(at, part->route))
-			at = at->next;
-		if (lines != NULL && at == NULL)
-			sheet_remark(&import->sheet,
-			             "%s: %s had no such route, or another one: if a value differs "
-			             "there, add a key for it, such as param.device.%s.",
-			             part->name, import->hosts[host].name,
-			             import->hosts[host].name);
-	}
+	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++)
+		if (part->kind == PART_ADDRESS && strcmp(part->interfaces[host], interface) == 0)
+			return true;
+	return false;
 }
 
-void role_find_routes(struct keepalived *import, struct keepalived_role *role)
+/* One value for all if they agree, and otherwise one for each node that has any. */
+static void write_by_host(struct keepalived *import, const struct keepalived_role *role,
+                          const char *key, const char *const values[MEMBERS_MAX],
+                          const char *common)
 {
-	for (unsigned i = 0; i < role->instance_count; i++) {
-		const struct keepalived_instance *instance = role->instances[i];
-		const struct block *routes =
-		    block_find(keepalived_first(instance), "virtual_routes");
-		const struct block *at = routes != NULL ? routes->inner : NULL;
-		for (; at != NULL; at = at->next) {
-			struct part *part =
-			    role_add(import, role, name_of(instance), "route", at->words);
-			if (part == NULL)
-				continue;
-			part->kind = PART_ROUTE;
-			part->route = at;
-			remark_route(import, instance, part);
-		}
+	char own[NAME_BYTES + 16];
+	if (*common != '\0')
+		sheet_key(&import->sheet, key, "%s", common);
+	for (unsigned i = 0; i < role->node_count; i++) {
+		const unsigned host = role->nodes[i];
+		if (strcmp(values[host], common) == 0)
+			continue;
+		(void)snprintf(own, sizeof own, "%s.%s", key, import->hosts[host].name);
+		if (import->local_count++ < CONFIG_LOCALS_MAX)
+			sheet_key(&import->sheet, own, "%s", values[host]);
+		else
+			sheet_remark(&import->sheet, "%.60s: no room for '%s = %s'.", role->source,
+			             own, values[host]);
 	}
-}
-
-/* --- writing */
-
-static void write_interface(struct sheet *sheet, const char *key, const char *interface)
-{
-	char name[CONFIG_INTERFACE_BYTES];
-	if (value_interface(interface, name, NULL) == CODE_OK && sheet_can_hold(interface))
-		sheet_key(sheet, key, "%s", interface);
-	else
-		sheet_key(sheet, key, "<interface for the address>");
 }
 
 void address_write(struct keepalived *import, const struct keepalived_role *role,
@@ -255,81 +250,93 @@ void address_write(struct keepalived *import, const struct keepalived_role *role
 	struct sheet *sheet = &import->sheet;
 	struct text list = {0};
 	bool has_lengths = true;
-	char network[NETWORK_BYTES], key[NAME_BYTES + 16];
+	char network[NETWORK_BYTES];
+	const char *values[MEMBERS_MAX], *tracked = role->tracked[role->nodes[0]];
 	struct address address;
 	for (unsigned i = 0; i < part->address_count; i++) {
-		(void)read_network(part->addresses[i], network, &address, NULL);
+		(void)read_network(part->addresses[i], network, &address);
 		text_add_item(&list, 0, network);
 		has_lengths = has_lengths && strchr(part->addresses[i], '/') != NULL;
 	}
 	sheet_key(sheet, "type", "vip");
 	sheet_key(sheet, "address", "%s%s", list.bytes,
 	          has_lengths ? "" : " ; write the length of its network, such as /24");
-	write_interface(sheet, "interface", part->interface);
-	for (unsigned i = 0; i < role->node_count; i++) {
-		const unsigned host = role->nodes[i];
-		const struct block *lines = keepalived_on(part->instance, host);
-		const char *other = interface_of(lines, line_of(lines, part->addresses[0]));
-		if (lines == NULL || strcmp(other, part->interface) == 0 ||
-		    import->local_count++ >= CONFIG_LOCALS_MAX)
-			continue;
-		(void)snprintf(key, sizeof key, "interface.%s", import->hosts[host].name);
-		write_interface(sheet, key, other);
-	}
+	for (unsigned host = 0; host < MEMBERS_MAX; host++)
+		values[host] = *part->interfaces[host] != '\0' ? part->interfaces[host]
+		                                               : "<interface for the address>";
+	write_by_host(import, role, "interface", values, values[role->nodes[0]]);
 	if (part->has_own_mac)
-		sheet_key(sheet, "mac", "virtual ; use_vmac: not the same address as before");
-}
-
-/* --- routes */
-
-/* Of the resource agent. */
-static const char *const parameters[] = {"destination", "gateway", "device", "source", "table"};
-enum route_key { DESTINATION, GATEWAY, DEVICE, SOURCE, TABLE, PARAMETERS };
-
-struct route {
-	const char *values[PARAMETERS]; /* NULL: not set */
-	bool has_more;                  /* than the agent can do */
-};
-
-/* *at is the index of a word, then that of its last one. */
-static void read_option(const struct block *line, unsigned *at, struct route *route)
-{
-	static const struct {
-		const char *option;
-		enum route_key parameter;
-	} options[] = {{"to", DESTINATION}, {"via", GATEWAY}, {"gw", GATEWAY},
-	               {"dev", DEVICE},     {"src", SOURCE},  {"table", TABLE}};
-	enum route_key parameter = DESTINATION;
-	const char *word = block_word(line, *at);
-	for (size_t i = 0; i < sizeof options / sizeof *options; i++)
-		if (strcmp(options[i].option, word) == 0) {
-			parameter = options[i].parameter;
-			word = block_word(line, ++*at);
-			break;
-		}
-	if (route->values[parameter] == NULL && *word != '\0' && sheet_can_hold(word))
-		route->values[parameter] = word;
-	else
-		route->has_more = true;
-}
-
-void route_write(struct keepalived *import, const struct part *part)
-{
-	struct sheet *sheet = &import->sheet;
-	struct route route = {0};
-	char key[32];
-	for (unsigned i = 0; i < part->route->word_count; i++)
-		read_option(part->route, &i, &route);
-	sheet_key(sheet, "type", "ocf");
-	sheet_key(sheet, "agent", "ocf:heartbeat:Route");
-	for (size_t i = 0; i < PARAMETERS; i++) {
-		(void)snprintf(key, sizeof key, "param.%s", parameters[i]);
-		if (route.values[i] != NULL)
-			sheet_key(sheet, key, "%s", route.values[i]);
+		sheet_key(sheet, "mac", "virtual");
+	for (unsigned i = 0; i < role->node_count; i++) {
+		values[role->nodes[i]] = role->tracked[role->nodes[i]];
+		tracked = *values[role->nodes[i]] != '\0' ? tracked : "";
 	}
-	if (route.has_more)
-		sheet_remark(sheet,
-		             "%s: the route had more options than ocf:heartbeat:Route has: use a "
-		             "resource of type script that runs `ip route`.",
-		             part->name);
+	if (part == role->parts)
+		write_by_host(import, role, "track", values, tracked);
+}
+
+/* --- routes and rules, which keepalived writes as ip(8) does */
+
+/* The words that `ip` takes, up to the first that it does not. Returns how many there are. */
+static unsigned read_route(const struct block *line, char *out, size_t size)
+{
+	static const char plain[] =
+	    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:";
+	unsigned count = 0;
+	for (; count < line->word_count; count++) {
+		const char *word = block_word(line, count);
+		if (*word == '\0' || word[strspn(word, plain)] != '\0' || strcmp(word, "or") == 0 ||
+		    strcmp(word, "no_track") == 0 || strcmp(word, "track_group") == 0)
+			break;
+		if (strlen(out) + strlen(word) + 2 > size)
+			return 0;
+		text_append_item(out, size, " ", strcmp(word, "gw") == 0 ? "via" : word);
+	}
+	return count;
+}
+
+/* `prepend` leaves a route of the host to the same destination alone. */
+static void add_route(struct keepalived *import, struct keepalived_role *role, unsigned host,
+                      struct block *line, bool is_rule)
+{
+	struct action action;
+	char words[sizeof action.script / 2 - 24] = "";
+	const unsigned count = read_route(line, words, sizeof words);
+	const char *family = strchr(words, ':') != NULL ? "-6 " : "",
+		   *what = is_rule ? "rule" : "route";
+	memset(&action, 0, sizeof action);
+	text_append(action.name, sizeof action.name, "%s", what);
+	text_append(action.undo, sizeof action.undo, "ip %s%s del %s; true", family, what, words);
+	text_append(action.script, sizeof action.script, "ip %s%s del %s 2>&-; ip %s%s %s %s",
+	            family, what, words, family, what, is_rule ? "add" : "prepend", words);
+	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++)
+		if (part->lines[host] != NULL && strcmp(part->action.script, action.script) == 0)
+			return;
+	if (count == 0 || role_add_action(import, role, PART_ROUTE, &action, host, line) == NULL)
+		return;
+	for (unsigned i = 0; i < count; i++)
+		(void)block_use(line, i);
+	import->has_routes = true;
+}
+
+void role_find_routes(struct keepalived *import, struct keepalived_role *role)
+{
+	static const char *const keywords[] = {"virtual_routes", "virtual_rules"};
+	for (unsigned i = 0; i < role->instance_count * 2; i++)
+		for (unsigned host = 0; host < import->host_count; host++) {
+			const struct block *instance = role->instances[i / 2]->on[host];
+			for (struct block *at = NULL;
+			     (at = block_item(instance, keywords[i % 2], at)) != NULL;)
+				add_route(import, role, host, at, i % 2 == 1);
+		}
+}
+
+void route_write(struct keepalived *import, const struct keepalived_role *role,
+                 const struct part *part)
+{
+	sheet_key(&import->sheet, "type", "script");
+	script_write(import, role, part, "start", "", part->action.script);
+	script_write(import, role, part, "stop", "", part->action.undo);
+	sheet_key(&import->sheet, "user", "root");
+	sheet_key(&import->sheet, "critical", "no ; as in keepalived, a failure is only logged");
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Imports keepalived: finds the hosts and their VRRP instances, writes the sections of the cluster,
- * and remarks on keywords that have no equivalent.
+ * Imports keepalived: finds the hosts and their VRRP instances, and writes the sections of the
+ * cluster.
  */
 #include "daemon/tools/import/keepalived/import.h"
 
@@ -13,233 +13,6 @@
 #include "config/text.h"
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/parser.h"
-
-/* --- the keywords of keepalived.conf(5) 2.2: translated, needless, or with advice */
-
-enum { LIST_BYTES = 1500, UNKNOWN_MAX = 32 };
-
-struct known {
-	const char *keyword; /* may end in '*' */
-	const char *instead; /* "": translated; NULL: nothing is needed */
-};
-
-static const char MAIL[] =
-    "set 'notify' in [cluster] to a command that is run for each event and can send mail, such as "
-    "/usr/share/failoverd/notify-webhook for a chat: see failoverd-notify(7)";
-static const char LVS[] =
-    "failoverd does not distribute connections (LVS). Keep keepalived for that, with these blocks "
-    "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "
-    "use "
-    "a proxy";
-static const char EVENTS[] = "see `failoverd history` and 'notify' in failoverd.ini(5)";
-static const char STOP[] =
-    "the command of 'stop' runs whenever the role leaves a node, even after a fault";
-static const char HOOK[] = "run it from a systemd unit that failoverd.service is ordered after";
-static const char ASK[] = "write a command that checks this, and use that as a probe: exec";
-static const char SILENCE[] =
-    "a lost host is noticed by its heartbeats: see TIMING in failoverd.ini(5)";
-static const char LISTS[] = "not read: write its lines out, and import the file again";
-static const char STATIC[] = "not part of a role: add it to the network configuration of each host";
-
-static const struct known table[] = {
-    /* Blocks and their names. */
-    {"global_defs", ""},
-    {"vrrp_instance", ""},
-    {"vrrp_sync_group", ""},
-    {"vrrp_script", ""},
-    {"vrrp_track_process", ""},
-    {"include*",
-     "this file was not found: copy it to where it is included from, or put its lines in "
-     "place of this one"},
-    {"virtual_server*", LVS},
-    {"vrrp_track_file", ASK},
-    {"bfd_instance", SILENCE},
-    {"static_*", STATIC},
-    {"track_group", STATIC},
-    {"~SEQ*", LISTS},
-    {"~LST*", LISTS},
-    /* Instances and groups. */
-    {"group", ""},
-    {"state", ""},
-    {"interface", ""},
-    {"priority", ""},
-    {"advert_int", ""},
-    {"virtual_router_id", ""},
-    {"virtual_ipaddress*", ""},
-    {"virtual_routes", ""},
-    {"nopreempt", ""},
-    {"preempt", ""},
-    {"preempt_delay", ""},
-    {"use_vmac", ""},
-    {"unicast_src_ip", ""},
-    {"unicast_peer", ""},
-    {"mcast_src_ip", ""},
-    {"track_script", ""},
-    {"track_interface", ""},
-    {"track_process", ""},
-    {"notify", ""},
-    {"notify_master", ""},
-    {"notify_backup", ""},
-    {"notify_fault", STOP},
-    {"notify_stop", STOP},
-    {"notify_*", EVENTS},
-    {"authentication", "every datagram is signed; there is no password to keep"},
-    {"virtual_rules", "add a resource of type script that runs `ip rule`"},
-    {"use_ipvlan", "the address is on the interface itself"},
-    {"vrf", "an interface in a VRF is not supported"},
-    {"track_file", ASK},
-    {"track_bfd", SILENCE},
-    {"no_accept", "the owner always answers at its addresses"},
-    {"smtp_*", MAIL},
-    {"notification_email*", MAIL},
-    /* Global settings. */
-    {"router_id", ""},
-    {"script_user", ""},
-    {"startup_script", HOOK},
-    {"shutdown_script", HOOK},
-    {"net_namespace*",
-     "run failoverd in that namespace: see NetworkNamespacePath= in systemd.exec(5)"},
-    {"lvs_sync_daemon*", LVS},
-    {"*notify_fifo*", EVENTS},
-    {"enable_snmp*", "use `failoverd status --json`"},
-    {"vrrp_startup_delay", "see boot_wait in failoverd.ini(5)"},
-    {"vrrp_strict", NULL},
-    {"enable_script_security", NULL},
-    {"*garp*", NULL},
-    {"*gna_*", NULL},
-    {"*skip_check_adv_addr", NULL},
-    {"*mcast*", NULL},
-    {"*prio*", NULL},
-    {"*iptables", NULL},
-    {"*ipsets", NULL},
-    {"nftables*", NULL},
-    {"*version", NULL},
-    {"lvs_*", NULL},
-    {"checker_*", NULL},
-    {"bfd_*", NULL},
-    {"*_netlink_*", NULL},
-    {"*_no_swap", NULL},
-    {"*_rlimit_*", NULL},
-    {"*_cpu_affinity", NULL},
-    {"*rx_buf*", NULL},
-    {"*linkbeat*", NULL},
-    {"*unicast*", NULL},
-    {"*vmac*", NULL},
-    {"*down_timer_adverts", NULL},
-    {"*process_name*", NULL},
-    {"*advert", NULL},
-    {"accept", NULL},
-    {"debug", NULL},
-    {"native_ipv6", NULL},
-    {"dont_track_primary", NULL},
-    {"track_src_ip", NULL},
-    {"promote_secondaries", NULL},
-    {"strict_mode", NULL},
-    {"dynamic_interfaces", NULL},
-    {"interface_up_down_delays", NULL},
-    {"global_tracking", NULL},
-    {"sync_group_tracking_weight", NULL},
-    {"default_interface", NULL},
-    {"use_pid_dir", NULL},
-    {"max_auto_priority", NULL},
-    {"*reload*", NULL},
-    {"no_email_faults", NULL},
-    {"instance", NULL},
-    {"umask", NULL},
-    {"process_names", NULL},
-};
-enum { ROWS = sizeof table / sizeof *table };
-
-/* A '*' at either end matches any text. */
-static bool fits(const char *pattern, const char *keyword)
-{
-	const bool is_open = *pattern == '*';
-	const char *text = pattern + is_open;
-	const size_t length = strcspn(text, "*");
-	for (const char *at = keyword; strlen(at) >= length; at++) {
-		if (strncmp(at, text, length) == 0 && (text[length] == '*' || at[length] == '\0'))
-			return true;
-		if (!is_open)
-			return false;
-	}
-	return false;
-}
-
-struct walk {
-	struct sheet *sheet;
-	const struct block *found[ROWS]; /* the first line for each; NULL: none */
-	unsigned unknown_count;
-	const char *unknown[UNKNOWN_MAX];
-};
-
-static void remark_unknown(struct walk *walk, const char *keyword, const char *of)
-{
-	for (unsigned i = 0; i < walk->unknown_count; i++)
-		if (strcmp(walk->unknown[i], keyword) == 0)
-			return;
-	if (walk->unknown_count < UNKNOWN_MAX)
-		walk->unknown[walk->unknown_count++] = keyword;
-	sheet_remark(walk->sheet,
-	             "%.100s%s%.60s: not known here; keepalived.conf(5) says what it did.", keyword,
-	             *of != '\0' ? " in " : "", of);
-}
-
-/* Reports each keyword once, however many hosts and instances have it. */
-static void walk_line(struct walk *walk, const struct block *line, const char *of)
-{
-	size_t row = 0;
-	while (row < ROWS && !fits(table[row].keyword, line->words))
-		row++;
-	if (row == ROWS)
-		remark_unknown(walk, line->words, of);
-	else if (walk->found[row] == NULL)
-		walk->found[row] = line;
-}
-
-/* Blocks whose lines are keywords of this table. */
-static bool is_open(const struct block *block)
-{
-	static const char *const keywords[] = {"global_defs", "vrrp_instance", "vrrp_sync_group"};
-	for (size_t i = 0; i < sizeof keywords / sizeof *keywords; i++)
-		if (strcmp(block->words, keywords[i]) == 0)
-			return true;
-	return false;
-}
-
-/* Joins all keywords with the same advice as the first into one remark. */
-static void remark_from(struct walk *walk, size_t first)
-{
-	char list[LIST_BYTES] = "";
-	const char *instead = table[first].instead;
-	for (size_t row = first; row < ROWS; row++) {
-		const struct block *line = walk->found[row];
-		if (line == NULL || table[row].instead != instead)
-			continue;
-		text_append(list, sizeof list, "%s%.60s%s%.60s", list[0] != '\0' ? ", " : "",
-		            line->words, instead != NULL && line->word_count > 1 ? " " : "",
-		            instead != NULL ? block_word(line, 1) : "");
-		walk->found[row] = NULL;
-	}
-	sheet_remark(walk->sheet, "%s: %s.", list,
-	             instead != NULL ? instead : "no equivalent, and none is needed");
-}
-
-static void keepalived_known(struct keepalived *import)
-{
-	struct walk walk = {.sheet = &import->sheet};
-	for (unsigned i = 0; i < import->host_count; i++)
-		for (const struct block *at = import->hosts[i].tree.first; at != NULL;
-		     at = at->next) {
-			walk_line(&walk, at, "");
-			for (const struct block *line = is_open(at) ? at->inner : NULL;
-			     line != NULL; line = line->next)
-				walk_line(&walk, line, at->words);
-		}
-	for (size_t row = 0; row < ROWS; row++)
-		if (walk.found[row] != NULL &&
-		    (table[row].instead == NULL || *table[row].instead != '\0'))
-			remark_from(&walk, row);
-}
 
 /* --- cluster, nodes and witness; only unicast_src_ip and unicast_peer reveal addresses */
 
@@ -270,27 +43,34 @@ static bool has_address(const struct keepalived *import, const char *address)
 static void find_own_address(struct keepalived *import, unsigned host)
 {
 	static const char *const keywords[] = {"unicast_src_ip", "mcast_src_ip"};
-	for (unsigned i = 0; i < import->instance_count; i++) {
-		const struct block *lines = keepalived_on(&import->instances[i], host);
-		for (size_t k = 0; k < sizeof keywords / sizeof *keywords; k++)
-			if (read_address(block_value(lines, keywords[k]),
-			                 import->hosts[host].address))
-				return;
-	}
+	char *own = import->hosts[host].address, address[ADDRESS_TEXT_BYTES];
+	for (unsigned i = 0; i < import->instance_count; i++)
+		for (size_t k = 0; k < sizeof keywords / sizeof *keywords; k++) {
+			struct block *line = block_last(import->instances[i].on[host], keywords[k]);
+			if (!read_address(block_word(line, 1), address) ||
+			    (*own != '\0' && strcmp(own, address) != 0))
+				continue;
+			memcpy(own, address, sizeof address);
+			(void)block_use(line, 1);
+		}
 }
 
-/* Whether a host sends to this address. */
-static bool sends_to(const struct keepalived *import, unsigned host, const char *address)
+/* The first line of an instance that names this peer; NULL: none does. */
+static const struct block *peer_line(const struct block *instance, const char *address)
 {
 	char peer[ADDRESS_TEXT_BYTES];
-	for (unsigned i = 0; i < import->instance_count; i++) {
-		const struct block *peers =
-		    block_find(keepalived_on(&import->instances[i], host), "unicast_peer");
-		for (const struct block *at = peers != NULL ? peers->inner : NULL; at != NULL;
-		     at = at->next)
-			if (read_address(at->words, peer) && strcmp(peer, address) == 0)
-				return true;
-	}
+	const struct block *at = NULL;
+	while ((at = block_item(instance, "unicast_peer", at)) != NULL)
+		if (read_address(block_word(at, 0), peer) && strcmp(peer, address) == 0)
+			break;
+	return at;
+}
+
+static bool sends_to(const struct keepalived *import, unsigned host, const char *address)
+{
+	for (unsigned i = 0; i < import->instance_count; i++)
+		if (peer_line(import->instances[i].on[host], address) != NULL)
+			return true;
 	return false;
 }
 
@@ -313,20 +93,32 @@ static void add_absent(struct keepalived *import, const char *address)
 	(void)snprintf(host->address, sizeof host->address, "%s", address);
 }
 
-static void add_peers(struct keepalived *import, const struct keepalived_instance *instance,
-                      unsigned host)
+/* Only the first instance with peers reveals hosts: the others may name the same hosts in other
+ * networks. */
+static void add_peers(struct keepalived *import, unsigned host)
 {
 	char address[ADDRESS_TEXT_BYTES];
-	const struct block *peers = block_find(keepalived_on(instance, host), "unicast_peer");
-	for (const struct block *at = peers != NULL ? peers->inner : NULL;
-	     at != NULL && import->host_count < MEMBERS_MAX; at = at->next) {
-		if (!read_address(at->words, address) || has_address(import, address))
-			continue;
-		struct keepalived_host *owner = host_of(import, address);
-		if (owner != NULL)
-			memcpy(owner->address, address, sizeof address);
-		else
-			add_absent(import, address);
+	const struct block *first = NULL;
+	for (unsigned i = 0; i < import->instance_count; i++) {
+		const struct block *instance = import->instances[i].on[host];
+		for (struct block *at = NULL;
+		     (at = block_item(instance, "unicast_peer", at)) != NULL;) {
+			first = first != NULL ? first : instance;
+			if (!read_address(block_word(at, 0), address) ||
+			    peer_line(instance, address) != at)
+				continue;
+			if (!has_address(import, address)) {
+				struct keepalived_host *owner = host_of(import, address);
+				if (instance != first ||
+				    (owner == NULL && import->host_count == MEMBERS_MAX))
+					continue;
+				if (owner != NULL)
+					memcpy(owner->address, address, sizeof address);
+				else
+					add_absent(import, address);
+			}
+			(void)block_use(at, 0);
+		}
 	}
 }
 
@@ -335,11 +127,13 @@ static void find_hosts(struct keepalived *import)
 	const unsigned count = import->host_count;
 	for (unsigned i = 0; i < count; i++)
 		find_own_address(import, i);
-	for (unsigned host = 0; host < count; host++)
-		for (unsigned i = 0; i < import->instance_count; i++)
-			add_peers(import, &import->instances[i], host);
+	for (unsigned i = 0; i < count; i++)
+		add_peers(import, i);
 	if (import->host_count == 1)
 		add_absent(import, "");
+	for (unsigned host = count; host < import->host_count; host++)
+		for (unsigned i = 0; i < import->instance_count; i++)
+			import->instances[i].on[host] = import->instances[i].first;
 }
 
 /* --- sections */
@@ -348,12 +142,13 @@ static void find_hosts(struct keepalived *import)
 static double advert_interval(const struct keepalived *import)
 {
 	double longest = 0;
-	for (unsigned i = 0; i < import->instance_count; i++) {
-		const double interval = keepalived_number(
-		    block_value(keepalived_first(&import->instances[i]), "advert_int"), 0.01, 255,
-		    1);
-		longest = interval > longest ? interval : longest;
-	}
+	for (unsigned i = 0; i < import->instance_count; i++)
+		for (unsigned host = 0; host < import->host_count; host++) {
+			const struct block *instance = import->instances[i].on[host];
+			const double interval =
+			    block_use_number(instance, "advert_int", 0.01, 255, instance != NULL);
+			longest = interval > longest ? interval : longest;
+		}
 	return longest;
 }
 
@@ -375,6 +170,9 @@ static void write_cluster(struct keepalived *import)
 	              patience);
 	sheet_cluster(sheet, "keepalived");
 	sheet_key(sheet, "timing", "%s", presets[preset].timing);
+	if (import->notify_user != NULL)
+		sheet_key(sheet, "notify_user", "%s",
+		          *import->notify_user != '\0' ? import->notify_user : "root");
 }
 
 static void write_member(struct sheet *sheet, const char *kind, const char *name,
@@ -426,99 +224,106 @@ static const char SAMPLE_ROUTER_ID[] = "LVS_DEVEL";
 /* The host's own name; "" if it has none, or shares it with another host. */
 static const char *router_id(const struct keepalived *import, const struct tree *tree)
 {
-	const struct block *global = block_find(tree->first, "global_defs");
-	const char *id = global != NULL ? block_value(global->inner, "router_id") : "";
-	for (unsigned i = 0; i < import->host_count; i++)
-		if (strcmp(import->hosts[i].name, id) == 0)
+	struct block *line = keepalived_global(tree->root, "router_id");
+	for (unsigned i = 0; i < import->members.count; i++)
+		if (block_has(line, 1, import->members.items[i]))
 			return "";
-	return strcmp(id, SAMPLE_ROUTER_ID) == 0 ? "" : id;
+	return block_has(line, 1, SAMPLE_ROUTER_ID) || block_has(line, 1, "") ? ""
+	                                                                      : block_use(line, 1);
 }
 
-static enum code add_host(struct keepalived *import, const struct expansion *expansion,
-                          struct error *error)
+static void name_host(struct keepalived *import, unsigned index)
 {
 	char number[16];
-	if (import->host_count == MEMBERS_MAX)
-		return error_set(error, CODE_TOO_LARGE, "more than %d hosts", MEMBERS_MAX);
-	struct keepalived_host *host = &import->hosts[import->host_count];
-	const enum code code = tree_read(expansion->text, &host->tree, error);
-	const char *name = expansion->id;
-	if (*name == '\0' && code == CODE_OK)
-		name = router_id(import, &host->tree);
-	(void)snprintf(number, sizeof number, "node%u", import->host_count + 1);
+	struct keepalived_host *host = &import->hosts[index];
+	const char *name = *host->id != '\0' ? host->id : router_id(import, &host->tree);
+	(void)snprintf(number, sizeof number, "node%u", index + 1);
 	host->name = names_add(&import->members, *name != '\0' ? name : number);
-	import->host_count++;
-	return code;
-}
-
-/* The other host may have the same file: then its lines are known. */
-static bool has_host(const struct keepalived *import, const char *id)
-{
-	for (unsigned i = 0; i < import->host_count; i++)
-		if (strcmp(import->hosts[i].name, id) == 0)
-			return true;
-	return false;
 }
 
 static enum code expand_for(struct expansion *expansion, const char *id, const char *text,
-                            struct error *error)
+                            uint8_t *uses, struct error *error)
 {
 	memset(expansion, 0, sizeof *expansion);
 	(void)snprintf(expansion->id, sizeof expansion->id, "%s", id);
+	expansion->uses = uses;
 	if (!expand(expansion, text))
 		return error_set(error, CODE_TOO_LARGE,
-		                 "more than %d bytes with the values of its parameters",
-		                 KEEPALIVED_BYTES);
+		                 "more than %d bytes or %d lines with the values of its parameters",
+		                 KEEPALIVED_BYTES, LINES_MAX);
 	return CODE_OK;
 }
 
-/* `id` is "" for a host without lines of its own. */
-static enum code add_reader(struct keepalived *import, struct expansion *expansion, const char *id,
-                            const char *text, struct error *error)
+/* `id` is "" for a host without lines of its own. Hosts may all have the same file. */
+static enum code add_host(struct keepalived *import, unsigned source, struct expansion *expansion,
+                          const char *id, struct error *error)
 {
-	const enum code code = expand_for(expansion, id, text, error);
-	return code == CODE_OK ? add_host(import, expansion, error) : code;
+	const char *text = import->sources[source].text;
+	for (unsigned i = 0; *id != '\0' && i < import->host_count; i++) {
+		const struct keepalived_source *earlier = &import->sources[import->hosts[i].source];
+		if (strcmp(import->hosts[i].id, id) != 0)
+			continue;
+		if (strcmp(earlier->text, text) == 0)
+			return CODE_OK;
+		return error_set(
+		    error, CODE_INVALID,
+		    "it has lines for @%s as %.200s has, but is not the same; import only "
+		    "one of the two",
+		    id, earlier->path);
+	}
+	if (import->host_count == MEMBERS_MAX)
+		return error_set(error, CODE_TOO_LARGE, "more than %d hosts", MEMBERS_MAX);
+	struct keepalived_host *host = &import->hosts[import->host_count++];
+	host->source = source;
+	(void)snprintf(host->id, sizeof host->id, "%s", id);
+	enum code code = expand_for(expansion, id, text, import->uses[source], error);
+	if (code == CODE_OK) {
+		code = tree_read(expansion, &host->tree, error);
+		host->is_broken = code != CODE_OK;
+	}
+	return code;
 }
 
 /* A file with @host lines is read once for each such host. If it names only one, a second host
  * without such lines is assumed. */
-static enum code add_source(struct keepalived *import, struct expansion *expansion,
-                            const char *text, struct error *error)
+static enum code add_source(struct keepalived *import, unsigned source, struct expansion *expansion,
+                            struct error *error)
 {
 	char ids[MEMBERS_MAX][NAME_BYTES];
-	enum code code = expand_for(expansion, "", text, error);
+	const char *text = import->sources[source].text;
+	import->uses[source] = calloc(strlen(text) + 1, 1);
+	if (import->uses[source] == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory");
+	enum code code = expand_for(expansion, "", text, NULL, error);
 	const unsigned count = expansion->id_count;
 	memcpy(ids, expansion->ids, sizeof ids);
-	if (code == CODE_OK && count == 0)
-		return add_host(import, expansion, error);
 	for (unsigned i = 0; i < count && code == CODE_OK; i++)
-		if (!has_host(import, ids[i]))
-			code = add_reader(import, expansion, ids[i], text, error);
-	if (code == CODE_OK && count == 1 && import->host_count == 1)
-		code = add_reader(import, expansion, "", text, error);
+		code = add_host(import, source, expansion, ids[i], error);
+	if (code == CODE_OK && (count == 0 || (count == 1 && import->host_count == 1)))
+		code = add_host(import, source, expansion, "", error);
 	return code;
 }
 
 /* --- instances */
 
+static const char *number_of(const struct block *instance)
+{
+	return block_word(block_last(instance, "virtual_router_id"), 1);
+}
+
 static bool is_same(const struct block *one, const struct block *other)
 {
-	return strcmp(block_value(one->inner, "virtual_router_id"),
-	              block_value(other->inner, "virtual_router_id")) == 0 &&
-	       strcmp(block_word(one, 1), block_word(other, 1)) == 0;
+	return strcmp(number_of(one), number_of(other)) == 0 &&
+	       block_has(one, 1, block_word(other, 1));
 }
 
 /* Whether two instances are the same virtual router although their names differ: they have the same
  * number and the same first address. */
 static bool is_same_router(const struct block *one, const struct block *other)
 {
-	const char *number = block_value(one->inner, "virtual_router_id");
-	const struct block *addresses = block_find(one->inner, "virtual_ipaddress");
-	const struct block *others = block_find(other->inner, "virtual_ipaddress");
-	return *number != '\0' &&
-	       strcmp(number, block_value(other->inner, "virtual_router_id")) == 0 &&
-	       addresses != NULL && addresses->inner != NULL && others != NULL &&
-	       others->inner != NULL && strcmp(addresses->inner->words, others->inner->words) == 0;
+	return *number_of(one) != '\0' && strcmp(number_of(one), number_of(other)) == 0 &&
+	       block_has(block_item(one, "virtual_ipaddress", NULL), 0,
+	                 block_word(block_item(other, "virtual_ipaddress", NULL), 0));
 }
 
 static struct keepalived_instance *
@@ -534,77 +339,103 @@ find_instance(struct keepalived *import, unsigned host, const struct block *bloc
 	return NULL;
 }
 
+/* keepalived skips an instance whose name is taken. */
 static void add_instances(struct keepalived *import, unsigned host)
 {
-	const struct block *block = block_find(import->hosts[host].tree.first, "vrrp_instance");
-	for (; block != NULL; block = block_again(block)) {
-		struct keepalived_instance *instance = find_instance(import, host, block, is_same);
+	const struct block *root = import->hosts[host].tree.root;
+	for (struct block *at = NULL; (at = block_next(root, "vrrp_instance", at)) != NULL;) {
+		if (block_named(root, "vrrp_instance", block_word(at, 1)) != at)
+			continue;
+		struct keepalived_instance *instance = find_instance(import, host, at, is_same);
 		if (instance == NULL)
-			instance = find_instance(import, host, block, is_same_router);
-		if (instance == NULL && import->instance_count < INSTANCES_MAX)
+			instance = find_instance(import, host, at, is_same_router);
+		if (instance == NULL && import->instance_count < INSTANCES_MAX) {
 			instance = &import->instances[import->instance_count++];
+			instance->first = at;
+		}
 		if (instance != NULL)
-			instance->on[host] = block;
-		else
-			sheet_remark(&import->sheet,
-			             "vrrp_instance %.60s: left out, as there are more than %d.",
-			             block_word(block, 1), INSTANCES_MAX);
+			instance->on[host] = at;
 	}
 }
 
 /* --- the import */
 
-static void write_head(struct keepalived *import, const struct keepalived_source *sources,
-                       unsigned count)
+static void write_head(struct keepalived *import)
 {
 	struct sheet *sheet = &import->sheet;
 	sheet_comment(sheet, "Made by `failoverd import keepalived` from:");
-	for (unsigned i = 0; i < count; i++)
-		sheet_comment(sheet, "  %.500s%s%.1000s", sources[i].path,
-		              *sources[i].included != '\0' ? " with " : "", sources[i].included);
+	for (unsigned i = 0; i < import->source_count; i++) {
+		const struct keepalived_source *source = &import->sources[i];
+		sheet_comment(sheet, "  %.500s", source->path);
+		for (unsigned k = 0; k < source->origin_count; k++)
+			if (source->origins[k].line == 1 && k > 0)
+				sheet_comment(sheet, "    with %.500s", source->origins[k].path);
+	}
 	sheet_comment(sheet, "Replace each <...>, read the remarks at the end, copy the file to "
 	                     "every member, and run `failoverd check` there.");
 	sheet_comment(sheet, "Before failoverd starts, stop keepalived on every host, or both add "
 	                     "the addresses: see FROM KEEPALIVED in failoverd-cookbook(7).");
 }
 
-enum code keepalived_import(struct keepalived *import, const struct keepalived_source *sources,
-                            unsigned count, struct error *error)
+/* Only an error of the tree has a line. */
+static void name_place(const struct keepalived *import, unsigned source, struct error *error)
+{
+	const struct keepalived_host *last =
+	    &import->hosts[import->host_count - (import->host_count > 0)];
+	struct text place = {0};
+	if (last->is_broken)
+		keepalived_place(&import->sources[source], last->tree.last_line, &place);
+	error_wrap(error, "%.320s", last->is_broken ? place.bytes : import->sources[source].path);
+}
+
+enum code keepalived_read(struct keepalived *import, const struct keepalived_source *sources,
+                          unsigned count, struct error *error)
 {
 	struct expansion *expansion = malloc(sizeof *expansion);
 	if (expansion == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory");
 	enum code code = CODE_OK;
+	import->sources = sources;
+	import->source_count = count;
 	for (unsigned i = 0; i < count && code == CODE_OK; i++) {
-		code = add_source(import, expansion, sources[i].text, error);
+		code = add_source(import, i, expansion, error);
 		if (code != CODE_OK)
-			error_wrap(error, "%.300s", sources[i].path);
+			name_place(import, i, error);
 	}
 	free(expansion);
-	if (code != CODE_OK)
-		return code;
-	for (unsigned i = 0; i < import->host_count; i++)
+	return code;
+}
+
+enum code keepalived_translate(struct keepalived *import, struct error *error)
+{
+	for (unsigned i = 0; i < import->host_count; i++) {
+		name_host(import, i);
 		add_instances(import, i);
+	}
 	if (import->instance_count == 0)
 		return error_set(error, CODE_INVALID,
 		                 "%.300s: no vrrp_instance in it; expected a keepalived.conf(5) "
 		                 "with the addresses that move (virtual_server has no equivalent: "
 		                 "keep keepalived for that)",
-		                 sources[0].path);
-	write_head(import, sources, count);
+		                 import->sources[0].path);
+	write_head(import);
+	keepalived_find_notify_user(import);
 	keepalived_members(import);
-	keepalived_roles(import);
-	keepalived_known(import);
-	if (!sheet_is_whole(&import->sheet))
+	enum code code = keepalived_roles(import, error);
+	if (code == CODE_OK)
+		code = keepalived_report(import, error);
+	if (code == CODE_OK && !sheet_is_whole(&import->sheet))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "%.300s: its roles need more than the %d bytes that a "
 		                 "configuration may have",
-		                 sources[0].path, CONFIG_FILE_BYTES);
-	return CODE_OK;
+		                 import->sources[0].path, CONFIG_FILE_BYTES);
+	return code;
 }
 
 void keepalived_free(struct keepalived *import)
 {
-	for (unsigned i = 0; i < import->host_count; i++)
+	for (unsigned i = 0; i < MEMBERS_MAX; i++) {
 		tree_free(&import->hosts[i].tree);
+		free(import->uses[i]);
+	}
 }

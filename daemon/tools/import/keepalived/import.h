@@ -1,40 +1,55 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Translates the configurations of keepalived on some hosts into one for failoverd, with a comment
- * for each decision, "<...>" for what the source does not say, and a remark for everything that has
- * no equivalent. Does no I/O.
+ * for each decision, "<...>" for what the source does not say, and a report of every word that
+ * it does not use, or that means something else here. Does no I/O.
  */
 #pragma once
 
-#include <stdlib.h>
-
+#include "config/text.h"
 #include "daemon/tools/import/keepalived/parser.h"
 #include "daemon/tools/import/sheet.h"
 #include "proto/base/error.h"
 
 enum { INSTANCES_MAX = 128 };
 
+/* From this line of the text on, the lines are those of another file. */
+struct keepalived_origin {
+	unsigned from; /* from 0 */
+	unsigned line; /* there, from 1 */
+	const char *path;
+};
+
 /* keepalived.conf(5) of one host, or of several with lines of their own (@host). */
 struct keepalived_source {
-	const char *path;     /* for people */
-	const char *included; /* files whose lines are in the text, with commas; "": none */
-	const char *text;     /* NUL-terminated, with its includes expanded */
+	const char *path; /* for people */
+	const char *text; /* NUL-terminated, with its includes expanded */
+	unsigned origin_count;
+	const struct keepalived_origin *origins; /* in order */
 };
 
 struct keepalived_host {
 	const char *name;                 /* in the configuration */
+	char id[NAME_BYTES];              /* after '@', or "" */
 	char address[ADDRESS_TEXT_BYTES]; /* "": not known */
-	struct tree tree;                 /* owned; empty if the host's file is missing */
+	unsigned source;
+	bool is_broken;   /* its tree could not be read */
+	struct tree tree; /* owned; without a root if the host's file is missing */
 };
 
-/* A virtual router: what the vrrp_instance of each host describes. */
+/* A virtual router: what the vrrp_instance of each host describes. A host whose file is missing has
+ * that of the first. */
 struct keepalived_instance {
-	const struct block *on[MEMBERS_MAX]; /* by host; NULL: it has none */
+	struct block *first;
+	struct block *on[MEMBERS_MAX]; /* by host; NULL: it has none */
 	bool is_written;
 };
 
 struct keepalived {
 	struct sheet sheet;
+	unsigned source_count;
+	const struct keepalived_source *sources; /* borrowed */
+	uint8_t *uses[MEMBERS_MAX];              /* owned; of the lines of each source */
 	unsigned host_count;
 	struct keepalived_host hosts[MEMBERS_MAX];
 	unsigned instance_count;
@@ -42,36 +57,30 @@ struct keepalived {
 	struct names members, role_names, resources;
 	unsigned address_count;
 	struct address addresses[CONFIG_RESOURCES_MAX]; /* of all roles */
-	unsigned local_count, probe_count;              /* both are limited in a configuration */
+	unsigned slot_count, local_count;               /* both are limited in a configuration */
+	const char *notify_user; /* of all notify scripts; "": they differ; NULL: there are none */
+	bool has_checks, has_routes;
 };
 
-/* Fills *import, which must be zeroed. CODE_INVALID: a source cannot be parsed. CODE_TOO_LARGE: the
- * result exceeds the size of a configuration. */
-enum code keepalived_import(struct keepalived *import, const struct keepalived_source *sources,
-                            unsigned count, struct error *error);
+/* Parses the sources into *import, which must be zeroed. CODE_INVALID: one cannot be parsed. */
+enum code keepalived_read(struct keepalived *import, const struct keepalived_source *sources,
+                          unsigned count, struct error *error);
+/* Then fills the sheet. CODE_TOO_LARGE: the result exceeds the size of a configuration. */
+enum code keepalived_translate(struct keepalived *import, struct error *error);
 void keepalived_free(struct keepalived *import);
 
-void keepalived_roles(struct keepalived *import);
+/* The steps of the translation. */
+void keepalived_find_notify_user(struct keepalived *import);
+enum code keepalived_roles(struct keepalived *import, struct error *error);
+enum code keepalived_report(struct keepalived *import, struct error *error);
+/* Appends "FILE:LINE" for a line of the text to row->bytes. */
+void keepalived_place(const struct keepalived_source *source, unsigned line, struct text *row);
 
-/* The lines of an instance on the first host that has it, or on this one; NULL: none. */
-static inline const struct block *keepalived_on(const struct keepalived_instance *instance,
-                                                unsigned host)
+/* The line of global_defs that counts for this keyword; NULL: there is none. */
+static inline struct block *keepalived_global(const struct block *root, const char *keyword)
 {
-	return instance->on[host] != NULL ? instance->on[host]->inner : NULL;
-}
-
-static inline const struct block *keepalived_first(const struct keepalived_instance *instance)
-{
-	unsigned host = 0;
-	while (instance->on[host] == NULL)
-		host++;
-	return instance->on[host]->inner;
-}
-
-/* Parses a number; returns `otherwise` if it is invalid or out of range. */
-static inline double keepalived_number(const char *word, double low, double high, double otherwise)
-{
-	char *end;
-	const double number = strtod(word, &end);
-	return end != word && *end == '\0' && number >= low && number <= high ? number : otherwise;
+	struct block *found = NULL;
+	for (struct block *at = NULL; (at = block_item(root, "global_defs", at)) != NULL;)
+		found = block_has(at, 0, keyword) ? at : found;
+	return found;
 }

@@ -42,6 +42,12 @@ static bool add(struct expansion *to, const char *text, size_t length)
 	return true;
 }
 
+static void mark(struct expansion *to, unsigned line, enum line_use use)
+{
+	if (to->uses != NULL && to->uses[line] < use)
+		to->uses[line] = (uint8_t)use;
+}
+
 /* --- conditions */
 
 static void note_id(struct expansion *to, const char *id, size_t length)
@@ -109,6 +115,7 @@ static bool define(struct expansion *to, const char *line, const char *value, co
 			return false;
 		to->parameter_count++;
 	}
+	parameter->line = to->line;
 	parameter->value = keep(to, value, (size_t)(end - value));
 	return parameter->value != NULL;
 }
@@ -149,6 +156,8 @@ static size_t put_values(struct expansion *to, const char *line, char *out)
 		const struct parameter *parameter = parameter_at(to, line, &length);
 		const char *piece = parameter != NULL ? parameter->value : line;
 		const size_t size = parameter != NULL ? strlen(piece) : 1;
+		if (parameter != NULL)
+			mark(to, parameter->line, LINE_READ);
 		if (out != NULL)
 			memcpy(out + used, piece, size);
 		used += size;
@@ -175,16 +184,23 @@ static bool replace(struct expansion *to, const char *line, unsigned depth)
 static bool expand_line(struct expansion *to, char *line, unsigned depth)
 {
 	const char *at = line + strspn(line, BLANKS);
+	mark(to, to->line, LINE_PASSED_OVER);
 	while (*at == '@')
 		if (!is_for_us(to, &at))
 			return true;
 	const char *value = value_in(at);
 	if (value != NULL)
 		return define(to, at, value, at + strlen(at));
+	mark(to, to->line, LINE_READ);
 	if (depth < EXPANSIONS_MAX && has_parameter(to, at))
 		return replace(to, at, depth);
 	for (char *end = strchr(line, '\n'); end != NULL; end = strchr(end, '\n'))
 		*end = ' ';
+	if (*at == '\0')
+		return true;
+	if (to->line_count == LINES_MAX)
+		return false;
+	to->lines[to->line_count++] = to->line;
 	return add(to, at, strlen(at)) && add(to, "\n", 1);
 }
 
@@ -195,6 +211,7 @@ static bool expand_text(struct expansion *to, const char *text, unsigned depth)
 	bool fits = line != NULL && to->work < WORK_MAX;
 	while (fits && *text != '\0') {
 		size_t used = 0;
+		unsigned count = 0;
 		for (bool is_continued = true; is_continued && *text != '\0';) {
 			const char *end = end_of_line(text);
 			is_continued = end > text && end[-1] == '\\' && *end == '\n';
@@ -205,9 +222,11 @@ static bool expand_text(struct expansion *to, const char *text, unsigned depth)
 				line[used++] = '\n';
 			text = end + strcspn(end, "\n");
 			text += *text == '\n';
+			count++;
 		}
 		line[used] = '\0';
 		fits = expand_line(to, line, depth);
+		to->line += depth == 0 ? count : 0;
 	}
 	free(line);
 	return fits;
@@ -221,14 +240,14 @@ bool expand(struct expansion *expansion, const char *text)
 /* --- the tree: as in keepalived, a brace may open on the next line, and a line may hold several
  * statements */
 
-/* Far more than files have, and few enough to compare each line with each other. */
-enum { DEPTH_MAX = 16, LINES_MAX = 16 * 1024, WORDS_MAX = 64 };
+enum { DEPTH_MAX = 16, WORDS_MAX = 64 };
 
 /* Where the next line goes, and what is open. */
 struct reader {
 	struct tree *tree;
+	const unsigned *origin; /* of the present line */
 	size_t count, used;
-	struct block *open[DEPTH_MAX];
+	struct block *open[DEPTH_MAX + 1]; /* the root is the first */
 	struct block **end[DEPTH_MAX + 1]; /* of the list on each level */
 	unsigned depth;
 	struct block *line; /* to which more words belong */
@@ -243,13 +262,13 @@ static const char *read_word(struct reader *reader, const char *at)
 		if (quote == '\0' && (strchr(BLANKS, *at) != NULL || *at == '{' || *at == '}'))
 			break;
 		if (*at == '\\' && (at[1] == '"' || at[1] == '\'' || at[1] == '\\'))
-			reader->tree->words[reader->used++] = *++at;
+			reader->tree->text[reader->used++] = *++at;
 		else if (*at == quote || (quote == '\0' && (*at == '"' || *at == '\'')))
 			quote = quote == '\0' ? *at : '\0';
 		else
-			reader->tree->words[reader->used++] = *at;
+			reader->tree->text[reader->used++] = *at;
 	}
-	reader->tree->words[reader->used++] = '\0';
+	reader->tree->text[reader->used++] = '\0';
 	return at;
 }
 
@@ -258,8 +277,10 @@ static enum code add_word(struct reader *reader, const char **at, struct error *
 	if (reader->line == NULL) {
 		if (reader->count == LINES_MAX)
 			return error_set(error, CODE_TOO_LARGE, "more than %d lines", LINES_MAX);
-		struct block *line = &reader->tree->blocks[reader->count++];
-		line->words = reader->tree->words + reader->used;
+		struct block *line = &reader->tree->root[++reader->count];
+		line->words = reader->tree->words + reader->tree->word_count;
+		line->line = *reader->origin;
+		line->outer = reader->open[reader->depth];
 		*reader->end[reader->depth] = line;
 		reader->end[reader->depth] = &line->next;
 		reader->line = reader->last = line;
@@ -267,7 +288,8 @@ static enum code add_word(struct reader *reader, const char **at, struct error *
 	if (reader->line->word_count++ == WORDS_MAX)
 		return error_set(error, CODE_TOO_LARGE,
 		                 "more than %d words in the line that begins with '%.60s'",
-		                 WORDS_MAX, reader->line->words);
+		                 WORDS_MAX, block_word(reader->line, 0));
+	reader->tree->words[reader->tree->word_count++].text = reader->tree->text + reader->used;
 	*at = read_word(reader, *at);
 	return CODE_OK;
 }
@@ -279,7 +301,7 @@ static enum code open_block(struct reader *reader, struct error *error)
 		return error_set(error, CODE_INVALID, "a '{' has no keyword before it");
 	if (reader->depth == DEPTH_MAX)
 		return error_set(error, CODE_TOO_LARGE, "more than %d nested blocks", DEPTH_MAX);
-	reader->open[reader->depth++] = block;
+	reader->open[++reader->depth] = block;
 	reader->end[reader->depth] = &block->inner;
 	reader->line = reader->last = NULL;
 	return CODE_OK;
@@ -290,88 +312,158 @@ static enum code close_block(struct reader *reader, struct error *error)
 	if (reader->depth == 0)
 		return error_set(error, CODE_INVALID,
 		                 "a '}' closes nothing, after the line that begins with '%.60s'",
-		                 reader->count > 0 ? reader->tree->blocks[reader->count - 1].words
-		                                   : "");
+		                 block_word(&reader->tree->root[reader->count], 0));
 	reader->depth--;
 	reader->line = reader->last = NULL;
 	return CODE_OK;
 }
 
-enum code tree_read(const char *text, struct tree *tree, struct error *error)
+enum code tree_read(const struct expansion *expansion, struct tree *tree, struct error *error)
 {
-	const size_t length = strlen(text);
-	struct reader reader = {.tree = tree, .end = {&tree->first}};
+	const char *text = expansion->text;
+	const size_t most = expansion->length / 2 + 1;
 	enum code code = CODE_OK;
-	*tree = (struct tree){.words = malloc(length + 1),
-	                      .blocks = calloc(length / 2 + 1, sizeof *tree->blocks)};
-	if (tree->words == NULL || tree->blocks == NULL)
+	*tree = (struct tree){
+	    .root = calloc(1 + (most < LINES_MAX ? most : LINES_MAX), sizeof *tree->root),
+	    .text = malloc(expansion->length + 1),
+	    .words = calloc(most, sizeof *tree->words)};
+	if (tree->root == NULL || tree->text == NULL || tree->words == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory");
+	struct reader reader = {.tree = tree,
+	                        .origin = expansion->lines,
+	                        .open = {tree->root},
+	                        .end = {&tree->root->inner}};
 	for (const char *at = text; code == CODE_OK && *at != '\0';) {
+		tree->last_line = *reader.origin;
 		if (*at == '{' || *at == '}')
 			code =
 			    *at++ == '{' ? open_block(&reader, error) : close_block(&reader, error);
 		else if (*at == '\n')
-			reader.line = NULL, at++;
+			reader.line = NULL, reader.origin++, at++;
 		else if (strchr(BLANKS, *at) != NULL)
 			at++;
 		else
 			code = add_word(&reader, &at, error);
 	}
-	if (code == CODE_OK && reader.depth > 0)
-		return error_set(error, CODE_INVALID, "no '}' closes the block '%.60s%s%.60s'",
-		                 reader.open[reader.depth - 1]->words,
-		                 reader.open[reader.depth - 1]->word_count > 1 ? " " : "",
-		                 block_word(reader.open[reader.depth - 1], 1));
-	return code;
+	const struct block *open = reader.open[reader.depth];
+	if (code != CODE_OK || reader.depth == 0)
+		return code;
+	tree->last_line = open->line;
+	return error_set(error, CODE_INVALID, "no '}' closes the block '%.60s%s%.60s'",
+	                 block_word(open, 0), open->word_count > 1 ? " " : "", block_word(open, 1));
 }
 
 void tree_free(struct tree *tree)
 {
+	free(tree->root);
+	free(tree->text);
 	free(tree->words);
-	free(tree->blocks);
 	*tree = (struct tree){0};
 }
 
+/* --- looking */
+
 const char *block_word(const struct block *block, unsigned index)
 {
-	const char *word = block->words;
-	if (index >= block->word_count)
-		return "";
-	while (index-- > 0)
-		word += strlen(word) + 1;
-	return word;
+	return block != NULL && index < block->word_count ? block->words[index].text : "";
 }
 
-const struct block *block_find(const struct block *list, const char *keyword)
+bool block_has(const struct block *block, unsigned index, const char *word)
 {
-	while (list != NULL && strcmp(list->words, keyword) != 0)
-		list = list->next;
-	return list;
+	return strcmp(block_word(block, index), word) == 0;
 }
 
-const struct block *block_again(const struct block *block)
+struct block *block_next(const struct block *block, const char *keyword, const struct block *before)
 {
-	return block_find(block->next, block->words);
-}
-
-const struct block *block_named(const struct block *list, const char *keyword, const char *name)
-{
-	const struct block *at = block_find(list, keyword);
-	while (at != NULL && strcmp(block_word(at, 1), name) != 0)
-		at = block_again(at);
+	struct block *at = before != NULL ? before->next : block != NULL ? block->inner : NULL;
+	while (at != NULL && !block_has(at, 0, keyword))
+		at = at->next;
 	return at;
 }
 
-const char *block_value(const struct block *list, const char *keyword)
+struct block *block_named(const struct block *block, const char *keyword, const char *name)
 {
-	const struct block *found = block_find(list, keyword);
-	return found != NULL ? block_word(found, 1) : "";
+	struct block *at = block_next(block, keyword, NULL);
+	while (at != NULL && !block_has(at, 1, name))
+		at = block_next(block, keyword, at);
+	return at;
 }
 
-bool block_is_same(const struct block *one, const struct block *other)
+struct block *block_last(const struct block *block, const char *keyword)
 {
-	bool is_same = one->word_count == other->word_count;
-	for (unsigned i = 0; i < one->word_count && is_same; i++)
-		is_same = strcmp(block_word(one, i), block_word(other, i)) == 0;
-	return is_same;
+	struct block *last = NULL;
+	for (struct block *at = NULL; (at = block_next(block, keyword, at)) != NULL;)
+		last = at;
+	return last;
+}
+
+struct block *block_item(const struct block *block, const char *keyword, const struct block *before)
+{
+	if (before != NULL && before->next != NULL)
+		return before->next;
+	const struct block *list = before != NULL ? before->outer : NULL;
+	do
+		list = block_next(block, keyword, list);
+	while (list != NULL && list->inner == NULL);
+	return list != NULL ? list->inner : NULL;
+}
+
+bool block_is_number(const struct block *block, unsigned index, double low, double high,
+                     double *number)
+{
+	const char *word = block_word(block, index);
+	char *end;
+	const double found = strtod(word, &end);
+	if (end == word || *end != '\0' || !(found >= low && found <= high))
+		return false;
+	*number = found;
+	return true;
+}
+
+/* --- using */
+
+const char *block_use(struct block *block, unsigned index)
+{
+	if (block == NULL || index >= block->word_count)
+		return "";
+	block->words[index].is_used = true;
+	for (struct block *at = block; at->outer != NULL; at = at->outer)
+		at->words[0].is_used = true;
+	return block->words[index].text;
+}
+
+const char *block_use_value(const struct block *block, const char *keyword)
+{
+	return block_use(block_last(block, keyword), 1);
+}
+
+double block_use_number(const struct block *block, const char *keyword, double low, double high,
+                        double otherwise)
+{
+	struct block *line = block_last(block, keyword);
+	if (block_is_number(line, 1, low, high, &otherwise))
+		(void)block_use(line, 1);
+	return otherwise;
+}
+
+bool block_use_flag(const struct block *block, const char *keyword)
+{
+	return *block_use(block_last(block, keyword), 0) != '\0';
+}
+
+void block_note(struct block *block, const char *why)
+{
+	unsigned i = 0;
+	if (block == NULL)
+		return;
+	while (i < NOTES_MAX - 1 && block->notes[i] != NULL && block->notes[i] != why)
+		i++;
+	block->notes[i] = why;
+}
+
+void block_note_all(struct block *block, const char *why)
+{
+	block_note(block, why);
+	for (struct block *at = block != NULL ? block->inner : NULL; at != NULL; at = at->next)
+		block_note_all(at, why);
 }

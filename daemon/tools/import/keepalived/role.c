@@ -1,46 +1,96 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Translates a vrrp_sync_group or a lone instance into a role: its nodes, failback and resources.
+ *
+ * keepalived prefers the highest priority after weights. A role prefers the lowest sum of weights,
+ * and only then the order of its nodes. The two agree unless the sums of two hosts can differ by no
+ * more than their priorities do.
  */
 #include "daemon/tools/import/keepalived/role.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/print.h"
 #include "config/text.h"
 
-enum { PRIORITY_DEFAULT = 100, PRIORITY_MAX = 255, DELAY_MAX_S = 1000 };
+enum { DELAY_MAX_S = 1000, SUM_MAX = 4 * PRIORITY_OWNER };
+
+static const char IDLE[] =
+    "This weight could never move the addresses: it does not outweigh the difference of the "
+    "priorities, or the other hosts have nopreempt. The check still runs, but its result counts "
+    "nowhere, not even in the priority that a notify script gets. To have it move the role, remove "
+    "'; true' from the probe and lower probe_fall";
+static const char INEXACT[] =
+    "Here the role goes to the node with the lowest sum of weights, even where keepalived left it "
+    "alone because of the priorities, their limits of 1 and 254, nopreempt or preempt_delay";
+static const char UNSURE[] =
+    "Here this weight moves the role. Whether it did so in keepalived depends on the priority in a "
+    "file that is missing: import the files of all hosts";
+static const char OTHER_ORDER[] =
+    "The instances of this group prefer different hosts. The role follows the first instance";
+static const char MIXED[] = "The hosts differ in whether or when they preempt. Here failback is "
+                            "the same for all nodes, and "
+			    "follows the best one";
+static const char ALONE[] =
+    "No other file has an instance with this virtual_router_id and this name or first address, so "
+    "the role has one node";
+static const char UNGROUPED[] =
+    "The hosts do not all have this group with these instances. Here they always move together";
+static const char NO_ROOM[] = "Left out, as the file has no room for more roles or resources";
 
 /* --- nodes */
 
-/* A host's priority. One whose file is missing ranks below a master and above the others. */
-static double rank_of(const struct keepalived *import, const struct keepalived_role *role,
-                      unsigned host)
+/* The instance that ranks a host. */
+static struct block *instance_on(const struct keepalived_role *role, unsigned host)
 {
-	const struct block *first = keepalived_first(role->instances[0]);
-	const struct block *lines = keepalived_on(role->instances[0], host);
-	if (lines == NULL && import->hosts[host].tree.first == NULL)
-		return strcmp(block_value(first, "state"), "BACKUP") == 0 ? PRIORITY_MAX + 1 : 0;
-	return keepalived_number(block_value(lines, "priority"), 1, PRIORITY_MAX,
-	                         PRIORITY_DEFAULT) +
-	       (strcmp(block_value(lines, "state"), "MASTER") == 0 ? 0.5 : 0);
+	struct block *found = NULL;
+	for (unsigned i = 0; i < role->instance_count && found == NULL; i++)
+		found = role->instances[i]->on[host];
+	return found;
 }
 
-static bool can_own(const struct keepalived *import, const struct keepalived_role *role,
-                    unsigned host)
+static bool starts_as_master(const struct block *instance)
 {
-	for (unsigned i = 0; i < role->instance_count; i++)
-		if (role->instances[i]->on[host] != NULL)
-			return true;
-	return import->hosts[host].tree.first == NULL;
+	return strcmp(block_use_value(instance, "state"), "MASTER") == 0;
 }
 
+static bool is_absent(const struct keepalived *import, unsigned host)
+{
+	return import->hosts[host].tree.root == NULL;
+}
+
+/* While all is well. A host whose file is missing ranks below a master and above the others. */
+static int top_of(const struct keepalived *import, const struct keepalived_role *role,
+                  unsigned host)
+{
+	const struct block *instance = instance_on(role, host);
+	const int top = instance_priority(instance) + role->bonus[host];
+	return !is_absent(import, host) ? top : starts_as_master(instance) ? top - 1 : top + 1;
+}
+
+static int rank_of(const struct keepalived *import, const struct keepalived_role *role,
+                   unsigned host)
+{
+	return 2 * top_of(import, role, host) + starts_as_master(instance_on(role, host));
+}
+
+static int weight_on(const struct part *part, unsigned host)
+{
+	return part->hosts >> host & 1 ? part->action.weight : 0;
+}
+
+/* A positive weight is added while its check succeeds; a reversed negative one while it fails. */
 static void find_nodes(const struct keepalived *import, struct keepalived_role *role)
 {
 	for (unsigned host = 0; host < import->host_count; host++) {
-		if (!can_own(import, role, host))
+		if ((role->hosts >> host & 1) == 0)
 			continue;
+		for (const struct part *part = role->parts; part < role->parts + role->part_count;
+		     part++)
+			if ((weight_on(part, host) > 0) != part->action.is_reversed)
+				role->bonus[host] += abs(weight_on(part, host));
 		unsigned at = role->node_count++;
 		for (; at > 0 &&
 		       rank_of(import, role, role->nodes[at - 1]) < rank_of(import, role, host);
@@ -50,157 +100,276 @@ static void find_nodes(const struct keepalived *import, struct keepalived_role *
 	}
 }
 
-static void write_nodes(struct keepalived *import, const struct keepalived_role *role)
+static void compare_orders(const struct keepalived_role *role)
 {
-	struct text list = {0};
-	bool is_known = true;
-	for (unsigned i = 0; i < role->node_count; i++) {
-		text_add_item(&list, 0, import->hosts[role->nodes[i]].name);
-		is_known = is_known && import->hosts[role->nodes[i]].tree.first != NULL;
-	}
-	sheet_key(&import->sheet, "nodes", "%s ; %s", list.bytes,
-	          is_known ? "by priority" : "best first: check the order, as a file is missing");
+	for (unsigned i = 0; i < role->instance_count; i++)
+		for (unsigned n = 1; n < role->node_count; n++) {
+			const unsigned a = role->nodes[n - 1], b = role->nodes[n];
+			struct block *const *on = role->instances[i]->on;
+			if (on[a] != NULL && on[b] != NULL &&
+			    instance_priority(on[a]) + role->bonus[a] <
+			        instance_priority(on[b]) + role->bonus[b])
+				block_note(on[b], OTHER_ORDER);
+		}
 }
 
-/* keepalived moves an address back to the host with the highest priority, unless that has
- * nopreempt; equal priorities do not preempt. */
+/* --- preemption */
+
+/* In seconds; negative: never. keepalived ignores both keywords in a first state of MASTER. */
+static double preempts_after(const struct block *instance)
+{
+	if (starts_as_master(instance))
+		return 0;
+	if (instance_priority(instance) != PRIORITY_OWNER && block_use_flag(instance, "nopreempt"))
+		return -1;
+	return block_use_number(instance, "preempt_delay", 0, DELAY_MAX_S, 0);
+}
+
+/* keepalived moves an address back to the host with the highest priority; equal priorities do not
+ * preempt. The last host has nobody to preempt. */
 static void write_failback(struct keepalived *import, const struct keepalived_role *role)
 {
-	const struct block *best = keepalived_on(role->instances[0], role->nodes[0]);
 	char text[SPAN_TEXT_BYTES];
-	if (best == NULL)
-		best = keepalived_first(role->instances[0]);
-	if (block_find(best, "nopreempt") != NULL || role->node_count < 2 ||
-	    (int)rank_of(import, role, role->nodes[0]) ==
-	        (int)rank_of(import, role, role->nodes[1]))
+	const double delay = preempts_after(instance_on(role, role->nodes[0]));
+	const int last = top_of(import, role, role->nodes[role->node_count - 1]);
+	for (unsigned n = 0; n + 1 < role->node_count; n++) {
+		const unsigned host = role->nodes[n];
+		const bool is_tied =
+		    top_of(import, role, host) == top_of(import, role, role->nodes[n + 1]);
+		if (top_of(import, role, role->nodes[0]) == last)
+			return;
+		for (unsigned i = 0; i < role->instance_count; i++) {
+			struct block *instance = role->instances[i]->on[host];
+			if (instance != NULL &&
+			    (preempts_after(instance) != delay || (is_tied && delay >= 0)))
+				block_note(instance, MIXED);
+		}
+	}
+	if (delay < 0 || role->node_count < 2)
 		return;
-	const double delay =
-	    keepalived_number(block_value(best, "preempt_delay"), 0, DELAY_MAX_S, 0);
 	span_text(span_ms((int64_t)(delay * 1000)), text);
 	sheet_key(&import->sheet, "failback", "%s ; %s", text,
 	          delay > 0 ? "preempt_delay"
-	                    : "there was no nopreempt; without this line it stays where it is");
+	                    : "it preempted; without this line it stays where it is");
+}
+
+/* --- weights */
+
+/* Marks each sum of weights that a host can lose, and returns the highest. */
+static int find_sums(const struct keepalived_role *role, unsigned host, bool sums[SUM_MAX + 1])
+{
+	int all = 0;
+	memset(sums, 0, SUM_MAX + 1);
+	sums[0] = true;
+	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++) {
+		const int weight = abs(weight_on(part, host));
+		for (int sum = SUM_MAX - weight; weight > 0 && sum >= 0; sum--)
+			sums[sum + weight] |= sums[sum];
+		all += weight;
+	}
+	return all;
+}
+
+struct verdict {
+	bool moves, differs;
+};
+
+/* Of two hosts, of which `a` is the better. */
+static void compare_weights(const struct keepalived *import, const struct keepalived_role *role,
+                            unsigned a, unsigned b, struct verdict *verdict)
+{
+	bool of_a[SUM_MAX + 1], of_b[SUM_MAX + 1];
+	const int top = top_of(import, role, a), gap = top - top_of(import, role, b);
+	const int most = find_sums(role, a, of_a), least = find_sums(role, b, of_b);
+	const double a_after = preempts_after(instance_on(role, a));
+	const double b_after = preempts_after(instance_on(role, b));
+	verdict->moves |= (most > gap && b_after >= 0) || (gap == 0 && least > 0 && a_after >= 0);
+	verdict->differs |= a_after != 0 || b_after != 0 || top - most < 1 ||
+	                    top - gap - least < 1 || (top >= PRIORITY_OWNER && most > 0);
+	for (int sum = 0; sum < SUM_MAX; sum++)
+		for (int more = 1; of_b[sum] && more <= gap && sum + more <= SUM_MAX; more++)
+			verdict->differs |= of_a[sum + more];
+}
+
+static void judge_weights(const struct keepalived *import, struct keepalived_role *role)
+{
+	struct verdict verdict = {0};
+	bool is_unsure = false;
+	for (unsigned i = 0; i < role->node_count; i++) {
+		const unsigned host = role->nodes[i];
+		is_unsure |=
+		    is_absent(import, host) && preempts_after(instance_on(role, host)) >= 0;
+		for (unsigned k = 0; k < i; k++)
+			compare_weights(import, role, role->nodes[k], host, &verdict);
+	}
+	role->are_weights_idle = !verdict.moves && !is_unsure;
+	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++)
+		for (unsigned host = 0; host < import->host_count && part->action.weight != 0;
+		     host++) {
+			if (role->are_weights_idle) {
+				block_note(part->lines[host], IDLE);
+				block_note_all(part->definitions[host], IDLE);
+			} else if (is_unsure || verdict.differs) {
+				block_note(part->lines[host], is_unsure ? UNSURE : INEXACT);
+				block_note(block_last(part->definitions[host], "weight"),
+				           is_unsure ? UNSURE : INEXACT);
+			}
+		}
 }
 
 /* --- sections */
 
-static void write_part(struct keepalived *import, const struct keepalived_role *role,
-                       const struct part *part)
+/* What the nodes and the failback follow from. */
+static void write_origin(struct keepalived *import, unsigned host, struct block *block)
 {
-	sheet_gap(&import->sheet);
-	if (part->kind == PART_ROUTE)
-		sheet_comment(&import->sheet,
-		              "It needs the package resource-agents, and the drop-in ocf.conf: see "
-		              "failoverd-security(7).");
-	if (part->kind == PART_SCRIPT)
-		sheet_comment(
-		    &import->sheet,
-		    "What notify_* ran. Both commands must succeed when there is nothing to "
-		    "do, and `start` may run again where it has run.");
-	sheet_section(&import->sheet, "resource", part->name);
-	if (part->kind == PART_ADDRESS)
-		address_write(import, role, part);
-	else if (part->kind == PART_ROUTE)
-		route_write(import, part);
-	else
-		script_write(import, role, part);
-	if (part == role->parts)
-		track_write(import, role);
+	static const char *const keywords[] = {"virtual_router_id",
+	                                       "interface",
+	                                       "state",
+	                                       "priority",
+	                                       "advert_int",
+	                                       "preempt_delay",
+	                                       "nopreempt",
+	                                       "dont_track_primary",
+	                                       "global_tracking",
+	                                       "sync_group_tracking_weight"};
+	char text[CONFIG_LINE_BYTES / 2] = "";
+	if (block == NULL || is_absent(import, host))
+		return;
+	if (block_has(block, 0, "vrrp_instance")) {
+		(void)block_use_value(block, "virtual_router_id");
+		(void)preempts_after(block);
+		(void)instance_priority(block);
+	}
+	(void)block_use(block, 0);
+	for (size_t i = 0; i < sizeof keywords / sizeof *keywords; i++) {
+		const struct block *line = block_last(block, keywords[i]);
+		for (unsigned k = 0; line != NULL && k < line->word_count && line->words[k].is_used;
+		     k++)
+			text_append(text, sizeof text, "%s %.60s", k == 0 ? "," : "",
+			            block_word(line, k));
+	}
+	sheet_comment(&import->sheet, "%s: %s %.60s%s", import->hosts[host].name,
+	              block_word(block, 0), block_use(block, 1), text);
+}
+
+static void write_sections(struct keepalived *import, const struct keepalived_role *role)
+{
+	static void (*const writers[])(struct keepalived *, const struct keepalived_role *,
+	                               const struct part *) = {
+	    [PART_ADDRESS] = address_write, [PART_ROUTE] = route_write, [PART_CHECK] = check_write};
+	struct sheet *sheet = &import->sheet;
+	struct text list = {0};
+	sheet_gap(sheet);
+	for (unsigned turn = 0; turn <= role->instance_count; turn++)
+		for (unsigned i = 0; i < role->node_count; i++)
+			write_origin(import, role->nodes[i],
+			             role_block(role, turn, role->nodes[i]));
+	sheet_section(sheet, "role", names_add(&import->role_names, role->source));
+	for (unsigned i = 0; i < role->node_count; i++)
+		text_add_item(&list, 0, import->hosts[role->nodes[i]].name);
+	sheet_key(sheet, "nodes", "%s ; %s", list.bytes,
+	          is_absent(import, import->host_count - 1)
+	              ? "best first: check the order, as a file is missing"
+	              : "by priority");
+	text_clear(&list);
+	for (unsigned i = 0; i < role->part_count; i++)
+		text_add_item(&list, 0, role->parts[i].name);
+	sheet_key(sheet, "resources", "%s", list.bytes);
+	write_failback(import, role);
+	notify_write(import, role);
+	for (const struct part *part = role->parts; part < role->parts + role->part_count; part++) {
+		sheet_gap(sheet);
+		sheet_section(sheet, "resource", part->name);
+		writers[part->kind](import, role, part);
+	}
 }
 
 static void write_role(struct keepalived *import, struct keepalived_role *role)
 {
-	struct text list = {0};
-	if (import->role_names.count == ROLES_MAX) {
-		sheet_remark(&import->sheet, "%.60s: left out, as there are more than %d roles.",
-		             role->source, ROLES_MAX);
+	if (import->role_names.count == ROLES_MAX || import->slot_count == CONFIG_RESOURCES_MAX) {
+		for (unsigned i = 0; i < (role->instance_count + 1) * MEMBERS_MAX; i++)
+			block_note_all(role_block(role, i / MEMBERS_MAX, i % MEMBERS_MAX), NO_ROOM);
 		return;
 	}
-	find_nodes(import, role);
+	for (unsigned host = 0; host < import->host_count; host++)
+		role->hosts |= (unsigned)(instance_on(role, host) != NULL) << host;
 	role_find_addresses(import, role);
 	role_find_routes(import, role);
-	role_find_scripts(import, role);
-	if (role->part_count == 0) {
-		sheet_remark(&import->sheet, "%.60s: no role, as it has no addresses.",
-		             role->source);
-		return;
-	}
-	role->name = names_add(&import->role_names, role->source);
-	for (unsigned i = 0; i < role->part_count; i++)
-		text_add_item(&list, 0, role->parts[i].name);
-	sheet_gap(&import->sheet);
-	sheet_section(&import->sheet, "role", role->name);
-	write_nodes(import, role);
-	sheet_key(&import->sheet, "resources", "%s", list.bytes);
-	write_failback(import, role);
-	for (unsigned i = 0; i < role->part_count; i++)
-		write_part(import, role, &role->parts[i]);
+	role_find_checks(import, role);
+	find_nodes(import, role);
+	if (role->node_count == 1)
+		block_note(role->instances[0]->first, ALONE);
+	compare_orders(role);
+	judge_weights(import, role);
+	write_sections(import, role);
 }
 
 /* --- groups */
 
-static struct keepalived_instance *find_instance(struct keepalived *import, unsigned host,
-                                                 const char *name)
+/* Uses the first word of a group that names this instance. Names may share a line. */
+static bool lists(const struct block *group, const struct block *instance)
 {
-	for (unsigned i = 0; i < import->instance_count; i++) {
-		const struct block *block = import->instances[i].on[host];
-		if (block != NULL && strcmp(block_word(block, 1), name) == 0)
-			return &import->instances[i];
-	}
-	return NULL;
-}
-
-static void add_member(struct keepalived *import, struct keepalived_role *role, unsigned host,
-                       const char *name)
-{
-	struct keepalived_instance *instance = find_instance(import, host, name);
-	if (instance == NULL || instance->is_written)
-		return;
-	if (role->instance_count == ROLE_INSTANCES_MAX) {
-		sheet_remark(&import->sheet,
-		             "%.60s: not in the role of its group, which is too large.", name);
-		return;
-	}
-	instance->is_written = true;
-	role->instances[role->instance_count++] = instance;
-}
-
-/* `group` is the block of this host. Names may share a line. */
-static void write_group(struct keepalived *import, unsigned host, const struct block *group)
-{
-	struct keepalived_role role = {.source = block_word(group, 1), .group_keyword = "GROUP"};
-	const struct block *names = block_find(group->inner, "group");
-	for (const struct block *at = names != NULL ? names->inner : NULL; at != NULL;
-	     at = at->next)
+	for (struct block *at = NULL;
+	     instance != NULL && (at = block_item(group, "group", at)) != NULL;)
 		for (unsigned i = 0; i < at->word_count; i++)
-			add_member(import, &role, host, block_word(at, i));
-	for (unsigned i = 0; i < import->host_count; i++) {
-		const struct block *same =
-		    block_named(import->hosts[i].tree.first, "vrrp_sync_group", role.source);
-		role.group[i] = same != NULL ? same->inner : NULL;
-	}
-	if (role.instance_count > 0)
-		write_role(import, &role);
+			if (block_has(at, i, block_word(instance, 1))) {
+				const bool is_first_used = at->words[0].is_used;
+				(void)block_use(at, i);
+				at->words[0].is_used = is_first_used || i == 0;
+				return true;
+			}
+	return false;
 }
 
-void keepalived_roles(struct keepalived *import)
+static struct block *group_of(const struct block *instance)
 {
-	for (unsigned host = 0; host < import->host_count; host++) {
-		const struct block *group =
-		    block_find(import->hosts[host].tree.first, "vrrp_sync_group");
-		for (; group != NULL; group = block_again(group))
-			write_group(import, host, group);
+	struct block *group = NULL;
+	while (instance != NULL &&
+	       (group = block_next(instance->outer, "vrrp_sync_group", group)) != NULL)
+		if (lists(group, instance))
+			break;
+	return group;
+}
+
+/* The first host that has the instance in a group says which others belong to it. */
+static void find_members(struct keepalived *import, struct keepalived_role *role,
+                         struct keepalived_instance *first)
+{
+	struct block *group = NULL;
+	unsigned model = 0;
+	for (unsigned host = import->host_count; host-- > 0;)
+		if ((role->group[host] = group_of(first->on[host])) != NULL)
+			group = role->group[model = host];
+	role->source = block_word(group != NULL ? group : first->first, 1);
+	for (struct keepalived_instance *at = first;
+	     at < import->instances + import->instance_count; at++)
+		if (at == first ||
+		    (group != NULL && !at->is_written && group_of(at->on[model]) == group)) {
+			at->is_written = true;
+			role->instances[role->instance_count++] = at;
+		}
+	for (unsigned i = 0; i < role->instance_count * import->host_count; i++) {
+		const unsigned host = i % import->host_count;
+		const struct block *own =
+		    group_of(role->instances[i / import->host_count]->on[host]);
+		if (instance_on(role, host) != NULL &&
+		    (own != role->group[host] || (own == NULL && group != NULL)))
+			block_note(group, UNGROUPED);
 	}
+}
+
+enum code keepalived_roles(struct keepalived *import, struct error *error)
+{
+	struct keepalived_role *role = malloc(sizeof *role);
+	if (role == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory");
 	for (unsigned i = 0; i < import->instance_count; i++) {
-		struct keepalived_instance *instance = &import->instances[i];
-		unsigned host = 0;
-		while (instance->on[host] == NULL)
-			host++;
-		struct keepalived_role role = {.source = block_word(instance->on[host], 1),
-		                               .group_keyword = "INSTANCE",
-		                               .instance_count = 1,
-		                               .instances = {instance}};
-		if (!instance->is_written)
-			write_role(import, &role);
+		if (import->instances[i].is_written)
+			continue;
+		memset(role, 0, sizeof *role);
+		find_members(import, role, &import->instances[i]);
+		write_role(import, role);
 	}
+	free(role);
+	return CODE_OK;
 }

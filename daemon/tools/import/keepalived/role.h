@@ -6,61 +6,99 @@
 
 #include "daemon/tools/import/keepalived/import.h"
 
-enum { ROLE_INSTANCES_MAX = 32, TRACKED_MAX = CONFIG_RESOURCE_PROBES_MAX };
+enum { PRIORITY_OWNER = 255, LIST_BYTES = MEMBERS_MAX * (NAME_BYTES + 1) };
 
-enum part_kind { PART_ADDRESS, PART_ROUTE, PART_SCRIPT };
+enum part_kind { PART_ADDRESS, PART_ROUTE, PART_CHECK };
+
+/* What some hosts have alike. Compared as bytes. */
+struct action {
+	char script[CONFIG_COMMAND_BYTES / 4 * 3]; /* leaves room for a shell around it */
+	char undo[CONFIG_COMMAND_BYTES / 4 * 3];   /* of a route */
+	char name[NAME_BYTES], user[NAME_BYTES];
+	int weight; /* 0: a failure bars the node */
+	bool is_reversed;
+	unsigned interval_ms, timeout_s, rise, fall;
+};
 
 struct part {
 	enum part_kind kind;
-	const char *name;   /* of its resource */
-	const char *source; /* of the group or instance */
+	const char *name; /* of its resource */
 	/* address */
 	const struct keepalived_instance *instance;
-	const char *interface; /* "": not known */
+	const char *interfaces[MEMBERS_MAX]; /* by host; "": not known */
 	bool has_own_mac;
 	unsigned address_count;
 	const char *addresses[CONFIG_ADDRESSES_MAX]; /* as in the source */
-	/* route */
-	const struct block *route;
-	/* script: what is run, and the states that are its last words, or NULL */
-	const struct block *start, *stop;
-	bool has_states;
+	/* the others */
+	struct action action;
+	unsigned hosts; /* a bit for each */
+	struct block *lines[MEMBERS_MAX], *definitions[MEMBERS_MAX];
 };
 
 struct keepalived_role {
-	const char *name;
-	const char *source;        /* name of the group or instance */
-	const char *group_keyword; /* "GROUP" or "INSTANCE": first argument of `notify` */
-	const struct block *group[MEMBERS_MAX]; /* its lines on each host; NULL: there are none */
+	const char *source;               /* name of the group or instance */
+	struct block *group[MEMBERS_MAX]; /* by host; NULL: it has none */
 	unsigned instance_count;
-	struct keepalived_instance *instances[ROLE_INSTANCES_MAX];
+	struct keepalived_instance *instances[INSTANCES_MAX];
+	unsigned hosts; /* a bit for each that may own it */
 	unsigned node_count;
-	unsigned nodes[MEMBERS_MAX]; /* indexes of hosts, best first */
-	unsigned slots;              /* resources, each address being one */
+	unsigned nodes[MEMBERS_MAX];           /* the same as indexes, best first */
+	int bonus[MEMBERS_MAX];                /* what weights add to a priority at most */
+	bool are_weights_idle;                 /* they never moved it */
+	char tracked[MEMBERS_MAX][LIST_BYTES]; /* the value of `track` */
+	unsigned slots;                        /* resources, each address being one */
 	unsigned part_count;
 	struct part parts[CONFIG_ROLE_RESOURCES_MAX];
 };
 
-/* Find the parts of a role: its addresses, the routes beside them, and what notify_* runs. */
+/* The group of a host for turn 0, then its instances; NULL: it has none. */
+static inline struct block *role_block(const struct keepalived_role *role, unsigned turn,
+                                       unsigned host)
+{
+	return turn == 0 ? role->group[host] : role->instances[turn - 1]->on[host];
+}
+
+static inline int instance_priority(const struct block *instance)
+{
+	return (int)block_use_number(instance, "priority", 1, PRIORITY_OWNER, 100);
+}
+
+/* --- addresses.c */
+
+/* Makes room for one more resource or address. False: there is none, and `line` says so. */
+bool role_take_slot(struct keepalived *import, struct keepalived_role *role, struct block *line);
+/* The part for a slot that was taken. */
+struct part *role_add(struct keepalived *import, struct keepalived_role *role, enum part_kind kind,
+                      const char *source, const char *ending);
+/* Has this host take part in an action, which may be new. NULL: there is no room. */
+struct part *role_add_action(struct keepalived *import, struct keepalived_role *role,
+                             enum part_kind kind, const struct action *action, unsigned host,
+                             struct block *line);
 void role_find_addresses(struct keepalived *import, struct keepalived_role *role);
 void role_find_routes(struct keepalived *import, struct keepalived_role *role);
-void role_find_scripts(struct keepalived *import, struct keepalived_role *role);
-/* Adds a part for one resource. Returns NULL, after a remark, if the role is full. */
-struct part *role_add(struct keepalived *import, struct keepalived_role *role, const char *source,
-                      const char *ending, const char *what);
-
-/* Whether one of these lines of an instance puts an address on this interface. */
-bool address_is_on(const struct block *lines, const char *interface);
-
+bool role_has_address_on(const struct keepalived_role *role, unsigned host, const char *interface);
 /* The keys of a resource, without its section. */
 void address_write(struct keepalived *import, const struct keepalived_role *role,
                    const struct part *part);
-void route_write(struct keepalived *import, const struct part *part);
-void script_write(struct keepalived *import, const struct keepalived_role *role,
-                  const struct part *part);
-/* What the role tracks (track_script, track_interface, track_process), as probes. */
-void track_write(struct keepalived *import, const struct keepalived_role *role);
+void route_write(struct keepalived *import, const struct keepalived_role *role,
+                 const struct part *part);
 
-/* Converts a script of keepalived into a command, with a shell if it needs one. Returns false if it
- * does not fit into one line. */
-bool script_command(const char *script, char out[CONFIG_LINE_BYTES]);
+/* --- checks.c: track_script, track_interface, track_process and track_file */
+
+void role_find_checks(struct keepalived *import, struct keepalived_role *role);
+void check_write(struct keepalived *import, const struct keepalived_role *role,
+                 const struct part *part);
+
+/* --- scripts.c */
+
+/* Writes a key whose command runs the script on the hosts of the part, with a shell if that needs
+ * one. `kind` precedes the command. */
+void script_write(struct keepalived *import, const struct keepalived_role *role,
+                  const struct part *part, const char *key, const char *kind, const char *script);
+/* Uses the script of a line, and notes if it needs a shell. */
+const char *script_use(struct block *line);
+/* Uses the user that this word names, or else that of global_defs. `group` may be NULL. */
+const char *script_user(const struct block *root, struct block *line, unsigned index,
+                        const char **group);
+/* The key notify_state, if the role needs it. */
+void notify_write(struct keepalived *import, const struct keepalived_role *role);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Translates the scripts of keepalived. The notify scripts become a resource, which notify_master
- * starts and notify_backup stops. Whatever an instance tracks becomes probes of its address that
- * run on every node; a node where one fails cannot have the address.
+ * Translates the scripts of keepalived into commands. Those of notify_* become the arguments of
+ * notify-keepalived, which notify_state runs: see failoverd-notify(7).
  */
 #include <stdio.h>
 #include <string.h>
@@ -13,446 +12,252 @@
 #include "config/value.h"
 #include "daemon/tools/import/keepalived/role.h"
 
-/* --- notify scripts */
+static const char ADAPTER[] = "/usr/share/failoverd/notify-keepalived";
 
-static const char NOTHING[] = "/usr/bin/true";
+static const char SHELL[] =
+    "A shell runs this here, as in keepalived 1. Since version 2, keepalived passes such "
+    "characters "
+    "to an executable program as arguments, so this may have done something else";
+static const char USER[] =
+    "A word after the script is its user, here as in keepalived. If it was meant as an argument, "
+    "keepalived never ran the script";
+static const char UNWRITTEN[] =
+    "This does not fit into a command. Put it into a script, and replace the <...> above with that";
+static const char GUESSED[] =
+    "A host whose file is missing passes the priority of this one to the script. Correct "
+    "'priority=' in notify_state";
 
 /* --- commands */
 
-static bool is_plain(const char *text, struct command *command)
+static bool add_word(struct command *command, const char *word)
+{
+	const size_t size = strlen(word) + 1;
+	if (command->word_count == CONFIG_WORDS_MAX ||
+	    size >= sizeof command->words - command->length)
+		return false;
+	memcpy(command->words + command->length, word, size);
+	command->length = (uint16_t)(command->length + size);
+	command->word_count++;
+	return true;
+}
+
+/* Whether the command reads back from a line of the file. */
+static bool format(const struct command *command, struct text *text)
+{
+	struct command again;
+	return command_format(command, text) && sheet_can_hold(text->bytes) &&
+	       value_command(text->bytes, &again, NULL) == CODE_OK;
+}
+
+/* keepalived looks for programs in PATH, so that takes a shell, too. */
+static bool make_command(const char *script, struct command *command)
 {
 	struct error doubt = {0};
-	return value_command_doubted(text, command, &doubt, NULL) == CODE_OK &&
-	       doubt.code == CODE_OK;
+	if (value_command_doubted(script, command, &doubt, NULL) == CODE_OK &&
+	    doubt.code == CODE_OK)
+		return true;
+	*command = (struct command){0};
+	return add_word(command, "/bin/sh") && add_word(command, "-c") && add_word(command, script);
 }
 
-/* keepalived looks for programs in PATH, and older versions gave every script to a shell. */
-static bool make_shell(const char *script, struct command *command)
+static void list_hosts(const struct keepalived *import, unsigned hosts, const char *separator,
+                       char out[LIST_BYTES])
 {
-	static const char shell[] = "/bin/sh\0-c";
-	const size_t length = strlen(script) + 1;
-	if (length > sizeof command->words - sizeof shell)
-		return false;
-	*command = (struct command){.word_count = 3, .length = (uint16_t)(sizeof shell + length)};
-	memcpy(command->words, shell, sizeof shell);
-	memcpy(command->words + sizeof shell, script, length);
-	return true;
-}
-
-bool script_command(const char *script, char out[CONFIG_LINE_BYTES])
-{
-	struct command command, again;
-	struct text text = {0};
-	if (*script == '\0' || (!is_plain(script, &command) && !make_shell(script, &command)) ||
-	    !command_format(&command, &text) || !sheet_can_hold(text.bytes) ||
-	    value_command(text.bytes, &again, NULL) != CODE_OK)
-		return false;
-	memcpy(out, text.bytes, text.length + 1);
-	return true;
-}
-
-/* --- finding */
-
-/* The lines of a group or instance on a host; NULL: it has none there. */
-static const struct block *lines_of(const struct keepalived_role *role,
-                                    const struct keepalived_instance *instance, unsigned host)
-{
-	return instance != NULL ? keepalived_on(instance, host) : role->group[host];
-}
-
-static const struct block *find_first(const struct keepalived_role *role,
-                                      const struct keepalived_instance *instance,
-                                      const char *keyword)
-{
-	const struct block *found = NULL;
-	for (unsigned host = 0; host < MEMBERS_MAX && found == NULL; host++)
-		found = block_find(lines_of(role, instance, host), keyword);
-	return found;
-}
-
-static void add_script(struct keepalived *import, struct keepalived_role *role,
-                       const struct keepalived_instance *instance, const char *source,
-                       const struct block *start, const struct block *stop)
-{
-	if (start == NULL && stop == NULL)
-		return;
-	struct part *part = role_add(import, role, source, "notify", "its notify scripts");
-	if (part == NULL)
-		return;
-	part->kind = PART_SCRIPT;
-	part->source = source;
-	part->instance = instance;
-	part->start = start;
-	part->stop = stop;
-	part->has_states = start == stop;
-}
-
-static void find_scripts(struct keepalived *import, struct keepalived_role *role,
-                         const struct keepalived_instance *instance, const char *source)
-{
-	static const char *const ends[] = {"notify_backup", "notify_stop", "notify_fault"};
-	const struct block *stop = NULL;
-	for (size_t i = 0; i < sizeof ends / sizeof *ends && stop == NULL; i++)
-		stop = find_first(role, instance, ends[i]);
-	add_script(import, role, instance, source, find_first(role, instance, "notify_master"),
-	           stop);
-	const struct block *both = find_first(role, instance, "notify");
-	add_script(import, role, instance, source, both, both);
-}
-
-void role_find_scripts(struct keepalived *import, struct keepalived_role *role)
-{
-	if (strcmp(role->group_keyword, "GROUP") == 0)
-		find_scripts(import, role, NULL, role->source);
-	for (unsigned i = 0; i < role->instance_count; i++) {
-		unsigned host = 0;
-		while (role->instances[i]->on[host] == NULL)
-			host++;
-		find_scripts(import, role, role->instances[i],
-		             block_word(role->instances[i]->on[host], 1));
-	}
-}
-
-/* --- writing */
-
-/* `notify` receives the type, the name, the new state and the priority as its last arguments. */
-static void write_command(struct sheet *sheet, const char *key, const struct keepalived_role *role,
-                          const struct part *part, const struct block *line, const char *state)
-{
-	char script[CONFIG_LINE_BYTES], command[CONFIG_LINE_BYTES];
-	const int length = snprintf(
-	    script, sizeof script, part->has_states ? "%s %s %s %s 100" : "%s", block_word(line, 1),
-	    part->instance == NULL ? role->group_keyword : "INSTANCE", part->source, state);
-	if (length < (int)sizeof script && script_command(script, command))
-		sheet_key(sheet, key, "%s", command);
-	else
-		sheet_key(sheet, key, "<command: write a script that does what %s did>",
-		          line->words);
-}
-
-/* Hosts may have commands of their own. */
-static void write_commands(struct keepalived *import, const struct keepalived_role *role,
-                           const struct part *part, const char *key, const struct block *line,
-                           const char *state)
-{
-	char own[NAME_BYTES + 8];
-	if (line == NULL) {
-		sheet_key(&import->sheet, key, "%s", NOTHING);
-		return;
-	}
-	write_command(&import->sheet, key, role, part, line, state);
-	for (unsigned i = 0; i < role->node_count; i++) {
-		const unsigned host = role->nodes[i];
-		const struct block *other =
-		    block_find(lines_of(role, part->instance, host), line->words);
-		if (other == NULL || strcmp(block_word(other, 1), block_word(line, 1)) == 0 ||
-		    import->local_count++ >= CONFIG_LOCALS_MAX)
-			continue;
-		(void)snprintf(own, sizeof own, "%s.%s", key, import->hosts[host].name);
-		write_command(&import->sheet, own, role, part, other, state);
-	}
-}
-
-/* Without its own user, a script ran as that of global_defs, usually root. */
-static const char *user_of(const struct keepalived *import, const struct block *line, char out[])
-{
-	const char *user = block_word(line, 2);
-	for (unsigned i = 0; i < import->host_count && *user == '\0'; i++) {
-		const struct block *global = block_find(import->hosts[i].tree.first, "global_defs");
-		user = global != NULL ? block_value(global->inner, "script_user") : "";
-	}
-	return value_account(user, out, NULL) == CODE_OK ? out : "root";
+	*out = '\0';
+	for (unsigned host = 0; host < import->host_count; host++)
+		if (hosts >> host & 1)
+			text_append_item(out, LIST_BYTES, separator, import->hosts[host].name);
 }
 
 void script_write(struct keepalived *import, const struct keepalived_role *role,
-                  const struct part *part)
+                  const struct part *part, const char *key, const char *kind, const char *script)
 {
-	char user[NAME_BYTES];
-	sheet_key(&import->sheet, "type", "script");
-	write_commands(import, role, part, "start", part->start, "MASTER");
-	write_commands(import, role, part, "stop", part->stop, "BACKUP");
-	sheet_key(&import->sheet, "user", "%s",
-	          user_of(import, part->start != NULL ? part->start : part->stop, user));
-}
-
-enum { COUNT_MAX = 100, INTERVAL_MAX_S = 3600 };
-
-struct tracked {
-	unsigned count;
-	const char *names[TRACKED_MAX]; /* of what is tracked; each once */
-	char commands[TRACKED_MAX][CONFIG_LINE_BYTES];
-	double interval_s, rise, fall;
-	bool has_scripts, has_weights;
-};
-
-/* --- probes */
-
-/* Only root may signal other users' processes, even with signal 0, so look for the process. */
-static bool ask_for_process(const char *script, char out[CONFIG_LINE_BYTES])
-{
-	static const char *const asks[] = {"killall -0 ", "/usr/bin/killall -0 ",
-	                                   "/usr/sbin/killall -0 "};
-	for (size_t i = 0; i < sizeof asks / sizeof *asks; i++) {
-		const size_t length = strlen(asks[i]);
-		const char *name = script + length;
-		if (strncmp(script, asks[i], length) != 0 || *name == '\0' ||
-		    name[strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-		                      "0123456789-_.")] != '\0')
-			continue;
-		(void)snprintf(out, CONFIG_LINE_BYTES, "/usr/bin/pgrep -x %.15s", name);
-		return true;
+	char hosts[LIST_BYTES], some[LIST_BYTES + 2 * CONFIG_COMMAND_BYTES];
+	struct command command;
+	struct text text = {0};
+	list_hosts(import, part->hosts, "|", hosts);
+	(void)snprintf(some, sizeof some, "case $FAILOVERD_NODE in %s) (%s);; esac", hosts, script);
+	if (make_command(part->hosts == role->hosts ? script : some, &command) &&
+	    format(&command, &text)) {
+		sheet_key(&import->sheet, key, "%s%s", kind, text.bytes);
+		return;
 	}
-	return false;
-}
-
-/* A script may be one quoted word or several. */
-static void join(const struct block *line, struct text *out)
-{
-	for (unsigned i = 1; line != NULL && i < line->word_count; i++) {
-		const char *word = block_word(line, i);
-		if (strlen(word) + 2 > sizeof out->bytes - out->length) {
-			text_clear(out);
-			return;
-		}
-		text_add(out, i > 1 ? " " : "");
-		text_add(out, word);
+	sheet_key(&import->sheet, key, "<%scommand: see the remarks>", kind);
+	for (unsigned host = 0; host < import->host_count; host++) {
+		block_note(part->lines[host], UNWRITTEN);
+		block_note_all(part->definitions[host], UNWRITTEN);
 	}
 }
 
-static const struct block *definition_of(const struct keepalived *import, const char *keyword,
-                                         const char *name)
+const char *script_use(struct block *line)
 {
-	const struct block *found = NULL;
-	for (unsigned i = 0; i < import->host_count && found == NULL; i++)
-		found = block_named(import->hosts[i].tree.first, keyword, name);
-	return found != NULL ? found->inner : NULL;
+	if (strpbrk(block_word(line, 1), "|&;<>`$*") != NULL)
+		block_note(line, SHELL);
+	return block_use(line, 1);
 }
 
-static bool ask_script(const struct keepalived *import, struct tracked *tracked, const char *name,
-                       char out[CONFIG_LINE_BYTES])
+static bool is_account(const char *word)
 {
-	const struct block *lines = definition_of(import, "vrrp_script", name);
-	struct text script = {0};
-	const double interval =
-	    keepalived_number(block_value(lines, "interval"), 0.1, INTERVAL_MAX_S, 1);
-	const double timeout =
-	    keepalived_number(block_value(lines, "timeout"), 0.1, INTERVAL_MAX_S, interval);
-	const double rise = keepalived_number(block_value(lines, "rise"), 1, COUNT_MAX, 1);
-	const double fall = keepalived_number(block_value(lines, "fall"), 1, COUNT_MAX, 1);
-	join(block_find(lines, "script"), &script);
-	tracked->has_scripts = true;
-	tracked->has_weights = tracked->has_weights || block_find(lines, "weight") != NULL;
-	tracked->interval_s = interval > tracked->interval_s ? interval : tracked->interval_s;
-	tracked->interval_s = timeout > tracked->interval_s ? timeout : tracked->interval_s;
-	tracked->rise = rise > tracked->rise ? rise : tracked->rise;
-	tracked->fall = fall > tracked->fall ? fall : tracked->fall;
-	return ask_for_process(script.bytes, out) || script_command(script.bytes, out);
+	char name[NAME_BYTES];
+	return *word != '\0' && value_account(word, name, NULL) == CODE_OK && sheet_can_hold(word);
 }
 
-static bool ask_interface(const struct keepalived *import, struct tracked *tracked,
-                          const char *name, char out[CONFIG_LINE_BYTES])
+const char *script_user(const struct block *root, struct block *line, unsigned index,
+                        const char **group)
 {
-	char script[64];
-	(void)import;
-	(void)tracked;
-	(void)snprintf(script, sizeof script, "/usr/bin/grep -q 1 /sys/class/net/%.15s/carrier",
-	               name);
-	return script_command(script, out);
+	if (!is_account(block_word(line, index))) {
+		line = keepalived_global(root, "script_user");
+		index = 1;
+	}
+	const bool is_named = is_account(block_word(line, index));
+	if (group != NULL)
+		*group = is_named && is_account(block_word(line, index + 1))
+		             ? block_use(line, index + 1)
+		             : "";
+	return is_named ? block_use(line, index) : "root";
 }
 
-static bool ask_track_process(const struct keepalived *import, struct tracked *tracked,
-                              const char *name, char out[CONFIG_LINE_BYTES])
-{
-	char script[CONFIG_LINE_BYTES];
-	const struct block *lines = definition_of(import, "vrrp_track_process", name);
-	(void)tracked;
-	(void)snprintf(script, sizeof script, "killall -0 %.100s", block_value(lines, "process"));
-	return ask_for_process(script, out);
-}
-
-/* --- tracking */
+/* --- notify scripts */
 
 static const struct {
-	const char *keyword;
-	bool (*ask)(const struct keepalived *import, struct tracked *tracked, const char *name,
-	            char out[CONFIG_LINE_BYTES]);
-} kinds[] = {
-    {"track_script", ask_script},
-    {"track_interface", ask_interface},
-    {"track_process", ask_track_process},
-};
-enum { KINDS = sizeof kinds / sizeof *kinds };
+	const char *keyword, *key; /* NULL: it gets the state as an argument */
+} notifies[] = {{"notify_master", "master"},
+                {"notify_backup", "backup"},
+                {"notify_fault", "fault"},
+                {"notify_stop", "stop"},
+                {"notify", NULL}};
+enum { NOTIFIES = sizeof notifies / sizeof *notifies };
 
-static bool is_known(const struct tracked *tracked, const char *name)
+/* Of several, keepalived takes the first. */
+static struct block *notify_of(const struct block *block, size_t kind)
 {
-	for (unsigned i = 0; i < tracked->count; i++)
-		if (strcmp(tracked->names[i], name) == 0)
-			return true;
-	return false;
+	struct block *line = block_next(block, notifies[kind].keyword, NULL);
+	return *block_word(line, 1) != '\0' ? line : NULL;
 }
 
-/* The lines of the group, then those of each instance. */
-static const struct block *tracking_lines(const struct keepalived_role *role, unsigned turn,
-                                          unsigned host)
+static void compare_users(struct keepalived *import, const struct block *block)
 {
-	return turn == 0 ? role->group[host] : keepalived_on(role->instances[turn - 1], host);
-}
-
-/* A node without the interface of an address cannot have the role anyway. */
-static bool is_needed_anyway(const struct keepalived_role *role, unsigned host, size_t kind,
-                             const char *name)
-{
-	for (unsigned i = 0; kinds[kind].ask == ask_interface && i < role->instance_count; i++)
-		if (address_is_on(keepalived_on(role->instances[i], host), name))
-			return true;
-	return false;
-}
-
-/* Whether all hosts that have this script run the same command for it. */
-static bool is_one_script(const struct keepalived *import, const char *name)
-{
-	const struct block *first =
-	    block_find(definition_of(import, "vrrp_script", name), "script");
-	for (unsigned host = 0; host < import->host_count && first != NULL; host++) {
-		const struct block *own =
-		    block_named(import->hosts[host].tree.first, "vrrp_script", name);
-		const struct block *script = own != NULL ? block_find(own->inner, "script") : NULL;
-		if (script != NULL && !block_is_same(first, script))
-			return false;
+	for (size_t kind = 0; kind < NOTIFIES; kind++) {
+		struct block *line = notify_of(block, kind);
+		const char *group;
+		if (line == NULL)
+			continue;
+		const char *user = script_user(block->outer, line, 2, &group);
+		const bool is_common =
+		    import->notify_user == NULL || strcmp(import->notify_user, user) == 0;
+		import->notify_user = is_common && *group == '\0' ? user : "";
 	}
-	return true;
 }
 
-/* Whether every node tracks it. A probe runs on all nodes, and would always fail on one that lacks
- * its target. */
-static bool is_everywhere(const struct keepalived *import, const struct keepalived_role *role,
-                          unsigned turn, size_t kind, const char *name)
+void keepalived_find_notify_user(struct keepalived *import)
 {
-	if (kinds[kind].ask == ask_script && !is_one_script(import, name))
-		return false;
 	for (unsigned host = 0; host < import->host_count; host++) {
-		const struct block *lines = tracking_lines(role, turn, host);
-		const struct block *block = block_find(lines, kinds[kind].keyword);
-		if (lines != NULL && (block == NULL || block_find(block->inner, name) == NULL))
-			return false;
+		const struct block *root = import->hosts[host].tree.root;
+		for (const struct block *at = NULL;
+		     (at = block_next(root, "vrrp_sync_group", at)) != NULL;)
+			compare_users(import, at);
+		for (unsigned i = 0; i < import->instance_count; i++)
+			compare_users(import, import->instances[i].on[host]);
 	}
-	return true;
 }
 
-/* Scripts of different names may be the same one. */
-static bool is_asked(const struct tracked *tracked, const char *command)
-{
-	for (unsigned i = 0; i < tracked->count; i++)
-		if (strcmp(tracked->commands[i], command) == 0)
-			return true;
-	return false;
-}
+struct adapter {
+	struct keepalived *import;
+	const struct keepalived_role *role;
+	struct command command;
+	bool is_whole;
+	char users[MEMBERS_MAX][2 * NAME_BYTES]; /* as the words so far have set them */
+	/* The next word, by host; "": none. A longer one would not fit anyway. */
+	char words[MEMBERS_MAX][CONFIG_COMMAND_BYTES + 1];
+};
 
-/* Reports each omission once. */
-static bool was_seen(const struct keepalived_role *role, unsigned turn, unsigned host, size_t kind,
-                     const char *name)
+/* Hosts with the same word share it. */
+static void flush(struct adapter *to)
 {
-	for (unsigned earlier = 0; earlier < host; earlier++) {
-		const struct block *block =
-		    block_find(tracking_lines(role, turn, earlier), kinds[kind].keyword);
-		if (block != NULL && block_find(block->inner, name) != NULL)
-			return true;
+	char hosts[LIST_BYTES], word[LIST_BYTES + sizeof *to->words];
+	unsigned done = 0;
+	for (unsigned host = 0; host < MEMBERS_MAX; host++) {
+		unsigned same = 0;
+		if (*to->words[host] == '\0' || (done >> host & 1) != 0)
+			continue;
+		for (unsigned i = host; i < MEMBERS_MAX; i++)
+			same |= (unsigned)(strcmp(to->words[i], to->words[host]) == 0) << i;
+		list_hosts(to->import, same == to->role->hosts ? 0 : same, ",", hosts);
+		*word = '\0';
+		text_append(word, sizeof word, "%s%s%s", hosts, *hosts != '\0' ? ":" : "",
+		            to->words[host]);
+		to->is_whole &= add_word(&to->command, word);
+		done |= same;
 	}
-	return false;
+	memset(to->words, 0, sizeof to->words);
 }
 
-static void track(struct keepalived *import, const struct keepalived_role *role,
-                  struct tracked *tracked, size_t kind, const struct block *line, bool is_probe)
+static void put_user(struct adapter *to, unsigned host, struct block *line)
 {
-	char command[CONFIG_LINE_BYTES];
-	const char *why = NULL;
-	if (!is_probe)
-		why = "it is not the same on every host; write a command that is";
-	else if (tracked->count == TRACKED_MAX || import->probe_count == CONFIG_PROBES_MAX)
-		why = "there are too many; combine several checks in one command";
-	else if (!kinds[kind].ask(import, tracked, line->words, command))
-		why = "write a command that succeeds where the role can run";
-	if (why != NULL) {
-		sheet_remark(&import->sheet,
-		             "%s %.60s of %.60s: left out: %s, and add it as a probe.",
-		             kinds[kind].keyword, line->words, role->source, why);
+	char now[sizeof *to->users] = "";
+	const char *group, *user = script_user(line->outer->outer, line, 2, &group);
+	if (block_has(line, 2, user) && strcmp(user, "root") != 0)
+		block_note(line, USER);
+	if (*to->import->notify_user == '\0' && (strcmp(user, "root") != 0 || *group != '\0'))
+		text_append(now, sizeof now, "%s%s%s", user, *group != '\0' ? ":" : "", group);
+	if (strcmp(now, to->users[host]) != 0)
+		text_append(to->words[host], sizeof *to->words, "user=%s", now);
+	memcpy(to->users[host], now, sizeof now);
+}
+
+static void put_priority(struct adapter *to, unsigned host, struct block *line)
+{
+	text_append(to->words[host], sizeof *to->words, "priority=%d",
+	            instance_priority(line->outer) + to->role->bonus[host]);
+	if (to->import->hosts[host].tree.root == NULL)
+		block_note(line, GUESSED);
+}
+
+static void put_script(struct adapter *to, unsigned host, struct block *line, const char *key)
+{
+	const bool is_group = block_has(line->outer, 0, "vrrp_sync_group");
+	if (key != NULL)
+		text_append(to->words[host], sizeof *to->words, "%s=%s", key, script_use(line));
+	else
+		text_append(to->words[host], sizeof *to->words, "%s=%s %s %s",
+		            is_group ? "group" : "instance", script_use(line),
+		            is_group ? "GROUP" : "INSTANCE", block_word(line->outer, 1));
+}
+
+static void add_notify(struct adapter *to, unsigned turn, size_t kind)
+{
+	enum { PUT_USER, PUT_PRIORITY, PUT_SCRIPT };
+	for (unsigned step = PUT_USER; step <= PUT_SCRIPT; step++) {
+		for (unsigned host = 0; host < to->import->host_count; host++) {
+			struct block *line = notify_of(role_block(to->role, turn, host), kind);
+			if (line != NULL && step == PUT_USER)
+				put_user(to, host, line);
+			else if (line != NULL && step == PUT_SCRIPT)
+				put_script(to, host, line, notifies[kind].key);
+			else if (line != NULL && turn > 0 && notifies[kind].key == NULL)
+				put_priority(to, host, line);
+		}
+		flush(to);
+	}
+}
+
+void notify_write(struct keepalived *import, const struct keepalived_role *role)
+{
+	struct adapter to = {.import = import, .role = role};
+	struct text text = {0};
+	to.is_whole = add_word(&to.command, ADAPTER);
+	for (unsigned i = 0; i < (role->instance_count + 1) * NOTIFIES; i++)
+		add_notify(&to, i / NOTIFIES, i % NOTIFIES);
+	if (to.is_whole && to.command.word_count == 1)
+		return;
+	if (to.is_whole && format(&to.command, &text)) {
+		sheet_key(&import->sheet, "notify_state", "%s", text.bytes);
 		return;
 	}
-	tracked->has_weights = tracked->has_weights || line->word_count > 1;
-	if (is_asked(tracked, command))
-		return;
-	memcpy(tracked->commands[tracked->count], command, strlen(command) + 1);
-	tracked->names[tracked->count++] = line->words;
-	import->probe_count++;
-	sheet_key(&import->sheet, "probe", "exec %s", command);
-}
-
-static void track_lines(struct keepalived *import, const struct keepalived_role *role,
-                        struct tracked *tracked, unsigned turn, unsigned host)
-{
-	for (size_t kind = 0; kind < KINDS; kind++) {
-		const struct block *block =
-		    block_find(tracking_lines(role, turn, host), kinds[kind].keyword);
-		const struct block *line = block != NULL ? block->inner : NULL;
-		for (; line != NULL; line = line->next)
-			if (!was_seen(role, turn, host, kind, line->words) &&
-			    !is_known(tracked, line->words) &&
-			    !is_needed_anyway(role, host, kind, line->words))
-				track(import, role, tracked, kind, line,
-				      is_everywhere(import, role, turn, kind, line->words));
-	}
-}
-
-/* A resource has started once its probes succeed, and a run may take an interval. `rise` is
- * dropped: each further success would delay a start by an interval. */
-static void write_limits(struct sheet *sheet, const struct tracked *tracked, enum part_kind kind)
-{
-	static const double start_timeout_s[] = {
-	    [PART_ADDRESS] = 5, [PART_ROUTE] = 60, [PART_SCRIPT] = 30}; /* the defaults */
-	char text[SPAN_TEXT_BYTES];
-	const double interval_s = tracked->interval_s > 0 ? tracked->interval_s : 1;
-	if (2 * interval_s > start_timeout_s[kind]) {
-		span_text(span_ms((int64_t)(2 * interval_s * 1000)), text);
-		sheet_key(sheet, "start_timeout", "%s", text);
-	}
-	span_text(span_ms((int64_t)(interval_s * 1000)), text);
-	sheet_key(sheet, "probe_interval", "%s", text);
-	if (tracked->fall > 1 && interval_s > 1) /* the default would be shorter */
-		sheet_key(sheet, "probe_timeout", "%.0fs", interval_s);
-	sheet_key(sheet, "probe_fall", "%.0f", tracked->fall > 1 ? tracked->fall : 1);
-	sheet_key(sheet, "probe_standby", "yes ; on every node, as keepalived did");
-	sheet_key(sheet, "restart", "none ; a failure moves the role");
-}
-
-static void remark(struct sheet *sheet, const struct keepalived_role *role,
-                   const struct tracked *tracked)
-{
-	if (tracked->has_scripts)
-		sheet_remark(
-		    sheet,
-		    "%.60s: the scripts it tracks run as the user failoverd-services, not as "
-		    "root. Try them: `runuser -u failoverd-services -- COMMAND`.",
-		    role->source);
-	if (tracked->rise > 1)
-		sheet_remark(
-		    sheet, "%.60s: rise: one success is enough for a node to have the role again.",
-		    role->source);
-	if (tracked->has_weights)
-		sheet_remark(
-		    sheet,
-		    "%.60s: weight: there are no sums of priorities. Whatever fails on a node "
-		    "moves the role to one where nothing fails; without such a node it is down.",
-		    role->source);
-}
-
-void track_write(struct keepalived *import, const struct keepalived_role *role)
-{
-	struct tracked tracked = {0};
-	for (unsigned host = 0; host < import->host_count; host++)
-		for (unsigned turn = 0; turn <= role->instance_count; turn++)
-			track_lines(import, role, &tracked, turn, host);
-	if (tracked.count == 0)
-		return;
-	write_limits(&import->sheet, &tracked, role->parts[0].kind);
-	remark(&import->sheet, role, &tracked);
+	sheet_key(&import->sheet, "notify_state", "<a script that runs %s: see the remarks>",
+	          ADAPTER);
+	for (unsigned i = 0; i < (role->instance_count + 1) * NOTIFIES; i++)
+		for (unsigned host = 0; host < import->host_count; host++)
+			block_note(notify_of(role_block(role, i / NOTIFIES, host), i % NOTIFIES),
+			           UNWRITTEN);
 }

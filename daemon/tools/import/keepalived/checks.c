@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Translates what a group or an instance tracks. An interface without a weight goes into `track`;
+ * anything else becomes a resource of type probe, which ranks the nodes if there is a weight, and
+ * otherwise bars them.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/text.h"
+#include "config/value.h"
+#include "daemon/tools/import/keepalived/role.h"
+
+enum { COUNT_MAX = 100, INTERVAL_MAX_S = 3600, WEIGHT_MAX = 254 };
+
+static const char IGNORED[] = "Left out, as keepalived ignores a check with a weight at priority "
+                              "255, and in an instance of a "
+			      "sync group without sync_group_tracking_weight";
+static const char WEIGHTLESS[] =
+    "In a sync group without sync_group_tracking_weight, keepalived ignores this weight. Here as "
+    "there, the node cannot have the role while the interface is down";
+static const char OF_INSTANCE[] =
+    "This weight changed the priority of one instance. Here it counts for the whole group";
+static const char FILE_VALUE[] =
+    "Left out: a probe cannot multiply a weight by the number in a file. Add a resource of type "
+    "probe that tests for the values that matter, with a probe_weight";
+static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
+
+static bool is_plain(const char *word)
+{
+	return *word != '\0' && *word != '-' &&
+	       word[strspn(word,
+	                   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./")] ==
+	           '\0';
+}
+
+/* --- what is asked. False: it cannot be translated, and is left to the report. */
+
+/* Only root may signal other users' processes, even with signal 0, so look for the process. */
+static bool ask_for_name(const char *name, struct action *action)
+{
+	if (!is_plain(name) || strchr(name, '/') != NULL)
+		return false;
+	(void)snprintf(action->script, sizeof action->script, "/usr/bin/pgrep -x %.15s", name);
+	return true;
+}
+
+static bool ask_for_killall(const char *script, struct action *action)
+{
+	static const char *const asks[] = {"killall -0 ", "/bin/killall -0 ",
+	                                   "/usr/bin/killall -0 ", "/usr/sbin/killall -0 "};
+	for (size_t i = 0; i < sizeof asks / sizeof *asks; i++)
+		if (strncmp(script, asks[i], strlen(asks[i])) == 0)
+			return ask_for_name(script + strlen(asks[i]), action);
+	return false;
+}
+
+static bool ask_script(const char *name, struct block *definition, struct action *action)
+{
+	struct block *line = block_last(definition, "script");
+	(void)name;
+	if (block_has(line, 1, "") || strlen(block_word(line, 1)) >= sizeof action->script)
+		return false;
+	if (!ask_for_killall(script_use(line), action))
+		(void)snprintf(action->script, sizeof action->script, "%s", block_word(line, 1));
+	(void)snprintf(action->user, sizeof action->user, "%s",
+	               script_user(definition->outer, block_last(definition, "user"), 1, NULL));
+	const double interval = block_use_number(definition, "interval", 0.1, INTERVAL_MAX_S, 1);
+	const double timeout =
+	    block_use_number(definition, "timeout", 0.1, INTERVAL_MAX_S, interval);
+	action->interval_ms = (unsigned)(interval * 1000);
+	action->timeout_s = (unsigned)(timeout + 0.999);
+	action->rise = (unsigned)block_use_number(definition, "rise", 1, COUNT_MAX, 1);
+	action->fall = (unsigned)block_use_number(definition, "fall", 1, COUNT_MAX, 1);
+	return true;
+}
+
+static bool is_interface(const char *name)
+{
+	char valid[CONFIG_INTERFACE_BYTES];
+	return is_plain(name) && strlen(name) < 16 && strchr(name, '/') == NULL &&
+	       value_interface(name, valid, NULL) == CODE_OK;
+}
+
+static bool ask_interface(const char *name, struct block *definition, struct action *action)
+{
+	(void)definition;
+	(void)snprintf(action->script, sizeof action->script,
+	               "ip link show dev %.15s | grep -q LOWER_UP", name);
+	return is_interface(name);
+}
+
+static bool ask_process(const char *name, struct block *definition, struct action *action)
+{
+	struct block *line = block_last(definition, "process");
+	(void)name;
+	return block_last(definition, "full_command") == NULL &&
+	       ask_for_name(block_word(line, 1), action) && *block_use(line, 1) != '\0';
+}
+
+/* Any number but 0 is a fault. */
+static bool ask_file(const char *name, struct block *definition, struct action *action)
+{
+	struct block *line = block_last(definition, "file");
+	(void)name;
+	if (!is_plain(block_word(line, 1)) || strlen(block_word(line, 1)) >= CONFIG_PATH_BYTES)
+		return false;
+	(void)snprintf(action->script, sizeof action->script, "! grep -qs [1-9] %s",
+	               block_use(line, 1));
+	(void)snprintf(action->user, sizeof action->user, "root");
+	return true;
+}
+
+static const struct kind {
+	const char *keyword;
+	const char *definitions[2]; /* their keywords */
+	int weight;                 /* the default */
+	bool (*ask)(const char *name, struct block *definition, struct action *action);
+} kinds[] = {
+    {"track_script", {"vrrp_script"}, 0, ask_script},
+    {"track_interface", {NULL}, 0, ask_interface},
+    {"track_process", {"vrrp_track_process"}, 0, ask_process},
+    {"track_file", {"track_file", "vrrp_track_file"}, 1, ask_file},
+};
+
+/* --- finding */
+
+struct finding {
+	struct keepalived *import;
+	struct keepalived_role *role;
+	unsigned turn, host;
+	struct block *block; /* the group or instance */
+};
+
+/* "weight N [reverse | noreverse]", from this word on. */
+static bool read_weight(struct block *line, unsigned at, struct action *action)
+{
+	double weight;
+	if (!block_has(line, at, "weight") ||
+	    !block_is_number(line, at + 1, -WEIGHT_MAX, WEIGHT_MAX, &weight))
+		return false;
+	action->weight = (int)weight;
+	(void)block_use(line, at);
+	(void)block_use(line, at + 1);
+	if (block_has(line, at + 2, "reverse") || block_has(line, at + 2, "noreverse"))
+		action->is_reversed = *block_use(line, at + 2) == 'r';
+	return true;
+}
+
+/* The weight of the line overrides that of the definition, but keeps its direction. */
+static void find_weight(struct block *line, const struct block *definition, struct action *action)
+{
+	struct block *common = block_last(definition, "weight");
+	if (!read_weight(line, 1, action))
+		(void)read_weight(common, 0, action);
+	else if (!block_has(line, 3, "noreverse") && block_has(common, 2, "reverse"))
+		action->is_reversed = true;
+}
+
+/* False: that needs a probe. An interface with an address of the role is needed anyway. */
+static bool track(const struct finding *at, const char *name)
+{
+	char *list = at->role->tracked[at->host];
+	unsigned count = 0;
+	if (role_has_address_on(at->role, at->host, name))
+		return true;
+	for (const char *item = list; *item != '\0'; count++) {
+		const size_t length = strcspn(item, ",");
+		if (length == strlen(name) && strncmp(item, name, length) == 0)
+			return true;
+		item += length + strspn(item + length, ", ");
+	}
+	if (count == CONFIG_TRACKED_MAX || at->role->part_count == 0 ||
+	    at->role->parts[0].kind != PART_ADDRESS)
+		return false;
+	text_append_item(list, LIST_BYTES, ", ", name);
+	return true;
+}
+
+static void leave_out(struct block *line, struct block *definition, const char *why)
+{
+	block_note(line, why);
+	block_note_all(definition, why);
+}
+
+static void add_check(const struct finding *at, struct action *action, struct block *line,
+                      struct block *definition)
+{
+	struct keepalived_role *role = at->role;
+	struct part *part = role_add_action(at->import, role, PART_CHECK, action, at->host, line);
+	if (part == NULL)
+		leave_out(line, definition, NO_ROOM);
+	else
+		part->definitions[at->host] = definition;
+}
+
+/* Whether keepalived has the check at all. It may drop only the weight. */
+static bool counts(const struct finding *at, const struct kind *kind, struct block *line,
+                   struct action *action)
+{
+	const struct block *group = at->role->group[at->host];
+	if (action->weight == 0)
+		return true;
+	if (at->turn > 0 && group != NULL && !block_use_flag(group, "sync_group_tracking_weight") &&
+	    !block_use_flag(group, "global_tracking")) {
+		if (kind->ask == ask_interface)
+			block_note(line, WEIGHTLESS);
+		if (kind->ask == ask_interface || action->weight == kind->weight)
+			action->weight = 0;
+		return action->weight == 0;
+	}
+	if (at->turn > 0 && at->role->instance_count > 1)
+		block_note(line, OF_INSTANCE);
+	return at->turn == 0 || instance_priority(at->block) != PRIORITY_OWNER;
+}
+
+static void begin_action(struct action *action, const char *name, int weight)
+{
+	memset(action, 0, sizeof *action);
+	(void)snprintf(action->name, sizeof action->name, "%s", name);
+	action->weight = weight;
+	action->interval_ms = 1000;
+	action->timeout_s = action->rise = action->fall = 1;
+}
+
+static void find_check(const struct finding *at, const struct kind *kind, struct block *line)
+{
+	const char *name = block_word(line, 0);
+	struct block *definition = NULL;
+	struct action action;
+	for (unsigned i = 0; i < 2 && definition == NULL && kind->definitions[i] != NULL; i++)
+		definition = block_named(at->block->outer, kind->definitions[i], name);
+	begin_action(&action, name, kind->weight);
+	if (!kind->ask(name, definition, &action))
+		return;
+	(void)block_use(line, 0);
+	(void)block_use(definition, 1);
+	find_weight(line, definition, &action);
+	if (!counts(at, kind, line, &action))
+		leave_out(line, definition, IGNORED);
+	else if (kind->ask == ask_file && action.weight != 0)
+		leave_out(line, definition, FILE_VALUE);
+	else if (kind->ask != ask_interface || action.weight != 0 || action.is_reversed ||
+	         !track(at, name))
+		add_check(at, &action, line, definition);
+	at->import->has_checks |= kind->ask == ask_script;
+}
+
+/* keepalived tracks the interface of its advertisements, wherever the addresses are. */
+static void find_primary(const struct finding *at)
+{
+	struct block *line = block_last(at->block, "interface");
+	const char *name = block_use(line, 1);
+	struct action action;
+	if (role_has_address_on(at->role, at->host, name) ||
+	    block_use_flag(at->block, "dont_track_primary"))
+		return;
+	begin_action(&action, name, 0);
+	if (ask_interface(name, NULL, &action) && !track(at, name))
+		add_check(at, &action, line, NULL);
+}
+
+static void find_in(const struct finding *at)
+{
+	for (const struct kind *kind = kinds; kind < kinds + sizeof kinds / sizeof *kinds; kind++)
+		for (struct block *line = NULL;
+		     (line = block_item(at->block, kind->keyword, line)) != NULL;) {
+			const struct block *first = NULL;
+			do
+				first = block_item(at->block, kind->keyword, first);
+			while (!block_has(first, 0, block_word(line, 0)));
+			if (first == line)
+				find_check(at, kind, line);
+		}
+	if (at->turn > 0)
+		find_primary(at);
+}
+
+void role_find_checks(struct keepalived *import, struct keepalived_role *role)
+{
+	struct action action;
+	for (unsigned turn = 0; turn <= role->instance_count; turn++)
+		for (unsigned host = 0; host < import->host_count; host++)
+			if (role_block(role, turn, host) != NULL)
+				find_in(&(struct finding){import, role, turn, host,
+				                          role_block(role, turn, host)});
+	if (role->part_count > 0)
+		return;
+	/* A role needs a resource, even if its notify scripts do all the work. */
+	begin_action(&action, "nothing", 0);
+	action.interval_ms = INTERVAL_MAX_S * 1000;
+	action.timeout_s = action.fall = COUNT_MAX;
+	(void)snprintf(action.script, sizeof action.script, "/bin/true");
+	for (unsigned host = 0; host < import->host_count; host++)
+		if (role->hosts >> host & 1)
+			(void)role_add_action(import, role, PART_CHECK, &action, host, NULL);
+}
+
+/* --- writing */
+
+void check_write(struct keepalived *import, const struct keepalived_role *role,
+                 const struct part *part)
+{
+	const struct action *action = &part->action;
+	const bool is_idle = action->weight != 0 && role->are_weights_idle;
+	struct sheet *sheet = &import->sheet;
+	char script[CONFIG_COMMAND_BYTES], interval[SPAN_TEXT_BYTES];
+	const bool is_wrapped = is_idle || action->is_reversed;
+	(void)snprintf(script, sizeof script, "%s%s%s%s", action->is_reversed ? "! " : "",
+	               is_wrapped ? "(" : "", action->script,
+	               is_idle      ? "); true"
+	               : is_wrapped ? ")"
+	                            : "");
+	span_text(span_ms(action->interval_ms), interval);
+	sheet_key(sheet, "type", "probe");
+	script_write(import, role, part, "probe", "exec ", script);
+	if (*action->user != '\0')
+		sheet_key(sheet, "probe_user", "%s", action->user);
+	sheet_key(sheet, "probe_interval", "%s", interval);
+	sheet_key(sheet, "probe_timeout", "%us", action->timeout_s);
+	sheet_key(sheet, "probe_rise", "%u", action->is_reversed ? action->fall : action->rise);
+	sheet_key(sheet, "probe_fall", "%u",
+	          is_idle               ? COUNT_MAX
+	          : action->is_reversed ? action->rise
+	                                : action->fall);
+	if (action->weight != 0)
+		sheet_key(sheet, "probe_weight", "%d ; weight %d%s", abs(action->weight),
+		          action->weight, is_idle ? ", which never moved it" : "");
+}

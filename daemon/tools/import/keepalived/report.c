@@ -1,0 +1,411 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Reports each line that the translation has noted, and each that has a word which it has not used.
+ * Nothing here decides what is used: the tables only give advice.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/text.h"
+#include "daemon/tools/import/keepalived/import.h"
+#include "proto/base/setup.h"
+
+enum { ADVICE_MAX = 128, SEEN_MAX = 4 * LINES_MAX, WORD_LENGTH = 500 };
+
+static const char NEEDLESS[] = "No equivalent, and none is needed";
+static const char UNKNOWN[] =
+    "Left out, as this is not valid here or not known; keepalived.conf(5) says what it did";
+static const char REPEATED[] = "Left out, as it is repeated and another line counts";
+static const char UNREAD[] = "Left out, as no host reads this line or uses this parameter";
+static const char UNTRACKED[] =
+    "Left out, as nothing tracks it, it is repeated, or it cannot be translated";
+static const char UNDEFINED[] = "Left out, as it has no definition that can be translated";
+static const char MAIL[] = "To get mail, set 'notify' in [cluster] to "
+                           "/usr/share/failoverd/notify-mail: see failoverd-notify(7)";
+static const char LVS[] =
+    "failoverd does not distribute connections (LVS). Keep keepalived for that, with these blocks "
+    "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "
+    "use a proxy";
+static const char EVENTS[] = "See `failoverd history`, and 'notify' in failoverd.ini(5)";
+static const char HOOK[] = "Run it from a systemd unit that failoverd.service is ordered after";
+static const char SILENCE[] =
+    "A lost host is noticed by its heartbeats: see TIMING in failoverd.ini(5)";
+static const char LISTS[] = "Not read: write its lines out, and import the file again";
+static const char STATIC[] = "Not part of a role: add it to the network configuration of each host";
+static const char ANSWERS[] = "The owner always accepts packets for its addresses here: drop them "
+                              "in a firewall if it must not";
+static const char PATHS[] =
+    "Heartbeats do not use this address. For a further path, add one to 'address' of every member";
+static const char PREEMPT[] =
+    "Left out, as keepalived ignores it with state MASTER, priority 255 or nopreempt";
+static const char COUNT[] =
+    "Left out: the probe asks once a second whether any process has the name";
+static const char ANNOUNCE[] = "The owner announces its addresses on a schedule of its own";
+
+struct advice {
+	const char *word; /* a '*' at either end matches any text */
+	const char *text;
+};
+
+/* By the keyword of a line that is not used; from keepalived.conf(5) 2.2. */
+static const struct advice keywords[] = {
+    {"include*", "This file was not found: copy it to where it is included from, or put its lines "
+                 "in place of this one"},
+    {"virtual_server*", LVS},
+    {"lvs_*", LVS},
+    {"checker_*", LVS},
+    {"vrrp_script", UNTRACKED},
+    {"vrrp_track_*", UNTRACKED},
+    {"track_file", UNTRACKED},
+    {"track_script", UNDEFINED},
+    {"track_process", UNDEFINED},
+    {"*bfd*", SILENCE},
+    {"*down_timer_adverts", SILENCE},
+    {"static_*", STATIC},
+    {"track_group", STATIC},
+    {"~SEQ*", LISTS},
+    {"~LST*", LISTS},
+    {"*notify_fifo*", EVENTS},
+    {"notify_deleted", EVENTS},
+    {"notify_master_rx_lower_pri", EVENTS},
+    {"*notify_priority_changes", EVENTS},
+    {"authentication", "Every datagram is signed, so there is no password to keep"},
+    {"use_ipvlan", "The address is on the interface itself"},
+    {"use_vmac*",
+     "An address has a virtual MAC address only if the first file says so and gives it no 'dev'"},
+    {"vrf", "An interface in a VRF is not supported"},
+    {"no_accept", ANSWERS},
+    {"vrrp_strict", ANSWERS},
+    {"strict_mode", ANSWERS},
+    {"dont_track_primary", "A node cannot have an address whose interface has no carrier, unless "
+                           "the resource has 'critical = no'"},
+    {"interface_up_down_delays", "A loss of carrier counts at once"},
+    {"track_src_ip", "A node that loses its address is noticed by its heartbeats"},
+    {"smtp_*", MAIL},
+    {"notification_email*", MAIL},
+    {"no_email_faults", MAIL},
+    {"startup_script*", HOOK},
+    {"shutdown_script*", HOOK},
+    {"net_namespace*",
+     "Run failoverd in that namespace: see NetworkNamespacePath= in systemd.exec(5)"},
+    {"enable_snmp*", "Use `failoverd status --json`"},
+    {"vrrp_startup_delay", "See boot_wait in failoverd.ini(5)"},
+    {"*cast_src_ip", PATHS},
+    {"unicast_peer", PATHS},
+    {"nopreempt", PREEMPT},
+    {"preempt_delay", PREEMPT},
+    {"quorum*", COUNT},
+    {"delay", COUNT},
+    {"fork_delay", COUNT},
+    {"terminate_delay", COUNT},
+    {"param_match", COUNT},
+    {"weight", "Left out, as it is no valid weight, or the lines that track this have their own"},
+    {"init_file", "Left out: failoverd does not write the file"},
+    {"*garp*", ANNOUNCE},
+    {"*gna_*", ANNOUNCE},
+    {"init_fail", NEEDLESS},
+    {"preempt", NEEDLESS},
+    {"router_id", NEEDLESS},
+    {"script_user", NEEDLESS},
+    {"enable_script_security", NEEDLESS},
+    {"*skip_check_adv_addr", NEEDLESS},
+    {"*mcast_group*", NEEDLESS},
+    {"*_priority", NEEDLESS},
+    {"*iptables", NEEDLESS},
+    {"*ipsets", NEEDLESS},
+    {"nftables*", NEEDLESS},
+    {"*version", NEEDLESS},
+    {"*_netlink_*", NEEDLESS},
+    {"*_no_swap", NEEDLESS},
+    {"*_rlimit_*", NEEDLESS},
+    {"*_cpu_affinity", NEEDLESS},
+    {"*rx_buf*", NEEDLESS},
+    {"*linkbeat*", NEEDLESS},
+    {"*unicast*", NEEDLESS},
+    {"vmac_xmit_base", NEEDLESS},
+    {"*process_name*", NEEDLESS},
+    {"*advert", NEEDLESS},
+    {"accept", NEEDLESS},
+    {"debug", NEEDLESS},
+    {"native_ipv6", NEEDLESS},
+    {"promote_secondaries", NEEDLESS},
+    {"dynamic_interfaces", NEEDLESS},
+    {"global_tracking", NEEDLESS},
+    {"sync_group_tracking_weight", NEEDLESS},
+    {"use_pid_dir", NEEDLESS},
+    {"*reload*", NEEDLESS},
+    {"instance", NEEDLESS},
+    {"global_defs", NEEDLESS},
+    {NULL, NULL},
+};
+
+/* By the keyword of a line whose further words are not used. */
+static const struct advice tails[] = {
+    {"script", "Left out, as keepalived ignores arguments outside of the quotes"},
+    {"user", "The probe runs with the groups of its user"},
+    {"script_user", "The probe runs with the groups of its user"},
+    {"process", COUNT},
+    {"use_vmac", NEEDLESS},
+    {NULL, NULL},
+};
+
+/* By an option of an address that is not used. */
+static const struct advice options[] = {
+    {"label", "The address has no label here: change scripts that look for it"},
+    {"brd", "The address has no broadcast address of its own here"},
+    {"broadcast", "The address has no broadcast address of its own here"},
+    {"scope", "The scope of an address cannot be chosen: see 'address' in failoverd.ini(5)"},
+    {"peer",
+     "An address cannot have a peer here: add a route to it with a resource of type script"},
+    {"no_track", "A missing address is always added again; a missing route never is"},
+    {NULL, NULL},
+};
+
+static bool fits(const char *pattern, const char *word)
+{
+	const bool is_open = *pattern == '*';
+	const char *text = pattern + is_open;
+	const size_t length = strcspn(text, "*");
+	for (const char *at = word; *at != '\0'; at++) {
+		if (strncmp(at, text, length) == 0 && (text[length] == '*' || at[length] == '\0'))
+			return true;
+		if (!is_open)
+			return false;
+	}
+	return false;
+}
+
+static const char *look_up(const struct advice *table, const char *word, const char *otherwise)
+{
+	while (table->word != NULL && !fits(table->word, word))
+		table++;
+	return table->word != NULL ? table->text : otherwise;
+}
+
+/* --- advice for what is not used */
+
+static bool is_repeated(const struct block *line)
+{
+	for (const struct block *at = NULL;
+	     (at = block_next(line->outer, block_word(line, 0), at)) != NULL;)
+		if (at->words[0].is_used &&
+		    (at->inner == NULL || block_has(at, 1, block_word(line, 1))))
+			return true;
+	return false;
+}
+
+/* The items of a list, such as peers, take the advice of the list. */
+static const char *advice_for(const struct block *line)
+{
+	const char *outer = block_word(line->outer, 0);
+	const bool is_item = strncmp(outer, "track_", 6) == 0 && line->outer->outer->outer != NULL;
+	if (is_repeated(line))
+		return REPEATED;
+	if (is_item || strcmp(outer, "unicast_peer") == 0)
+		return look_up(keywords, outer, UNKNOWN);
+	return look_up(keywords, block_word(line, 0), UNKNOWN);
+}
+
+static void advise_words(struct block *line)
+{
+	for (unsigned i = 1; i < line->word_count; i++) {
+		if (line->words[i].is_used)
+			continue;
+		const char *option = look_up(options, block_word(line, i), NULL);
+		block_note(line,
+		           option != NULL ? option : look_up(tails, block_word(line, 0), UNKNOWN));
+		i += option != NULL; /* its value */
+	}
+}
+
+/* A block of which nothing is used passes its advice on, unless it only collects settings. */
+static void advise(struct block *block, const char *inherited)
+{
+	for (struct block *line = block->inner; line != NULL; line = line->next) {
+		const bool is_used = line->words[0].is_used;
+		const char *why = inherited;
+		if (is_used)
+			advise_words(line);
+		else if (why == NULL && !(block_has(line, 0, "global_defs") &&
+		                          line->word_count == 1 && line->inner != NULL))
+			why = line->notes[0] != NULL ? line->notes[0] : advice_for(line);
+		if (!is_used && why != NULL && line->notes[0] == NULL)
+			block_note(line, why);
+		advise(line, is_used ? NULL : why);
+	}
+}
+
+/* --- writing */
+
+struct report {
+	struct keepalived *import;
+	unsigned count;
+	const char *advice[ADVICE_MAX]; /* in the order of the remarks */
+	const char *title;              /* that is still to be written */
+	unsigned host;                  /* whose lines are written */
+	struct seen {
+		uint64_t hash;
+		unsigned host;
+	} seen[SEEN_MAX]; /* rows: several hosts may read one line */
+};
+
+static void collect(struct report *report, const struct block *block)
+{
+	for (const struct block *line = block->inner; line != NULL; line = line->next) {
+		for (unsigned k = 0; k < NOTES_MAX && line->notes[k] != NULL; k++) {
+			unsigned i = 0;
+			while (i < report->count && report->advice[i] != line->notes[k])
+				i++;
+			if (i == report->count && i < ADVICE_MAX)
+				report->advice[report->count++] = line->notes[k];
+		}
+		collect(report, line);
+	}
+}
+
+void keepalived_place(const struct keepalived_source *source, unsigned line, struct text *row)
+{
+	struct keepalived_origin origin = {0, 1, source->path};
+	for (unsigned i = 0; i < source->origin_count && source->origins[i].from <= line; i++)
+		origin = source->origins[i];
+	text_append(row->bytes, sizeof row->bytes, "%.300s:%u", origin.path,
+	            origin.line + line - origin.from);
+}
+
+static void begin_row(const struct keepalived_source *source, unsigned line, struct text *row)
+{
+	keepalived_place(source, line, row);
+	text_append(row->bytes, sizeof row->bytes, ":");
+}
+
+static void write_row(struct report *report, const char *why, struct text *row)
+{
+	const uint64_t hash = name_id(row->bytes) ^ name_id(why);
+	struct seen *seen = &report->seen[hash % SEEN_MAX];
+	if (report->title != NULL)
+		sheet_remark(&report->import->sheet, "%s:", report->title);
+	report->title = NULL;
+	if (seen->hash == hash && seen->host != report->host)
+		return;
+	*seen = (struct seen){hash, report->host};
+	sheet_remark_more(&report->import->sheet, row->bytes);
+}
+
+/* Where a line is used in part, the rest is in brackets. */
+static void write_line(struct report *report, const struct keepalived_source *source,
+                       const struct block *line, const char *why)
+{
+	struct text row = {0};
+	bool is_secret = false;
+	begin_row(source, line->line, &row);
+	for (unsigned i = 0; i < line->word_count; i++) {
+		const struct word *word = &line->words[i];
+		const bool is_rest = line->words[0].is_used && !word->is_used;
+		const char *quote =
+		    strchr(word->text, ' ') != NULL || *word->text == '\0' ? "\"" : "";
+		if (strlen(row.bytes) + 2 * WORD_LENGTH > sizeof row.bytes) {
+			write_row(report, why, &row);
+			text_clear(&row);
+			begin_row(source, line->line, &row);
+		}
+		text_append(row.bytes, sizeof row.bytes, " %s%s%.*s%s%s",
+		            is_rest && word[-1].is_used ? "[" : "", quote, WORD_LENGTH,
+		            is_secret ? "(hidden)" : word->text, quote,
+		            is_rest && (i + 1 == line->word_count || word[1].is_used) ? "]" : "");
+		is_secret = is_secret || strcmp(word->text, "auth_pass") == 0;
+	}
+	write_row(report, why, &row);
+}
+
+static void write_lines(struct report *report, const struct keepalived_source *source,
+                        const struct block *block, const char *why)
+{
+	for (const struct block *line = block->inner; line != NULL; line = line->next) {
+		for (unsigned k = 0; k < NOTES_MAX; k++)
+			if (line->notes[k] == why)
+				write_line(report, source, line, why);
+		write_lines(report, source, line, why);
+	}
+}
+
+static void write_advice(struct report *report, const char *why)
+{
+	const struct keepalived *import = report->import;
+	report->title = why;
+	for (report->host = 0; report->host < import->host_count; report->host++) {
+		const struct keepalived_host *host = &import->hosts[report->host];
+		if (host->tree.root != NULL)
+			write_lines(report, &import->sources[host->source], host->tree.root, why);
+	}
+}
+
+/* The value of a parameter may be a password. */
+static void write_unread(struct report *report, unsigned index)
+{
+	const struct keepalived_source *source = &report->import->sources[index];
+	const char *at = source->text;
+	for (unsigned line = 0; *at != '\0'; line++) {
+		const size_t length = strcspn(at, "\n"), blanks = strspn(at, " \t");
+		struct text row = {0};
+		if (report->import->uses[index][line] == LINE_PASSED_OVER) {
+			begin_row(source, line, &row);
+			char *words = row.bytes + strlen(row.bytes), *secret;
+			text_append(
+			    row.bytes, sizeof row.bytes, " %.*s",
+			    (int)(length - blanks < WORD_LENGTH ? length - blanks : WORD_LENGTH),
+			    at + blanks);
+			if ((secret = strstr(words, "pass")) != NULL ||
+			    (secret = strstr(words, "PASS")) != NULL)
+				secret[strcspn(secret, "= \t")] = '\0';
+			write_row(report, UNREAD, &row);
+		}
+		at += length + (at[length] == '\n');
+	}
+}
+
+static void write_general(struct keepalived *import)
+{
+	struct sheet *sheet = &import->sheet;
+	if (import->has_checks || import->has_routes || import->notify_user != NULL)
+		sheet_remark(
+		    sheet,
+		    "Commands run in the sandbox of the systemd unit, where root has few rights. "
+		    "For "
+		    "routes, and for scripts that need more, install the drop-in ocf.conf: see "
+		    "failoverd-security(7).");
+	if (import->has_checks || import->notify_user != NULL)
+		sheet_remark(
+		    sheet,
+		    "Read the scripts. What one leaves running is killed, so it must start "
+		    "services "
+		    "with systemctl. One that stops keepalived to give up the addresses must "
+		    "fail instead, as a probe without a weight. One without a user runs as root, "
+		    "even if there is a user keepalived_script.");
+}
+
+enum code keepalived_report(struct keepalived *import, struct error *error)
+{
+	struct report *report = calloc(1, sizeof *report);
+	if (report == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory");
+	report->import = import;
+	write_general(import);
+	/* What the translation has noted comes first: it matters most. */
+	for (unsigned host = 0; host < MEMBERS_MAX && import->hosts[host].tree.root != NULL; host++)
+		collect(report, import->hosts[host].tree.root);
+	for (unsigned host = 0; host < MEMBERS_MAX && import->hosts[host].tree.root != NULL;
+	     host++) {
+		advise(import->hosts[host].tree.root, NULL);
+		collect(report, import->hosts[host].tree.root);
+	}
+	for (unsigned i = 0; i < report->count; i++)
+		if (report->advice[i] != NEEDLESS)
+			write_advice(report, report->advice[i]);
+	report->title = UNREAD;
+	for (unsigned i = 0; i < import->source_count; i++)
+		write_unread(report, i);
+	write_advice(report, NEEDLESS);
+	free(report);
+	return CODE_OK;
+}
