@@ -35,6 +35,7 @@ struct host_role {
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	bool is_last_resort;                              /* with FIT_MATCH; see matcher_settings */
 	char failure[HOST_ROLE_WHY_BYTES];     /* of the last failure here, "" for none */
+	uint16_t penalty;                      /* or PENALTY_UNKNOWN */
 	char penalty_why[HOST_ROLE_WHY_BYTES]; /* the ranking probes that fail here */
 };
 

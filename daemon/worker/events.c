@@ -603,6 +603,7 @@ static void penalty(void *context, uint8_t role, uint16_t sum, const char *why)
 	struct daemon *daemon = context;
 	char *known = daemon->roles[role].penalty_why;
 
+	daemon->roles[role].penalty = sum;
 	(void)snprintf(known, HOST_ROLE_WHY_BYTES, "%s", why);
 	events_step(daemon,
 	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known}});

@@ -15,6 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"
+#include "proto/state/event.h"
 
 enum {
 	WAITING_MAX = 32,
@@ -165,14 +166,17 @@ static void on_turn(void *context)
 
 /* --- changes */
 
-/* While the role starts, stops or is adopted, the node stays in the state that it had. */
+/* While the role starts, stops or is adopted, and until the probes of the node have a result, it
+ * stays in the state that it had. */
 static enum state state_of(const struct host_role *role, enum state before, bool is_leaving)
 {
 	if (role->active)
 		return role->is_up ? STATE_OWNER : before;
 	if (is_leaving)
 		return STATE_SHUTDOWN;
-	return host_role_why(role)[0] != '\0' ? STATE_UNFIT : STATE_STANDBY;
+	if (host_role_why(role)[0] != '\0')
+		return STATE_UNFIT;
+	return role->penalty == PENALTY_UNKNOWN ? before : STATE_STANDBY;
 }
 
 static void add(struct lane *lane, struct entry change)
@@ -194,8 +198,9 @@ void states_update(struct states *states, bool is_leaving)
 		struct lane *lane = &states->lanes[i];
 		const struct host_role *role = &states->settings.roles[lane->role];
 		const enum state state = state_of(role, lane->newest, is_leaving);
+		const unsigned penalty = role->penalty != PENALTY_UNKNOWN ? role->penalty : 0;
 		if (state != lane->newest)
-			add(lane, (struct entry){state, role->epoch, 0});
+			add(lane, (struct entry){state, role->epoch, penalty});
 	}
 }
 
