@@ -265,7 +265,11 @@ static void report_detection_time(struct check *check, const struct config_resou
 
 	(void)snprintf(row, sizeof row, "%s probes", resource->name);
 	span_text(limit, time);
-	check_ok(check, row, "a resource that does not answer has failed within %s", time);
+	if (!probe_is_of_node(resource))
+		check_ok(check, row, "a resource that does not answer has failed within %s", time);
+	else
+		check_ok(check, row, "without an answer, this node %s within %s",
+		         resource->probe_weight > 0 ? "has a penalty" : "is barred", time);
 }
 
 static void check_probe_user(struct check_subject *on, const struct config_resource *resource,

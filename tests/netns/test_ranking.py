@@ -104,6 +104,7 @@ def test_a_cold_start_takes_the_lowest_sum_and_no_probe_delays_its_resource(make
     cluster = prepare(make, tmp_path, {"a": ("alpha",), "b": ("beta",)}, Role("web", resources={
         "a": probe(tmp_path, "a", probe_weight=20), "b": probe(tmp_path, "b", probe_weight=30),
         "app": app}))
+    assert "this node has a penalty within" in cluster.command("alpha", "check")[1]
     cluster.start_all()
     assert cluster.wait_up("web") == "beta"
     wait_penalties(cluster, 31, 21)
