@@ -70,16 +70,17 @@ def test_the_port_is_open_on_the_owner_only_and_outlives_a_worker(cluster):
     assert cluster.answers() == ["ConnectionRefusedError"] * 2
 
 
-def test_ping(cluster):
-    code, text = cluster.at_alpha("internal", "probe", "ping", "10.77.0.12")
-    assert (code, text.strip()) == (0, "ok")
-
-
 def test_check_reads_the_asset_tag(cluster):
-    """Wine makes its SMBIOS table from sysfs."""
+    """Wine makes its SMBIOS table from sysfs, and looks for the tag under a name of its own."""
     script = """mount -t tmpfs tmpfs /sys/class && mkdir -p /sys/class/dmi/id &&
-        echo $0 >/sys/class/dmi/id/chassis_asset_tag && exec "$@" """
+        cd /sys/class/dmi/id && echo $0 | tee chassis_tag >chassis_asset_tag &&
+        exec "$@" """
     for tag, is_azure in (("7783-7084-3265-9085-8269-3286-77", True), ("1234", False)):
         _, text = cluster.at_alpha("check", *cluster.members["alpha"].options(),
                                    before=["unshare", "--mount", "sh", "-c", script, tag])
         assert "lb port" in text and ("this host runs in Azure" in text) == is_azure
+
+
+def test_ping(cluster):
+    code, text = cluster.at_alpha("internal", "probe", "ping", "10.77.0.12")
+    assert (code, text.strip()) == (0, "ok")
