@@ -70,6 +70,11 @@ def test_the_port_is_open_on_the_owner_only_and_outlives_a_worker(cluster):
     assert cluster.answers() == ["ConnectionRefusedError"] * 2
 
 
+def test_ping(cluster):
+    code, text = cluster.at_alpha("internal", "probe", "ping", "10.77.0.12")
+    assert (code, text.strip()) == (0, "ok")
+
+
 def test_check_reads_the_asset_tag(cluster):
     """Wine makes its SMBIOS table from sysfs, and looks for the tag under a name of its own."""
     script = """mount -t tmpfs tmpfs /sys/class && mkdir -p /sys/class/dmi/id &&
@@ -79,8 +84,3 @@ def test_check_reads_the_asset_tag(cluster):
         _, text = cluster.at_alpha("check", *cluster.members["alpha"].options(),
                                    before=["unshare", "--mount", "sh", "-c", script, tag])
         assert "lb port" in text and ("this host runs in Azure" in text) == is_azure
-
-
-def test_ping(cluster):
-    code, text = cluster.at_alpha("internal", "probe", "ping", "10.77.0.12")
-    assert (code, text.strip()) == (0, "ok")
