@@ -197,6 +197,9 @@ FAULTS = {"interface": Side.set_link, "interface-weight": Side.set_link, "gatewa
           "killall": Side.set_process, "reverse": Side.set_reversed}
 #: The steps after which the two differ, and how the import has to report that.
 DIFFERENCES = {
+    "shell": (["the check fails on one", "and on beta", "beta recovers"],
+              r"A shell runs this here[^:]*:\n; +shell.conf:2: script "),
+    "three-hosts": (["a shutdown"], r"Here that takes[\s;]+2 of[\s;]+the[\s;]+3[\s;]+members"),
     "two-weights": (["the check fails on one", "beta recovers"],
                     r"lowest sum of weights[^:]*:\n; +two-weights.conf:3: weight -5\n"),
 }

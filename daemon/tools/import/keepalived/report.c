@@ -22,7 +22,7 @@ static const char UNTRACKED[] =
     "Left out, as nothing tracks it, it is repeated, or it cannot be translated";
 static const char UNDEFINED[] = "Left out, as it has no definition that can be translated";
 static const char MAIL[] = "To get mail, set 'notify' in [cluster] to "
-                           "/usr/share/failoverd/notify-mail: see failoverd-notify(7)";
+			   "/usr/share/failoverd/notify-mail: see failoverd-notify(7)";
 static const char LVS[] =
     "failoverd does not distribute connections (LVS). Keep keepalived for that, with these blocks "
     "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "
@@ -34,7 +34,7 @@ static const char SILENCE[] =
 static const char LISTS[] = "Not read: write its lines out, and import the file again";
 static const char STATIC[] = "Not part of a role: add it to the network configuration of each host";
 static const char ANSWERS[] = "The owner always accepts packets for its addresses here: drop them "
-                              "in a firewall if it must not";
+			      "in a firewall if it must not";
 static const char PATHS[] =
     "Heartbeats do not use this address. For a further path, add one to 'address' of every member";
 static const char PREEMPT[] =
@@ -367,6 +367,11 @@ static void write_unread(struct report *report, unsigned index)
 static void write_general(struct keepalived *import)
 {
 	struct sheet *sheet = &import->sheet;
+	sheet_remark(
+	    sheet,
+	    "keepalived kept the addresses up on the last host that was left. Here that takes "
+	    "%u of the %u members: see no_quorum and drop_voter_after in failoverd.ini(5).",
+	    import->members.count / 2 + 1, import->members.count);
 	if (import->has_checks || import->has_routes || import->notify_user != NULL)
 		sheet_remark(
 		    sheet,
