@@ -29,6 +29,7 @@ struct bench {
 	struct control *control;
 	unsigned lines, gone;
 	struct control_client *last;
+	bool was_admin; /* that one, which may be gone by now */
 };
 
 static void on_line(void *context, struct control_client *client, const char *line, size_t length)
@@ -39,6 +40,7 @@ static void on_line(void *context, struct control_client *client, const char *li
 	ck_assert_uint_eq(strlen(line), length);
 	bench->lines++;
 	bench->last = client;
+	bench->was_admin = control_is_admin(client);
 	if (strcmp(line, "refuse") == 0) {
 		control_refuse(client, "said \"no\"");
 	} else if (strcmp(line, "much") == 0) {
@@ -272,7 +274,7 @@ START_TEST(another_user_is_no_admin)
 		be_nobody(&bench);
 	while (bench.lines == 0)
 		(void)uv_run(&bench.loop, UV_RUN_ONCE);
-	ck_assert(!control_is_admin(bench.last));
+	ck_assert(!bench.was_admin);
 	while (bench.gone == 0)
 		(void)uv_run(&bench.loop, UV_RUN_ONCE);
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
