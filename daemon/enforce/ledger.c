@@ -6,6 +6,7 @@
  */
 #include "daemon/enforce/ledger.h"
 
+#include <assert.h>
 #include <sodium.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -21,6 +22,10 @@ static uint64_t layout(void)
 {
 	return (uint64_t)sizeof(struct shared_memory) << 16 | LAYOUT_VERSION;
 }
+
+static_assert(offsetof(struct kept_role, promised) + 2 * sizeof(struct identities) ==
+                  sizeof(struct kept_role),
+              "the checksum would miss a field behind the identities");
 
 static void add_identities(crypto_onetimeauth_poly1305_state *state, const struct identities *set)
 {

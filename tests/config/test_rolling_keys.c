@@ -25,7 +25,7 @@ static const char base[] =
     "[node beta]\naddress = 10.0.0.2\nkey = 6zwrjYb+M24zPt+ZT/yAavEG4x2tNYMrTjqOkFRPLT8=\n"
     "[witness w1]\naddress = 10.0.0.3\nkey = VVJ9PY4uGQOen/elI9DlN8VBn8jSLS8wtKQ2xTKg67g=\n"
     "[witness share]\n" STORE
-    "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, web, name\n"
+    "[role ledger]\nnodes = beta, alpha\nresources = ip, app, job, disk, web, name, lb\n"
     "[resource ip]\ntype = vip\naddress = 10.0.9.1/24\ninterface = eth0\n"
     "[resource app]\ntype = process\ncommand = /opt/app\n"
     "[resource job]\ntype = script\nstart = /opt/start\nstop = /opt/stop\nstatus = /opt/ok\n"
@@ -35,7 +35,7 @@ static const char base[] =
     "server = 10.0.9.53\n"
     "[role mail]\nnodes = alpha, beta\nresources = post\n"
     "[resource post]\ntype = process\ncommand = /opt/post\n"
-    "[role front]\nnodes = alpha, beta\nresources = door, lb\n"
+    "[role front]\nnodes = alpha, beta\nresources = door\n"
     "[resource lb]\ntype = health_port\nport = 59999\n"
     "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
     "[fence alpha]\nagent = /opt/off\n[fence beta]\nagent = /opt/off\n"

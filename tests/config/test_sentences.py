@@ -15,7 +15,7 @@ import sys
 LITERALS = re.compile(r"'(?:\\.|[^'\\])'|" r'"(?:[^"\\\n]|\\.)*"(?:\s*"(?:[^"\\\n]|\\.)*")*')
 OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};",
                     re.S | re.M)
-PLACE = re.compile(r"%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
+PLACE = re.compile(r"(?<!%)%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
 # Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
 # The last two are for the manual, see test_manual.py.
@@ -35,7 +35,7 @@ def sentences(source):
 
 
 def pattern(sentence):
-    fixed = [re.escape(part) for part in PLACE.split(sentence)]
+    fixed = [re.escape(part.replace("%%", "%")) for part in PLACE.split(sentence)]
     return re.compile(".*".join(fixed))
 
 

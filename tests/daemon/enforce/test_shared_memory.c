@@ -18,6 +18,8 @@
 #include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/suite.h"
 
+enum { IDENTITIES_USED = 2 };
+
 static struct kept sample(uint32_t incarnation, uint8_t roles)
 {
 	struct kept kept;
@@ -29,6 +31,7 @@ static struct kept sample(uint32_t incarnation, uint8_t roles)
 	for (uint8_t r = 0; r < roles; r++) {
 		kept.roles[r].role = 100 + r;
 		kept.roles[r].granted = incarnation;
+		kept.roles[r].promised.count = kept.roles[r].covers.count = IDENTITIES_USED;
 		kept.roles[r].lease_end = (struct instant){incarnation * 10};
 	}
 	return kept;
@@ -83,6 +86,22 @@ START_TEST(the_file_is_for_its_owner_only)
 }
 END_TEST
 
+static bool is_spare(const struct identities *set, const uint8_t *byte)
+{
+	return byte >= (const uint8_t *)&set->ids[IDENTITIES_USED] &&
+	       byte < (const uint8_t *)(set + 1);
+}
+
+/* Room for further identities, which nothing reads. */
+static bool is_unused(const struct kept *kept, const uint8_t *byte)
+{
+	for (uint8_t r = 0; r < kept->role_count; r++)
+		if (is_spare(&kept->roles[r].promised, byte) ||
+		    is_spare(&kept->roles[r].covers, byte))
+			return true;
+	return false;
+}
+
 /* Each byte that is believed, in the newest slot, one at a time. */
 START_TEST(damage_of_any_byte_of_the_newest_leaves_the_older_one)
 {
@@ -93,6 +112,8 @@ START_TEST(damage_of_any_byte_of_the_newest_leaves_the_older_one)
 	shared_memory_keep(bench.memory, &second);
 	uint8_t *bytes = (uint8_t *)newest(bench.memory);
 	for (size_t i = 0; i < offsetof(struct memory_slot, kept) + used; i++) {
+		if (is_unused(&newest(bench.memory)->kept, &bytes[i]))
+			continue;
 		bytes[i] ^= 0x40;
 		ck_assert_msg(kept_incarnation(bench.memory) == 1, "byte %zu", i);
 		bytes[i] ^= 0x40;

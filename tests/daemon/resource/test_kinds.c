@@ -24,7 +24,7 @@ START_TEST(every_type_can_end_what_it_leaves_behind)
 {
 	const struct resource_part *part = resource_kind((enum resource_type)_i)->parts;
 	ck_assert_ptr_nonnull(part);
-	ck_assert((part->what == NULL) == (_i == RESOURCE_FOLLOW));
+	ck_assert((part->what == NULL) == (_i == RESOURCE_FOLLOW || _i == RESOURCE_PROBE));
 	for (; part->what != NULL; part++)
 		ck_assert_msg(part->end != NULL, "%s", part->what);
 }
