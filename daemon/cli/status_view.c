@@ -336,7 +336,7 @@ void view_overview(const cJSON *status, const struct paint *paint)
 
 enum {
 	NAME_WIDTH = 16,
-	TYPE_WIDTH = 8,
+	TYPE_WIDTH = sizeof "health_port" - 1,
 	DETAIL_STATE_WIDTH = 10,
 	NUMBER_WIDTH = 8,
 	TEXT_BYTES = 512
@@ -407,7 +407,7 @@ static void print_nodes(const cJSON *status, const cJSON *role, const struct pai
 	const cJSON *node;
 	bool is_later = false;
 
-	paint_text(paint, "\nnodes, best first\n");
+	paint_text(paint, "\nnodes, as the role lists them\n");
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
 		print_node(status, role, node, is_later, paint);

@@ -38,7 +38,7 @@ def until_shown(terminal, name):
     expected = (SCREENS / f"{name}.txt").read_text(encoding="ascii").rstrip()
     def plain():
         text = re.sub(r"\d+(\.\d+)? (ms|s|min)\b", "TIME", terminal.shown())
-        text = re.sub(r"(?<=process  up {9})\d+ +", "PID ", text)
+        text = re.sub(r"(?<=process {5}up {9})\d+ +", "PID ", text)
         return re.sub(r" +", " ", re.sub(r" +$", "", text, flags=re.M)).rstrip()
     try:
         until(lambda: plain() == expected, f"it looks like screens/{name}.txt")
@@ -73,7 +73,7 @@ def test_keys_choose_open_and_sort(terminal):
 
 def test_a_small_terminal_shows_the_top_and_scrolls(terminal):
     terminal.press("Enter")
-    until(lambda: "nodes, best first" in terminal.shown(), "a role is open")
+    until(lambda: "nodes, as the role lists them" in terminal.shown(), "a role is open")
     terminal.run("resize-window", "-x", "40", "-y", "6")
     until(lambda: terminal.shown().startswith("role web: up on alpha"), "it fits")
     assert terminal.shown().splitlines()[-1].startswith("q quit")

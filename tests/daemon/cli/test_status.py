@@ -191,7 +191,7 @@ def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "web").stdout
     for words in ["role web: up on alpha", "alpha            owner", "beta             ready",
-                  "app              process  up", "vote of this member: alpha"]:
+                  "app              process     up", "vote of this member: alpha"]:
         assert words in text
 
 
