@@ -44,6 +44,12 @@ def wait_penalties(cluster, *expected, role="web"):
                          lambda: f"{name} sees {expected}, not {penalties(cluster, name, role)}")
 
 
+def wait_status(cluster, text):
+    for name in cluster.running():
+        cluster.wait_for(lambda: text in cluster.command(name, "status")[1],
+                         lambda: cluster.command(name, "status")[1])
+
+
 def stays(cluster, node, role="web"):
     epoch = cluster.status("w1").epoch(role)
     return cluster.holds_for(2 * WAIT_S, lambda: cluster.owner(role, "w1") == node
@@ -86,7 +92,7 @@ def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everyw
     assert stays(cluster, "beta")
     for name in cluster.running():
         status = cluster.status(name)
-        assert status.json["degraded"]
+        assert status.json["degraded"] and "lower penalty" not in str(status.json["warnings"])
         assert status.json["risks"][0].startswith(
             "web runs on beta with penalty 10: gateway: probe file ")
         assert "gateway" in named(status.role("web")["nodes"], "alpha", "member")["penalty_detail"]
@@ -124,6 +130,7 @@ def test_a_move_to_a_worse_node_outlasts_new_workers_but_not_a_change(make, tmp_
     cluster.must("alpha", "reload")
     wait_penalties(cluster, 0, 10)
     assert stays(cluster, "beta")
+    wait_status(cluster, "- web has a lower penalty on alpha: `failoverd move web` moves it now")
     set_file(cluster, "b", False, "beta")
     cluster.wait_up("web", "alpha")
 
@@ -159,10 +166,42 @@ def test_without_a_weight_a_probe_bars_a_node(make, tmp_path, is_shared):
     moment = boottime()
     set_file(cluster, "disk", False, "beta")
     cluster.wait_log("beta", "web: released", moment)
-    assert cluster.said_anywhere("web: not possible here: probe file ", moment)
+    assert cluster.said_anywhere("web: not possible here: disk: probe file ", moment)
     assert cluster.holds_for(WAIT_S, lambda: cluster.status("beta").owner("web") is None)
+    for node in ("alpha", "beta"):
+        wait_status(cluster, f"! web cannot run on {node}: disk: probe file ")
     set_file(cluster, "disk", True, "alpha")
     cluster.wait_up("web", "alpha")
+
+
+def test_status_says_that_a_barred_owner_will_lose_the_role_after_a_maintenance(make, tmp_path):
+    cluster = prepare(make, tmp_path, {"disk": ("alpha", "beta")},
+                      Role("web", resources={"disk": probe(tmp_path, "disk")})).boot()
+    cluster.must("alpha", "maintenance", "web")
+    set_file(cluster, "disk", False, "alpha")
+    wait_status(cluster, "! web cannot run on alpha after the maintenance: disk: probe file ")
+    assert cluster.owner("web") == "alpha"
+    cluster.must("alpha", "maintenance", "web", "--end")
+    cluster.wait_up("web", "beta")
+
+
+def test_why_names_the_penalty_of_a_follower_and_none_that_has_gone(make, tmp_path):
+    both = ("alpha", "beta")
+    cluster = prepare(
+        make, tmp_path, {"a": both, "b": both},
+        Role("web", resources={"a": probe(tmp_path, "a", probe_weight=10)}),
+        Role("log", resources={"b": probe(tmp_path, "b", probe_weight=3)}, **{"with": "web"})
+    ).boot()
+    cluster.must("alpha", "maintenance", "web")
+    for exists, penalty in ((False, 10), (True, 0)):
+        set_file(cluster, "a", exists, "alpha")
+        wait_penalties(cluster, penalty, 0)
+    cluster.must("alpha", "maintenance", "web", "--end")
+    set_file(cluster, "b", False, "alpha")
+    cluster.wait_up("log", "beta")
+    cause = "beta had a lower penalty than alpha, which had 3 for log: b: probe file "
+    cluster.wait_for(lambda: cause in cluster.must("w1", "why", "web"),
+                     lambda: cluster.must("w1", "why", "web"))
 
 
 def test_the_probe_of_a_process_is_not_hurt_by_its_stop(make, tmp_path):

@@ -154,16 +154,59 @@ static void describe_unfit(struct cause *cause, const struct incident *incident,
 		describe(cause, ": %s", after_name(after_name(unable->text)));
 }
 
+/* Whether the text ends a clause with "of ROLE", as in "only on the node of db; next is beta". */
+static bool names_role(const char *text, const char *role)
+{
+	const size_t length = strlen(role);
+	for (const char *at = text; length > 0 && (at = strstr(at, " of ")) != NULL; at += 4)
+		if (strncmp(at + 4, role, length) == 0 &&
+		    (at[4 + length] == '\0' || at[4 + length] == ';'))
+			return true;
+	return false;
+}
+
+/* The penalty that the node of `loss` had for the role at that moment; NULL: none. It may be older
+ * than the ownership, but a daemon that starts reports it again. */
+static const struct journal_entry *penalty_at(const struct incident *incident,
+                                              const struct journal_entry *loss, const char *role)
+{
+	for (const struct journal_entry *at = loss; at-- > incident->entries;) {
+		const bool is_of_role = strcmp(at->role, role) == 0;
+		if (strcmp(at->member, loss->member) != 0)
+			continue;
+		if (entry_is(at, "daemon-started") || (is_of_role && entry_is(at, "penalty-gone")))
+			break;
+		if (is_of_role && entry_is(at, "penalty"))
+			return at;
+	}
+	return NULL;
+}
+
+/* That of the role, or else of the first follower that left with it and had one. */
+static const struct journal_entry *find_penalty(const struct incident *incident,
+                                                const struct journal_entry *loss)
+{
+	const struct journal_entry *found = penalty_at(incident, loss, loss->role);
+	const struct journal_entry *end = incident->entries + incident->count;
+	for (const struct journal_entry *at = loss;
+	     found == NULL && at < end && is_near(loss, at, COMMAND_MS); at++)
+		if (entry_is(at, "releasing") && strcmp(at->member, loss->member) == 0 &&
+		    names_role(at->text, loss->role))
+			found = penalty_at(incident, loss, at->role);
+	return found;
+}
+
 static void describe_penalty(struct cause *cause, const struct incident *incident,
                              const struct journal_entry *loss)
 {
-	struct incident whole = *incident;
-	whole.first = 0; /* the penalty may be older than the ownership */
-	const struct journal_entry *own = own_last(&whole, loss, "penalty");
+	const struct journal_entry *penalty = find_penalty(incident, loss);
 	describe(cause, "%s had a lower penalty than %s", loss->peer, incident->from);
-	if (own != NULL)
-		describe(cause, ", which had %u: %s", (unsigned)journal_number(own, "penalty"),
-		         after_name(after_name(own->text)));
+	if (penalty == NULL)
+		return;
+	describe(cause, ", which had %u", (unsigned)journal_number(penalty, "penalty"));
+	if (strcmp(penalty->role, loss->role) != 0)
+		describe(cause, " for %s", penalty->role);
+	describe(cause, ": %s", after_name(after_name(penalty->text)));
 }
 
 static void describe_shutdown(struct cause *cause, const struct incident *incident,
@@ -275,17 +318,6 @@ static void describe_decision(struct cause *cause, const struct incident *incide
 		describe_lease_over(cause, incident, entry);
 	else
 		describe_reason(cause, incident, entry);
-}
-
-/* Whether the text ends a clause with "of ROLE", as in "only on the node of db; next is beta". */
-static bool names_role(const char *text, const char *role)
-{
-	const size_t length = strlen(role);
-	for (const char *at = text; length > 0 && (at = strstr(at, " of ")) != NULL; at += 4)
-		if (strncmp(at + 4, role, length) == 0 &&
-		    (at[4 + length] == '\0' || at[4 + length] == ';'))
-			return true;
-	return false;
 }
 
 /* The event of the other role that makes `entry` stop this one; NULL: none is known. */

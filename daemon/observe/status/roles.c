@@ -87,26 +87,29 @@ static void add_nodes(cJSON *to, const struct status_sources *from, const struct
 }
 
 /* A standby that lacks something matters even while another is ready: a replica, for example, may
- * need its peers to take over. */
-static void warn_of_standbys(cJSON *risks, const struct status_sources *from,
-                             const struct role_view *view, struct instant now)
+ * need its peers to take over. An owner that does gives the role up, unless a maintenance defers
+ * that. */
+static void warn_of_unfit(cJSON *list, const struct status_sources *from,
+                          const struct role_view *view, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
+		const bool owns = node->member == view->owner;
 
 		if (!node->reachable || node->unfit != UNFIT_RESOURCE ||
-		    node->member == view->owner)
+		    (owns && view->maintenance_left.ns == 0))
 			continue;
 		const char *why = node->member == setup->self
 		                      ? host_role_why(&from->roles[view->setup_role])
 		                      : resource_news_why(from->resource_news, view->setup_role,
 		                                          node->member, now);
 
-		json_sentence(risks, "%s cannot run on %s%s%.160s",
-		              setup->roles[view->setup_role].name,
-		              setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
+		json_sentence(
+		    list, "%s cannot run on %s%s%s%.160s", setup->roles[view->setup_role].name,
+		    setup->members[node->member].name, owns ? " after the maintenance" : "",
+		    why[0] != '\0' ? ": " : "", why);
 	}
 }
 
@@ -126,6 +129,27 @@ static void warn_of_penalties(const struct status_health *health, const struct s
 			              from->config->setup.members[node->member].name, node->penalty,
 			              why[0] != '\0' ? ": " : "", why);
 	}
+}
+
+static uint16_t penalty_on(const struct role_view *view, uint8_t member)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member == member)
+			return view->candidates[i].penalty;
+	return PENALTY_UNKNOWN;
+}
+
+/* The owner may wait for half an hour before it hands over, or for good after a move. */
+static void advise_on_penalty(cJSON *warnings, const struct setup *setup,
+                              const struct role_view *view, uint8_t next)
+{
+	const char *name = setup->roles[view->setup_role].name;
+	const uint16_t own = penalty_on(view, view->owner), best = penalty_on(view, next);
+
+	if (view->leader == ROLES_MAX && own != PENALTY_UNKNOWN && best < own)
+		json_sentence(warnings,
+		              "%s has a lower penalty on %s: `failoverd move %s` moves it now",
+		              name, setup->members[next].name, name);
 }
 
 /* --- why a role is down */
@@ -589,8 +613,11 @@ static void add_role(cJSON *list, const struct status_health *health,
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
 	warn_of_penalties(health, from, name, view, now);
+	advise_on_penalty(health->warnings, setup, view, outlook->exposures[view->setup_role].next);
 	if (view->owner != NO_MEMBER)
-		warn_of_standbys(health->risks, from, view, now);
+		warn_of_unfit(health->risks, from, view, now);
+	else if (view->wanted == WANTED_STARTED)
+		warn_of_unfit(health->causes, from, view, now);
 }
 
 void status_roles(cJSON *json, const struct status_health *health,

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/probe.h"
+#include "config/text.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/probe/run.h"
 
@@ -37,6 +38,15 @@ static bool ranks(const struct node_probes *all)
 	return all->resource->config->probe_weight > 0;
 }
 
+/* `why`: the probe that is down; "": none. A role may have several resources with like probes. */
+static void set_fitness(struct resource *resource, const char *why)
+{
+	char named[DETAIL_BYTES] = "";
+	if (why[0] != '\0')
+		text_append(named, sizeof named, "%s: %s", resource->config->name, why);
+	resource_set_fit(resource, why[0] == '\0', named);
+}
+
 /* One probe that is down decides, even while others have no result. */
 static void conclude(struct node_probes *all)
 {
@@ -52,7 +62,7 @@ static void conclude(struct node_probes *all)
 	if (why[0] != '\0')
 		penalty = resource->config->probe_weight;
 	if (!ranks(all))
-		resource_set_fit(resource, why[0] == '\0', why);
+		set_fitness(resource, why);
 	if (penalty != resource->penalty ||
 	    (ranks(all) && strcmp(why, resource->penalty_why) != 0)) {
 		resource->penalty = penalty;
