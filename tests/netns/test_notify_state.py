@@ -9,13 +9,13 @@ from lab import Role
 
 
 class Scene:
-    """The command fails each time, and hangs while a file NODE-STATE exists."""
+    """The command fails each time, and hangs for web while a file NODE-STATE exists."""
 
     def __init__(self, make, place):
         self.place = place
         (place / "tell").write_text(f"""cd {place}
 echo $FAILOVERD_EVENT >>$FAILOVERD_NODE
-while test -e $FAILOVERD_NODE-$FAILOVERD_EVENT; do sleep 0.05; done
+while test $FAILOVERD_ROLE = web -a -e $FAILOVERD_NODE-$FAILOVERD_EVENT; do sleep 0.05; done
 exit 1
 """)
         role = Role("web", "10.78.0.100/24", vip_keys={"interface": "eth1"},
@@ -83,3 +83,17 @@ def test_a_new_worker_reports_only_the_present_state(scene):
     scene.expect("beta", "owner", "standby")
     scene.cluster.end_daemon("beta", signal.SIGTERM)
     scene.expect("beta", "owner", "standby", "shutdown")
+
+
+def test_the_owner_of_a_renamed_role_is_last_told_that_it_is_the_owner(scene):
+    (scene.place / "alpha-standby").touch()
+    scene.cluster.roles[0].name = "www"
+    scene.cluster.write_configuration()
+    for name in scene.cluster.members:
+        scene.cluster.must(name, "reload")
+    scene.cluster.wait_up("www", "alpha")
+    assert scene.cluster.holds_for(
+        1, lambda: "owner" not in scene.told("alpha")[len(scene.first["alpha"]):])
+    (scene.place / "alpha-standby").unlink()
+    # Once as the standby of each name.
+    scene.expect("alpha", "standby", "standby", "owner")

@@ -144,13 +144,29 @@ static enum code start(struct lane *lane, struct entry change, struct error *err
 	                     config->notify_timeout, &events, error);
 }
 
+static bool is_pending(const struct lane *lane)
+{
+	return lane->count > 0 || lane->program != NULL;
+}
+
+/* A role that the file has dropped may have been renamed: its "standby" must not undo the "owner"
+ * of the new name. */
+static bool waits_for_dropped(const struct lane *lane)
+{
+	const struct states *states = lane->states;
+	for (unsigned i = 0; i < states->count && !role_of(lane)->forgotten; i++)
+		if (role_of(&states->lanes[i])->forgotten && is_pending(&states->lanes[i]))
+			return true;
+	return false;
+}
+
 /* One process in each turn. */
 static void on_turn(void *context)
 {
 	struct states *states = context;
 	struct error error;
 	for (struct lane *lane = states->lanes; lane < states->lanes + states->count; lane++) {
-		if (lane->count == 0 || lane->program != NULL)
+		if (lane->count == 0 || lane->program != NULL || waits_for_dropped(lane))
 			continue;
 		const struct entry change = lane->waiting[0];
 		memmove(lane->waiting, lane->waiting + 1, --lane->count * sizeof change);
@@ -207,7 +223,7 @@ void states_update(struct states *states, bool is_leaving)
 bool states_are_pending(const struct states *states)
 {
 	for (unsigned i = 0; states != NULL && i < states->count; i++)
-		if (states->lanes[i].count > 0 || states->lanes[i].program != NULL)
+		if (is_pending(&states->lanes[i]))
 			return true;
 	return false;
 }
