@@ -187,6 +187,21 @@ START_TEST(a_probe_port_becomes_a_health_port)
 }
 END_TEST
 
+START_TEST(a_name_with_brackets_keeps_its_place_in_the_order)
+{
+	static const char name[] = "Ledger name";
+	size_t length;
+	struct output *output = golden_allocate(sizeof *output);
+	char *text = (char *)golden_read("generic-service", ".json", &length);
+	for (char *at = strstr(text, name); at != NULL; at = strstr(at, name))
+		memcpy(at, "Ledger [01]", strlen(name));
+	import_bytes((const uint8_t *)text, length, output);
+	ck_assert(strstr(output->text, "= ip-address-10.0.0.60, LedgerService\n") != NULL);
+	free(text);
+	free(output);
+}
+END_TEST
+
 /* CreateProcess tries each blank as the end of a path that has no quotes. */
 START_TEST(an_unquoted_path_with_a_blank_is_not_split)
 {
@@ -345,6 +360,7 @@ int main(int argc, char **argv)
 	    a_paused_node_is_reported,
 	    a_changed_prefix_is_reported,
 	    a_probe_port_becomes_a_health_port,
+	    a_name_with_brackets_keeps_its_place_in_the_order,
 	    an_unquoted_path_with_a_blank_is_not_split,
 	    what_is_not_used_is_named_but_no_secret_is_shown,
 	    nothing_that_stays_is_stopped_or_removed,

@@ -80,14 +80,10 @@ static void add_part(struct wsfc_role *role, struct part *all, unsigned count, s
 /* The names in brackets: "([IP Address]) and ([Cluster Disk 1])". */
 static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, const char *needs)
 {
-	size_t length;
-	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1 + length, '[')) {
-		length = strcspn(at + 1, "]");
+	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1, '['))
 		for (unsigned i = 0; i < count; i++)
-			if (strncasecmp(all[i].source->name, at + 1, length) == 0 &&
-			    all[i].source->name[length] == '\0')
+			if (part_is_named_at(&all[i], at))
 				add_part(role, all, count, &all[i]);
-	}
 }
 
 /* Marked before its dependencies are visited, so that a cycle ends. */

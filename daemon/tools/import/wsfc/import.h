@@ -127,6 +127,8 @@ void role_write_spn(struct import *import, const struct wsfc_role *role);
 
 /* --- removal.c */
 
+/* Whether this '[' of a dependency expression begins its name, which may contain brackets. */
+bool part_is_named_at(const struct part *part, const char *bracket);
 /* Keeps from the import what the remaining parts depend on, also those of groups seen before.
  * Sets is_beside. */
 void removal_find_staying(struct import *import, struct wsfc_role *role);

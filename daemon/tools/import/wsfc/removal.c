@@ -21,15 +21,21 @@ static bool is_access_point(const struct part *part)
 	return part->kind->fate == FATE_ADDRESS || part->kind->fate == FATE_NAME;
 }
 
-/* True also if the export does not say. Names may contain brackets. */
+bool part_is_named_at(const struct part *part, const char *bracket)
+{
+	const size_t length = strlen(part->source->name);
+	return strncasecmp(bracket + 1, part->source->name, length) == 0 &&
+	       bracket[1 + length] == ']';
+}
+
+/* True also if the export does not say. */
 static bool depends_on(const struct part *part, const struct part *other)
 {
-	const char *needs = part->source->needs, *name = other->source->name;
-	const size_t length = strlen(name);
+	const char *needs = part->source->needs;
 	if (needs == NULL)
 		return true;
 	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1, '['))
-		if (strncasecmp(at + 1, name, length) == 0 && at[1 + length] == ']')
+		if (part_is_named_at(other, at))
 			return true;
 	return false;
 }
