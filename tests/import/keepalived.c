@@ -192,6 +192,68 @@ START_TEST(what_is_not_used_is_reported_with_its_line)
 }
 END_TEST
 
+/* Whether the import has `said`, with an instance that tracks the script and this further text. */
+static bool says(const char *script, const char *inside, const char *outside, const char *said)
+{
+	char text[512];
+	struct output *output = golden_allocate(sizeof *output);
+	(void)snprintf(text, sizeof text,
+	               "vrrp_script s {\nscript \"%s\"\n}\nvrrp_instance A {\ninterface e\n"
+	               "virtual_ipaddress { 10.0.0.1 }\ntrack_script { s }\n%s\n}\n%s\n",
+	               script, inside, outside);
+	import_texts(&(struct keepalived_source){.path = "f", .text = text}, 1, output);
+	const bool is_said = strstr(output->text, said) != NULL;
+	free(output);
+	return is_said;
+}
+
+START_TEST(a_search_of_command_lines_does_not_find_the_probe)
+{
+	ck_assert(says("pgrep -f nginx", "", "", "pgrep -f '[n]ginx'"));
+	ck_assert(says("/bin/pgrep -f 'nginx: master'", "", "", "'[n]ginx: master'"));
+	ck_assert(!says("pgrep -f nginx", "", "", "f:2: script"));
+	ck_assert(says("pgrep -f 'a|b'", "", "", "f:2: script"));
+	ck_assert(says("pgrep -f 'a.*b'", "", "", "f:2: script"));
+	ck_assert(says("pgrep -u www -lf nginx", "", "", "f:2: script"));
+	ck_assert(says("/a", "notify_backup \"/bin/pkill --full b\"", "", "f:8: notify_backup"));
+	ck_assert(!says("pgrep my-fpm", "", "", "f:2: script"));
+}
+END_TEST
+
+START_TEST(what_a_shell_reads_differently_is_reported)
+{
+	static const char *const others[] = {"/a #1", "/a b\\tc", "/a 'b\\|c'", "/a (b)",
+	                                     "/a ~",  "/a b?",    "/a [b]",     "/a 'b' >c"};
+	for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+		ck_assert_msg(says(others[i], "", "", "f:2: script"), "%s", others[i]);
+	ck_assert(!says("/bin/sh -c 'a | b $c #d'", "", "", "f:2: script"));
+}
+END_TEST
+
+START_TEST(a_script_that_runs_more_often_is_reported)
+{
+	ck_assert(says("/a", "", "vrrp_instance B {\ninterface e\ntrack_script { s }\n}",
+	               "f:1: vrrp_script s"));
+	ck_assert(!says("/a", "",
+	                "vrrp_instance B {\ninterface e\ntrack_script { s }\n}\n"
+	                "vrrp_sync_group G { group { A B } }",
+	                "f:1: vrrp_script s"));
+}
+END_TEST
+
+START_TEST(a_group_that_only_notify_scripts_get_is_reported)
+{
+	ck_assert(says("/a", "notify /b", "global_defs { script_user u g }", "groups of its user"));
+}
+END_TEST
+
+START_TEST(missing_files_do_not_differ_from_each_other)
+{
+	ck_assert(!says("/a", "unicast_src_ip 10.0.0.2\nunicast_peer {\n10.0.0.3\n10.0.0.4\n}", "",
+	                "The hosts differ"));
+}
+END_TEST
+
 START_TEST(lines_are_those_of_the_host)
 {
 	static const struct {
@@ -257,6 +319,11 @@ int main(int argc, char **argv)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    adding_or_changing_any_word_changes_the_output,
 	    what_is_not_used_is_reported_with_its_line,
+	    a_search_of_command_lines_does_not_find_the_probe,
+	    what_a_shell_reads_differently_is_reported,
+	    a_script_that_runs_more_often_is_reported,
+	    a_group_that_only_notify_scripts_get_is_reported,
+	    missing_files_do_not_differ_from_each_other,
 	    lines_are_those_of_the_host,
 	    parameters_that_grow_are_refused,
 	    what_is_no_file_of_keepalived_is_refused,

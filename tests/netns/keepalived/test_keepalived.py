@@ -194,7 +194,7 @@ def come_to_rest(lab, sides, is_same):
 
 
 FAULTS = {"interface": Side.set_link, "interface-weight": Side.set_link, "gateway": Side.set_link,
-          "killall": Side.set_process, "reverse": Side.set_reversed}
+          "killall": Side.set_process, "pgrep": Side.set_process, "reverse": Side.set_reversed}
 #: The steps after which the two differ, and how the import has to report that.
 DIFFERENCES = {
     "shell": (["the check fails on one", "and on beta", "beta recovers"],

@@ -16,7 +16,7 @@
 enum { COUNT_MAX = 100, INTERVAL_MAX_S = 3600, WEIGHT_MAX = 254 };
 
 static const char IGNORED[] = "Left out, as keepalived ignores a check with a weight at priority "
-                              "255, and in an instance of a "
+			      "255, and in an instance of a "
 			      "sync group without sync_group_tracking_weight";
 static const char WEIGHTLESS[] =
     "In a sync group without sync_group_tracking_weight, keepalived ignores this weight. Here as "
@@ -26,7 +26,12 @@ static const char OF_INSTANCE[] =
 static const char FILE_VALUE[] =
     "Left out: a probe cannot multiply a weight by the number in a file. Add a resource of type "
     "probe that tests for the values that matter, with a probe_weight";
+static const char SHARED[] =
+    "keepalived ran this once for all that track it. Here each resource runs it, possibly at the "
+    "same time: that matters if it restarts a service or counts processes";
 static const char NO_ROOM[] = "Left out, as the role or the file has no room for more resources";
+
+#define PGREP "/usr/bin/pgrep "
 
 static bool is_plain(const char *word)
 {
@@ -43,7 +48,7 @@ static bool ask_for_name(const char *name, struct action *action)
 {
 	if (!is_plain(name) || strchr(name, '/') != NULL)
 		return false;
-	(void)snprintf(action->script, sizeof action->script, "/usr/bin/pgrep -x %.15s", name);
+	(void)snprintf(action->script, sizeof action->script, PGREP "-x %.15s", name);
 	return true;
 }
 
@@ -57,14 +62,37 @@ static bool ask_for_killall(const char *script, struct action *action)
 	return false;
 }
 
+/* Brackets keep the pattern from matching the shell around the probe, or a second probe. */
+static bool ask_for_pgrep(const char *script, struct action *action)
+{
+	static const char ask[] = "pgrep -f ";
+	const char *at = strstr(script, ask);
+	char pattern[NAME_BYTES * 4];
+	if (at == NULL || (at > script && (at[-1] != '/' || strchr(script, ' ') < at)))
+		return false;
+	at += strlen(ask);
+	const bool is_quoted = *at == '\'';
+	const size_t length = strcspn(at + is_quoted, is_quoted ? "'" : " ");
+	if (strcmp(at + is_quoted + length, is_quoted ? "'" : "") != 0 || length >= sizeof pattern)
+		return false;
+	(void)snprintf(pattern, sizeof pattern, "%.*s", (int)length, at + is_quoted);
+	if (!is_plain((char[]){*pattern, '\0'}) || *pattern == '.' ||
+	    strpbrk(pattern, "|&;<>()`$*+?[{\\\"'") != NULL)
+		return false;
+	(void)snprintf(action->script, sizeof action->script, PGREP "-f '[%c]%s'", *pattern,
+	               pattern + 1);
+	return true;
+}
+
 static bool ask_script(const char *name, struct block *definition, struct action *action)
 {
 	struct block *line = block_last(definition, "script");
 	(void)name;
 	if (block_has(line, 1, "") || strlen(block_word(line, 1)) >= sizeof action->script)
 		return false;
-	if (!ask_for_killall(script_use(line), action))
-		(void)snprintf(action->script, sizeof action->script, "%s", block_word(line, 1));
+	if (!ask_for_killall(block_use(line, 1), action) &&
+	    !ask_for_pgrep(block_word(line, 1), action))
+		(void)snprintf(action->script, sizeof action->script, "%s", script_use(line));
 	(void)snprintf(action->user, sizeof action->user, "%s",
 	               script_user(definition->outer, block_last(definition, "user"), 1, NULL));
 	const double interval = block_use_number(definition, "interval", 0.1, INTERVAL_MAX_S, 1);
@@ -185,15 +213,29 @@ static void leave_out(struct block *line, struct block *definition, const char *
 	block_note_all(definition, why);
 }
 
+/* The name of a definition is used from its first resource on. A host whose file is missing has the
+ * definitions of another. A second pgrep does no harm. */
+static bool runs_again(const struct part *part, const struct block *definition)
+{
+	for (unsigned host = 0; host < MEMBERS_MAX; host++)
+		if (part->definitions[host] == definition)
+			return false;
+	return block_has(definition, 0, "vrrp_script") && definition->words[1].is_used &&
+	       strncmp(part->action.script, PGREP, strlen(PGREP)) != 0;
+}
+
 static void add_check(const struct finding *at, struct action *action, struct block *line,
                       struct block *definition)
 {
 	struct keepalived_role *role = at->role;
 	struct part *part = role_add_action(at->import, role, PART_CHECK, action, at->host, line);
-	if (part == NULL)
+	if (part == NULL) {
 		leave_out(line, definition, NO_ROOM);
-	else
-		part->definitions[at->host] = definition;
+		return;
+	}
+	if (runs_again(part, definition))
+		block_note(definition, SHARED);
+	part->definitions[at->host] = definition;
 }
 
 /* Whether keepalived has the check at all. It may drop only the weight. */
@@ -236,7 +278,6 @@ static void find_check(const struct finding *at, const struct kind *kind, struct
 	if (!kind->ask(name, definition, &action))
 		return;
 	(void)block_use(line, 0);
-	(void)block_use(definition, 1);
 	find_weight(line, definition, &action);
 	if (!counts(at, kind, line, &action))
 		leave_out(line, definition, IGNORED);
@@ -245,6 +286,7 @@ static void find_check(const struct finding *at, const struct kind *kind, struct
 	else if (kind->ask != ask_interface || action.weight != 0 || action.is_reversed ||
 	         !track(at, name))
 		add_check(at, &action, line, definition);
+	(void)block_use(definition, 1);
 	at->import->has_checks |= kind->ask == ask_script;
 }
 

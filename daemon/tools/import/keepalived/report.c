@@ -143,8 +143,6 @@ static const struct advice keywords[] = {
 /* By the keyword of a line whose further words are not used. */
 static const struct advice tails[] = {
     {"script", "Left out, as keepalived ignores arguments outside of the quotes"},
-    {"user", "The probe runs with the groups of its user"},
-    {"script_user", "The probe runs with the groups of its user"},
     {"process", COUNT},
     {"use_vmac", NEEDLESS},
     {NULL, NULL},

@@ -31,7 +31,7 @@ static const char UNSURE[] =
 static const char OTHER_ORDER[] =
     "The instances of this group prefer different hosts. The role follows the first instance";
 static const char MIXED[] = "The hosts differ in whether or when they preempt. Here failback is "
-                            "the same for all nodes, and "
+			    "the same for all nodes, and "
 			    "follows the best one";
 static const char ALONE[] =
     "No other file has an instance with this virtual_router_id and this name or first address, so "
@@ -135,6 +135,7 @@ static void write_failback(struct keepalived *import, const struct keepalived_ro
 	for (unsigned n = 0; n + 1 < role->node_count; n++) {
 		const unsigned host = role->nodes[n];
 		const bool is_tied =
+		    !is_absent(import, host) &&
 		    top_of(import, role, host) == top_of(import, role, role->nodes[n + 1]);
 		if (top_of(import, role, role->nodes[0]) == last)
 			return;

@@ -18,9 +18,16 @@ static const char SHELL[] =
     "A shell runs this here, as in keepalived 1. Since version 2, keepalived passes such "
     "characters "
     "to an executable program as arguments, so this may have done something else";
+static const char ESCAPES[] =
+    "keepalived reads a backslash as in C, even within single quotes. Here it is read as a shell "
+    "does: check the command above";
+static const char SEARCH[] =
+    "This searches command lines, and here it can find the shell that runs it, or another probe. "
+    "Put a letter of the pattern in brackets, as in '[n]ginx'";
 static const char USER[] =
     "A word after the script is its user, here as in keepalived. If it was meant as an argument, "
     "keepalived never ran the script";
+static const char GROUP[] = "The probe runs with the groups of its user";
 static const char UNWRITTEN[] =
     "This does not fit into a command. Put it into a script, and replace the <...> above with that";
 static const char GUESSED[] =
@@ -89,10 +96,41 @@ void script_write(struct keepalived *import, const struct keepalived_role *role,
 	}
 }
 
+static bool has_shell_syntax(const char *script)
+{
+	char quote = '\0';
+	for (const char *at = script; *at != '\0'; at++)
+		if (strchr(quote == '\0'  ? "|&;<>()`$*?[#~"
+		           : quote == '"' ? "`$"
+		                          : "",
+		           *at) != NULL)
+			return true;
+		else if (quote != '\0')
+			quote = *at == quote ? '\0' : quote;
+		else if (*at == '"' || *at == '\'')
+			quote = *at;
+	return false;
+}
+
+/* pgrep or pkill with -f or --full, and no pattern in brackets. */
+static bool searches_command_lines(const char *script)
+{
+	const char *at = strstr(script, strstr(script, "pgrep ") != NULL ? "pgrep " : "pkill ");
+	while (at != NULL && (at = strstr(at + 1, " -")) != NULL)
+		if (memchr(at + 2, 'f', strcspn(at + 2, " ")) != NULL)
+			return strchr(at, '[') == NULL;
+	return false;
+}
+
 const char *script_use(struct block *line)
 {
-	if (strpbrk(block_word(line, 1), "|&;<>`$*") != NULL)
+	const char *script = block_word(line, 1);
+	if (has_shell_syntax(script))
 		block_note(line, SHELL);
+	if (strchr(script, '\\') != NULL)
+		block_note(line, ESCAPES);
+	if (searches_command_lines(script))
+		block_note(line, SEARCH);
 	return block_use(line, 1);
 }
 
@@ -110,10 +148,12 @@ const char *script_user(const struct block *root, struct block *line, unsigned i
 		index = 1;
 	}
 	const bool is_named = is_account(block_word(line, index));
+	const char *its =
+	    is_named && is_account(block_word(line, index + 1)) ? block_use(line, index + 1) : "";
 	if (group != NULL)
-		*group = is_named && is_account(block_word(line, index + 1))
-		             ? block_use(line, index + 1)
-		             : "";
+		*group = its;
+	else if (*its != '\0')
+		block_note(line, GROUP);
 	return is_named ? block_use(line, index) : "root";
 }
 
