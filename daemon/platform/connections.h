@@ -33,8 +33,10 @@ enum code connections_list(void (*each)(void *context, const struct connection *
 void connections_refuse(struct network *network, const struct address *address);
 
 /* Aborts the connections of a local address, and counts them. Their peers get a reset only while
- * the host has the address. On failure some are left. Blocks: some microseconds for each. */
-enum code connections_reset(const struct address *address, size_t *count, struct error *error);
+ * the address `is_present`. On failure some are left. Blocks: some microseconds for each, and if it
+ * is present, up to 10 ms for neighbours that have to be resolved. */
+enum code connections_reset(const struct address *address, bool is_present, size_t *count,
+                            struct error *error);
 
 /* For `check`: whether connections_reset would work for addresses of this family. CODE_OK where it
  * cannot be known. */

@@ -83,6 +83,35 @@ def test_every_orderly_end_of_an_address_resets_its_clients(make, how, keys):
                 for address in (VIP, VIP6)] == [["alpha"]] * 2
 
 
+@pytest.mark.parametrize("is_routed", [False, True], ids=["neighbour", "behind-a-gateway"])
+def test_a_client_that_has_left_the_neighbour_cache_is_reset(make, is_routed):
+    cluster = boot(make, timing="lan")
+    alpha = host_of(cluster, "alpha")
+    if is_routed:
+        cluster.client.ip("address add fd99::1/128 dev lo nodad",
+                          f"route add {VIP6} dev eth0 src fd99::1")
+        alpha.ip("route add fd99::1 via fd77::c8")
+    clients = [hold(cluster.client, address, 3) for address in (VIP, VIP6)]
+    cluster.probers["web"].program.stop()
+    alpha.ip("neighbour flush all")
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    all_told(*clients)
+
+
+def test_a_reset_keeps_static_neighbours_and_does_not_wait_for_dead_ones(make):
+    cluster = boot(make, timing="lan")
+    alpha, port = host_of(cluster, "alpha"), cluster.switch.ports["client"][0]
+    for address in (VIP, VIP6):
+        hold(cluster.client, address)
+    cluster.switch.unplug("client")
+    alpha.ip("neighbour flush all",
+             f"neighbour replace {port.ipv4} lladdr {port.mac} dev eth0 nud permanent")
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    cluster.wait_log("alpha", f"reset 1 connection of {VIP6}")
+    assert "INCOMPLETE" in alpha.plumb(["ip", "neighbour", "show", port.ipv6])
+    assert "PERMANENT" in alpha.plumb(["ip", "neighbour", "show", port.ipv4])
+
+
 @pytest.mark.parametrize("address", [VIP, VIP6])
 def test_clients_that_connect_again_at_once_do_not_stay_with_the_old_owner(make, address):
     cluster = boot(make, timing="lan")
@@ -161,6 +190,15 @@ def test_the_next_owner_tickles_the_clients_of_a_lost_one(make):
     cluster.power_off("alpha")
     all_told(*clients)
     cluster.wait_log("beta", "resource web-ip.2: tickled 3 of 3 connections")
+
+
+def test_a_client_on_the_next_owner_is_tickled(make):
+    cluster = boot(make, tickle=True)
+    beta = host_of(cluster, "beta")
+    clients = known(cluster, *(hold(beta, address) for address in (VIP, VIP6)))
+    cluster.power_off("alpha")
+    all_told(*clients)
+    assert VIP6 not in beta.plumb(["ip", "-6", "route"])
 
 
 def test_a_link_local_address_is_tickled(make):

@@ -385,9 +385,13 @@ enum code network_add(struct network *network, const struct network_address *add
 		return interface_missing(address, error);
 	if (reason != 0)
 		return failure(address, "add", reason, error);
-	return form.address.family == AF_INET
-	           ? fit_in(network, address, index, seconds, is_new, error)
-	           : CODE_OK;
+	if (form.address.family == AF_INET)
+		return fit_in(network, address, index, seconds, is_new, error);
+	/* Linux does that after duplicate address detection, which is skipped. Clients on this host
+	 * would go on sending to the previous owner. */
+	if (is_new)
+		netlink_renew_routes_to(network, &address->address);
+	return CODE_OK;
 }
 
 bool network_expires(void)

@@ -7,20 +7,25 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/inet_diag.h>
+#include <linux/neighbour.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
+#include "daemon/platform/platform.h"
 
 enum {
 	BATCH = 128, /* sockets that one system call aborts */
 	/* A list misses some sockets while others are being removed. */
 	PASSES_MAX = 4,
+	RESOLVING_MS = 10, /* for all neighbours of an address; one that is gone takes that long */
+	RESOLVING_POLL_NS = 100000,
 	SEND_BUFFER_BYTES = 16 << 20, /* segments wait here while their neighbour is resolved */
 };
 
@@ -139,10 +144,91 @@ enum code connections_list(void (*each)(void *context, const struct connection *
 	return reason == 0 ? CODE_OK : failure("list", reason, error);
 }
 
+/* --- resolving neighbours
+ *
+ * A client that has long been silent may have left the neighbour cache. Its reset would wait there
+ * until the address is gone, and the packet gate drops it. In IPv6 the answer to the solicitation
+ * would not even arrive, because it goes to the source of the waiting packet.
+ */
+
+struct resolving {
+	struct network *network;  /* owned; NULL: not needed so far */
+	struct address peer, hop; /* the last ones */
+	struct span waited;
+	unsigned count;
+	struct netlink_neighbour asked[BATCH];
+};
+
+static int take_state(const struct nlmsghdr *message, void *context)
+{
+	const struct ndmsg *body = mnl_nlmsg_get_payload(message);
+	if (mnl_nlmsg_get_payload_len(message) >= sizeof *body)
+		*(uint16_t *)context = body->ndm_state;
+	return MNL_CB_STOP;
+}
+
+/* Reads its NUD_ state; or, if `state` is NULL, has the kernel resolve it. 0, or an errno. */
+static int ask_neighbour(struct network *network, const struct netlink_neighbour *neighbour,
+                         uint16_t *state)
+{
+	char buffer[128] __attribute__((aligned(8)));
+	const struct address *address = &neighbour->address;
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = state != NULL ? RTM_GETNEIGH : RTM_NEWNEIGH;
+	message->nlmsg_flags = NLM_F_REQUEST | (state != NULL ? 0 : NLM_F_ACK | NLM_F_CREATE);
+	struct ndmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ndm_family = address->family;
+	body->ndm_ifindex = (int)neighbour->index;
+	body->ndm_flags = state != NULL ? 0 : NTF_USE;
+	mnl_attr_put(message, NDA_DST, address_bytes(address->family), address->bytes);
+	return netlink_ask(network, message, state != NULL ? take_state : NULL, state);
+}
+
+static void resolve(struct resolving *resolving, const struct address *from,
+                    const struct inet_diag_msg *socket)
+{
+	struct netlink_neighbour hop = {address_of(socket->idiag_family, socket->id.idiag_dst),
+	                                socket->id.idiag_if};
+	uint16_t state = NUD_NONE;
+	if (memcmp(&hop.address, &resolving->peer, sizeof hop.address) == 0 ||
+	    (resolving->network == NULL &&
+	     network_open_unsubscribed(&resolving->network, NULL) != CODE_OK))
+		return;
+	resolving->peer = hop.address;
+	if (!netlink_next_hop(resolving->network, from, &hop) ||
+	    memcmp(&hop.address, &resolving->hop, sizeof hop.address) == 0)
+		return;
+	resolving->hop = hop.address;
+	/* NTF_USE would turn a permanent entry into a dynamic one. */
+	const int reason = ask_neighbour(resolving->network, &hop, &state);
+	if ((reason == ENOENT || (reason == 0 && (state & ~NUD_FAILED) == 0)) &&
+	    ask_neighbour(resolving->network, &hop, NULL) == 0)
+		resolving->asked[resolving->count++] = hop;
+}
+
+static void await_neighbours(struct resolving *resolving)
+{
+	while (resolving->count > 0 && resolving->waited.ns < span_ms(RESOLVING_MS).ns) {
+		const struct netlink_neighbour *last = &resolving->asked[resolving->count - 1];
+		const struct instant began = platform_now();
+		uint16_t state = NUD_NONE;
+		if (ask_neighbour(resolving->network, last, &state) != 0 ||
+		    state != NUD_INCOMPLETE) {
+			resolving->count--;
+			continue;
+		}
+		nanosleep(&(struct timespec){.tv_nsec = RESOLVING_POLL_NS}, NULL);
+		resolving->waited.ns += instant_since(platform_now(), began).ns;
+	}
+	resolving->count = 0;
+}
+
 /* --- resetting */
 
 struct resetting {
 	const struct address *address;
+	bool tells_peers;
+	struct resolving resolving; /* at most one neighbour for each pending request */
 	int fd;
 	int reason; /* the first errno */
 	size_t count;
@@ -162,6 +248,7 @@ static void flush(struct resetting *resetting)
 	} answer;
 	const size_t length = resetting->pending * sizeof *resetting->requests;
 	resetting->pending = 0;
+	await_neighbours(&resetting->resolving);
 	if (length > 0 && send(resetting->fd, resetting->requests, length, 0) < 0)
 		resetting->reason = errno;
 	for (;;) {
@@ -199,6 +286,8 @@ static void reset_socket(void *context, const struct inet_diag_msg *socket)
 	if (memcmp(&local, resetting->address, sizeof local) != 0 || has_finished(socket))
 		return;
 	resetting->count++;
+	if (resetting->tells_peers)
+		resolve(&resetting->resolving, &local, socket);
 	add_request(resetting, socket->idiag_family, &socket->id);
 }
 
@@ -222,9 +311,11 @@ void connections_refuse(struct network *network, const struct address *address)
 	(void)netlink_ask(network, message, NULL, NULL);
 }
 
-enum code connections_reset(const struct address *address, size_t *count, struct error *error)
+enum code connections_reset(const struct address *address, bool is_present, size_t *count,
+                            struct error *error)
 {
-	struct resetting resetting = {.address = address, .fd = open_diag()};
+	struct resetting resetting = {
+	    .address = address, .tells_peers = is_present, .fd = open_diag()};
 	*count = 0;
 	if (resetting.fd < 0)
 		return failure("reset", errno, error);
@@ -238,6 +329,7 @@ enum code connections_reset(const struct address *address, size_t *count, struct
 		*count = resetting.count;
 	}
 	close(resetting.fd);
+	network_close(resetting.resolving.network);
 	return resetting.reason == 0 ? CODE_OK : failure("reset", resetting.reason, error);
 }
 

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/netlink.h"
+#include "daemon/platform/linux/sockets.h"
 
 enum { REQUEST_BYTES = 256 };
 
@@ -289,6 +290,7 @@ enum { TICKS_OF_A_SECOND = 100 /* USER_HZ */ };
 struct route {
 	unsigned index;
 	bool has_gateway;
+	uint8_t gateway[ADDRESS_BYTES]; /* zeros if it is of another family */
 	uint32_t seconds;
 };
 
@@ -299,6 +301,9 @@ static int take_route_attribute(const struct nlattr *attribute, void *context)
 	struct route *route = context;
 	const struct rta_cacheinfo *facts = mnl_attr_get_payload(attribute);
 	uint16_t type = mnl_attr_get_type(attribute);
+	if (type == RTA_GATEWAY && mnl_attr_get_payload_len(attribute) <= sizeof route->gateway)
+		memcpy(route->gateway, mnl_attr_get_payload(attribute),
+		       mnl_attr_get_payload_len(attribute));
 	if (type == RTA_OIF)
 		route->index = mnl_attr_get_u32(attribute);
 	else if (type == RTA_GATEWAY || type == RTA_VIA)
@@ -343,12 +348,12 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 	return route.seconds;
 }
 
-int netlink_link_to(struct network *network, const struct address *to, unsigned index,
-                    unsigned *link)
+/* `from` may be NULL, and `index` 0. */
+static int ask_route(struct network *network, const struct address *from, const struct address *to,
+                     unsigned index, struct route *route)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct route route = {.index = 0};
-	const size_t width = to->family == ADDRESS_IPV4 ? 4 : ADDRESS_BYTES;
+	const size_t width = address_bytes(to->family);
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = RTM_GETROUTE;
 	message->nlmsg_flags = NLM_F_REQUEST;
@@ -357,26 +362,40 @@ int netlink_link_to(struct network *network, const struct address *to, unsigned 
 	body->rtm_dst_len = (uint8_t)(width * 8);
 	mnl_attr_put(message, RTA_DST, width, to->bytes);
 	mnl_attr_put_u32(message, RTA_OIF, index);
-	const int reason = netlink_ask(network, message, take_route, &route);
+	if (from != NULL) {
+		body->rtm_src_len = body->rtm_dst_len;
+		mnl_attr_put(message, RTA_SRC, width, from->bytes);
+	}
+	*route = (struct route){.index = 0};
+	return netlink_ask(network, message, take_route, route);
+}
+
+int netlink_link_to(struct network *network, const struct address *to, unsigned index,
+                    unsigned *link)
+{
+	struct route route;
+	const int reason = ask_route(network, NULL, to, index, &route);
 	*link = reason != 0 ? index : route.has_gateway ? 0 : route.index;
 	return reason;
+}
+
+bool netlink_next_hop(struct network *network, const struct address *from,
+                      struct netlink_neighbour *hop)
+{
+	struct route route;
+	if (ask_route(network, from, &hop->address, hop->index, &route) != 0 || route.index == 0)
+		return false;
+	hop->index = route.index;
+	if (route.has_gateway)
+		memcpy(hop->address.bytes, route.gateway, sizeof route.gateway);
+	return memcmp(hop->address.bytes, (uint8_t[ADDRESS_BYTES]){0}, ADDRESS_BYTES) != 0;
 }
 
 enum code network_route(struct network *network, const struct address *from,
                         const struct address *to, unsigned *index, struct error *error)
 {
-	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct route route = {.index = 0};
-	size_t width = to->family == ADDRESS_IPV4 ? 4 : ADDRESS_BYTES;
-	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-	message->nlmsg_type = RTM_GETROUTE;
-	message->nlmsg_flags = NLM_F_REQUEST;
-	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
-	body->rtm_family = to->family;
-	body->rtm_dst_len = body->rtm_src_len = (uint8_t)(width * 8);
-	mnl_attr_put(message, RTA_DST, width, to->bytes);
-	mnl_attr_put(message, RTA_SRC, width, from->bytes);
-	int reason = netlink_ask(network, message, take_route, &route);
+	struct route route;
+	const int reason = ask_route(network, from, to, 0, &route);
 	*index = route.index;
 	if (reason == 0 && route.index != 0)
 		return CODE_OK;
@@ -414,4 +433,27 @@ int netlink_set_route(struct network *network, const struct network_address *add
 	int reason = netlink_ask(network, message, NULL, NULL);
 	/* Without a link there are no routes; it is added with the link. */
 	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
+}
+
+/* Sockets look their route up again when the table has changed on the way to their peer. A "throw"
+ * route is such a change and affects nothing; should this process die, it expires. */
+void netlink_renew_routes_to(struct network *network, const struct address *address)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_NEWROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL;
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = AF_INET6;
+	body->rtm_dst_len = ADDRESS_BYTES * 8;
+	body->rtm_table = RT_TABLE_MAIN;
+	body->rtm_protocol = RTPROT_STATIC;
+	body->rtm_type = RTN_THROW;
+	mnl_attr_put(message, RTA_DST, ADDRESS_BYTES, address->bytes);
+	mnl_attr_put_u32(message, RTA_PRIORITY, BEHIND_ALL_OTHERS);
+	mnl_attr_put_u32(message, RTA_EXPIRES, 1);
+	(void)netlink_ask(network, message, NULL, NULL);
+	message->nlmsg_type = RTM_DELROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+	(void)netlink_ask(network, message, NULL, NULL);
 }

@@ -99,6 +99,19 @@ uint32_t netlink_on_link_for(struct network *network, const struct network_addre
 int netlink_link_to(struct network *network, const struct address *to, unsigned index,
                     unsigned *link);
 
+struct netlink_neighbour {
+	struct address address;
+	unsigned index; /* of its interface */
+};
+
+/* Replaces a destination, whose index may be 0, by the neighbour that gets its packets. False:
+ * there is none. */
+bool netlink_next_hop(struct network *network, const struct address *from,
+                      struct netlink_neighbour *hop);
+
+/* Makes this host's connected sockets notice that an IPv6 address has become local. */
+void netlink_renew_routes_to(struct network *network, const struct address *address);
+
 /* Whether an address is one of the host's own; see network_has_own. */
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags);
 

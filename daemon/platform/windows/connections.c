@@ -145,11 +145,13 @@ void connections_refuse(struct network *network, const struct address *address)
 }
 
 /* The call also fails for a connection that has just closed, so only a failure for all counts. */
-enum code connections_reset(const struct address *address, size_t *count, struct error *error)
+enum code connections_reset(const struct address *address, bool is_present, size_t *count,
+                            struct error *error)
 {
 	const uint8_t family = address->family;
 	struct resetting resetting = {.address = address};
 	DWORD failed = NO_ERROR;
+	(void)is_present;
 	*count = 0;
 	for (unsigned pass = 0; pass < PASSES_MAX && failed == NO_ERROR; pass++) {
 		const size_t done = resetting.done;

@@ -221,7 +221,7 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 	    remove_address(cleaning, leftover->resource, &leftover->address, error);
 	/* Only afterwards: another node may have the address by now. */
 	if (code == CODE_OK && connections_may_exist())
-		(void)connections_reset(&leftover->address.address, &count, NULL);
+		(void)connections_reset(&leftover->address.address, false, &count, NULL);
 	return code;
 }
 

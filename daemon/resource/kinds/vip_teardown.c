@@ -31,8 +31,8 @@ static void run(uv_work_t *work)
 	struct teardown *teardown = work->data;
 	struct network *network = NULL;
 	if (teardown->resets)
-		(void)connections_reset(&teardown->address.address, &teardown->count,
-		                        &teardown->error);
+		(void)connections_reset(&teardown->address.address, !teardown->is_removed,
+		                        &teardown->count, &teardown->error);
 	/* If this fails, the interface stays switched off and the next worker removes it. */
 	if (teardown->is_removed && network_has_subinterface(&teardown->address) &&
 	    network_open_unsubscribed(&network, NULL) == CODE_OK)
