@@ -252,9 +252,10 @@ def test_no_connection_returns_to_life_with_the_address(make, tickle):
 def test_a_firewall_that_drops_invalid_packets_defeats_the_tickle(make):
     cluster = boot(make, tickle=True)
     cluster.client.plumb(["nft", "-f", "-"], DROP_INVALID)
-    client, = known(cluster, hold(cluster.client, VIP))
+    # By its sequence numbers, one in four takes the tickle for an old segment and lets it pass.
+    client, = known(cluster, hold(cluster.client, VIP, 32))
     cluster.power_off("alpha")
-    cluster.wait_log("beta", "tickled 1 of 1")
+    cluster.wait_log("beta", "tickled 32 of 32")
     assert stays_blocked(cluster, client)
 
 
