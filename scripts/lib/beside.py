@@ -14,6 +14,7 @@ from measure import (PORT, PROBE_US, VIP, Row, move_once, processor_seconds, rec
 from takeovers import Failures
 
 from lab import Cluster, Lab, Role, boottime, paths
+from lab.clients import serve
 
 BOUND_PERCENT = 3
 BAD_TAGS_PER_S = 38_000
@@ -56,11 +57,19 @@ def compared(name, pairs, unit, percent=BOUND_PERCENT):
 
 
 def measure_moves(options):
+    """A host on which anything listens has to look for connections before the address goes."""
+    def moves(name, clusters):
+        return compared(name, [list(map(move_once, clusters)) for _ in range(options.runs or 30)],
+                        "ms")
+
     with both(options, "lan") as clusters:
         for cluster in clusters:
             cluster.probe("web").wait_owner("alpha")
-        return compared("planned move", [list(map(move_once, clusters))
-                                         for _ in range(options.runs or 30)], "ms")
+        rows = moves("planned move", clusters)
+        for cluster in clusters:
+            for node in cluster.nodes:
+                serve(cluster.members[node].host)
+        return rows + moves("the same with an idle TCP server", clusters)
 
 
 def measure_takeovers(options):
