@@ -250,6 +250,9 @@ class Cluster(Faults, base.Cluster):
             self.wait_up_on_best(role.name, (role.nodes or self.nodes)[0])
             if role.vip:
                 self.probe(role.name).wait_owner(self.owner(role.name), WAIT)
+        # One that started last would refuse a move for some milliseconds more.
+        self.wait_for(lambda: not any(self.status(name).is_abstaining for name in self.nodes),
+                      "all nodes may vote")
         self.wait_all_agree()
         return self
 
