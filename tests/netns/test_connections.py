@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Clients that wait on a TCP connection while its address moves: resets and tickles."""
 
+import os
 import re
 import signal
 from pathlib import Path
@@ -278,4 +279,20 @@ def test_ten_thousand_clients_are_told_and_no_lease_ends(make):
     assert cluster.said_anywhere("lease expired", since) == []
     cluster.power_off("beta")
     all_told(client)
+    assert cluster.said_anywhere("lease expired", since) == []
+
+
+@pytest.mark.alone
+def test_resets_and_tickles_leave_a_single_processor_to_the_lease(make):
+    """The threads that do both have the real-time priority of the loop, and slices of 100 ms."""
+    cluster = boot(make, tickle=True, settings={"lease": "80ms"})
+    processors = sorted(os.sched_getaffinity(0))
+    for name, processor in zip(cluster.nodes, (processors[0], processors[-1])):
+        for thread in os.listdir(f"/proc/{cluster.members[name].daemon.worker}/task"):
+            os.sched_setaffinity(int(thread), {processor})
+    client, = known(cluster, hold(cluster.client, VIP, 10_000))
+    since = boottime()
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    all_told(client)
+    cluster.wait_log("beta", "tickled 10000 of 10000")
     assert cluster.said_anywhere("lease expired", since) == []

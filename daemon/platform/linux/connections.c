@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Lists TCP sockets with sock_diag(7), and aborts them with its SOCK_DESTROY, as `ss -K` does.
+ *
+ * The worker's threads have the real-time priority of its loop. On a processor that they share, the
+ * loop would wait 100 ms for its turn, so long work here yields after each step.
  */
 #include "daemon/platform/connections.h"
 
@@ -11,6 +14,7 @@
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -96,6 +100,7 @@ static int list_sockets(struct listing listing)
 		return errno;
 	int more = send(fd, &request, sizeof request, 0) < 0 ? MNL_CB_ERROR : MNL_CB_OK;
 	while (more == MNL_CB_OK) {
+		(void)sched_yield();
 		const ssize_t length = recv(fd, buffer, sizeof buffer, 0);
 		if (length >= 0)
 			more = mnl_cb_run(buffer, (size_t)length, 0, 0, take_socket, &listing);
@@ -267,8 +272,10 @@ static void add_request(struct resetting *resetting, uint8_t family,
 	resetting->requests[resetting->pending++] = (struct destroy_request){
 	    {sizeof(struct destroy_request), SOCK_DESTROY, NLM_F_REQUEST, 0, 0},
 	    {.sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .id = *id}};
-	if (resetting->pending == BATCH)
-		flush(resetting);
+	if (resetting->pending < BATCH)
+		return;
+	flush(resetting);
+	(void)sched_yield();
 }
 
 /* Only its FIN is unacknowledged. A reset could make the peer drop an answer that it has not read
@@ -324,9 +331,10 @@ enum code connections_reset(const struct address *address, bool is_present, size
 		flush(&resetting);
 		if (reason != 0)
 			resetting.reason = reason;
-		if (resetting.count == *count)
-			break;
+		const size_t found = resetting.count - *count;
 		*count = resetting.count;
+		if (found < BATCH) /* none was removed before the list had ended */
+			break;
 	}
 	close(resetting.fd);
 	network_close(resetting.resolving.network);
@@ -402,6 +410,7 @@ bool segment_socket_send(struct segment_socket *socket, const struct address *to
 {
 	struct sockaddr_storage storage;
 	const socklen_t length = fill_scoped(to, socket->index, &storage);
+	(void)sched_yield();
 	return sendto(socket->fd, segment, SEGMENT_BYTES, 0, (struct sockaddr *)&storage, length) ==
 	       SEGMENT_BYTES;
 }
