@@ -38,6 +38,7 @@ $run/initdb --no-sync -U postgres -A trust data
 echo 'host all all all trust' >>data/pg_hba.conf
 echo 'dynamic_shared_memory_type = mmap' >>data/postgresql.conf
 $run/pg_ctl -w -D data -l data/log -o "-h '*' -k /var/tmp -c cluster_name=$2" start
+psql -XU postgres -h /var/tmp -c 'select 1'     # the first session fills caches
 """
 
 
@@ -65,8 +66,9 @@ def meet(nodes, client, fault, start, count=1):
         pass_time(nodes.lab, LEARNING_S[count])
         since = boottime()
         end = fault(nodes, owner, other, lambda: prober.wait_owner(other, TAKEOVER_S))
-        nodes.lab.wait_for(lambda: boottime() > since + PATIENCE_S or not any(
-            program.is_running() for program in programs), 2 * PATIENCE_S, "the clients end")
+        nodes.lab.wait_for(lambda: boottime() > since + PATIENCE_S or all(
+            program.events("answered" if count == 1 else "told") for program in programs),
+            2 * PATIENCE_S, "the clients are back")
         outage = next(o for o in prober.outages(since) if o["after"] == other)
     for program in programs:
         program.stop()

@@ -16,6 +16,7 @@ import http.client
 import json
 import resource
 import select
+import signal
 import socket
 import subprocess
 import sys
@@ -145,7 +146,6 @@ def ask_psql(address, port, is_plain):
     say("waiting")
     first.stdout.readline()
     say("told")
-    first.kill()
     connect(address, port, is_plain).close()
     return answer_of(second, f"\\c - - {address}\nshow cluster_name;\n")
 
@@ -153,6 +153,8 @@ def ask_psql(address, port, is_plain):
 def ask(kind, address, port, plain=None):
     ways = {"raw": ask_raw, "http": ask_http, "psql": ask_psql}
     say("answered", server=ways[kind](address, port, plain is not None))
+    # The end of a Python takes milliseconds that the other clients need just now.
+    signal.pause()
 
 
 if __name__ == "__main__":
