@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "8abb6eff078bf7da0d7bffb6a28f657fefeb3766"
+COMMIT = "6025fafd180e7253e7375ddbe52a4d8ad8ca39a8"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
