@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The parser of keepalived.conf(5). It handles the syntax only, and interprets no keywords. Each
- * word has a mark, which whoever translates it sets; report.c lists the words without one.
+ * word has a mark that is set when it is translated; report.c lists the words without one.
  */
 #pragma once
 
