@@ -156,6 +156,8 @@ class TestWithLifetimes:
         serve(cluster.members["beta"].host)
         clients = [hold(cluster.client, address) for address in (VIP, VIP6)]
         cluster.pass_time(2)
+        # The stand-in announces no IPv6 address; a solicitation from it has the same effect.
+        cluster.alpha.host.ip("neigh flush dev eth0")
         cluster.power_off("beta")
         try:
             for client in clients:

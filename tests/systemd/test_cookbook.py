@@ -207,6 +207,8 @@ def test_keepalived_is_replaced(members):
         text = text.replace(f"<what `failoverd keygen` prints on {name}>", members.keys[member][0])
     for name in ("alpha", "beta", "w1"):    # of no cluster yet
         members.shell(name, "systemctl stop failoverd; rm -r /var/lib/failoverd/*")
+        # Where the package has the adapter for notify scripts.
+        members.shell(name, "ln -sfn /usr/local/share/failoverd /usr/share/failoverd")
     for name in ("alpha", "beta", "w1"):
         members.copy(text, name)
         members.shell(name, "failoverd check; systemctl start failoverd")
