@@ -30,6 +30,9 @@ static DWORD read_table(ULONG family, void **table)
 {
 	const struct ip_api *api = ip_api_of_system();
 	DWORD size = TABLE_BYTES, failed = ERROR_INSUFFICIENT_BUFFER;
+	/* Finding the processes takes time, but IPv6 has no table without them. */
+	const TCP_TABLE_CLASS which =
+	    family == AF_INET ? TCP_TABLE_BASIC_CONNECTIONS : TCP_TABLE_OWNER_PID_CONNECTIONS;
 	*table = NULL;
 	if (api->get_connections == NULL)
 		return ERROR_NOT_SUPPORTED;
@@ -37,9 +40,9 @@ static DWORD read_table(ULONG family, void **table)
 		free(*table);
 		size += size / 4;
 		*table = malloc(size);
-		failed = *table == NULL ? ERROR_NOT_ENOUGH_MEMORY
-		                        : api->get_connections(*table, &size, FALSE, family,
-		                                               TCP_TABLE_OWNER_PID_CONNECTIONS, 0);
+		failed = *table == NULL
+		             ? ERROR_NOT_ENOUGH_MEMORY
+		             : api->get_connections(*table, &size, FALSE, family, which, 0);
 	}
 	return failed;
 }
@@ -69,9 +72,9 @@ static DWORD list_four(void (*each)(void *context, const struct connection *conn
 {
 	void *bytes;
 	const DWORD failed = read_table(AF_INET, &bytes);
-	const MIB_TCPTABLE_OWNER_PID *table = bytes;
+	const MIB_TCPTABLE *table = bytes;
 	for (DWORD i = 0; failed == NO_ERROR && i < table->dwNumEntries; i++) {
-		const MIB_TCPROW_OWNER_PID *row = table->table + i;
+		const MIB_TCPROW *row = table->table + i;
 		const struct connection connection =
 		    connection_of(ADDRESS_IPV4, &row->dwLocalAddr, row->dwLocalPort,
 		                  &row->dwRemoteAddr, row->dwRemotePort);
