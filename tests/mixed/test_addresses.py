@@ -156,9 +156,9 @@ class TestWithLifetimes:
         serve(cluster.members["beta"].host)
         clients = [hold(cluster.client, address) for address in (VIP, VIP6)]
         cluster.pass_time(2)
-        # The stand-in announces no IPv6 address; a solicitation from it has the same effect.
-        cluster.alpha.host.ip("neigh flush dev eth0")
         cluster.power_off("beta")
+        # In place of the announcement, which the stand-in makes only for IPv4.
+        cluster.client.ip(f"neigh flush to {VIP6}")
         try:
             for client in clients:
                 client.wait_event("told", PATIENCE)
