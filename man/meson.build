@@ -2,6 +2,7 @@
 # Manual pages; `mandoc -Tlint` of each is a test of the tidy suite.
 manuals = files(
   'failoverd-cookbook.7',
+  'failoverd-driver.7',
   'failoverd-examples.7',
   'failoverd-guide-access-manager.7',
   'failoverd-guide-scale-out.7',
