@@ -11,6 +11,7 @@ manuals = files(
   'failoverd-network.7',
   'failoverd-notify.7',
   'failoverd-protocol.7',
+  'failoverd-replication.7',
   'failoverd-rollout.7',
   'failoverd-safety.7',
   'failoverd-security.7',
