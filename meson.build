@@ -67,6 +67,8 @@ subdir('man')
 subdir('scripts' / 'systemd')
 if host_machine.system() == 'windows'
   subdir('scripts' / 'windows')
+else
+  subdir('drivers')
 endif
 install_data('scripts/notify-keepalived', 'scripts/notify-mail',
   'scripts/notify-webhook', 'scripts/postgresql',

@@ -9,11 +9,12 @@ computing_quick=(unit-pure golden tidy scenario sim)
 waiting_quick=(netns)
 computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contracts systemd-image
 	mutants sim search)
-waiting_ci=(systemd sanitizers windows netns chaos powershell)
+waiting_ci=(systemd sanitizers windows netns chaos drivers powershell)
 computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
 	sanitizers-pure windows-pure mutants-generated)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
-	powershell mixed chaos mutants packages vm versions stores domain routed keepalived agents)
+	drivers powershell mixed chaos mutants packages vm versions stores domain routed keepalived
+	agents)
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
@@ -23,7 +24,7 @@ declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
-	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived)
+	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -44,6 +45,7 @@ packages_of() {
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	packages) list=("${packages_packages[@]}") ;;
 	vm | agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
+	drivers) list=("${packages_drivers[@]}") ;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;
 	esac
@@ -309,6 +311,11 @@ part_chaos() {
 	local -A seeds=([ci]=4)
 	FAILOVERD_CHAOS_SEEDS=${FAILOVERD_CHAOS_SEEDS:-${seeds[$set]:-200}} \
 		run_directory --numprocesses $((2 * processors))
+}
+
+part_drivers() {
+	local -A marks=([ci]=ci)
+	run_directory -m "${marks[$set]:-}" --numprocesses "$processors"
 }
 
 # They build the earlier version by themselves.

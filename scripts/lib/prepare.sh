@@ -21,6 +21,7 @@ packages_packages=(dpkg-dev rpm)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
+packages_drivers=(postgresql)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 conda_powershell=(powershell=7.6.6 actionlint=1.7.12)
 

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the drivers share: their environment, durable files, and the course of a run.
+
+failoverd-driver(7) is the contract. A driver begins with `#!/usr/bin/python3 -ES` and imports
+little, because its start is part of every takeover: `re`, `subprocess` and `socket` each cost as
+much as the interpreter.
+"""
+import os
+import sys
+
+
+class Failure(Exception):
+    """Why a verb cannot be done, and what to do about it."""
+
+
+def variable(name):
+    """FAILOVERD_<name>, or an empty string."""
+    return os.environ.get("FAILOVERD_" + name, "")
+
+
+def param(name, default=None):
+    return variable("PARAM_" + name) or variable("PARAM_" + name.upper()) or default
+
+
+def nodes():
+    """The addresses of each node of the role, by name."""
+    pairs = (word.partition("=") for word in variable("NODES").split())
+    return {name: addresses.split(",") for name, _, addresses in pairs}
+
+
+def wait_for():
+    return [name for name in variable("WAIT_FOR").split(",") if name]
+
+
+def read(path, default=None):
+    """The text of a file, or `default` if there is none."""
+    try:
+        with open(path, encoding="utf-8", errors="surrogateescape") as file:
+            return file.read()
+    except (FileNotFoundError, ProcessLookupError):
+        return default
+
+
+def sync(path):
+    """Puts a file, or the names in a directory, on disk."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+def write(path, text, mode=0o600):
+    """Replaces a file, durably and at once. Returns whether it was different."""
+    if read(path) == text:
+        return False
+    temporary = path + ".new"
+    try:
+        with open(temporary, "w", encoding="utf-8", errors="surrogateescape",
+                  opener=lambda name, flags: os.open(name, flags, mode)) as file:
+            os.fchmod(file.fileno(), mode)
+            file.write(text)
+            file.flush()
+            os.fsync(file.fileno())
+    except OSError as error:
+        remove(temporary)
+        raise OSError(error.errno, error.strerror, path) from None
+    os.rename(temporary, path)
+    sync(os.path.dirname(path))
+    return True
+
+
+def remove(path):
+    """Removes a file durably, if it is there."""
+    try:
+        os.unlink(path)
+    except FileNotFoundError:
+        return
+    sync(os.path.dirname(path))
+
+
+def say(text):
+    """A line for people. It also shows that `rebuild` is alive."""
+    print(" ".join(str(text).split()), file=sys.stderr, flush=True)
+
+
+def main(verbs, status):
+    """Runs the verb of the command line, prints the status, and exits.
+
+    `verbs` has a function for each verb but `status`. `status` returns a dictionary, of which
+    values that are None are left out. Any of them may raise Failure or OSError. After a failure
+    no status is printed: the daemon asks for it.
+    """
+    verb = sys.argv[1] if len(sys.argv) == 2 else None
+    if verb != "status" and verb not in verbs:
+        say(f"usage: {sys.argv[0]} {'|'.join(['status', *verbs])}; see failoverd-driver(7)")
+        sys.exit(2)
+    try:
+        if verb != "status":
+            verbs[verb]()
+        facts = status()
+    except Failure as failure:
+        say(failure)
+        sys.exit(1)
+    except OSError as error:
+        say(f"{error.filename}: {error.strerror}" if error.filename else error)
+        sys.exit(1)
+    sys.stdout.write("".join(f"{key}={' '.join(str(value).split())}\n"
+                             for key, value in facts.items() if value is not None))
+    sys.stdout.flush()
+    os._exit(0)  # the interpreter's own ending takes milliseconds

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the verbs of a driver as the daemon does: as the resource's user, in a bare environment."""
+import os
+import pwd
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+DRIVERS = Path(__file__).resolve().parents[2] / "drivers"
+PATIENCE = 60
+
+
+def until(condition, what="the condition"):
+    """The first true result of `condition`."""
+    end = time.monotonic() + PATIENCE
+    while not (result := condition()):
+        assert time.monotonic() < end, f"waited in vain for {what}"
+        time.sleep(0.05)
+    return result
+
+
+def as_user(name):
+    """Arguments for subprocess. Whoever is not root stays who they are."""
+    if not name or os.getuid() != 0:
+        return {}
+    entry = pwd.getpwnam(name)
+    return {"user": entry.pw_uid, "group": entry.pw_gid,
+            "extra_groups": os.getgrouplist(name, entry.pw_gid)}
+
+
+class Copy:
+    """The driver on one node. Keywords are variables, without FAILOVERD_."""
+
+    def __init__(self, driver, user=None, prefix=(), **variables):
+        self.command = [*prefix, str(DRIVERS / driver)]
+        self.user = user
+        self.variables = variables
+        self.output = ""
+
+    def spawn(self, verb, output, **variables):
+        environment = {f"FAILOVERD_{name}": str(value)
+                       for name, value in {**self.variables, **variables}.items()}
+        return subprocess.Popen([*self.command, verb], cwd="/", umask=0o077,
+                                env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", **environment},
+                                stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                process_group=0, **as_user(self.user))
+
+    def attempt(self, verb, **variables):
+        """The exit code. What it printed is in `output`."""
+        with tempfile.TemporaryFile("w+") as output:
+            code = self.spawn(verb, output, **variables).wait(PATIENCE)
+            output.seek(0)
+            self.output = output.read()
+        return code
+
+    def facts(self):
+        pairs = (line.partition("=") for line in self.output.splitlines())
+        return {key: value for key, equals, value in pairs if equals and " " not in key}
+
+    def run(self, verb, **variables):
+        """The status that the verb printed. It has to succeed."""
+        assert self.attempt(verb, **variables) == 0, f"{verb}: {self.output}"
+        return self.facts()
+
+    def status(self):
+        self.attempt("status")
+        return self.facts()
+
+    def reaches(self, state):
+        return until(lambda: (facts := self.status()).get("state") == state and facts, state)
