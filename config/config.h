@@ -143,7 +143,8 @@ struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
 	bool critical;
-	bool was_alone; /* of a retired role that did not share it; see reload.h */
+	bool everywhere; /* it runs on every node of its role */
+	bool was_alone;  /* of a retired role that did not share it; see reload.h */
 	struct span start_timeout, stop_timeout; /* 0: as advised, see resource_type.h */
 	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
 	struct span restart_window;              /* ... within 15 minutes, then the role moves */
@@ -194,7 +195,7 @@ struct config_resource {
 	bool tells_ready;        /* process: it reports when it is up */
 	struct span ready_delay; /* process: added to the time until it is up */
 
-	/* ocf */
+	/* ocf; replicated has its driver in `agent`, and parameters as well */
 	char agent[CONFIG_AGENT_BYTES];
 	struct agent_options parameters;
 	uint16_t status_depth;
@@ -213,6 +214,9 @@ struct config_resource {
 	char keytab[CONFIG_PATH_BYTES];
 	/* health_port */
 	uint16_t port;
+	/* replicated; as in setup_role */
+	uint16_t copies, min_copies;
+	struct span max_lag;
 };
 
 static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has two identities");

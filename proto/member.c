@@ -37,6 +37,8 @@
 #include "proto/policy/readiness.h"
 #include "proto/policy/request.h"
 #include "proto/receive.h"
+#include "proto/replica/copy.h"
+#include "proto/replica/in_sync.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
@@ -67,6 +69,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->fence_since = INSTANT_NEVER;
 		role->unheard_since = INSTANT_NEVER;
 		role->fence_retry_at = now;
+		role->replication.primary_at = INSTANT_PAST;
 	}
 }
 
@@ -184,9 +187,11 @@ static void role_update(struct step *step, uint8_t r)
 		step->skipped |= UINT64_C(1) << r;
 	else
 		election_seek(step, r);
+	if (step->m->roles[r].claim.state != CLAIM_NONE)
+		claim_renew(step, r);
+	in_sync_update(step, r);
 	if (step->m->roles[r].claim.state == CLAIM_NONE)
 		return;
-	claim_renew(step, r);
 	election_update(step, r);
 	if (claim_is_expiring(step, r)) {
 		lease_log_over(step, r);
@@ -269,6 +274,8 @@ static void hear_of_host(struct step *step, const struct event *event)
 {
 	if (event->kind == EVENT_FITNESS) {
 		fitness(step, event);
+	} else if (event->kind == EVENT_COPY) {
+		in_sync_hear(step, event->as.copy.role, event->as.copy.status);
 	} else if (event->kind == EVENT_PENALTY) {
 		penalty_hear(step, event);
 	} else if (event->kind == EVENT_WATCHDOG) {
@@ -296,6 +303,14 @@ static void hear_page(struct step *step, const struct event *event)
 	quarantine_hear(step, event->as.heartbeat.sender, event->as.heartbeat.page);
 }
 
+static void released(struct step *step, uint8_t role, uint64_t epoch)
+{
+	if (!claim_released(step, role, epoch))
+		return;
+	copy_released(step->m, role);
+	election_released(step, role);
+}
+
 static void hear_of_resources(struct step *step, const struct event *event)
 {
 	const uint8_t role = event->as.resources.role;
@@ -304,8 +319,8 @@ static void hear_of_resources(struct step *step, const struct event *event)
 		claim_started(step, role, epoch);
 	else if (event->kind == EVENT_DROPPED)
 		sharing_dropped(step, role, epoch);
-	else if (event->kind == EVENT_RELEASED && claim_released(step, role, epoch))
-		election_released(step, role);
+	else if (event->kind == EVENT_RELEASED)
+		released(step, role, epoch);
 	else if (event->kind == EVENT_STOP_FAILED)
 		overdue_stop_failed(step, role, epoch);
 	else if (event->kind == EVENT_FAILED)
@@ -335,6 +350,7 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_FITNESS:
 	case EVENT_PENALTY:
+	case EVENT_COPY:
 	case EVENT_STRAY:
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:

@@ -84,6 +84,19 @@ uint64_t member_needs_witness(const struct member *m);
 /* The holder of the passive witness's vote for the role, as last read; 0: none. */
 uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role);
 
+/*
+ * What the driver of the role's replicated data is to do next. The shell asks whenever no verb is
+ * running, and reports the status after each by EVENT_COPY, including after the promotion and the
+ * demotion that start and stop the resource. Safety needs this of it:
+ *   - One verb runs at a time, by an order that was read after the last EVENT_COPY.
+ *   - A status was taken after every earlier verb had ended, or was killed.
+ *   - It promotes only with `may_promote`, and with the `wait_for` of the same order.
+ * A rebuild is of no use any more when `primary` changes.
+ */
+struct copy_order member_copy_order(const struct member *m, uint8_t role, struct instant now);
+/* As in failoverd-driver(7). */
+const char *verb_word(enum copy_verb verb);
+
 /* What was heard from each member, for admission. */
 const struct replay_window *member_heard(const struct member *m);
 

@@ -16,6 +16,7 @@
 #include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/readiness.h"
+#include "proto/replica/in_sync.h"
 #include "proto/state/disarm.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
@@ -120,6 +121,7 @@ static void fill_candidate(const struct member *m, uint8_t r, struct instant now
 	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
 	report->placed = role->claim.policy.placed;
 	maintenance_fill_report(&role->claim, now, report);
+	in_sync_fill_report(m, r, now, &report->copy);
 }
 
 static bool fill_role(const struct member *m, uint8_t r, struct instant now,
@@ -196,6 +198,16 @@ static size_t drop_paths(struct heartbeat *page)
 	return saved;
 }
 
+/* Only an edit leaves a role with an in-sync set and with more resources than a page has room for
+ * beside it. A member that learns this record finds no set, and promotes nothing. */
+static size_t drop_copies(struct role_report *report)
+{
+	const size_t before = wire_role_bytes(report);
+	report->record.in_sync = (struct in_sync_set){.version = report->record.in_sync.version};
+	report->copy = (struct copy_report){0};
+	return before - wire_role_bytes(report);
+}
+
 /* Fills the page with the roles that come next, as many as fit. */
 static void fill_roles(struct member *m, struct instant now, struct heartbeat *page)
 {
@@ -219,6 +231,8 @@ static void fill_roles(struct member *m, struct instant now, struct heartbeat *p
 		const size_t room = WIRE_BODY_BYTES - (brief > 0 ? NEWS_BYTES : 0u);
 		if (length > room && !m->first_page && page->role_count < 2)
 			length -= drop_paths(page);
+		if (length > room && !m->first_page && page->role_count == 0)
+			length -= drop_copies(report);
 		if (length > room)
 			break;
 		long_ones = (uint8_t)(long_ones + (brief == 0));

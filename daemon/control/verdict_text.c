@@ -23,6 +23,8 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_CLEAR] = "the failures of {role} on {target} are cleared: it can be retried there",
     [REQUEST_RESTART] = "{name} was restarted on {target}, and is up",
     [REQUEST_RELOAD] = "{name} was reloaded on {target}",
+    [REQUEST_SEED] = "the data on {target} is the first copy of {role}",
+    [REQUEST_RESEED] = "{role} continues from the copy on {target}",
 };
 
 static const char *const already[REQUEST_KINDS] = {
@@ -32,6 +34,8 @@ static const char *const already[REQUEST_KINDS] = {
     [REQUEST_PAUSE] = "{target} is already paused",
     [REQUEST_RESUME] = "{target} is not paused",
     [REQUEST_CLEAR] = "{role} has no failures on {target}",
+    [REQUEST_SEED] = "{role} is already seeded",
+    [REQUEST_RESEED] = "the copy on {target} is in sync: nothing is lost",
 };
 
 static const char role_timeout[] =
@@ -49,6 +53,7 @@ static const char *const timed_out[REQUEST_KINDS] = {
     [REQUEST_START] = role_timeout,      [REQUEST_PAUSE] = node_timeout,
     [REQUEST_RESUME] = node_timeout,     [REQUEST_CLEAR] = node_timeout,
     [REQUEST_RESTART] = restart_timeout, [REQUEST_RELOAD] = restart_timeout,
+    [REQUEST_SEED] = role_timeout,       [REQUEST_RESEED] = role_timeout,
 };
 
 /* The same for every command; NULL: see the tables above. */
@@ -103,6 +108,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_FAILED] = "it failed there recently or may still run there: see status and log there",
     [UNFIT_FOLLOW] = "the system that the role follows is not active there",
     [UNFIT_YIELDS] = "a [match], its clock or its version differs: see `failoverd status`",
+    [UNFIT_STALE] = "its copy of the data is not in sync: see `failoverd status`",
     [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",

@@ -68,6 +68,7 @@ static void put_body(struct writer *out, const struct durable *durable)
 		writer_put(out, role->record.epoch, 8);
 		writer_put(out, role->record.counter, 4);
 		writer_put(out, role->record.wanted, 1);
+		in_sync_put(out, &role->record.in_sync);
 		writer_put(out, role->failures, 1);
 		writer_put(out, role->vote.holder, 8);
 		writer_put(out, role->vote.granted, 8);
@@ -181,6 +182,8 @@ static bool get_roles(struct reader *body, struct durable *durable)
 		role->record.epoch = reader_take(body, 8);
 		role->record.counter = (uint32_t)reader_take(body, 4);
 		wanted = reader_take(body, 1);
+		if (!in_sync_get(body, &role->record.in_sync))
+			return false;
 		role->failures = (uint8_t)reader_take(body, 1);
 		if (!get_vote(body, &role->vote) || role->role == 0 || wanted > WANTED_STOPPED)
 			return false;

@@ -10,8 +10,9 @@
  *  20  8  member id             make two members out of one
  *  28  -  body: incarnation 4, reserved epoch 8, longest promise in ns 8, flags 1 (1 paused), pause
  *         counter 4, voter count 1, and for each voter: id 8, state id 4; role count 1, and for
- *         each role: id 8, record epoch 8, record counter 4, wanted 1, failures 1, and a vote that
- *         does not expire (holder 8, epoch 8, incarnation 4, sequence number 8);
+ *         each role: id 8, record epoch 8, record counter 4, wanted 1, the in-sync set as on a
+ *         page, failures 1, and a vote that does not expire (holder 8, epoch 8, incarnation 4,
+ *         sequence number 8);
  *         the highest version of the passive witness's votes that was read 8; the state id 4; the
  *         generation (force 4, tag 4, number 4), flags 1 (1 unsettled, 2 joining, 4 the others were
  *         off, 8 contested), promised ballot 8, accepted ballot 8, accepted change (kind 1, member
@@ -32,8 +33,8 @@ enum {
 	STATE_FILE_SUCCESSION_BYTES = 62 + FORCE_REASON_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
-	STATE_FILE_BODY_BYTES =
-	    39 + 12 * MEMBERS_MAX + 50 * ROLES_MAX + STATE_FILE_SUCCESSION_BYTES,
+	STATE_FILE_BODY_BYTES = 39 + 12 * MEMBERS_MAX + (50 + IN_SYNC_SET_BYTES) * ROLES_MAX +
+	                        STATE_FILE_SUCCESSION_BYTES,
 	STATE_FILE_BYTES = STATE_FILE_HEAD_BYTES + STATE_FILE_BODY_BYTES + STATE_FILE_SUM_BYTES,
 };
 

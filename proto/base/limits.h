@@ -27,7 +27,7 @@ enum {
 	PAGE_ROLES_MAX = ROLES_MAX,
 	PAGE_LONG_ROLES_MAX = 32,
 	/* Pages of one heartbeat: all roles with their identities must fit (see wire.c). */
-	PAGES_MAX = 44,
+	PAGES_MAX = 52,
 	/* Commands one member may have under way at once, and answers it may owe to the others at a
 	 * time: as many as fit into the first page beside 15 echoes of 4 paths. */
 	REQUESTS_MAX = 4,
@@ -40,6 +40,14 @@ enum {
 	 * program with its terminating zero. */
 	MATCHES_PER_PAGE = 4,
 	VERSION_BYTES = 24,
+
+	/* Replicated data: the nodes of such a role, and the members of its in-sync set, which has
+	 * room for the target of a move beyond `copies`. With these, and with no more than so many
+	 * resources, its report fits one page; each such role may need one more page. */
+	COPIES_MAX = 5,
+	IN_SYNC_MAX = 4,
+	REPLICATED_RESOURCES_MAX = 32,
+	REPLICATED_ROLES_MAX = 8,
 
 	/* Send times kept to date a vote. At the fastest allowed heartbeat (2 ms) this covers 2 s
 	 * of single-page heartbeats; a vote for something older is not counted, which is safe. */

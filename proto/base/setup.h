@@ -90,6 +90,10 @@ struct setup_role {
 	struct span after_timeout; /* ... or after it was owned for so long */
 	uint16_t load;             /* of the capacity of its node; 0 counts as 1 */
 	uint16_t priority;         /* the higher one stays where not both can be */
+	/* Of replicated data; see in_sync.c. */
+	uint8_t copies;      /* the size that the in-sync set aims at; 0: the role has none */
+	uint8_t min_copies;  /* writes wait rather than go to fewer */
+	struct span max_lag; /* a replica that is further behind leaves the set */
 	/* This member is among `nodes` only for what it still has of it: its file does not let it
 	 * own the role any more, see retire.c. */
 	bool retired;

@@ -13,6 +13,7 @@
 #include "proto/base/generation.h"
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
+#include "proto/state/copy_state.h"
 #include "proto/state/effect.h"
 
 /* The parts of a decision as text. */
@@ -32,7 +33,7 @@ static const char *refusal_text(uint8_t reason)
 	    [REFUSED_RELEARNING] = "this member has no state and was not admitted yet",
 	    [REFUSED_OLD_EPOCH] = "the epoch is not above those granted before",
 	    [REFUSED_SHARED] = "a resource of it is promised to another node in another role",
-	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest operator command yet",
+	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest command or in-sync set",
 	    [REFUSED_NOT_STORED] = "this member has not stored on disk what a vote needs",
 	};
 	return reason < REFUSAL_REASONS ? texts[reason] : "?";
@@ -163,6 +164,26 @@ static void write_penalty(const struct words *w, char *out, size_t size)
 	const char *why = w->decision->text != NULL ? w->decision->text : "";
 	snprintf(out, size, "%s: penalty %" PRIu32 " on this node%s%s", w->role, w->decision->count,
 	         why[0] != '\0' ? ": " : "", why);
+}
+
+static void write_stale(const struct words *w, char *out, size_t size)
+{
+	static const char *const texts[STALE_REASONS] = {
+	    [STALE_NOT] = "it was left out",
+	    [STALE_REMOVED] = "it is no node of the role any more",
+	    [STALE_UNREACHABLE] = "the node is unreachable",
+	    [STALE_LEAVING] = "the node is shutting down",
+	    [STALE_DAMAGED] = "it is broken, or not the data that it was",
+	    [STALE_DIVERGED] = "it cannot follow the primary",
+	    [STALE_UNAWAITED] = "the primary was found not to wait for it",
+	    [STALE_DISCONNECTED] = "it is not connected to the primary",
+	    [STALE_LAGGING] = "it lags by more than max_lag",
+	    [STALE_SURPLUS] = "enough other copies are in sync",
+	};
+	const uint8_t reason = w->decision->detail;
+	snprintf(out, size, "%s: the copy on %s is stale: %s; %" PRIu32 " of %" PRIu32 " in sync",
+	         w->role, w->peer, reason < STALE_REASONS ? texts[reason] : "?", w->decision->count,
+	         w->decision->total);
 }
 
 static void write_wanted(const struct words *w, char *out, size_t size)
@@ -463,6 +484,17 @@ static const struct sentence {
     [DECISION_PENALTY] = {"penalty", LEVEL_WARNING, .write = write_penalty},
     [DECISION_PENALTY_GONE] = {"penalty-gone", LEVEL_INFO, .text =
 	"{role}: no penalty on this node any more"},
+    [DECISION_IN_SYNC] = {"copy-in-sync", LEVEL_WARNING, .text =
+	"{role}: the copy on {peer} is in sync; {count} of {total} are"},
+    [DECISION_STALE] = {"copy-stale", LEVEL_WARNING, .write = write_stale},
+    [DECISION_SEEDED] = {"seeded", LEVEL_WARNING, .text =
+	"{role}: the data on this node is the first copy, requested on {peer}"},
+    [DECISION_DATA_LOSS] = {"data-loss-accepted", LEVEL_ERROR, .text =
+	"{role}: continues from the copy on this node, requested on {peer}: writes that only "
+	"other copies have are lost; those copies are kept aside"},
+    [DECISION_ROLLED_BACK] = {"copy-rolled-back", LEVEL_ERROR, .text =
+	"{role}: the copy on this node has less than it had, as after a restore from a backup: "
+	"it is not promoted"},
     [DECISION_WANTED] = {"wanted", LEVEL_WARNING, .write = write_wanted},
     [DECISION_PAUSED] = {"paused", LEVEL_WARNING, .text =
 	"paused, requested on {peer}: acquires no roles"},

@@ -114,8 +114,14 @@ enum decision_kind {
 	DECISION_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */
 	DECISION_PENALTY,    /* role; count: the new one; text: the probes that fail */
 	DECISION_PENALTY_GONE, /* role */
+	/* role, epoch, peer: whose copy; count: members of the set now, of total; see in_sync.c */
+	DECISION_IN_SYNC,
+	DECISION_STALE,       /* detail: enum stale_reason */
+	DECISION_SEEDED,      /* role, epoch, peer: where it was typed */
+	DECISION_DATA_LOSS,   /* likewise */
+	DECISION_ROLLED_BACK, /* role */
 };
-enum { DECISIONS = DECISION_PENALTY_GONE + 1 };
+enum { DECISIONS = DECISION_ROLLED_BACK + 1 };
 
 /* Why a voter did not grant (DECISION_REFUSED). */
 enum refusal_reason {

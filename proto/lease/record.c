@@ -44,7 +44,7 @@ void record_hear(struct step *step, uint8_t r, const struct record *record)
  * needs a new epoch: the owner gives up, and the next one counts from 0. */
 bool record_is_last(const struct record *record)
 {
-	return record->counter == UINT32_MAX;
+	return record->counter == UINT32_MAX || record->in_sync.version == UINT32_MAX;
 }
 
 bool record_is_followed(const struct record *record, uint64_t follows)
@@ -58,7 +58,20 @@ void record_write(struct step *step, uint8_t r, enum wanted wanted)
 	assert(role->claim.state == CLAIM_HOLDING);
 	assert(role->record.epoch <= role->claim.epoch);
 	assert(!record_is_last(&role->record));
-	adopt(step, r, (struct record){role->claim.epoch, role->record.counter + 1, wanted});
+	adopt(step, r,
+	      (struct record){role->claim.epoch, role->record.counter + 1, wanted,
+	                      role->record.in_sync});
+}
+
+void record_write_set(struct step *step, uint8_t r, const struct in_sync_set *set)
+{
+	const struct role *role = &step->m->roles[r];
+	struct record record = role->record;
+	assert(role->claim.state == CLAIM_HOLDING && record.epoch == role->claim.epoch);
+	assert(!record_is_last(&record));
+	record.in_sync = *set;
+	record.in_sync.version = role->record.in_sync.version + 1;
+	adopt(step, r, record);
 }
 
 /* A write of an earlier owner that never reached a majority may be on some disk. With the new
@@ -68,8 +81,11 @@ void record_restamp(struct step *step, uint8_t r)
 	struct record record = step->m->roles[r].record;
 	if (record.epoch > step->m->roles[r].claim.epoch)
 		return; /* of a later owner: this one is about to hear of it */
-	if (record_is_last(&record) && record.epoch < step->m->roles[r].claim.epoch)
+	const bool is_new = record.epoch < step->m->roles[r].claim.epoch;
+	if (is_new && record.counter == UINT32_MAX)
 		record.counter = 0;
+	if (is_new && (record.in_sync.version == UINT32_MAX || record.in_sync.data == 0))
+		record.in_sync.version = record.in_sync.data != 0;
 	record.epoch = step->m->roles[r].claim.epoch;
 	adopt(step, r, record);
 }

@@ -15,6 +15,8 @@ bool record_is_last(const struct record *record);
 /* Whether nothing was decided since a command was typed with this request.follows. */
 bool record_is_followed(const struct record *record, uint64_t follows);
 void record_write(struct step *step, uint8_t role, enum wanted wanted);
+/* Gives it the next version. */
+void record_write_set(struct step *step, uint8_t role, const struct in_sync_set *set);
 void record_restamp(struct step *step, uint8_t role);
 /* On the disks of a majority. */
 bool record_is_decided(const struct member *m, uint8_t role, struct instant now);

@@ -74,7 +74,7 @@ static bool added_holds_back(struct step *step, uint8_t r)
 	const struct member *m = step->m;
 	struct role *role = &step->m->roles[r];
 	if (!instant_before(step->now, role->added_until) || role->noted_owner_epoch != 0 ||
-	    request_is_pending(m, r, REQUEST_START, step->now))
+	    request_wants_owner(m, r, step->now))
 		return false;
 	if (preferred_has_other_file(m, r, step->now))
 		role->added_until = instant_earlier(
@@ -113,7 +113,7 @@ static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
 	if (*to_run)
 		return true;
 	return !m->leaving && !m->setup->roles[r].retired &&
-	       (request_is_pending(m, r, REQUEST_START, step->now) ||
+	       (request_wants_owner(m, r, step->now) ||
 	        request_is_pending(m, r, REQUEST_STOP, step->now));
 }
 
@@ -135,9 +135,10 @@ static enum obstacle why_not(const struct step *step, uint8_t r)
 static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
-	return fitness_of(m, r, step->now) == UNFIT_NOT &&
-	       (m->roles[r].record.wanted == WANTED_STARTED ||
-	        request_is_pending(m, r, REQUEST_START, step->now));
+	return request_seeds_here(m, r, step->now) ||
+	       (fitness_of(m, r, step->now) == UNFIT_NOT &&
+	        (m->roles[r].record.wanted == WANTED_STARTED ||
+	         request_is_pending(m, r, REQUEST_START, step->now)));
 }
 
 /* However late it is, and whatever the voters remember: a fenced role starts only when its last
@@ -292,8 +293,7 @@ static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle 
 	if (m->peers[target].fencing.asked)
 		return OBSTACLE_FENCING;
 	/* After a power failure everywhere, the last owner may only be slower to boot. */
-	if (m->peers[target].heard.incarnation == 0 &&
-	    !request_is_pending(m, r, REQUEST_START, step->now) &&
+	if (m->peers[target].heard.incarnation == 0 && !request_wants_owner(m, r, step->now) &&
 	    !step_reached(step, instant_plus(m->started_at, m->setup->boot_wait)))
 		return OBSTACLE_BOOT;
 	role->fence_due = is_its_turn(step, r, limit);
@@ -333,7 +333,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	if (obstacle == OBSTACLE_NONE && flapping_holds_back(step, r))
 		obstacle = OBSTACLE_FLAPPING;
 	if (obstacle == OBSTACLE_NONE && !fitness_is_successor(step, r) &&
-	    !request_is_pending(m, r, REQUEST_START, step->now) && retry_holds_back(step, r))
+	    !request_wants_owner(m, r, step->now) && retry_holds_back(step, r))
 		obstacle = OBSTACLE_RETRIED;
 	if (obstacle == OBSTACLE_NONE && successor_goes_first(step, r))
 		obstacle = OBSTACLE_SUCCESSOR;
@@ -424,8 +424,7 @@ static bool better_is_still_starting(struct step *step, uint8_t r)
 		struct span patience = p == m->setup->self ? wait : patience_with(step, r, p);
 		wait = patience.ns > wait.ns ? patience : wait;
 	}
-	return m->roles[r].noted_owner_epoch == 0 &&
-	       !request_is_pending(m, r, REQUEST_START, step->now) &&
+	return m->roles[r].noted_owner_epoch == 0 && !request_wants_owner(m, r, step->now) &&
 	       !step_reached(step, instant_plus(m->started_at, wait));
 }
 

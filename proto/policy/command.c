@@ -13,6 +13,8 @@
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/request.h"
+#include "proto/replica/copy.h"
+#include "proto/replica/in_sync.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -179,6 +181,13 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 		verdict = judge_target(step, r, target = member_index(m, request->target), &detail);
 	else if ((target = best_target(step, r)) == NO_MEMBER)
 		verdict = VERDICT_NO_TARGET;
+	if (verdict == VERDICT_ACCEPTED || (verdict == VERDICT_UNFIT && detail == UNFIT_STALE)) {
+		const enum move_wait wait =
+		    in_sync_prepare_move(step, r, target, asked->requester, request->id);
+		if (wait == MOVE_WAIT)
+			return;
+		verdict = wait == MOVE_BUSY ? VERDICT_BUSY : verdict;
+	}
 	uint64_t target_id = target == NO_MEMBER ? request->target : m->setup->members[target].id;
 	give_verdict(step, asked, verdict, detail, target_id);
 	if (verdict == VERDICT_ACCEPTED)
@@ -217,6 +226,44 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	}
 }
 
+/* Nothing is given up while a copy with every acknowledged write can run. */
+static enum verdict judge_seed(const struct step *step, uint8_t r, const struct request *request)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	if (!copy_is_here(m, r))
+		return VERDICT_MISMATCH;
+	if (request->kind == REQUEST_SEED && role->record.in_sync.data != 0)
+		return VERDICT_ALREADY;
+	if (role->phase != PHASE_DOWN || !copy_is_unfit(m, r, step->now))
+		return request->target == m->self_id ? VERDICT_ALREADY : VERDICT_SUPERSEDED;
+	if (role->operation.active)
+		return VERDICT_BUSY;
+	if (request->follows != role->record.in_sync.version ||
+	    role->record.epoch != role->claim.epoch || rank_targets(m, r, step->now) != 0)
+		return VERDICT_SUPERSEDED;
+	if (request->kind == REQUEST_RESEED && role->record.wanted == WANTED_STOPPED)
+		return VERDICT_STOPPED;
+	return m->paused ? VERDICT_PAUSED : VERDICT_ACCEPTED;
+}
+
+/* The target acquires the role for it. */
+static void seed(struct step *step, uint8_t r, const struct asked *asked)
+{
+	struct role *role = &step->m->roles[r];
+	const struct request *request = asked->request;
+	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record) ||
+	    (request->target != step->m->self_id && role->phase != PHASE_UP))
+		return;
+	const enum verdict verdict = judge_seed(step, r, request);
+	if (verdict != VERDICT_ACCEPTED) {
+		give_verdict(step, asked, verdict, 0, request->target);
+		return;
+	}
+	role->operation = operation_of(asked, false);
+	in_sync_seed(step, r);
+}
+
 static void restart(struct step *step, uint8_t r, const struct asked *asked)
 {
 	const enum verdict verdict = restart_begin(step, r, asked);
@@ -241,19 +288,49 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)
 		move(step, r, asked);
+	else if (request_is_seed(asked->request->kind))
+		seed(step, r, asked);
 	else
 		set_wanted(step, r, asked);
 }
 
-static void finish(struct step *step, uint8_t r)
+static void finish(struct step *step, uint8_t r, enum verdict verdict)
 {
-	struct operation *operation = &step->m->roles[r].operation;
+	struct role *role = &step->m->roles[r];
+	struct operation *operation = &role->operation;
+	const bool is_seed = request_is_seed(operation->kind);
 	assert(operation->active);
-	enum verdict verdict = operation->already ? VERDICT_ALREADY : VERDICT_ACCEPTED;
 	operation->active = false;
-	struct answer answer = {
-	    .requester = operation->requester, .request = operation->request, .verdict = verdict};
-	request_answer(step, &answer);
+	if (is_seed && verdict == VERDICT_ACCEPTED)
+		step_log(step, (struct decision){
+				   .kind = operation->kind == REQUEST_SEED ? DECISION_SEEDED
+		                                                           : DECISION_DATA_LOSS,
+				   .role = role->id,
+				   .epoch = role->claim.epoch,
+				   .peer = member_index(step->m, operation->requester)});
+	request_answer(step, &(struct answer){.requester = operation->requester,
+	                                      .request = operation->request,
+	                                      .verdict = verdict,
+	                                      .target = is_seed ? step->m->self_id : 0});
+}
+
+static void operation_update(struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	const struct leadership *lead = &role->replication.lead;
+	if (!role->operation.active || role->claim.state != CLAIM_HOLDING ||
+	    instant_reached(step->now, role->claim.lease_end))
+		return;
+	if (!request_is_seed(role->operation.kind)) {
+		if (record_is_decided(step->m, r, step->now))
+			finish(step, r,
+			       role->operation.already ? VERDICT_ALREADY : VERDICT_ACCEPTED);
+	} else if (lead->seed_has_failed) {
+		finish(step, r, VERDICT_FAILED);
+	} else if (lead->seed == 0 && role->record.epoch == role->claim.epoch &&
+	           record_is_decided(step->m, r, step->now)) {
+		finish(step, r, VERDICT_ACCEPTED);
+	}
 }
 
 /* --- carried out by the node that is meant */
@@ -353,6 +430,8 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 	case REQUEST_START:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_SEED:
+	case REQUEST_RESEED:
 		carry_out_as_owner(step, asked);
 		break;
 	case REQUEST_PAUSE:
@@ -391,11 +470,7 @@ static void finish_all(struct step *step)
 {
 	struct member *m = step->m;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		const struct role *role = &m->roles[r];
-		if (role->operation.active && role->claim.state == CLAIM_HOLDING &&
-		    instant_before(step->now, role->claim.lease_end) &&
-		    record_is_decided(m, r, step->now))
-			finish(step, r);
+		operation_update(step, r);
 		restart_update(step, r);
 	}
 	finish_pausing(step);

@@ -22,6 +22,8 @@
 #include "proto/policy/request.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/split_vote.h"
+#include "proto/replica/copy.h"
+#include "proto/replica/in_sync.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
@@ -299,7 +301,7 @@ static void holding_down(struct step *step, uint8_t r)
 	if (role->operation.active)
 		return; /* command.c finishes it when a majority has stored it */
 	if (request_is_pending(m, r, REQUEST_STOP, step->now) ||
-	    request_is_pending(m, r, REQUEST_START, step->now)) {
+	    request_wants_owner(m, r, step->now)) {
 		/* Taken to write down what an operator decided: command.c begins that in the next
 		 * step, which the write of the confirmed record brings about. */
 	} else if (role->record.wanted == WANTED_STOPPED) {
@@ -307,7 +309,7 @@ static void holding_down(struct step *step, uint8_t r)
 	} else if ((unfit = fitness_of(m, r, step->now)) != UNFIT_NOT) {
 		release_to_best(step, r,
 		                unfit == UNFIT_CONSTRAINT ? RELEASE_CONSTRAINT : RELEASE_UNFIT);
-	} else if (member_may_act(m, r, step->now) &&
+	} else if (member_may_act(m, r, step->now) && in_sync_allows_start(m, r, step->now) &&
 	           placement_waits_for(step, r).kind == CONSTRAINT_NONE) {
 		claim_start(step, r);
 	}
@@ -345,6 +347,8 @@ static void holding_update(struct step *step, uint8_t r)
 		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
+	else if (copy_is_unfit(m, r, step->now)) /* a reload has given it replicated data */
+		release_to_best(step, r, RELEASE_UNFIT);
 	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&
 	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
 		release_to_best(step, r, lack);

@@ -5,6 +5,7 @@
 #include "proto/policy/fitness.h"
 
 #include "proto/policy/placement.h"
+#include "proto/replica/copy.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -30,7 +31,7 @@ static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant n
 	bool lost = instant_before(now, role->lease_retry_at);
 	if (lost || m->is_too_far)
 		return UNFIT_LEASE;
-	return UNFIT_NOT;
+	return copy_is_unfit(m, r, now) ? UNFIT_STALE : UNFIT_NOT;
 }
 
 enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)

@@ -137,6 +137,9 @@ static uint64_t follows(const struct step *step, const struct request *request)
 	case REQUEST_PAUSE:
 	case REQUEST_RESUME:
 		return target == m->setup->self ? m->pause_counter : m->peers[target].pause_counter;
+	case REQUEST_SEED:
+	case REQUEST_RESEED:
+		return m->roles[roles_find(m, request->role)].record.in_sync.version;
 	case REQUEST_CLEAR:
 		break;
 	}
@@ -233,12 +236,20 @@ bool requests_are_fresh(const struct member *m, uint8_t peer, struct instant now
 	       instant_before(now, m->peers[peer].requests_fresh_until);
 }
 
-bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kind,
-                        struct instant now)
+/* `target` 0: any. */
+static bool asks_for(const struct request *request, enum request_kind kind, uint64_t role,
+                     uint64_t target)
+{
+	return request->kind == kind && request->role == role &&
+	       (target == 0 || request->target == target);
+}
+
+static bool is_pending(const struct member *m, uint8_t r, enum request_kind kind, uint64_t target,
+                       struct instant now)
 {
 	uint64_t role = m->roles[r].id;
 	for (uint8_t i = 0; i < m->request_count; i++)
-		if (m->requests[i].request.kind == kind && m->requests[i].request.role == role)
+		if (asks_for(&m->requests[i].request, kind, role, target))
 			return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
@@ -246,12 +257,29 @@ bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kin
 			continue;
 		for (uint8_t i = 0; i < peer->request_count; i++) {
 			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};
-			if (asked.request->kind == kind && asked.request->role == role &&
+			if (asks_for(asked.request, kind, role, target) &&
 			    !request_is_answered(m, &asked))
 				return true;
 		}
 	}
 	return false;
+}
+
+bool request_is_pending(const struct member *m, uint8_t r, enum request_kind kind,
+                        struct instant now)
+{
+	return is_pending(m, r, kind, 0, now);
+}
+
+bool request_seeds_here(const struct member *m, uint8_t r, struct instant now)
+{
+	return m->setup->roles[r].copies > 0 && (is_pending(m, r, REQUEST_SEED, m->self_id, now) ||
+	                                         is_pending(m, r, REQUEST_RESEED, m->self_id, now));
+}
+
+bool request_wants_owner(const struct member *m, uint8_t r, struct instant now)
+{
+	return request_is_pending(m, r, REQUEST_START, now) || request_seeds_here(m, r, now);
 }
 
 static bool still_asked(const struct member *m, const struct answer *answer)

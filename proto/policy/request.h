@@ -23,6 +23,10 @@ void request_expire(struct step *step);
 /* Some reachable member asks for `kind` on this role. */
 bool request_is_pending(const struct member *m, uint8_t role, enum request_kind kind,
                         struct instant now);
+/* Of a role of the setup: some member asks to seed it from the copy of this node. */
+bool request_seeds_here(const struct member *m, uint8_t role, struct instant now);
+/* That, or to start it: the operator is waiting, so nothing else is waited for. */
+bool request_wants_owner(const struct member *m, uint8_t role, struct instant now);
 void request_answer(struct step *step, const struct answer *answer);
 bool request_is_answered(const struct member *m, const struct asked *asked);
 /* The `follows` of a request that is meant for this epoch and this incarnation of its owner. */

@@ -17,6 +17,7 @@ ROOTS = ("setup", "member")
 
 #: The greatest value of each field that indexes or counts an array. Reading an image refuses more.
 LIMITS = {
+    "copy_status.follows": "NO_MEMBER",
     "identities.count": "IDENTITIES_MAX",
     "member.next_page_role": "ROLES_MAX",
     "member.order": "ROLES_MAX - 1",

@@ -6,6 +6,8 @@
  */
 #include "proto/record/witness_votes.h"
 
+#include "proto/base/bytes.h"
+
 /* Beyond what writes and restarts can reach, and far from wrapping around. */
 static const uint64_t VERSION_MAX = UINT64_C(1) << 62;
 
@@ -26,6 +28,21 @@ static void pack_stamp(struct codec *codec, struct stamp *stamp)
 	varint_u64(codec, &stamp->seq);
 }
 
+static void pack_set(struct codec *codec, struct in_sync_set *set)
+{
+	uint8_t bytes[IN_SYNC_SET_BYTES];
+	struct writer writer = {bytes, sizeof bytes, 0};
+
+	if (set->version != 0)
+		in_sync_put(&writer, set);
+	struct reader reader = {bytes, (size_t)pack_bounded(codec, writer.used, sizeof bytes),
+	                        false};
+	varint_bytes(codec, bytes, reader.left);
+	if (codec->is_reading && !codec->has_failed && reader.left > 0)
+		codec->has_failed =
+		    !in_sync_get(&reader, set) || reader.truncated || reader.left > 0;
+}
+
 static void pack_vote(struct codec *codec, struct witness_vote *vote)
 {
 	struct identities *set = &vote->identities;
@@ -41,6 +58,7 @@ static void pack_vote(struct codec *codec, struct witness_vote *vote)
 	varint_u64(codec, &vote->record.epoch);
 	vote->record.counter = (uint32_t)pack_bounded(codec, vote->record.counter, UINT32_MAX);
 	vote->record.wanted = (enum wanted)pack_bounded(codec, vote->record.wanted, WANTED_STOPPED);
+	pack_set(codec, &vote->record.in_sync);
 	set->count = (uint8_t)pack_bounded(codec, set->count, IDENTITIES_MAX);
 	for (uint8_t i = 0; i < set->count; i++)
 		set->ids[i] = (uint32_t)pack_bounded(codec, set->ids[i], UINT32_MAX);

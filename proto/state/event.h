@@ -9,6 +9,7 @@
 
 #include "proto/base/clock.h"
 #include "proto/record/witness_votes.h"
+#include "proto/state/copy_state.h"
 #include "proto/wire/heartbeat.h"
 
 enum event_kind {
@@ -40,6 +41,7 @@ enum event_kind {
 	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
 	EVENT_WRITES,      /* state file or passive witness cannot be written, or the guard died */
 	EVENT_PENALTY,     /* the sum of the weights of the role's probes that fail on this host */
+	EVENT_COPY,        /* what the driver of the role's data says; see member_copy_order */
 };
 
 enum { PENALTY_WHY_BYTES = 128 };
@@ -90,6 +92,10 @@ struct event {
 			uint16_t sum;    /* or PENALTY_UNKNOWN */
 			const char *why; /* borrowed until the next step; see PENALTY_WHY_BYTES */
 		} penalty;
+		struct {
+			uint8_t role;
+			const struct copy_status *status; /* borrowed for the step */
+		} copy;
 		bool is_stray;
 		bool has_watchdog;
 		uint64_t gates;     /* a bit for each index in setup.roles */

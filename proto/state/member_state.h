@@ -16,6 +16,7 @@
 #include "proto/explain/decision.h"
 #include "proto/lease/voter.h"
 #include "proto/record/witness_votes.h"
+#include "proto/state/copy_state.h"
 #include "proto/state/margin.h"
 #include "proto/state/peer_state.h"
 #include "proto/state/snapshot_state.h"
@@ -254,6 +255,8 @@ struct role {
 
 	struct operation restart;     /* the last restart or reload; see restart.c */
 	enum verdict restart_verdict; /* once that is over */
+
+	struct replication replication; /* only proto/replica/ writes it */
 };
 
 /* A command typed on this member, not answered yet. */

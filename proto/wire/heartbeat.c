@@ -12,7 +12,9 @@ bool record_newer(const struct record *a, const struct record *than)
 {
 	if (a->epoch != than->epoch)
 		return a->epoch > than->epoch;
-	return a->counter > than->counter;
+	if (a->counter != than->counter)
+		return a->counter > than->counter;
+	return a->in_sync.version > than->in_sync.version;
 }
 
 static enum code check_timing(struct timing timing, struct error *error)
@@ -69,10 +71,16 @@ static enum code check_echo(const struct heartbeat *heartbeat, uint8_t index, st
 static const struct {
 	bool role, target;
 } request_needs[REQUEST_KINDS] = {
-    [REQUEST_MOVE] = {.role = true},     [REQUEST_STOP] = {.role = true},
-    [REQUEST_START] = {.role = true},    [REQUEST_PAUSE] = {.target = true},
-    [REQUEST_RESUME] = {.target = true}, [REQUEST_CLEAR] = {.role = true, .target = true},
-    [REQUEST_RESTART] = {.role = true},  [REQUEST_RELOAD] = {.role = true},
+    [REQUEST_MOVE] = {.role = true},
+    [REQUEST_STOP] = {.role = true},
+    [REQUEST_START] = {.role = true},
+    [REQUEST_PAUSE] = {.target = true},
+    [REQUEST_RESUME] = {.target = true},
+    [REQUEST_CLEAR] = {.role = true, .target = true},
+    [REQUEST_RESTART] = {.role = true},
+    [REQUEST_RELOAD] = {.role = true},
+    [REQUEST_SEED] = {.role = true, .target = true},
+    [REQUEST_RESEED] = {.role = true, .target = true},
 };
 
 static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
@@ -157,6 +165,8 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 	if (report->readiness != READY && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: not ready, but no candidate",
 		                 index);
+	if (report->copy.state != COPY_UNKNOWN && !report->is_candidate)
+		return error_set(error, CODE_INVALID, "role %u: a copy, but no candidate", index);
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)
 		return error_set(error, CODE_INVALID, "role %u: %s at epoch 0", index,
 		                 claim_word(report->claim));
@@ -313,6 +323,7 @@ const char *unfit_word(enum unfit unfit)
 	    [UNFIT_QUORUM] = "no-quorum",
 	    [UNFIT_FOLLOW] = "follows",
 	    [UNFIT_YIELDS] = "last-resort",
+	    [UNFIT_STALE] = "stale",
 	};
 	return words[unfit];
 }
@@ -352,9 +363,11 @@ const char *wanted_word(enum wanted wanted)
 const char *request_word(enum request_kind kind)
 {
 	static const char *const words[REQUEST_KINDS] = {
-	    [REQUEST_MOVE] = "move",       [REQUEST_STOP] = "stop",     [REQUEST_START] = "start",
-	    [REQUEST_PAUSE] = "pause",     [REQUEST_RESUME] = "resume", [REQUEST_CLEAR] = "clear",
+	    [REQUEST_MOVE] = "move",       [REQUEST_STOP] = "stop",
+	    [REQUEST_START] = "start",     [REQUEST_PAUSE] = "pause",
+	    [REQUEST_RESUME] = "resume",   [REQUEST_CLEAR] = "clear",
 	    [REQUEST_RESTART] = "restart", [REQUEST_RELOAD] = "reload",
+	    [REQUEST_SEED] = "seed",       [REQUEST_RESEED] = "accept-data-loss",
 	};
 	return words[kind];
 }

@@ -15,6 +15,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
 #include "proto/base/stamp.h"
+#include "proto/wire/copies.h"
 #include "proto/wire/reports.h"
 
 enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };
@@ -32,6 +33,7 @@ enum unfit {
 	UNFIT_CONSTRAINT,
 	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
 	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
+	UNFIT_STALE,   /* its copy of the data is not in sync, or does not run */
 	UNFIT_LEASE,   /* its lease is too short for these voters; sent as UNFIT_FAILED */
 	UNFIT_NETWORK, /* unheard on the network of the role; sent as UNFIT_RESOURCE */
 	UNFIT_MUTE,    /* it may not vote yet; not in role reports */
@@ -50,12 +52,14 @@ enum maintained { MAINTAINED_NOTHING, MAINTAINED_RESOURCES, MAINTAINED_ROLE };
 
 enum wanted { WANTED_STARTED, WANTED_STOPPED };
 
-/* What operators decided for a role. Only a lease holder writes it; the greater (epoch, counter)
- * replaces the smaller whole, nothing is merged. (0, 0) is the record of a new role. */
+/* What operators decided for a role, and which copies of its data are current. Only a lease holder
+ * writes it; the greater (epoch, counter, in_sync.version) replaces the smaller whole, nothing is
+ * merged. All zero is the record of a new role. */
 struct record {
 	uint64_t epoch;   /* of the owner that wrote or confirmed it */
 	uint32_t counter; /* decisions so far; a new owner confirms the last without counting */
 	enum wanted wanted;
+	struct in_sync_set in_sync;
 };
 
 bool record_newer(const struct record *a, const struct record *than);
@@ -69,8 +73,15 @@ enum request_kind {
 	REQUEST_CLEAR,
 	REQUEST_RESTART,
 	REQUEST_RELOAD, /* of one resource: it rereads its own files */
+	REQUEST_SEED,   /* the copy of the target becomes the first of the role's data */
+	REQUEST_RESEED, /* the same in place of an in-sync set: writes may be lost */
 };
-enum { REQUEST_KINDS = REQUEST_RELOAD + 1 };
+enum { REQUEST_KINDS = REQUEST_RESEED + 1 };
+
+static inline bool request_is_seed(enum request_kind kind)
+{
+	return kind == REQUEST_SEED || kind == REQUEST_RESEED;
+}
 
 /* Whether the owner's resources carry it out, and the answer waits for them; see restart.c. */
 static inline bool request_is_restart(enum request_kind kind)
@@ -88,8 +99,8 @@ struct request {
 	uint64_t target;
 	/* The state that the command was given in, so that it is not applied twice or after a later
 	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
-	 * pause and resume the node's pause_counter, for restart and reload see restart_follows. 0
-	 * for clear, which is idempotent. */
+	 * pause and resume the node's pause_counter, for restart and reload see restart_follows, for
+	 * seed and reseed the version of the in-sync set. 0 for clear, which is idempotent. */
 	uint64_t follows;
 };
 
@@ -169,6 +180,7 @@ struct role_report {
 	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
 	/* Why it could not take over if the owner failed; READINESS_LIMIT at most. */
 	enum readiness readiness;
+	struct copy_report copy;
 
 	/* The sender as voter. */
 	uint64_t holder;  /* who has its vote; 0: it is free */

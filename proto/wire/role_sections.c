@@ -25,6 +25,7 @@ enum {
 	MORE_MAINTENANCE = 1 << 3,
 	MORE_READINESS = 1 << 4, /* a number of two bits */
 	MORE_PENALTY = 1 << 6,
+	MORE_COPIES = 1 << 7, /* the in-sync set, and then the copy if it is known */
 };
 
 /* An idle role on a witness is ten bytes because of these. */
@@ -127,6 +128,20 @@ static const struct group {
 };
 enum { GROUPS = sizeof groups / sizeof groups[0] };
 
+static bool has_copies(const struct role_report *report)
+{
+	return report->record.in_sync.version != 0 || report->copy.state != COPY_UNKNOWN;
+}
+
+static unsigned candidate_bits(const struct role_report *report)
+{
+	return (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
+	       (report->gated ? MORE_GATED : 0u) |
+	       (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
+	       (unsigned)report->readiness * MORE_READINESS |
+	       (report->penalty != 0 ? MORE_PENALTY : 0u);
+}
+
 void wire_put_role(struct writer *writer, const struct role_report *report)
 {
 	unsigned bits = role_bits(report);
@@ -138,23 +153,24 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 	for (size_t i = 0; i < GROUPS; i++)
 		if ((bits & groups[i].bit) != 0)
 			groups[i].put(writer, report);
-	const unsigned more =
-	    (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
-	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
-	    (unsigned)report->readiness * MORE_READINESS |
-	    (report->penalty != 0 ? MORE_PENALTY : 0u);
-	if (report->is_candidate && more != 0)
+	const unsigned more = (report->is_candidate ? candidate_bits(report) : 0u) |
+	                      (has_copies(report) ? MORE_COPIES : 0u);
+	if (more != 0)
 		writer_put(writer, more, 1);
 	/* An owner names no successor, so the report is no longer than WIRE_ROLE_BYTES. */
 	if (report->is_candidate && report->in_maintenance)
 		writer_put(writer, report->maintenance_s, 4);
 	if (report->is_candidate && report->penalty != 0)
 		writer_put(writer, report->penalty, 2);
+	if (has_copies(report))
+		in_sync_put(writer, &report->record.in_sync);
+	if (report->is_candidate && report->copy.state != COPY_UNKNOWN)
+		copy_report_put(writer, &report->copy);
 	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
 }
 
-/* Unknown bits denote groups after the known ones, which are left unread. */
-static void get_role(struct reader *reader, struct role_report *report)
+/* Bytes after the known ones are left unread. False: an impossible value. */
+static bool get_role(struct reader *reader, struct role_report *report)
 {
 	*report = (struct role_report){.role = reader_take(reader, 8)};
 	size_t length = (size_t)reader_take(reader, 1);
@@ -176,7 +192,11 @@ static void get_role(struct reader *reader, struct role_report *report)
 		report->maintenance_s = (uint32_t)reader_take(&part, 4);
 	if ((more & MORE_PENALTY) != 0)
 		report->penalty = (uint16_t)reader_take(&part, 2);
+	const bool is_valid = (more & MORE_COPIES) == 0 ||
+	                      (in_sync_get(&part, &report->record.in_sync) &&
+	                       (part.left == 0 || copy_report_get(&part, &report->copy)));
 	reader->truncated |= part.truncated;
+	return is_valid || part.truncated;
 }
 
 /* A page that a grant can refer to: the newest of a member that this page names. */
@@ -231,7 +251,8 @@ enum code wire_get_roles(struct reader *reader, struct heartbeat *heartbeat, str
 			return error_set(error, CODE_INVALID, "more than %d of them",
 			                 PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
-		get_role(reader, report);
+		if (!get_role(reader, report))
+			return error_set(error, CODE_INVALID, "an impossible in-sync set or copy");
 		flip_grant(heartbeat, report);
 	}
 	return CODE_OK;
@@ -305,7 +326,8 @@ enum {
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report)
 {
 	if (page->roles_id == 0 || report->number == 0 || report->successor != 0 ||
-	    report->expired || report->in_maintenance || report->readiness != READY)
+	    report->expired || report->in_maintenance || report->readiness != READY ||
+	    has_copies(report))
 		return false;
 	const struct source source = source_at(page, source_of(page, report));
 	return report->holder == 0 ||

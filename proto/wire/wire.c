@@ -376,9 +376,10 @@ enum {
 	/* For roles, on a later page that names the list of roles and has no paths; see page.c. */
 	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES - 2 * WIRE_SECTION_BYTES - 8,
 	/* Two roles with so many identities fit there. A page has only one role if that and the
-	 * next have more, and a role is in two such pairs at most. */
+	 * next have more, and a role is in two such pairs at most. So is one with replicated data,
+	 * which may not fit beside any other. */
 	PAIR_IDENTITIES = (ROOM_BYTES - 2 * (LARGEST_BYTES - IDENTITIES_MAX * 4)) / 4,
-	SINGLE_PAGES = 2 * IDENTITIES_TOTAL_MAX / (PAIR_IDENTITIES + 1),
+	SINGLE_PAGES = 2 * IDENTITIES_TOTAL_MAX / (PAIR_IDENTITIES + 1) + 2 * REPLICATED_ROLES_MAX,
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,
 };
 
@@ -389,7 +390,14 @@ static_assert(FIXED_BYTES + REQUESTS_BYTES + WIRE_SECTION_BYTES + WIRE_DISARM_BY
               "the first page holds all echoes, all requests and answers, and why nothing moves");
 static_assert(1 + SINGLE_PAGES + (ROLES_MAX - SINGLE_PAGES + 1) / 2 <= PAGES_MAX,
               "PAGES_MAX pages hold the reports of all roles");
-static_assert(LARGEST_BYTES <= ROOM_BYTES, "a page holds the largest report");
+/* A report with identities names no successor, and is 4 bytes shorter. */
+static_assert(LARGEST_BYTES - 4 + EMPTY_SET_BYTES <= ROOM_BYTES, "a page holds the largest report");
+static_assert(LARGEST_BYTES - (IDENTITIES_MAX - 2 * REPLICATED_RESOURCES_MAX) * 4 +
+                      WIRE_COPIES_BYTES <=
+                  ROOM_BYTES,
+              "and the largest with replicated data");
+/* Only an owner reports on replicas, and it names no successor. */
+static_assert(WIRE_ROLE_BYTES - 9 - 4 + WIRE_COPIES_BYTES <= UINT8_MAX, "its length is one byte");
 
 /* Fenced nodes are reported on an extra page; see page.c. */
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,

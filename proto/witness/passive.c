@@ -160,6 +160,11 @@ static bool is_needed(struct step *step, uint8_t w, uint8_t r)
 	if (claim->state == CLAIM_SEEKING)
 		return is_short_of_members(m, w, step->now) || has_rebooted(m, r) ||
 		       step_reached(step, instant_plus(claim->since, m->timing.heartbeat));
+	/* A member may vote and yet be unable to store an in-sync set, for which writes wait. */
+	const struct leadership *lead = &m->roles[r].replication.lead;
+	if (lead->epoch == claim->epoch && lead->pending_since.ns != INSTANT_NEVER.ns &&
+	    step_reached(step, instant_plus(lead->pending_since, span_divided(m->timing.lease, 2))))
+		return true;
 	struct instant until = lease_without(step, r, w);
 	return step_reached(step, instant_minus(until, span_divided(m->timing.lease, 2)));
 }
@@ -423,7 +428,8 @@ static bool is_renewal(const struct witness_vote *before, const struct witness_v
 	       before->granted == vote->granted && before->top == vote->top &&
 	       before->lease.ns == vote->lease.ns && before->release.ns == vote->release.ns &&
 	       before->record.epoch == vote->record.epoch &&
-	       before->record.counter == vote->record.counter;
+	       before->record.counter == vote->record.counter &&
+	       before->record.in_sync.version == vote->record.in_sync.version;
 }
 
 static bool only_renews(const struct witness_votes *before, const struct witness_votes *votes)

@@ -27,6 +27,8 @@ static enum request_kind opposite(enum request_kind kind)
 	case REQUEST_CLEAR:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_SEED:
+	case REQUEST_RESEED:
 		break;
 	}
 	return REQUEST_MOVE;
@@ -109,6 +111,8 @@ static void acknowledged(struct check *check, const struct check_request *entry)
 	case REQUEST_CLEAR:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_SEED:
+	case REQUEST_RESEED:
 		break;
 	}
 }

@@ -331,6 +331,42 @@ static void pack_penalty(struct codec *codec, struct entry_history *history, str
 	pack_reason(codec, history, &entry->event.as.penalty.why);
 }
 
+static uint64_t pack_number(struct codec *codec, uint64_t value, uint64_t max)
+{
+	varint_u64(codec, &value);
+	codec->has_failed |= value > max;
+	return value > max ? 0 : value;
+}
+
+static void pack_copy(struct codec *codec, struct entry_history *history, struct entry *entry)
+{
+	struct copy_status *status = &history->copy;
+
+	if (!codec->is_reading)
+		*status = *entry->event.as.copy.status;
+	entry->event.as.copy.status = status;
+	pack_role(codec, &entry->event.as.copy.role);
+	status->verb = (enum copy_verb)pack_number(codec, status->verb, COPY_VERBS - 1);
+	varint_u64(codec, &status->epoch);
+	pack_flag(codec, &status->has_failed);
+	varint_instant(codec, &status->asked_at);
+	status->wall_s = (uint32_t)pack_number(codec, status->wall_s, UINT32_MAX);
+	status->state = (enum copy_state)pack_number(codec, status->state, COPY_STATES - 1);
+	pack_flag(codec, &status->is_async);
+	status->data = (uint32_t)pack_number(codec, status->data, UINT32_MAX);
+	varint_u64(codec, &status->position);
+	varint_u64(codec, &status->durable);
+	pack_byte(codec, &status->follows);
+	status->waits_for = (uint16_t)pack_number(codec, status->waits_for, UINT16_MAX);
+	status->connected = (uint16_t)pack_number(codec, status->connected, UINT16_MAX);
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		status->confirmed[i] = set_has(status->connected, i)
+		                           ? pack_number(codec, status->confirmed[i], UINT64_MAX)
+		                           : 0;
+	codec->has_failed |= status->state == COPY_UNKNOWN ||
+	                     (status->follows >= MEMBERS_MAX && status->follows != NO_MEMBER);
+}
+
 static void pack_nothing(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	(void)codec;
@@ -354,6 +390,7 @@ static pack_event *const events[] = {
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
     [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
     [EVENT_WRITES] = pack_writes,       [EVENT_PENALTY] = pack_penalty,
+    [EVENT_COPY] = pack_copy,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

@@ -91,6 +91,7 @@ struct entry_history {
 	struct stamp twins[MEMBERS_MAX];
 	struct entry_body bodies[MEMBERS_MAX]; /* the last of each member */
 	char reason[ENTRY_REASON_BYTES];
+	struct copy_status copy;
 	struct witness_votes votes;
 };
 

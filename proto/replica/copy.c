@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the local copy is worth. The set names nodes, but its promise is about their data: a copy
+ * that was emptied, replaced or restored from a backup is not the one that was put into the set. The
+ * id of the data and the floor of the set show that. Such a copy follows nobody until it is out of
+ * the set, so it cannot pass the floor while it still lacks acknowledged writes. A backup that is
+ * newer than the floor goes unnoticed if the daemon was restarted too.
+ */
+#include "proto/replica/copy.h"
+
+#include <assert.h>
+#include <stddef.h>
+
+#include "proto/state/peers.h"
+
+bool copy_is_here(const struct member *m, uint8_t r)
+{
+	return r < m->setup->role_count && m->setup->roles[r].copies > 0 &&
+	       member_is_candidate(m, r) && !m->setup->roles[r].retired;
+}
+
+uint16_t copy_set_members(const struct member *m, uint8_t r)
+{
+	const struct in_sync_set *set = &m->roles[r].record.in_sync;
+	uint16_t members = 0;
+	if (set->force != m->membership.stored.id.force)
+		return 0;
+	for (uint8_t i = 0; i < in_sync_count(set); i++)
+		members |= member_bit(member_index(m, set->members[i]));
+	return members;
+}
+
+const struct role_report *copy_report_of(const struct member *m, uint8_t r, uint8_t peer,
+                                         struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[peer].roles[r];
+	const bool is_there = peer != m->setup->self && peer_is_fresh(m, peer, now) &&
+	                      heard->known && heard->report.is_candidate;
+	return is_there ? &heard->report : NULL;
+}
+
+/* R7: the record of its epoch is on disk here, so no reboot leads back to an earlier primary. */
+uint8_t copy_primary(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (report == NULL || report->claim != CLAIM_HOLDING ||
+		    report->phase == PHASE_DOWN || report->copy.state != COPY_PRIMARY ||
+		    report->copy.data != role->record.in_sync.data)
+			continue;
+		if (report->claim_epoch == role->record.epoch &&
+		    report->claim_epoch == role->stored.epoch)
+			return p;
+	}
+	return NO_MEMBER;
+}
+
+static bool is_member(const struct member *m, uint8_t r)
+{
+	const struct role *role = &m->roles[r];
+	return set_has(copy_set_members(m, r), m->setup->self) &&
+	       role->replication.status.data == role->record.in_sync.data;
+}
+
+bool copy_is_rolled_back(const struct member *m, uint8_t r)
+{
+	const struct replication *own = &m->roles[r].replication;
+	const enum copy_state state = own->status.state;
+	if (state != COPY_REPLICA && state != COPY_DIVERGED && state != COPY_PRIMARY)
+		return false;
+	return is_member(m, r) && (own->status.position < m->roles[r].record.in_sync.floor ||
+	                           own->status.position < own->highest_durable);
+}
+
+bool copy_needs_rebuild(const struct member *m, uint8_t r)
+{
+	const struct copy_status *status = &m->roles[r].replication.status;
+	if (copy_set_members(m, r) == 0 || status->state == COPY_UNKNOWN ||
+	    status->state == COPY_BROKEN || status->state == COPY_UNRESPONSIVE)
+		return false;
+	return status->state == COPY_EMPTY || status->state == COPY_DIVERGED ||
+	       status->data != m->roles[r].record.in_sync.data;
+}
+
+bool copy_is_current(const struct member *m, uint8_t r)
+{
+	return is_member(m, r) && !copy_is_rolled_back(m, r);
+}
+
+/* One that has diverged from a lost primary has more than was acknowledged, not less. */
+bool copy_is_promotable(const struct member *m, uint8_t r)
+{
+	const enum copy_state state = m->roles[r].replication.status.state;
+	return copy_is_current(m, r) && (state == COPY_REPLICA || state == COPY_DIVERGED);
+}
+
+/* --- asynchronous copies. The set does not say which of them has the last writes, so the one with
+ * the highest position goes first. After a planned move that is the old primary, until its
+ * successor has all. */
+
+static const struct copy_report *rival(const struct member *m, uint8_t r, uint8_t p,
+                                       struct instant now)
+{
+	const struct role_report *report = copy_report_of(m, r, p, now);
+	const bool is_rival = report != NULL && set_has(copy_set_members(m, r), p) &&
+	                      report->definition == m->setup->roles[r].definition;
+	return is_rival ? &report->copy : NULL;
+}
+
+static bool another_may_write(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct copy_report *other = rival(m, r, p, now);
+		if (other != NULL && (other->state == COPY_PRIMARY || other->state == COPY_UNKNOWN))
+			return true;
+	}
+	return false;
+}
+
+static bool another_is_ahead(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct copy_status *own = &m->roles[r].replication.status;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct copy_report *other = rival(m, r, p, now);
+		if (other != NULL && other->state != COPY_BROKEN && !other->is_rolled_back &&
+		    other->data == own->data && other->position > own->position)
+			return true;
+	}
+	return false;
+}
+
+bool copy_may_be_behind(const struct member *m, uint8_t r, struct instant now)
+{
+	return m->roles[r].replication.status.is_async &&
+	       (another_may_write(m, r, now) || another_is_ahead(m, r, now));
+}
+
+bool copy_status_is_old(const struct member *m, uint8_t r)
+{
+	const struct replication *own = &m->roles[r].replication;
+	return !instant_before(own->primary_at, own->status.asked_at);
+}
+
+bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
+{
+	if (!copy_is_here(m, r))
+		return false;
+	/* From its start on, the resource itself reports a failure. */
+	if (m->roles[r].claim.state == CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN)
+		return !set_has(copy_set_members(m, r), m->setup->self);
+	return !copy_is_promotable(m, r) ||
+	       (m->roles[r].replication.status.is_async && !another_may_write(m, r, now) &&
+	        another_is_ahead(m, r, now) && !copy_status_is_old(m, r));
+}
+
+/* --- what changes it */
+
+uint32_t copy_draw(struct step *step, uint32_t old)
+{
+	const uint32_t drawn = 1 + (uint32_t)step_jitter(step, (struct span){UINT32_MAX - 1}).ns;
+	return drawn == old ? drawn + 1 : drawn;
+}
+
+void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	const bool was_rolled_back = copy_is_rolled_back(m, r);
+	assert(status->state != COPY_UNKNOWN);
+	if (status->state != own->status.state || status->data != own->status.data ||
+	    status->verb != VERB_STATUS)
+		step_changed(step);
+	own->status = *status;
+	own->cannot_start =
+	    status->state == COPY_STOPPED && (own->cannot_start || status->verb == VERB_START);
+	if (status->verb == VERB_FOLLOW && !status->has_failed)
+		own->followed_epoch = status->epoch;
+	/* Only here: between two statuses a rebuild may be under way. */
+	if (!copy_needs_rebuild(m, r))
+		own->ticket = 0;
+	if (is_member(m, r) && status->durable > own->highest_durable)
+		own->highest_durable = status->durable;
+	if (was_rolled_back || !copy_is_rolled_back(m, r))
+		return;
+	step_changed(step);
+	step_log(step, (struct decision){.kind = DECISION_ROLLED_BACK,
+	                                 .role = m->roles[r].id,
+	                                 .peer = NO_MEMBER});
+}
+
+/* Or the next owner would take it for a second primary. */
+void copy_released(struct member *m, uint8_t r)
+{
+	struct copy_status *status = &m->roles[r].replication.status;
+	if (status->state == COPY_PRIMARY)
+		status->state = COPY_UNKNOWN;
+}
+
+void copy_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	if (another_may_write(m, r, step->now))
+		own->primary_at = step->now;
+	if (copy_primary(m, r, step->now) == NO_MEMBER)
+		own->followed_epoch = 0;
+	if (!set_has(copy_set_members(m, r), m->setup->self) || own->lead.seed != 0)
+		own->highest_durable = 0;
+	if (own->ticket == 0 && copy_needs_rebuild(m, r)) {
+		own->ticket = copy_draw(step, 0);
+		step_changed(step);
+	}
+}
+
+void copy_fill_report(const struct member *m, uint8_t r, struct copy_report *report)
+{
+	const struct replication *own = &m->roles[r].replication;
+	if (own->status.state == COPY_UNKNOWN)
+		return;
+	*report = (struct copy_report){
+	    .state = own->cannot_start ? COPY_BROKEN : own->status.state,
+	    .is_async = own->status.is_async,
+	    .is_rolled_back = copy_is_rolled_back(m, r),
+	    .data = own->status.data,
+	    .ticket = own->ticket,
+	    .position = own->status.position,
+	    .durable = own->status.durable,
+	};
+}

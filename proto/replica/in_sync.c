@@ -1,0 +1,538 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Why no acknowledged write is lost. A replica cannot know whether it is current; the voters can.
+ * They store the in-sync set in the role's record, as in PacificA (Lin, Yang, Zhang, Zhou, 2008) and
+ * Vertical Paxos (Lamport, Malkhi, Zhou, 2009). A set is committed when a majority has it on disk.
+ *
+ *   R1  Only a member of the newest set is promoted. A voter refuses a candidate with an older
+ *       record than its own (voter.c), so an owner knows the last committed set, or a later one.
+ *   R2  It commits a set at its own epoch before it promotes. That outranks whatever an earlier
+ *       owner left at a minority.
+ *   R3  The primary acknowledges a write only when every member has it. It stops waiting for one
+ *       only when the newest set, without that one, is committed.
+ *   R4  A replica is added only after the primary has waited for it, and it has then caught up.
+ *   R5  A voter counts towards a commit only while its vote is with this owner. So a vote for a
+ *       later owner came after the set was on that disk, and R1 applies.
+ *   R6  A copy is rebuilt only while a committed set leaves it out, and no later one has it.
+ *   R7  A replica follows only the primary of the newest epoch that it knows (copy.c).
+ *
+ * So every set that a later owner can find consists of copies for which the primary has waited
+ * since they had all that was acknowledged. An old primary acknowledges nothing once a member of
+ * its set is promoted, because that one confirms nothing more, and it cannot commit a smaller set.
+ * This holds even if the old primary outlasts its lease.
+ *
+ * An asynchronous driver cannot keep R3. Its set has the copies that were within max_lag.
+ */
+#include "proto/replica/in_sync.h"
+
+#include <assert.h>
+#include <stddef.h>
+
+#include "proto/lease/record.h"
+#include "proto/replica/copy.h"
+#include "proto/replica/progress.h"
+#include "proto/state/peers.h"
+
+/* Raising the floor is a write on every voter. */
+enum { FLOOR_INTERVAL_MS = 5000 };
+
+static uint8_t node_count(const struct member *m, uint8_t r)
+{
+	assert(m->setup->roles[r].node_count <= COPIES_MAX);
+	return m->setup->roles[r].node_count;
+}
+
+/* NULL: it is no other node of the role. */
+static const struct progress *progress_of(const struct member *m, uint8_t r, uint8_t member)
+{
+	for (uint8_t i = 0; i < node_count(m, r) && member != m->setup->self; i++)
+		if (m->setup->roles[r].nodes[i] == member)
+			return &m->roles[r].replication.lead.progress[i];
+	return NULL;
+}
+
+static unsigned count_of(uint16_t members)
+{
+	return (unsigned)__builtin_popcount(members);
+}
+
+static bool may_write(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	return role->claim.state == CLAIM_HOLDING && instant_before(now, role->claim.lease_end) &&
+	       role->record.epoch == role->claim.epoch && !record_is_last(&role->record);
+}
+
+static bool leads(const struct member *m, uint8_t r, struct instant now)
+{
+	return may_write(m, r, now) &&
+	       m->roles[r].replication.lead.epoch == m->roles[r].claim.epoch &&
+	       set_has(copy_set_members(m, r), m->setup->self);
+}
+
+/* --- committing */
+
+/* R5. Both facts are from one report. */
+static bool has_stored(const struct member *m, uint8_t r, uint8_t p)
+{
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	const bool is_self = p == m->setup->self;
+	const struct record *stored = is_self ? &role->stored : &report->record;
+	const uint64_t holder = is_self ? role->voter.holder : report->holder;
+	const uint64_t granted = is_self ? role->voter.granted : report->granted;
+	return holder == m->self_id && granted == role->claim.epoch &&
+	       stored->epoch == role->record.epoch &&
+	       stored->in_sync.version == role->record.in_sync.version;
+}
+
+static bool majority_has_stored(const struct member *m, uint8_t r, struct instant now)
+{
+	uint8_t votes = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_counts(m, p, now) && !peer_is_relearning(m, p) && has_stored(m, r, p))
+			votes++;
+	return votes >= quorum_of(m->voters.count);
+}
+
+bool in_sync_is_committed(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct leadership *lead = &m->roles[r].replication.lead;
+	return leads(m, r, now) && lead->has_committed &&
+	       lead->version == m->roles[r].record.in_sync.version;
+}
+
+static void log_changes(struct step *step, uint8_t r, uint16_t members)
+{
+	const struct member *m = step->m;
+	const uint16_t changed = members ^ m->roles[r].replication.lead.committed;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct progress *progress = progress_of(m, r, p);
+		if (!set_has(changed, p))
+			continue;
+		step_log(step, (struct decision){
+				   .kind = set_has(members, p) ? DECISION_IN_SYNC : DECISION_STALE,
+				   .role = m->roles[r].id,
+				   .epoch = m->roles[r].claim.epoch,
+				   .peer = p,
+				   .detail = progress != NULL ? (uint8_t)progress->dropped
+		                                              : STALE_REMOVED,
+				   .count = count_of(members),
+				   .total = m->setup->roles[r].copies});
+	}
+}
+
+static void note_commit(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct leadership *lead = &m->roles[r].replication.lead;
+	const uint16_t members = copy_set_members(m, r);
+	if (in_sync_is_committed(m, r, step->now))
+		return;
+	lead->pending_since = instant_earlier(lead->pending_since, step->now);
+	if (!majority_has_stored(m, r, step->now))
+		return;
+	log_changes(step, r, members);
+	lead->has_committed = true;
+	lead->version = m->roles[r].record.in_sync.version;
+	lead->committed = members;
+	lead->excluded = (uint16_t)~members;
+	lead->pending_since = INSTANT_NEVER;
+}
+
+static void propose(struct step *step, uint8_t r, struct in_sync_set set, uint16_t members)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	uint8_t count = 0;
+	assert(set_has(members, m->setup->self) && count_of(members) <= IN_SYNC_MAX);
+	if (count_of(members) < in_sync_count(&set))
+		set.shrunk_s = own->status.wall_s;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (set_has(members, p))
+			set.members[count++] = m->setup->members[p].id;
+	while (count < IN_SYNC_MAX)
+		set.members[count++] = 0;
+	set.force = m->membership.stored.id.force;
+	own->lead.excluded &= (uint16_t)~members;
+	record_write_set(step, r, &set);
+}
+
+bool in_sync_allows_start(const struct member *m, uint8_t r, struct instant now)
+{
+	return m->setup->roles[r].copies == 0 ||
+	       (copy_is_here(m, r) && in_sync_is_committed(m, r, now) && copy_is_promotable(m, r) &&
+	        !copy_may_be_behind(m, r, now));
+}
+
+/* Below min_copies it waits for nodes outside the set; of those, for the connected ones first. */
+uint16_t in_sync_awaited(const struct member *m, uint8_t r)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const struct replication *own = &m->roles[r].replication;
+	uint16_t awaited = copy_set_members(m, r) | own->lead.joining | member_bit(m->setup->self);
+	for (unsigned i = 0; i < 2u * role->node_count && count_of(awaited) < role->min_copies;
+	     i++) {
+		const uint8_t node = role->nodes[i % role->node_count];
+		if (i >= role->node_count || set_has(own->status.connected, node))
+			awaited |= member_bit(node);
+	}
+	return awaited & (uint16_t)~member_bit(m->setup->self);
+}
+
+/* --- dropping: safe at any time, so these reasons only trade a stall against a copy */
+
+static bool is_damaged(const struct copy_report *copy, uint32_t data)
+{
+	return copy->state != COPY_UNKNOWN &&
+	       (copy->state == COPY_EMPTY || copy->state == COPY_BROKEN ||
+	        copy->state == COPY_UNRESPONSIVE || copy->data != data || copy->is_rolled_back);
+}
+
+/* It runs and will connect, or it has handed the role over and is restarting as a replica. */
+static bool is_on_its_way(const struct member *m, uint8_t r, const struct role_report *report)
+{
+	return report->copy.state == COPY_REPLICA ||
+	       (m->roles[r].claim.policy.cause == CAUSE_MOVE && report->unfit != UNFIT_FAILED);
+}
+
+static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_t p,
+                                       const struct role_report *report)
+{
+	const struct copy_status *status = &m->roles[r].replication.status;
+	const struct progress *progress = progress_of(m, r, p);
+	if (report->copy.state == COPY_DIVERGED || report->copy.state == COPY_PRIMARY)
+		return STALE_DIVERGED;
+	if (!status->is_async && !set_has(status->waits_for, p))
+		return STALE_UNAWAITED;
+	if (!status->is_async && !set_has(status->connected, p) &&
+	    (progress->was_connected || !is_on_its_way(m, r, report)))
+		return STALE_DISCONNECTED;
+	if (progress_lag(progress, status).ns > m->setup->roles[r].max_lag.ns)
+		return set_has(status->connected, p) ? STALE_LAGGING : STALE_DISCONNECTED;
+	return STALE_NOT;
+}
+
+/* Before the promotion only what is of no use is left out: if the promotion fails, the others can
+ * still take over. */
+static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	const struct role_report *report = copy_report_of(m, r, p, step->now);
+	if (progress_of(m, r, p) == NULL)
+		return STALE_REMOVED;
+	if (m->peers[p].leaving || (report != NULL && report->unfit == UNFIT_LEAVING))
+		return STALE_LEAVING;
+	if (report == NULL)
+		return step_reached(step, peers_expected_until(m)) ? STALE_UNREACHABLE : STALE_NOT;
+	if (is_damaged(&report->copy, m->roles[r].record.in_sync.data))
+		return STALE_DAMAGED;
+	return m->roles[r].replication.lead.tracks ? judge_replica(m, r, p, report) : STALE_NOT;
+}
+
+/* The members that stay. A move adds its target beyond `copies`. */
+static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
+{
+	struct member *m = step->m;
+	const struct setup_role *role = &m->setup->roles[r];
+	struct leadership *lead = &m->roles[r].replication.lead;
+	const bool trims = lead->tracks && lead->move_target == 0;
+	uint16_t kept = member_bit(m->setup->self);
+	for (uint8_t i = 0; i < node_count(m, r); i++) {
+		const uint8_t p = role->nodes[i];
+		if (p == m->setup->self || !set_has(members, p))
+			continue;
+		enum stale_reason reason = judge(step, r, p);
+		if (reason == STALE_NOT && trims && count_of(kept) >= role->copies)
+			reason = STALE_SURPLUS;
+		if (reason == STALE_NOT)
+			kept |= member_bit(p);
+		else
+			lead->progress[i].dropped = reason;
+	}
+	return kept;
+}
+
+/* --- adding */
+
+/* R6: it is not being rebuilt, and it has stored this epoch, so that it takes no permit from an
+ * earlier owner. A permit of this one needs a ticket. */
+static bool is_sound(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = copy_report_of(m, r, p, now);
+	return report != NULL && report->copy.state == COPY_REPLICA && report->copy.ticket == 0 &&
+	       report->copy.data == role->record.in_sync.data && report->unfit != UNFIT_LEAVING &&
+	       report->record.epoch == role->claim.epoch;
+}
+
+static bool is_within(const struct member *m, uint8_t r, uint8_t p, struct span lag)
+{
+	const struct replication *own = &m->roles[r].replication;
+	const struct progress *progress = progress_of(m, r, p);
+	return own->lead.tracks && progress != NULL && set_has(own->status.connected, p) &&
+	       progress->has_caught_up && progress_lag(progress, &own->status).ns <= lag.ns;
+}
+
+/* Writes stall while it catches up with the rest. */
+static bool is_close(const struct member *m, uint8_t r, uint8_t p)
+{
+	return is_within(m, r, p, span_divided(m->setup->roles[r].max_lag, 2));
+}
+
+static bool has_room(const struct member *m, uint8_t r, uint16_t members, uint8_t p)
+{
+	const bool is_target = set_has(m->roles[r].replication.lead.move_target, p);
+	return !set_has(members, p) &&
+	       count_of(members) < (is_target ? IN_SYNC_MAX : m->setup->roles[r].copies);
+}
+
+/* Returns the replica that is joining; NO_MEMBER: none. */
+static uint8_t choose_joining(struct step *step, uint8_t r, uint16_t members)
+{
+	struct member *m = step->m;
+	const struct setup_role *role = &m->setup->roles[r];
+	struct leadership *lead = &m->roles[r].replication.lead;
+	uint8_t first = COPIES_MAX;
+	for (uint8_t i = 0; i < node_count(m, r); i++) {
+		const uint8_t p = role->nodes[i];
+		if (!has_room(m, r, members, p) || !is_sound(m, r, p, step->now))
+			continue;
+		if (set_has(lead->joining, p) && is_within(m, r, p, role->max_lag))
+			return p;
+		if (first == COPIES_MAX && is_close(m, r, p))
+			first = i;
+	}
+	lead->joining = 0;
+	if (first == COPIES_MAX)
+		return NO_MEMBER;
+	progress_doubt(&lead->progress[first]);
+	lead->joining = member_bit(role->nodes[first]);
+	return role->nodes[first];
+}
+
+static void grow(struct step *step, uint8_t r, uint16_t members)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	struct in_sync_set set = m->roles[r].record.in_sync;
+	const uint8_t p = choose_joining(step, r, members);
+	if (p == NO_MEMBER || !in_sync_is_committed(m, r, step->now) ||
+	    (!own->status.is_async && !progress_of(m, r, p)->has_all))
+		return;
+	const uint64_t durable = m->peers[p].roles[r].report.copy.durable;
+	set.floor = durable < set.floor ? durable : set.floor;
+	own->lead.joining = 0;
+	propose(step, r, set, members | member_bit(p));
+}
+
+static void raise_floor(struct step *step, uint8_t r, uint16_t members)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	struct in_sync_set set = m->roles[r].record.in_sync;
+	uint64_t least = own->status.durable;
+	if (!in_sync_is_committed(m, r, step->now) || own->lead.move_target != 0 ||
+	    instant_before(step->now, instant_plus(own->lead.floor_at, span_ms(FLOOR_INTERVAL_MS))))
+		return;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const uint64_t durable = m->peers[p].roles[r].report.copy.durable;
+		if (p != m->setup->self && set_has(members, p) && durable < least)
+			least = durable;
+	}
+	if (least <= set.floor)
+		return;
+	set.floor = least;
+	own->lead.floor_at = step->now;
+	propose(step, r, set, members);
+}
+
+bool in_sync_is_changing(const struct member *m, uint8_t r)
+{
+	const struct replication *own = &m->roles[r].replication;
+	return own->lead.joining != 0 || own->lead.move_target != 0 ||
+	       (copy_set_members(m, r) & ~member_bit(m->setup->self) & ~own->status.connected) != 0;
+}
+
+/* --- an operator's commands */
+
+/* Begins a new leadership with each claim. */
+static struct leadership *leadership_of(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	struct leadership *lead = &role->replication.lead;
+	if (lead->epoch != role->claim.epoch)
+		*lead = (struct leadership){.epoch = role->claim.epoch,
+		                            .committed = copy_set_members(step->m, r),
+		                            .pending_since = INSTANT_NEVER,
+		                            .floor_at = step->now};
+	return lead;
+}
+
+void in_sync_seed(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	struct leadership *lead = leadership_of(step, r);
+	assert(role->claim.state == CLAIM_HOLDING && role->phase == PHASE_DOWN);
+	lead->seed = copy_draw(step, role->record.in_sync.data);
+	lead->seed_has_failed = false;
+}
+
+/* The copy has its id before any set names it. So a command that is cut short leaves foreign data,
+ * which is kept aside, and never a set whose only member could be created again. */
+static void seed_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	if (own->status.data != own->lead.seed || own->status.state != COPY_REPLICA)
+		return;
+	own->lead.committed = member_bit(m->setup->self);
+	propose(step, r,
+	        (struct in_sync_set){.data = own->lead.seed, .shrunk_s = own->status.wall_s},
+	        own->lead.committed);
+	own->lead.seed = 0;
+}
+
+bool in_sync_target_is_ready(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint16_t target = m->roles[r].replication.lead.move_target;
+	return (copy_set_members(m, r) & target) != 0 && in_sync_is_committed(m, r, now) &&
+	       is_close(m, r, (uint8_t)__builtin_ctz(target));
+}
+
+enum move_wait in_sync_prepare_move(struct step *step, uint8_t r, uint8_t target,
+                                    uint64_t requester, uint64_t request)
+{
+	const struct member *m = step->m;
+	struct leadership *lead = leadership_of(step, r);
+	const struct role_report *report = copy_report_of(m, r, target, step->now);
+	if (!copy_is_here(m, r) || !lead->tracks || report == NULL || report->copy.ticket != 0 ||
+	    is_damaged(&report->copy, m->roles[r].record.in_sync.data))
+		return MOVE_GO;
+	if (lead->move_target != 0 &&
+	    (lead->move_requester != requester || lead->move_request != request))
+		return MOVE_BUSY;
+	lead->has_checkpoint &= lead->move_target != 0;
+	lead->move_target = member_bit(target);
+	lead->move_requester = requester;
+	lead->move_request = request;
+	lead->is_move_asked = true;
+	const bool is_ready = lead->has_checkpoint && report->unfit != UNFIT_STALE &&
+	                      in_sync_target_is_ready(m, r, step->now);
+	return is_ready ? MOVE_GO : MOVE_WAIT;
+}
+
+/* --- each step */
+
+void in_sync_hear(struct step *step, uint8_t r, const struct copy_status *status)
+{
+	struct member *m = step->m;
+	if (!copy_is_here(m, r))
+		return;
+	copy_hear(step, r, status);
+	if (m->roles[r].claim.state != CLAIM_HOLDING)
+		return;
+	struct leadership *lead = leadership_of(step, r);
+	const bool is_primary = status->state == COPY_PRIMARY && m->roles[r].phase != PHASE_DOWN;
+	for (uint8_t i = 0; is_primary && i < node_count(m, r); i++) {
+		if (!lead->tracks)
+			progress_begin(&lead->progress[i], status, m->setup->roles[r].nodes[i]);
+		progress_hear(&lead->progress[i], status, m->setup->roles[r].nodes[i]);
+	}
+	lead->tracks = is_primary;
+	lead->has_checkpoint |= status->verb == VERB_CHECKPOINT;
+	lead->seed_has_failed |=
+	    lead->seed != 0 && status->epoch == lead->epoch &&
+	    ((status->verb == VERB_CREATE && status->data != lead->seed) ||
+	     (status->data == lead->seed &&
+	      (m->roles[r].replication.cannot_start || status->state == COPY_BROKEN ||
+	       status->state == COPY_UNRESPONSIVE)));
+}
+
+static void lead_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct leadership *lead = &role->replication.lead;
+	/* An owner that has kept its lease through a force has missed no set. */
+	if (lead->has_committed && role->record.in_sync.force != m->membership.stored.id.force)
+		propose(step, r, role->record.in_sync, member_bit(m->setup->self));
+	if (!leads(m, r, step->now))
+		return;
+	/* An owner that is only here for a command, or whose own copy has failed, drops nobody. */
+	if (copy_is_current(m, r) && role->record.wanted == WANTED_STARTED &&
+	    (lead->tracks || copy_is_promotable(m, r))) {
+		const uint16_t members = copy_set_members(m, r), kept = keepers(step, r, members);
+		if (count_of(kept) != in_sync_count(&role->record.in_sync))
+			propose(step, r, role->record.in_sync, kept);
+	}
+	note_commit(step, r);
+	grow(step, r, copy_set_members(m, r));
+	if (lead->tracks)
+		raise_floor(step, r, copy_set_members(m, r));
+}
+
+void in_sync_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	/* The role runs without replication now, so the set would go out of date unnoticed. */
+	if (m->setup->roles[r].copies == 0 && role->record.in_sync.data != 0 &&
+	    !m->setup->roles[r].retired && may_write(m, r, step->now))
+		record_write_set(step, r, &(struct in_sync_set){0});
+	if (!copy_is_here(m, r))
+		return;
+	copy_update(step, r);
+	/* The previous worker died before the record of its new epoch was on disk. */
+	if (role->claim.state == CLAIM_HOLDING && role->record.epoch < role->claim.epoch)
+		record_restamp(step, r);
+	if (!may_write(m, r, step->now)) {
+		role->replication.lead.seed = 0;
+		return;
+	}
+	struct leadership *lead = leadership_of(step, r);
+	if (!lead->is_move_asked)
+		lead->move_target = 0;
+	lead->is_move_asked = false;
+	if (!role->operation.active)
+		lead->seed = 0;
+	if (lead->seed != 0)
+		seed_update(step, r);
+	else
+		lead_update(step, r);
+}
+
+static struct replica_report report_on(const struct member *m, uint8_t r, uint8_t p,
+                                       struct instant now)
+{
+	const struct replication *own = &m->roles[r].replication;
+	const struct role_report *said = copy_report_of(m, r, p, now);
+	const uint64_t position = own->status.position, confirmed = own->status.confirmed[p];
+	const int64_t lag_ms = progress_lag(progress_of(m, r, p), &own->status).ns / span_ms(1).ns;
+	struct replica_report report = {
+	    .member = m->setup->members[p].id,
+	    .behind = REPLICA_DISCONNECTED,
+	    .lag_ms = lag_ms < UINT32_MAX ? (uint32_t)lag_ms : UINT32_MAX,
+	};
+	if (set_has(own->status.connected, p))
+		report.behind = confirmed < position ? position - confirmed : 0;
+	if (said != NULL && set_has(own->lead.excluded, p)) /* R6 */
+		report.permit = said->copy.ticket;
+	return report;
+}
+
+void in_sync_fill_report(const struct member *m, uint8_t r, struct instant now,
+                         struct copy_report *report)
+{
+	uint8_t count = 0;
+	if (!copy_is_here(m, r))
+		return;
+	copy_fill_report(m, r, report);
+	if (report->state != COPY_PRIMARY || !leads(m, r, now) ||
+	    !m->roles[r].replication.lead.tracks)
+		return;
+	for (uint8_t i = 0; i < node_count(m, r); i++)
+		if (m->setup->roles[r].nodes[i] != m->setup->self)
+			report->replicas[count++] =
+			    report_on(m, r, m->setup->roles[r].nodes[i], now);
+}

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The next verb for the driver of a copy. It follows from the last status and from what the cluster
+ * has decided, never from what was ordered before. So a verb that failed, lied or was killed is
+ * simply ordered again, and a new worker has nothing to take over.
+ */
+#include <stddef.h>
+
+#include "proto/member.h"
+#include "proto/replica/copy.h"
+#include "proto/replica/in_sync.h"
+
+static void order_seed(const struct replication *own, struct copy_order *order)
+{
+	order->data = own->lead.seed;
+	order->is_urgent = true;
+	if (own->status.state == COPY_UNKNOWN || own->lead.seed_has_failed)
+		return;
+	if (own->status.data != order->data)
+		order->verb = VERB_CREATE;
+	else if (own->status.state == COPY_STOPPED)
+		order->verb = VERB_START;
+}
+
+/* The resources of the role are up here, or on their way up or down. */
+static void order_owner(const struct member *m, uint8_t r, struct instant now,
+                        struct copy_order *order)
+{
+	const struct replication *own = &m->roles[r].replication;
+	order->wait_for = in_sync_awaited(m, r);
+	if (!in_sync_is_committed(m, r, now)) /* R2, R3 */
+		return;
+	order->may_promote = in_sync_allows_start(m, r, now);
+	if (own->status.state == COPY_STOPPED && own->status.data == order->data)
+		order->verb = VERB_START;
+	if (own->status.state != COPY_PRIMARY)
+		return;
+	order->is_urgent = in_sync_is_changing(m, r);
+	if (!own->status.is_async && own->status.waits_for != order->wait_for)
+		order->verb = VERB_WAIT_FOR;
+	else if (!own->lead.has_checkpoint && in_sync_target_is_ready(m, r, now))
+		order->verb = VERB_CHECKPOINT;
+}
+
+/* R6. The ticket is in every report until the rebuild is over. */
+static bool may_rebuild(const struct member *m, uint8_t r, uint8_t primary)
+{
+	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
+	const uint32_t ticket = m->roles[r].replication.ticket;
+	for (uint8_t i = 0; i < COPIES_MAX - 1; i++)
+		if (said->replicas[i].member == m->self_id && ticket != 0 &&
+		    said->replicas[i].permit == ticket)
+			return true;
+	return false;
+}
+
+static bool is_in_maintenance(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (report != NULL && report->maintenance_s != 0)
+			return true;
+	}
+	return false;
+}
+
+static enum copy_verb verb_to_follow(const struct member *m, uint8_t r, struct copy_order *order)
+{
+	const struct replication *own = &m->roles[r].replication;
+	if (copy_is_rolled_back(m, r)) {
+		order->primary = NO_MEMBER;
+		order->epoch = 0;
+		return own->status.follows != NO_MEMBER ? VERB_FOLLOW : VERB_STATUS;
+	}
+	const bool follows =
+	    own->status.follows == order->primary && own->followed_epoch == order->epoch;
+	return order->primary == NO_MEMBER || follows ? VERB_STATUS : VERB_FOLLOW;
+}
+
+static enum copy_verb verb_of_replica(const struct member *m, uint8_t r, struct instant now,
+                                      struct copy_order *order)
+{
+	const struct copy_status *status = &m->roles[r].replication.status;
+	const bool is_ours = status->data == order->data;
+	/* Data without an id is left running until it is replaced. */
+	if (status->state == COPY_PRIMARY && status->data != 0)
+		return VERB_DEMOTE;
+	if (status->state == COPY_UNKNOWN || is_in_maintenance(m, r, now))
+		return VERB_STATUS;
+	if (status->state == COPY_UNRESPONSIVE)
+		return VERB_DEMOTE;
+	if (m->leaving)
+		return is_ours && status->state != COPY_STOPPED && status->state != COPY_EMPTY
+		           ? VERB_STOP
+		           : VERB_STATUS;
+	if (copy_needs_rebuild(m, r))
+		return order->primary != NO_MEMBER && may_rebuild(m, r, order->primary)
+		           ? VERB_REBUILD
+		           : VERB_STATUS;
+	if (is_ours && status->state == COPY_STOPPED)
+		return VERB_START;
+	return is_ours && status->state == COPY_REPLICA ? verb_to_follow(m, r, order) : VERB_STATUS;
+}
+
+struct copy_order member_copy_order(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const enum copy_state state = role->replication.status.state;
+	struct copy_order order = {
+	    .primary = NO_MEMBER,
+	    .data = role->record.in_sync.data,
+	    .is_urgent = state == COPY_UNKNOWN || state == COPY_STARTING,
+	};
+	if (!copy_is_here(m, r))
+		return (struct copy_order){.primary = NO_MEMBER};
+	if (role->replication.lead.seed != 0) {
+		order.epoch = role->claim.epoch;
+		order_seed(&role->replication, &order);
+	} else if (role->phase != PHASE_DOWN) {
+		order.epoch = role->claim.epoch;
+		order_owner(m, r, now, &order);
+	} else if (order.data != 0) {
+		order.primary = copy_primary(m, r, now);
+		order.epoch = order.primary != NO_MEMBER ? role->record.epoch : 0;
+		order.is_urgent |= order.primary == NO_MEMBER && copy_may_be_behind(m, r, now) &&
+		                   copy_status_is_old(m, r);
+		order.verb = verb_of_replica(m, r, now, &order);
+	}
+	return order;
+}
+
+const char *verb_word(enum copy_verb verb)
+{
+	static const char *const words[COPY_VERBS] = {
+	    [VERB_STATUS] = "status",         [VERB_CREATE] = "create",
+	    [VERB_START] = "start",           [VERB_STOP] = "stop",
+	    [VERB_FOLLOW] = "follow",         [VERB_REBUILD] = "rebuild",
+	    [VERB_PROMOTE] = "promote",       [VERB_WAIT_FOR] = "wait-for",
+	    [VERB_CHECKPOINT] = "checkpoint", [VERB_DEMOTE] = "demote",
+	};
+	return words[verb];
+}

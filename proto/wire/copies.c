@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Encodes and validates the in-sync set and the report on a copy.
+ */
+#include "proto/wire/copies.h"
+
+#include <assert.h>
+
+#include "proto/base/bytes.h"
+
+uint8_t in_sync_count(const struct in_sync_set *set)
+{
+	uint8_t count = 0;
+	while (count < IN_SYNC_MAX && set->members[count] != 0)
+		count++;
+	return count;
+}
+
+bool in_sync_has(const struct in_sync_set *set, uint64_t member)
+{
+	for (uint8_t i = 0; i < in_sync_count(set); i++)
+		if (set->members[i] == member)
+			return true;
+	return false;
+}
+
+const char *copy_word(enum copy_state state)
+{
+	static const char *const words[COPY_STATES] = {
+	    [COPY_UNKNOWN] = "unknown",           [COPY_EMPTY] = "empty",
+	    [COPY_STOPPED] = "stopped",           [COPY_STARTING] = "starting",
+	    [COPY_REPLICA] = "replica",           [COPY_DIVERGED] = "diverged",
+	    [COPY_PRIMARY] = "primary",           [COPY_BROKEN] = "broken",
+	    [COPY_UNRESPONSIVE] = "unresponsive",
+	};
+	assert((unsigned)state < COPY_STATES);
+	return words[state];
+}
+
+void in_sync_put(struct writer *writer, const struct in_sync_set *set)
+{
+	const uint8_t count = in_sync_count(set);
+
+	writer_put(writer, set->version, 4);
+	writer_put(writer, count, 1);
+	if (count == 0)
+		return;
+	writer_put(writer, set->data, 4);
+	writer_put(writer, set->force, 4);
+	writer_put(writer, set->shrunk_s, 4);
+	writer_put(writer, set->floor, 8);
+	for (uint8_t i = 0; i < count; i++)
+		writer_put(writer, set->members[i], 8);
+}
+
+bool in_sync_get(struct reader *reader, struct in_sync_set *set)
+{
+	*set = (struct in_sync_set){.version = (uint32_t)reader_take(reader, 4)};
+	const uint64_t count = reader_take(reader, 1);
+
+	if (count == 0 || count > IN_SYNC_MAX)
+		return count == 0;
+	set->data = (uint32_t)reader_take(reader, 4);
+	set->force = (uint32_t)reader_take(reader, 4);
+	set->shrunk_s = (uint32_t)reader_take(reader, 4);
+	set->floor = reader_take(reader, 8);
+	for (uint8_t i = 0; i < count; i++) {
+		const uint64_t member = reader_take(reader, 8);
+
+		if (member == 0 || in_sync_has(set, member))
+			return false;
+		set->members[i] = member;
+	}
+	return set->version != 0 && set->data != 0;
+}
+
+/* The byte after the state: two bits, and the number of replicas above them. */
+enum { BIT_ASYNC = 1 << 0, BIT_ROLLED_BACK = 1 << 1, REPLICAS_SHIFT = 4 };
+
+void copy_report_put(struct writer *writer, const struct copy_report *report)
+{
+	unsigned count = 0;
+
+	while (count < COPIES_MAX - 1 && report->replicas[count].member != 0)
+		count++;
+	writer_put(writer, report->state, 1);
+	writer_put(writer,
+	           (report->is_async ? BIT_ASYNC : 0u) |
+	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) | count << REPLICAS_SHIFT,
+	           1);
+	writer_put(writer, report->data, 4);
+	writer_put(writer, report->ticket, 4);
+	writer_put(writer, report->position, 8);
+	writer_put(writer, report->durable, 8);
+	for (unsigned i = 0; i < count; i++) {
+		writer_put(writer, report->replicas[i].member, 8);
+		writer_put(writer, report->replicas[i].behind, 8);
+		writer_put(writer, report->replicas[i].lag_ms, 4);
+		writer_put(writer, report->replicas[i].permit, 4);
+	}
+}
+
+bool copy_report_get(struct reader *reader, struct copy_report *report)
+{
+	const uint64_t state = reader_take(reader, 1), bits = reader_take(reader, 1);
+	const uint64_t count = bits >> REPLICAS_SHIFT;
+
+	if (state == COPY_UNKNOWN || state >= COPY_STATES || count >= COPIES_MAX)
+		return false;
+	*report = (struct copy_report){.state = (enum copy_state)state,
+	                               .is_async = (bits & BIT_ASYNC) != 0,
+	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0};
+	report->data = (uint32_t)reader_take(reader, 4);
+	report->ticket = (uint32_t)reader_take(reader, 4);
+	report->position = reader_take(reader, 8);
+	report->durable = reader_take(reader, 8);
+	for (unsigned i = 0; i < count; i++) {
+		struct replica_report *replica = &report->replicas[i];
+
+		replica->member = reader_take(reader, 8);
+		replica->behind = reader_take(reader, 8);
+		replica->lag_ms = (uint32_t)reader_take(reader, 4);
+		replica->permit = (uint32_t)reader_take(reader, 4);
+		if (replica->member == 0)
+			return false;
+	}
+	return true;
+}
