@@ -23,6 +23,7 @@ packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesh
 	samba python3-fusepy)
 packages_drivers=(postgresql)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
+conda_postgresql=(16.14 17.10 18.6)
 conda_powershell=(powershell=7.6.6 actionlint=1.7.12)
 
 say() {

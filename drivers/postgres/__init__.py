@@ -1,0 +1,18 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for PostgreSQL.
+
+    layout     where the files are, and the settings
+    client     the protocol of the server
+    server     its processes
+    timelines  whether one copy can follow another
+    status, replica, primary, copying: the verbs
+
+Three things hold for data that has an id:
+
+- It has standby.signal, even while it is the primary. So whoever starts it gets a replica, and if
+  the file is missing, somebody else has made the server writable.
+- A replica names a synchronous standby that does not exist. So commits wait from the first moment
+  after a promotion, whoever caused it.
+- Each promotion has a random tag, which is part of the names of its slots. So a replica receives
+  only from the promotion that `follow` has compared it with.
+"""

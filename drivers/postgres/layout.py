@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Where the data, the configuration and the programs are, and the settings that the driver owns."""
+import os
+
+import driver
+from driver import Failure, param
+
+ROLE = "failoverd_replication"
+#: The synchronous standby of a server that failoverd has not promoted. No node can have this name.
+NOBODY = '"not promoted by failoverd"'
+
+DEBIAN = "/etc/postgresql"
+INCLUDE_DEPTH = 10
+
+# Files in the data directory, which are copied with it.
+ID = "failoverd.id"
+TAGS = "failoverd.timelines"
+DIVERGED = "failoverd.diverged"
+BY_HAND = "failoverd.promoted-by-hand"
+SIGNAL = "standby.signal"
+# Files in the directory beside it, which belong to the node.
+PASSWORD = "pgpass"
+PROMOTING = "promoting"
+WAITING = "waiting"
+REWINDING = "rewinding"
+
+#: Also given on the command line, where ALTER SYSTEM cannot override them.
+REQUIRED = {
+    "synchronous_commit": "on", "fsync": "on", "full_page_writes": "on", "wal_log_hints": "on",
+    "hot_standby": "on", "recovery_target_timeline": "latest", "recovery_min_apply_delay": "0",
+    "wal_retrieve_retry_interval": "1s", "wal_receiver_status_interval": "1s",
+    "wal_receiver_timeout": "10s",
+}
+#: Left over from a restore, they would end the recovery.
+TARGETS = ["recovery_target" + kind for kind in ("", "_lsn", "_name", "_time", "_xid")]
+FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
+
+
+def entries(directory):
+    try:
+        return [f"{directory}/{name}" for name in sorted(os.listdir(directory))]
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+
+
+def assignment(line):
+    """The name and value in a line of a configuration file. The name of a comment is empty."""
+    line = line.strip()
+    if not line or line[0] == "#":
+        return "", ""
+    name = (line.replace("=", " ").replace("'", " ").split() or [""])[0]
+    value = line[len(name):].lstrip("= \t")
+    if value.startswith("'"):
+        value = value[1:].replace("''", "\0").partition("'")[0].replace("\0", "'")
+    else:
+        value = value.partition("#")[0].strip()
+    return name.lower(), value
+
+
+def read_settings(path, depth=0):
+    settings = {}
+    for name, value in map(assignment, driver.read(path, "").splitlines()):
+        if name.startswith("include") and depth < INCLUDE_DEPTH:
+            target = os.path.join(os.path.dirname(path), value)
+            for file in entries(target) if name == "include_dir" else [target]:
+                if name != "include_dir" or file.endswith(".conf"):
+                    settings.update(read_settings(file, depth + 1))
+        elif name:
+            settings[name] = value
+    return settings
+
+
+def debian_clusters():
+    """The configuration file of each cluster that pg_lsclusters would list."""
+    files = (cluster + "/postgresql.conf" for version in entries(DEBIAN)
+             for cluster in entries(version))
+    return [file for file in files if os.access(file, os.R_OK)]
+
+
+def data_of(config):
+    data = read_settings(config).get("data_directory") or os.path.dirname(config)
+    return os.path.realpath(data)
+
+
+def discover():
+    """The data directory and the main configuration file."""
+    data, config = param("data"), param("config")
+    if not all(os.path.isabs(path) for path in (data, config) if path):
+        raise Failure("param.data and param.config must be absolute paths")
+    if data:
+        data = os.path.realpath(data)
+        own = (file for file in debian_clusters() if data_of(file) == data)
+        return data, config or next(own, data + "/postgresql.conf")
+    if config:
+        return data_of(config), config
+    found = debian_clusters()
+    if not found:
+        homes = ["/var/lib/pgsql", *entries("/var/lib/pgsql")]
+        found = [home + "/data/postgresql.conf" for home in homes if os.path.isdir(home + "/data")]
+    if len(found) != 1:
+        raise Failure(f"found {' and '.join(found) or 'no PostgreSQL cluster'}: "
+                      "set param.data to the data directory")
+    return data_of(found[0]), found[0]
+
+
+class Layout:
+    """Looks for the cluster when it is first needed, so that a failure is reported as any other."""
+
+    _found = None
+
+    def found(self):
+        self._found = self._found or discover()
+        return self._found
+
+    @property
+    def data(self):
+        return self.found()[0]
+
+    @property
+    def config(self):
+        return self.found()[1]
+
+    def file(self, name):
+        return f"{self.data}/{name}"
+
+    def has(self, name):
+        return os.path.exists(self.file(name))
+
+    def beside(self, name=""):
+        return f"{self.data}.failoverd/{name}"
+
+    def data_id(self):
+        return driver.read(self.file(ID), "").strip() or None
+
+    def is_whole(self):
+        return (self.has("PG_VERSION") and self.has("global/pg_control")
+                and not os.path.exists(self.beside(REWINDING)))
+
+    def debian_name(self):
+        """The version and name of the cluster, if it is one of Debian's."""
+        parts = os.path.relpath(self.config, DEBIAN).split("/")
+        return parts[:2] if len(parts) == 3 and parts[0] != ".." else None
+
+    def program(self, name):
+        if param("bin"):
+            return f"{param('bin')}/{name}"
+        version = (self.debian_name() or [driver.read(self.file("PG_VERSION"), "").strip()])[0]
+        places = [place % number for number in ([version] if version else range(18, 14, -1))
+                  for place in ("/usr/lib/postgresql/%s/bin", "/usr/pgsql-%s/bin")]
+        for place in [*places, "/usr/local/pgsql/bin", "/usr/bin"]:
+            if os.path.exists(place + "/postgres"):
+                return f"{place}/{name}"
+        raise Failure(f"PostgreSQL {version} is not installed in a usual place: set param.bin")
+
+    def log(self):
+        debian = self.debian_name()
+        return param("log") or (debian and "/var/log/postgresql/postgresql-%s-%s.log" % (*debian,)
+                                or self.beside("server.log"))
+
+    def settings(self):
+        """As the files have them."""
+        return {**read_settings(self.config), **read_settings(self.file("postgresql.auto.conf"))}
+
+    def required(self):
+        required = {**REQUIRED, "listen_addresses": param("listen", "*")}
+        return {**required, "port": param("port")} if param("port") else required
+
+    def configure(self, changes, data=None):
+        """Puts settings into postgresql.auto.conf, which overrides all other files."""
+        path = f"{data or self.data}/postgresql.auto.conf"
+        changes = {**self.required(), **changes}
+        lines = [line for line in driver.read(path, "").splitlines()
+                 if assignment(line)[0] not in (*changes, *TARGETS)]
+        for name, value in sorted(changes.items()):
+            quoted = value.replace("\\", "\\\\").replace("'", "''")
+            lines.append(f"{name} = '{quoted}'")
+        driver.write(path, "\n".join(lines) + "\n")
+
+    def password_file(self):
+        """Its text. It names the nodes too, so that one comparison shows a change of either."""
+        secret = driver.variable("SECRET")
+        if not secret or "\n" in secret:
+            raise Failure("FAILOVERD_SECRET must be one line that is not empty")
+        escaped = secret.replace("\\", "\\\\").replace(":", "\\:")
+        return f"# {driver.variable('NODES')}\n*:*:*:{ROLE}:{escaped}\n"
+
+    def store_password(self):
+        os.makedirs(self.beside(), 0o700, exist_ok=True)
+        driver.write(self.beside(PASSWORD), self.password_file())
+
+    def keep_replica(self):
+        """Sees to it that the next start is that of a replica."""
+        if not self.has(SIGNAL):
+            if not os.path.exists(self.beside(PROMOTING)):
+                driver.write(self.file(BY_HAND), "")
+            driver.write(self.file(SIGNAL), "")

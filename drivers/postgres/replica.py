@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verbs `start` and `follow`."""
+import driver
+from driver import Failure
+from postgres import layout, status
+from postgres.server import send, signal, until
+
+AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY}
+#: Seconds after which a verb leaves the waiting to the daemon.
+REPLAY, CONNECT = 2, 1
+
+
+def prepare(server):
+    """Of a stopped server."""
+    server.remove_locks()
+    server.keep_replica()
+    server.store_password()
+    server.configure(AS_REPLICA)
+    for name in (layout.PROMOTING, layout.WAITING):
+        driver.remove(server.beside(name))
+
+
+def is_running_replica(server):
+    try:
+        return server.sql.holds("pg_is_in_recovery()") and not server.has("promote")
+    except Failure:
+        return False
+
+
+def start(server):
+    if not server.is_whole():
+        raise Failure(f"{server.data} has no data, or only part of a copy")
+    if is_running_replica(server):
+        disconnect(server)
+        return
+    if server.postmaster() and not server.is_ready() and status.is_recovering(server) \
+            and not server.settings().get("primary_conninfo"):
+        return
+    server.stop()
+    prepare(server)
+    import time
+    end = time.monotonic() + REPLAY
+    server.launch(lambda: server.is_ready() or server.lock_file()[6] and time.monotonic() > end)
+    if server.is_ready():
+        until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
+
+
+def disconnect(server):
+    if server.sql.value("SHOW primary_conninfo"):
+        server.reload(AS_REPLICA)
+    if not until(lambda: server.sql.holds("(pg_stat_get_wal_receiver()).pid IS NULL"), REPLAY):
+        raise Failure("the WAL receiver does not end")
+
+
+def obstacle(server, primary):
+    if not primary.obstacle(int(server.sql.value("SELECT " + status.RECEIVED))) \
+            and server.sql.holds(status.HAS_REPLAYED):
+        return None
+    # What it has received may end with part of a record, which does not count.
+    server.sql.query("SELECT pg_wal_replay_resume()")
+    if not until(lambda: server.sql.holds(status.IS_IDLE), REPLAY):
+        raise Failure("it has yet to replay its WAL")
+    return primary.obstacle(int(server.sql.value("SELECT " + status.REPLAYED)))
+
+
+def wake_startup(server):
+    """It looks for new timelines, which it would else do only after a failed connection."""
+    pid = server.sql.value("SELECT pid FROM pg_stat_get_activity(NULL) "
+                           "WHERE backend_type = 'startup'")
+    if pid:
+        send(int(pid), signal.SIGHUP)
+
+
+def follow(server):
+    from postgres import timelines
+    node = driver.variable("PRIMARY")
+    is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
+        SELECT pg_is_in_recovery(), current_setting('primary_conninfo'),
+            current_setting('primary_slot_name'), {status.IS_STREAMING}""")
+    if is_replica != "t":
+        raise Failure("the server is a primary")
+    if not node or status.followed(conninfo) != node:
+        disconnect(server)
+    if not node:
+        return
+    server.store_password()
+    primary = timelines.Primary(server, node)
+    if (status.followed(conninfo) == node and slot == primary.slot and is_streaming == "t"
+            and primary.slot_state() == "active" and not status.unsafe_setting(server)):
+        return
+    disconnect(server)
+    if reason := obstacle(server, primary):
+        driver.write(server.file(layout.DIVERGED), reason + "\n")
+        return
+    primary.teach()
+    wake_startup(server)
+    primary.claim_slot()
+    driver.remove(server.file(layout.DIVERGED))
+    server.reload({**AS_REPLICA, **primary.receiver_settings()})
+    until(lambda: server.sql.holds(status.IS_STREAMING), CONNECT)
+    timelines.drop_slots(server.sql)

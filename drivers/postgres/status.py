@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verb `status`."""
+import os
+
+import driver
+from driver import Failure
+from postgres import client, layout
+from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, until
+
+#: The startup process has found no more WAL, and waits before it looks again.
+IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
+                     WHERE wait_event = 'RecoveryRetrieveRetryInterval')"""
+#: A receiver is started only at the end of the local WAL.
+HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
+IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'streaming'"
+REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
+RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
+
+
+def standby_names(nodes):
+    """The value of synchronous_standby_names that waits for all of them."""
+    quoted = ", ".join(f'"{node}"' for node in nodes)
+    return f"FIRST {len(nodes)} ({quoted})" if nodes else ""
+
+
+def followed(conninfo):
+    hosts = set(conninfo.partition(" ")[0].removeprefix("host=").split(","))
+    return next((node for node, own in driver.nodes().items() if set(own) == hosts), None)
+
+
+def unsafe_setting(server):
+    """ALTER SYSTEM can override these only in a server that somebody else has started."""
+    if '"--synchronous_commit=on"' in driver.read(server.file("postmaster.opts"), ""):
+        return None
+    return server.sql.value("""
+        SELECT name || ' = ' || setting || ' is not safe' FROM pg_settings
+        WHERE name IN ('fsync', 'synchronous_commit') AND source = 'configuration file'
+            AND setting NOT IN ('on', 'remote_apply')""")
+
+
+def access_has_changed(server):
+    return (server.data_id() and driver.variable("SECRET")
+            and driver.read(server.beside(layout.PASSWORD)) != server.password_file())
+
+
+def renew_access(server):
+    """No verb tells a primary of a new node or secret, or completes a promotion that was killed.
+    Returns what went wrong."""
+    if not (os.path.exists(server.beside(layout.PROMOTING))
+            or server.has(layout.SIGNAL) and access_has_changed(server)):
+        return None
+    from postgres import primary
+    try:
+        primary.admit_replicas(server)
+    except (Failure, OSError) as error:
+        return f"replicas may be unable to connect: {error}"
+    return None
+
+
+def of_primary(server):
+    detail = unsafe_setting(server)
+    names, position, page = server.sql.row("""
+        SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
+            current_setting('wal_block_size')""")
+    nodes = names.split('"')[1::2]
+    if server.data_id() and not server.has(layout.SIGNAL):
+        detail = "it was made writable by hand"
+    elif server.data_id() and (names != standby_names(nodes)
+                               or bool(nodes) != os.path.exists(server.beside(layout.WAITING))):
+        detail = f"synchronous_standby_names = '{names}' is not what failoverd has put in force"
+    facts = {"state": "primary", "position": position,
+             # At the end of a page, the flushed WAL may end within a record.
+             "durable": position if int(position) % int(page) else None,
+             "waits-for": "" if detail or not server.data_id() else ",".join(nodes)}
+    for node, flushed in server.sql.query(f"""
+            SELECT application_name, flush_lsn - '0/0' FROM pg_stat_replication
+            WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
+        if node in driver.nodes():
+            facts["replica." + node] = flushed
+    return {**facts, "detail": renew_access(server) or detail}
+
+
+def why_not_streaming(server, node, slot, position):
+    """Only the primary knows. Without `follows`, the daemon runs `follow` again."""
+    from postgres.timelines import Primary
+    try:
+        primary = Primary(server, node)
+        if primary.slot != slot:
+            return {"follows": None, "detail": f"{node} was promoted again"}
+        if reason := primary.obstacle(position):
+            return {"state": "diverged", "detail": reason}
+        if primary.slot_state() in (None, "lost"):
+            return {"follows": None, "detail": f"its slot on {node} is lost"}
+    except Failure as failure:
+        return {"detail": failure}
+    return {"detail": f"it does not receive from {node} yet; see {server.log()}"}
+
+
+def of_replica(server):
+    # An idle startup process wakes once a second, for a moment.
+    if not until(lambda: server.sql.holds(HAS_REPLAYED), 0.1):
+        return {"state": "starting"}
+    position, replayed, is_streaming, conninfo, slot = server.sql.row(f"""
+        SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, current_setting('primary_conninfo'),
+            current_setting('primary_slot_name')""")
+    node = followed(conninfo)
+    facts = {"state": "replica", "position": position, "durable": replayed, "follows": node}
+    if access_has_changed(server):
+        server.store_password()
+    if server.has(layout.BY_HAND):
+        return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
+    if reason := driver.read(server.file(layout.DIVERGED)):
+        return {**facts, "state": "diverged", "detail": reason}
+    if reason := unsafe_setting(server):
+        return {**facts, "follows": None, "detail": reason}
+    if node and is_streaming != "t":
+        return {**facts, **why_not_streaming(server, node, slot, int(position))}
+    return facts
+
+
+def is_recovering(server):
+    """Whether a server that cannot be asked is sure to accept no writes."""
+    return server.has(layout.SIGNAL) and (
+        server.lock_file()[7] == "starting"
+        or server.control()[1] in (IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY))
+
+
+def of_running(server):
+    try:
+        is_replica = server.sql.holds("pg_is_in_recovery()")
+    except client.Refusal as refusal:
+        if refusal.code == client.CANNOT_CONNECT_NOW and is_recovering(server):
+            return {"state": "starting", "detail": refusal}
+        raise
+    return of_replica(server) if is_replica else of_primary(server)
+
+
+def status(server):
+    is_running = server.postmaster()
+    if not is_running and server.processes() and not is_recovering(server):
+        raise Failure(f"processes of a server still run in {server.data}, without its postmaster")
+    facts = of_running(server) if is_running else {"state": "stopped"}
+    if facts["state"] != "primary" and not server.is_whole():
+        return {"state": "empty"}
+    return {**facts, "id": server.data_id()}

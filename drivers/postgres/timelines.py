@@ -1,0 +1,192 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Whether this copy can follow the primary.
+
+PostgreSQL gives a new timeline the next number that it does not know. So two nodes that are
+promoted one after the other can both begin timeline 2, even at the same position, and neither a
+replica nor pg_rewind tells the two apart. The tags of the promotions do.
+"""
+import os
+
+import driver
+from driver import Failure
+from postgres import client, layout
+
+SLOT_PREFIX = "failoverd_"
+#: Seconds. A verb that waits for a lost primary holds up the promotion.
+REACH, ANSWER = 0.25, 2
+
+
+def history_name(timeline):
+    return f"pg_wal/{timeline:08X}.history"
+
+
+def newest(server):
+    """The newest timeline that the copy knows, which is the one that it replays up to."""
+    names = os.listdir(server.file("pg_wal"))
+    return max((int(name[:8], 16) for name in names if name[8:] == ".history"), default=1)
+
+
+def parse_history(text):
+    """The position at which each earlier timeline was left."""
+    ends = {}
+    for words in map(str.split, text.splitlines()):
+        if words and words[0].isdigit():
+            high, low = words[1].split("/")
+            ends[int(words[0])] = int(high, 16) << 32 | int(low, 16)
+    return ends
+
+
+def ancestry(server):
+    timeline = newest(server)
+    return [*parse_history(driver.read(server.file(history_name(timeline)), "")), timeline]
+
+
+def parse_tags(text):
+    return {int(timeline): tag for timeline, tag in map(str.split, text.splitlines())}
+
+
+def read_tags(server):
+    return parse_tags(driver.read(server.file(layout.TAGS), ""))
+
+
+def write_tags(server, tags):
+    driver.write(server.file(layout.TAGS), "".join(f"{n} {tags[n]}\n" for n in sorted(tags)))
+
+
+def slot_stem(node):
+    """A slot's name has at most 63 characters, and fewer kinds of them than that of a node."""
+    plain = "".join(letter if letter.isalnum() else "_" for letter in node.lower())[:32]
+    if plain != node:
+        import binascii
+        plain += f"_{binascii.crc32(node.encode()):08x}"
+    return f"{SLOT_PREFIX}{plain}_"
+
+
+def drop_slots(sql, but=()):
+    """Drops the driver's slots, in use or not."""
+    others = (f"FROM pg_replication_slots WHERE starts_with(slot_name, '{SLOT_PREFIX}') "
+              f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')")
+    if sql.query(f"SELECT pg_terminate_backend(active_pid, 1000) {others}"):
+        sql.query(f"SELECT pg_drop_replication_slot(slot_name) {others}")
+
+
+class Primary:
+    """What the server on another node says of itself, asked as the role for replication."""
+
+    def __init__(self, server, node, seconds=ANSWER):
+        self.server, self.node, self.port = server, node, server.port()
+        self.sql = client.Connection(self.dial(), f"PostgreSQL on {node}", layout.ROLE, seconds,
+                                     driver.variable("SECRET"))
+        if self.sql.holds("pg_is_in_recovery()"):
+            raise Failure(f"PostgreSQL on {node} is not the primary")
+        version, system, position, segment, size, oldest = self.sql.row("""
+            SELECT current_setting('server_version_num'), system_identifier,
+                pg_current_wal_flush_lsn() - '0/0', pg_walfile_name(pg_current_wal_lsn()),
+                pg_size_bytes(current_setting('wal_segment_size')),
+                (SELECT min(substr(name, 9)) FROM pg_ls_dir('pg_wal', true, false) name
+                 WHERE length(name) = 24)
+            FROM pg_control_system()""")
+        self.version, self.system = str(int(version) // 10000), int(system)
+        self.position, self.timeline = int(position), int(segment[:8], 16)
+        self.oldest = (int(oldest[:8], 16) << 32) + int(oldest[8:], 16) * int(size)
+        data_id, tags, history = self.read(layout.ID, layout.TAGS, history_name(self.timeline))
+        self.data_id, self.tags = data_id.strip(), parse_tags(tags)
+        self.ends = parse_history(history)
+        if self.timeline not in self.tags:
+            raise Failure(f"PostgreSQL on {node} was not promoted by failoverd")
+        self.slot = slot_stem(driver.variable("NODE")) + self.tags[self.timeline]
+
+    def dial(self):
+        """Also leaves the node's addresses in `addresses`, first the one that has answered."""
+        addresses = driver.nodes().get(self.node)
+        if not addresses:
+            raise Failure(f"'{self.node}' is not a node of the role")
+        for address in addresses:
+            try:
+                channel = client.dial(address, self.port, REACH)
+            except OSError as error:
+                reason = error.strerror or error
+                continue
+            self.addresses = sorted(addresses, key=lambda other: other != address)
+            return channel
+        raise Failure(f"cannot reach PostgreSQL on {self.node} "
+                      f"({', '.join(addresses)}, port {self.port}): {reason}")
+
+    def read(self, *names):
+        """Files in its data directory. One that is missing is empty."""
+        calls = (f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')"
+                 for name in names)
+        return [bytes.fromhex(text or "").decode(errors="surrogateescape")
+                for text in self.sql.row("SELECT " + ", ".join(calls))]
+
+    def conninfo(self):
+        passfile = self.server.beside(layout.PASSWORD).replace("\\", "\\\\").replace("'", "\\'")
+        return (f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
+                f"passfile='{passfile}' connect_timeout=2 gssencmode=disable")
+
+    def receiver_settings(self):
+        return {"primary_slot_name": self.slot,
+                "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
+                                    "options='-c wal_sender_timeout=10s'"}
+
+    def slot_state(self):
+        """'active', 'idle', 'lost', or None."""
+        return self.sql.value(f"""
+            SELECT CASE WHEN wal_status = 'lost' THEN 'lost' WHEN active THEN 'active'
+                ELSE 'idle' END
+            FROM pg_replication_slots WHERE slot_name = '{self.slot}'""")
+
+    def claim_slot(self, anew=False):
+        """Makes the slot usable. A connection that this node has lost may still hold it."""
+        state = self.slot_state()
+        if state == "active":
+            self.sql.query("SELECT pg_terminate_backend(active_pid, 1000) "
+                           f"FROM pg_replication_slots WHERE slot_name = '{self.slot}'")
+        if state == "lost" or state and anew:
+            self.sql.query(f"SELECT pg_drop_replication_slot('{self.slot}')")
+        if state in (None, "lost") or anew:
+            self.sql.query(f"SELECT pg_create_physical_replication_slot('{self.slot}', true)")
+
+    def mismatch(self):
+        """Why the copy has nothing in common with the primary's data, if so."""
+        version = driver.read(self.server.file("PG_VERSION"), "").strip()
+        if version != self.version:
+            return f"the data is of PostgreSQL {version}, but {self.node} runs {self.version}"
+        if self.server.data_id() != self.data_id or self.server.control()[0] != self.system:
+            return f"{self.node} has other data"
+        if self.server.has(layout.BY_HAND):
+            return "it was made writable by hand"
+        return None
+
+    def shared(self):
+        """The timelines of the copy whose numbers the primary has too, and whether all of these
+        are really the same."""
+        tags = read_tags(self.server)
+        both = [n for n in ancestry(self.server) if n in self.ends or n == self.timeline]
+        return both, bool(both) and all(tags.get(n) == self.tags.get(n) for n in both)
+
+    def end_of(self, timeline):
+        """Up to where the primary's WAL is that of a timeline in its history."""
+        return min([end for n, end in self.ends.items() if n >= timeline] + [self.position])
+
+    def obstacle(self, position):
+        """Why the copy cannot follow from this position, if so."""
+        if reason := self.mismatch():
+            return reason
+        both, are_same = self.shared()
+        if not are_same or both[-1] != newest(self.server):
+            return f"it is on a timeline that {self.node} does not have"
+        if position > self.end_of(both[-1]):
+            return f"it has WAL that {self.node} does not have"
+        if position < self.oldest:
+            return f"{self.node} no longer has the WAL that it needs"
+        return None
+
+    def teach(self):
+        """Gives the copy the tags, and the histories: that saves the receiver a connection."""
+        write_tags(self.server, self.tags)
+        known = newest(self.server)
+        names = [history_name(n) for n in range(known + 1, self.timeline + 1)]
+        for name, text in zip(names, self.read(*names) if names else ()):
+            if text:
+                driver.write(self.server.file(name), text)
