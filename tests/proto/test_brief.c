@@ -84,8 +84,8 @@ static struct role_report some_brief(struct random *random, const struct heartbe
 		report.endless = random_upto(random, 1) == 0;
 	}
 	if (random_upto(random, 1) == 0)
-		report.record =
-		    (struct record){random_upto(random, EPOCH_MAX), UINT32_MAX, WANTED_STOPPED};
+		report.record = (struct record){
+		    random_upto(random, EPOCH_MAX), UINT32_MAX, WANTED_STOPPED, {0}};
 	return report;
 }
 

@@ -56,7 +56,7 @@ START_TEST(it_settles_only_with_a_majority_that_has_entered_and_with_its_command
 	puppets_beat(p, 3 * A_PROMISE);
 	ck_assert(p->disk.succession.is_unsettled);
 	p->of[B].is_silent = false;
-	p->of[B].role.record = (struct record){3, 1, WANTED_STOPPED};
+	p->of[B].role.record = (struct record){3, 1, WANTED_STOPPED, {0}};
 	puppets_beat(p, A_PROMISE + A_MOMENT);
 	ck_assert(!p->disk.succession.is_unsettled);
 	ck_assert_uint_eq(p->disk.roles[0].record.wanted, WANTED_STOPPED);

@@ -48,8 +48,8 @@ END_TEST
 
 START_TEST(a_record_is_newer_by_epoch_first_and_then_by_counter)
 {
-	struct record old = {1, 9, WANTED_STOPPED}, new = {2, 1, WANTED_STARTED};
-	struct record same = {2, 1, WANTED_STOPPED}, next = {2, 2, WANTED_STARTED};
+	struct record old = {1, 9, WANTED_STOPPED, {0}}, new = {2, 1, WANTED_STARTED, {0}};
+	struct record same = {2, 1, WANTED_STOPPED, {0}}, next = {2, 2, WANTED_STARTED, {0}};
 
 	ck_assert(record_newer(&new, &old) && !record_newer(&old, &new));
 	ck_assert(record_newer(&next, &new) && !record_newer(&new, &next));

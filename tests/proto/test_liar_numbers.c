@@ -351,7 +351,7 @@ END_TEST
 
 static void stop_with_the_last_counter(struct cluster *c, struct heartbeat *page)
 {
-	page->roles[0].record = (struct record){c->lied, UINT32_MAX, WANTED_STOPPED};
+	page->roles[0].record = (struct record){c->lied, UINT32_MAX, WANTED_STOPPED, {0}};
 }
 
 START_TEST(a_role_that_was_stopped_with_the_last_counter_can_be_started)
@@ -370,7 +370,7 @@ END_TEST
 
 static void start_with_the_last_counter(struct cluster *c, struct heartbeat *page)
 {
-	page->roles[0].record = (struct record){c->lied, UINT32_MAX, WANTED_STARTED};
+	page->roles[0].record = (struct record){c->lied, UINT32_MAX, WANTED_STARTED, {0}};
 }
 
 START_TEST(a_role_that_runs_with_the_last_counter_can_be_stopped)

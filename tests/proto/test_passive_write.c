@@ -413,7 +413,7 @@ START_TEST(a_vote_keeps_epoch_and_record_but_only_its_own_terms)
 		struct witness_votes votes = witnessed_votes(s, row->holder, EPOCH - 1);
 		struct witness_vote *vote = &votes.votes[ROLE];
 		vote->top = EPOCH + 3;
-		vote->record = (struct record){EPOCH - 1, 7, WANTED_STOPPED};
+		vote->record = (struct record){EPOCH - 1, 7, WANTED_STOPPED, {0}};
 		vote->lease = span_ms(2 * LEASE_MS);
 		vote->endless = true;
 		witnessed_answer(s, &votes);

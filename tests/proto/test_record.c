@@ -143,10 +143,10 @@ START_TEST(only_the_start_of_a_stopped_role_forgives_its_failures)
 		const struct row *row = &rows[i];
 		struct solo *s = solo_new();
 		struct role *role = &s->m.roles[0];
-		role->record = (struct record){1, 1, row->before};
+		role->record = (struct record){1, 1, row->before, {0}};
 		role->failures = 3;
 		role->retry_at = solo_after(s, 1000);
-		record_hear(solo_step(s), 0, &(struct record){2, 2, row->after});
+		record_hear(solo_step(s), 0, &(struct record){2, 2, row->after, {0}});
 		ck_assert_uint_eq(role->failures, row->forgives ? 0 : 3);
 		ck_assert_msg(instant_reached(s->now, role->retry_at) == row->forgives, "row %u",
 		              i);
@@ -197,8 +197,8 @@ START_TEST(a_new_stamp_never_makes_a_record_older)
 	const struct row {
 		struct record record;
 	} rows[] = {
-	    {{6, 1, WANTED_STOPPED}},
-	    {{5, UINT32_MAX, WANTED_STOPPED}},
+	    {{6, 1, WANTED_STOPPED, {0}}},
+	    {{5, UINT32_MAX, WANTED_STOPPED, {0}}},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
