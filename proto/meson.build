@@ -9,6 +9,7 @@ proto_sources = files(
   'base/quorum.c',
   'base/setup.c',
   'base/stamp.c',
+  'explain/copies_view.c',
   'explain/forecast.c',
   'explain/decision.c',
   'explain/reload_order.c',

@@ -23,7 +23,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_config_keep, command_force_quorum, command_cleanup, command_run,
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_service_fix, command_certificate, command_unit, command_dns, command_probe, command_spn,
-    command_health_port, command_witness_store, command_directory;
+    command_health_port, command_witness_store, command_directory, command_seed;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -108,17 +108,15 @@ static const struct subcommand *const table[] = {
     &command_status, &command_why, &command_history, &command_move,
     &command_start, &command_stop, &command_restart, &command_clear, &command_am_i,
     &command_standby,
-    &(const struct subcommand){.summary = "Planned work"},
+    &(const struct subcommand){.summary = "Planned work and checks"},
     &command_drain, &command_resume, &command_maintenance, &command_roll, &command_rehearse,
-    &(const struct subcommand){.summary = "Checks"},
     &command_check, &command_quorum, &command_what_if,
     &(const struct subcommand){.summary = "Setup"},
     &command_init, &command_invite, &command_join, &command_keygen, &key, &witness, &import,
-    &config, &command_reload,
+    &config, &command_reload, &command_seed, &command_run, &command_web, &service,
     &(const struct subcommand){.summary = "Repair"},
     &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
-    &(const struct subcommand){.summary = "Other"},
-    &command_run, &command_web, &service, &version_command, &help_command, &internal, NULL};
+    &version_command, &help_command, &internal, NULL};
 /* clang-format on */
 static const struct subcommand root = {.children = table};
 

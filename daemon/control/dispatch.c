@@ -220,6 +220,21 @@ static bool find_removed(const struct dispatcher *dispatcher, const char *name,
 	return true;
 }
 
+/* No member would answer these. */
+static bool may_seed(const struct call *call, const struct answer_about *about)
+{
+	const struct setup_role *role = &call->setup->roles[about->role];
+
+	if (role->copies == 0)
+		call_refuse(call, "%s has no resource of type replicated", role->name);
+	else if (!setup_role_lists(role, about->target))
+		call_refuse(call, "%s is not among the nodes of %s", call->request->node,
+		            role->name);
+	else
+		return true;
+	return false;
+}
+
 static void submit_command(struct dispatcher *dispatcher, const struct call *call,
                            enum request_kind kind)
 {
@@ -238,6 +253,8 @@ static void submit_command(struct dispatcher *dispatcher, const struct call *cal
 		if (about.target == NO_MEMBER)
 			return;
 	}
+	if (request_is_seed(kind) && !may_seed(call, &about))
+		return;
 	if (about.kind == REQUEST_CLEAR && !is_removed) {
 		const struct status_sources sources = call_sources(call);
 
@@ -323,6 +340,8 @@ static const struct route {
     {.name = "disarm", .needs = NEEDS_ADMIN, .handle = handle_disarm},
     {.name = "arm", .needs = NEEDS_ADMIN, .handle = handle_disarm},
     {.name = "move", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_MOVE},
+    {.name = "seed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_SEED},
+    {.name = "reseed", .needs = NEEDS_ADMIN | NEEDS_ROLE | NEEDS_NODE, .kind = REQUEST_RESEED},
     {.name = "stop", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_STOP},
     {.name = "start", .needs = NEEDS_ADMIN | NEEDS_ROLE, .kind = REQUEST_START},
     {.name = "pause", .needs = NEEDS_ADMIN | NEEDS_NODE, .kind = REQUEST_PAUSE},

@@ -605,6 +605,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	if (!from->is_overview)
 		add_details(json, from, view, now);
 	add_nodes(json, from, view, now);
+	status_copies(json, from, view->setup_role, now);
 	warn_of_second(health->problems, from, name, view);
 	if (!configured)
 		return;

@@ -86,6 +86,11 @@ void status_maintenance(cJSON *to, const struct status_health *health,
                         const struct status_sources *from, const struct role_view *view,
                         struct instant now);
 
+/* --- copies.c */
+
+/* Adds "replication" to the object of a role. */
+void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now);
+
 /* --- host.c: adds "matches", "journal", and the objects that describe this host and process */
 
 void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,

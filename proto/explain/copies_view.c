@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only the owner knows when a set is committed. Any member with a quorum knows the last committed
+ * set or a later one, and what each voter has stored. So a copy is called in sync if the newest set
+ * has it, and so do those of a majority. That stays true while only the floor or the epoch changes.
+ */
+#include "proto/explain/copies_view.h"
+
+#include <stddef.h>
+
+#include "proto/replica/copy.h"
+#include "proto/replica/in_sync.h"
+#include "proto/state/peers.h"
+
+/* What the sources say, apart from the reports of the copies themselves. */
+struct sources {
+	const struct member *m;
+	uint8_t role;
+	struct instant now;
+	bool has_quorum;
+	struct copy_report own;
+};
+
+/* --- the voters */
+
+static const struct record *stored_by(const struct sources *from, uint8_t voter)
+{
+	const struct member *m = from->m;
+	const struct peer_role_report *heard = &m->peers[voter].roles[from->role];
+	if (voter == m->setup->self)
+		return &m->roles[from->role].stored;
+	return heard->known ? &heard->report.record : NULL;
+}
+
+/* Whether a majority has stored a set with this node; or else one without it, at the newest epoch. */
+static bool majority_agrees(const struct sources *from, uint8_t node, bool has_it)
+{
+	const struct member *m = from->m;
+	const struct record *newest = &m->roles[from->role].record;
+	uint8_t votes = 0;
+	for (uint8_t i = 0; i < m->voters.count; i++) {
+		const uint8_t voter = member_index(m, m->voters.ids[i]);
+		const struct record *stored = voter == NO_MEMBER ? NULL : stored_by(from, voter);
+		if (stored != NULL && stored->in_sync.data == newest->in_sync.data &&
+		    in_sync_has(&stored->in_sync, m->setup->members[node].id) == has_it &&
+		    (has_it || stored->epoch == newest->epoch))
+			votes++;
+	}
+	return votes >= quorum_of(m->voters.count);
+}
+
+/* --- the nodes */
+
+static const struct copy_report *last_report(const struct sources *from, uint8_t node)
+{
+	return node == from->m->setup->self ? &from->own
+	                                    : &from->m->peers[node].roles[from->role].report.copy;
+}
+
+static bool is_reachable(const struct sources *from, uint8_t node)
+{
+	return node == from->m->setup->self ||
+	       copy_report_of(from->m, from->role, node, from->now) != NULL;
+}
+
+static enum role_phase phase_of(const struct sources *from, uint8_t node)
+{
+	const struct member *m = from->m;
+	return node == m->setup->self ? m->roles[from->role].phase
+	                              : m->peers[node].roles[from->role].report.phase;
+}
+
+/* NULL: there is no primary, or it says nothing of that node. */
+static const struct replica_report *seen_by_primary(const struct sources *from, uint8_t primary,
+                                                    uint8_t node)
+{
+	for (uint8_t i = 0; primary != NO_MEMBER && i < COPIES_MAX - 1; i++) {
+		const struct replica_report *seen = &last_report(from, primary)->replicas[i];
+		if (seen->member == from->m->setup->members[node].id)
+			return seen;
+	}
+	return NULL;
+}
+
+static enum copy_fault fault_of(const struct sources *from, const struct copies_view *view,
+                                const struct copy_view *copy)
+{
+	static const enum copy_fault by_state[COPY_STATES] = {
+	    [COPY_UNKNOWN] = FAULT_UNASKED,           [COPY_EMPTY] = FAULT_EMPTY,
+	    [COPY_STOPPED] = FAULT_STOPPED,           [COPY_STARTING] = FAULT_STARTING,
+	    [COPY_DIVERGED] = FAULT_DIVERGED,         [COPY_BROKEN] = FAULT_BROKEN,
+	    [COPY_UNRESPONSIVE] = FAULT_UNRESPONSIVE,
+	};
+	const struct copy_report *report = last_report(from, copy->member);
+	const enum copy_fault fault = by_state[report->state];
+	if (!is_reachable(from, copy->member))
+		return FAULT_UNREACHABLE;
+	if (fault != FAULT_NONE && fault <= FAULT_EMPTY)
+		return fault;
+	if (view->data == 0)
+		return FAULT_NONE;
+	if (report->data != view->data)
+		return FAULT_FOREIGN;
+	if (report->is_rolled_back)
+		return FAULT_ROLLED_BACK;
+	if (report->state == COPY_PRIMARY)
+		return phase_of(from, copy->member) == PHASE_DOWN ? FAULT_WRITABLE : FAULT_NONE;
+	if (fault == FAULT_NONE && view->primary != NO_MEMBER && !copy->is_connected)
+		return FAULT_DISCONNECTED;
+	return fault;
+}
+
+static enum copy_condition condition_of(const struct sources *from, const struct copies_view *view,
+                                        const struct copy_view *copy)
+{
+	const struct setup_role *role = &from->m->setup->roles[from->role];
+	const struct replica_report *seen = seen_by_primary(from, view->primary, copy->member);
+	const uint32_t ticket = last_report(from, copy->member)->ticket;
+	const bool has_lost_data = copy->fault >= FAULT_EMPTY && copy->fault <= FAULT_ROLLED_BACK;
+	if (copy->member == view->primary)
+		return CONDITION_PRIMARY;
+	if (seen != NULL && ticket != 0 && seen->permit == ticket &&
+	    copy->fault != FAULT_UNREACHABLE)
+		return CONDITION_REBUILDING;
+	if (copy->fault == FAULT_BROKEN || copy->fault == FAULT_UNRESPONSIVE)
+		return CONDITION_BROKEN;
+	if (!from->has_quorum)
+		return CONDITION_UNKNOWN;
+	if (view->data == 0)
+		return CONDITION_UNSEEDED;
+	if (copy->is_in_set && !has_lost_data && majority_agrees(from, copy->member, true))
+		return CONDITION_IN_SYNC;
+	if (copy->is_connected && !has_lost_data)
+		return !copy->is_in_set && copy->lag.ns <= role->max_lag.ns &&
+		               __builtin_popcount(view->last_set) >= role->copies
+		           ? CONDITION_FOLLOWING
+		           : CONDITION_CATCHING_UP;
+	return copy->is_in_set && !has_lost_data ? CONDITION_UNKNOWN : CONDITION_STALE;
+}
+
+static struct copy_view view_copy(const struct sources *from, const struct copies_view *view,
+                                  uint8_t node)
+{
+	const struct copy_report *report = last_report(from, node);
+	const struct replica_report *seen = seen_by_primary(from, view->primary, node);
+	struct copy_view copy = {
+	    .member = node,
+	    .is_in_set = set_has(copy_set_members(from->m, from->role), node),
+	    .state = report->state,
+	    .position = report->data == view->data ? report->position : 0,
+	    .is_connected = seen != NULL && seen->behind != REPLICA_DISCONNECTED,
+	};
+	if (copy.is_connected) {
+		copy.behind = seen->behind;
+		copy.lag = span_ms(seen->lag_ms);
+	}
+	copy.fault = fault_of(from, view, &copy);
+	copy.condition = condition_of(from, view, &copy);
+	return copy;
+}
+
+/* --- all of them */
+
+static uint8_t find_primary(const struct sources *from)
+{
+	struct role_view role;
+	member_view_role(from->m, from->role, from->now, &role);
+	const bool runs = role.owner != NO_MEMBER && !role.is_phase_unknown &&
+	                  role.owner_phase != PHASE_DOWN &&
+	                  last_report(from, role.owner)->state == COPY_PRIMARY &&
+	                  set_has(copy_set_members(from->m, from->role), role.owner);
+	return runs ? role.owner : NO_MEMBER;
+}
+
+/* R3 of in_sync.c, and min_copies. */
+static void view_waiting(const struct sources *from, struct copies_view *view)
+{
+	uint8_t receiving = 1;
+	if (view->primary == NO_MEMBER || view->is_async)
+		return;
+	for (uint8_t i = 0; i < view->count; i++) {
+		const struct copy_view *copy = &view->copies[i];
+		if (copy->is_connected)
+			receiving++;
+		else if (copy->member != view->primary &&
+		         (copy->is_in_set || !majority_agrees(from, copy->member, false)))
+			view->missing |= member_bit(copy->member);
+	}
+	view->lacks_copies = receiving < from->m->setup->roles[from->role].min_copies;
+}
+
+bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
+                        struct copies_view *view)
+{
+	*view = (struct copies_view){.primary = NO_MEMBER};
+	if (r >= m->setup->role_count || m->setup->roles[r].copies == 0)
+		return false;
+	const struct setup_role *role = &m->setup->roles[r];
+	const struct in_sync_set *set = &m->roles[r].record.in_sync;
+	struct sources from = {.m = m, .role = r, .now = now};
+	struct member_view self;
+	member_view(m, now, &self);
+	from.has_quorum = self.quorum;
+	in_sync_fill_report(m, r, now, &from.own);
+	view->data = set->data;
+	view->is_forced = set->data != 0 && set->force != m->membership.stored.id.force;
+	view->shrunk_s = set->shrunk_s;
+	view->primary = find_primary(&from);
+	for (uint8_t i = 0; i < in_sync_count(set); i++)
+		view->last_set |= member_bit(member_index(m, set->members[i]));
+	for (uint8_t i = 0; i < role->node_count && i < COPIES_MAX; i++) {
+		const struct copy_view copy = view_copy(&from, view, role->nodes[i]);
+		view->copies[view->count++] = copy;
+		view->is_async |= last_report(&from, copy.member)->is_async;
+		if (copy.condition == CONDITION_PRIMARY || copy.condition == CONDITION_IN_SYNC)
+			view->in_sync |= member_bit(copy.member);
+	}
+	view_waiting(&from, view);
+	return true;
+}
+
+const struct copy_view *copies_find(const struct copies_view *view, uint8_t member)
+{
+	for (uint8_t i = 0; i < view->count; i++)
+		if (view->copies[i].member == member)
+			return &view->copies[i];
+	return NULL;
+}
+
+/* --- words */
+
+const char *condition_word(enum copy_condition condition)
+{
+	static const char *const words[COPY_CONDITIONS] = {
+	    [CONDITION_UNKNOWN] = "unknown",       [CONDITION_UNSEEDED] = "unseeded",
+	    [CONDITION_PRIMARY] = "primary",       [CONDITION_IN_SYNC] = "in-sync",
+	    [CONDITION_FOLLOWING] = "following",   [CONDITION_CATCHING_UP] = "catching-up",
+	    [CONDITION_REBUILDING] = "rebuilding", [CONDITION_STALE] = "stale",
+	    [CONDITION_BROKEN] = "broken",
+	};
+	return words[condition];
+}
+
+static const struct {
+	const char *word, *text;
+} faults[COPY_FAULTS] = {
+    [FAULT_NONE] = {"", ""},
+    [FAULT_UNREACHABLE] = {"unreachable", "the node is unreachable"},
+    [FAULT_UNASKED] = {"no-status", "its driver has not reported yet"},
+    [FAULT_UNRESPONSIVE] = {"unresponsive", "its driver gives no status"},
+    [FAULT_BROKEN] = {"broken", "it cannot run"},
+    [FAULT_EMPTY] = {"empty", "it is empty"},
+    [FAULT_FOREIGN] = {"foreign", "it has other data"},
+    [FAULT_ROLLED_BACK] = {"rolled-back", "it has less than it had, as after a restore"},
+    [FAULT_WRITABLE] = {"writable", "it accepts writes without the role"},
+    [FAULT_DIVERGED] = {"diverged", "it has diverged from the primary"},
+    [FAULT_STOPPED] = {"stopped", "it does not run"},
+    [FAULT_STARTING] = {"starting", "it is starting"},
+    [FAULT_DISCONNECTED] = {"disconnected", "it is not connected to the primary"},
+};
+
+const char *fault_word(enum copy_fault fault)
+{
+	return faults[fault].word;
+}
+
+const char *fault_text(enum copy_fault fault)
+{
+	return faults[fault].text;
+}
