@@ -17,6 +17,7 @@ packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools mandoc osslsigncod
 # Programs for Windows run where the processor is theirs.
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
 packages_containers=(mmdebstrap systemd-container dpkg-dev)
+packages_writers=(python3-psycopg2 postgresql-client)
 packages_packages=(dpkg-dev rpm)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs

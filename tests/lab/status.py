@@ -46,6 +46,20 @@ def faults_of(name, status):
             for error in VALIDATOR.iter_errors(status.json)]
 
 
+def wait_in_sync(cluster, role, nodes, timeout):
+    """Until the role is up and each of these nodes could take it; the owner."""
+    def look():
+        seen = [cluster.status(name) for name in nodes]
+        return None not in seen and all(
+            status.is_active(role) and status.owner(role) == seen[0].owner(role)
+            and status.may_vote
+            and status.json["quorum"]["voters_heard"] == status.json["quorum"]["voters_total"]
+            and all(status.is_ready(role, name) and status.is_in_sync(role, name) for name in nodes)
+            for status in seen) and seen[0].owner(role)
+    return cluster.wait_for(look, lambda: "all copies are in sync, but:\n" + "".join(
+        cluster.command(name, "status")[1] for name in nodes), timeout)
+
+
 class Status:
     def __init__(self, text):
         self.json = json.loads(text)
@@ -111,6 +125,13 @@ class Status:
     def is_ready(self, role, node):
         """Whether the node could own it now."""
         return named(self.role(role)["nodes"], node, "member")["ready"]
+
+    def copy(self, role, node):
+        return named(self.role(role)["replication"]["copies"], node, "member")
+
+    def is_in_sync(self, role, node):
+        copy = self.copy(role, node)
+        return copy["state"] in ("primary", "in-sync") and copy["reason"] is None
 
     def failures(self, role, node):
         return named(self.role(role)["nodes"], node, "member")["failures"]
