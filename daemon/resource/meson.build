@@ -11,6 +11,7 @@ resource_sources = files(
   'engine/role.c',
   'engine/role_actions.c',
   'engine/role_colocation.c',
+  'engine/role_describe.c',
   'engine/role_events.c',
   'engine/runner.c',
   'engine/shared.c',

@@ -106,6 +106,14 @@ void role_log_omission(const struct local_role *role, const struct resource *res
 /* Only to the journal: the resource has logged it. */
 void role_log_failed_stop(const struct local_role *role, const struct resource *resource);
 
+/* --- role_describe.c */
+
+struct resource_view;
+void role_describe(const struct local_role *role, uint8_t slot, struct resource_view *view);
+/* Only `maintenance_s` and `reason`. */
+void role_describe_maintenance(const struct local_role *role, uint8_t slot,
+                               struct resource_view *view);
+
 /* --- role_actions.c */
 
 /* Whether failures of its resources have no consequences now. */
