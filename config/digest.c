@@ -216,6 +216,8 @@ void digest_identities(struct config *config)
 			const uint8_t index = config->roles[r].resources[i];
 			const struct config_resource *resource = &config->resources[index];
 			const uint32_t id = ids[index];
+			if (resource->everywhere)
+				continue;
 			add_identity(
 			    role, is_in_another(config, ids, r, id) ? id ^ (uint32_t)role->id : id);
 			/* An address is identified by its value alone, not by its name. */
@@ -232,7 +234,8 @@ static const struct config_resource *find_twin(const struct config *config, cons
 	for (unsigned r = role + 1U; r < config->setup.role_count; r++)
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const uint8_t other = config->roles[r].resources[i];
-			if (ids[other] == ids[index] &&
+			if (ids[other] == ids[index] && !config->resources[other].everywhere &&
+			    !config->resources[index].everywhere &&
 			    digest_identity(&config->resources[other]) !=
 			        digest_identity(&config->resources[index]))
 				return &config->resources[other];

@@ -42,7 +42,8 @@ uint32_t digest_public_identity(const struct config *config,
 /* A resource that keeps its name stays the same when its command changes. */
 uint32_t digest_name(const struct config_resource *resource);
 /* Fills setup.roles[i].identities with the last two. Something that one file has in two roles is
- * meant to run twice, so the role's name becomes part of its identity. */
+ * meant to run twice, so the role's name becomes part of its identity. What runs everywhere
+ * has none. */
 void digest_identities(struct config *config);
 /* CODE_INVALID: without a digest_key, different commands of two roles would pass for one that is
  * meant to run twice, and voters would not recognize either in a third role. A daemon must not use

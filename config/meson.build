@@ -8,6 +8,7 @@ config_sources = files(
   'digest.c',
   'dns.c',
   'draft.c',
+  'everywhere.c',
   'fence.c',
   'field.c',
   'findings.c',

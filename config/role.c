@@ -239,7 +239,7 @@ static void note_unsilenced(const struct config *config, uint8_t role, struct ev
 		const struct config_resource *resource =
 		    &config->resources[config->roles[role].resources[i]];
 		if ((type_is_address(resource) && !resource->mac_is_virtual) ||
-		    type_at(resource->type)->is_inert)
+		    type_at(resource->type)->is_inert || resource->everywhere)
 			continue;
 		snprintf(text, sizeof text, "the packet gate does not silence %s'%s'",
 		         type_is_address(resource) ? "the virtual MAC address of " : "",

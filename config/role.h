@@ -45,3 +45,4 @@ slot_set needs_dependents(const struct config *config, uint8_t role, uint8_t pla
 slot_set needs_restarted_by(const struct config *config, uint8_t role, uint8_t place);
 
 extern const struct rule role_rules[];
+extern const struct rule everywhere_rules[]; /* in everywhere.c */

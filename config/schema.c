@@ -304,6 +304,8 @@ static const struct row rows[] = {
     {"environment", IN_RESOURCE, VALUE_ENVIRONMENT, false,
      offsetof(struct config, resources[0].environment), RESOURCE, .otherwise = "nothing",
      .help = "additional environment variables for its commands"},
+    {"everywhere", IN_RESOURCE, VALUE_BOOL, false, offsetof(struct config, resources[0].everywhere),
+     RESOURCE, .defaults = {"no"}, .help = "whether it runs on every node of its role"},
     {"stray", IN_RESOURCE, VALUE_CHOICE, false, offsetof(struct config, resources[0].stray),
      RESOURCE, .defaults = {"stop"}, .words = stray_words,
      .help = "what a node does if it runs there without its role"},

@@ -199,6 +199,8 @@ static void check_starter(void *context, const struct service *found)
 		check_dependencies(row->check, row->resource, service);
 	if (service->is_absent) {
 		check_missing(row->check, what, "there is no %s on this host", service->name);
+	} else if (row->resource->everywhere && service->is_named && !row->is_guess) {
+		check_ok(row->check, what, "%s may run on every node", service->name);
 	} else if (service->wanted_by[0] != '\0') {
 		check_missing(row->check, what, "%s is also started by %s, on any node: %s",
 		              service->name, service->wanted_by, service->remedy);
@@ -490,7 +492,7 @@ static void judge_unit(void *context, const struct service *service)
 	}
 	check_shutdown(unit);
 	check_parameters(unit);
-	if (!service_can_be_killed(name))
+	if (!service_can_be_killed(name) && !unit->resource->everywhere)
 		check_warning(
 		    unit->check, unit->row,
 		    "%s has no process of its own, and is never killed: if its stop is slow or the "
@@ -502,7 +504,7 @@ static void judge_unit(void *context, const struct service *service)
 		              "the files of %s have changed and are not in effect: %s", name,
 		              remedy);
 	}
-	if (service->is_restarted) {
+	if (service->is_restarted && !unit->resource->everywhere) {
 		services_remedy(SERVICE_FAULT_RESTARTED, name, remedy);
 		check_warning(unit->check, unit->row,
 		              "the host restarts %s by itself, even where the role has ended: %s",
@@ -518,6 +520,8 @@ void check_stop_time(struct check *check, const struct config_resource *resource
 	const struct check_name row = check_name(resource->name, "stop time");
 	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
+	if (resource->everywhere)
+		return; /* no other node waits for it */
 	span_text(timing.release, release);
 	span_text(span_ms(time.longest.ns / 1000000 + 1), longest);
 	if (!time.is_known)

@@ -15,6 +15,12 @@ static bool has_given_up(const cJSON *role, const char *node)
 {
 	const cJSON *resource;
 
+	cJSON_ArrayForEach(resource, json_get(role, "instances"))
+	{
+		if (json_equals(resource, "member", node) &&
+		    json_equals(resource, "state", "failed"))
+			return true;
+	}
 	if (!json_equals(role, "owner", node))
 		return false;
 	cJSON_ArrayForEach(resource, json_get(role, "resources"))

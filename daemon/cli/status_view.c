@@ -494,18 +494,18 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 	}
 }
 
-/* The resources as their owner, another member, reports them. */
-static void print_owned(const cJSON *role, const struct paint *paint)
+/* Resources as other members report them. `key` is the field under the heading `head`. */
+static void print_reported(const cJSON *list, const char *head, const char *key,
+                           const struct paint *paint)
 {
 	const cJSON *resource;
 
-	paint_text(paint, "\nresources on %s, as it reports\n  ", json_string(role, "owner", "?"));
 	paint_cell(paint, PAINT_HEAD, "RESOURCE", NAME_WIDTH);
-	paint_cell(paint, PAINT_HEAD, "TYPE", TYPE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, head, TYPE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "SINCE", NUMBER_WIDTH);
 	paint_rest(paint, PAINT_HEAD, "DETAIL", 0);
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	cJSON_ArrayForEach(resource, list)
 	{
 		const char *state = json_string(resource, "state", "unknown");
 		const bool failed = strcmp(state, "failed") == 0;
@@ -514,7 +514,7 @@ static void print_owned(const cJSON *role, const struct paint *paint)
 		view_ms(json_get(resource, "since_ms"), since);
 		paint_text(paint, "  ");
 		paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), NAME_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, json_string(resource, "type", "?"), TYPE_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, json_string(resource, key, "?"), TYPE_WIDTH);
 		paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, state, DETAIL_STATE_WIDTH);
 		paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
 		paint_rest(paint, PAINT_PLAIN, json_string(resource, "detail", ""),
@@ -599,8 +599,15 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	print_nodes(status, role, paint);
 	print_resources(status, json_string(role, "name", "?"), paint);
 	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
-	    !json_equals(role, "owner", json_string(status, "self", "")))
-		print_owned(role, paint);
+	    !json_equals(role, "owner", json_string(status, "self", ""))) {
+		paint_text(paint, "\nresources on %s, as it reports\n  ",
+		           json_string(role, "owner", "?"));
+		print_reported(json_get(role, "resources"), "TYPE", "type", paint);
+	}
+	if (json_get(role, "instances") != NULL) {
+		paint_text(paint, "\nresources on every node\n  ");
+		print_reported(json_get(role, "instances"), "NODE", "member", paint);
+	}
 }
 
 /* --- a member */

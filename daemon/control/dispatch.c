@@ -118,17 +118,20 @@ static void restart_cause(const struct status_sources *from, const struct answer
 	}
 }
 
-/* The name of a resource of the role that `node` owns and has given up; NULL: none is known. */
+/* The name of a resource of the role that `node` runs and has given up; NULL: none is known. */
 static const char *restart_given_up(const struct status_sources *from, uint8_t role, uint8_t node)
 {
 	const struct config_role *config = &from->config->roles[role];
 
-	if (node == NO_MEMBER || role_locate(from->member, role).owner != node)
+	if (node == NO_MEMBER)
 		return NULL;
+	const bool owns = role_locate(from->member, role).owner == node;
+
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		struct resource_heard seen;
 
-		if (status_resource_report(from, config->resources[i], node, platform_now(),
+		if ((owns || from->config->resources[config->resources[i]].everywhere) &&
+		    status_resource_report(from, config->resources[i], node, platform_now(),
 		                           &seen) &&
 		    seen.report.state == RESOURCE_FAILED)
 			return from->config->resources[config->resources[i]].name;

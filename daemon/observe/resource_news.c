@@ -17,9 +17,34 @@ enum {
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};
 
+static void list_everywhere(struct resource_news *news)
+{
+	const struct config *config = news->config;
+	uint8_t count = 0;
+	memset(news->column, EVERYWHERE_MAX, sizeof news->column);
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			const uint8_t index = config->roles[r].resources[i];
+			if (!config->resources[index].everywhere || config->setup.roles[r].retired)
+				continue;
+			if (news->column[index] == EVERYWHERE_MAX)
+				news->column[index] = count++;
+			news->is_here[index] |=
+			    setup_role_lists(&config->setup.roles[r], config->setup.self);
+		}
+}
+
+static const struct resource_heard *last_heard(const struct resource_news *news, uint8_t resource,
+                                               uint8_t member)
+{
+	const uint8_t column = news->column[resource];
+	return column < EVERYWHERE_MAX ? &news->instances[member][column] : &news->heard[resource];
+}
+
 void resource_news_open(struct resource_news *news, const struct config *config)
 {
 	news->config = config;
+	list_everywhere(news);
 	memset(news->role_of, ROLES_MAX, sizeof news->role_of);
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		news->ids[i] = name_id(config->resources[i].name);
@@ -94,7 +119,8 @@ void resource_news_fill_page(struct resource_news *news, struct resource_source 
 	for (uint8_t i = 0; i < count && i < LOOKS && page->fenced_count == 0; i++) {
 		const uint8_t resource = news->next < count ? news->next : 0;
 		const uint8_t role = news->role_of[resource];
-		bool is_ours = role < leases->count && leases_has_claim(leases, role);
+		bool is_ours = news->is_here[resource] ||
+		               (role < leases->count && leases_has_claim(leases, role));
 		struct resource_view view;
 		const bool is_stray = source.find_stray(source.context, resource, &view);
 		if (is_ours && !is_stray)
@@ -222,7 +248,7 @@ static void keep(struct resource_news *news, const struct resource_heard *heard)
 			*stray = *heard;
 		return;
 	}
-	news->heard[heard->resource] = *heard;
+	*(struct resource_heard *)last_heard(news, heard->resource, heard->member) = *heard;
 	if (stray != NULL && stray->is_known && stray->resource == heard->resource)
 		stray->is_known = false;
 }
@@ -250,7 +276,7 @@ uint64_t resource_news_interrupted(const struct resource_news *news, uint64_t ro
 		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
 		     i++) {
 			const struct resource_heard *heard =
-			    &news->heard[config->roles[r].resources[i]];
+			    last_heard(news, config->roles[r].resources[i], member);
 			const enum resource_state state = heard->report.state;
 			if ((state == RESOURCE_FAILED || state == RESOURCE_STOPPED) &&
 			    heard->member == member && config_is_critical(config, r, i))
@@ -262,7 +288,7 @@ uint64_t resource_news_interrupted(const struct resource_news *news, uint64_t ro
 const struct resource_heard *resource_news_find(const struct resource_news *news, uint8_t resource,
                                                 uint8_t member, struct instant now)
 {
-	const struct resource_heard *heard = &news->heard[resource];
+	const struct resource_heard *heard = last_heard(news, resource, member);
 	return is_fresh(heard, now) && heard->member == member ? heard : NULL;
 }
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Resource reports in heartbeats: an owner sends the state of its resources, and every member its
- * strays, so that any member can show them. No rule reads them. They fill the free space of pages,
- * changed resources first and each at least once a second; when pages are full, only the reports
- * are late.
+ * strays and what runs everywhere, so that any member can show them. No rule reads them. They fill
+ * the free space of pages, changed resources first and each at least once a second; when pages are
+ * full, only the reports are late.
  */
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
+#include "config/everywhere.h"
 #include "daemon/enforce/layer.h"
 #include "daemon/resource/engine/runner.h"
 #include "proto/wire/heartbeat.h"
@@ -54,6 +55,10 @@ struct resource_news {
 	uint8_t next;                   /* whose turn it is to be said */
 	struct resource_sent sent[NEWS_SUBJECTS];
 	struct resource_heard heard[NEWS_SUBJECTS];
+	/* In place of `heard`, for those that run everywhere. */
+	uint8_t column[NEWS_SUBJECTS]; /* EVERYWHERE_MAX: it is none of them */
+	bool is_here[CONFIG_RESOURCES_MAX];
+	struct resource_heard instances[MEMBERS_MAX][EVERYWHERE_MAX];
 	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
 	struct resource_sent unfit_sent[ROLES_MAX];
 	struct unfit_heard unfit[ROLES_MAX][MEMBERS_MAX];

@@ -38,6 +38,13 @@ struct resource_change {
 	const char *text;   /* human-readable */
 };
 
+/* What the resources that run everywhere depend on. Bit r stands for role r. */
+struct role_demand {
+	uint64_t started;   /* no operator has stopped it */
+	uint64_t claimed;   /* by this node */
+	uint64_t elsewhere; /* another node owns it */
+};
+
 /* Called from the loop, never from inside a runner_ function. `why` is a sentence part for the log
  * ("interface eth0 has no carrier"). Roles are indexes of config->roles. */
 struct runner_callbacks {

@@ -27,7 +27,8 @@ struct cleaning {
 	const struct config *config;
 	struct resource_site site; /* without a loop and a log */
 	enum leftover_kind kind;   /* of the records in the current pass */
-	unsigned kinds;            /* of those that were seen, a bit each */
+	bool is_everywhere;        /* likewise: they are of the implicit role */
+	unsigned kinds[2];         /* of those that were seen, a bit each; by is_everywhere */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
 	struct leftover *scripts;  /* with force_for: those to stop at once; owned */
 	size_t script_count;

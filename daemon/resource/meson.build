@@ -13,6 +13,7 @@ resource_sources = files(
   'engine/role_colocation.c',
   'engine/role_describe.c',
   'engine/role_events.c',
+  'engine/role_everywhere.c',
   'engine/runner.c',
   'engine/shared.c',
   'engine/slot.c',

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "daemon/resource/callbacks.h"
 
 static void date_failure(struct resource *resource, bool runs)
@@ -76,7 +77,7 @@ void resource_has_processes(struct resource *resource, const struct gate_process
 {
 	const struct runner_callbacks *hooks = resource->site->hooks;
 	resource->is_gated =
-	    hooks != NULL && hooks->silence != NULL &&
+	    hooks != NULL && hooks->silence != NULL && !everywhere_is_role(resource->role) &&
 	    hooks->silence(hooks->context, resource->config->name,
 	                   resource->recorded != NULL ? resource_role(resource) : ROLES_MAX,
 	                   processes);

@@ -386,7 +386,8 @@ void place_find(const struct config *config, const struct config_resource *resou
 			place->is_optional = !is_critical;
 			add_of_role(place, config, r, i);
 			/* Otherwise it would need its own dependents in that role. */
-			if (belongs_to_leader(config, r, config->roles[r].resources[i]))
+			if (belongs_to_leader(config, r, config->roles[r].resources[i]) ||
+			    resource->everywhere)
 				continue;
 			for (uint8_t leader = 0; leader < config->setup.role_count; leader++)
 				if ((config->setup.roles[r].with >> leader & 1) != 0)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/everywhere.h"
 #include "config/text.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/run_record.h"
@@ -70,7 +71,7 @@ static enum code enter(const struct resource *resource, const char *what,
 	struct ledger_entry entry;
 	struct shared_memory *memory = resource->site->memory;
 	const struct resource_part *part = part_of(resource, what);
-	if (memory == NULL || !part->is_in_ledger)
+	if (memory == NULL || !part->is_in_ledger || everywhere_is_role(resource->role))
 		return CODE_OK;
 	memset(&entry, 0, sizeof entry);
 	entry.kind = part->kind;

@@ -2,7 +2,7 @@
 /*
  * Tracks each part of a resource from before it is up until it is known to be down: with a run
  * record, by which a later worker adopts or stops it, and a ledger entry, by which the guard stops
- * it in time.
+ * it in time. What runs everywhere has no lease, and so no ledger entry.
  */
 #pragma once
 

@@ -635,7 +635,7 @@ static bool can_stray(const struct standby_settings *settings, uint8_t index)
 	return config->setup.members[config->setup.self].is_node && stray->roles != 0 &&
 	       !config->setup.roles[stray->role].retired &&
 	       type_key(resource->type, "stray") != NULL && resource->stray != STRAY_IGNORE &&
-	       !is_constant(&resource->status);
+	       !resource->everywhere && !is_constant(&resource->status);
 }
 
 static bool is_subject(const struct standby_settings *settings, uint8_t index)

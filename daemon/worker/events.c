@@ -46,6 +46,24 @@ static void enforce(struct daemon *daemon)
 	strays_update(&daemon->strays);
 }
 
+void events_demand(struct daemon *daemon)
+{
+	const struct member *m = &daemon->member;
+	struct role_demand demand = {0};
+
+	if (!daemon->has_everywhere || is_closing(daemon))
+		return;
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		demand.started |= (uint64_t)(m->roles[r].record.wanted == WANTED_STARTED) << r;
+		demand.claimed |= (uint64_t)leases_has_claim(&daemon->leases, r) << r;
+		for (uint8_t p = 0; p < m->setup->member_count; p++)
+			if (m->peers[p].link == PEER_UP &&
+			    m->peers[p].roles[r].report.claim == CLAIM_HOLDING)
+				demand.elsewhere |= UINT64_C(1) << r;
+	}
+	runner_demand(daemon->runner, demand);
+}
+
 void events_step(struct daemon *daemon, struct event event)
 {
 	assert(!daemon->stepping);
@@ -63,6 +81,7 @@ void events_step(struct daemon *daemon, struct event event)
 	effects_apply(daemon);
 	if (!is_closing(daemon))
 		reannounce_update(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
+	events_demand(daemon);
 	retire_update(&daemon->retire);
 	unfencer_update(daemon->unfencer);
 	realtime_update(&daemon->realtime, &daemon->leases);

@@ -101,6 +101,7 @@ struct daemon {
 	struct effects effects; /* of the step under way */
 	bool stepping;
 	bool needs_minute;
+	bool has_everywhere;        /* resources that run here without a lease */
 	bool owes_pages;            /* a heartbeat is due and not sent: see effects.c */
 	bool has_more_pages;        /* in the datagram that is being read */
 	bool owes_preparing;        /* a role is sought: see effects_prepare */
@@ -183,6 +184,8 @@ void events_step(struct daemon *daemon, struct event event);
 /* While the daemon is being opened this only records the reason; the first report of the resources
  * passes it to the member. */
 fitness_hook events_fitness;
+/* Tells the runner which roles are wanted, and where they are. */
+void events_demand(struct daemon *daemon);
 /* Reports the maintenance of adopted roles. Must precede any event that could move them. */
 void events_resume_maintenance(struct daemon *daemon);
 /* Reports which roles the packet gate silences, if that has changed. Must precede the first

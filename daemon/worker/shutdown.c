@@ -115,6 +115,15 @@ static void force(struct shutdown *leave)
 	set_limit(leave, span_plus(limit, span_ms(GRACE_MS)));
 }
 
+/* See runner_leave. */
+static struct span stop_everywhere(const struct shutdown *leave, bool forced)
+{
+	if (leave->is_temporary)
+		return (struct span){0};
+	return runner_leave(*leave->settings.runner, forced,
+	                    leave->settings.config->setup.timing.release);
+}
+
 /* What is not down now outlives this process. The last heartbeats report that, and so does the next
  * incarnation, from the kept claim. */
 static void give_up(struct shutdown *leave)
@@ -122,6 +131,7 @@ static void give_up(struct shutdown *leave)
 	const struct event event = {.kind = EVENT_GIVE_UP};
 
 	leave->stage = LEAVE_GIVEN_UP;
+	(void)stop_everywhere(leave, true);
 	for (uint8_t r = 0; r < leave->settings.config->setup.role_count; r++) {
 		if (leave->settings.roles[r].active)
 			log_write(leave->settings.log, LEVEL_ERROR,
@@ -137,6 +147,7 @@ static void give_up(struct shutdown *leave)
 static void finish(struct shutdown *leave)
 {
 	leave->stage = LEAVE_DONE;
+	(void)stop_everywhere(leave, true);
 	send_last_heartbeats(leave);
 }
 
@@ -144,6 +155,17 @@ static void finish(struct shutdown *leave)
 static bool wait_for_strays(struct shutdown *leave)
 {
 	const struct span limit = standby_stop_limit(*leave->settings.standby);
+
+	if (instant_reached(platform_now(), instant_plus(leave->left_at, limit)))
+		return false;
+	set_limit(leave, span_ms(STRAYS_POLL_MS));
+	return true;
+}
+
+/* False: the resources that run everywhere are down, or the time is over. */
+static bool wait_for_everywhere(struct shutdown *leave)
+{
+	const struct span limit = span_times(stop_everywhere(leave, false), 2);
 
 	if (instant_reached(platform_now(), instant_plus(leave->left_at, limit)))
 		return false;
@@ -181,6 +203,10 @@ static void advance(struct shutdown *leave)
 	case LEAVE_DONE:
 	case LEAVE_GIVEN_UP:
 		standby_log_remaining(*leave->settings.standby);
+		if (stop_everywhere(leave, false).ns > 0)
+			log_write(leave->settings.log, LEVEL_ERROR,
+			          "a resource that runs everywhere has not stopped, and the daemon "
+			          "exits; `failoverd cleanup` stops it");
 		uv_stop(leave->settings.loop);
 		break;
 	}
@@ -192,7 +218,8 @@ static void limit_reached(uv_timer_t *timer)
 
 	if (leave->stage == LEAVE_ASKED && wait_gracefully(leave))
 		return;
-	if (leave->stage == LEAVE_STRAYS && (wait_for_strays(leave) || wait_for_states(leave)))
+	if (leave->stage == LEAVE_STRAYS &&
+	    (wait_for_strays(leave) || wait_for_everywhere(leave) || wait_for_states(leave)))
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown is taking too long");
@@ -207,6 +234,7 @@ void shutdown_now(struct shutdown *leave)
 
 void shutdown_soon(struct shutdown *leave)
 {
+	leave->is_temporary = true;
 	if (leave->stage == LEAVE_NOT)
 		set_limit(leave, span_times(leave->settings.config->setup.timing.heartbeat,
 		                            FIRST_HEARTBEATS));
@@ -236,7 +264,8 @@ void shutdown_done(struct shutdown *leave)
 		leave->stage = LEAVE_STRAYS;
 		log_write(leave->settings.log, LEVEL_INFO,
 		          "shutting down: stopping strays first (signal again to exit)");
-	} else if (leave->stage == LEAVE_ASKED && wait_for_states(leave)) {
+	} else if (leave->stage == LEAVE_ASKED &&
+	           (wait_for_everywhere(leave) || wait_for_states(leave))) {
 		leave->stage = LEAVE_STRAYS;
 	} else {
 		finish(leave);

@@ -47,7 +47,7 @@ enum leave_stage {
 	LEAVE_NOT,      /* running */
 	LEAVE_ASKED,    /* handing over, releasing */
 	LEAVE_FORCED,   /* forcing release */
-	LEAVE_STRAYS,   /* the roles are down; each stray gets one stop, and notify_state runs */
+	LEAVE_STRAYS,   /* the roles are down; the other resources stop, and notify_state runs */
 	LEAVE_DONE,     /* everything is down; the last heartbeats go out */
 	LEAVE_GIVEN_UP, /* something may still be up */
 };
@@ -55,6 +55,7 @@ enum leave_stage {
 struct shutdown {
 	struct shutdown_settings settings;
 	enum leave_stage stage;
+	bool is_temporary; /* another worker follows, and adopts what runs everywhere */
 	struct host_requests *requests; /* owned */
 	struct instant asked_at, left_at;
 	uv_timer_t limit;

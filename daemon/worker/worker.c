@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "config/print.h"
 #include "daemon/base/version.h"
 #include "daemon/io/file.h"
@@ -107,6 +108,7 @@ static void find_remains(struct daemon *daemon, const struct kept *kept)
 
 	cleanup_find_remains(daemon->run_dir, &found);
 	daemon->remains.count = 0;
+	daemon->remains.has_everywhere = found.has_everywhere;
 	for (uint8_t i = 0; i < found.count; i++)
 		if (!has_claim(kept, found.roles[i].role))
 			daemon->remains.roles[daemon->remains.count++] = found.roles[i];
@@ -190,6 +192,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .log = daemon->log,
 	    .memory = daemon->self_fencing.memory,
 	    .guard = daemon->guard_link.settings.channel,
+	    .has_everywhere = daemon->remains.has_everywhere,
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
 	uint64_t adopted[ROLES_MAX] = {0};
@@ -209,6 +212,9 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 		daemon->roles[r].epoch = epoch;
 		code = runner_adopt(daemon->runner, r, epoch, error);
 	}
+	daemon->has_everywhere = everywhere_is_used(&daemon->config);
+	if (code == CODE_OK)
+		events_demand(daemon);
 	return code;
 }
 

@@ -182,6 +182,8 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "status_depth", "[resource disk]", "[resource disk]\nstatus_depth = 10",
      DEFINITION},
+    {SECTION_RESOURCE, "everywhere", "[resource job]",
+     "[resource job]\neverywhere = yes\nneeds = none", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "stray", "[resource job]", "[resource job]\nstray = report", DEFINITION},
     {SECTION_RESOURCE, "status_timeout", "[resource job]", "[resource job]\nstatus_timeout = 9s",
      DEFINITION},

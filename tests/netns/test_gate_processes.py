@@ -39,7 +39,7 @@ RETRANSMISSIONS_S = 3.5
 class Site:
     """A role without an address, and the database of its program."""
 
-    def __init__(self, make, pause_s=0.02, family="ipv4"):
+    def __init__(self, make, pause_s=0.02, family="ipv4", **keys):
         self.cluster = cluster = make(timing="lan", settings={"gate": "required"})
         host = cluster.lab.host("database")
         cluster.switch.connect(host, 67)
@@ -49,7 +49,8 @@ class Site:
         writer.write_text(WRITER)
         self.address = address = getattr(cluster.switch.ports["database"][0], family)
         cluster.roles.append(Role("job", resources={"app": {
-            "type": "process", "command": f"{sys.executable} {writer} {address} {pause_s}"}}))
+            "type": "process", "command": f"{sys.executable} {writer} {address} {pause_s}",
+            **keys}}))
         cluster.write_configuration()
         group = Delegation(cluster.lab, "alpha")
         cluster.inside("alpha", group.mount_command())
@@ -138,3 +139,17 @@ def test_a_program_keeps_writing_when_the_gate_is_turned_off(make):
     site.cluster.upgrade("alpha")
     site.wait_write("alpha", boottime() + site.cluster.promise)
     assert "(gated)" not in site.cluster.command("alpha", "status", "job")[1]
+
+
+@pytest.mark.keys(resource="everywhere")
+def test_a_program_that_runs_everywhere_is_not_silenced(make):
+    site = Site(make, everywhere="yes")
+    site.daemon.stop_both()
+    try:
+        site.cluster.wait_up("job", "beta", seen_by="beta")
+        now = boottime()
+        site.wait_write("alpha", now)
+        site.wait_write("beta", now)
+    finally:
+        site.daemon.cont_both()
+    assert "closed by" not in site.database.text()

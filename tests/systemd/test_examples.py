@@ -230,6 +230,36 @@ def test_an_address_goes_where_the_proxy_answers(examples):
         examples.shell(owner, "systemctl start haproxy")
 
 
+def test_the_address_of_a_web_farm_goes_where_nginx_answers(equipped):
+    def server(name):
+        return cluster.shell(name, "systemctl show -P MainPID nginx").strip()
+
+    def is_ready(name):
+        return cluster.status("w1").is_ready("farm", name)
+
+    def wait_page():
+        cluster.wait_for(lambda: "Welcome to nginx" in cluster.containers["w1"].run(
+            "curl", "-sf", "-m", "1", "http://10.0.0.108/")[1], "the page is served", PATIENCE)
+
+    with equipped() as cluster:
+        cluster.add(EXAMPLES.block("[role farm]"))
+        cluster.wait_up("farm", timeout=PATIENCE)
+        cluster.wait_for(lambda: all(map(is_ready, cluster.nodes)), "both are ready", PATIENCE)
+        servers = [server(name) for name in cluster.nodes]
+        for name in "beta", "alpha":
+            cluster.bring("farm", name)
+            wait_page()
+        assert [server(name) for name in cluster.nodes] == servers and "0" not in servers
+
+        cluster.shell("alpha", "echo mistake >/etc/nginx/conf.d/new.conf\n"
+                               "systemctl kill -s KILL nginx")
+        cluster.wait_up("farm", "beta", timeout=PATIENCE)
+        wait_page()
+        assert not is_ready("alpha") and server("beta") == servers[1]
+        cluster.shell("alpha", "rm /etc/nginx/conf.d/new.conf")
+        cluster.wait_for(lambda: is_ready("alpha"), "alpha is a standby again", PATIENCE)
+
+
 def test_services_of_a_frozen_host_end_when_it_thaws(shared_examples):
     """Fault 28: until the guard runs again, they do."""
     cluster = shared_examples

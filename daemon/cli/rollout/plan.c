@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "daemon/check/facts.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
@@ -176,6 +177,7 @@ struct plan {
 	struct reload_schedule placed;
 	struct buffer *lines;
 	struct buffer acts[ROLES_MAX]; /* of each role of `after` that stays here: "restarts db" */
+	uint8_t implicit;              /* index in `acts`; ROLES_MAX: it has none */
 	bool is_any;                   /* change */
 };
 
@@ -206,7 +208,7 @@ static bool is_here(const struct plan *plan, const cJSON *role)
 /* The resources of the roles that stay. */
 static void preview(struct plan *plan, const char *run_dir)
 {
-	uint64_t epochs[ROLES_MAX] = {0};
+	uint64_t epochs[ROLES_MAX] = {0}, stopped = 0;
 	struct config *config = calloc(1, sizeof *config);
 	const struct cleanup_options asked = {
 	    .config = config, .run_dir = run_dir, .adopted = epochs};
@@ -222,6 +224,9 @@ static void preview(struct plan *plan, const char *run_dir)
 	{
 		const uint64_t id = name_id(json_string(role, "name", ""));
 
+		if (json_equals(role, "wanted", "stopped") &&
+		    setup_role_of(&plan->after->setup, id) < plan->after->setup.role_count)
+			stopped |= UINT64_C(1) << setup_role_of(&plan->after->setup, id);
 		if (!is_here(plan, role))
 			continue;
 		/* A role that leaves may share resources with one that stays. */
@@ -231,6 +236,10 @@ static void preview(struct plan *plan, const char *run_dir)
 		if (index < config->setup.role_count)
 			epochs[index] =
 			    strtoull(json_string(role, "epoch_text", "0"), NULL, NUMBER_BASE);
+	}
+	if (everywhere_add_role(config, ~stopped)) {
+		plan->implicit = (uint8_t)(config->setup.role_count - 1);
+		epochs[plan->implicit] = EVERYWHERE_EPOCH;
 	}
 	if (reload_preview(&asked, note_act, plan, &error) != CODE_OK)
 		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
@@ -303,6 +312,8 @@ static void add_roles(struct plan *plan)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (!json_is(json_named(roles, setup->roles[r].name), "configured"))
 			add_change(plan, "role", setup->roles[r].name, "added");
+	if (plan->implicit < ROLES_MAX && plan->acts[plan->implicit].length > 0)
+		add_change(plan, "resources", "everywhere", plan->acts[plan->implicit].text);
 }
 
 /* --- settings */
@@ -443,7 +454,8 @@ static void find_self(struct setup *setup, const char *self)
 static void fill(struct reload_plan *made, const struct options *options,
                  const struct config *after, const cJSON *status)
 {
-	struct plan plan = {.after = after, .status = status, .lines = &made->changes};
+	struct plan plan = {
+	    .after = after, .status = status, .lines = &made->changes, .implicit = ROLES_MAX};
 	cJSON *configs = NULL, *facts = NULL;
 	const cJSON *config = NULL, *fact = NULL;
 

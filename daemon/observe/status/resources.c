@@ -48,7 +48,7 @@ static void warn_of_stop_time(cJSON *warnings, const struct config_resource *con
 {
 	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
-	if (!stop_time_is_long(time, timing))
+	if (!stop_time_is_long(time, timing) || config->everywhere)
 		return;
 	span_text(timing.release, release);
 	span_text(span_ms(time->longest.ns / 1000000 + 1), longest);
@@ -346,6 +346,70 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 		json_number_if(json, "maintenance_ms", seen.report.maintenance_s * UINT64_C(1000),
 		               known && seen.report.maintenance_s != 0);
 		json_ms_if(json, "ago_ms", instant_since(now, seen.at), known);
+	}
+}
+
+/* --- resources that run everywhere */
+
+void status_instances(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                      struct instant now)
+{
+	const struct config *config = from->config;
+	const struct config_role *role = &config->roles[view->setup_role];
+	cJSON *list = NULL;
+
+	for (uint8_t i = 0; view->setup_role < config->setup.role_count && i < role->resource_count;
+	     i++) {
+		const struct config_resource *resource = &config->resources[role->resources[i]];
+
+		for (uint8_t n = 0; resource->everywhere && n < view->candidate_count; n++) {
+			const struct candidate_view *node = &view->candidates[n];
+			struct resource_heard seen = {0};
+			const bool known =
+			    node->reachable && status_resource_report(from, role->resources[i],
+			                                              node->member, now, &seen);
+
+			list = list != NULL ? list : cJSON_AddArrayToObject(to, "instances");
+			cJSON *json = json_append(list);
+
+			(void)cJSON_AddStringToObject(json, "name", resource->name);
+			json_member(json, "member", &config->setup, node->member);
+			json_text(json, "state", known ? resource_word(seen.report.state) : "",
+			          known);
+			json_text(json, "detail", seen.report.detail, known);
+			add_since(json, known ? seen.report.seconds : UINT32_MAX);
+		}
+	}
+}
+
+/* A critical one makes its node unfit, which is reported as such. */
+void status_missing_instances(cJSON *risks, const struct status_sources *from,
+                              const struct role_view *view, struct instant now)
+{
+	const struct config *config = from->config;
+	const struct config_role *role = &config->roles[view->setup_role];
+
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[role->resources[i]];
+
+		for (uint8_t n = 0; resource->everywhere && n < view->candidate_count; n++) {
+			const struct candidate_view *node = &view->candidates[n];
+			const bool is_stopped = view->wanted == WANTED_STOPPED;
+			struct resource_heard seen;
+
+			if (!node->reachable || node->member == view->owner ||
+			    (config_is_critical(config, view->setup_role, i) && !is_stopped) ||
+			    !status_resource_report(from, role->resources[i], node->member, now,
+			                            &seen) ||
+			    !is_missing(&seen.report))
+				continue;
+			json_sentence(risks, "%s %s %s on %s%s%s", resource->name,
+			              seen.report.state == RESOURCE_FAILED ? "has" : "is",
+			              resource_word(seen.report.state),
+			              config->setup.members[node->member].name,
+			              seen.report.detail[0] != '\0' ? ": " : "",
+			              seen.report.detail);
+		}
 	}
 }
 

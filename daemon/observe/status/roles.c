@@ -576,6 +576,7 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	add_kernel(json, from, view->setup_role);
 	add_rehearsed(json, from, view->setup_role);
 	status_owned(json, from, view->setup_role, view->owner, now);
+	status_instances(json, from, view, now);
 }
 
 static void add_role(cJSON *list, const struct status_health *health,
@@ -611,6 +612,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 		return;
 	judge_role(health, from, name, view, outlook);
 	status_missing(health, from, view, now);
+	status_missing_instances(health->risks, from, view, now);
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
 	warn_of_penalties(health, from, name, view, now);

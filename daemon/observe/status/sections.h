@@ -74,6 +74,12 @@ void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t rol
 /* Adds "resources" to the object of a role: those of its owner, as far as they are known here. */
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
                   struct instant now);
+/* Adds "instances" to it, if it has resources that run everywhere: one for each on each node. */
+void status_instances(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                      struct instant now);
+/* Those that are not up on a standby, or do not stop. The role is in the configuration. */
+void status_missing_instances(cJSON *risks, const struct status_sources *from,
+                              const struct role_view *view, struct instant now);
 /* The phase of a role on its owner: "up" only while its critical resources run. */
 const char *status_phase(const struct status_sources *from, const struct role_view *view,
                          struct instant now);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "config/resource_type.h"
 #include "config/value.h"
 #include "daemon/enforce/validate.h"
@@ -147,9 +148,11 @@ static enum code unknown_record(const struct cleanup_options *asked,
 		(void)snprintf(record.resource, sizeof record.resource, "%s", unknown_parts->what);
 	(void)snprintf(record.role, sizeof record.role, "%s",
 	               role != NULL ? role : role_of(site->config, record.resource));
-	(void)snprintf(line, sizeof line,
-	               "%s; stop resource %s by hand, then run `failoverd clear %s %s`", why,
-	               record.resource, record.role, site->node);
+	(void)snprintf(
+	    line, sizeof line, "%s; stop resource %s by hand, then run `failoverd clear %s %s`",
+	    why, record.resource,
+	    everywhere_is_role(record.role) ? role_of(site->config, record.resource) : record.role,
+	    site->node);
 	asked->report(asked->context, line);
 	const enum code code = run_record_write(run_dir, unknown_parts->what, &record, error);
 	if (code != CODE_OK || name == NULL ||
@@ -185,6 +188,9 @@ uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftov
 static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
                        const struct leftover *leftover)
 {
+	if (everywhere_is_role(leftover->role))
+		return part->is_adopted && cleaning->asked->adopted != NULL &&
+		       is_of_this_boot(cleaning, leftover);
 	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
 }
 
@@ -275,8 +281,10 @@ static enum code clean_record(void *context, const char *name, const struct left
 	enum code code = CODE_OK;
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
-	cleaning->kinds |= 1U << leftover->kind;
+	const bool is_everywhere = everywhere_is_role(leftover->role);
+	cleaning->kinds[is_everywhere] |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
+	    is_everywhere != cleaning->is_everywhere ||
 	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
@@ -362,6 +370,10 @@ static enum code note_role(void *context, const char *name, const struct leftove
 	if (part == NULL || part->matches == NULL || leftover->kind == LEFTOVER_ADDRESS ||
 	    !is_of_this_boot(&search->cleaning, leftover))
 		return CODE_OK;
+	if (everywhere_is_role(leftover->role)) {
+		remains->has_everywhere = true;
+		return CODE_OK;
+	}
 	while (at < remains->count && remains->roles[at].role != role)
 		at++;
 	if (at < remains->count || at == ROLES_MAX)
@@ -411,6 +423,7 @@ void cleanup_find_remains(const char *run_dir, struct cleanup_remains *remains)
 	struct search search = {.cleaning.site.run_dir = run_dir, .remains = remains};
 	struct error error;
 	remains->count = 0;
+	remains->has_everywhere = false;
 	if (platform_boot(&search.cleaning.site.boot, &error) == CODE_OK)
 		(void)run_records_read(run_dir, note_role, &search, &error);
 }
@@ -442,8 +455,8 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	struct cleaning cleaning;
 	/* Processes of a script before its stop command: as in a release, commands under way are
 	 * ended for `stop` to run alone. */
-	static const enum leftover_kind order[] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
-	                                           LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
+	static const enum leftover_kind order[LEFTOVER_KINDS] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
+	                                                         LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
 	if (asked->force_for.ns > 0) /* without the memory they are stopped one by one */
 		cleaning.scripts = calloc(CONFIG_RESOURCES_MAX, sizeof *cleaning.scripts);
@@ -452,10 +465,13 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
 	if (code == CODE_OK)
 		code = sweep(&cleaning, error);
-	for (size_t i = 0; code == CODE_OK && i < sizeof order / sizeof order[0]; i++) {
-		cleaning.kind = order[i];
+	/* What runs everywhere goes last, and not for the sake of other nodes. */
+	const size_t passes = asked->force_for.ns > 0 ? LEFTOVER_KINDS : 2 * LEFTOVER_KINDS;
+	for (size_t i = 0; code == CODE_OK && i < passes; i++) {
+		cleaning.kind = order[i % LEFTOVER_KINDS];
+		cleaning.is_everywhere = i >= LEFTOVER_KINDS;
 		/* The first pass has seen them all. */
-		if (i == 0 || (cleaning.kinds & 1U << order[i]) != 0)
+		if (i == 0 || (cleaning.kinds[cleaning.is_everywhere] & 1U << cleaning.kind) != 0)
 			code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
 		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
 			code = error->code;

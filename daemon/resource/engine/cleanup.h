@@ -15,6 +15,7 @@ struct shared_memory;
 
 /* The roles of which a process or a script may run on this host. */
 struct cleanup_remains {
+	bool has_everywhere; /* the implicit role is one; it is not among `roles` */
 	uint8_t count;
 	struct {
 		uint64_t role;  /* its id */

@@ -15,6 +15,9 @@
 /* Delay of the first restart; it doubles, so that a crash loop does not eat the host. */
 static const struct span RESTART_DELAY = {200 * 1000000LL};
 static const struct span RESTART_DELAY_MAX = {5 * 1000000000LL};
+/* Of a persistent resource whose restarts are used up. */
+static const struct span RETRY_DELAY = {2 * 1000000000LL};
+static const struct span RETRY_DELAY_MAX = {60 * 1000000000LL};
 /* Retry delay without a valid lease: a renewal arrives within a round trip, or a release does. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
 /* How often to report a resource that does not die. */
@@ -154,6 +157,8 @@ static void try_again(struct group *group, struct group_slot *slot)
 
 static void restart_failed(struct group *group, struct group_slot *slot)
 {
+	if (instant_since(group->now, slot->up_at).ns > RETRY_DELAY_MAX.ns)
+		slot->retries = 0;
 	try_again(group, slot);
 	schedule(group, slot);
 }
@@ -211,6 +216,7 @@ static void resume_start(struct group *group, struct group_slot *slot)
 static void come_up(struct group *group, struct group_slot *slot)
 {
 	slot->until = INSTANT_NEVER;
+	slot->up_at = group->now;
 	slot->was_up = true;
 	slot->given_up = slot->is_restarting = false;
 	if (group->awaited == bit_of(group, slot))
@@ -220,6 +226,12 @@ static void come_up(struct group *group, struct group_slot *slot)
 
 static void wait_again(struct group *group, struct group_slot *slot)
 {
+	if (slot->given_up && slot->options.is_persistent) {
+		slot->until = after(group, backoff(RETRY_DELAY, RETRY_DELAY_MAX, slot->retries));
+		if (slot->retries < UINT8_MAX)
+			slot->retries++;
+		return;
+	}
 	if (slot->given_up) {
 		slot->is_restarting = false;
 		/* Never is what `restart = none` asks for. */
@@ -452,7 +464,7 @@ void group_adopt(struct group *group, uint64_t epoch, const enum group_found *fo
 static void forgive(struct group *group, struct group_slot *slot)
 {
 	if (slot->given_up)
-		slot->recent_count = 0;
+		slot->recent_count = slot->retries = 0;
 	slot->given_up = false;
 	if (slot->state == SLOT_WAITING)
 		slot->until = group->now;
@@ -545,9 +557,15 @@ static void interrupt(struct group *group, struct group_slot *slot)
 void group_interrupt(struct group *group, uint8_t slot, struct instant now)
 {
 	assert(slot < group->count);
+	group_interrupt_all(group, slot_bit(slot), now);
+}
+
+void group_interrupt_all(struct group *group, slot_set slots, struct instant now)
+{
 	group->now = now;
-	if (is_running(group))
-		interrupt(group, &group->slots[slot]);
+	for (uint8_t i = 0; i < group->count && is_running(group); i++)
+		if ((slots >> i & 1) != 0)
+			interrupt(group, &group->slots[i]);
 	settle(group);
 }
 

@@ -102,6 +102,8 @@ void group_resume(struct group *group, uint8_t slot, struct instant now);
 slot_set group_retry(struct group *group, slot_set slots, struct instant now);
 /* Restarts a slot that is starting or up, and its dependents, for the sake of another role. */
 void group_interrupt(struct group *group, uint8_t slot, struct instant now);
+/* The same for several, which stop in order. One that is omitted stays down. */
+void group_interrupt_all(struct group *group, slot_set slots, struct instant now);
 /* While the role that this one is `with` restarts: everything stops in order, and starts again when
  * that is over. At any time; it outlasts a release. */
 void group_suspend(struct group *group, bool is_suspended, struct instant now);

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/everywhere.h"
 #include "config/print.h"
 #include "daemon/base/timer.h"
 #include "daemon/resource/callbacks.h"
@@ -64,7 +65,7 @@ static void note_down(struct entry *entry)
 	                                       .text = text};
 	(void)snprintf(text, sizeof text, "resource %s: down", entry->config.name);
 	log_write(site->log, LEVEL_INFO, "%s", text);
-	if (site->hooks->changed != NULL)
+	if (site->hooks->changed != NULL && !everywhere_is_role(entry->record.role))
 		site->hooks->changed(site->hooks->context, &change);
 	entry->is_down = entry->outgoing->has_news = true;
 }
@@ -470,7 +471,8 @@ static bool is_optional(const struct config *config, const struct transition_ste
 	struct leftover_place now = {.is_optional = true};
 	if (step->config != NULL)
 		place_find(config, step->config, &now);
-	return step->record.place.is_optional && now.is_optional;
+	return (step->record.place.is_optional && now.is_optional) ||
+	       everywhere_is_role(step->record.role);
 }
 
 static enum code open_entry(struct entry *entry, const struct transition_step *step,

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "config/print.h"
 #include "config/resource_type.h"
 #include "config/role.h"
@@ -112,7 +113,7 @@ static void on_fitness(struct resource *resource)
 	struct group_slot *slot = &role->group.slots[resource->slot];
 	const bool was_omitted = slot->is_omitted;
 	slot->is_omitted = role_omits(role, resource->slot);
-	if (slot->is_omitted != was_omitted)
+	if (slot->is_omitted != was_omitted && !role->is_implicit)
 		role_log_omission(role, resource);
 	role->pending.fitness = true;
 	role->site->schedule_callbacks(role->site);
@@ -135,12 +136,15 @@ static bool may_act(const struct resource *resource)
 {
 	const struct local_role *role = resource->owner;
 	const struct runner_callbacks *hooks = &role->site->hooks;
-	return hooks->may_act(hooks->context, role->index);
+	return role->is_implicit || hooks->may_act(hooks->context, role->index);
 }
 
 static void on_observation(struct resource *resource)
 {
-	role_track_outage(resource->owner);
+	struct local_role *role = resource->owner;
+	role_track_outage(role);
+	if (role->is_implicit)
+		role->site->schedule_callbacks(role->site);
 }
 
 static void on_proven(struct resource *resource)
@@ -324,6 +328,8 @@ static void report_fitness(struct local_role *role)
 	const char *unfit = hook_obstacle(role->hook);
 	if (group_is_active(&role->group))
 		role_wake(role); /* for what is omitted now, or no longer */
+	if (role->is_implicit)
+		return;
 	for (uint8_t i = 0; i < role->group.count && unfit == NULL; i++)
 		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted)
 			unfit = role->resources[i].unfit_why;
@@ -357,6 +363,8 @@ static void report_proven(struct local_role *role)
 void role_run_callbacks(struct local_role *role)
 {
 	const struct runner_callbacks *hooks = &role->site->hooks;
+	if (role->is_implicit)
+		role->pending = (struct pending){.fitness = role->pending.fitness};
 	if (take(&role->pending.maintenance) && hooks->maintenance != NULL)
 		hooks->maintenance(hooks->context, role->index);
 	if (take(&role->pending.answered) && hooks->answered != NULL)
@@ -560,6 +568,7 @@ static void fill_options(const struct config *all, uint8_t role, uint8_t slot,
 	options->dependents = needs_dependents(all, role, slot);
 	options->restarts_followers = options->critical && config->restart_dependents;
 	options->is_in_background = type_at(config->type)->is_in_background;
+	options->is_persistent = everywhere_is_role(all->setup.roles[role].name);
 	options->start_timeout = times_of(config, NULL).start;
 	options->stop_timeout = times_of(config, NULL).stop;
 	options->restarts = config->restarts;
@@ -599,6 +608,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 	struct group_slot_options options[CONFIG_ROLE_RESOURCES_MAX];
 	role->site = site;
 	role->index = index;
+	role->is_implicit = everywhere_is_role(role_name(role));
 	role->proven_at = INSTANT_NEVER;
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		role->maintenance[scope].until = INSTANT_PAST;
@@ -623,7 +633,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 			return code;
 		}
 	}
-	enum code code = role_open_hook(role, error);
+	enum code code = role->is_implicit ? CODE_OK : role_open_hook(role, error);
 	if (code != CODE_OK)
 		role_close(role);
 	return code;

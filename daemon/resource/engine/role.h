@@ -38,6 +38,8 @@ struct role_site {
 	struct hook_debts *debts;  /* owned by the runner; NULL: no role has a hook */
 	bool followers_are_due;    /* role_followers_update is, with the next role_run_callbacks */
 	struct outgoing *outgoing; /* owned by the runner; NULL: there are none */
+	struct local_role *implicit; /* see config/everywhere.h; the last role, or NULL */
+	struct role_demand demand;
 	/* Whether the role must not start anything yet. role_resume follows when that may be
 	 * over. */
 	bool (*is_blocked)(struct role_site *site, uint8_t role);
@@ -53,7 +55,9 @@ struct local_role {
 	struct role_site *site; /* borrowed */
 	uint8_t index;          /* in config->roles */
 	bool is_listed;         /* this node may own it; if not, there are no resources */
-	bool is_busy;           /* actions are being performed further up the stack */
+	bool is_implicit;
+	slot_set unwanted; /* of the implicit role: all roles that list them are stopped */
+	bool is_busy;      /* actions are being performed further up the stack */
 	struct group group;
 	struct resource resources[CONFIG_ROLE_RESOURCES_MAX];
 	struct timer *alarm; /* owned */
@@ -79,6 +83,13 @@ struct local_role {
 static inline const char *role_name(const struct local_role *role)
 {
 	return role->site->config->setup.roles[role->index].name;
+}
+
+/* The worker knows nothing of the implicit role. */
+static inline const struct runner_callbacks *role_hooks(const struct local_role *role)
+{
+	static const struct runner_callbacks none = {NULL};
+	return role->is_implicit ? &none : &role->site->hooks;
 }
 
 static inline struct log *role_log(const struct local_role *role)
@@ -182,3 +193,16 @@ void role_command(struct local_role *role, uint64_t resource, bool reloads);
  * resumes the followers of those that are up again. Called from the loop after each change of a
  * role that leads or follows; `roles` are all of the configuration. */
 void role_followers_update(struct local_role *roles, uint8_t count);
+
+/* --- role_everywhere.c; `implicit` may be NULL, except for the adoption */
+
+/* GROUP_NO_SLOT: the role is NULL, or does not have it on this node. */
+uint8_t role_slot_of(const struct local_role *role, const struct config_resource *resource);
+/* Before the other roles are adopted. */
+enum code role_everywhere_adopt(struct local_role *implicit, struct error *error);
+/* Whether the role must not start anything yet, for the sake of an outgoing resource. */
+bool role_everywhere_waits(const struct local_role *roles, const struct local_role *role);
+/* Called from the loop after each change of any role, or of site->demand. */
+void role_everywhere_update(struct local_role *roles, struct local_role *implicit);
+/* Retries at once those resources of the role whose restarts are used up. */
+void role_everywhere_clear(const struct local_role *role, struct local_role *implicit);

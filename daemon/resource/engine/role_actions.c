@@ -75,7 +75,10 @@ static void explain_end(const struct local_role *role, struct resource *resource
 	    role->group.phase == GROUP_STOPPING || role->group.phase == GROUP_FORCING;
 	const bool is_failed = role->group.slots[resource->slot].is_failed;
 	resource->epoch = role->group.epoch; /* it may never have been started */
-	explain(role, resource, is_released ? NULL : is_failed ? "failed" : "restart");
+	if (set_has(role->unwanted, resource->slot) && !is_released)
+		explain(role, resource, "stop");
+	else
+		explain(role, resource, is_released ? NULL : is_failed ? "failed" : "restart");
 }
 
 static void do_start(struct local_role *role, const struct group_action *action)
@@ -117,16 +120,21 @@ static void do_kill(struct local_role *role, const struct group_action *action)
 static void do_stuck(struct local_role *role, const struct group_action *action)
 {
 	const struct resource *resource = &role->resources[action->slot];
-	log_write(role_log(role), LEVEL_ERROR,
-	          "resource %s: cannot be stopped, so role %s is not released%s%s",
-	          resource->config->name, role_name(role), resource->detail[0] == '\0' ? "" : ": ",
-	          resource->detail);
+	if (role->is_implicit)
+		log_write(role_log(role), LEVEL_ERROR, "resource %s: cannot be stopped%s%s",
+		          resource->config->name, resource->detail[0] == '\0' ? "" : ": ",
+		          resource->detail);
+	else
+		log_write(role_log(role), LEVEL_ERROR,
+		          "resource %s: cannot be stopped, so role %s is not released%s%s",
+		          resource->config->name, role_name(role),
+		          resource->detail[0] == '\0' ? "" : ": ", resource->detail);
 }
 
 /* Not during a maintenance: an operator is working on it. */
 static void do_escalate(struct local_role *role, const struct group_action *action)
 {
-	const struct runner_callbacks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = role_hooks(role);
 	if (hooks->stuck != NULL && !role_is_maintained(role, MAINTENANCE_ROLE) &&
 	    !role_is_maintained(role, action->slot))
 		hooks->stuck(hooks->context, role->index);
@@ -207,6 +215,8 @@ bool role_omits(const struct local_role *role, uint8_t slot)
 {
 	const struct resource *resource = &role->resources[slot];
 	struct outgoing *outgoing = role->site->outgoing;
+	if (set_has(role->unwanted, slot))
+		return true;
 	return (!resource->is_fit || (role->group.slots[slot].state != SLOT_UP &&
 	                              outgoing_failed(outgoing, role->index) != NULL &&
 	                              outgoing_collides(outgoing, resource->config))) &&
@@ -362,7 +372,7 @@ void role_on_outgoing_failed(struct local_role *role, const struct resource *out
 
 void role_note_stopped(const struct local_role *role)
 {
-	const struct runner_callbacks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = role_hooks(role);
 	slot_set slots = 0;
 	for (uint8_t i = 0; role->is_releasing && i < role->group.count; i++)
 		slots |= (slot_set)(role->group.slots[i].state == SLOT_DOWN) << i;
@@ -401,5 +411,7 @@ void role_run_actions(struct local_role *role)
 	note_stop_failed(role);
 	note_proven(role);
 	note_followers(role);
+	if (role->site->implicit != NULL)
+		role->site->schedule_callbacks(role->site); /* for role_everywhere_update */
 	role_set_alarm(role);
 }

@@ -121,6 +121,10 @@ void role_describe(const struct local_role *role, uint8_t slot, struct resource_
 		view->state = RESOURCE_DOWN;
 	if (in->is_omitted && group_is_active(&role->group))
 		view->state = RESOURCE_FAILED;
+	if (set_has(role->unwanted, slot))
+		view->state = in->state == SLOT_DOWN || in->state == SLOT_WAITING
+		                  ? RESOURCE_DOWN
+		                  : RESOURCE_STOPPING;
 	if (in->state == SLOT_STARTING && role->is_ignored[slot])
 		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
@@ -145,7 +149,7 @@ void role_describe(const struct local_role *role, uint8_t slot, struct resource_
 	const bool is_said =
 	    resource->says[0] != '\0' && (is_starting || resource->detail[0] == '\0');
 	memcpy(view->detail, is_said ? resource->says : resource->detail, sizeof view->detail);
-	if (in->is_omitted)
+	if (in->is_omitted && !set_has(role->unwanted, slot))
 		memcpy(view->detail, resource->unfit_why, sizeof view->detail);
 	view->is_left_alone = false;
 	if (role_is_left_alone(role, slot))

@@ -17,7 +17,7 @@ enum { MESSAGE_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
 
 void role_journal(const struct local_role *role, struct resource_change change)
 {
-	const struct runner_callbacks *hooks = &role->site->hooks;
+	const struct runner_callbacks *hooks = role_hooks(role);
 	change.role = role->index;
 	change.epoch = role->group.epoch;
 	if (hooks->changed != NULL)
@@ -223,6 +223,9 @@ static void log_failure(const struct local_role *role, struct resource *resource
 	if (slot->state == SLOT_BROKEN) {
 		snprintf(text, sizeof text, "resource %s: %s; role %s fails on this node", name,
 		         why, role_name(role));
+	} else if (slot->given_up && role->is_implicit) {
+		snprintf(text, sizeof text, "resource %s: %s; no restarts left, retrying later",
+		         name, why);
 	} else if (slot->given_up) {
 		snprintf(text, sizeof text,
 		         "resource %s: %s; no restarts left, role %s continues without it", name,
@@ -246,16 +249,18 @@ void role_log_change(const struct local_role *role, struct resource *resource,
 	const struct span took = instant_since(platform_now(), before->since);
 	char name[2 * NAME_BYTES + 8], text[MESSAGE_BYTES];
 	/* Otherwise each role of a shared resource would log the same line. */
+	const bool names_role = resource->ops == &shared_ops && !role->is_implicit;
 	snprintf(name, sizeof name, "%s%s%s", resource->config->name,
-	         resource->ops == &shared_ops ? " for role " : "",
-	         resource->ops == &shared_ops ? resource->role : "");
+	         names_role ? " for role " : "", names_role ? resource->role : "");
 	snprintf(text, sizeof text, "resource %s: %s", name, is_start ? "up" : "down");
 	if (state == SLOT_UP)
 		resource->failures = (struct log_throttle){0};
 	if (role->group.slots[resource->slot].is_failed && !before->is_failed)
 		log_failure(role, resource, name, before->state == SLOT_UP);
-	else if (state == SLOT_DOWN)
+	else if (state == SLOT_DOWN && !resource->config->everywhere)
 		journal_change(role, resource, CHANGE_DOWN, took, NULL, text);
+	if (role->is_implicit && state == SLOT_WAITING && set_has(role->unwanted, resource->slot))
+		log_write(role_log(role), LEVEL_INFO, "%s, as its role is stopped", text);
 	if (!is_start)
 		return;
 	log_write(role_log(role), LEVEL_INFO, "%s", text);

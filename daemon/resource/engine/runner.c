@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/config.h"
+#include "config/everywhere.h"
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/enforce/address_lifetime.h"
@@ -23,13 +24,15 @@
 
 struct runner {
 	struct role_site site; /* first: schedule_callbacks finds the runner by it */
+	struct config *copy;   /* owned: site.config, with the implicit role; NULL: there is none */
 	struct user self;
 	struct shared *shared;             /* the list of shared.c */
 	struct network_listener *listener; /* owned */
 	uv_idle_t idle;
 	bool is_open;     /* the handle */
 	bool has_remains; /* of an earlier configuration, or has had some */
-	bool has_more;    /* callbacks of later roles are pending */
+	bool has_demand;
+	bool has_more; /* callbacks of later roles are pending */
 	void (*closed)(void *context);
 	void *closed_context;
 	uint8_t role_count;
@@ -45,6 +48,7 @@ static void on_idle(uv_idle_t *idle)
 		runner->site.followers_are_due = false;
 		role_followers_update(runner->roles, runner->role_count);
 	}
+	role_everywhere_update(runner->roles, runner->site.implicit);
 	for (uint8_t i = 0; i < runner->role_count; i++)
 		last = role_has_pending(&runner->roles[i]) ? i : last;
 	for (uint8_t i = 0; i < runner->role_count; i++) {
@@ -151,6 +155,8 @@ static bool is_blocked(struct role_site *site, uint8_t index)
 	const struct local_role *role = &runner->roles[index];
 	if (role->is_retiring || outgoing_holds_role(site->outgoing, index))
 		return true;
+	if (role_everywhere_waits(runner->roles, role))
+		return true;
 	/* Resources that replace the role's own outgoing ones are waiting, not down. */
 	for (uint8_t i = 0; outgoing_has_role(site->outgoing, index) && i < role->group.count; i++)
 		if (role->group.slots[i].state == SLOT_WAITING &&
@@ -191,13 +197,15 @@ static void on_outgoing_failed(void *context, const struct resource *resource, b
 {
 	struct runner *runner = context;
 	role_on_outgoing_failed(&runner->roles[resource_role(resource)], resource, is_fatal);
+	if (runner->site.implicit != NULL)
+		role_resume(runner->site.implicit);
 }
 
 /* As for other resources, only a release that hangs is escalated. */
 static void on_outgoing_stuck(void *context, uint8_t role)
 {
 	const struct runner *runner = context;
-	const struct runner_callbacks *hooks = &runner->site.hooks;
+	const struct runner_callbacks *hooks = role_hooks(&runner->roles[role]);
 	if (hooks->stuck != NULL && runner->roles[role].is_release_due &&
 	    !role_is_maintained(&runner->roles[role], MAINTENANCE_ROLE))
 		hooks->stuck(hooks->context, role);
@@ -219,9 +227,12 @@ static void hand_over(struct runner *runner, struct transition_step *step, uint6
 	step->record.epoch = epoch;
 }
 
-enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error)
+enum code runner_review(struct runner *runner, const uint64_t *epochs, struct error *error)
 {
 	struct role_site *site = &runner->site;
+	uint64_t adopted[ROLES_MAX] = {0};
+	for (uint8_t r = 0; r < runner->role_count; r++)
+		adopted[r] = runner->roles[r].is_implicit ? EVERYWHERE_EPOCH : epochs[r];
 	const struct cleanup_options asked = {.adopted = adopted};
 	const struct cleaning cleaning = {
 	    .asked = &asked, .config = site->config, .site = site->resources};
@@ -241,7 +252,32 @@ enum code runner_review(struct runner *runner, const uint64_t *adopted, struct e
 		    adopted[r] != 0 && site->config->setup.roles[r].retired;
 		runner->has_remains |= runner->roles[r].is_retiring || site->outgoing != NULL;
 	}
-	return code;
+	return code == CODE_OK && site->implicit != NULL
+	           ? role_everywhere_adopt(site->implicit, error)
+	           : code;
+}
+
+void runner_demand(struct runner *runner, struct role_demand demand)
+{
+	if (memcmp(&demand, &runner->site.demand, sizeof demand) == 0 && runner->has_demand)
+		return;
+	runner->site.demand = demand;
+	if (!runner->has_demand) /* a failure that was adopted is reported before any callback */
+		role_everywhere_update(runner->roles, runner->site.implicit);
+	runner->has_demand = true;
+	schedule_callbacks(&runner->site);
+}
+
+struct span runner_leave(struct runner *runner, bool forced, struct span limit)
+{
+	struct local_role *implicit = runner->site.implicit;
+	if (implicit == NULL)
+		return (struct span){0};
+	implicit->occasion.reason = "shutdown";
+	if (implicit->is_releasing ? forced : group_is_active(&implicit->group))
+		role_release(implicit, EVERYWHERE_EPOCH, forced, limit);
+	return implicit->is_releasing ? runner_times(runner, implicit->index).stop
+	                              : (struct span){0};
 }
 
 bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource)
@@ -268,13 +304,9 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
 	role_release(&runner->roles[role], epoch, forced, limit);
 }
 
-/* GROUP_NO_SLOT: the role does not have it on this node. */
 static uint8_t slot_of(const struct local_role *role, uint8_t resource)
 {
-	for (uint8_t i = 0; i < role->group.count; i++)
-		if (role->site->config->roles[role->index].resources[i] == resource)
-			return i;
-	return GROUP_NO_SLOT;
+	return role_slot_of(role, &role->site->config->resources[resource]);
 }
 
 void runner_watch(struct runner *runner, uint8_t resource)
@@ -364,8 +396,10 @@ void runner_clear(struct runner *runner, uint8_t role)
 	}
 	struct resource *outgoing;
 	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
-		if (resource_role(outgoing) == role && outgoing->ops->clear != NULL)
+		if ((resource_role(outgoing) == role || everywhere_is_role(outgoing->role)) &&
+		    outgoing->ops->clear != NULL)
 			outgoing->ops->clear(outgoing);
+	role_everywhere_clear(&runner->roles[role], runner->site.implicit);
 }
 
 struct role_times runner_times(const struct runner *runner, uint8_t role)
@@ -401,17 +435,25 @@ const struct action_times *runner_advice(const struct runner *runner, uint8_t re
 	return NULL;
 }
 
-/* A shared resource is shown as seen by a role that is here. */
+/* A shared resource is shown as seen by a role that is here, and one that runs everywhere as seen
+ * by the implicit role, which only borrows its maintenance. */
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view)
 {
 	const struct config_resource *wanted = &runner->site.config->resources[resource];
+	const uint8_t own = role_slot_of(runner->site.implicit, wanted);
 	memset(view, 0, sizeof *view);
 	view->state = RESOURCE_DOWN;
-	for (uint8_t i = 0; i < runner->role_count && view->state == RESOURCE_DOWN; i++) {
+	if (own != GROUP_NO_SLOT)
+		role_describe(runner->site.implicit, own, view);
+	for (uint8_t i = 0; i < runner->role_count; i++) {
 		const struct local_role *role = &runner->roles[i];
-		for (uint8_t j = 0; j < role->group.count; j++)
-			if (role->resources[j].config == wanted)
-				role_describe(role, j, view);
+		const uint8_t slot = role_slot_of(role, wanted);
+		if (slot == GROUP_NO_SLOT || role->is_implicit)
+			continue;
+		if (own == GROUP_NO_SLOT && view->state == RESOURCE_DOWN)
+			role_describe(role, slot, view);
+		else if (own != GROUP_NO_SLOT && group_is_active(&role->group))
+			role_describe_maintenance(role, slot, view);
 	}
 	const struct resource *outgoing = outgoing_find(runner->site.outgoing, wanted->name);
 	if (outgoing == NULL)
@@ -522,13 +564,31 @@ static enum code open_all(struct runner *runner, struct guard_channel *guard, st
 	return code;
 }
 
+static enum code add_implicit(struct runner *runner, const struct runner_settings *settings,
+                              struct error *error)
+{
+	if (!settings->has_everywhere && !everywhere_is_used(settings->config))
+		return CODE_OK;
+	runner->copy = calloc(1, sizeof *runner->copy);
+	if (runner->copy == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	config_copy(runner->copy, settings->config);
+	if (!everywhere_add_role(runner->copy, UINT64_MAX))
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%d roles leave no room for the resources that run everywhere",
+		                 ROLES_MAX);
+	runner->site.config = runner->site.resources.config = runner->copy;
+	runner->site.implicit = &runner->roles[settings->config->setup.role_count];
+	return CODE_OK;
+}
+
 enum code runner_open(struct runner **runner, uv_loop_t *loop,
                       const struct runner_settings *settings, const struct runner_callbacks *hooks,
                       struct error *error)
 {
 	const struct setup *setup = &settings->config->setup;
 	struct runner *made =
-	    calloc(1, sizeof *made + setup->role_count * sizeof(struct local_role));
+	    calloc(1, sizeof *made + (setup->role_count + 1U) * sizeof(struct local_role));
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->site.config = settings->config;
@@ -547,6 +607,8 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	enum code code =
 	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
 	if (code == CODE_OK)
+		code = add_implicit(made, settings, error);
+	if (code == CODE_OK)
 		code = open_all(made, settings->guard, error);
 	if (code != CODE_OK)
 		runner_close(made, NULL, NULL);
@@ -561,6 +623,7 @@ static void finish_close(struct runner *runner)
 	void *context = runner->closed_context;
 	address_lifetime_close(runner->site.resources.lifetime);
 	network_close(runner->site.resources.network);
+	free(runner->copy);
 	free(runner);
 	if (closed != NULL)
 		closed(context);

@@ -36,6 +36,7 @@ struct runner_settings {
 	struct shared_memory
 	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */
 	struct guard_channel *guard; /* likewise */
+	bool has_everywhere;         /* as in struct cleanup_remains */
 };
 
 struct resource_view {
@@ -89,6 +90,12 @@ void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
  * that is down, its role starts nothing and is not released. Fails like runner_adopt.
  */
 enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error);
+/* For the resources that run everywhere, which runner_review has adopted: once after the last
+ * runner_adopt, and after each change. Does not block. */
+void runner_demand(struct runner *runner, struct role_demand demand);
+/* Stops those for good; `forced` and `limit` as for runner_release. May be repeated. Returns how
+ * long they may take to stop; 0: they are down. */
+struct span runner_leave(struct runner *runner, bool forced, struct span limit);
 /* Whether the resource still runs here under an earlier configuration, by whatever name. */
 bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource);
 /*

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "config/resource_type.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
@@ -39,6 +40,7 @@ struct shared {
 	enum state state;
 	bool is_adopted; /* adoption has been attempted */
 	struct proxy *proxies;
+	struct proxy *implicit; /* that of the implicit role; NULL: it does not run everywhere */
 	struct shared *next;
 };
 
@@ -75,6 +77,8 @@ static void answer(struct shared *shared, enum want waiting, enum want then,
 static void proceed(struct shared *shared)
 {
 	const struct proxy *first = find_want(shared, WANT_START);
+	if (shared->implicit != NULL)
+		first = shared->implicit->want == WANT_START ? shared->implicit : NULL;
 	if (shared->state == IS_UP) {
 		answer(shared, WANT_START, WANT_UP, REPORT_UP);
 	} else if (shared->state == IS_DOWN && first != NULL) {
@@ -121,7 +125,9 @@ static void on_fitness(struct resource *instance)
 {
 	const struct shared *shared = instance->owner;
 	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
-		resource_set_fit(proxy->resource, instance->is_fit, instance->unfit_why);
+		if (shared->implicit == NULL ||
+		    proxy == shared->implicit) /* see role_everywhere.c */
+			resource_set_fit(proxy->resource, instance->is_fit, instance->unfit_why);
 }
 
 static void on_penalty(struct resource *instance)
@@ -260,17 +266,46 @@ static void interrupt_all(const struct shared *shared)
 			proxy->resource->listener->interrupted(proxy->resource);
 }
 
-void shared_restart(struct resource *resource)
+static void break_off(struct shared *shared)
 {
-	if (resource->ops != &shared_ops)
-		return;
-	struct shared *shared = ((struct proxy *)resource->kind)->shared;
 	if (shared->state == IS_UP)
 		shared->state = IS_BROKEN;
 	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
 		if (proxy->want == WANT_UP)
 			proxy->want = WANT_REMAINS;
 	interrupt_all(shared);
+}
+
+void shared_restart(struct resource *resource)
+{
+	if (resource->ops == &shared_ops)
+		break_off(((struct proxy *)resource->kind)->shared);
+}
+
+static void stop_instance(struct shared *shared, const struct resource *proxy)
+{
+	if (shared->state == IS_STOPPING)
+		return;
+	shared->state = IS_STOPPING;
+	shared->instance.occasion = proxy->occasion;
+	shared->instance.ops->stop(&shared->instance);
+}
+
+/* Only the implicit role stops what runs everywhere, once the others have stopped what needs it.
+ * They never wait for that. */
+static void stop_everywhere(struct proxy *proxy)
+{
+	struct shared *shared = proxy->shared;
+	const bool is_implicit = proxy == shared->implicit;
+	proxy->want = is_implicit ? WANT_DOWN : WANT_NOTHING;
+	if (is_implicit)
+		break_off(shared);
+	if (shared->implicit->want == WANT_DOWN && find_want(shared, WANT_REMAINS) == NULL) {
+		run_for(shared, shared->implicit->resource);
+		stop_instance(shared, shared->implicit->resource);
+	}
+	if (!is_implicit)
+		resource_report(proxy->resource, REPORT_DOWN);
 }
 
 static void shared_start(struct resource *resource)
@@ -285,21 +320,23 @@ static void shared_stop(struct resource *resource)
 {
 	struct proxy *proxy = resource->kind;
 	struct shared *shared = proxy->shared;
-	if (leave(proxy))
-		return;
-	proxy->want = WANT_DOWN;
-	if (shared->state == IS_STOPPING)
-		return;
-	shared->state = IS_STOPPING;
-	shared->instance.occasion = resource->occasion;
-	shared->instance.ops->stop(&shared->instance);
+	if (shared->implicit != NULL) {
+		stop_everywhere(proxy);
+	} else if (!leave(proxy)) {
+		proxy->want = WANT_DOWN;
+		stop_instance(shared, resource);
+	}
 }
 
 static void shared_kill(struct resource *resource, struct span limit)
 {
 	struct proxy *proxy = resource->kind;
 	struct shared *shared = proxy->shared;
-	if (leave(proxy))
+	if (shared->implicit != NULL && proxy != shared->implicit) {
+		stop_everywhere(proxy);
+		return;
+	}
+	if (shared->implicit == NULL && leave(proxy))
 		return;
 	proxy->want = WANT_DOWN;
 	shared->state = IS_STOPPING;
@@ -389,9 +426,16 @@ static enum code shared_open(struct resource *resource, struct error *error)
 		free(proxy);
 		return code;
 	}
-	*proxy = (struct proxy){.shared = shared, .resource = resource, .next = shared->proxies};
-	shared->proxies = proxy;
-	resource->kind = proxy;
+	struct proxy **at = &shared->proxies;
+	if (everywhere_is_role(resource->role)) {
+		shared->implicit = proxy;
+		run_for(shared, resource);
+		/* The others learn of a failure before it is stopped for that. */
+		while (*at != NULL)
+			at = &(*at)->next;
+	}
+	*proxy = (struct proxy){.shared = shared, .resource = resource, .next = *at};
+	*at = resource->kind = proxy;
 	resource_set_fit(resource, shared->instance.is_fit, shared->instance.unfit_why);
 	return CODE_OK;
 }

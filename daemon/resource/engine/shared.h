@@ -8,6 +8,9 @@
  * that role leaves, another that is here takes it over. If the worker is dead when that role's
  * lease ends, the guard stops the resource although others still want it, and the next worker
  * starts it again.
+ *
+ * An instance that runs everywhere always runs for the implicit role (config/everywhere.h), which
+ * alone starts and stops it. The other proxies wait for it to be up, and learn of its failures.
  */
 #pragma once
 

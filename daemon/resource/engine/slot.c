@@ -13,7 +13,7 @@ static bool holds_up(const struct group_slot *slot)
 {
 	if (slot->state == SLOT_UP || slot->options.is_in_background || slot->is_omitted)
 		return false;
-	return slot->options.critical || !slot->has_failed;
+	return slot->options.critical || slot->options.is_persistent || !slot->has_failed;
 }
 
 slot_set group_slots_blocked(const struct group_slot *slots, uint8_t count)

@@ -29,8 +29,10 @@ enum { SLOT_STATES = SLOT_KILLING + 1 };
 
 struct group_slot_options {
 	bool critical;
-	bool is_address;         /* forced release takes these first */
-	bool is_in_background;   /* those that need it do not wait until it is up */
+	bool is_address;       /* forced release takes these first */
+	bool is_in_background; /* those that need it do not wait until it is up */
+	/* Not critical, and yet those that need it wait for it, and it is retried without end. */
+	bool is_persistent;
 	bool restarts_followers; /* the roles `with` its own are among its dependents */
 	/* Slots, as bits: it starts when they are up, and they stop when it is down. With what
 	 * those need, and never itself. */
@@ -47,6 +49,7 @@ struct group_slot {
 	struct instant since;  /* it is in this state; 0: from the beginning */
 	bool is_start_adopted; /* it began to start before `since`, under an earlier worker */
 	struct instant until;  /* when the state has lasted too long, or WAITING long enough */
+	struct instant up_at;  /* when it last came up */
 	struct instant seen_down_at; /* by its stop, or by group_confirm */
 	bool was_up;                 /* since the role was started */
 	bool has_failed;             /* since the role was started */
@@ -57,6 +60,7 @@ struct group_slot {
 	uint8_t cause;      /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
 	uint32_t restarts;  /* since the role was started */
 	uint8_t recent_count;
+	uint8_t retries;      /* of a persistent one, since it last stayed up for a while */
 	uint16_t times_stuck; /* reports that it is stuck since it was last killed */
 	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */
 };

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/everywhere.h"
 #include "config/role.h"
 #include "daemon/resource/engine/cleanup.h"
 #include "daemon/resource/kinds/table.h"
@@ -70,11 +71,13 @@ static enum fate judge(const struct cleaning *cleaning, struct transition_step *
 	step->config = find_in_role(cleaning->config, step->role, step->record.resource);
 	if (step->record.epoch != cleaning->asked->adopted[step->role])
 		return FATE_STALE;
-	if (step->record.place.is_shared && !consult_sharers(cleaning, step))
+	const bool was_everywhere = everywhere_is_role(step->record.role);
+	if (step->record.place.is_shared && !was_everywhere && !consult_sharers(cleaning, step))
 		return FATE_CHANGED;
 	if (step->config == NULL)
 		return FATE_DROPPED;
-	if (!matches(cleaning, step, step->config))
+	/* The guard and the packet gate know only what runs under a lease. */
+	if (!matches(cleaning, step, step->config) || step->config->everywhere != was_everywhere)
 		return FATE_CHANGED;
 	if (step->record.is_stopping)
 		return FATE_STOPPING;

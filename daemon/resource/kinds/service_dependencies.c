@@ -61,6 +61,7 @@ struct listing {
 	struct managed *managed;
 	const struct config *config;
 	uint64_t own_roles;
+	bool is_everywhere;
 	uint8_t resource; /* whose units are being added */
 };
 
@@ -73,6 +74,8 @@ static void add(void *context, const char *unit)
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if ((listing->own_roles >> r & 1) != 0 && (companions_of(setup, r) & roles) == 0)
 			made.is_foreign = true;
+	if (listing->is_everywhere && !listing->config->resources[listing->resource].everywhere)
+		made.is_foreign = true;
 	if (roles != 0 && listing->managed->count < MANAGED_MAX)
 		listing->managed->units[listing->managed->count++] = made;
 }
@@ -102,7 +105,8 @@ static void add_indirect(struct listing *listing, const struct config_resource *
 void managed_list(struct managed *managed, const struct config *config,
                   const struct config_resource *from)
 {
-	struct listing listing = {.managed = managed, .config = config};
+	struct listing listing = {
+	    .managed = managed, .config = config, .is_everywhere = from->everywhere};
 	managed->count = 0;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (strcmp(config->resources[i].name, from->name) == 0)

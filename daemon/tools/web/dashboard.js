@@ -54,9 +54,13 @@ function updateRole(row, role, journal) {
 		const [text, className] = nodeState(node, role);
 		return [node.member, `${node.member}: ${text}`, className];
 	}));
-	title.hidden = role.resources.length === 0;
-	keepLines(resources, role.resources.map(resource => [resource.name,
-		`${resource.name} (${resource.type}): ${resource.state || "not reported"}` +
+	const instances = role.instances || [];
+	const shown = role.resources.filter(one => !instances.some(other => other.name === one.name))
+		.map(one => [`${one.name} (${one.type})`, one])
+		.concat(instances.map(one => [`${one.name} on ${one.member}`, one]));
+	title.hidden = shown.length === 0;
+	keepLines(resources, shown.map(([label, resource]) => [label,
+		`${label}: ${resource.state || "not reported"}` +
 		(resource.detail ? `: ${resource.detail}` : ""),
 		["failed", "stopped"].includes(resource.state) ? "bad" : ""]));
 	keepLines(decisions, [["epoch", `epoch ${role.epoch_text}; the whole story: failoverd why ` +

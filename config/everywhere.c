@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Builds the implicit role, and checks the resources that run everywhere.
+ */
+#include "config/everywhere.h"
+
+#include <string.h>
+
+#include "config/role.h"
+
+static const char NAME[] = "everywhere";
+
+bool everywhere_is_role(const char *name)
+{
+	return strcmp(name, NAME) == 0;
+}
+
+static bool is_ours(const struct setup *setup, uint8_t role)
+{
+	return setup_role_lists(&setup->roles[role], setup->self) && !setup->roles[role].retired;
+}
+
+bool everywhere_is_used(const struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0;
+		     is_ours(&config->setup, r) && i < config->roles[r].resource_count; i++)
+			if (config->resources[config->roles[r].resources[i]].everywhere)
+				return true;
+	return false;
+}
+
+/* The first role that lists a resource decides what it needs, so no circle can arise. In the
+ * implicit role "all that precede it" would include those of other roles. */
+static void take_resources(struct config *config, uint8_t role, struct config_role *to)
+{
+	const struct config_role *from = &config->roles[role];
+	for (uint8_t i = 0; i < from->resource_count; i++) {
+		struct config_resource *resource = &config->resources[from->resources[i]];
+		if (!resource->everywhere ||
+		    memchr(to->resources, from->resources[i], to->resource_count) != NULL)
+			continue;
+		to->resources[to->resource_count++] = from->resources[i];
+		if (resource->has_needs)
+			continue;
+		resource->has_needs = true;
+		resource->need_count = i;
+		memcpy(resource->needs, from->resources, i);
+	}
+}
+
+/* A retired role has copies of its resources. */
+static void replace_copies(struct config *config, struct config_role *retired,
+                           const struct config_role *implicit)
+{
+	for (uint8_t i = 0; i < retired->resource_count; i++) {
+		const struct config_resource *copy = &config->resources[retired->resources[i]];
+		for (uint8_t j = 0; copy->everywhere && j < implicit->resource_count; j++)
+			if (strcmp(copy->name, config->resources[implicit->resources[j]].name) == 0)
+				retired->resources[i] = implicit->resources[j];
+	}
+}
+
+bool everywhere_add_role(struct config *config, uint64_t roles)
+{
+	struct setup *setup = &config->setup;
+	if (setup->role_count == ROLES_MAX)
+		return false;
+	struct config_role *implicit = &config->roles[setup->role_count];
+	struct setup_role *added = &setup->roles[setup->role_count];
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (set_has(roles, r) && is_ours(setup, r))
+			take_resources(config, r, implicit);
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].retired)
+			replace_copies(config, &config->roles[r], implicit);
+	implicit->optional = ~(slot_set)0; /* it has nowhere to fail over to */
+	memcpy(added->name, NAME, sizeof NAME);
+	added->id = name_id(NAME);
+	added->nodes[added->node_count++] = setup->self;
+	setup->role_count++;
+	return true;
+}
+
+/* --- rules */
+
+static bool name_is_taken(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return everywhere_is_role(on->draft->config->setup.roles[on->a->index].name);
+}
+
+static bool needs_the_owner(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[role->resources[i]];
+		const slot_set needs = resource->everywhere ? needs_of(config, on->a->index, i) : 0;
+		for (uint8_t j = 0; j < role->resource_count; j++) {
+			const struct config_resource *needed =
+			    &config->resources[role->resources[j]];
+			if (!set_has(needs, j) || needed->everywhere)
+				continue;
+			evidence_add(evidence, 'x', resource->name);
+			evidence_add(evidence, 'y', needed->name);
+			return true;
+		}
+	}
+	return false;
+}
+
+static bool is_probed_while_down(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	(void)evidence;
+	return resource->everywhere && resource->probe_standby;
+}
+
+static unsigned count_up_to(const struct config *config, uint8_t last)
+{
+	unsigned count = 0;
+	for (uint8_t i = 0; i <= last; i++)
+		count += config->resources[i].everywhere;
+	return config->resources[last].everywhere ? count : 0;
+}
+
+static bool is_one_too_many(const struct subject *on, struct evidence *evidence)
+{
+	evidence_number(evidence, 'x', EVERYWHERE_MAX);
+	return count_up_to(on->draft->config, on->a->index) == EVERYWHERE_MAX + 1;
+}
+
+static bool leaves_no_role(const struct subject *on, struct evidence *evidence)
+{
+	evidence_number(evidence, 'x', ROLES_MAX - 1);
+	return on->draft->config->setup.role_count == ROLES_MAX &&
+	       count_up_to(on->draft->config, on->a->index) == 1;
+}
+
+const struct rule everywhere_rules[] = {
+    {RULE_ERROR, name_is_taken, .a = IN_ROLE,
+     .sentence = "the name of {a} is reserved for the resources with everywhere = yes; rename it"},
+    {RULE_ERROR, needs_the_owner, .a = IN_ROLE,
+     .keys = {{SECTION_ROLE, "resources"},
+              {SECTION_RESOURCE, "needs"},
+              {SECTION_RESOURCE, "everywhere"}},
+     .sentence = "in {a}, '{x}' runs on every node, but needs '{y}', which runs only on the "
+                 "owner; list it first, or set its key 'needs'"},
+    {RULE_ERROR, is_probed_while_down, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_standby"}, {SECTION_RESOURCE, "everywhere"}},
+     .sentence = "{a} runs on every node, and its probes with it; remove probe_standby"},
+    {RULE_ERROR, is_one_too_many, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},
+     .sentence = "{a}: at most {x} resources can have everywhere = yes"},
+    {RULE_ERROR, leaves_no_role, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "everywhere"}},
+     .sentence = "{a}: a file with everywhere = yes can have at most {x} roles"},
+    {.sentence = NULL},
+};
