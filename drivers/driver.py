@@ -32,6 +32,22 @@ def wait_for():
     return [name for name in variable("WAIT_FOR").split(",") if name]
 
 
+def derived_secret(purpose):
+    """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
+    import hmac
+    if not variable("SECRET"):
+        raise Failure("the nodes have no secret in common: set digest_key, see failoverd.ini(5)")
+    return hmac.digest(os.fsencode(variable("SECRET")), purpose.encode(), "sha256").hex()
+
+
+def check_writable(directory):
+    if os.statvfs(directory).f_flag & os.ST_RDONLY:
+        raise Failure(f"{directory} is read-only here: add ReadWritePaths={directory} to "
+                      "failoverd.service with a drop-in and restart it, or mount it for writing")
+    if not os.access(directory, os.W_OK, effective_ids=True):
+        raise Failure(f"user {os.geteuid()} cannot write to {directory}: set `user` to its owner")
+
+
 def read(path, default=None):
     """The text of a file, or `default` if there is none."""
     try:
@@ -66,7 +82,7 @@ def write(path, text, mode=0o600):
         remove(temporary)
         raise OSError(error.errno, error.strerror, path) from None
     os.rename(temporary, path)
-    sync(os.path.dirname(path))
+    sync(os.path.dirname(path) or ".")
     return True
 
 
@@ -82,6 +98,26 @@ def remove(path):
 def say(text):
     """A line for people. It also shows that `rebuild` is alive."""
     print(" ".join(str(text).split()), file=sys.stderr, flush=True)
+
+
+class Heartbeat:
+    """Says `text` every second while a block runs, which has to notice by itself if it is stuck."""
+
+    def __init__(self, text):
+        import threading
+        self.text, self.is_over = text, threading.Event()
+        self.thread = threading.Thread(target=self._beat)
+
+    def _beat(self):
+        while not self.is_over.wait(1):
+            say(self.text)
+
+    def __enter__(self):
+        self.thread.start()
+
+    def __exit__(self, *_):
+        self.is_over.set()
+        self.thread.join()
 
 
 def main(verbs, status):
