@@ -63,6 +63,7 @@ install_for() {
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
 	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_chromium
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
+	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || for name in "${conda_postgresql[@]}"; do
 		need_conda "postgresql-${name%.*}" "postgresql=$name"
 	done

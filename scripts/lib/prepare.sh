@@ -22,9 +22,11 @@ packages_packages=(dpkg-dev rpm)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
-packages_drivers=(postgresql)
+packages_async=(redis-server rsync stunnel4)
+packages_drivers=(postgresql "${packages_async[@]}" acl attr openssl)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 conda_postgresql=(16.14 17.10 18.6)
+conda_valkey=(valkey-server=9.1.0)
 conda_powershell=(powershell=7.6.6 actionlint=1.7.12)
 
 say() {

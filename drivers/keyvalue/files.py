@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The data on disk. Paths are relative to the server's directory.
+
+The mark is the name of a library of functions. Unlike a key, no client meets it, and neither
+FLUSHALL nor eviction removes it; and it stands at the head of a snapshot, before the keys.
+"""
+import os
+
+import aside
+import driver
+
+OWN = "failoverd"
+#: Says that the snapshot only carries the data to the next start, as persistence is off.
+TRANSIENT = f"{OWN}/transient"
+#: Says that the snapshot has the same data as the append-only file. Then it is loaded instead,
+#: because only a snapshot knows its place in the replication.
+TWINS = f"{OWN}/twins"
+LIBRARY = "failoverd_"
+SHEBANG = f"#!lua name={LIBRARY}"
+MAX_STRING, KEPT_ASIDE = 16 << 20, 3
+FUNCTION, MODULE, AUXILIARY, END = 245, 247, 250, 255
+
+
+def library(data_id):
+    return (f"{SHEBANG}{data_id}\nredis.register_function{{function_name='{LIBRARY}id', "
+            f"callback=function() return '{data_id}' end, flags={{'no-writes'}}}}")
+
+
+def expand(packed, wanted):
+    """At least the first `wanted` bytes of a string that is compressed with LZF."""
+    plain, at = bytearray(), 0
+    while at < len(packed) and len(plain) < wanted:
+        control, count = packed[at], packed[at] >> 5
+        if count == 0:
+            plain += packed[at + 1:at + 2 + control]
+            at += control + 2
+            continue
+        if count == 7:
+            at += 1
+            count += packed[at]
+        distance = ((control & 31) << 8) + packed[at + 1] + 1
+        at += 2
+        for _ in range(count + 2):
+            plain.append(plain[-distance])
+    return bytes(plain)
+
+
+class Head:
+    """What a snapshot says before its keys. One that cannot be read is data without an id."""
+
+    def __init__(self, path):
+        self.id, self.position, self.is_empty = None, 0, False
+        with open(path, "rb") as self.file:
+            try:
+                self._read()
+            except (IndexError, ValueError):
+                pass
+
+    def _read(self):
+        if not self.file.read(9).startswith((b"REDIS", b"VALKEY")):
+            return
+        has_functions = False
+        while (code := self.file.read(1)[0]) in (AUXILIARY, MODULE, FUNCTION):
+            if code == MODULE:
+                self._skip_module()
+            elif code == FUNCTION:
+                has_functions = True
+                if (text := self._string()).startswith(SHEBANG):
+                    self.id = text[len(SHEBANG):][:8]
+            else:
+                name, value = self._string(), self._string()
+                self.position = int(value) if name == "repl-offset" else self.position
+        self.is_empty = code == END and not has_functions
+
+    def _length(self):
+        """A negative one stands for an encoding."""
+        first = self.file.read(1)[0]
+        kind, rest = first >> 6, first & 63
+        if kind == 2:
+            return int.from_bytes(self.file.read(8 if rest else 4), "big")
+        return rest << 8 | self.file.read(1)[0] if kind == 1 else -1 - rest if kind else rest
+
+    def _bytes(self, count):
+        if not 0 <= count <= MAX_STRING:
+            raise ValueError
+        return self.file.read(count)
+
+    def _string(self):
+        """Only its beginning is certain to be there."""
+        length = self._length()
+        if -3 <= length < 0:
+            return str(int.from_bytes(self.file.read(1 << (-1 - length)), "little", signed=True))
+        if length != -4:
+            return self._bytes(length).decode("latin-1")
+        packed, _ = self._length(), self._length()
+        return expand(self._bytes(packed), 64).decode("latin-1")
+
+    def _skip_module(self):
+        self._length()
+        while kind := self._length():
+            if kind in (3, 4):
+                self.file.read(4 if kind == 3 else 8)
+            else:
+                (self._string if kind == 5 else self._length)()
+
+
+class Files:
+    def __init__(self, settings):
+        self.settings = settings
+        self.snapshot = settings.get("dbfilename", "dump.rdb")
+        self.log_directory = settings.get("appenddirname", "appendonlydir")
+        #: Up to Redis 6, the whole log.
+        self.log_name = settings.get("appendfilename", "appendonly.aof")
+
+    def log(self):
+        """The append-only files that a start would load, the base first."""
+        return [] if driver.read(TWINS) == self._stamp() else self._log()
+
+    def _log(self):
+        if not self.settings.appends:
+            return []
+        manifest = driver.read(f"{self.log_directory}/{self.log_name}.manifest")
+        if manifest is None:
+            return [self.log_name] if os.path.exists(self.log_name) else []
+        entries = [dict(zip(words[::2], words[1::2]))
+                   for words in map(str.split, manifest.splitlines())]
+        return [f"{self.log_directory}/{entry.get('file')}" for kind in "bi" for entry in entries
+                if entry.get("type") == kind]
+
+    def head(self):
+        """Of the data that a start would load; None if there is none."""
+        first, *rest = self.log() or [self.snapshot]
+        if not os.path.exists(first):
+            return None
+        head = Head(first)
+        if head.is_empty and not any(map(os.path.getsize, rest)):
+            return None
+        if first != self.snapshot:
+            head.position = 0
+        return head
+
+    def _stamp(self):
+        facts = map(os.stat, filter(os.path.exists, [self.snapshot, *self._log()]))
+        return " ".join(f"{each.st_size}@{each.st_mtime_ns}" for each in facts)
+
+    def note_twins(self):
+        if self._log():
+            driver.write(TWINS, self._stamp())
+
+    def set_aside(self, data_id):
+        """Leaves no data. What a start would load goes last."""
+        driver.remove(TWINS)
+        names = [self.snapshot, self.log_name, self.log_directory]
+        names = [name for name in names[::1 if self.log() else -1] if os.path.lexists(name)]
+        if names == [self.snapshot] and Head(self.snapshot).is_empty:
+            os.unlink(self.snapshot)
+        elif names:
+            head = self.head()
+            place = aside.name(OWN, is_foreign=not head or head.id != data_id)
+            os.makedirs(OWN, 0o700, exist_ok=True)
+            os.makedirs(place)
+            for name in names:
+                os.rename(name, f"{place}/{name}")
+            for directory in (place, os.path.dirname(place), OWN, "."):
+                driver.sync(directory)
+            aside.prune(OWN, KEPT_ASIDE)
+            driver.say(f"the former data is kept in {os.path.abspath(place)}")

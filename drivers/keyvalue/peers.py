@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The servers of other nodes, and the ticket with which a replica logs in to its primary."""
+import os
+
+import driver
+from driver import Failure
+
+from .resp import Connection
+from .server import PEER, peer_password
+
+TICKET = "failoverd:"
+
+
+def new_ticket(data_id, history):
+    """It tells replicas the id of the data, and up to where the primary shares their history."""
+    return f"{TICKET}{data_id}:{history[0]}:{history[1]}:{os.urandom(8).hex()}"
+
+
+def ticket_id(ticket):
+    return ticket.split(":")[1]
+
+
+def node_at(address):
+    return next((name for name, own in driver.nodes().items() if address in own), None)
+
+
+def replicas(info):
+    """What each node that receives from a primary has confirmed."""
+    entries = [dict(field.split("=", 1) for field in value.split(","))
+               for key, value in info.items() if key.startswith("slave") and key[5:].isdecimal()]
+    return {node_at(entry["ip"]): int(entry["offset"]) for entry in entries
+            if entry["state"] == "online" and node_at(entry["ip"])}
+
+
+def reach(settings, node, timeout):
+    """An address of the node, and a connection to its server."""
+    reason = "it is not a node of the role"
+    for address in driver.nodes().get(node, []):
+        try:
+            link = Connection((address, settings.port), timeout, settings.tls_context())
+            link.call("AUTH", PEER, peer_password())
+            return address, link
+        except (OSError, Failure) as error:
+            reason = error
+    raise Failure(f"cannot log in to the server on {node}, port {settings.port}: {reason}")
+
+
+def version(info):
+    product = "valkey" if "valkey_version" in info else "redis"
+    return product, tuple(map(int, info[f"{product}_version"].split(".")[:2]))
+
+
+class Primary:
+    """The server of a node, if it was promoted with the right data."""
+
+    def __init__(self, settings, node, timeout=2):
+        self.node = node
+        self.address, link = reach(settings, node, timeout)
+        tickets = [name for name in link.call("ACL", "USERS") if name.startswith(TICKET)]
+        self.info = link.info()
+        if self.info["role"] != "master" or len(tickets) != 1:
+            raise Failure(f"the server on {node} has not been promoted: nothing is copied from it")
+        self.ticket = tickets[0]
+        if ticket_id(self.ticket) != driver.variable("DATA_ID"):
+            raise Failure(f"the server on {node} has other data: nothing is copied from it")
+
+    def contains(self, history):
+        _, _, former, end, _ = self.ticket.split(":")
+        ends = {former: int(end), self.info["master_replid"]: int(self.info["master_repl_offset"])}
+        return history[1] <= ends.get(history[0], -1)
+
+    def check_version(self, own):
+        """A replica empties itself before it finds that it cannot read the primary's snapshot."""
+        theirs = version(self.info)
+        # Valkey began as Redis 7.2.
+        readable = own[1] if own[0] == theirs[0] else (7, 2) if own[0] == "valkey" else (0, 0)
+        if theirs[1] > readable:
+            raise Failure("%s has %s %d.%d, whose data %s %d.%d cannot read: install the same here"
+                          % (self.node, theirs[0], *theirs[1], own[0], *own[1]))

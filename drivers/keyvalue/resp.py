@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A client for version 2 of Redis's protocol."""
+import socket
+
+from driver import Failure
+
+MAX_BYTES, MAX_DEPTH = 1 << 20, 8
+
+
+class Refusal(Failure):
+    """The server answered with an error."""
+
+
+class Connection:
+    """To the path of a socket, or to (address, port). Each step may take `timeout` seconds."""
+
+    def __init__(self, place, timeout, tls=None):
+        if isinstance(place, str):
+            self.socket = socket.socket(socket.AF_UNIX)
+            self.socket.settimeout(timeout)
+            self.socket.connect(place)
+        else:
+            self.socket = socket.create_connection(place, timeout)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket)
+        self.input = self.socket.makefile("rb")
+        self.left = 0
+
+    def close(self):
+        self.input.close()
+        self.socket.close()
+
+    def send(self, *commands):
+        """In one piece, so that the server gets all or none if the driver is killed."""
+        parts = []
+        for command in commands:
+            words = [str(word).encode(errors="surrogateescape") for word in command]
+            parts += [b"*%d\r\n" % len(words), *(b"$%d\r\n%s\r\n" % (len(w), w) for w in words)]
+        self.socket.sendall(b"".join(parts))
+
+    def batch(self, *commands):
+        """The answers to these commands. Raises the first refusal, after all have run."""
+        self.send(*commands)
+        self.left = MAX_BYTES
+        try:
+            answers = [self._answer(MAX_DEPTH) for _ in commands]
+        except ValueError:
+            raise Failure("the server does not speak the protocol of Redis") from None
+        for answer in answers:
+            if isinstance(answer, Refusal):
+                raise answer
+        return answers
+
+    def call(self, *command):
+        return self.batch(command)[0]
+
+    def info(self):
+        lines = self.call("INFO", "server", "persistence", "replication").splitlines()
+        return dict(line.split(":", 1) for line in lines if ":" in line)
+
+    def _take(self, data):
+        self.left -= len(data)
+        if not data.endswith(b"\r\n"):
+            raise ConnectionError("the server closed the connection")
+        return data[:-2].decode(errors="replace")
+
+    def _answer(self, depth):
+        line = self._take(self.input.readline(self.left))
+        kind, rest = line[:1], line[1:]
+        if kind in ("+", "-"):
+            return rest if kind == "+" else Refusal(rest)
+        number = int(rest)
+        if kind == ":":
+            return number
+        if kind not in ("$", "*") or number + 2 > self.left or depth == 0:
+            raise ValueError
+        if number < 0:
+            return None
+        if kind == "$":
+            return self._take(self.input.read(number + 2))
+        return [self._answer(depth - 1) for _ in range(number)]

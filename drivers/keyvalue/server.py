@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The process of the server: starting it, finding it, and ending it.
+
+The server inherits a lock on a file, which says how to reach it. So whether it runs is known
+without asking it, and a number of a process is never used after that has ended.
+"""
+import fcntl
+import os
+import time
+
+import driver
+from driver import Failure
+
+from .files import OWN
+from .resp import Connection
+
+RECORD, OUTPUT, SOCKET, ACL_FILE = (f"{OWN}/{name}" for name in ("run", "log", "socket", "acl"))
+#: The driver's own user, and the one with which it looks at other nodes.
+ADMIN, PEER = "failoverd", "failoverd-peer"
+#: Redis has no replica without a primary. Nothing can listen here.
+NOBODY = ("127.0.0.1", 0)
+ANSWER_S = 5
+
+
+def wait(condition):
+    """Without a limit: the daemon has one for each verb."""
+    pause = 0.002
+    while not (result := condition()):
+        time.sleep(pause)
+        pause = min(2 * pause, 0.1)
+    return result
+
+
+def peer_password():
+    return driver.derived_secret("redis")
+
+
+def peer_user():
+    return (PEER, "reset", "on", ">" + peer_password(), "+info", "+acl|users")
+
+
+def quote(word):
+    return '"' + "".join(f"\\x{byte:02x}" if byte in b'"\\' or not 31 < byte < 127 else chr(byte)
+                         for byte in os.fsencode(str(word))) + '"'
+
+
+class Server:
+    def __init__(self, settings, files):
+        self.settings, self.files = settings, files
+
+    def runs(self):
+        try:
+            with open(RECORD, "rb") as record:
+                fcntl.flock(record, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except FileNotFoundError:
+            return False
+        except BlockingIOError:
+            return True
+        return False
+
+    def record(self):
+        return dict(line.split("=", 1) for line in driver.read(RECORD).splitlines())
+
+    def connect(self, timeout=ANSWER_S):
+        record = self.record()
+        try:
+            link = Connection(record["socket"], timeout)
+            link.call("AUTH", ADMIN, record["password"])
+        except OSError as error:
+            raise Failure(f"the server runs, but does not answer: {error}") from None
+        return link
+
+    def _users(self, password):
+        users = [("user", ADMIN, "on", ">" + password, "~*", "&*", "+@all"), ("user", *peer_user())]
+        theirs = self.settings.get("aclfile")
+        if not theirs:
+            return users
+        # The server takes its users from one place only.
+        driver.write(ACL_FILE, "\n".join([driver.read(theirs, ""), *map(" ".join, users), ""]))
+        return [("aclfile", os.path.abspath(ACL_FILE))]
+
+    def _overrides(self, is_private):
+        settings = self.settings
+        yield from (("dir", settings.directory), ("daemonize", "no"), ("supervised", "no"),
+                    ("pidfile", ""), ("replicaof", *NOBODY), ("masteruser", ""),
+                    ("replica-read-only", "yes"), ("repl-diskless-sync-delay", 0),
+                    ("aof-use-rdb-preamble", "yes"),
+                    ("repl-backlog-ttl", 0),  # without a backlog the offset stands still
+                    ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]))
+        if not self.files.log():
+            yield "appendonly", "no"  # or it would ignore the snapshot, and start empty
+        if not settings.persists:
+            yield "rdb-del-sync-files", "yes"  # or a restart would load the first copy again
+        if is_private:
+            yield from (("port", 0), ("maxmemory", 0), ("logfile", ""))
+            yield from [("tls-port", 0)] if settings.get("tls-port") else []
+            return
+        yield settings.port_name, settings.port
+        if unbound := settings.unbound():
+            yield "bind", *settings.bind, *("-" + address for address in unbound)
+            yield "protected-mode", "yes"
+
+    def launch(self, is_private=False):
+        """Starts a replica of nobody, which may still be loading. No client reaches a private one.
+        """
+        import subprocess
+        self.settings.check()
+        os.makedirs(OWN, 0o700, exist_ok=True)
+        head = self.files.head()
+        record = {"password": os.urandom(16).hex(), "id": head and head.id or "",
+                  "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
+                  "private": "yes" * is_private}
+        lines = [("include", self.settings.path), *self._overrides(is_private),
+                 ("unixsocket", record["socket"]), *self._users(record["password"])]
+        # Not in a file: CONFIG REWRITE would make the present role permanent.
+        with open(os.memfd_create("settings"), "w+", encoding="ascii") as text:
+            text.writelines(f"{name} {' '.join(map(quote, values))}\n" for name, *values in lines)
+            text.seek(0)
+            driver.write(RECORD, "".join(f"{key}={value}\n" for key, value in record.items()))
+            with open(RECORD, "a", encoding="ascii") as lock, open(OUTPUT, "wb") as output:
+                fcntl.flock(lock, fcntl.LOCK_EX)
+                child = subprocess.Popen(
+                    [self.settings.program, "-"], stdin=text, stdout=output, stderr=output,
+                    pass_fds=[lock.fileno()], start_new_session=True,
+                    preexec_fn=lambda: os.write(lock.fileno(), b"pid=%d\n" % os.getpid()))
+        return wait(lambda: self._greet(child, is_private))
+
+    def _greet(self, child, is_private):
+        if child.poll() is not None:
+            raise self.ended(is_private)
+        try:
+            return self.connect()
+        except Failure:
+            return None
+
+    def ended(self, is_private=False, how="has ended"):
+        """A failure with the last words of the server."""
+        log = not is_private and self.settings.get("logfile") or OUTPUT
+        log = OUTPUT if os.path.getsize(OUTPUT) else log
+        with open(log, "rb") as file:
+            file.seek(max(0, os.path.getsize(log) - 2000))
+            lines = file.read().decode(errors="replace").splitlines()
+        lines = [line.partition(" # ")[2] for line in lines[-3:] if " # " in line] or lines[-2:]
+        return Failure(f"{self.settings.program} {how}: {'; '.join(lines)} "
+                       f"(see {os.path.abspath(log)})")
+
+    def wait_info(self, link, condition):
+        try:
+            return wait(lambda: condition(info := link.info()) and info)
+        except ConnectionError:
+            wait(lambda: not self.runs())
+            raise self.ended(self.record()["private"]) from None
+
+    def shut_down(self, link, *how):
+        link.socket.settimeout(None)
+        try:
+            link.call("SHUTDOWN", *how)
+        except ConnectionError:
+            wait(lambda: not self.runs())
+        except Failure:
+            raise Failure(f"the server cannot save its data in {self.settings.directory}, and "
+                          "keeps it in memory: is the disk full?") from None
+
+    def kill(self):
+        if self.runs():
+            os.killpg(int(self.record()["pid"]), 9)
+            wait(lambda: not self.runs())

@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The administrator's configuration of the server, as far as the driver has to know it."""
+import os
+
+import driver
+from driver import Failure
+
+MAX_INCLUDE_DEPTH = 8
+NEEDED_COMMANDS = {"acl", "auth", "bgrewriteaof", "client", "config", "function", "info", "psync",
+                   "replconf", "replicaof", "shutdown"}
+
+
+def split(line):
+    words = [word[1:-1] if len(word) > 1 and word[0] == word[-1] == '"' else word
+             for word in line.split()]
+    if not any(mark in word for word in words for mark in "\"'"):
+        return words
+    import shlex
+    try:
+        return shlex.split(line)
+    except ValueError:
+        return words  # the server says what is wrong with it
+
+
+def directives(path, depth=MAX_INCLUDE_DEPTH):
+    """The words of each line, also of the files that are included."""
+    text = driver.read(path)
+    if text is None or depth == 0:
+        raise Failure(f"{path} is missing, or includes itself: install the server, "
+                      "or set param.config")
+    for line in text.splitlines():
+        line = line.strip()
+        if not line or line[0] == "#":
+            continue
+        name, *values = split(line)
+        if name.lower() != "include" or not values:
+            yield name.lower(), values
+            continue
+        import glob
+        for other in sorted(glob.glob(values[0])):
+            yield from directives(other, depth - 1)
+
+
+class Settings:
+    def __init__(self, product):
+        self.product = product
+        usual = f"/etc/{product}/{product}.conf"
+        older = f"/etc/{product}.conf"
+        self.path = driver.param("config", older if os.path.exists(older) else usual)
+        self.lines = list(directives(self.path))
+        self.last = dict(self.lines)
+        self.program = driver.param("program", f"{product}-server")
+        self.directory = driver.param("directory", self.get("dir", "."))
+        if not os.path.isabs(self.directory):
+            raise Failure(f"{self.path} has no absolute `dir`: set it there, or param.directory")
+        self.tls = self.get("tls-replication") == "yes"
+        self.port_name = "tls-port" if self.tls else "port"
+        port = driver.param("port", self.get(self.port_name, "6379"))
+        if not port.isdecimal() or not 0 < int(port) < 65536:
+            raise Failure(f"replicas cannot connect to port {port}: set `{self.port_name}` in "
+                          f"{self.path}, or param.port")
+        self.port = int(port)
+        self.appends = self.get("appendonly") == "yes"
+        self.persists = self.appends or self.get("save", "by default") != ""
+        self.bind = self.last.get("bind", ["*", "-::*"])
+
+    def get(self, name, default=None):
+        return (self.last.get(name) or [default])[0]
+
+    def unbound(self):
+        """The addresses of this node at which the server would not listen."""
+        bound = {address.lstrip("-") for address in self.bind}
+        return [address for address in driver.nodes().get(driver.variable("NODE"), [])
+                if not bound & {address, *(("::*", "::") if ":" in address else ("*", "0.0.0.0"))}]
+
+    def has_password(self):
+        acl_file = self.get("aclfile")
+        rules = [values for name, values in (directives(acl_file) if acl_file else self.lines)
+                 if name == "user" and values[:1] == ["default"]]
+        return "nopass" not in rules[-1] if rules else not acl_file and self.get("requirepass")
+
+    def check(self):
+        """Raises what keeps a server with these settings from being a copy."""
+        if self.get("cluster-enabled") == "yes":
+            raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.path}")
+        for name, values in self.lines:
+            if name == "rename-command" and values and values[0].lower() in NEEDED_COMMANDS:
+                raise Failure(f"the driver needs the command {values[0]}, which {self.path} "
+                              "renames: deny it to clients with an ACL instead")
+        if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
+            raise Failure("the server has no password, so it cannot be opened to the other nodes: "
+                          f"set `requirepass` in {self.path}")
+
+    def tls_context(self):
+        """As the server's own connections to a primary: the issuer counts, the name does not."""
+        if not self.tls:
+            return None
+        import ssl
+        context = ssl.create_default_context(cafile=self.get("tls-ca-cert-file"),
+                                             capath=self.get("tls-ca-cert-dir"))
+        context.check_hostname = False
+        prefix = "tls-client" if self.get("tls-client-cert-file") else "tls"
+        context.load_cert_chain(self.get(f"{prefix}-cert-file"), self.get(f"{prefix}-key-file"),
+                                self.get(f"{prefix}-key-file-pass", ""))
+        return context

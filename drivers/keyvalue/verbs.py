@@ -1,0 +1,386 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verbs of failoverd-driver(7)."""
+import os
+import time
+
+import driver
+from driver import Failure
+
+from . import peers
+from .files import LIBRARY, TRANSIENT, TWINS, Files, library
+from .resp import Connection, Refusal
+from .server import NOBODY, Server, peer_password, peer_user, wait
+from .settings import Settings
+
+#: Values of `masteruser`, besides a replica's ticket. The primary's own ticket follows PROMOTED.
+DIVERGED, PROMOTED = "diverged", "promoted-"
+#: How long a planned move waits for a replica that makes no progress.
+STALLED_S = 2
+#: Ends the pause of writes if the driver is killed.
+PAUSE_MS = 60_000
+NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
+
+
+def purpose(link):
+    return link.call("CONFIG", "GET", "masteruser")[1]
+
+
+def marks(link):
+    return [entry[1] for entry in link.call("FUNCTION", "LIST", "LIBRARYNAME", LIBRARY + "*")]
+
+
+def history(info):
+    """The replication id, and the offset in its stream."""
+    return info["master_replid"], int(info["master_repl_offset"])
+
+
+def is_loaded(info):
+    return info["loading"] == "0"
+
+
+def is_logged(info):
+    return info["aof_rewrite_in_progress"] == info["aof_rewrite_scheduled"] == "0"
+
+
+def follow_nobody(link, why=""):
+    link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", why))
+
+
+class Copy:
+    def __init__(self, product):
+        self.settings = Settings(product)
+        if not os.path.isdir(self.settings.directory):
+            raise Failure(f"the directory {self.settings.directory} is missing")
+        os.chdir(self.settings.directory)  # the path of a socket has to be short
+        self.files = Files(self.settings)
+        self.server = Server(self.settings, self.files)
+
+    # --- What there is
+
+    def data_id(self, link):
+        try:
+            return next((name[len(LIBRARY):] for name in marks(link)), None)
+        except Refusal:  # it is loading, or serves no stale data
+            return self.server.record()["id"] or None
+
+    def stranger(self):
+        """A connection to a server on our port that the driver has not started."""
+        for address in [*(word.lstrip("-") for word in self.settings.bind),
+                        *self.settings.unbound()]:
+            address = {"*": "127.0.0.1", "::*": "::1"}.get(address, address)
+            try:
+                return Connection((address, self.settings.port), 2, self.settings.tls_context())
+            except OSError:
+                continue
+        return None
+
+    def log_in(self, stranger):
+        if password := self.settings.get("requirepass"):
+            stranger.call("AUTH", password)
+        return stranger
+
+    def advice(self):
+        product = self.settings.product
+        unit = f"{product}-server" if os.path.exists("/etc/debian_version") else product
+        return (f"a server that failoverd has not started has port {self.settings.port}: "
+                f"end it for good, as by `systemctl disable --now {unit}`")
+
+    def check(self):
+        """Raises what keeps the server from being started."""
+        if self.stranger():
+            raise Failure(self.advice())
+        self.settings.check()
+        driver.check_writable(self.settings.directory)
+
+    def status(self):
+        if self.server.runs():
+            return self.running_status()
+        head = self.files.head()
+        facts = {"state": "stopped" if head else "empty", "id": head and head.id,
+                 "position": head and head.position,
+                 "detail": None if self.settings.persists else NO_PERSISTENCE}
+        try:
+            self.check()
+        except Failure as failure:
+            # A server that somebody else runs is a copy only if its data has been marked.
+            is_primary = facts["id"] and self.stranger_writes()
+            return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
+        return facts
+
+    def stranger_writes(self):
+        try:
+            return (link := self.stranger()) and self.log_in(link).info()["role"] == "master"
+        except (OSError, Failure):
+            return True
+
+    def running_status(self):
+        link = self.server.connect()
+        info, user = link.info(), purpose(link)
+        is_primary = info["role"] == "master"
+        if not is_primary and not is_loaded(info):
+            return {"state": "starting", "id": self.data_id(link)}
+        if user.startswith(PROMOTED):
+            self.offer(link, info, user[len(PROMOTED):])
+        facts = {"id": self.data_id(link), "position": history(info)[1],
+                 "durable": self.durable(), "detail": self.trouble(info)}
+        if is_primary:
+            return {"state": "primary", **facts, **{
+                f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
+        if self.server.record()["private"]:  # left by a verb that was killed
+            head = self.files.head()
+            return {"state": "stopped" if head else "empty", "id": head and head.id,
+                    "position": head and head.position}
+        return {"state": "diverged" if user == DIVERGED else "replica", **facts,
+                "follows": self.follows(info, user)}
+
+    def durable(self):
+        if self.settings.appends or not self.settings.persists:
+            return None
+        return (head := self.files.head()) and head.position
+
+    def trouble(self, info):
+        if "err" in (info["rdb_last_bgsave_status"], info["aof_last_write_status"]):
+            return f"the server cannot save to {self.settings.directory}: is the disk full?"
+        return None if self.settings.persists else NO_PERSISTENCE
+
+    def follows(self, info, ticket):
+        """A ticket ends with the promotion for which it was made."""
+        node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
+        if node and info["master_link_status"] != "up":
+            try:
+                return node if peers.Primary(self.settings, node, 0.2).ticket == ticket else None
+            except (OSError, Failure):
+                pass
+        return node
+
+    def offer(self, link, info, ticket):
+        """Makes sure that replicas can copy from a promoted server, and only while it is primary.
+
+        `status` repeats it, because any client can undo it: FUNCTION FLUSH, ACL LOAD, REPLICAOF.
+        """
+        if info["role"] != "master":
+            link.call("ACL", "DELUSER", ticket)
+            return
+        if info["repl_backlog_active"] == "0":
+            # Only a replica's request makes the backlog, without which the offset stands still.
+            other = self.server.connect()
+            other.call("REPLCONF", "capa", "eof")
+            other.send(("PSYNC", "?", -1))
+            self.server.wait_info(link, lambda info: info["repl_backlog_active"] == "1")
+            other.close()
+        if not marks(link):
+            link.call("FUNCTION", "LOAD", library(peers.ticket_id(ticket)))
+        link.batch(("ACL", "SETUSER", *peer_user()),
+                   ("ACL", "SETUSER", ticket, "reset", "on", ">" + peer_password(), "+ping",
+                    "+replconf", "+psync", "+sync"))
+
+    # --- Starting and stopping
+
+    def launch(self, is_private=False):
+        self.check()
+        return self.server.launch(is_private)
+
+    def start(self):
+        if self.server.runs() and not self.server.record()["private"]:
+            self.demote()
+            return
+        self.halt()
+        link, end = self.launch(), time.monotonic() + 1
+        self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
+
+    def settle(self, link, info):
+        """Before the data first changes: turns to the persistence that is configured."""
+        if self.settings.appends and info["aof_enabled"] == "0":
+            link.call("CONFIG", "SET", "appendonly", "yes")
+        if os.path.exists(TRANSIENT):
+            if not self.settings.persists:
+                driver.remove(os.path.abspath(self.files.snapshot))
+            driver.remove(TRANSIENT)
+
+    def note_transient(self):
+        if not self.settings.persists and not os.path.exists(self.files.snapshot):
+            driver.write(TRANSIENT, "")
+
+    def halt(self, saves=False):
+        if not self.server.runs():
+            return
+        if self.server.record()["private"]:
+            self.server.kill()
+            return
+        self.demote()
+        if self.server.runs():
+            link = self.server.connect()
+            info = self.server.wait_info(link, is_logged)
+            saves = is_loaded(info) and (saves or self.settings.appends)
+            self.server.shut_down(link, *["SAVE"] * saves)
+            if saves and info["aof_last_write_status"] == "ok":
+                self.files.note_twins()
+
+    def create(self):
+        if self.server.runs():
+            self.note_transient()
+        self.halt(saves=True)
+        driver.remove(TWINS)  # the mark has to get into both
+        link = self.launch(is_private=True)
+        try:
+            self.note_transient()
+            info = self.server.wait_info(link, is_loaded)
+            if peers.version(info)[1] < (7, 0):
+                raise Failure("the driver needs Redis 7.0 or newer")
+            link.call("REPLICAOF", "NO", "ONE")
+            link.batch(*(("FUNCTION", "DELETE", name) for name in marks(link)),
+                       ("FUNCTION", "LOAD", library(driver.variable("DATA_ID"))))
+            if self.files.log():
+                self.server.wait_info(link, is_logged)
+                link.call("BGREWRITEAOF")
+                if self.server.wait_info(link, is_logged)["aof_last_bgrewrite_status"] != "ok":
+                    raise Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+            self.server.shut_down(link, "SAVE")
+        finally:
+            self.server.kill()
+
+    # --- Replicas
+
+    def receive(self, link, primary):
+        link.batch(("ACL", "SETUSER", *peer_user()),
+                   ("CONFIG", "SET", "masteruser", primary.ticket, "masterauth", peer_password()),
+                   ("REPLICAOF", primary.address, self.settings.port))
+
+    def follow(self):
+        link, node = self.server.connect(), driver.variable("PRIMARY")
+        info, user = link.info(), purpose(link)
+        if info["role"] == "master":
+            raise Failure("the server is a primary: it follows nobody until it is demoted")
+        if not node:
+            follow_nobody(link, user if user == DIVERGED else "")
+            return
+        primary = peers.Primary(self.settings, node)
+        if user != primary.ticket:
+            primary.check_version(peers.version(info))
+            follow_nobody(link)
+            if not primary.contains(history(link.info())):
+                follow_nobody(link, DIVERGED)
+                return
+        self.settle(link, info)
+        self.receive(link, primary)
+
+    def own_version(self):
+        import subprocess
+        text = subprocess.run([self.settings.program, "--version"], check=False, text=True,
+                              stdout=subprocess.PIPE).stdout
+        product = "redis" if text.startswith("Redis") else "valkey"
+        return peers.version({f"{product}_version": text.partition("v=")[2] or "0.0"})
+
+    def rebuild(self):
+        primary = peers.Primary(self.settings, driver.variable("PRIMARY"))
+        primary.check_version(self.own_version())
+        with driver.Heartbeat(f"copying from {primary.node}"):
+            self.halt(saves=True)
+            self.check()
+            self.files.set_aside(driver.variable("DATA_ID"))
+            link = self.launch(is_private=True)
+            try:
+                self.note_transient()
+                self.receive(link, primary)
+                self.wait_copy(link)
+                follow_nobody(link)
+                self.server.shut_down(link, "SAVE")
+            finally:
+                self.server.kill()
+
+    def wait_copy(self, link):
+        """The server would try for ever."""
+        last, attempts = time.monotonic(), 0
+        was_busy = False
+        while (info := self.server.wait_info(link, bool))["master_link_status"] != "up":
+            is_busy = info["master_sync_in_progress"] == "1"
+            last = time.monotonic() if is_busy else last
+            attempts, was_busy = attempts + (was_busy and not is_busy), is_busy
+            if attempts > 1 or time.monotonic() > last + 10:
+                raise self.server.ended(is_private=True, how="cannot copy")
+            time.sleep(0.05)
+
+    # --- The primary
+
+    def promote(self):
+        link = self.server.connect()
+        data_id = driver.variable("DATA_ID")
+        if purpose(link).startswith(PROMOTED) and link.info()["role"] == "master":
+            return
+        follow_nobody(link)
+        info = self.server.wait_info(link, is_loaded)
+        if self.data_id(link) != data_id:
+            raise Failure(f"the server does not have the data {data_id}: it is not promoted")
+        self.settle(link, info)
+        period = self.settings.get("repl-ping-replica-period", 10)
+        # The status that follows every verb does the rest.
+        link.batch(("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser",
+                    PROMOTED + peers.new_ticket(data_id, history(info))),
+                   ("REPLICAOF", "NO", "ONE"))
+
+    def drain(self, link):
+        """Holds writes back, and waits until the replicas have the rest."""
+        # A ping is part of the stream: it would put this copy ahead of the next primary.
+        link.batch(("CONFIG", "SET", "repl-ping-replica-period", 2**31 - 1),
+                   ("CLIENT", "PAUSE", PAUSE_MS, "WRITE"))
+        info = link.info()
+        end = int(info["master_repl_offset"])
+        for node in [node for node, offset in peers.replicas(info).items() if offset < end]:
+            try:
+                # Asked directly, because a replica confirms only once a second.
+                self.wait_offset(peers.reach(self.settings, node, STALLED_S)[1], end)
+            except (OSError, Failure) as error:
+                driver.say(f"{node} may lack the last writes: {error}")
+
+    def wait_offset(self, replica, end):
+        first_seen = {}
+
+        def has_arrived():
+            offset = int(replica.info()["master_repl_offset"])
+            if time.monotonic() > first_seen.setdefault(offset, time.monotonic()) + STALLED_S:
+                raise Failure("it receives nothing")
+            return offset >= end
+        wait(has_arrived)
+
+    def demote(self):
+        if not self.server.runs():
+            if self.stranger_writes():
+                self.demote_stranger()
+            return
+        is_urgent = driver.variable("REASON") == "lease-over"
+        try:
+            link = self.server.connect(0.5) if is_urgent else self.server.connect()
+            is_primary, user = link.info()["role"] == "master", purpose(link)
+            if is_primary and not is_urgent:
+                self.drain(link)
+            # Clients would stay, and get errors, when the address has moved.
+            farewell = [("ACL", "DELUSER", user[len(PROMOTED):])] * user.startswith(PROMOTED) + [
+                ("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")]
+            link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", ""),
+                       *farewell * is_primary, ("CLIENT", "UNPAUSE"))
+        except (OSError, Failure) as error:
+            driver.say(f"killing the server: {error}")
+            self.server.kill()
+
+    def demote_stranger(self):
+        try:
+            self.log_in(self.stranger()).call("REPLICAOF", *NOBODY)
+        except (OSError, Failure):
+            raise Failure(self.advice()) from None
+
+
+def main(product):
+    def status():
+        try:
+            copy = Copy(product)
+        except (Failure, PermissionError) as failure:
+            return {"state": "broken", "mode": "async", "detail": failure}
+        return {**copy.status(), "mode": "async"}
+
+    def verb(method):
+        return lambda: method(Copy(product))
+
+    driver.main({"create": verb(Copy.create), "start": verb(Copy.start), "stop": verb(Copy.halt),
+                 "follow": verb(Copy.follow), "rebuild": verb(Copy.rebuild),
+                 "promote": verb(Copy.promote), "demote": verb(Copy.demote),
+                 "wait-for": lambda: None, "checkpoint": lambda: None}, status)
