@@ -4,6 +4,11 @@ drivers_directory = get_option('libexecdir') / 'failoverd/drivers'
 install_data('driver.py', install_dir: drivers_directory)
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
+install_data('aside.py', install_dir: drivers_directory)
+install_data('redis', 'directory', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
+install_data('redis', rename: 'valkey', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
+install_subdir('keyvalue', install_dir: drivers_directory, exclude_directories: '__pycache__')
+install_subdir('mirror', install_dir: drivers_directory, exclude_directories: '__pycache__')
 if unit_directory != 'no'
   install_data('failoverd-drivers.conf', install_dir: unit_directory / 'failoverd.service.d')
 endif

@@ -1,0 +1,286 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The process that `start` leaves behind.
+
+Only its memory says that the copy is the primary, so nothing is served after a restart. It ends
+when the directory is no longer the one in which it started.
+"""
+import asyncio
+import contextlib
+import os
+import socket
+import time
+
+import driver
+from driver import Failure
+
+from . import mark, programs, replica
+from .mark import CONTROL, MARK, NONE, PEERS, Mark
+
+RETRY_S = 1
+#: How long `demote` waits for a replica, beyond three times its last pass.
+PATIENCE_S = 5
+
+
+def milliseconds():
+    return time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 10**6
+
+
+def listening(path):
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(path)
+    listener = socket.socket(socket.AF_UNIX)
+    listener.bind(path)
+    listener.listen()
+    listener.setblocking(False)
+    return listener
+
+
+async def end(*tasks):
+    for task in filter(None, tasks):
+        task.cancel()
+    await asyncio.gather(*filter(None, tasks), return_exceptions=True)
+
+
+class Follower:
+    """A replica, as the primary sees it."""
+
+    def __init__(self):
+        self.task = asyncio.current_task()
+        self.confirmed, self.pass_s = None, 0
+
+
+class Term:
+    """One promotion."""
+
+    def __init__(self, before):
+        self.name = os.urandom(8).hex()
+        self.former = f"{NONE if before.is_dirty else before.term} {before.position}"
+        self.origin = milliseconds() - before.position - 1
+        self.last = None
+        self.is_over = asyncio.Event()
+        self.followers, self.tasks = {}, set()
+
+    def position(self):
+        return self.last or milliseconds() - self.origin
+
+    def close(self):
+        """The last position is above any that a pass under way has."""
+        self.last = self.last or self.position() + 1
+        self.is_over.set()
+
+
+class Agent:
+    def __init__(self):
+        self.path, self.mark = os.getcwd(), mark.read()
+        self.position = self.durable = self.mark.position
+        self.control, self.peers = listening(CONTROL), listening(PEERS)
+        self.inode = os.stat(CONTROL).st_ino
+        self.term = self.follows = self.puller = self.tunnel = self.tunnel_made = None
+        self.trouble = None
+        self.keeper = replica.Keeper()
+        self.connections = set()
+        programs.offer_files(NONE)
+
+    def check_place(self):
+        """Ends the agent, and so its children, if the directory was replaced or restored."""
+        with contextlib.suppress(OSError):
+            if (os.path.samefile(self.path, ".") and os.stat(CONTROL).st_ino == self.inode
+                    and driver.read(MARK) == self.mark.text()):
+                return
+        os._exit(0)
+
+    async def store(self, term, position, is_dirty):
+        self.check_place()
+        new = Mark(self.mark.id, term, position, is_dirty)
+        new.overwrite()
+        self.mark = new
+        await asyncio.to_thread(driver.sync, MARK)
+        self.durable = position
+
+    async def run(self):
+        await asyncio.start_unix_server(self.obey, sock=self.control)
+        accepting = asyncio.create_task(self.accept())
+        while not accepting.done():
+            self.check_place()
+            await asyncio.sleep(RETRY_S)
+
+    async def open_tunnel(self):
+        """Anew if it has ended, or the addresses or the secret have changed."""
+        wanted = programs.server_settings(), programs.key()
+        if wanted != self.tunnel_made or self.tunnel.done():
+            await end(self.tunnel)
+            self.tunnel_made = None
+            programs.own_addresses(programs.port())
+            self.tunnel, self.tunnel_made = asyncio.create_task(programs.listen()), wanted
+
+    # --- The verbs
+
+    async def obey(self, reader, writer):
+        """A request is a verb and the driver's variables. The answer is a status, or a failure."""
+        verb, *variables = os.fsdecode(await reader.read()).split("\0")
+        self.check_place()
+        try:
+            if verb:
+                for name in [name for name in os.environ if name.startswith("FAILOVERD_")]:
+                    del os.environ[name]
+                os.environ.update(variable.split("=", 1) for variable in variables)
+                if verb != "status":
+                    await {"follow": self.follow, "promote": self.promote,
+                           "demote": self.demote}[verb]()
+            facts = await self.status()
+        except (Failure, OSError) as error:
+            facts = {"failure": error}
+        writer.write(os.fsencode("".join(f"{key}={value}\n" for key, value in facts.items()
+                                         if value is not None)))
+        writer.close()
+
+    async def status(self):
+        detail = self.trouble
+        try:
+            await self.open_tunnel()
+        except Failure as failure:
+            detail = failure
+        facts = {"id": self.mark.id, "durable": self.durable, "detail": detail}
+        if not self.term:
+            return {"state": "replica", "position": self.position, "follows": self.follows, **facts}
+        return {"state": "primary", "position": self.term.position(), **facts, **{
+            f"replica.{node}": each.confirmed for node, each in self.term.followers.items()}}
+
+    async def follow(self, node=None):
+        node = driver.variable("PRIMARY") if node is None else node
+        if self.term and node:
+            raise Failure("the copy is the primary: it follows nobody until it is demoted")
+        if node != self.follows:
+            await end(self.puller)
+            self.follows, self.trouble = node or None, None
+            self.puller = asyncio.create_task(self.pull(node)) if node else None
+
+    async def promote(self):
+        if self.mark.id != driver.variable("DATA_ID"):
+            raise Failure(f"{self.path} does not have the data {driver.variable('DATA_ID')}: "
+                          "it is not promoted")
+        if self.term and not self.term.last:
+            return
+        await self.retire()
+        term = Term(Mark(self.mark.id, self.mark.term, self.position, self.mark.is_dirty))
+        programs.offer_files(term.name)
+        await self.store(term.name, term.position(), is_dirty=True)
+        self.term = term
+
+    async def demote(self):
+        if term := self.term:
+            term.close()
+            self.position = term.last
+            if driver.variable("REASON") != "lease-over":
+                await self.store(term.name, term.last, is_dirty=False)
+                if followers := list(term.followers.values()):
+                    await asyncio.wait([each.task for each in followers],
+                                       timeout=PATIENCE_S + 3 * max(f.pass_s for f in followers))
+        if self.term is term:
+            await self.retire()
+
+    async def retire(self):
+        term, self.term = self.term, None
+        await end(*(term.tasks if term else ()))
+        await self.follow("")
+
+    # --- As a replica
+
+    async def pull(self, node):
+        while True:
+            try:
+                async with replica.source_at(node, self.mark.id) as source:
+                    while True:
+                        await self.make_pass(source)
+            except (Failure, OSError, ValueError) as error:
+                self.trouble = " ".join(str(error).split())
+            await asyncio.sleep(RETRY_S)
+
+    async def make_pass(self, source):
+        position = await source.next_pass()
+        self.check_place()
+        is_behind = source.contains(Mark(self.mark.id, self.mark.term, self.position,
+                                         self.mark.is_dirty))
+        has_changed = await (replica.fetch if is_behind else self.keeper.fetch)(source)
+        self.position, self.trouble = position, None
+        if has_changed or self.mark.term != source.term:  # an idle copy leaves its disk alone
+            await self.store(source.term, position, is_dirty=False)
+        source.confirm(position, has_changed)
+
+    # --- As the primary
+
+    async def accept(self):
+        while True:
+            connection, _ = await asyncio.get_running_loop().sock_accept(self.peers)
+            task = asyncio.create_task(self.serve(connection))
+            self.connections.add(task)
+            task.add_done_callback(self.connections.discard)
+
+    async def serve(self, connection):
+        """A connection that stunnel has authenticated: from an agent, or from its rsync."""
+        with connection, contextlib.suppress(Failure, OSError, ValueError):
+            connection.settimeout(replica.ANSWER_S)
+            is_rsync = await asyncio.to_thread(connection.recv, 1, socket.MSG_PEEK) == b"@"
+            self.check_place()
+            if term := self.term:
+                term.tasks.add(asyncio.current_task())
+                asyncio.current_task().add_done_callback(term.tasks.discard)
+            if not is_rsync:
+                reader, writer = await asyncio.open_unix_connection(sock=connection)
+                with contextlib.closing(writer):
+                    await self.greet(term, reader, writer)
+            elif term:
+                await programs.send_files(connection)
+
+    async def greet(self, term, reader, writer):
+        node, data_id = await replica.expect(reader, "hello", 2, replica.ANSWER_S)
+        if not term or data_id != self.mark.id or node not in driver.nodes():
+            writer.write(b"refused it is not the primary\n" if not term else
+                         b"refused it has other data\n" if data_id != self.mark.id else
+                         b"refused its role does not have this node\n")
+            return
+        writer.write(f"primary {term.name} {term.former}\n".encode())
+        if node in term.followers:
+            term.followers[node].task.cancel()
+        follower = term.followers[node] = Follower()
+        try:
+            await self.lead(term, follower, reader, writer)
+        finally:
+            if term.followers[node] is follower:
+                del term.followers[node]
+
+    async def lead(self, term, follower, reader, writer):
+        while not term.last or follower.confirmed != term.last:
+            self.check_place()
+            began = time.monotonic()
+            writer.write(f"pass {term.position()}\n".encode())
+            position, has_changed = await replica.expect(reader, "have", 2, None)
+            follower.confirmed, follower.pass_s = int(position), time.monotonic() - began
+            if has_changed == "1" and not term.last:  # so that a backup of this copy is older
+                await self.store(term.name, term.position(), is_dirty=True)
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(term.is_over.wait(), replica.interval())
+
+
+def launch():
+    """Returns when the agent's socket takes requests."""
+    programs.find("rsync"), programs.find("setpriv"), programs.stunnel(), programs.key()
+    replica.interval()
+    programs.own_addresses(programs.port())
+    ready, done = os.pipe()
+    if os.fork() != 0:
+        os.close(done)
+        if reason := os.read(ready, 1000):
+            raise Failure(os.fsdecode(reason))
+        return
+    try:
+        os.setsid()
+        for descriptor in range(3):
+            os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
+        agent = Agent()  # here, because the socket tells who made it
+        os.close(done)
+        asyncio.run(agent.run())
+    except OSError as error:
+        os.write(done, os.fsencode(f"cannot start in {os.getcwd()}: {error}"))
+    finally:
+        os._exit(1)

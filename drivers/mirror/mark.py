@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a directory says about itself, in the one part of it that is not copied."""
+import os
+
+import driver
+
+OWN = ".failoverd"
+MARK, CONTROL, PEERS, TEMPORARY = (f"{OWN}/{name}" for name in ("mark", "control", "peers", "tmp"))
+#: In place of an id while a copy is not whole, and of a term where there is none.
+NONE = "-"
+LENGTH = 80
+
+
+class Mark:
+    """A term names one promotion. `is_dirty`: there may be changes beyond `position`."""
+
+    def __init__(self, data_id, term=NONE, position=0, is_dirty=False):
+        self.id, self.term, self.position, self.is_dirty = data_id, term, position, is_dirty
+
+    def text(self):
+        return f"{self.id} {self.term} {self.position} {self.is_dirty:d}".ljust(LENGTH - 1) + "\n"
+
+    def create(self):
+        os.makedirs(OWN, 0o700, exist_ok=True)
+        driver.write(MARK, self.text())
+        driver.sync(".")
+
+    def overwrite(self):
+        """Within one sector, so it is atomic and works on a full disk. It is not yet durable."""
+        with open(MARK, "r+", encoding="ascii") as file:
+            file.write(self.text())
+
+
+def read():
+    words = driver.read(MARK, "").split()
+    if len(words) != 4 or not words[2].isdecimal():
+        return None
+    return Mark(words[0], words[1], int(words[2]), words[3] != "0")
+
+
+def has_files():
+    with os.scandir() as entries:
+        return any(entry.name not in (OWN, "lost+found") for entry in entries)

@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How rsync and stunnel are run. The key is never in a file or an argument."""
+import asyncio
+import contextlib
+import errno
+import os
+import shutil
+import signal
+import socket
+from subprocess import DEVNULL, PIPE
+
+import driver
+from driver import Failure
+
+from .mark import OWN, PEERS, TEMPORARY
+
+DEFAULT_PORT = "7873"
+SETTINGS = f"{OWN}/rsyncd.conf"
+STALLED_S = 60
+VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
+
+
+def port():
+    text = driver.param("port", DEFAULT_PORT)
+    if not text.isdecimal() or not 0 < int(text) < 65536:
+        raise Failure(f"param.port is {text}, which is no port")
+    return int(text)
+
+
+def find(*names):
+    if path := next(filter(None, map(shutil.which, names)), None):
+        return path
+    raise Failure(f"{names[0]} is missing: install it")
+
+
+def stunnel():
+    return find("stunnel", "stunnel4")
+
+
+def memory_file(stack, text):
+    file = stack.enter_context(open(os.memfd_create("settings"), "w+", encoding="utf-8"))
+    os.fchmod(file.fileno(), 0o600)
+    file.write(text)
+    file.seek(0)
+    return file.fileno()
+
+
+def key():
+    return driver.derived_secret("directory " + driver.variable("RESOURCE"))
+
+
+def tunnel(stack, settings):
+    """The command for stunnel, and the descriptors that it needs."""
+    secrets = memory_file(stack, f"failoverd:{key()}\n")
+    # The version counts: in TLS 1.2 the cipher suite makes the key the only way to authenticate.
+    text = memory_file(stack, f"""syslog = no
+PSKsecrets = /proc/self/fd/{secrets}
+sslVersion = TLSv1.2
+ciphers = ECDHE-PSK-CHACHA20-POLY1305
+TIMEOUTconnect = 2
+TIMEOUTbusy = {STALLED_S}
+TIMEOUTclose = 0
+{settings}""")
+    return [stunnel(), "-fd", str(text)], [secrets, text]
+
+
+def client_settings(node):
+    if node not in driver.nodes():
+        raise Failure(f"{node} is not a node of the role")
+    return "client = yes\nfailover = prio\n" + "".join(
+        f"connect = {address}:{port()}\n" for address in driver.nodes()[node])
+
+
+def can_bind(address, number):
+    with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as trial:
+        trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            trial.bind((address, number))
+        except OSError as error:
+            if error.errno != errno.EADDRNOTAVAIL:
+                raise Failure(f"cannot listen on port {number} of {address}: {error.strerror}; "
+                              "give each directory its own param.port") from None
+            return False
+    return True
+
+
+def own_addresses(number=0):
+    """Those that this node has now."""
+    return [address for address in driver.nodes()[driver.variable("NODE")]
+            if can_bind(address, number)]
+
+
+def server_settings():
+    return "foreground = quiet\n" + "".join(
+        f"[{index}]\naccept = {address}:{port()}\nconnect = /proc/self/cwd/{PEERS}\n"
+        for index, address in enumerate(own_addresses()))
+
+
+@contextlib.asynccontextmanager
+async def running(command, descriptors, **options):
+    """The program and its children end with the block, and also if this process is killed."""
+    child = await asyncio.create_subprocess_exec(
+        find("setpriv"), "--pdeathsig", "TERM", *command, pass_fds=descriptors,
+        start_new_session=True, env={"PATH": os.environ["PATH"]},
+        **{"stdin": DEVNULL, "stdout": DEVNULL, "stderr": DEVNULL, **options})
+    try:
+        yield child
+    finally:
+        if child.returncode is None:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(child.pid, signal.SIGKILL)
+        await child.wait()
+
+
+async def listen():
+    with contextlib.ExitStack() as stack:
+        async with running(*tunnel(stack, server_settings())) as child:
+            await child.wait()
+
+
+@contextlib.asynccontextmanager
+async def connected(node):
+    """A reader and a writer for the agent on that node."""
+    with contextlib.ExitStack() as stack:
+        ours, theirs = map(stack.enter_context, socket.socketpair())
+        async with running(*tunnel(stack, client_settings(node)), stdin=theirs, stdout=theirs):
+            theirs.close()
+            reader, writer = await asyncio.open_unix_connection(sock=ours)
+            with contextlib.closing(writer):
+                yield reader, writer
+
+
+def offer_files(term):
+    """A replica has to name the term, so it gets the files of no later one."""
+    user = "uid = 0\ngid = 0\n" if os.getuid() == 0 else ""
+    # Not truncated first: a promotion needs no room on the disk.
+    with open(os.open(SETTINGS, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="ascii") as file:
+        file.write(f"""log file = /dev/null
+reverse lookup = no
+[{term}]
+path = .
+read only = yes
+use chroot = no
+munge symlinks = no
+timeout = {STALLED_S}
+{user}""")
+        file.truncate()
+
+
+async def send_files(connection):
+    async with running([find("rsync"), "--daemon", f"--config={os.path.abspath(SETTINGS)}"], [],
+                       stdin=connection) as child:
+        await child.wait()
+
+
+def pass_options(replaced, suffix, is_thorough):
+    yield from ("--recursive", "--links", "--perms", "--times", "--owner", "--group", "--acls",
+                "--xattrs", "--hard-links", "--one-file-system", "--delete-delay", "--force",
+                "--fsync", f"--exclude=/{OWN}", "--exclude=/lost+found", f"--temp-dir={TEMPORARY}",
+                "--modify-window=-1",  # or a second change within a second is missed for good
+                f"--timeout={STALLED_S}", "--info=nonreg0", "--out-format=%i %n", "-8",
+                "--backup", f"--backup-dir={replaced}", f"--suffix={suffix}")
+    if is_thorough or driver.param("checksum") == "yes":
+        yield "--checksum"
+
+
+async def changed_directories(output):
+    changed = set()
+    async for line in output:
+        changed.add(os.path.dirname(line[12:].rstrip(b"\n").rstrip(b"/")) or b".")
+    return changed
+
+
+async def first_line(output):
+    lines = [await output.readline()]
+    while await output.read(4096):
+        pass
+    return lines[0].decode(errors="replace").strip()
+
+
+def sync_all(directories):
+    for path in directories:
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+            driver.sync(path)
+
+
+async def fetch_files(node, term, replaced, suffix="", is_thorough=False):
+    """One pass, which is on disk afterwards. Returns whether it changed anything.
+
+    What it replaces or deletes goes to the directory `replaced`.
+    """
+    await asyncio.to_thread(shutil.rmtree, TEMPORARY, ignore_errors=True)
+    os.makedirs(TEMPORARY, exist_ok=True)
+    with contextlib.ExitStack() as stack:
+        command, descriptors = tunnel(stack, client_settings(node))
+        shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
+        options = pass_options(replaced, suffix, is_thorough)
+        async with running([find("rsync"), shell, *options, f"{node}::{term}/", "."], descriptors,
+                           stdout=PIPE, stderr=PIPE) as child:
+            changed, error, code = await asyncio.gather(
+                changed_directories(child.stdout), first_line(child.stderr), child.wait())
+    await asyncio.to_thread(sync_all, changed)  # rsync syncs files, but not their names
+    if code not in (0, VANISHED):
+        raise Failure(f"cannot copy from {node}: {error or f'rsync exited with {code}'}")
+    return bool(changed)

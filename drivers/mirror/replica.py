@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A replica's side of the conversation with the primary, a line each:
+
+    hello NODE ID
+                        primary TERM FORMER_TERM END_OF_FORMER_TERM     or: refused REASON
+                        pass POSITION
+    have POSITION CHANGED
+                        pass ...
+"""
+import asyncio
+import contextlib
+import os
+
+import aside
+import driver
+from driver import Failure
+
+from . import programs
+from .mark import NONE, OWN, TEMPORARY, Mark, has_files
+
+ANSWER_S, KEPT_ASIDE = 10, 10
+REPLACED = f"{TEMPORARY}/replaced"
+
+
+def interval():
+    text = driver.param("interval", "1")
+    if not text.replace(".", "", 1).isdecimal() or not 0.1 <= float(text) <= 3600:
+        raise Failure(f"param.interval is {text}: it has to be a number of seconds, 0.1 to 3600")
+    return float(text)
+
+
+async def expect(reader, word, count, timeout):
+    """The rest of a line that begins with `word`."""
+    try:
+        line = await asyncio.wait_for(reader.readline(), timeout)
+    except (asyncio.TimeoutError, ValueError, ConnectionError):
+        line = b""
+    first, *rest = line.decode("ascii", errors="replace").split() or [""]
+    if first == "refused":
+        raise Failure(" ".join(rest))
+    if first != word or len(rest) != count:
+        raise Failure(f"no answer on port {programs.port()}, or the secrets differ")
+    return rest
+
+
+class Source:
+    """The primary, as a replica sees it."""
+
+    def __init__(self, node, reader, writer):
+        self.node, self.reader, self.writer = node, reader, writer
+        self.term, self.former, self.end = NONE, NONE, 0
+
+    async def expect(self, word, count, timeout):
+        try:
+            return await expect(self.reader, word, count, timeout)
+        except Failure as failure:
+            raise Failure(f"nothing is copied from {self.node}: {failure}") from None
+
+    def contains(self, mark):
+        is_former = mark.term == self.former != NONE and mark.position <= self.end
+        return not mark.is_dirty and (mark.term == self.term or is_former)
+
+    async def next_pass(self):
+        """Its position."""
+        return int(*await self.expect("pass", 1, interval() + ANSWER_S))
+
+    def confirm(self, position, has_changed):
+        self.writer.write(f"have {position} {has_changed:d}\n".encode())
+
+
+@contextlib.asynccontextmanager
+async def source_at(node, data_id):
+    async with programs.connected(node) as (reader, writer):
+        source = Source(node, reader, writer)
+        writer.write(f"hello {driver.variable('NODE')} {data_id}\n".encode())
+        source.term, source.former, end = await source.expect("primary", 3, ANSWER_S)
+        source.end = int(end)
+        yield source
+
+
+async def fetch(source):
+    """An ordinary pass. Returns whether it changed anything."""
+    has_changed = await programs.fetch_files(source.node, source.term, REPLACED)
+    # That all files have gone at once is more likely an accident than a wish.
+    if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
+        os.renames(REPLACED, aside.name(OWN, is_foreign=False))
+        await asyncio.to_thread(aside.prune, OWN, KEPT_ASIDE)
+    return has_changed
+
+
+class Keeper:
+    """Keeps what a pass replaces. Attempts share a directory, but overwrite nothing in it."""
+
+    def __init__(self, is_foreign=False):
+        self.is_foreign, self.place, self.attempts = is_foreign, None, 0
+
+    async def fetch(self, source):
+        self.place = self.place or aside.name(OWN, self.is_foreign)
+        self.attempts += 1
+        os.makedirs(self.place, exist_ok=True)
+        # After a power cut, the size and the time of a file do not vouch for its contents.
+        has_changed = await programs.fetch_files(
+            source.node, source.term, self.place, f"~{self.attempts}" * (self.attempts > 1),
+            is_thorough=True)
+        with contextlib.suppress(OSError):
+            os.rmdir(self.place)
+        await asyncio.to_thread(aside.prune, OWN, KEPT_ASIDE)
+        self.place, self.attempts = None, 0
+        return has_changed
+
+
+async def rebuild(node, data_id, former, stop):
+    """`former` is the mark that the directory has; `stop` ends the agent."""
+    async with source_at(node, data_id) as source:
+        stop()
+        Mark(NONE).create()
+        position = await source.next_pass()
+        await Keeper(is_foreign=not former or former.id != data_id).fetch(source)
+        Mark(data_id, source.term, position).create()

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The verbs of failoverd-driver(7). Most of them are passed on to the agent."""
+import os
+import socket
+import sys
+
+import driver
+from driver import Failure
+
+from . import mark
+from .mark import CONTROL, NONE, Mark
+
+URGENT_S, ANSWER_S = 0.5, 5
+
+
+def enter():
+    path = driver.param("path", "")
+    if not os.path.isabs(path):
+        raise Failure("set param.path to the absolute path of the directory")
+    try:
+        os.chdir(path)
+    except OSError as error:
+        raise Failure(f"{path}: {error.strerror}; it has to be a directory of the resource's user "
+                      "on each node") from None
+    facts = os.stat(".")
+    # Whoever can replace the driver's own files in it can run commands as the driver's user.
+    if os.geteuid() == 0 and (facts.st_uid != 0 or facts.st_mode & 0o022):
+        raise Failure(f"others than root can write to {path}: set `user` to its owner, or "
+                      "replicate a directory above it")
+
+
+def connect(timeout):
+    """None if no agent runs."""
+    link = socket.socket(socket.AF_UNIX)
+    link.settimeout(timeout)
+    try:
+        link.connect(CONTROL)
+    except (FileNotFoundError, ConnectionRefusedError):
+        return None
+    return link
+
+
+def ask(verb, timeout=None):
+    """The status after the verb; None if no agent runs, or it has ended rather than answer."""
+    if not (link := connect(timeout)):
+        return None
+    variables = [f"{name}={value}" for name, value in os.environ.items()
+                 if name.startswith("FAILOVERD_")]
+    try:
+        link.sendall(os.fsencode("\0".join([verb, *variables])))
+        link.shutdown(socket.SHUT_WR)
+        answer = os.fsdecode(link.makefile("rb").read())
+    except ConnectionError:
+        return None
+    facts = dict(line.split("=", 1) for line in answer.splitlines())
+    if "failure" in facts:
+        raise Failure(facts["failure"])
+    return facts or None
+
+
+def kill():
+    if not (link := connect(ANSWER_S)):
+        return
+    import select
+    process = int.from_bytes(link.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)[:4],
+                             sys.byteorder)
+    try:
+        handle = os.pidfd_open(process)
+        os.kill(process, 9)
+    except ProcessLookupError:
+        return
+    select.select([handle], [], [])
+
+
+def status():
+    try:
+        enter()
+        driver.check_writable(os.getcwd())
+    except Failure as failure:
+        return {"state": "broken", "detail": failure}
+    try:
+        if facts := ask("status", ANSWER_S):
+            return facts
+    except TimeoutError:
+        raise Failure("the agent of the directory does not answer") from None
+    found = mark.read()
+    if found and found.id != NONE:
+        return {"state": "stopped", "id": found.id, "position": found.position,
+                "durable": found.position}
+    return {"state": "stopped" if not found and mark.has_files() else "empty"}
+
+
+def order(verb):
+    if not ask(verb):
+        raise Failure(f"the copy in {os.getcwd()} is not started")
+
+
+def demote():
+    try:
+        ask("demote", URGENT_S if driver.variable("REASON") == "lease-over" else None)
+    except (TimeoutError, Failure):
+        kill()
+
+
+def stop():
+    demote()
+    kill()
+
+
+def start():
+    if ask("demote"):
+        return
+    driver.check_writable(os.getcwd())
+    if not (found := mark.read()) or found.id == NONE:
+        raise Failure(f"{os.getcwd()} has no copy to start")
+    from . import agent
+    agent.launch()
+
+
+def create():
+    driver.check_writable(os.getcwd())
+    stop()
+    Mark(driver.variable("DATA_ID")).create()
+
+
+def rebuild():
+    import asyncio
+
+    from . import replica
+    driver.check_writable(os.getcwd())
+    node = driver.variable("PRIMARY")
+    with driver.Heartbeat(f"copying from {node}"):
+        asyncio.run(replica.rebuild(node, driver.variable("DATA_ID"), mark.read(), kill))
+
+
+def main():
+    def inside(function, *arguments):
+        return lambda: (enter(), function(*arguments))
+
+    driver.main({"create": inside(create), "start": inside(start), "stop": inside(stop),
+                 "follow": inside(order, "follow"), "rebuild": inside(rebuild),
+                 "promote": inside(order, "promote"), "demote": inside(demote),
+                 "wait-for": lambda: None, "checkpoint": lambda: None},
+                lambda: {**status(), "mode": "async"})

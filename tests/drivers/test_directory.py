@@ -1,0 +1,287 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The driver for a directory, with rsync and stunnel and without the daemon."""
+import os
+import shutil
+import signal
+import socket
+import ssl
+import subprocess
+
+import pytest
+from loopback import ID, OTHER_ID, Node, give, making
+from verbs import as_user, until
+
+PORT = 7873
+#: No pass happens by itself, but the first.
+NEVER = 3600
+
+
+class Directory(Node):
+    def __init__(self, top, network, name, interval=0.2, **keywords):
+        super().__init__("directory", top, network, name, PARAM_path=top / name / "data",
+                         PARAM_interval=interval, **keywords)
+
+    def put(self, **files):
+        for name, text in files.items():
+            (self.data / name).write_text(text)
+        give(self.data, self.user)
+
+    def files(self, top=None):
+        top = top or self.data
+        return {name: path.read_text() for path in top.rglob("*") if path.is_file()
+                and not (name := str(path.relative_to(top))).startswith(".failoverd/")}
+
+    def aside(self):
+        return [self.files(place) for place in sorted(self.data.glob(".failoverd/aside/*"))]
+
+    def catch_up(self, primary):
+        if self.variables["PARAM_interval"] == NEVER:
+            until(lambda: f"replica.{self.name}" in primary.status(), "the first pass")
+        else:
+            super().catch_up(primary)
+
+    def complains(self, reason):
+        until(lambda: reason in self.status().get("detail", ""), reason)
+
+
+@pytest.fixture
+def make():
+    with making(Directory) as function:
+        yield function
+
+
+def pair(make, **keywords):
+    alpha, beta = make("alpha", **keywords), make("beta", **keywords)
+    alpha.put(first="1")
+    alpha.seed()
+    beta.join(alpha)
+    return alpha, beta
+
+
+@pytest.mark.ci
+def test_the_first_copy_keeps_what_is_there_and_the_second_keeps_its_own_aside(make):
+    alpha, beta = make("alpha"), make("beta")
+    assert alpha.status() == {"state": "empty", "mode": "async"}
+    alpha.put(both="alpha", ours="1")
+    beta.put(both="beta!", theirs="2")
+    assert beta.status() == {"state": "stopped", "mode": "async"}
+    assert sorted(os.listdir(beta.data)) == ["both", "theirs"]
+    alpha.seed()
+    beta.join(alpha)
+    assert beta.status()["id"] == ID
+    assert beta.files() == alpha.files() == {"both": "alpha", "ours": "1"}
+    assert beta.aside() == [{"both": "beta!", "theirs": "2"}]
+    for node in (alpha, beta):
+        assert node.run("stop")["state"] == "stopped"
+        until(lambda n=node: not n.processes(), "nothing is left")
+
+
+@pytest.mark.ci
+def test_a_planned_move_loses_nothing(make):
+    old, new = pair(make, interval=NEVER)
+    for turn in range(3):
+        old.put(last=str(turn))
+        demoted = old.run("demote", REASON="move")
+        assert demoted["state"] == "replica" and new.status()["position"] == demoted["position"]
+        assert int(new.run("promote")["position"]) > int(demoted["position"])
+        assert new.files() == {"first": "1", "last": str(turn)}
+        new.put(first="2")
+        old.follow(new)
+        new.put(first="1")
+        old, new = new, old
+    assert old.aside() == new.aside() == []
+
+
+def test_a_confirmed_position_covers_all_that_was_written_before(make):
+    """Also a change that leaves the size and the second as they were."""
+    alpha, beta = pair(make)
+    for turn in range(5):
+        alpha.put(first=str(turn))
+        os.utime(alpha.data / "first", ns=(0, 10**18 + turn))
+        beta.catch_up(alpha)
+        assert beta.files() == {"first": str(turn)}
+
+
+def test_checksums_find_a_change_that_keeps_size_and_time(make):
+    alpha, beta = pair(make, PARAM_checksum="yes")
+    (alpha.top / "new").write_text("2")
+    shutil.copystat(alpha.data / "first", alpha.top / "new")
+    (alpha.top / "new").rename(alpha.data / "first")
+    beta.catch_up(alpha)
+    assert beta.files() == {"first": "2"}
+
+
+def test_a_replica_that_is_stuck_falls_behind_and_does_not_hold_up_the_end_of_a_lease(make):
+    alpha, beta = pair(make)
+    beta.signal(signal.SIGSTOP)
+    position = int(alpha.status()["position"])
+    until(lambda: int(alpha.status()["position"]) > position + 1000)
+    assert int(alpha.status()["replica.beta"]) <= position
+    assert alpha.run("demote", REASON="lease-over")["state"] == "replica"
+
+
+@pytest.mark.parametrize("user", ["nobody", "root"])
+def test_what_is_preserved(make, user):
+    if user == "root" and os.getuid() != 0:
+        pytest.skip("needs root")
+    alpha, beta = pair(make, user=user)
+    subprocess.run(["sh", "-ec", """mkdir -m 2750 sub; echo 1 >'sub/a\nb'; ln sub/a* hard
+        mkfifo pipe
+        ln -s /etc/passwd absolute; ln -s ../.. sub/up; chmod 604 hard; setfacl -m u:1:r first
+        setfattr -n user.colour -v red first; [ $(id -u) != 0 ] || chown 1:2 hard"""],
+                   cwd=alpha.data, check=True, **as_user(user))
+    beta.catch_up(alpha)
+    listings = [subprocess.check_output(["sh", "-ec", """getfacl first; getfattr -d first
+        find * ! -type p -printf '%p %y %m %U %G %n %l %T@\n' | sort"""], cwd=node.data)
+                for node in (alpha, beta)]
+    assert listings[0] == listings[1]
+
+
+@pytest.mark.parametrize("end", ["crash", "lease-over"])
+def test_an_old_primary_keeps_aside_what_it_would_lose(make, end):
+    alpha, beta = pair(make, interval=NEVER)
+    alpha.put(first="changed", new="lost")
+    alpha.crash() if end == "crash" else alpha.run("demote", REASON=end)
+    beta.run("promote")
+    alpha.run("start")
+    alpha.follow(beta)
+    assert alpha.files() == {"first": "1"}
+    assert alpha.aside() == [{"first": "changed", "new": "lost"}]
+
+
+@pytest.mark.parametrize("how", ["replaced", "emptied"])
+def test_nothing_is_copied_from_an_empty_directory(make, how):
+    alpha, beta = pair(make, interval=NEVER)
+    if how == "replaced":
+        alpha.data.rename(alpha.top / "former")
+    else:
+        subprocess.run(["find", alpha.data, "-mindepth", "1", "-delete"], check=True)
+    alpha.data.mkdir(exist_ok=True)
+    give(alpha.data, alpha.user)
+    assert alpha.run("demote", REASON="move")["state"] == "empty"
+    beta.complains("nothing is copied from alpha")
+    until(lambda: not alpha.processes(), "the agent ends")
+    alpha.refuses("start", "has no copy")
+    assert beta.files() == {"first": "1"}
+
+
+def test_when_all_files_are_deleted_the_replica_keeps_them_aside_a_limited_number_of_times(make):
+    alpha, beta = pair(make, interval=0.1)
+    for turn in range(11):
+        alpha.put(first=str(turn))
+        beta.catch_up(alpha)
+        (alpha.data / "first").unlink()
+        beta.catch_up(alpha)
+    assert beta.files() == {}
+    assert beta.aside() == [{"first": str(turn)} for turn in range(1, 11)]
+
+
+def test_nothing_is_copied_from_a_restarted_primary_or_from_other_data(make):
+    alpha, beta = pair(make)
+    alpha.crash()
+    alpha.put(first="stale")
+    assert alpha.run("start")["state"] == "replica"
+    beta.complains("it is not the primary")
+    for verb in ("create", "start", "promote"):
+        alpha.run(verb, DATA_ID=OTHER_ID)
+    beta.complains("it has other data")
+    beta.refuses("rebuild", "it has other data", PRIMARY="alpha")
+    beta.refuses("promote", "does not have the data", DATA_ID=OTHER_ID)
+    assert beta.files() == {"first": "1"} and beta.status()["id"] == ID
+
+
+def test_a_backup_has_less_than_was_durable_and_replaces_nothing_for_good(make):
+    alpha, beta = pair(make)
+    subprocess.run(["cp", "-a", alpha.data, alpha.top / "backup"], check=True)
+    alpha.put(second="2")
+    beta.catch_up(alpha)
+    beta.catch_up(alpha)
+    durable = int(alpha.status()["durable"])
+    alpha.crash()
+    shutil.rmtree(alpha.data)
+    (alpha.top / "backup").rename(alpha.data)
+    assert int(alpha.run("start")["position"]) < durable
+    alpha.run("promote")
+    beta.catch_up(alpha)
+    assert beta.aside() == [{"second": "2"}]
+
+
+def test_a_full_disk_is_named_and_costs_no_data(make):
+    alpha, beta = make("alpha"), make("beta")
+    beta.mount("size=1m,mode=777")
+    give(beta.data, beta.user)
+    alpha.put(first="1")
+    alpha.seed()
+    beta.join(alpha)
+    (alpha.top / "large").write_text("x" * (2 << 20))
+    (alpha.top / "large").rename(alpha.data / "first")
+    position = int(alpha.status()["position"])
+    beta.complains("No space left")
+    assert beta.files() == {"first": "1"} and int(beta.status()["position"]) <= position
+    beta.run("follow", PRIMARY="")
+    beta.fill_disk()
+    assert beta.run("promote")["state"] == "primary"
+    assert beta.run("demote")["state"] == "replica"
+
+
+def test_a_copy_that_is_not_whole_has_no_id(make):
+    alpha, beta = make("alpha"), make("beta")
+    alpha.put(first="1", secret="2")
+    (alpha.data / "secret").chmod(0)
+    alpha.seed()
+    beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
+    assert beta.status() == {"state": "empty", "mode": "async"}
+    (alpha.data / "secret").chmod(0o600)
+    beta.join(alpha)
+    assert beta.files() == alpha.files()
+
+
+def test_an_agent_that_does_not_answer_proves_nothing_and_is_killed(make):
+    alpha = make("alpha")
+    alpha.seed()
+    alpha.signal(signal.SIGSTOP)
+    assert "state" not in alpha.status()
+    assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
+
+
+def test_only_the_secret_opens_the_port_and_it_can_be_changed(make):
+    alpha, beta = pair(make)
+    plain = subprocess.run(["rsync", f"rsync://{alpha.address}:{PORT}/"], capture_output=True,
+                           check=False)
+    assert plain.returncode != 0 and b"@RSYNCD" not in plain.stdout + plain.stderr
+    beta.variables["SECRET"] = "another"
+    beta.complains("the secrets differ")
+    alpha.variables["SECRET"] = "another"
+    beta.catch_up(alpha)
+
+
+def test_a_certificate_is_no_substitute_for_the_secret(make):
+    alpha, beta = make("alpha"), make("beta")
+    key = alpha.top / "key"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=alpha",
+                    "-keyout", key, "-out", key], check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(key)
+    with socket.create_server((alpha.address, PORT)) as server, open(os.devnull, "wb") as output:
+        server.settimeout(60)
+        rebuild = beta.spawn("rebuild", output, PRIMARY="alpha")
+        with pytest.raises(ssl.SSLError):
+            context.wrap_socket(server.accept()[0], server_side=True)
+    assert rebuild.wait() != 0
+
+
+def test_mistakes_are_named(make):
+    alpha = make("alpha")
+    for path, reason in (("", "set param.path"), ("/nonexistent", "No such file"),
+                         ("/usr", "set `user`")):
+        facts = alpha.run("status", PARAM_path=path)
+        assert facts["state"] == "broken" and reason in facts["detail"]
+    alpha.run("create")
+    alpha.refuses("start", "param.interval", PARAM_interval="soon")
+    with socket.create_server((alpha.address, PORT)):
+        alpha.refuses("start", "its own param.port")
+    alpha.mount("ro,mode=777")
+    assert "others than root can write" in make("beta", user="root").run(
+        "status", PARAM_path=alpha.data)["detail"]
+    assert f"ReadWritePaths={alpha.data}" in alpha.status()["detail"]
+    alpha.refuses("create", f"ReadWritePaths={alpha.data}")
