@@ -2,6 +2,7 @@
 # The drivers of replicated resources, and the drop-in that lets them reach their data.
 drivers_directory = get_option('libexecdir') / 'failoverd/drivers'
 install_data('driver.py', install_dir: drivers_directory)
+install_data('drbd', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_data('postgresql', install_dir: drivers_directory, install_mode: 'rwxr-xr-x')
 install_subdir('postgres', install_dir: drivers_directory, exclude_directories: '__pycache__')
 install_data('aside.py', install_dir: drivers_directory)
