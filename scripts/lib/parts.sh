@@ -44,7 +44,9 @@ packages_of() {
 	systemd* | services) list=("${packages_containers[@]}" "${packages_test[@]}") ;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	packages) list=("${packages_packages[@]}") ;;
-	vm | agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
+	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
+		"${packages_test[@]}") ;;
+	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
 	drivers) list=("${packages_drivers[@]}") ;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;

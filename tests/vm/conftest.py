@@ -3,10 +3,30 @@
 import os
 import pathlib
 import shutil
+import sys
 
 import pytest
 
-from vm import QEMU, Machine
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[1:1] = [str(TESTS), str(TESTS / "systemd")]
+
+import nodes  # noqa: E402
+from lab import verdict, why_impossible  # noqa: E402
+from vm import QEMU, Machine  # noqa: E402
+
+
+def pytest_configure():
+    verdict.end_in_order()
+
+
+@pytest.fixture(scope="session")
+def guests_are_possible():
+    """For machines with systemd, disks and a network."""
+    reason = why_impossible() or nodes.why_impossible()
+    if shutil.which(QEMU) is None or not os.path.exists("/dev/net/tun"):
+        reason = f"{QEMU} is not installed, or there is no /dev/net/tun"
+    if reason:
+        pytest.skip(reason)
 
 
 def made(name, tmp_path):
