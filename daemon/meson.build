@@ -152,6 +152,7 @@ command_sources = files(
   'cli/check.c',
   'cli/cleanup.c',
   'cli/clear.c',
+  'cli/copies.c',
   'cli/drain.c',
   'cli/force_quorum.c',
   'cli/history.c',

@@ -11,6 +11,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/copies.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
 
@@ -173,6 +174,8 @@ static enum exit_code run_drain(const struct options *options)
 		result = procedure_plan_patiently(&procedure, options, "drain");
 	if (result == EXIT_DONE && procedure_print(&procedure, stdout) == 0)
 		(void)printf("%s owns no role\n", node);
+	if (result == EXIT_DONE)
+		copies_warn_of_last(options, node);
 	if (result == EXIT_DONE && procedure_judge(&procedure) >= PROCEDURE_UNCERTAIN)
 		result = refuse();
 	if (result == EXIT_DONE && !options->dry_run)

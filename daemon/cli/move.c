@@ -14,6 +14,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
 #include "proto/base/limits.h"
 
@@ -21,6 +22,8 @@ static const struct cli_option wait_option = {.name = "--wait",
                                               .help = "wait until the role is up on the target"};
 static const struct cli_option home_option = {.name = "--home",
                                               .help = "to the node that the role lists first"};
+static const struct cli_option loss_option = {
+    .name = "--accept-data-loss", .help = "if no current copy is available, use that on NODE"};
 
 struct where {
 	char owner[NAME_BYTES];     /* "": none */
@@ -34,6 +37,7 @@ struct move {
 	const char *role;
 	bool is_quiet, is_step;
 	struct procedure procedure;
+	struct copy_request request;
 	uint64_t began; /* uv_hrtime, as are the next three */
 	uint64_t stopping_at, up_at, ends;
 	bool waits; /* the target cannot take it yet */
@@ -219,11 +223,31 @@ static bool has_lost_target(const struct move *move)
 	return has;
 }
 
+/* Only a plan for replicated data has that key. */
+static bool has_copies(const struct procedure *procedure)
+{
+	return json_get(json_named(json_get(procedure->plan, "roles"), procedure->role),
+	                "writes_wait") != NULL;
+}
+
+/* The time for the move itself begins when the target has caught up. */
+static enum code await_copy(struct client *client, struct move *move, cJSON **answer,
+                            struct error *error)
+{
+	const enum code code = copy_request_receive(&move->request, client, answer, error);
+
+	client_extend(client, move->options->timeout);
+	move->ends = uv_hrtime() + (uint64_t)move->options->timeout.ns;
+	return code;
+}
+
 /* As client_receive. The old owner of a drain is paused and cannot take the role back, so the loss
  * of the target, which changes nothing in the role, has to be looked for: CODE_DENIED. */
-static enum code next_answer(struct client *client, const struct move *move, cJSON **answer,
+static enum code next_answer(struct client *client, struct move *move, cJSON **answer,
                              struct error *error)
 {
+	if (!move->accepted && !move->waits && has_copies(&move->procedure))
+		return await_copy(client, move, answer, error);
 	if (!move->is_step || !move->accepted)
 		return client_receive(client, answer, error);
 	for (;;) {
@@ -237,8 +261,7 @@ static enum code next_answer(struct client *client, const struct move *move, cJS
 	}
 }
 
-static enum exit_code watch_move(struct client *client, const struct control_request *request,
-                                 struct move *move)
+static enum exit_code watch_move(struct client *client, struct move *move)
 {
 	enum verdict_of_move verdict = MOVE_GOES_ON;
 	bool asked = false;
@@ -273,7 +296,9 @@ static enum exit_code watch_move(struct client *client, const struct control_req
 		if (!asked)
 			move->began = uv_hrtime();
 		asked = true;
-		if (client_send(client, request, &error) != CODE_OK)
+		if (move->waits || !has_copies(&move->procedure))
+			move->request.request.limit = move->options->timeout;
+		if (client_send(client, &move->request.request, &error) != CODE_OK)
 			return client_failed("move", &error);
 	}
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
@@ -306,10 +331,6 @@ static enum exit_code await_others(const struct move *move)
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
 {
 	const struct control_request watch = {.action = "follow", .role = order->role};
-	const struct control_request request = {.action = "move",
-	                                        .role = order->role,
-	                                        .node = order->target,
-	                                        .limit = options->timeout};
 	struct move move = {.options = options,
 	                    .role = order->role,
 	                    .is_quiet = order->outage != NULL,
@@ -320,11 +341,12 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	struct error error;
 	enum exit_code result;
 
+	copy_request_make(&move.request, options, "move", order->role, order->target);
 	if (client_open(&client, options->run_dir, options->timeout, &error) != CODE_OK ||
 	    client_send(client, &watch, &error) != CODE_OK)
 		result = client_failed("move", &error);
 	else
-		result = watch_move(client, &request, &move);
+		result = watch_move(client, &move);
 	client_close(client);
 	if (result == EXIT_DONE)
 		result = await_others(&move);
@@ -375,7 +397,8 @@ static enum exit_code begin_move(struct procedure *procedure, const struct optio
 	enum exit_code result = announce(procedure, options, false);
 
 	if (result == EXIT_DONE)
-		result = client_command(options, "move", procedure->role, procedure->target);
+		result = (has_copies(procedure) ? copies_command : client_command)(
+		    options, "move", procedure->role, procedure->target);
 	if (result == EXIT_REFUSED)
 		procedure_explain(procedure);
 	return result;
@@ -411,12 +434,30 @@ static enum exit_code move_home(const struct options *options, const char *role)
 	return result;
 }
 
+static enum exit_code move_with_loss(const struct options *options, const char *role,
+                                     const char *target)
+{
+	cJSON *status = NULL;
+	enum exit_code result = client_status(options, &status);
+	const cJSON *data = json_get(json_named(json_get(status, "roles"), role), "replication");
+
+	if (json_is(data, "seeded") && json_string(data, "outage", NULL) != NULL)
+		result = seed_again(options, status, option_is_set(options, &wait_option));
+	else if (result == EXIT_DONE)
+		result = move_to(options, role, target);
+	cJSON_Delete(status);
+	return result;
+}
+
 static enum exit_code run_move(const struct options *options)
 {
 	const char *role = options->operands[0], *target = options->operands[1];
 
 	if (option_is_set(options, &home_option) && target != NULL)
 		return command_misused(options, "expected NODE or --home, not both");
+	if (option_is_set(options, &loss_option))
+		return target != NULL ? move_with_loss(options, role, target)
+		                      : command_misused(options, "--accept-data-loss needs NODE");
 	return option_is_set(options, &home_option) ? move_home(options, role)
 	                                            : move_to(options, role, target);
 }
@@ -426,11 +467,13 @@ const struct subcommand command_move = {
     .operands = "ROLE [NODE]",
     .least = 1,
     .most = 2,
-    .options = {&wait_option, &home_option, &option_dry_run, CLIENT_OPTIONS},
+    .options = {&wait_option, &home_option, &loss_option, &option_dry_run, CLIENT_OPTIONS},
     .run = run_move,
     .summary = "move a role to a given node, or to the best other one",
     .details =
 	"Refused before anything stops unless the target can take the role and its followers. With "
 	"--wait, prints each phase and succeeds when all of them are up; otherwise succeeds as "
-	"soon as the owner has begun. A move leaves no location constraint.",
+	"soon as the owner has begun. A move leaves no location constraint.\nA role with "
+	"replicated data moves when the target has caught up; without --timeout that may take ten "
+	"minutes.",
 };

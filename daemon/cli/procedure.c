@@ -134,6 +134,8 @@ static enum procedure_verdict judge_role(const struct procedure *procedure, cons
 
 	if (json_is(role, "uncertain") && (is_meant || procedure_moves(role)))
 		return PROCEDURE_UNCERTAIN;
+	if (json_is(role, "writes_wait"))
+		return PROCEDURE_STOPS;
 	if (procedure_moves(role))
 		return json_string(role, "next", NULL) == NULL ? PROCEDURE_STOPS
 		                                               : PROCEDURE_HARMLESS;
@@ -190,7 +192,8 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 		                    json_string(role, "next", NULL) != NULL;
 
 		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
-		    (is_refused || !(starts || procedure_moves(role))))
+		    (is_refused ||
+		     !(starts || procedure_moves(role) || json_is(role, "writes_wait"))))
 			continue;
 		count++;
 		if (out != NULL)

@@ -63,13 +63,19 @@ static bool describe_failure(struct survey *survey, const char *members, char ou
 		const bool waits = json_double(role, "wait_ms") > 0;
 		const char *nowhere = is_uncertain ? "cannot tell" : "down";
 
-		if (next != NULL && strcmp(owner, next) == 0)
+		if (json_is(role, "writes_wait")) {
+			survives = false;
+			text_append(out, TEXT_BYTES, "%s%s: no writes", out[0] != '\0' ? ", " : "",
+			            json_string(role, "name", "?"));
+		}
+		if (json_is(role, "writes_wait") || (next != NULL && strcmp(owner, next) == 0))
 			continue;
 		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
 			survives = false;
-		text_append(out, TEXT_BYTES, "%s%s: %s%s", out[0] != '\0' ? ", " : "",
+		text_append(out, TEXT_BYTES, "%s%s: %s%s%s", out[0] != '\0' ? ", " : "",
 		            json_string(role, "name", "?"), next != NULL ? next : nowhere,
-		            waits ? " after a wait" : "");
+		            waits ? " after a wait" : "",
+		            json_is(role, "loses_writes") ? " without the last writes" : "");
 	}
 	if (out[0] == '\0')
 		(void)snprintf(out, TEXT_BYTES, "nothing changes");
@@ -272,6 +278,8 @@ static void print_role(const cJSON *role)
 		(void)printf("stays on %s\n", next);
 	else
 		print_change(role, owner, next);
+	if (json_string(role, "data", NULL) != NULL)
+		(void)printf("  %s\n", json_string(role, "data", ""));
 }
 
 static enum exit_code print_forecast(const cJSON *forecast)
@@ -286,7 +294,8 @@ static enum exit_code print_forecast(const cJSON *forecast)
 	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
 	{
 		print_role(role);
-		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0)
+		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0 ||
+		    json_is(role, "writes_wait"))
 			result = EXIT_UNHEALTHY;
 	}
 	return result;

@@ -18,6 +18,7 @@
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
@@ -675,7 +676,8 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 
 	if (!is_ready || !record(roll, turn, ROLL_SETTLE) ||
 	    !wait_until_well(roll->options, turn->name) ||
-	    !wait_until_ready(roll->options, turn->name)) {
+	    !wait_until_ready(roll->options, turn->name) ||
+	    !copies_await_node(roll->options, turn->name)) {
 		/* The command may have left the host half changed: no role may return to it. */
 		if (turn->is_node && strcmp(roll->progress.turn, turn->name) == 0)
 			(void)fprintf(

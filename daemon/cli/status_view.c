@@ -10,6 +10,7 @@
 
 #include "config/text.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/copies.h"
 
 /*
  * The overview. A row answers the urgent questions: who owns the role, is it up, and who could take
@@ -84,7 +85,8 @@ static int member_rows(const cJSON *members)
 static int sentence_room(const cJSON *status, const struct paint *paint)
 {
 	const int room = paint->rows - FIXED_ROWS - member_rows(json_get(status, "members")) -
-	                 cJSON_GetArraySize(json_get(status, "roles"));
+	                 cJSON_GetArraySize(json_get(status, "roles")) -
+	                 copies_overview_rows(status);
 
 	if (paint->rows == 0)
 		return INT_MAX;
@@ -331,6 +333,7 @@ void view_overview(const cJSON *status, const struct paint *paint)
 	print_title(status, paint);
 	print_sentences(status, paint);
 	print_members(status, paint);
+	copies_print_overview(status, paint);
 	print_roles(status, paint);
 }
 
@@ -597,6 +600,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 		           json_string(role, "next", "no other node can acquire it"));
 	print_rehearsed(json_get(role, "rehearsed"), paint);
 	print_nodes(status, role, paint);
+	copies_print(role, paint);
 	print_resources(status, json_string(role, "name", "?"), paint);
 	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
 	    !json_equals(role, "owner", json_string(status, "self", ""))) {

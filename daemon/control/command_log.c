@@ -30,6 +30,7 @@ static const char *command_of(const char *action)
 	    {"arm", "maintenance --cluster --end"},
 	    {"pause", "drain"},
 	    {"reload-binary", "reload"},
+	    {"reseed", "move --accept-data-loss"},
 	};
 	for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++)
 		if (strcmp(action, commands[i].action) == 0)

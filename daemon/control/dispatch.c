@@ -141,6 +141,25 @@ static const char *restart_given_up(const struct status_sources *from, uint8_t r
 
 /* --- commands */
 
+/* `about` borrows `text` afterwards. */
+static void explain_by_copies(const struct status_sources *from, uint8_t target,
+                              struct answer_about *about, char text[COPIES_TEXT_BYTES])
+{
+	struct copies_view view;
+
+	if (!member_view_copies(from->member, about->role, platform_now(), &view))
+		return;
+	about->is_seeded = view.data != 0;
+	if (request_is_seed(about->kind)) {
+		about->cause = status_copy_detail(from, about->role, target, platform_now());
+	} else if (status_copies_outage(from, about->role, platform_now(), text)) {
+		about->outage = text;
+	} else {
+		status_copies_behind(from, about->role, target, platform_now(), text);
+		about->behind = text;
+	}
+}
+
 static void reply_answer(struct dispatcher *dispatcher, struct control_client *client,
                          const struct answer_about *about, const struct answer *answer)
 {
@@ -149,7 +168,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	bool done = answer->verdict == VERDICT_ACCEPTED || answer->verdict == VERDICT_ALREADY;
 	struct answer_about known = *about;
 	cJSON *json = cJSON_CreateObject();
-	char text[ANSWER_TEXT_BYTES], lack[HOSTS_SENTENCE_BYTES], cause[ANSWER_TEXT_BYTES];
+	char text[ANSWER_TEXT_BYTES], lack[HOSTS_SENTENCE_BYTES], cause[ANSWER_TEXT_BYTES],
+	    copies[COPIES_TEXT_BYTES];
 	const struct status_sources sources =
 	    dispatcher->settings.hooks.sources(dispatcher->settings.hooks.context);
 
@@ -164,6 +184,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 		restart_cause(&sources, about, target, cause);
 		known.cause = cause;
 	}
+	if (about->kind == REQUEST_MOVE || request_is_seed(about->kind))
+		explain_by_copies(&sources, target, &known, copies);
 	known.is_unowned = about->kind == REQUEST_START &&
 	                   role_locate(dispatcher->settings.member, about->role).owner == NO_MEMBER;
 	verdict_text(setup, &known, answer, text);
@@ -398,14 +420,41 @@ static void take_line(void *context, struct control_client *client, const char *
 		submit_command(dispatcher, &call, route->kind);
 }
 
+/* A move may wait for minutes for a copy, and must not happen long after its command was
+ * interrupted. */
+static void withdraw_abandoned(void *context)
+{
+	struct dispatcher *dispatcher = context;
+
+	for (unsigned i = 0; i < PENDING_COMMANDS_MAX; i++) {
+		const struct pending_command *pending = &dispatcher->pending[i];
+		const struct answer_about *about = &pending->about;
+		const struct event event = {.kind = EVENT_REQUEST,
+		                            .as.request = {.kind = about->kind,
+		                                           .role = about->role,
+		                                           .target = about->target,
+		                                           .handle = pending->handle}};
+
+		if (pending->handle != 0 && pending->client == NULL &&
+		    (about->kind == REQUEST_MOVE || request_is_seed(about->kind)) &&
+		    dispatcher->settings.config->setup.roles[about->role].copies > 0)
+			dispatcher->settings.hooks.step(dispatcher->settings.hooks.context, &event);
+	}
+}
+
 static void forget_client(void *context, struct control_client *client)
 {
 	struct dispatcher *dispatcher = context;
 
 	remote_forget(dispatcher->settings.remote, client);
-	for (unsigned i = 0; i < PENDING_COMMANDS_MAX; i++)
-		if (dispatcher->pending[i].client == client)
-			dispatcher->pending[i].client = NULL;
+	for (unsigned i = 0; i < PENDING_COMMANDS_MAX; i++) {
+		if (dispatcher->pending[i].client != client)
+			continue;
+		dispatcher->pending[i].client = NULL;
+		/* Not at once: the client may have gone during a step. */
+		if (dispatcher->withdrawal != NULL)
+			timer_set(dispatcher->withdrawal, (struct span){0});
+	}
 	followers_forget(&dispatcher->followers, client);
 	watchers_forget(&dispatcher->watchers, client);
 }
@@ -424,6 +473,7 @@ struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
 	dispatcher->settings = *settings;
 	dispatcher->followers =
 	    (struct followers){.setup = &settings->config->setup, .member = settings->member};
+	dispatcher->withdrawal = timer_open(settings->loop, withdraw_abandoned, dispatcher);
 	watchers_open(&dispatcher->watchers, &watchers);
 	return (struct control_hooks){
 	    .context = dispatcher, .line = take_line, .gone = forget_client};
@@ -431,5 +481,7 @@ struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
 
 void dispatcher_close(struct dispatcher *dispatcher)
 {
+	timer_close(dispatcher->withdrawal);
+	dispatcher->withdrawal = NULL;
 	watchers_close(&dispatcher->watchers);
 }

@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include "daemon/base/timer.h"
 #include "daemon/control/handlers.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/watch.h"
@@ -25,6 +26,7 @@ struct dispatcher {
 	struct dispatcher_settings settings;
 	uint64_t last_handle;
 	struct pending_command pending[PENDING_COMMANDS_MAX];
+	struct timer *withdrawal;   /* owned; may be NULL */
 	struct followers followers; /* updated after each step */
 	struct watchers watchers;
 };

@@ -122,7 +122,8 @@ static uint16_t call_members(const struct call *call)
 
 /* --- forecasts */
 
-static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
+static void add_role(cJSON *list, const struct status_sources *from,
+                     const struct forecast *forecast, uint8_t r)
 {
 	const struct setup *setup = forecast->schedule.setup;
 	const struct forecast_role *role = &forecast->roles[r];
@@ -142,12 +143,14 @@ static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain);
 	json_ms(json, "wait_ms", role->wait);
+	status_copies_forecast(json, from, forecast, r, reason);
 	json_text(json, "reason", reason, true);
 }
 
-static void reply_forecast(struct control_client *client, const struct forecast *forecast,
+static void reply_forecast(const struct call *call, const struct forecast *forecast,
                            bool is_possible)
 {
+	const struct status_sources sources = call_sources(call);
 	const struct schedule *schedule = &forecast->schedule;
 	cJSON *json = cJSON_CreateObject(), *roles;
 
@@ -158,8 +161,8 @@ static void reply_forecast(struct control_client *client, const struct forecast 
 	roles = cJSON_AddArrayToObject(json, "roles");
 	for (uint8_t i = 0; i < schedule->setup->role_count; i++)
 		if (forecast->roles[schedule->order[i]].is_wanted)
-			add_role(roles, forecast, schedule->order[i]);
-	control_reply_json(client, json);
+			add_role(roles, &sources, forecast, schedule->order[i]);
+	control_reply_json(call->client, json);
 }
 
 /* Takes the first name off a list that call_members has accepted. */
@@ -200,7 +203,7 @@ void handle_forecast(const struct call *call)
 		}
 	if (is_possible && strcmp(request->action, "plan-roll") == 0)
 		forecast_failure(&forecast, member_bit(last));
-	reply_forecast(call->client, &forecast, is_possible);
+	reply_forecast(call, &forecast, is_possible);
 }
 
 /* --- forced quorum */

@@ -10,7 +10,7 @@
 #include "config/print.h"
 
 struct words {
-	const char *role, *name, *other, *target, *why;
+	const char *role, *name, *other, *target, *why, *copies;
 	char limit[SPAN_TEXT_BYTES];
 };
 
@@ -53,7 +53,6 @@ static const char *const timed_out[REQUEST_KINDS] = {
     [REQUEST_START] = role_timeout,      [REQUEST_PAUSE] = node_timeout,
     [REQUEST_RESUME] = node_timeout,     [REQUEST_CLEAR] = node_timeout,
     [REQUEST_RESTART] = restart_timeout, [REQUEST_RELOAD] = restart_timeout,
-    [REQUEST_SEED] = role_timeout,       [REQUEST_RESEED] = role_timeout,
 };
 
 /* The same for every command; NULL: see the tables above. */
@@ -98,6 +97,15 @@ static const char *const not_reloaded[VERDICTS] = {
 			    "failoverd(8), or restart it without that option",
 };
 
+static const char *const not_seeded[VERDICTS] = {
+    [VERDICT_FAILED] = "the driver failed on {target}: {why}",
+    [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
+    [VERDICT_SUPERSEDED] = "nothing was changed: {role} has got an owner or a current copy in the "
+			   "meantime; see `failoverd status {role}`",
+    [VERDICT_TIMEOUT] = "no result from {target} within {limit}; its driver may still be at work: "
+			"see `failoverd status {role}`",
+};
+
 /* Why a target cannot own the role, as an operator would say it. */
 static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_NOT] = "it is not ready",
@@ -129,6 +137,27 @@ bool verdict_passes(const struct answer *answer)
 	return answer->verdict == VERDICT_TABLE_FULL || is_about_voting(answer);
 }
 
+/* NULL: the copies of replicated data are not why the move is refused. */
+static const char *template_of_copies(const struct answer *answer, const struct answer_about *about)
+{
+	const enum verdict verdict = answer->verdict;
+
+	if (about->outage != NULL && verdict == VERDICT_NO_OWNER)
+		return about->is_seeded
+		           ? "{role} {copies}; --accept-data-loss continues from the copy "
+		             "on a node that you name"
+		           : "{role} {copies}";
+	if (about->behind == NULL || about->behind[0] == '\0')
+		return NULL;
+	if (verdict == VERDICT_NO_TARGET)
+		return "no other node can acquire {role} now: {copies}";
+	if (verdict == VERDICT_UNFIT && answer->detail == UNFIT_STALE)
+		return "{role} stays where it is: the copy on {target} is {copies}";
+	if (verdict == VERDICT_TIMEOUT && about->target != NO_MEMBER)
+		return "{role} has not moved within {limit}: the copy on {target} is {copies}";
+	return NULL;
+}
+
 static const char *template_of(enum verdict verdict, const struct answer_about *about)
 {
 	const enum request_kind kind = about->kind;
@@ -138,6 +167,8 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 		return not_reloaded[verdict];
 	if (request_is_restart(kind) && not_restarted[verdict] != NULL)
 		return not_restarted[verdict];
+	if (request_is_seed(kind) && not_seeded[verdict] != NULL)
+		return not_seeded[verdict];
 	if (kind == REQUEST_CLEAR && about->resource != NULL &&
 	    (verdict == VERDICT_ACCEPTED || verdict == VERDICT_ALREADY))
 		return "the failures of {role} on {target} are cleared: {name} is being retried";
@@ -164,8 +195,9 @@ static const char *word_at(const char *at, const struct words *words, size_t *le
 		const char *place;
 		const char *word;
 	} places[] = {
-	    {"{role}", words->role}, {"{other}", words->other}, {"{target}", words->target},
-	    {"{why}", words->why},   {"{limit}", words->limit}, {"{name}", words->name},
+	    {"{role}", words->role},     {"{other}", words->other}, {"{target}", words->target},
+	    {"{why}", words->why},       {"{limit}", words->limit}, {"{name}", words->name},
+	    {"{copies}", words->copies},
 	};
 
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
@@ -206,7 +238,9 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	    .role = of_node ? "" : setup->roles[about->role].name,
 	    .other = setup->roles[about->constraint.role].name,
 	    .why = unfit_sentences[why],
+	    .copies = about->outage != NULL ? about->outage : about->behind,
 	};
+	const char *template = template_of_copies(answer, about);
 
 	if (about->removed[0] != '\0')
 		words.role = about->removed;
@@ -226,5 +260,5 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 		target = about->target;
 	words.target = target == NO_MEMBER ? "another node" : setup->members[target].name;
 	span_text(about->limit, words.limit);
-	expand(template_of(answer->verdict, about), &words, out);
+	expand(template != NULL ? template : template_of(answer->verdict, about), &words, out);
 }

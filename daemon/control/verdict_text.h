@@ -27,9 +27,12 @@ struct answer_about {
 	const char *resource;
 	const char *first; /* of a role to restart, its first resource; borrowed like that */
 	const char *cause; /* of VERDICT_FAILED; NULL or "": not known */
+	/* Of replicated data, as from status_copies_behind and status_copies_outage; or NULL. */
+	const char *behind, *outage;
+	bool is_seeded;
 };
 
-enum { ANSWER_TEXT_BYTES = 320 };
+enum { ANSWER_TEXT_BYTES = 512 };
 
 /* Whether the command may succeed if it is simply repeated shortly. */
 bool verdict_passes(const struct answer *answer);

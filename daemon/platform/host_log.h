@@ -46,6 +46,12 @@ enum event_id {
 	EVENT_ID_PENALTY = 50,
 	EVENT_ID_PENALTY_GONE = 51,
 
+	EVENT_ID_COPY_STALE = 60,
+	EVENT_ID_COPY_IN_SYNC = 61,
+	EVENT_ID_COPY_ROLLED_BACK = 62,
+	EVENT_ID_SEEDED = 63,
+	EVENT_ID_DATA_LOSS = 64,
+
 	EVENT_ID_MAX = 99, /* as many have a text in the program for Windows */
 };
 

@@ -11,6 +11,7 @@
 #include "config/text.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/notify/notice.h"
+#include "daemon/observe/status/status.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/forecast.h"
@@ -152,6 +153,24 @@ static bool is_about_fabric(const struct daemon *daemon, const struct decision *
 	       daemon->fencer.runs[decision->peer].is_cut_off;
 }
 
+/* The decision itself has no room for the state of each copy. */
+static void add_copies(struct daemon *daemon, const struct decision *decision,
+                       char text[DECISION_TEXT_BYTES])
+{
+	const struct dispatcher_hooks *hooks = &daemon->dispatcher.settings.hooks;
+	const uint8_t role = setup_role_of(&daemon->config.setup, decision->role);
+	char outage[COPIES_TEXT_BYTES];
+
+	if (decision->kind != DECISION_UNOWNED || decision->detail != OBSTACLE_UNFIT ||
+	    decision->count != UNFIT_STALE)
+		return;
+	const struct status_sources sources = hooks->sources(hooks->context);
+
+	if (status_copies_outage(&sources, role, daemon->member.now, outage))
+		text_append(text, DECISION_TEXT_BYTES, "; %s %s",
+		            daemon->config.setup.roles[role].name, outage);
+}
+
 static void apply_decision(struct daemon *daemon, const struct effect *effect)
 {
 	const bool is_fabric = is_about_fabric(daemon, &effect->as.decision);
@@ -165,6 +184,7 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 		               daemon->config.setup.members[effect->as.decision.peer].name);
 	else
 		decision_format(&daemon->config.setup, &effect->as.decision, text, sizeof text);
+	add_copies(daemon, &effect->as.decision, text);
 	plain_make(text); /* it may contain text typed on other members */
 	log_event(daemon->log, notice_id(effect->as.decision.kind),
 	          decision_level(&effect->as.decision), "%s", text);

@@ -17,7 +17,6 @@ struct sources {
 	const struct member *m;
 	uint8_t role;
 	struct instant now;
-	bool has_quorum;
 	struct copy_report own;
 };
 
@@ -124,7 +123,7 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 		return CONDITION_REBUILDING;
 	if (copy->fault == FAULT_BROKEN || copy->fault == FAULT_UNRESPONSIVE)
 		return CONDITION_BROKEN;
-	if (!from->has_quorum)
+	if (!view->has_quorum)
 		return CONDITION_UNKNOWN;
 	if (view->data == 0)
 		return CONDITION_UNSEEDED;
@@ -200,7 +199,7 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 	struct sources from = {.m = m, .role = r, .now = now};
 	struct member_view self;
 	member_view(m, now, &self);
-	from.has_quorum = self.quorum;
+	view->has_quorum = self.quorum;
 	in_sync_fill_report(m, r, now, &from.own);
 	view->data = set->data;
 	view->is_forced = set->data != 0 && set->force != m->membership.stored.id.force;
@@ -225,6 +224,32 @@ const struct copy_view *copies_find(const struct copies_view *view, uint8_t memb
 		if (view->copies[i].member == member)
 			return &view->copies[i];
 	return NULL;
+}
+
+bool copies_lack_current(const struct copies_view *view)
+{
+	for (uint8_t i = 0; i < view->count; i++) {
+		const struct copy_view *copy = &view->copies[i];
+		if (copy->is_in_set &&
+		    (copy->fault == FAULT_NONE || copy->fault >= FAULT_WRITABLE ||
+		     copy->fault == FAULT_UNASKED))
+			return false;
+	}
+	return view->has_quorum && view->primary == NO_MEMBER;
+}
+
+struct copies_outlook copies_without(const struct copies_view *view, uint16_t down)
+{
+	struct copies_outlook outlook = {0};
+	for (uint8_t i = 0; i < view->count; i++) {
+		const struct copy_view *copy = &view->copies[i];
+		if (set_has(down, copy->member) || copy->fault == FAULT_UNREACHABLE)
+			continue;
+		outlook.in_sync += set_has(view->in_sync, copy->member);
+		if (set_has(view->in_sync, copy->member) || copy->is_connected)
+			outlook.receiving++;
+	}
+	return outlook;
 }
 
 /* --- words */

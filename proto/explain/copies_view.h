@@ -60,6 +60,7 @@ struct copies_view {
 	uint32_t data;  /* its id; 0: the role is not seeded */
 	bool is_forced; /* a forced quorum may have lost a later set, so this one does not count */
 	bool is_async;
+	bool has_quorum;
 	uint8_t primary;   /* NO_MEMBER: none is known */
 	uint16_t in_sync;  /* the primary is one of them */
 	uint16_t last_set; /* the members of the newest set, even if it does not count */
@@ -75,6 +76,16 @@ bool member_view_copies(const struct member *m, uint8_t role, struct instant now
                         struct copies_view *view);
 /* NULL: that member is no node of the role. */
 const struct copy_view *copies_find(const struct copies_view *view, uint8_t member);
+
+/* Whether no copy can be promoted now, nor once it has started. False without a quorum. */
+bool copies_lack_current(const struct copies_view *view);
+
+/* What remains if members fail. */
+struct copies_outlook {
+	uint8_t in_sync;
+	uint8_t receiving; /* those, and the others that follow the primary */
+};
+struct copies_outlook copies_without(const struct copies_view *view, uint16_t down);
 
 /* For JSON; "" for FAULT_NONE. */
 const char *condition_word(enum copy_condition condition);

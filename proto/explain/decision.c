@@ -201,6 +201,13 @@ static void write_restarting(const struct words *w, char *out, size_t size)
 static void write_unowned(const struct words *w, char *out, size_t size)
 {
 	bool is_unfit = w->decision->detail == OBSTACLE_UNFIT;
+	if (is_unfit && w->decision->count == UNFIT_STALE) {
+		snprintf(
+		    out, size,
+		    "%s: no owner for %s; this node cannot acquire it: no current copy is here",
+		    w->role, w->span);
+		return;
+	}
 	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s%s", w->role,
 	         w->span,
 	         w->constraint[0] != '\0' ? w->constraint

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "proto/explain/copies_view.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/scheduler.h"
@@ -199,6 +200,7 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->voters = count_voters(m, 0, now);
 	f->needed = two_node_may_continue(m) ? 1 : quorum_of(m->voters.count);
 	f->is_disarmed = false;
+	f->down = 0;
 	f->touched = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
 	for (uint8_t r = 0; r < count; r++)
@@ -336,6 +338,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	struct schedule *s = &f->schedule;
 	struct forecast_role reasons[ROLES_MAX];
 	open_step(f);
+	f->down = down;
 	f->voters = count_best_majority(f, down);
 	f->is_disarmed = disarm_is_on(f->member, f->now);
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {
@@ -366,11 +369,22 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	close_step(f, down, true);
 }
 
+/* The owner waits for a named target whose copy receives from it. */
+static bool will_catch_up(const struct forecast *f, uint8_t r, uint8_t target)
+{
+	struct copies_view view;
+	(void)member_view_copies(f->member, r, f->now, &view);
+	const struct copy_view *copy = copies_find(&view, target);
+	return copy != NULL && copy->is_connected && copy->fault == FAULT_NONE &&
+	       rank_standing(f->member, r, target, f->now).unfit == UNFIT_STALE;
+}
+
 static bool move(struct forecast *f, uint8_t r, uint8_t target)
 {
 	struct schedule *s = &f->schedule;
 	struct forecast_role why = f->roles[r];
 	const uint16_t named = target == NO_MEMBER ? UINT16_MAX : member_bit(target);
+	s->candidates[r].ready |= will_catch_up(f, r, target) ? named : 0;
 	const uint16_t others = s->candidates[r].ready & (uint16_t)~member_bit(s->nodes[r]);
 	f->touched |= role_bit(r);
 	if (s->nodes[r] == NO_MEMBER || s->nodes[r] == target)

@@ -35,6 +35,7 @@ struct forecast {
 	struct instant now;
 	uint8_t voters, needed; /* that some member would reach, and that a majority needs */
 	bool is_disarmed;       /* the last step was a failure, and failover is suspended */
+	uint16_t down;          /* the members that failed in the last step */
 	uint64_t touched;       /* roles whose place some step has put in question */
 	struct forecast_role roles[ROLES_MAX]; /* by index in setup.roles */
 	struct schedule schedule;

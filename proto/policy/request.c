@@ -197,6 +197,12 @@ void request_submit(struct step *step, const struct event *event)
 	uint8_t r = event->as.request.role;
 	assert(!about_role || r < m->setup->role_count ||
 	       (event->as.request.kind == REQUEST_CLEAR && r < m->role_count));
+	for (uint8_t i = 0; event->as.request.limit.ns == 0 && i < m->request_count; i++) {
+		if (m->requests[i].handle != event->as.request.handle)
+			continue;
+		m->requests[i].expires = step->now;
+		return;
+	}
 	if (m->request_count == REQUESTS_MAX) {
 		struct answer refused = {.requester = m->self_id, .verdict = VERDICT_TABLE_FULL};
 		step_answer(step, event->as.request.handle, refused);

@@ -107,7 +107,9 @@ struct event {
 			uint64_t resource; /* restart, reload: its name_id; 0: the whole role */
 			uint64_t
 			    handle; /* the shell's own name for it, returned by EFFECT_ANSWER */
-			struct span limit; /* VERDICT_TIMEOUT after this long without an answer */
+			/* VERDICT_TIMEOUT after this long without an answer. 0 withdraws the
+			 * request with this handle. */
+			struct span limit;
 		} request;
 		struct {
 			uint8_t member;

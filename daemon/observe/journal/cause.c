@@ -488,6 +488,18 @@ static void describe_obstacle(struct cause *cause, const struct incident *incide
 		         after_name(after_name(unowned->text)));
 }
 
+static void describe_loss(struct cause *cause, const struct incident *incident)
+{
+	const struct journal_entry *loss = incident_last(
+	    incident, incident->end, (struct wanted_entry){"data-loss-accepted", NULL, NULL});
+	const struct journal_entry *first_command = cause->command;
+	if (loss == NULL)
+		return;
+	describe_who(cause, incident, "; a loss of data was accepted", loss, "reseed",
+	             incident->role);
+	cause->command = first_command;
+}
+
 void cause_find(const struct incident *incident, struct cause *cause)
 {
 	const struct journal_entry *fenced = incident_last(
@@ -505,6 +517,7 @@ void cause_find(const struct incident *incident, struct cause *cause)
 	    incident, incident->sign, (struct wanted_entry){"stop-failed", NULL, NULL});
 	if (stuck != NULL && incident_index(incident, stuck) < incident->end)
 		describe(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
+	describe_loss(cause, incident);
 	if (!incident->is_over)
 		describe_obstacle(cause, incident);
 }

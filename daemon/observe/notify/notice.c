@@ -19,15 +19,21 @@ static const struct event {
 	enum event_id id; /* 0: no notice */
 	enum subject subject;
 	bool is_back;
+	bool has_reason; /* it is about the start or the stop of a role here */
 } events[DECISIONS] = {
-    [DECISION_UP] = {.id = EVENT_ID_UP},
-    [DECISION_RELEASED] = {.id = EVENT_ID_RELEASED},
-    [DECISION_FAILED_HERE] = {.id = EVENT_ID_FAILED},
-    [DECISION_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER},
-    [DECISION_MAY_RUN] = {.id = EVENT_ID_MAY_RUN},
+    [DECISION_UP] = {.id = EVENT_ID_UP, .has_reason = true},
+    [DECISION_RELEASED] = {.id = EVENT_ID_RELEASED, .has_reason = true},
+    [DECISION_FAILED_HERE] = {.id = EVENT_ID_FAILED, .has_reason = true},
+    [DECISION_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER, .has_reason = true},
+    [DECISION_MAY_RUN] = {.id = EVENT_ID_MAY_RUN, .has_reason = true},
     [DECISION_UNOWNED] = {.id = EVENT_ID_UNOWNED},
     [DECISION_PENALTY] = {.id = EVENT_ID_PENALTY},
     [DECISION_PENALTY_GONE] = {.id = EVENT_ID_PENALTY_GONE},
+    [DECISION_STALE] = {.id = EVENT_ID_COPY_STALE},
+    [DECISION_IN_SYNC] = {.id = EVENT_ID_COPY_IN_SYNC},
+    [DECISION_ROLLED_BACK] = {.id = EVENT_ID_COPY_ROLLED_BACK},
+    [DECISION_SEEDED] = {.id = EVENT_ID_SEEDED},
+    [DECISION_DATA_LOSS] = {.id = EVENT_ID_DATA_LOSS},
     [DECISION_FENCED] = {.id = EVENT_ID_FENCED},
     [DECISION_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
     [DECISION_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .subject = SUBJECT_QUORUM},
@@ -119,7 +125,7 @@ bool notice_make(const struct config *config, struct notice_past *past,
 	if (decision->kind == DECISION_PENALTY || decision->kind == DECISION_PENALTY_GONE) {
 		(void)snprintf(number, sizeof number, "%" PRIu32, decision->count);
 		add(notice, "FAILOVERD_PENALTY=", number);
-	} else if (role < setup->role_count && decision->kind != DECISION_UNOWNED) {
+	} else if (role < setup->role_count && events[decision->kind].has_reason) {
 		add(notice, "FAILOVERD_REASON=", reason_of(past, decision, role));
 		add(notice, "FAILOVERD_PREVIOUS_OWNER=", past->previous_owners[role]);
 	}

@@ -38,13 +38,26 @@ static bool look_at(struct subject *s, const struct status_sources *from, uint8_
 	return true;
 }
 
+static uint8_t wanted_of(const struct subject *s)
+{
+	return s->role->copies < s->view.count ? s->role->copies : s->view.count;
+}
+
 /* --- one copy */
+
+const char *status_copy_detail(const struct status_sources *from, uint8_t role, uint8_t node,
+                               struct instant now)
+{
+	(void)from;
+	(void)role;
+	(void)node;
+	(void)now;
+	return "";
+}
 
 static const char *driver_detail(const struct subject *s, const struct copy_view *copy)
 {
-	(void)s;
-	(void)copy;
-	return "";
+	return status_copy_detail(s->from, s->index, copy->member, s->now);
 }
 
 static bool has_left_set(const struct subject *s, const struct copy_view *copy)
@@ -65,7 +78,8 @@ static void append_since(const struct subject *s, char out[COPIES_TEXT_BYTES])
 	            s->view.count > 2 ? " or earlier" : "");
 }
 
-static void append_lag(const struct copy_view *copy, char out[COPIES_TEXT_BYTES])
+static void append_lag(const struct copy_view *copy, const char *before,
+                       char out[COPIES_TEXT_BYTES])
 {
 	static const char *const units[] = {"bytes", "kB", "MB", "GB", "TB"};
 	const int64_t tenths = copy->lag.ns / span_ms(100).ns;
@@ -74,8 +88,8 @@ static void append_lag(const struct copy_view *copy, char out[COPIES_TEXT_BYTES]
 
 	for (; amount >= 10000 && unit + 1 < sizeof units / sizeof *units; unit++)
 		amount /= 1000;
-	text_append(out, COPIES_TEXT_BYTES, ", %" PRId64 ".%" PRId64 "s and %" PRIu64 " %s behind",
-	            tenths / 10, tenths % 10, amount, units[unit]);
+	text_append(out, COPIES_TEXT_BYTES, "%s%" PRId64 ".%" PRId64 "s and %" PRIu64 " %s behind",
+	            before, tenths / 10, tenths % 10, amount, units[unit]);
 }
 
 /* Appends what follows "beta is": "stale since 03:12 UTC". */
@@ -100,7 +114,7 @@ static void append_condition(const struct subject *s, const struct copy_view *co
 	if (copy->condition == CONDITION_STALE && has_left_set(s, copy))
 		append_since(s, out);
 	if (copy->is_connected && (is_async || copy->condition != CONDITION_IN_SYNC))
-		append_lag(copy, out);
+		append_lag(copy, ", ", out);
 	if (is_async)
 		text_append(out, COPIES_TEXT_BYTES, " (max_lag %s)",
 		            health_seconds((struct span){s->role->max_lag.ns - 1}).text);
@@ -138,10 +152,234 @@ static void add_copy(cJSON *list, const struct subject *s, const struct copy_vie
 	json_text(json, "stale_since", since, has_left_set(s, copy));
 }
 
+/* --- sentences about all copies */
+
+/* "beta is stale since 03:12 UTC; gamma is broken", of those that are not among `except`. */
+static void append_others(const struct subject *s, uint16_t except, const char *before,
+                          char out[COPIES_TEXT_BYTES])
+{
+	for (uint8_t i = 0; i < s->view.count; i++) {
+		const struct copy_view *copy = &s->view.copies[i];
+
+		if (set_has(except, copy->member))
+			continue;
+		text_append(out, COPIES_TEXT_BYTES, "%s%s is ", before,
+		            s->setup->members[copy->member].name);
+		append_copy(s, copy, out);
+		before = "; ";
+	}
+}
+
+static void append_names(const struct subject *s, uint16_t members, const char *between,
+                         char out[COPIES_TEXT_BYTES])
+{
+	for (const char *before = ""; members != 0; members &= (uint16_t)(members - 1)) {
+		text_append(out, COPIES_TEXT_BYTES, "%s%s", before,
+		            s->setup->members[__builtin_ctz(members)].name);
+		before = between;
+	}
+}
+
+/* The members of the set that only have to come back. */
+static uint16_t find_absent(const struct subject *s)
+{
+	uint16_t absent = 0;
+
+	for (uint8_t i = 0; i < s->view.count; i++)
+		if (s->view.copies[i].is_in_set && s->view.copies[i].fault == FAULT_UNREACHABLE)
+			absent |= member_bit(s->view.copies[i].member);
+	return absent;
+}
+
+/* What follows the name of a role that is down for want of a current copy; else "". */
+static void write_outage(const struct subject *s, char out[COPIES_TEXT_BYTES])
+{
+	const uint16_t absent = find_absent(s);
+
+	out[0] = '\0';
+	if (!copies_lack_current(&s->view))
+		return;
+	if (s->view.data == 0) {
+		text_append(
+		    out, COPIES_TEXT_BYTES,
+		    "is not seeded: run `failoverd seed %s NODE` for the node with the data",
+		    s->role->name);
+	} else if (s->view.is_forced) {
+		text_append(out, COPIES_TEXT_BYTES,
+		            "has no copy that is known to be current, because quorum was forced; "
+		            "last known to be in sync: ");
+		append_names(s, s->view.last_set, ", ", out);
+	} else if (absent != 0) {
+		text_append(out, COPIES_TEXT_BYTES, "waits for ");
+		append_names(s, absent, " or ", out);
+		text_append(out, COPIES_TEXT_BYTES, ", which %s the newest data",
+		            __builtin_popcount(absent) > 1 ? "have" : "has");
+		append_others(s, absent, "; ", out);
+	} else {
+		text_append(out, COPIES_TEXT_BYTES, "has no current copy");
+		append_others(s, 0, ": ", out);
+	}
+}
+
+bool status_copies_outage(const struct status_sources *from, uint8_t role, struct instant now,
+                          char out[COPIES_TEXT_BYTES])
+{
+	struct subject s;
+
+	out[0] = '\0';
+	if (look_at(&s, from, role, now))
+		write_outage(&s, out);
+	return out[0] != '\0';
+}
+
+void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
+                          struct instant now, char out[COPIES_TEXT_BYTES])
+{
+	struct subject s;
+
+	out[0] = '\0';
+	if (!look_at(&s, from, role, now))
+		return;
+	if (node == NO_MEMBER)
+		append_others(&s, s.view.in_sync, "", out);
+	else if (copies_find(&s.view, node) != NULL)
+		append_copy(&s, copies_find(&s.view, node), out);
+}
+
+const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
+                             struct instant now)
+{
+	struct copies_view view;
+
+	(void)member_view_copies(from->member, role, now, &view);
+	const struct copy_view *copy = copies_find(&view, node);
+
+	if (copy == NULL)
+		return unfit_word(UNFIT_STALE);
+	if (!set_has(view.in_sync, node))
+		return condition_word(copy->condition);
+	return copy->fault != FAULT_NONE ? fault_word(copy->fault)
+	                                 : condition_word(CONDITION_CATCHING_UP);
+}
+
+/* --- forecasts */
+
+static void write_prospect(const struct subject *s, const struct forecast *forecast,
+                           bool loses_primary, char out[COPIES_TEXT_BYTES])
+{
+	const struct copies_outlook left = copies_without(&s->view, forecast->down);
+	const struct copy_view *next = copies_find(&s->view, forecast->roles[s->index].next);
+
+	if (loses_primary && s->view.is_async && next != NULL) {
+		text_append(out, COPIES_TEXT_BYTES,
+		            "may lose up to %s of writes (max_lag); %s is now",
+		            health_seconds((struct span){s->role->max_lag.ns - 1}).text,
+		            s->setup->members[next->member].name);
+		append_lag(next, " ", out);
+	} else if (loses_primary) {
+		text_append(out, COPIES_TEXT_BYTES, "no acknowledged write is lost");
+	} else if (!s->view.is_async && (forecast->down & s->view.in_sync) != 0) {
+		text_append(out, COPIES_TEXT_BYTES, "writes stall until the loss is noticed");
+	}
+	if (left.receiving == 1 && s->view.count > 1)
+		text_append_item(out, COPIES_TEXT_BYTES, "; ", "new writes go to one copy only");
+}
+
+void status_copies_forecast(cJSON *to, const struct status_sources *from,
+                            const struct forecast *forecast, uint8_t r,
+                            char reason[FORECAST_TEXT_BYTES])
+{
+	const struct forecast_role *role = &forecast->roles[r];
+	char text[COPIES_TEXT_BYTES] = "";
+	struct subject s;
+
+	if (!look_at(&s, from, r, forecast->now))
+		return;
+	const struct copies_outlook left = copies_without(&s.view, forecast->down);
+	const bool runs = forecast->down != 0 && role->next != NO_MEMBER && !role->is_uncertain;
+	const bool waits = runs && !s.view.is_async && left.receiving < s.role->min_copies;
+	const bool loses_primary = set_has(forecast->down, role->owner);
+
+	if (waits)
+		text_append(text, sizeof text, "writes wait for %u copies (min_copies)",
+		            s.role->min_copies);
+	else if (runs)
+		write_prospect(&s, forecast, loses_primary, text);
+	json_bool(to, "writes_wait", waits);
+	json_bool(to, "loses_writes", runs && loses_primary && s.view.is_async);
+	json_text(to, "data", text, true);
+	if (reason[0] != '\0' || (runs && !waits))
+		return;
+	if (!waits && copies_lack_current(&s.view))
+		write_outage(&s, text);
+	else if (!waits && left.in_sync <= (forecast->down == 0 ? 1 : 0))
+		append_others(&s, s.view.in_sync, "", text);
+	(void)snprintf(reason, FORECAST_TEXT_BYTES, "%.*s", FORECAST_TEXT_BYTES - 1, text);
+}
+
 /* --- the object of a role */
+
+static void warn_of_waiting(cJSON *problems, const struct subject *s)
+{
+	char text[COPIES_TEXT_BYTES] = "";
+
+	append_names(s, s->view.missing, " and ", text);
+	if (s->view.lacks_copies)
+		json_sentence(problems,
+		              "%s accepts no writes until %u copies get them (min_copies)",
+		              s->role->name, s->role->min_copies);
+	else if (s->view.missing != 0)
+		json_sentence(problems,
+		              "%s: writes wait for %s to connect, or to leave the in-sync set",
+		              s->role->name, text);
+}
+
+/* An unreachable member has its own sentence, unless its copy is missed. */
+static void warn_of_copy(const struct status_health *health, const struct subject *s,
+                         const struct copy_view *copy)
+{
+	const char *node = s->setup->members[copy->member].name;
+	const bool is_short = __builtin_popcount(s->view.in_sync) < wanted_of(s);
+	const bool is_missed =
+	    set_has(s->view.in_sync, copy->member) ? copy->fault != FAULT_NONE : is_short;
+	char text[COPIES_TEXT_BYTES] = "";
+
+	append_copy(s, copy, text);
+	if (copy->fault == FAULT_WRITABLE && s->view.primary != NO_MEMBER)
+		json_sentence(health->problems, "%s has a second primary on %s", s->role->name,
+		              node);
+	else if (s->view.primary != NO_MEMBER && is_missed)
+		json_sentence(health->risks, "%s: the copy on %s is %s", s->role->name, node, text);
+	else if (!copies_lack_current(&s->view) &&
+	         (copy->condition == CONDITION_BROKEN ||
+	          (s->view.primary != NO_MEMBER && copy->fault > FAULT_UNREACHABLE)))
+		json_sentence(health->warnings, "%s: the copy on %s is %s", s->role->name, node,
+		              text);
+	else if (s->view.data == 0 && copy->condition == CONDITION_BROKEN)
+		json_sentence(health->causes, "%s: the copy on %s is %s", s->role->name, node,
+		              text);
+}
+
+void status_judge_copies(const struct status_health *health, const struct status_sources *from,
+                         const struct role_view *role, struct instant now)
+{
+	struct subject s;
+
+	if (!look_at(&s, from, role->setup_role, now))
+		return;
+	warn_of_waiting(health->problems, &s);
+	for (uint8_t i = 0; i < s.view.count; i++)
+		warn_of_copy(health, &s, &s.view.copies[i]);
+	if (s.view.data != 0 && role->wanted == WANTED_STARTED && copies_lack_current(&s.view))
+		json_sentence(health->warnings,
+		              "%s: as a last resort, `failoverd move %s NODE --accept-data-loss` "
+		              "continues from the copy on NODE",
+		              s.role->name, s.role->name);
+}
 
 void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now)
 {
+	char outage[COPIES_TEXT_BYTES];
 	struct subject s;
 
 	if (!look_at(&s, from, role, now)) {
@@ -153,10 +391,12 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 	json_bool(json, "seeded", s.view.data != 0);
 	json_bool(json, "async", s.view.is_async);
 	json_number(json, "in_sync", (uint64_t)__builtin_popcount(s.view.in_sync));
-	json_number(json, "wanted", s.role->copies);
+	json_number(json, "wanted", wanted_of(&s));
 	json_number(json, "min_copies", s.role->min_copies);
 	json_ms(json, "max_lag_ms", s.role->max_lag);
 	json_bool(json, "writes_wait", s.view.missing != 0 || s.view.lacks_copies);
+	write_outage(&s, outage);
+	json_text(json, "outage", outage, true);
 	cJSON *list = cJSON_AddArrayToObject(json, "copies");
 	for (uint8_t i = 0; i < s.view.count; i++)
 		add_copy(list, &s, &s.view.copies[i]);

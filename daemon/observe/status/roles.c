@@ -5,6 +5,7 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "config/print.h"
 #include "daemon/base/json.h"
@@ -56,7 +57,11 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 
 	json_member(json, "member", &from->config->setup, view->member);
 	json_bool(json, "ready", candidate_is_ready(view));
-	json_text(json, "reason", candidate_word(view), true);
+	json_text(json, "reason",
+	          strcmp(candidate_word(view), unfit_word(UNFIT_STALE)) == 0
+	              ? status_copy_word(from, role, view->member, now)
+	              : candidate_word(view),
+	          true);
 	json_text(json, "no_takeover", readiness_word(view->readiness), true);
 	add_detail(json, from, role, view, now);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
@@ -257,7 +262,7 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
 	    view->obstacle == OBSTACLE_RESERVED;
 	const uint8_t stopping = stopping_on(from, view);
-	char constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES];
+	char constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES], copies[COPIES_TEXT_BYTES];
 
 	constraint_text(&from->config->setup, view->constraint, constraint);
 	wait_text(view->retry_in, wait);
@@ -272,6 +277,8 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              from->config->setup.members[view->owner].name);
 	else if (!quorum)
 		json_sentence(problems, "%s: owner unknown: no quorum here", name);
+	else if (status_copies_outage(from, view->setup_role, from->member->now, copies))
+		json_sentence(problems, "%s %s", name, copies);
 	else if (stuck_on(view) != NO_MEMBER && !waits)
 		json_sentence(problems, "%s waits for its stop on %s", name,
 		              from->config->setup.members[stuck_on(view)].name);
@@ -613,6 +620,7 @@ static void add_role(cJSON *list, const struct status_health *health,
 	judge_role(health, from, name, view, outlook);
 	status_missing(health, from, view, now);
 	status_missing_instances(health->risks, from, view, now);
+	status_judge_copies(health, from, view, now);
 	warn_of_shared_cause(health->warnings, name, view);
 	warn_of_failures(health, from, name, view);
 	warn_of_penalties(health, from, name, view, now);

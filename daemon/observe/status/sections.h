@@ -96,6 +96,12 @@ void status_maintenance(cJSON *to, const struct status_health *health,
 
 /* Adds "replication" to the object of a role. */
 void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now);
+/* Writes that wait are a problem, and too few copies in sync a risk. */
+void status_judge_copies(const struct status_health *health, const struct status_sources *from,
+                         const struct role_view *role, struct instant now);
+/* In place of the word for UNFIT_STALE, which covers every copy that cannot be promoted now. */
+const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
+                             struct instant now);
 
 /* --- host.c: adds "matches", "journal", and the objects that describe this host and process */
 

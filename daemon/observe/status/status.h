@@ -90,6 +90,24 @@ enum { COPIES_TEXT_BYTES = 400, FORECAST_TEXT_BYTES = 256 };
 void status_forecast_reason(const struct setup *setup, const struct forecast_role *role,
                             char out[FORECAST_TEXT_BYTES]);
 
+/* For a role with replicated data, adds to its object in a forecast what becomes of the writes, and
+ * fills in an empty `reason` if that lies in the copies. */
+void status_copies_forecast(cJSON *to, const struct status_sources *from,
+                            const struct forecast *forecast, uint8_t role,
+                            char reason[FORECAST_TEXT_BYTES]);
+/* Whether the role is down for want of a current copy. `out` then follows its name: "waits for
+ * alpha, which has the newest data; beta is stale since 03:12 UTC". */
+bool status_copies_outage(const struct status_sources *from, uint8_t role, struct instant now,
+                          char out[COPIES_TEXT_BYTES]);
+/* What follows "the copy on NODE is"; for NO_MEMBER, a clause for each copy that is not in sync.
+ * "": there is none. */
+void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
+                          struct instant now, char out[COPIES_TEXT_BYTES]);
+
+/* What the driver on that node has to say to people, or "". Borrowed until the next event. */
+const char *status_copy_detail(const struct status_sources *from, uint8_t role, uint8_t node,
+                               struct instant now);
+
 /* Appends "alpha, beta" for a set of members. */
 void names_list(const struct setup *setup, uint16_t members, struct buffer *out);
 /* A voter that was removed from the configuration has only its id, which is written to `spare`. */

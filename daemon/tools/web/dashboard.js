@@ -30,9 +30,16 @@ function nodeState(node, role) {
 		node.ready && !penalty ? "" : "warn"];
 }
 
+function copyClass(copy) {
+	if (["stale", "broken"].includes(copy.state))
+		return "bad";
+	return !copy.reason && ["primary", "in-sync", "following"].includes(copy.state) ? "" : "warn";
+}
+
 function makeRole(role) {
 	const row = element("details", "", element("summary", "", element("b"), element("span"),
-		element("span")), element("div", "inside", element("h3", "", "Nodes"), element("ul"),
+		element("span"), element("ul", "copies")),
+		element("div", "inside", element("h3", "", "Nodes"), element("ul"),
 		element("h3", "", "Resources"), element("ul"), element("h3", "", "Decisions"),
 		element("ul", "journal")));
 	row.dataset.role = role.name;
@@ -40,7 +47,7 @@ function makeRole(role) {
 }
 
 function updateRole(row, role, journal) {
-	const [name, state, next] = row.firstChild.children;
+	const [name, state, next, copies] = row.firstChild.children;
 	const [, nodes, title, resources, , decisions] = row.lastChild.children;
 	show(name, role.name);
 	show(state, ...roleState(role));
@@ -50,6 +57,9 @@ function updateRole(row, role, journal) {
 		show(next, `next: ${role.next}`, "soft");
 	else
 		show(next, role.nodes.length > 1 ? "no other node could take it" : "", "warn");
+	copies.hidden = !role.replication;
+	keepLines(copies, (role.replication?.copies || []).map(copy =>
+		[copy.member, `copy on ${copy.member}: ${copy.text}`, copyClass(copy)]));
 	keepLines(nodes, role.nodes.map(node => {
 		const [text, className] = nodeState(node, role);
 		return [node.member, `${node.member}: ${text}`, className];

@@ -29,6 +29,7 @@ enum scope {
 	OF_PHASES,
 	OF_NODES,
 	OF_OWNED,
+	OF_COPIES,
 	OF_RESOURCES
 };
 
@@ -48,6 +49,7 @@ static const struct {
     [OF_PHASES] = {"roles", "role", "name", NULL, "phase", NULL},
     [OF_NODES] = {"roles", "role", "name", "nodes", "member", "member"},
     [OF_OWNED] = {"roles", "role", "name", "resources", "resource", "name"},
+    [OF_COPIES] = {"roles", "role", "name", "replication.copies", "member", "member"},
     [OF_RESOURCES] = {"resources", "role", "role", NULL, "resource", "name"},
 };
 
@@ -102,6 +104,12 @@ static bool is_in_maintenance(const struct sample *sample)
 static bool cannot_store(const struct sample *sample)
 {
 	return cJSON_IsString(json_get(sample->object, "state_error"));
+}
+
+static bool is_in_sync(const struct sample *sample)
+{
+	return json_equals(sample->object, "state", "primary") ||
+	       json_equals(sample->object, "state", "in-sync");
 }
 
 static bool is_disarmed(const struct sample *sample)
@@ -228,6 +236,19 @@ static const struct metric metrics[] = {
      "The lease of the node has expired, and nothing proves that the role is down there.",
      .member = "may_still_run"},
 
+    {OF_ROLES, "failoverd_role_copies_in_sync", "Copies of the data that are in sync.",
+     .member = "replication.in_sync"},
+    {OF_ROLES, "failoverd_role_copies_wanted", "Copies of the data that should be in sync.",
+     .member = "replication.wanted"},
+    {OF_ROLES, "failoverd_role_writes_wait", "The primary waits for a replica that it lacks.",
+     .member = "replication.writes_wait"},
+    {OF_COPIES, "failoverd_copy_in_sync", "The copy is the primary, or in sync with it.",
+     .value = is_in_sync},
+    {OF_COPIES, "failoverd_copy_lag_seconds", "How long ago the primary had no more than the copy.",
+     .member = "lag_ms", .unit = MS},
+    {OF_COPIES, "failoverd_copy_lag_bytes", "How much the copy has yet to confirm.",
+     .member = "lag_bytes"},
+
     {OF_RESOURCES, "failoverd_resource_up", "The resource is up on this host.", .member = "state",
      .word = "up"},
     {OF_RESOURCES, "failoverd_resource_restarts_total",
@@ -338,7 +359,8 @@ static void add_object(struct buffer *buffer, const struct metric *metric, const
 	if (sample.labels[0] != NULL)
 		sample.values[0] = json_string(object, scopes[metric->scope].key, "");
 	if (scopes[metric->scope].inner != NULL) {
-		add_inner(buffer, metric, &sample, json_get(object, scopes[metric->scope].inner));
+		add_inner(buffer, metric, &sample,
+		          find_member(object, scopes[metric->scope].inner));
 	} else if (metric->scope == OF_PHASES) {
 		add_phases(buffer, metric, &sample);
 	} else {

@@ -54,6 +54,7 @@ function Invoke-Program([string[]] $Words, $Target) {
     $start.Arguments = @(foreach ($word in $Words) { ConvertTo-Argument $word }) -join ' '
     $start.UseShellExecute = $false
     $start.CreateNoWindow = $start.RedirectStandardOutput = $start.RedirectStandardError = $true
+    $start.RedirectStandardInput = $true # or a question would wait unseen
     $start.StandardOutputEncoding = $start.StandardErrorEncoding = [Text.Encoding]::UTF8
     try { $process = [Diagnostics.Process]::Start($start) }
     catch { return Write-Failure NotInstalled NotInstalled $Target "cannot run ${program}: $_" }
@@ -483,11 +484,14 @@ function Move-FailoverdRole {
         # The default is the best other node.
         [ValidateNotNullOrEmpty()] $Node,
         # Seconds to wait; 0 returns at once. The default follows from the role's time-outs.
-        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds
+        [ValidateRange(0, 3600)] [int] $Wait = $DefaultWaitSeconds,
+        # If no current copy of replicated data is available, continues from that on the node.
+        [switch] $AcceptDataLoss
     )
     process {
         $more = @()
         if ($Node -and -not ($more = @(Find-Target $Node))) { return }
+        if ($AcceptDataLoss) { $more += '--accept-data-loss' }
         if ($Wait) { $more += '--wait' }
         if ($Wait -and $PSBoundParameters.ContainsKey('Wait')) { $more += '--timeout', "${Wait}s" }
         foreach ($role in Find-Object Role $Name) {

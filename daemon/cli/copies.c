@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The sentences about copies come from the daemon, so that all screens agree.
+ */
+#include "daemon/cli/copies.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/text.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/platform/platform.h"
+
+enum {
+	NAME_WIDTH = 16,
+	LINE_BYTES = 512,
+	LOOK_EVERY_MS = 100,
+	/* A line about a copy whose state is the same. */
+	REPEAT_MS = 2000,
+	/* Without --timeout, for a request whose copy gets on. */
+	PATIENCE_MS = 10 * 60 * 1000,
+};
+
+const cJSON *copies_of(const cJSON *role)
+{
+	return json_get(json_get(role, "replication"), "copies");
+}
+
+const cJSON *copy_on(const cJSON *role, const char *node)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (json_equals(copy, "member", node))
+			return copy;
+	}
+	return NULL;
+}
+
+static bool is_in_sync(const cJSON *copy)
+{
+	return json_equals(copy, "state", "primary") || json_equals(copy, "state", "in-sync");
+}
+
+static bool is_well(const cJSON *copy)
+{
+	return json_string(copy, "reason", NULL) == NULL &&
+	       (is_in_sync(copy) || json_equals(copy, "state", "following"));
+}
+
+/* --- showing */
+
+int copies_overview_rows(const cJSON *status)
+{
+	const cJSON *role;
+	int rows = 0;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles")) rows += copies_of(role) != NULL;
+	return rows > 0 ? rows + 2 : 0;
+}
+
+/* Without the reasons, which are among the sentences above the tables. */
+static void print_row(const cJSON *role, const struct paint *paint)
+{
+	char line[LINE_BYTES] = "";
+	bool are_well = true;
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		const char *text = json_string(copy, "text", "?"), *end = strstr(text, ": ");
+
+		text_append(line, sizeof line, "%s%s %.*s", line[0] != '\0' ? "; " : "",
+		            json_string(copy, "member", "?"),
+		            (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
+		are_well &= is_well(copy);
+	}
+	paint_cell(paint, PAINT_PLAIN, json_string(role, "name", "?"), NAME_WIDTH);
+	paint_rest(paint, are_well ? PAINT_PLAIN : PAINT_WARN, line, NAME_WIDTH + 1);
+}
+
+void copies_print_overview(const cJSON *status, const struct paint *paint)
+{
+	const cJSON *role;
+
+	if (copies_overview_rows(status) == 0)
+		return;
+	paint_text(paint, "\n");
+	paint_cell(paint, PAINT_HEAD, "DATA", NAME_WIDTH);
+	paint_rest(paint, PAINT_HEAD, "COPIES", 0);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (copies_of(role) != NULL)
+			print_row(role, paint);
+	}
+}
+
+void copies_print(const cJSON *role, const struct paint *paint)
+{
+	const cJSON *replication = json_get(role, "replication"), *copy;
+
+	if (copies_of(role) != NULL)
+		paint_text(paint, "\ncopies of its data: %.0f of %.0f %s\n",
+		           json_double(replication, "in_sync"), json_double(replication, "wanted"),
+		           json_is(replication, "async") ? "within max_lag" : "in sync");
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		paint_text(paint, "  ");
+		paint_cell(paint, PAINT_PLAIN, json_string(copy, "member", "?"), NAME_WIDTH);
+		paint_rest(paint, is_well(copy) ? PAINT_GOOD : PAINT_WARN,
+		           json_string(copy, "text", "?"), NAME_WIDTH + 3);
+	}
+}
+
+void copies_warn_of_last(const struct options *options, const char *node)
+{
+	cJSON *status = NULL;
+	const cJSON *role;
+
+	(void)client_status(options, &status);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (is_in_sync(copy_on(role, node)) &&
+		    json_double(json_get(role, "replication"), "in_sync") == 1)
+			(void)printf("%s has the only current copy of %s, which cannot run without "
+			             "it\n",
+			             node, json_string(role, "name", "?"));
+	}
+	cJSON_Delete(status);
+}
+
+static void print_progress(const char *before, const cJSON *copy, struct copy_shown *shown)
+{
+	const char *text = json_string(copy, "text", "?");
+
+	if (json_equals(copy, "state", shown->state) &&
+	    (strncmp(text, shown->text, sizeof shown->text - 1) == 0 ||
+	     instant_before(platform_now(), instant_plus(shown->at, span_ms(REPEAT_MS)))))
+		return;
+	(void)snprintf(shown->state, sizeof shown->state, "%s", json_string(copy, "state", ""));
+	(void)snprintf(shown->text, sizeof shown->text, "%s", text);
+	shown->at = platform_now();
+	(void)printf("%s%s: %s\n", before, json_string(copy, "member", "?"), text);
+	(void)fflush(stdout);
+}
+
+/* --- requests */
+
+void copy_request_make(struct copy_request *request, const struct options *options,
+                       const char *action, const char *role, const char *node)
+{
+	*request = (struct copy_request){
+	    .options = options,
+	    .request = {.action = action,
+	                .role = role,
+	                .node = node,
+	                .limit = options->has_timeout ? options->timeout : span_ms(PATIENCE_MS)},
+	    .stuck_at = instant_plus(platform_now(), options->timeout)};
+}
+
+static enum code look_at_target(struct copy_request *request, struct error *error)
+{
+	const struct options *options = request->options;
+	const struct control_request query = {.action = "status"};
+	const char *node = request->request.node;
+	cJSON *status = NULL;
+	enum code code = client_query(options->run_dir, options->timeout, &query, &status, error);
+	const cJSON *copy =
+	    copy_on(json_named(json_get(status, "roles"), request->request.role), node);
+
+	if (copy != NULL)
+		print_progress("waiting for ", copy, &request->shown);
+	if (json_is(json_get(status, "quorum"), "seen") &&
+	    !json_equals(copy, "reason", "unreachable") &&
+	    !json_equals(copy, "reason", "disconnected"))
+		request->stuck_at = instant_plus(platform_now(), options->timeout);
+	else if (code == CODE_OK && instant_reached(platform_now(), request->stuck_at))
+		code = error_set(error, CODE_DENIED, "gave up waiting for %s, whose copy is %s",
+		                 node != NULL ? node : "another node",
+		                 json_string(copy, "text", "not known"));
+	cJSON_Delete(status);
+	return code;
+}
+
+enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
+                               struct error *error)
+{
+	for (;;) {
+		client_extend(client, (struct span){0});
+		enum code code = client_receive(client, answer, error);
+
+		if (code != CODE_TIMEOUT || (code = look_at_target(request, error)) != CODE_OK)
+			return code;
+	}
+}
+
+enum exit_code copies_command(const struct options *options, const char *action, const char *role,
+                              const char *node)
+{
+	struct copy_request request;
+	struct client *client = NULL;
+	cJSON *answer = NULL;
+	struct error error;
+	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
+
+	copy_request_make(&request, options, action, role, node);
+	if (code == CODE_OK)
+		code = client_send(client, &request.request, &error);
+	if (code == CODE_OK)
+		code = copy_request_receive(&request, client, &answer, &error);
+	client_close(client);
+	const enum exit_code result = code == CODE_OK
+	                                  ? client_print(options->command->name, answer)
+	                                  : client_failed(options->command->name, &error);
+
+	cJSON_Delete(answer);
+	return result;
+}
+
+/* --- waiting until they are in sync */
+
+static bool is_complete(const cJSON *role, const char *node)
+{
+	const cJSON *replication = json_get(role, "replication");
+
+	return json_equals(role, "phase", "up") && !json_is(replication, "writes_wait") &&
+	       json_double(replication, "in_sync") >= json_double(replication, "wanted") &&
+	       (node == NULL || is_well(copy_on(role, node)));
+}
+
+/* A large copy may take hours. */
+static bool is_copying(const cJSON *copy)
+{
+	return json_equals(copy, "state", "rebuilding") ||
+	       json_equals(copy, "state", "catching-up");
+}
+
+enum exit_code copies_await(const struct options *options, const char *name, const char *node)
+{
+	struct instant end = instant_plus(platform_now(), options->timeout);
+	struct copy_shown shown[COPIES_MAX] = {0};
+
+	for (;; uv_sleep(LOOK_EVERY_MS)) {
+		cJSON *status = NULL;
+		const enum exit_code result = client_status(options, &status);
+		const cJSON *role = json_named(json_get(status, "roles"), name);
+		const bool is_over = result != EXIT_DONE || is_complete(role, node) ||
+		                     json_equals(role, "wanted", "stopped");
+
+		for (int i = 0; i < cJSON_GetArraySize(copies_of(role)) && i < COPIES_MAX; i++) {
+			const cJSON *copy = cJSON_GetArrayItem(copies_of(role), i);
+
+			print_progress("", copy, &shown[i]);
+			if (!options->has_timeout && is_copying(copy))
+				end = instant_plus(platform_now(), options->timeout);
+		}
+		cJSON_Delete(status);
+		if (is_over)
+			return result;
+		if (instant_reached(platform_now(), end))
+			return command_fail(options,
+			                    "timed out: the copies of %s are not in sync; see "
+			                    "`failoverd status %s`",
+			                    name, name);
+	}
+}
+
+bool copies_await_node(const struct options *options, const char *node)
+{
+	cJSON *status = NULL;
+	enum exit_code result = client_status(options, &status);
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (result == EXIT_DONE && copy_on(role, node) != NULL && !is_complete(role, node))
+			result = copies_await(options, json_string(role, "name", "?"), node);
+	}
+	cJSON_Delete(status);
+	return result == EXIT_DONE;
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Replicated data in the commands: showing its copies, waiting for them, and replacing them. `role`
+ * is the object of a role in the status document, where it is no name.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/paint.h"
+
+/* The list of its copies; NULL: it has no replicated data. */
+const cJSON *copies_of(const cJSON *role);
+const cJSON *copy_on(const cJSON *role, const char *node); /* NULL: there is none */
+
+/* A table with a line for each role that has copies, and how many lines that is. */
+void copies_print_overview(const cJSON *status, const struct paint *paint);
+int copies_overview_rows(const cJSON *status);
+void copies_print(const cJSON *role, const struct paint *paint);
+/* Prints a line for each role that cannot run without the copy on `node`. */
+void copies_warn_of_last(const struct options *options, const char *node);
+
+/* What was last printed of a copy. */
+struct copy_shown {
+	char state[NAME_BYTES], text[2 * NAME_BYTES];
+	struct instant at;
+};
+
+/* A request whose answer may have to wait for a driver, or for a copy to catch up. */
+struct copy_request {
+	const struct options *options;
+	struct control_request request;
+	struct instant stuck_at; /* it is given up then, unless the copy of its node gets on */
+	struct copy_shown shown;
+};
+
+/* `node` may be NULL. */
+void copy_request_make(struct copy_request *request, const struct options *options,
+                       const char *action, const char *role, const char *node);
+/* As client_receive, after request->request was sent; prints what it is waiting for. CODE_DENIED:
+ * it has given up. The daemon withdraws the request when the client closes. */
+enum code copy_request_receive(struct copy_request *request, struct client *client, cJSON **answer,
+                               struct error *error);
+/* Both, as client_command. */
+enum exit_code copies_command(const struct options *options, const char *action, const char *role,
+                              const char *node);
+
+/* Waits until the role is up and enough of its copies are in sync, and prints how they get on.
+ * `node`, unless NULL, has to follow the primary by then, too. */
+enum exit_code copies_await(const struct options *options, const char *role, const char *node);
+/* The same for each role that has a copy on `node`. */
+bool copies_await_node(const struct options *options, const char *node);
+
+/* --- seed.c */
+
+/* `failoverd move --accept-data-loss` for a role that waits for a current copy. */
+enum exit_code seed_again(const struct options *options, const cJSON *status, bool waits);
