@@ -12,7 +12,7 @@ import time
 
 import driver
 from driver import Failure, say
-from postgres import layout, replica, timelines
+from postgres import layout, replica, status, timelines
 from postgres.server import SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, environment
 
 NEW, WHOLE, OLD = "new", "whole", "old"
@@ -117,7 +117,7 @@ def for_replication(server):
 def create(server):
     mark = data_id()
     begin(server)
-    if any(map(os.path.islink, layout.entries(server.file("pg_tblspc")))):
+    if server.has_tablespaces():
         raise Failure(f"{server.data} has tablespaces, which this driver cannot copy")
     if not server.is_whole() and layout.entries(server.data):
         raise Failure(f"{server.data} has only part of a database: move it away to begin anew")
@@ -128,7 +128,7 @@ def create(server):
     if not server.has(layout.SIGNAL):
         # A replica goes by the settings in pg_control, which only a writable server updates.
         server.output_of("postgres", "--single", *server.arguments(), "template1")
-    driver.write(server.file(layout.SIGNAL), "")
+    server.keep_replica()
     for name in (layout.BY_HAND, layout.DIVERGED):
         driver.remove(server.file(name))
     driver.write(server.file(layout.ID), mark + "\n")
@@ -191,16 +191,16 @@ def copy(server, primary, lock, keep):
 def recover(server, has_recovered):
     """Runs the server until then, or until it no longer gets on, and shuts it down."""
     seen, since = None, time.monotonic()
+    is_alone = not server.settings().get("primary_conninfo")
 
     def is_over():
         nonlocal seen, since
-        titles = (driver.read(f"/proc/{pid}/cmdline", "") for pid in server.processes())
-        # It names the segment, and changes between "recovering" and "waiting for".
-        segment = next((title.strip("\0 ")[-24:] for title in titles if "startup" in title), seen)
+        # Its title ends with the segment.
+        segment = server.of_startup("cmdline").strip("\0 ")[-24:] or seen
         if segment != seen:
             seen, since = segment, time.monotonic()
             say("replaying WAL")
-        if time.monotonic() > since + NO_PROGRESS:
+        if time.monotonic() > since + NO_PROGRESS or is_alone and status.is_stuck(server):
             raise Failure("the server does not get on with its recovery")
         return server.is_ready() and has_recovered()
 
@@ -215,7 +215,7 @@ def replayed_position(server):
     position = []
 
     def has_replayed():
-        position[:] = server.sql.row(f"SELECT {replica.status.IS_IDLE}, {replica.status.REPLAYED}")
+        position[:] = server.sql.row(f"SELECT {status.IS_IDLE}, {status.REPLAYED}")
         return position[0] == "t"
 
     replica.prepare(server)
@@ -250,7 +250,7 @@ def rewind(server, primary, lock):
     driver.write(server.file(layout.SIGNAL), "")
     server.configure({**replica.AS_REPLICA, **primary.receiver_settings()})
     primary.sql.query("SELECT pg_current_xact_id()")
-    recover(server, lambda: server.sql.holds(replica.status.IS_STREAMING))
+    recover(server, lambda: server.sql.holds(status.IS_STREAMING))
     server.configure(replica.AS_REPLICA)
     driver.remove(server.beside(layout.REWINDING))
 
@@ -269,7 +269,10 @@ def rebuild(server):
     is_rewinding = os.path.exists(server.beside(layout.REWINDING))
     if server.data_id() and not is_rewinding:
         server.keep_replica()
-    keep = not is_rewinding and bool(not server.is_whole() or primary.mismatch())
+    if is_rewinding:
+        keep = server.data_id() != primary.data_id
+    else:
+        keep = bool(not server.is_whole() or primary.mismatch())
     if not keep and not is_rewinding:
         try:
             rewind(server, primary, lock)

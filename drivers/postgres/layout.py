@@ -132,6 +132,14 @@ class Layout:
     def data_id(self):
         return driver.read(self.file(ID), "").strip() or None
 
+    def is_promoting(self):
+        """From before the server is asked until the replicas can follow. It cannot be called
+        back."""
+        return os.path.exists(self.beside(PROMOTING))
+
+    def has_tablespaces(self):
+        return any(map(os.path.islink, entries(self.file("pg_tblspc"))))
+
     def is_whole(self):
         return (self.has("PG_VERSION") and self.has("global/pg_control")
                 and not os.path.exists(self.beside(REWINDING)))
@@ -189,8 +197,10 @@ class Layout:
         driver.write(self.beside(PASSWORD), self.password_file())
 
     def keep_replica(self):
-        """Sees to it that the next start is that of a replica."""
+        """Sees to it that the next start of a stopped server is that of a replica."""
         if not self.has(SIGNAL):
-            if not os.path.exists(self.beside(PROMOTING)):
+            if not self.is_promoting():
                 driver.write(self.file(BY_HAND), "")
             driver.write(self.file(SIGNAL), "")
+        for name in (PROMOTING, WAITING):
+            driver.remove(self.beside(name))

@@ -20,6 +20,7 @@ PRIVATELY = ("SET synchronous_commit = local; SET log_statement = none; "
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
 SLOT_LIMIT_LEAST = 64 << 20
+CATCH_UP = 0.5  # seconds
 
 
 def new_tag():
@@ -81,22 +82,20 @@ def keep_hba(server):
     if HBA_END in text.partition(HBA_BEGIN)[2]:
         text = text.partition(HBA_BEGIN)[0] + text.partition(HBA_END)[2]
     lines = "".join(hba_line(address) for own in driver.nodes().values() for address in own)
-    driver.write(path, HBA_BEGIN + lines + HBA_END + text, os.stat(path).st_mode & 0o777)
+    if driver.write(path, HBA_BEGIN + lines + HBA_END + text, os.stat(path).st_mode & 0o777):
+        server.signal(signal.SIGHUP)
 
 
 def admit_replicas(server):
     """All that a replica needs of a primary, and that keeps the next start safe."""
-    password_file = server.password_file()
     driver.write(server.file(layout.SIGNAL), "")
     tags, timeline = timelines.read_tags(server), timelines.newest(server)
     tags.setdefault(timeline, driver.read(server.beside(layout.PROMOTING)) or new_tag())
     keep_role(server)
     keep_slots(server, tags[timeline])
     timelines.write_tags(server, {n: tags.get(n) or new_tag() for n in timelines.ancestry(server)})
-    if driver.read(server.beside(layout.PASSWORD)) != password_file:
-        keep_hba(server)
-        server.signal(signal.SIGHUP)
-        server.store_password()
+    keep_hba(server)
+    server.store_password()
     for path in (server.file(layout.BY_HAND), server.file(layout.DIVERGED),
                  server.beside(layout.PROMOTING)):
         driver.remove(path)
@@ -124,7 +123,6 @@ def has_promoted(server):
 
 def promote(server):
     server.store_password()
-    keep_hba(server)
     is_replica, names = server.sql.row(
         "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')")
     if is_replica != "t":
@@ -193,8 +191,12 @@ def wait_for(server):
 
 
 def checkpoint(server):
-    """A replica that connects receives its last segment again, from the beginning."""
+    """Begins a new segment too: a replica that connects receives the last one from its start."""
     sql = server.connect(None)
     if not sql.holds("pg_is_in_recovery()"):
         sql.query("SELECT pg_switch_wal()")
+        end = sql.value("SELECT pg_current_wal_flush_lsn()")
+        # So that this checkpoint removes the old segments, and not that of the shutdown.
+        until(lambda: not sql.holds("EXISTS (SELECT FROM pg_replication_slots "
+                                    f"WHERE active AND restart_lsn < '{end}')"), CATCH_UP)
         sql.query("CHECKPOINT")

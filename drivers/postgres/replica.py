@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `start` and `follow`."""
+import time
+
 import driver
 from driver import Failure
 from postgres import layout, status
@@ -16,13 +18,11 @@ def prepare(server):
     server.keep_replica()
     server.store_password()
     server.configure(AS_REPLICA)
-    for name in (layout.PROMOTING, layout.WAITING):
-        driver.remove(server.beside(name))
 
 
 def is_running_replica(server):
     try:
-        return server.sql.holds("pg_is_in_recovery()") and not server.has("promote")
+        return server.sql.holds("pg_is_in_recovery()") and not server.is_promoting()
     except Failure:
         return False
 
@@ -33,20 +33,17 @@ def start(server):
     if is_running_replica(server):
         disconnect(server)
         return
-    if server.postmaster() and not server.is_ready() and status.is_recovering(server) \
-            and not server.settings().get("primary_conninfo"):
-        return
     server.stop()
     prepare(server)
-    import time
     end = time.monotonic() + REPLAY
-    server.launch(lambda: server.is_ready() or server.lock_file()[6] and time.monotonic() > end)
+    server.launch(lambda: server.is_ready() or time.monotonic() > end)
     if server.is_ready():
         until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
 
 
 def disconnect(server):
-    if server.sql.value("SHOW primary_conninfo"):
+    if server.sql.holds("current_setting('primary_conninfo') <> '' OR current_setting("
+                        f"'synchronous_standby_names') <> '{layout.NOBODY}'"):
         server.reload(AS_REPLICA)
     if not until(lambda: server.sql.holds("(pg_stat_get_wal_receiver()).pid IS NULL"), REPLAY):
         raise Failure("the WAL receiver does not end")
@@ -77,7 +74,7 @@ def follow(server):
     is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
         SELECT pg_is_in_recovery(), current_setting('primary_conninfo'),
             current_setting('primary_slot_name'), {status.IS_STREAMING}""")
-    if is_replica != "t":
+    if is_replica != "t" or server.is_promoting():
         raise Failure("the server is a primary")
     if not node or status.followed(conninfo) != node:
         disconnect(server)
@@ -92,7 +89,7 @@ def follow(server):
     if reason := obstacle(server, primary):
         driver.write(server.file(layout.DIVERGED), reason + "\n")
         return
-    primary.teach()
+    primary.teach(int(server.sql.value("SELECT " + status.REPLAYED)))
     wake_startup(server)
     primary.claim_slot()
     driver.remove(server.file(layout.DIVERGED))

@@ -101,6 +101,13 @@ class Server(layout.Layout):
         found = {int(name) for name in os.listdir("/proc") if name.isdigit() and self.owns(name)}
         return found | {self.postmaster()} - {None}
 
+    def of_startup(self, name):
+        """A file in /proc of the process that replays the WAL. It is empty if there is none."""
+        for pid in self.processes():
+            if ": startup" in driver.read(f"/proc/{pid}/cmdline", ""):
+                return driver.read(f"/proc/{pid}/{name}", "")
+        return ""
+
     def control(self):
         """The system identifier and the state from pg_control. All versions begin alike."""
         try:

@@ -15,6 +15,7 @@ HAS_REPLAYED = f"(pg_last_wal_receive_lsn() IS NOT NULL OR {IS_IDLE})"
 IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'streaming'"
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
+STUCK = 0.5  # seconds
 
 
 def standby_names(nodes):
@@ -38,46 +39,63 @@ def unsafe_setting(server):
             AND setting NOT IN ('on', 'remote_apply')""")
 
 
-def access_has_changed(server):
-    return (server.data_id() and driver.variable("SECRET")
-            and driver.read(server.beside(layout.PASSWORD)) != server.password_file())
+def is_managed(server):
+    """Whether the access of the replicas is the driver's to keep."""
+    return server.data_id() and driver.variable("SECRET") and driver.nodes()
 
 
 def renew_access(server):
     """No verb tells a primary of a new node or secret, or completes a promotion that was killed.
     Returns what went wrong."""
-    if not (os.path.exists(server.beside(layout.PROMOTING))
-            or server.has(layout.SIGNAL) and access_has_changed(server)):
+    if not is_managed(server) or not (server.has(layout.SIGNAL) or server.is_promoting()):
         return None
     from postgres import primary
     try:
-        primary.admit_replicas(server)
+        if (server.is_promoting()
+                or driver.read(server.beside(layout.PASSWORD)) != server.password_file()):
+            primary.admit_replicas(server)
+        else:
+            primary.keep_hba(server)
     except (Failure, OSError) as error:
         return f"replicas may be unable to connect: {error}"
     return None
 
 
+def awaited(server, names):
+    """The nodes for which commits are known to wait, and what is wrong. While commits may wait for
+    others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
+    nodes = names.split('"')[1::2]
+    if not server.data_id():
+        return [], None
+    filed = layout.read_settings(server.file("postgresql.auto.conf"))
+    if not server.has(layout.SIGNAL):
+        problem = "it was made writable by hand"
+    elif (names != standby_names(nodes) or not set(nodes) <= set(driver.nodes())
+          or names != filed.get("synchronous_standby_names")
+          or bool(nodes) != os.path.exists(server.beside(layout.WAITING))):
+        problem = "synchronous_standby_names is not what failoverd has put in force"
+    else:
+        problem = unsafe_setting(server)
+    return [driver.variable("NODE")] if problem else nodes, problem
+
+
 def of_primary(server):
-    detail = unsafe_setting(server)
+    detail = renew_access(server)
     names, position, page = server.sql.row("""
         SELECT current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn() - '0/0',
             current_setting('wal_block_size')""")
-    nodes = names.split('"')[1::2]
-    if server.data_id() and not server.has(layout.SIGNAL):
-        detail = "it was made writable by hand"
-    elif server.data_id() and (names != standby_names(nodes)
-                               or bool(nodes) != os.path.exists(server.beside(layout.WAITING))):
-        detail = f"synchronous_standby_names = '{names}' is not what failoverd has put in force"
-    facts = {"state": "primary", "position": position,
+    nodes, problem = awaited(server, names)
+    if server.has_tablespaces():
+        detail = detail or "it has tablespaces, so no new copy can be made of it"
+    facts = {"state": "primary", "position": position, "waits-for": ",".join(nodes),
              # At the end of a page, the flushed WAL may end within a record.
-             "durable": position if int(position) % int(page) else None,
-             "waits-for": "" if detail or not server.data_id() else ",".join(nodes)}
+             "durable": position if int(position) % int(page) else None}
     for node, flushed in server.sql.query(f"""
             SELECT application_name, flush_lsn - '0/0' FROM pg_stat_replication
             WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
         if node in driver.nodes():
             facts["replica." + node] = flushed
-    return {**facts, "detail": renew_access(server) or detail}
+    return {**facts, "detail": problem or detail}
 
 
 def why_not_streaming(server, node, slot, position):
@@ -97,6 +115,8 @@ def why_not_streaming(server, node, slot, position):
 
 
 def of_replica(server):
+    if server.is_promoting():
+        raise Failure("the server may be about to become the primary")
     # An idle startup process wakes once a second, for a moment.
     if not until(lambda: server.sql.holds(HAS_REPLAYED), 0.1):
         return {"state": "starting"}
@@ -105,7 +125,7 @@ def of_replica(server):
             current_setting('primary_slot_name')""")
     node = followed(conninfo)
     facts = {"state": "replica", "position": position, "durable": replayed, "follows": node}
-    if access_has_changed(server):
+    if is_managed(server):
         server.store_password()
     if server.has(layout.BY_HAND):
         return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
@@ -120,9 +140,18 @@ def of_replica(server):
 
 def is_recovering(server):
     """Whether a server that cannot be asked is sure to accept no writes."""
-    return server.has(layout.SIGNAL) and (
+    return server.has(layout.SIGNAL) and not server.is_promoting() and (
         server.lock_file()[7] == "starting"
         or server.control()[1] in (IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY))
+
+
+def is_stuck(server):
+    """Whether it has replayed all that it has, and still accepts no connections: as while a
+    transaction with very many subtransactions is open in its WAL."""
+    def is_open_or_busy():
+        return server.is_ready() or "poll" not in server.of_startup("wchan")
+
+    return not until(is_open_or_busy, STUCK)
 
 
 def of_running(server):
@@ -130,6 +159,8 @@ def of_running(server):
         is_replica = server.sql.holds("pg_is_in_recovery()")
     except client.Refusal as refusal:
         if refusal.code == client.CANNOT_CONNECT_NOW and is_recovering(server):
+            if is_stuck(server):
+                return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
             return {"state": "starting", "detail": refusal}
         raise
     return of_replica(server) if is_replica else of_primary(server)

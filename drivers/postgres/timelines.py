@@ -53,6 +53,18 @@ def write_tags(server, tags):
     driver.write(server.file(layout.TAGS), "".join(f"{n} {tags[n]}\n" for n in sorted(tags)))
 
 
+def own(server):
+    """The ancestry without timelines of which a receiver has fetched only the history. It does so
+    before it finds that its slot is gone."""
+    timelines = ancestry(server)
+    known = {*read_tags(server),
+             *(int(name[:8], 16) for name in os.listdir(server.file("pg_wal"))
+               if len(name) == 24 and name.isalnum())}
+    while timelines[1:] and timelines[-1] not in known:
+        timelines.pop()
+    return timelines
+
+
 def slot_stem(node):
     """A slot's name has at most 63 characters, and fewer kinds of them than that of a node."""
     plain = "".join(letter if letter.isalnum() else "_" for letter in node.lower())[:32]
@@ -88,7 +100,8 @@ class Primary:
             FROM pg_control_system()""")
         self.version, self.system = str(int(version) // 10000), int(system)
         self.position, self.timeline = int(position), int(segment[:8], 16)
-        self.oldest = (int(oldest[:8], 16) << 32) + int(oldest[8:], 16) * int(size)
+        self.segment_size = int(size)
+        self.oldest = (int(oldest[:8], 16) << 32) + int(oldest[8:], 16) * self.segment_size
         data_id, tags, history = self.read(layout.ID, layout.TAGS, history_name(self.timeline))
         self.data_id, self.tags = data_id.strip(), parse_tags(tags)
         self.ends = parse_history(history)
@@ -127,7 +140,7 @@ class Primary:
     def receiver_settings(self):
         return {"primary_slot_name": self.slot,
                 "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
-                                    "options='-c wal_sender_timeout=10s'"}
+                                    "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'"}
 
     def slot_state(self):
         """'active', 'idle', 'lost', or None."""
@@ -162,8 +175,15 @@ class Primary:
         """The timelines of the copy whose numbers the primary has too, and whether all of these
         are really the same."""
         tags = read_tags(self.server)
-        both = [n for n in ancestry(self.server) if n in self.ends or n == self.timeline]
+        both = [n for n in own(self.server) if n in self.ends or n == self.timeline]
         return both, bool(both) and all(tags.get(n) == self.tags.get(n) for n in both)
+
+    def agrees_after(self, timeline):
+        """Whether the later histories that the copy has are those of the primary."""
+        for name in map(history_name, range(timeline + 1, newest(self.server) + 1)):
+            if driver.read(self.server.file(name)) not in (None, *self.read(name)):
+                return False
+        return True
 
     def end_of(self, timeline):
         """Up to where the primary's WAL is that of a timeline in its history."""
@@ -174,7 +194,7 @@ class Primary:
         if reason := self.mismatch():
             return reason
         both, are_same = self.shared()
-        if not are_same or both[-1] != newest(self.server):
+        if not are_same or both[-1] != own(self.server)[-1] or not self.agrees_after(both[-1]):
             return f"it is on a timeline that {self.node} does not have"
         if position > self.end_of(both[-1]):
             return f"it has WAL that {self.node} does not have"
@@ -182,10 +202,29 @@ class Primary:
             return f"{self.node} no longer has the WAL that it needs"
         return None
 
-    def teach(self):
+    def begin_segment(self, old, position):
+        """The first segment of a timeline repeats the last of the one before. The receiver would
+        write a file of zeros, slowly, and then fill it: if the primary were lost in between, that
+        file would hide WAL that the copy has."""
+        offset = position % self.segment_size
+        name = f"{position >> 32:08X}{(position & 0xFFFFFFFF) // self.segment_size:08X}"
+        source = self.server.file(f"pg_wal/{old:08X}{name}")
+        temporary = self.server.file("pg_wal/xlogtemp.failoverd")  # the server removes such files
+        if not offset or not os.path.exists(source):
+            return
+        with open(source, "rb") as earlier, open(temporary, "wb") as file:
+            os.fchmod(file.fileno(), os.fstat(earlier.fileno()).st_mode)
+            os.posix_fallocate(file.fileno(), 0, self.segment_size)
+            file.write(earlier.read(offset))
+        driver.sync(temporary)
+        os.rename(temporary, self.server.file(f"pg_wal/{self.timeline:08X}{name}"))
+
+    def teach(self, replayed):
         """Gives the copy the tags, and the histories: that saves the receiver a connection."""
+        known = own(self.server)[-1]
         write_tags(self.server, self.tags)
-        known = newest(self.server)
+        if known + 1 == self.timeline and self.ends.get(known) == replayed:
+            self.begin_segment(known, replayed)
         names = [history_name(n) for n in range(known + 1, self.timeline + 1)]
         for name, text in zip(names, self.read(*names) if names else ()):
             if text:

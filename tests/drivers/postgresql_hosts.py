@@ -64,7 +64,7 @@ class Namespace:
 
     def crash(self):
         self.signal(signal.SIGSTOP)
-        until(lambda: not self.signal(signal.SIGKILL))
+        until(lambda: not self.signal(signal.SIGKILL), "the end of all processes")
 
     def close(self):
         self.crash()
@@ -182,5 +182,6 @@ class Host(Namespace, Copy):
 
     def logs(self):
         top = self.path("/var")
-        files = [*top.glob("log/postgresql/*"), *top.glob("lib/postgresql/*.failoverd/server.log")]
+        files = [*top.glob("log/postgresql/*log"),
+                 *top.glob("lib/postgresql/*.failoverd/server.log")]
         return "".join(file.read_text(errors="replace") for file in files)
