@@ -9,7 +9,7 @@ from driver import Failure
 from . import peers
 from .files import LIBRARY, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Refusal
-from .server import NOBODY, Server, peer_password, peer_user, wait
+from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
 
 #: Values of `masteruser`, besides a replica's ticket. The primary's own ticket follows PROMOTED.
@@ -79,6 +79,21 @@ class Copy:
             stranger.call("AUTH", password)
         return stranger
 
+    def has_orphan(self):
+        """Whether the stranger is the driver's own server, whose files somebody has removed."""
+        try:
+            return (link := self.stranger()) and link.call("AUTH", PEER, peer_password())
+        except (OSError, Failure):
+            return False
+
+    def end_orphan(self):
+        try:
+            self.server.shut_down(self.log_in(self.stranger()), "SAVE")
+        except Failure:
+            raise Failure(f"the server on port {self.settings.port} has lost its files, and cannot "
+                          "save: end it by hand") from None
+        wait(lambda: not self.stranger())
+
     def advice(self):
         product = self.settings.product
         unit = f"{product}-server" if os.path.exists("/etc/debian_version") else product
@@ -102,6 +117,9 @@ class Copy:
         try:
             self.check()
         except Failure as failure:
+            if self.has_orphan():
+                return {"state": "primary" if self.stranger_writes() else "empty",
+                        "detail": f"the files in {self.settings.directory} have been removed"}
             # A server that somebody else runs is a copy only if its data has been marked.
             is_primary = facts["id"] and self.stranger_writes()
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
@@ -203,6 +221,8 @@ class Copy:
 
     def halt(self, saves=False):
         if not self.server.runs():
+            if self.has_orphan():
+                self.end_orphan()
             return
         if self.server.record()["private"]:
             self.server.kill()
@@ -350,7 +370,10 @@ class Copy:
         is_urgent = driver.variable("REASON") == "lease-over"
         try:
             link = self.server.connect(0.5) if is_urgent else self.server.connect()
-            is_primary, user = link.info()["role"] == "master", purpose(link)
+            info, user = link.info(), purpose(link)
+            is_primary = info["role"] == "master"
+            if not is_primary and not is_loaded(info):
+                return
             if is_primary and not is_urgent:
                 self.drain(link)
             # Clients would stay, and get errors, when the address has moved.

@@ -311,6 +311,33 @@ def test_a_copy_that_the_distributions_unit_starts_is_demoted(make):
     assert alpha.ask("set", "key", "1").startswith("READONLY")
 
 
+def test_a_server_whose_directory_was_emptied_is_replaced(make):
+    alpha, beta = pair(make)
+    subprocess.run(["find", alpha.data, "-mindepth", "1", "-delete"], check=True)
+    alpha.put("in-memory")
+    facts = alpha.status()
+    assert facts["state"] == "primary" and "id" not in facts
+    assert alpha.run("demote")["state"] == "empty"
+    beta.run("promote")
+    alpha.join(beta)
+    assert b"in-memory" in (alpha.aside()[0] / "dump.rdb").read_bytes()
+
+
+def test_a_server_that_is_loading_is_starting_and_is_left_to_it(make):
+    alpha = make("alpha")
+    alpha.seed()
+    alpha.ask("eval", "for i = 1, 2000 do redis.call('set', i, string.rep(i, 99)) end", "0")
+    alpha.run("stop")
+    alpha.config.write_text(f"{alpha.config.read_text()}key-load-delay 10000\n"
+                            "loading-process-events-interval-bytes 1024\n")
+    for verb in ("start", "start", "demote"):
+        assert alpha.run(verb) == {"state": "starting", "id": ID, "mode": "async"}
+    alpha.config.write_text(alpha.config.read_text() + "key-load-delay 0")
+    assert alpha.run("stop")["state"] == "stopped"
+    alpha.restart()
+    assert alpha.ask("dbsize") == "2000"
+
+
 def test_a_primary_that_does_not_answer_proves_nothing_and_is_killed(make):
     alpha = make("alpha")
     alpha.seed()
