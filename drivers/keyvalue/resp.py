@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A client for version 2 of Redis's protocol."""
-import socket
+import _socket  # `socket` costs as much as all the rest of a status
+import io
 
 from driver import Failure
 
@@ -11,23 +12,33 @@ class Refusal(Failure):
     """The server answered with an error."""
 
 
+class Input(io.RawIOBase):
+    def __init__(self, socket):
+        self.readinto = socket.recv_into
+
+    def readable(self):
+        return True
+
+
 class Connection:
     """To the path of a socket, or to (address, port). Each step may take `timeout` seconds."""
 
     def __init__(self, place, timeout, tls=None):
-        if isinstance(place, str):
-            self.socket = socket.socket(socket.AF_UNIX)
-            self.socket.settimeout(timeout)
-            self.socket.connect(place)
-        else:
-            self.socket = socket.create_connection(place, timeout)
+        family = _socket.AF_UNIX
+        if not isinstance(place, str):
+            family, *_, place = _socket.getaddrinfo(place[0].encode(), place[1])[0]
+            place = (place[0].encode(), *place[1:])
         if tls:
-            self.socket = tls.wrap_socket(self.socket)
-        self.input = self.socket.makefile("rb")
+            import socket
+            self.socket = tls.wrap_socket(socket.socket(family))
+        else:
+            self.socket = _socket.socket(family)
+        self.socket.settimeout(timeout)
+        self.socket.connect(place)
+        self.input = io.BufferedReader(Input(self.socket))
         self.left = 0
 
     def close(self):
-        self.input.close()
         self.socket.close()
 
     def send(self, *commands):

@@ -11,15 +11,14 @@ NEEDED_COMMANDS = {"acl", "auth", "bgrewriteaof", "client", "config", "function"
 
 
 def split(line):
-    words = [word[1:-1] if len(word) > 1 and word[0] == word[-1] == '"' else word
-             for word in line.split()]
-    if not any(mark in word for word in words for mark in "\"'"):
-        return words
+    if "'" not in line and "\\" not in line:
+        return [word for index, part in enumerate(line.split('"'))
+                for word in ([part] if index % 2 else part.split())]
     import shlex
     try:
         return shlex.split(line)
     except ValueError:
-        return words  # the server says what is wrong with it
+        return line.split()  # the server says what is wrong with it
 
 
 def directives(path, depth=MAX_INCLUDE_DEPTH):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs of failoverd-driver(7). Most of them are passed on to the agent."""
+import _socket  # `socket` costs as much as all the rest of a status
 import os
-import socket
 import sys
 
 import driver
@@ -31,7 +31,7 @@ def enter():
 
 def connect(timeout):
     """None if no agent runs."""
-    link = socket.socket(socket.AF_UNIX)
+    link = _socket.socket(_socket.AF_UNIX)
     link.settimeout(timeout)
     try:
         link.connect(CONTROL)
@@ -48,8 +48,8 @@ def ask(verb, timeout=None):
                  if name.startswith("FAILOVERD_")]
     try:
         link.sendall(os.fsencode("\0".join([verb, *variables])))
-        link.shutdown(socket.SHUT_WR)
-        answer = os.fsdecode(link.makefile("rb").read())
+        link.shutdown(_socket.SHUT_WR)
+        answer = os.fsdecode(b"".join(iter(lambda: link.recv(4096), b"")))
     except ConnectionError:
         return None
     facts = dict(line.split("=", 1) for line in answer.splitlines())
@@ -62,7 +62,7 @@ def kill():
     if not (link := connect(ANSWER_S)):
         return
     import select
-    process = int.from_bytes(link.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)[:4],
+    process = int.from_bytes(link.getsockopt(_socket.SOL_SOCKET, _socket.SO_PEERCRED, 12)[:4],
                              sys.byteorder)
     try:
         handle = os.pidfd_open(process)
