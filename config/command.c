@@ -312,7 +312,8 @@ enum code value_words(const char *text, struct command *words, struct error *dou
 	return code;
 }
 
-static enum code check_variable(const struct command *list, const char *word, struct error *error)
+static enum code check_variable(const struct command *list, const char *word, bool is_file,
+                                struct error *error)
 {
 	const size_t length = strcspn(word, "=");
 	const char *other = list->words;
@@ -322,7 +323,8 @@ static enum code check_variable(const struct command *list, const char *word, st
 		                 "'%s' is not of the form NAME=value; a name has letters, digits "
 		                 "and '_'; put a value with blanks in quotes",
 		                 excerpt_of(word).text);
-	if (strncmp(word, "FAILOVERD_", strlen("FAILOVERD_")) == 0)
+	if (strncmp(word, "FAILOVERD_", strlen("FAILOVERD_")) == 0 &&
+	    !(is_file && strncmp(word, DRIVER_SECRET_VARIABLE "=", length + 1) == 0))
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is reserved: names that begin with FAILOVERD_ are set by "
 		                 "failoverd",
@@ -334,8 +336,8 @@ static enum code check_variable(const struct command *list, const char *word, st
 	return CODE_OK;
 }
 
-enum code value_environment(const char *text, struct command *list, struct error *doubt,
-                            struct error *error)
+static enum code take_variables(const char *text, bool are_files, struct command *list,
+                                struct error *doubt, struct error *error)
 {
 	struct scan scan;
 	memset(&scan, 0, sizeof scan);
@@ -343,7 +345,7 @@ enum code value_environment(const char *text, struct command *list, struct error
 	enum code code = take_words(&scan, text, doubt, error);
 	const char *word = scan.command.words;
 	for (uint8_t i = 0; code == CODE_OK && i < scan.command.word_count; i++) {
-		code = check_variable(&scan.command, word, error);
+		code = check_variable(&scan.command, word, are_files, error);
 		word += strlen(word) + 1;
 	}
 	if (code == CODE_OK && scan.command.word_count == 0)
@@ -351,6 +353,12 @@ enum code value_environment(const char *text, struct command *list, struct error
 	if (code == CODE_OK)
 		memcpy(list, &scan.command, sizeof *list);
 	return code;
+}
+
+enum code value_environment(const char *text, struct command *list, struct error *doubt,
+                            struct error *error)
+{
+	return take_variables(text, false, list, doubt, error);
 }
 
 const char *assignment_value(const char *word)
@@ -363,7 +371,7 @@ enum code value_secret_files(const char *text, struct command *list, struct erro
 {
 	struct command found = {0};
 	struct error doubt;
-	const enum code code = value_environment(text, &found, &doubt, error);
+	const enum code code = take_variables(text, true, &found, &doubt, error);
 	if (code != CODE_OK)
 		return code;
 	if (found.word_count > CONFIG_SECRETS_MAX)

@@ -32,7 +32,9 @@ enum code value_words(const char *text, struct command *words, struct error *dou
 enum code value_environment(const char *text, struct command *list, struct error *doubt,
                             struct error *error);
 
-/* The same for NAME=/path words, at most CONFIG_SECRETS_MAX. */
+#define DRIVER_SECRET_VARIABLE "FAILOVERD_SECRET"
+
+/* The same for NAME=/path words, at most CONFIG_SECRETS_MAX. These may set that variable. */
 enum code value_secret_files(const char *text, struct command *list, struct error *error);
 /* What follows the first '=' of a word, or "" if it has none. Borrowed from the word. */
 const char *assignment_value(const char *word);

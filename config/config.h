@@ -123,6 +123,7 @@ enum resource_type {
 	RESOURCE_DNS,
 	RESOURCE_PROBE,
 	RESOURCE_HEALTH_PORT,
+	RESOURCE_REPLICATED,
 	RESOURCE_TYPES
 };
 
@@ -137,6 +138,14 @@ enum config_stray { STRAY_STOP, STRAY_REPORT, STRAY_IGNORE };
 struct config_interfaces {
 	uint8_t count;
 	char names[CONFIG_TRACKED_MAX][CONFIG_INTERFACE_BYTES];
+};
+
+enum { DRIVER_NODES_BYTES = 1152, DRIVER_SECRET_BYTES = 33 };
+
+/* What a driver is told about the cluster; see failoverd-driver(7). */
+struct driver_peers {
+	char nodes[DRIVER_NODES_BYTES];
+	char secret[DRIVER_SECRET_BYTES]; /* "": there is no digest_key */
 };
 
 struct config_resource {
@@ -195,7 +204,7 @@ struct config_resource {
 	bool tells_ready;        /* process: it reports when it is up */
 	struct span ready_delay; /* process: added to the time until it is up */
 
-	/* ocf; replicated has its driver in `agent`, and parameters as well */
+	/* ocf; replicated has parameters as well */
 	char agent[CONFIG_AGENT_BYTES];
 	struct agent_options parameters;
 	uint16_t status_depth;
@@ -214,9 +223,11 @@ struct config_resource {
 	char keytab[CONFIG_PATH_BYTES];
 	/* health_port */
 	uint16_t port;
-	/* replicated; as in setup_role */
-	uint16_t copies, min_copies;
+	/* replicated */
+	char driver[CONFIG_PATH_BYTES]; /* a name or an absolute path */
+	uint16_t copies, min_copies;    /* as in setup_role, like the next */
 	struct span max_lag;
+	struct driver_peers peers;
 };
 
 static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has two identities");

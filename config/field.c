@@ -19,6 +19,7 @@
 #include "config/ocf.h"
 #include "config/option.h"
 #include "config/probe.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/service.h"
@@ -560,6 +561,7 @@ static const struct kind {
     [VALUE_TARGET] = {"list of addresses, or one full host name", .parse = dns_targets},
     [VALUE_SERVER] = {"list of 1 to 4 address or address:port", .parse = dns_servers},
     [VALUE_AGENT] = {"program name or absolute path", .parse = value_agent},
+    [VALUE_DRIVER] = {"driver name or absolute path", .parse = replicated_parse_driver},
     [VALUE_OWNED_ROLE] = {"role name", take_match_role, format_match_role, .is_list = false},
     [VALUE_COMPARE] = {"list of fingerprint, subject, issuer, public_key", take_compare,
                        .is_list = true},

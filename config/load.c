@@ -24,6 +24,7 @@
 #include "config/print.h"
 #include "config/probe.h"
 #include "config/ranking.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/role.h"
 #include "config/rules.h"
@@ -406,6 +407,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	if (findings->errors > 0)
 		return CODE_INVALID;
 	address_list_expand(config);
+	replicated_complete(config);
 	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
 	/* With three members, it would cost the owner what it saves the others. */
 	config->setup.keeps_step = config->setup.member_count > 3;

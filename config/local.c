@@ -43,9 +43,13 @@ static uint8_t find_node(const struct draft *draft, unsigned line, const char *k
 /* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them. */
 static bool may_differ(const struct row *row)
 {
+	static const char *const keys[] = {"mac",    "port",       "driver",
+	                                   "copies", "min_copies", "max_lag"};
+	for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+		if (strcmp(row->key, keys[i]) == 0)
+			return false;
 	return row->value != VALUE_TYPE && row->value != VALUE_NETWORKS &&
-	       row->value != VALUE_PROBE && row->value != VALUE_HOST && row->value != VALUE_NEEDS &&
-	       strcmp(row->key, "mac") != 0 && strcmp(row->key, "port") != 0;
+	       row->value != VALUE_PROBE && row->value != VALUE_HOST && row->value != VALUE_NEEDS;
 }
 
 static bool parse(struct config *config, const struct config_local *local, unsigned line,

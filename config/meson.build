@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # INI text to struct config and back. Knows proto; no files, no loop.
+configure_file(input: 'places.h.in', output: 'places.h',
+  configuration: {'drivers': get_option('prefix') / get_option('libexecdir') / 'failoverd/drivers'})
 config_sources = files(
   'address.c',
   'cluster.c',
@@ -25,6 +27,7 @@ config_sources = files(
   'ranking.c',
   'redact.c',
   'reload.c',
+  'replicated.c',
   'resource_type.c',
   'role.c',
   'rules.c',

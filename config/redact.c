@@ -173,6 +173,7 @@ static void mark_resource(struct search *search, const struct config_resource *r
 	for (uint8_t i = 0; i < resource->start_parameters.word_count; i++)
 		mark_value(search, command_word(&resource->start_parameters, i));
 	mark_options(search, &resource->parameters);
+	mark_value(search, resource->peers.secret);
 	if (type_at(resource->type)->add_commands != NULL)
 		return; /* its arguments are ours */
 	mark_arguments(search, &resource->start);

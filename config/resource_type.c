@@ -13,6 +13,7 @@
 #include "config/health_port.h"
 #include "config/ocf.h"
 #include "config/probe.h"
+#include "config/replicated.h"
 #include "config/service.h"
 #include "config/vip.h"
 
@@ -142,6 +143,22 @@ static const struct type types[RESOURCE_TYPES] = {
                               .rules = health_port_rules,
                               .keys = {{"port", REQUIRED}, {"user", OPTIONAL}},
                               .defaults = {{"stop_timeout", "1s"}, {"restart_dependents", "no"}}},
+    /* A replica takes over faster than a primary recovers. */
+    [RESOURCE_REPLICATED] = {.word = "replicated",
+                             .identity = digest_program,
+                             .add_commands = replicated_add_commands,
+                             .rules = replicated_rules,
+                             .keys = {{"driver", REQUIRED},
+                                      {"param.NAME", OPTIONAL},
+                                      {"copies", OPTIONAL},
+                                      {"min_copies", OPTIONAL},
+                                      {"max_lag", OPTIONAL},
+                                      {"status_interval", OPTIONAL},
+                                      {"status_timeout", OPTIONAL},
+                                      {"status_fall", OPTIONAL},
+                                      {"user", OPTIONAL},
+                                      {"environment", OPTIONAL}},
+                             .defaults = {{"status_interval", "1s"}, {"restart", "none"}}},
 };
 
 const struct type *type_at(enum resource_type type)

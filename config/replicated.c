@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Completes and checks resources of type `replicated`.
+ */
+#include "config/replicated.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/command.h"
+#include "config/places.h"
+#include "config/text.h"
+#include "config/value.h"
+
+uint8_t replicated_of(const struct config *config, uint8_t role)
+{
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
+		if (config->resources[config->roles[role].resources[i]].type == RESOURCE_REPLICATED)
+			return config->roles[role].resources[i];
+	return CONFIG_RESOURCES_MAX;
+}
+
+enum code replicated_parse_driver(const char *text, char *driver, struct error *error)
+{
+	const enum code code = value_agent(text, driver, error);
+	if (code == CODE_OK || value_is_absolute(text))
+		return code;
+	return error_set(error, code, "'%s' is not a driver, such as postgresql or /opt/bin/driver",
+	                 excerpt_of(text).text);
+}
+
+static void set_command(struct command *command, const char *program, const char *verb)
+{
+	*command = (struct command){0};
+	command_add(command, program);
+	command_add(command, verb);
+}
+
+void replicated_command(const struct config_resource *resource, const char *verb,
+                        struct command *command)
+{
+	char program[CONFIG_COMMAND_BYTES - sizeof "checkpoint"];
+	(void)snprintf(program, sizeof program, "%.*s", (int)sizeof program - 1,
+	               resource->stop.words);
+	set_command(command, program, verb);
+}
+
+static const char *user_of(const char *driver)
+{
+	static const struct {
+		const char *driver, *user;
+	} users[] = {
+	    {"postgresql", "postgres"}, {"redis", "redis"}, {"valkey", "valkey"}, {"drbd", "root"}};
+	for (size_t i = 0; i < sizeof users / sizeof *users; i++)
+		if (strcmp(users[i].driver, driver) == 0)
+			return users[i].user;
+	return "";
+}
+
+void replicated_add_commands(struct config_resource *resource, const struct config_member *self)
+{
+	char program[sizeof DRIVERS_DIRECTORY + CONFIG_PATH_BYTES];
+	static_assert(sizeof program < CONFIG_COMMAND_BYTES - sizeof "checkpoint", "a verb fits");
+	(void)self;
+	(void)snprintf(program, sizeof program, "%s%s",
+	               value_is_absolute(resource->driver) ? "" : DRIVERS_DIRECTORY "/",
+	               resource->driver);
+	set_command(&resource->start, program, "promote");
+	set_command(&resource->stop, program, "demote");
+	set_command(&resource->status, program, "status");
+	if (resource->user[0] == '\0')
+		(void)snprintf(resource->user, sizeof resource->user, "%s",
+		               user_of(resource->driver));
+}
+
+static void list_nodes(const struct config *config, const struct setup_role *role,
+                       struct driver_peers *peers)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	static_assert(sizeof peers->nodes > COPIES_MAX * (NAME_BYTES + PATHS_MAX * sizeof text),
+	              "all addresses fit");
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const struct config_member *member = &config->members[role->nodes[i]];
+		text_append(peers->nodes, sizeof peers->nodes, "%s%s", i > 0 ? " " : "",
+		            config->setup.members[role->nodes[i]].name);
+		for (uint8_t j = 0; j < member->address_count; j++) {
+			address_format(&member->addresses[j], text);
+			text_append(peers->nodes, sizeof peers->nodes, "%c%s", j > 0 ? ',' : '=',
+			            text);
+		}
+	}
+}
+
+/* With its name, so that the user of one resource cannot copy the data of another. */
+static void derive_secret(const struct config *config, struct config_resource *resource)
+{
+	char subject[NAME_BYTES + sizeof DRIVER_SECRET_VARIABLE];
+	uint8_t hash[(sizeof resource->peers.secret - 1) / 2];
+	if (config->digest_key[0] == '\0')
+		return;
+	(void)snprintf(subject, sizeof subject, DRIVER_SECRET_VARIABLE " %s", resource->name);
+	(void)crypto_generichash(hash, sizeof hash, (const uint8_t *)subject, strlen(subject),
+	                         (const uint8_t *)config->digest_key, CONFIG_DIGEST_KEY_BYTES - 1);
+	(void)sodium_bin2hex(resource->peers.secret, sizeof resource->peers.secret, hash,
+	                     sizeof hash);
+}
+
+void replicated_complete(struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		struct setup_role *role = &config->setup.roles[r];
+		const uint8_t index = replicated_of(config, r);
+		if (index == CONFIG_RESOURCES_MAX)
+			continue;
+		struct config_resource *resource = &config->resources[index];
+		role->copies = (uint8_t)resource->copies;
+		role->min_copies = (uint8_t)resource->min_copies;
+		role->max_lag = resource->max_lag;
+		list_nodes(config, role, &resource->peers);
+		derive_secret(config, resource);
+	}
+}
+
+/* --- rules about the resource `a` */
+
+static const struct config_resource *resource_of(const struct subject *on)
+{
+	return &on->draft->config->resources[on->a->index];
+}
+
+static bool needs_more_than_it_keeps(const struct subject *on, struct evidence *evidence)
+{
+	evidence_number(evidence, 'x', resource_of(on)->copies);
+	return resource_of(on)->min_copies > resource_of(on)->copies;
+}
+
+/* A replica is seen to have caught up only by a later status. */
+static bool lag_cannot_be_measured(const struct subject *on, struct evidence *evidence)
+{
+	const struct span least = span_times(resource_of(on)->status_interval, 2);
+	char text[SPAN_TEXT_BYTES];
+	span_text(least, text);
+	evidence_add(evidence, 'x', text);
+	return resource_of(on)->max_lag.ns <= least.ns;
+}
+
+static bool has_no_secret(const struct subject *on, struct evidence *evidence)
+{
+	static const char name[] = DRIVER_SECRET_VARIABLE "=";
+	const struct command *files = &resource_of(on)->secret_files;
+	(void)evidence;
+	for (uint8_t i = 0; i < files->word_count; i++)
+		if (strncmp(command_word(files, i), name, strlen(name)) == 0)
+			return false;
+	return on->draft->config->digest_key[0] == '\0';
+}
+
+/* --- rules about the role `a` and its resource `b` */
+
+static const struct setup_role *role_of(const struct subject *on)
+{
+	return &on->draft->config->setup.roles[on->a->index];
+}
+
+/* The place of `b` in `a`; -1: it is not there. */
+static int place_of(const struct subject *on)
+{
+	const struct config_role *role = &on->draft->config->roles[on->a->index];
+	const uint8_t *at = memchr(role->resources, on->b->index, role->resource_count);
+	return at != NULL ? (int)(at - role->resources) : -1;
+}
+
+static bool is_first(const struct subject *on)
+{
+	return replicated_of(on->draft->config, on->a->index) == on->b->index;
+}
+
+static bool is_second(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	if (place_of(on) < 0 || is_first(on))
+		return false;
+	evidence_add(evidence, 'x', config->resources[replicated_of(config, on->a->index)].name);
+	return true;
+}
+
+static bool is_optional(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return is_first(on) &&
+	       !config_is_critical(on->draft->config, on->a->index, (uint8_t)place_of(on));
+}
+
+static bool has_too_many_nodes(const struct subject *on, struct evidence *evidence)
+{
+	evidence_number(evidence, 'x', COPIES_MAX);
+	return is_first(on) && role_of(on)->node_count > COPIES_MAX;
+}
+
+static bool has_too_few_nodes(const struct subject *on, struct evidence *evidence)
+{
+	evidence_number(evidence, 'x', role_of(on)->node_count);
+	return is_first(on) &&
+	       on->draft->config->resources[on->b->index].min_copies > role_of(on)->node_count;
+}
+
+static bool has_too_many_resources(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct config_role *role = &config->roles[on->a->index];
+	unsigned count = role->resource_count;
+	for (uint8_t i = 0; i < role->resource_count; i++)
+		count += config->resources[role->resources[i]].more_count;
+	evidence_number(evidence, 'x', REPLICATED_RESOURCES_MAX);
+	return is_first(on) && count > REPLICATED_RESOURCES_MAX;
+}
+
+static bool is_one_role_too_many(const struct subject *on, struct evidence *evidence)
+{
+	unsigned earlier = 0;
+	for (uint8_t r = 0; r < on->a->index; r++)
+		earlier += replicated_of(on->draft->config, r) != CONFIG_RESOURCES_MAX;
+	evidence_number(evidence, 'x', REPLICATED_ROLES_MAX);
+	return is_first(on) && earlier == REPLICATED_ROLES_MAX;
+}
+
+static bool is_held(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return is_first(on) && role_of(on)->holds;
+}
+
+static bool follows_another(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (set_has(role_of(on)->with, r))
+			evidence_add(evidence, 'x', setup->roles[r].name);
+	return is_first(on) && role_of(on)->with != 0;
+}
+
+const struct rule replicated_rules[] = {
+    {RULE_ERROR, needs_more_than_it_keeps, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "copies"}},
+     .sentence = "{a}: min_copies is more than copies; expected at most {x}"},
+    {RULE_ERROR, lag_cannot_be_measured, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
+     .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "
+                 "seem to lag; expected more than {x}"},
+    {RULE_ERROR, has_no_secret, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "type"},
+              {SECTION_RESOURCE, "secret_files"},
+              {SECTION_CLUSTER, "digest_key"}},
+     .sentence = "{a} needs a password for its replication; set digest_key in [cluster] to what "
+                 "`openssl rand -hex 16` prints, or " DRIVER_SECRET_VARIABLE " in secret_files"},
+    {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} is in the roles {x}, but its primary is on the owner of one; let the "
+                 "others follow that role by the key 'with'"},
+    {RULE_ERROR, is_second, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "type"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{b}: {a} already has the replicated resource '{x}'; give each a role of its own"},
+    {RULE_ERROR, is_optional, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "critical"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{b} must be critical in {a}, or no other copy would replace a failed primary"},
+    {RULE_ERROR, has_too_many_nodes, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "nodes"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{b} has a copy on each node of {a}; name at most {x} in its key 'nodes'"},
+    {RULE_ERROR, has_too_few_nodes, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "min_copies"},
+              {SECTION_ROLE, "nodes"},
+              {SECTION_ROLE, "resources"}},
+     .sentence = "{b}: min_copies is more than {a} has nodes; expected at most {x}"},
+    {RULE_ERROR, has_too_many_resources, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{b} is replicated, so {a} can have at most {x} resources and addresses; move "
+                 "some to a role that is with it"},
+    {RULE_ERROR, is_one_role_too_many, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "resources"}},
+     .sentence = "{b}: at most {x} roles can have a replicated resource"},
+    {RULE_ERROR, is_held, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "no_quorum"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{b} is replicated, so {a} cannot have no_quorum = hold: only a majority knows "
+                 "which copies are current"},
+    {RULE_WARNING, follows_another, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "resources"}},
+     .sentence = "{a} is down while '{x}' is on a node whose copy of {b} is not in sync; rather "
+                 "let '{x}' be with it"},
+    {.sentence = NULL},
+};
