@@ -18,6 +18,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/dns.h"
+#include "daemon/replica/status.h"
 #include "daemon/resource/kinds/ocf.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
@@ -403,6 +404,66 @@ static void check_process(struct check *check, const struct config_resource *con
 		check_running(check, config);
 }
 
+/* --- replicated data */
+
+static void ask_driver(struct check_subject *on, const struct config_resource *config)
+{
+	const struct setup *setup = &on->check->config->setup;
+	const struct check_name row = check_name(config->name, "status");
+	const struct resource_site site = {.node = setup->members[setup->self].name};
+	struct resource resource = {
+	    .config = config, .site = &site, .ops = &replicated_ops, .role = ""};
+	char text[4096], how[PROGRAM_TEXT_BYTES];
+	struct program_result result = {.text = text, .size = sizeof text};
+	struct status_reader reader;
+	struct task_call call;
+	struct error error;
+
+	script_probe_call(&call, &resource, &config->status, on->user);
+	if (program_run(&call.options, config->status_timeout, &result, &error) != CODE_OK) {
+		check_warning(on->check, row.text, "the driver gives no status: %s", error.text);
+		return;
+	}
+	status_reader_begin(&reader, setup);
+	status_reader_feed(&reader, text, result.length);
+	if (status_reader_end(&reader, &error) != CODE_OK) {
+		struct output_lines lines;
+
+		output_lines_init(&lines, ignore_line, NULL);
+		output_lines_feed(&lines, text, result.length, platform_now());
+		output_lines_end(&lines, platform_now());
+		memcpy(result.end.last_line, lines.last, sizeof lines.last);
+		program_describe(&result.end, &(struct given){.resource = config}, how, sizeof how);
+		check_warning(on->check, row.text, "the driver %s, and %s", error.text, how);
+		return;
+	}
+	redact_output(&(struct given){.resource = config}, reader.detail);
+	(reader.status.state == COPY_BROKEN ? check_warning : check_ok)(
+	    on->check, row.text, "the copy is %s%s%s", copy_word(reader.status.state),
+	    reader.detail[0] != '\0' ? ": " : "", reader.detail);
+}
+
+static void check_replicated(struct check *check, const struct config_resource *config)
+{
+	struct check_subject on = {.check = check, .resource = config->name};
+	const unsigned missing = check->missing;
+	struct error error;
+	struct user user;
+
+	if (!value_is_absolute(config->driver) &&
+	    platform_may_use(NULL, config->start.words, USE_EXECUTE, &error) == CODE_NOT_FOUND) {
+		check_missing(
+		    check, check_name(config->name, "driver").text,
+		    "%s is not installed: there is no %s; see the package failoverd-drivers",
+		    config->driver, config->start.words);
+		return;
+	}
+	check_commands(&on, config, "driver", &user);
+	/* A running daemon asks all the time. */
+	if (check->missing == missing && !check->is_periodic && subject_can_act(&on))
+		ask_driver(&on, config);
+}
+
 static void check_follow(struct check *check, const struct config_resource *config)
 {
 	if (config->start.word_count > 0)
@@ -414,10 +475,15 @@ static void check_resource(struct check *check, const struct config_resource *re
 {
 	static void (*const by_type[RESOURCE_TYPES])(struct check *,
 	                                             const struct config_resource *) = {
-	    [RESOURCE_VIP] = check_vip,         [RESOURCE_PROCESS] = check_process,
-	    [RESOURCE_SCRIPT] = check_script,   [RESOURCE_OCF] = check_ocf,
-	    [RESOURCE_SERVICE] = check_service, [RESOURCE_FOLLOW] = check_follow,
-	    [RESOURCE_DNS] = check_dns,         [RESOURCE_HEALTH_PORT] = check_health_port,
+	    [RESOURCE_VIP] = check_vip,
+	    [RESOURCE_PROCESS] = check_process,
+	    [RESOURCE_SCRIPT] = check_script,
+	    [RESOURCE_OCF] = check_ocf,
+	    [RESOURCE_SERVICE] = check_service,
+	    [RESOURCE_FOLLOW] = check_follow,
+	    [RESOURCE_DNS] = check_dns,
+	    [RESOURCE_HEALTH_PORT] = check_health_port,
+	    [RESOURCE_REPLICATED] = check_replicated,
 	};
 
 	(void)context;

@@ -77,19 +77,20 @@ static bool is_due(const struct resource_sent *sent, const struct resource_repor
 
 static bool is_of_node(enum resource_state state)
 {
-	return state == RESOURCE_UNFIT || state == RESOURCE_PENALTY;
+	return state == RESOURCE_UNFIT || state == RESOURCE_PENALTY || state == RESOURCE_COPY;
 }
 
 /* False: it is due and does not fit. */
 static bool add_report(struct resource_news *news, uint8_t resource,
                        const struct resource_view *view, struct heartbeat *page, struct instant now)
 {
-	struct resource_sent *sent = is_of_node(view->state)
-	                                 ? &news->unfit_sent[news->role_of[resource]]
-	                                 : &news->sent[resource];
+	const uint8_t role = news->role_of[resource];
+	struct resource_sent *sent = view->state == RESOURCE_COPY ? &news->copy_sent[role]
+	                             : is_of_node(view->state)    ? &news->unfit_sent[role]
+	                                                          : &news->sent[resource];
 	struct resource_report *report = &page->resources[page->resource_count];
 	memset(report, 0, sizeof *report);
-	report->role = news->config->setup.roles[news->role_of[resource]].id;
+	report->role = news->config->setup.roles[role].id;
 	report->resource = news->ids[resource];
 	report->state = view->state;
 	report->seconds = resource_news_seconds(view, now);
@@ -161,7 +162,10 @@ struct owner_faults resource_news_faults(const struct resource_news *news, uint8
 static void add_of_node(struct resource_news *news, uint8_t role, enum resource_state state,
                         const char *why, struct heartbeat *page, struct instant now)
 {
-	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_PER_PAGE)
+	/* The end of a line about a copy is said once. */
+	const bool has_ended = state == RESOURCE_COPY && news->copy_sent[role].detail[0] != '\0';
+	if ((why[0] == '\0' && !has_ended) || page->fenced_count != 0 ||
+	    page->resource_count == RESOURCES_PER_PAGE)
 		return;
 	const int part = RESOURCE_DETAIL_BYTES - 1;
 	struct resource_view view = {.state = state};
@@ -182,6 +186,12 @@ void resource_news_add_penalty(struct resource_news *news, uint8_t role, const c
 	add_of_node(news, role, RESOURCE_PENALTY, why, page, now);
 }
 
+void resource_news_add_copy(struct resource_news *news, uint8_t role, const char *text,
+                            struct heartbeat *page, struct instant now)
+{
+	add_of_node(news, role, RESOURCE_COPY, text, page, now);
+}
+
 static const char *text_of(const struct unfit_heard *heard, enum resource_state state,
                            struct instant now)
 {
@@ -199,6 +209,12 @@ const char *resource_news_penalty(const struct resource_news *news, uint8_t role
                                   struct instant now)
 {
 	return text_of(&news->unfit[role][member], RESOURCE_PENALTY, now);
+}
+
+const char *resource_news_copy(const struct resource_news *news, uint8_t role, uint8_t member,
+                               struct instant now)
+{
+	return text_of(&news->copies[role][member], RESOURCE_COPY, now);
 }
 
 static bool is_about(const struct resource_news *news, uint8_t resource,
@@ -235,8 +251,10 @@ static void keep(struct resource_news *news, const struct resource_heard *heard)
 	const enum resource_state state = heard->report.state;
 	struct resource_heard *stray = place_of(news->strays[heard->member], heard);
 	if (is_of_node(state)) {
-		struct unfit_heard *unfit =
-		    &news->unfit[news->role_of[heard->resource]][heard->member];
+		const uint8_t role = news->role_of[heard->resource];
+		struct unfit_heard *unfit = state == RESOURCE_COPY
+		                                ? &news->copies[role][heard->member]
+		                                : &news->unfit[role][heard->member];
 		unfit->at = heard->at;
 		unfit->state = state;
 		(void)snprintf(unfit->why, sizeof unfit->why, "%s%s", heard->report.detail,

@@ -62,6 +62,8 @@ struct resource_news {
 	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
 	struct resource_sent unfit_sent[ROLES_MAX];
 	struct unfit_heard unfit[ROLES_MAX][MEMBERS_MAX];
+	struct resource_sent copy_sent[ROLES_MAX];
+	struct unfit_heard copies[ROLES_MAX][MEMBERS_MAX];
 };
 
 /* *news is all zero before; `config` is borrowed from then on. */
@@ -103,6 +105,11 @@ void resource_news_add_penalty(struct resource_news *news, uint8_t role, const c
                                struct heartbeat *page, struct instant now);
 const char *resource_news_penalty(const struct resource_news *news, uint8_t role, uint8_t member,
                                   struct instant now);
+/* The same two for copies_text. */
+void resource_news_add_copy(struct resource_news *news, uint8_t role, const char *text,
+                            struct heartbeat *page, struct instant now);
+const char *resource_news_copy(const struct resource_news *news, uint8_t role, uint8_t member,
+                               struct instant now);
 /* Takes the reports from an admitted page of that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);

@@ -11,6 +11,7 @@
 
 #include "config/command.h"
 #include "config/probe.h"
+#include "config/replicated.h"
 #include "config/service.h"
 #include "daemon/fence/agent.h"
 #include "daemon/observe/match/digest.h"
@@ -21,6 +22,7 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/probe/probe.h"
 #include "daemon/witness/helper.h"
+#include "proto/member.h"
 
 enum { USERS_MAX = 2 * CONFIG_RESOURCES_MAX + CONFIG_MATCHES_MAX + MEMBERS_MAX + 2 };
 
@@ -123,6 +125,17 @@ static void issue_unit(struct privsep *privsep, struct resource *resource)
 	issue(privsep, &call.options, resource->config->user, PERMIT_UNTIL_RELOAD);
 }
 
+static void issue_verbs(struct privsep *privsep, struct resource *resource)
+{
+	struct command command;
+	for (unsigned i = 0; i < COPY_VERBS; i++) {
+		const enum copy_verb verb = (enum copy_verb)i;
+		replicated_command(resource->config, verb_word(verb), &command);
+		issue_action(privsep, resource, &command,
+		             verb == VERB_STOP ? PERMIT_UNTIL_REBOOT : PERMIT_UNTIL_RELOAD);
+	}
+}
+
 static void issue_probe(struct privsep *privsep, const struct resource *resource,
                         const struct config_probe *probe)
 {
@@ -144,6 +157,8 @@ static void issue_resource(struct privsep *privsep, uint8_t index)
 	struct resource resource = {
 	    .config = config, .site = &site, .ops = resource_kind(config->type), .role = ""};
 	struct task_call call;
+	if (config->driver[0] != '\0')
+		issue_verbs(privsep, &resource);
 	/* The only command of `follow` watches. */
 	issue_action(privsep, &resource, &config->start,
 	             resource.ops == &follow_ops ? PERMIT_UNTIL_REBOOT : PERMIT_UNTIL_RELOAD);

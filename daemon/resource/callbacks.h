@@ -22,6 +22,10 @@ enum resource_change_kind {
 	CHANGE_STRAY_GONE,
 	CHANGE_INTERRUPTED, /* the role was up, and this critical resource failed or is stopped */
 	CHANGE_RESTORED,    /* the role is up again without a new owner; names no resource */
+	CHANGE_DEMOTING,    /* its copy is or may be a primary, without the lease */
+	CHANGE_REBUILDING,
+	CHANGE_REBUILT,
+	CHANGE_KEPT, /* its driver has put data aside */
 };
 
 struct resource_change {

@@ -28,6 +28,7 @@ struct cleaning {
 	struct resource_site site; /* without a loop and a log */
 	enum leftover_kind kind;   /* of the records in the current pass */
 	bool is_everywhere;        /* likewise: they are of the implicit role */
+	bool is_last;              /* likewise: they are of the parts that need no lease */
 	unsigned kinds[2];         /* of those that were seen, a bit each; by is_everywhere */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
 	struct leftover *scripts;  /* with force_for: those to stop at once; owned */

@@ -41,6 +41,7 @@ resource_program_sources = files(
   'kinds/keytab.c',
   'kinds/ocf.c',
   'kinds/process.c',
+  'kinds/replicated.c',
   'kinds/script.c',
   'kinds/script_cleanup.c',
   'kinds/script_command.c',

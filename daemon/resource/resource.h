@@ -24,6 +24,7 @@
 
 enum { DETAIL_BYTES = 160 };
 
+struct copies;
 struct gate_processes;
 struct leftover;
 struct runner_callbacks;
@@ -45,6 +46,7 @@ struct resource_site {
 	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */
+	struct copies *copies;             /* of replicated data; NULL: there are none */
 };
 
 /* What a resource reports. */
@@ -173,6 +175,8 @@ struct resource_part {
 	enum ledger_kind kind;
 	bool has_output;
 	bool is_adopted; /* if its role is; else it is ended before the loop runs */
+	/* Only `failoverd cleanup` ends it, after all others: scripts first, then processes. */
+	bool needs_no_lease;
 	/* First part only, like the next: whether `config` describes the recorded part. */
 	bool (*matches)(const struct resource_site *site, const struct config_resource *config,
 	                const struct leftover *leftover);
@@ -261,6 +265,9 @@ struct resource_ops {
 	/* Ends what is here of it without a record, before the loop runs. NULL: none. */
 	enum code (*sweep)(const struct cleaning *cleaning, const struct config_resource *config,
 	                   struct error *error);
+	/* Only of kind `replicated`: `end` of the first of driver_parts. */
+	enum code (*end_copy)(const struct cleaning *cleaning, const struct leftover *leftover,
+	                      struct error *error);
 };
 
 /* Called by a kind, from its ops or from the loop. A report answers the most recent action; a late

@@ -72,6 +72,7 @@ struct leftover {
 	struct instant failed_at, unproven_at;
 	char failure[FAILURE_BYTES];
 	struct command secret_files; /* script: their paths, never their contents */
+	struct driver_peers peers;   /* replicated */
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

@@ -227,6 +227,8 @@ static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct task *task = context;
 	output_lines_feed(&task->lines, bytes, length, platform_now());
+	if (task->events.output != NULL)
+		task->events.output(task->events.context, bytes, length);
 	if (task->events.heard != NULL)
 		task->events.heard(task->events.context);
 }

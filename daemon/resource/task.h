@@ -28,7 +28,7 @@ enum {
 	TASK_VARIABLES = TASK_VARIABLES_OURS + TASK_VARIABLES_KIND + CONFIG_WORDS_MAX,
 	/* Those of every task have at most that much each, those of a kind that much together. */
 	TASK_VARIABLE_BYTES = 8 + USER_PATH_BYTES,
-	TASK_KIND_BYTES = 3072,
+	TASK_KIND_BYTES = 4096,
 	TASK_TEXT_BYTES = TASK_VARIABLES_OURS * TASK_VARIABLE_BYTES + TASK_KIND_BYTES,
 };
 
@@ -66,6 +66,8 @@ struct task_events {
 	void (*gone)(void *context);
 	/* It has written something. Empty lines are only that, and not logged. NULL: they are. */
 	void (*heard)(void *context);
+	/* Sees all output, as it comes. May be NULL. */
+	void (*output)(void *context, const char *bytes, size_t length);
 	/* Sees each line first. True: it is neither logged nor a reason. May be NULL. */
 	bool (*take)(void *context, const char *line);
 };

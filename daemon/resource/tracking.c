@@ -45,7 +45,7 @@ static void describe(const struct resource *resource, struct leftover *leftover)
 	         resource_failed_at(resource).ns != 0 ? resource->detail : "");
 	if (resource->recorded != NULL)
 		leftover->place = resource->recorded->place;
-	else if (resource->site->config != NULL)
+	else if (resource->site->config != NULL && !resource->ops->parts->needs_no_lease)
 		place_find(resource->site->config, resource->config, &leftover->place);
 }
 
@@ -63,6 +63,22 @@ void tracking_init_record(const struct resource *resource, enum leftover_kind ki
 	/* Not for the commands of a resource that is no process itself. */
 	if (kind != LEFTOVER_CHILD || resource->ops->parts->kind == LEDGER_CHILD)
 		describe(resource, leftover);
+}
+
+void tracking_add_commands(const struct resource *resource, struct leftover *leftover)
+{
+	const struct config_resource *config = resource->config;
+	(void)snprintf(leftover->node, sizeof leftover->node, "%s", resource->site->node);
+	leftover->stop = config->stop;
+	(void)snprintf(leftover->type, sizeof leftover->type, "%s", type_word(config->type));
+	leftover->status = config->status;
+	leftover->status_timeout = resource_times(resource).status;
+	memcpy(leftover->user, config->user, sizeof leftover->user);
+	leftover->environment = config->environment;
+	leftover->secret_files = config->secret_files;
+	leftover->parameters = config->parameters;
+	memcpy(leftover->directory, config->directory, sizeof leftover->directory);
+	leftover->peers = config->peers;
 }
 
 static enum code enter(const struct resource *resource, const char *what,

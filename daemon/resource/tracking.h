@@ -13,6 +13,8 @@
 /* Fills in what all records of a resource have in common. */
 void tracking_init_record(const struct resource *resource, enum leftover_kind kind,
                           struct leftover *leftover);
+/* Adds what it takes to run `stop` and `status` without a configuration. */
+void tracking_add_commands(const struct resource *resource, struct leftover *leftover);
 /* Writes the record and the ledger entry. On failure there is neither, and the part must not be
  * started: it could not be found again. */
 enum code tracking_add(const struct resource *resource, const char *what,

@@ -292,6 +292,9 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	                        &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		add_faults(daemon, r, now);
+	for (uint8_t r = 0; daemon->copies != NULL && r < daemon->config.setup.role_count; r++)
+		resource_news_add_copy(&daemon->resource_news, r, copies_text(daemon->copies, r),
+		                       &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
 		const char *why = host_role_why(&daemon->roles[r]);
 

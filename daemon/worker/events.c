@@ -9,9 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/replicated.h"
 #include "daemon/enforce/gatekeeper.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/platform/platform.h"
+#include "daemon/resource/kinds/table.h"
 #include "daemon/worker/root.h"
 
 /* An invariant is broken. No effect of the step is applied, and the next worker continues from the
@@ -82,6 +84,7 @@ void events_step(struct daemon *daemon, struct event event)
 	if (!is_closing(daemon))
 		reannounce_update(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
 	events_demand(daemon);
+	copies_update(daemon->copies);
 	retire_update(&daemon->retire);
 	unfencer_update(daemon->unfencer);
 	realtime_update(&daemon->realtime, &daemon->leases);
@@ -697,4 +700,39 @@ struct runner_callbacks events_runner_hooks(struct daemon *daemon)
 	    .silence = silence,
 	    .network = network_changed,
 	};
+}
+
+/* --- replicated data */
+
+static void copy_heard(void *context, uint8_t role, const struct copy_status *status)
+{
+	events_step(context, (struct event){.kind = EVENT_COPY, .as.copy = {role, status}});
+}
+
+static bool is_copy_maintained(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+	const struct config_role *of = &daemon->config.roles[role];
+	const uint8_t *at =
+	    memchr(of->resources, replicated_of(&daemon->config, role), of->resource_count);
+	const struct instant until = instant_later(
+	    runner_maintenance(daemon->runner, role, MAINTENANCE_ROLE)->until,
+	    runner_maintenance(daemon->runner, role, (uint8_t)(at - of->resources))->until);
+
+	return until.ns != INSTANT_PAST.ns;
+}
+
+enum code events_open_copies(struct daemon *daemon, struct error *error)
+{
+	const struct copies_settings settings = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .loop = &daemon->loop,
+	    .log = daemon->log,
+	    .run_dir = daemon->run_dir,
+	    .replicated = &replicated_ops,
+	    .hooks = {daemon, copy_heard, is_copy_maintained, changed},
+	};
+
+	return copies_open(&daemon->copies, &settings, error);
 }

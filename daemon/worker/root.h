@@ -24,6 +24,7 @@
  *   │  ├─ journal              what happened, for `history` and `why`; command_log adds to it
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
+ *   │  ├─ copies               of replicated data
  *   │  ├─ runner               the resources
  *   │  ├─ fencer               switches other nodes off
  *   │  ├─ unfencer             gives this node access to its storage
@@ -66,6 +67,7 @@
 #include "daemon/observe/resource_news.h"
 #include "daemon/observe/self_check.h"
 #include "daemon/platform/loop.h"
+#include "daemon/replica/copies.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/standby/address_use.h"
@@ -138,6 +140,7 @@ struct daemon {
 	struct recorder *recorder;       /* owned; NULL: nothing is recorded */
 	struct matcher *matcher;         /* owned; NULL: nothing is compared */
 	struct hosts hosts;
+	struct copies *copies; /* owned; NULL: this node has none */
 	struct runner *runner; /* owned */
 	struct fencer fencer;
 	struct unfencer *unfencer; /* owned; NULL: this node has no fence agent */
@@ -203,6 +206,7 @@ void events_close(struct daemon *daemon);
 enum code events_open_net(struct daemon *daemon, struct error *error);
 enum code events_open_strays(struct daemon *daemon, struct error *error);
 enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
+enum code events_open_copies(struct daemon *daemon, struct error *error);
 enum code events_open_fencer(struct daemon *daemon, struct error *error);
 
 /* --- wiring.c */

@@ -12,6 +12,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
+#include "daemon/replica/copies.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/standby/standby.h"
 #include "daemon/state/host_role.h"
@@ -184,6 +185,15 @@ static bool wait_for_states(struct shutdown *leave)
 	return true;
 }
 
+/* False: every copy has had its stop, which has a time limit of its own. */
+static bool wait_for_copies(struct shutdown *leave)
+{
+	if (!copies_leave(*leave->settings.copies))
+		return false;
+	set_limit(leave, span_ms(STRAYS_POLL_MS));
+	return true;
+}
+
 /* The next stage, by a signal or because the present one took too long. */
 static void advance(struct shutdown *leave)
 {
@@ -218,8 +228,8 @@ static void limit_reached(uv_timer_t *timer)
 
 	if (leave->stage == LEAVE_ASKED && wait_gracefully(leave))
 		return;
-	if (leave->stage == LEAVE_STRAYS &&
-	    (wait_for_strays(leave) || wait_for_everywhere(leave) || wait_for_states(leave)))
+	if (leave->stage == LEAVE_STRAYS && (wait_for_copies(leave) || wait_for_strays(leave) ||
+	                                     wait_for_everywhere(leave) || wait_for_states(leave)))
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown is taking too long");
@@ -264,8 +274,9 @@ void shutdown_done(struct shutdown *leave)
 		leave->stage = LEAVE_STRAYS;
 		log_write(leave->settings.log, LEVEL_INFO,
 		          "shutting down: stopping strays first (signal again to exit)");
-	} else if (leave->stage == LEAVE_ASKED &&
-	           (wait_for_everywhere(leave) || wait_for_states(leave))) {
+	} else if (wait_for_copies(leave) ||
+	           (leave->stage == LEAVE_ASKED &&
+	            (wait_for_everywhere(leave) || wait_for_states(leave)))) {
 		leave->stage = LEAVE_STRAYS;
 	} else {
 		finish(leave);

@@ -15,6 +15,7 @@
 #include "proto/base/error.h"
 
 struct config;
+struct copies;
 struct event;
 struct host_role;
 struct log;
@@ -33,11 +34,12 @@ struct shutdown_hooks {
 };
 
 struct shutdown_settings {
-	const struct config *config;    /* borrowed until shutdown_close, as are the next six */
+	const struct config *config;    /* borrowed until shutdown_close, as are the next seven */
 	const struct host_role *roles;  /* by index of the configuration */
 	struct runner *const *runner;   /* open before the loop runs */
 	struct standby *const *standby; /* likewise, if there is one */
 	struct states *const *states;   /* likewise */
+	struct copies *const *copies;   /* likewise */
 	struct log *log;
 	uv_loop_t *loop; /* stopped when it is over */
 	struct shutdown_hooks hooks;

@@ -163,6 +163,7 @@ static enum code open_shutdown(struct daemon *daemon, struct error *error)
 	    .runner = &daemon->runner,
 	    .standby = &daemon->standby,
 	    .states = &daemon->states,
+	    .copies = &daemon->copies,
 	    .roles = daemon->roles,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
@@ -547,25 +548,16 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 		enum wiring_phase phase;
 		enum code (*open)(struct daemon *daemon, struct error *error);
 	} parts[] = {
-	    {BEFORE_MEMBER, open_shutdown},
-	    {BEFORE_MEMBER, events_open},
-	    {BEFORE_MEMBER, open_guard_link},
-	    {BEFORE_RUNNER, open_recorder},
-	    {BEFORE_RUNNER, open_journal},
-	    {BEFORE_RUNNER, events_open_self_fencing},
-	    {BEFORE_RUNNER, events_open_strays},
-	    {BEFORE_RUNNER, events_open_net},
-	    {BEFORE_RUNNER, events_open_fencer},
-	    {BEFORE_RUNNER, open_unfencer},
-	    {AFTER_RUNNER, open_news},
-	    {AFTER_RUNNER, open_notifier},
-	    {AFTER_RUNNER, open_states},
-	    {AFTER_RUNNER, open_self_check},
-	    {AFTER_RUNNER, open_address_use},
-	    {AFTER_RUNNER, open_rehearsals},
-	    {AFTER_RUNNER, open_remote},
-	    {AFTER_RUNNER, open_tickler},
-	    {AFTER_RUNNER, open_control},
+	    {BEFORE_MEMBER, open_shutdown},      {BEFORE_MEMBER, events_open},
+	    {BEFORE_MEMBER, open_guard_link},    {BEFORE_RUNNER, open_recorder},
+	    {BEFORE_RUNNER, open_journal},       {BEFORE_RUNNER, events_open_self_fencing},
+	    {BEFORE_RUNNER, events_open_strays}, {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, events_open_fencer}, {BEFORE_RUNNER, open_unfencer},
+	    {BEFORE_RUNNER, events_open_copies}, {AFTER_RUNNER, open_news},
+	    {AFTER_RUNNER, open_notifier},       {AFTER_RUNNER, open_states},
+	    {AFTER_RUNNER, open_self_check},     {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, open_rehearsals},     {AFTER_RUNNER, open_remote},
+	    {AFTER_RUNNER, open_tickler},        {AFTER_RUNNER, open_control},
 	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
 	};
 	enum code code = CODE_OK;
@@ -611,6 +603,8 @@ void wiring_close(struct daemon *daemon)
 	daemon->matcher = NULL;
 	if (daemon->runner != NULL)
 		runner_close(daemon->runner, one_closed, NULL);
+	copies_close(daemon->copies);
+	daemon->copies = NULL;
 	if (daemon->net != NULL)
 		net_close(daemon->net, one_closed, NULL);
 	if (daemon->store != NULL)

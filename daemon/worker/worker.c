@@ -193,6 +193,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .memory = daemon->self_fencing.memory,
 	    .guard = daemon->guard_link.settings.channel,
 	    .has_everywhere = daemon->remains.has_everywhere,
+	    .copies = daemon->copies,
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
 	uint64_t adopted[ROLES_MAX] = {0};

@@ -347,6 +347,7 @@ const char *resource_word(enum resource_state state)
 	    [RESOURCE_FAILED] = "failed", [RESOURCE_STOPPED] = "stopped",
 	    [RESOURCE_STRAY] = "stray",   [RESOURCE_WAS_STRAY] = "was-stray",
 	    [RESOURCE_UNFIT] = "unfit",   [RESOURCE_PENALTY] = "penalty",
+	    [RESOURCE_COPY] = "copy",
 	};
 	return words[state];
 }

@@ -81,8 +81,9 @@ enum resource_state {
 	RESOURCE_WAS_STRAY, /* it did so recently */
 	RESOURCE_UNFIT,   /* the role cannot run there; `reason` continues the reason in `detail` */
 	RESOURCE_PENALTY, /* likewise why the sender has a penalty; also of an owner */
+	RESOURCE_COPY,    /* likewise a line about its copy of the data; also of an owner */
 };
-enum { RESOURCE_STATES = RESOURCE_PENALTY + 1 };
+enum { RESOURCE_STATES = RESOURCE_COPY + 1 };
 
 /* One resource of a role that the sender owns, or a stray. */
 struct resource_report {

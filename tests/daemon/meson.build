@@ -139,7 +139,7 @@ daemon_tests = {
 # Each FOLDER/test_NAME.py runs failoverd itself, without privileges, on loopback.
 program_tests = {
   'enforce': ['cleanup', 'guard_process', 'owner', 'self_fencing'],
-  'resource': ['dns', 'everywhere', 'in_maintenance', 'probe', 'restart'],
+  'resource': ['dns', 'everywhere', 'in_maintenance', 'probe', 'replicated', 'restart'],
   'privsep': ['separation'],
   'standby': ['strays'],
   'witness': ['clusters'],
@@ -232,7 +232,7 @@ foreach folder, names : program_tests
       continue
     endif
     # These wait longest, so several of their tests run at a time.
-    at_once = name in ['dns', 'everywhere', 'guard_process', 'local'] ? ['-n', '3'] : []
+    at_once = name in ['dns', 'everywhere', 'guard_process', 'local', 'replicated'] ? ['-n', '3'] : []
     test(name, daemon_python,
       args: ['-m', 'pytest', '-q', at_once, files(folder / 'test_' + name + '.py')],
       env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',

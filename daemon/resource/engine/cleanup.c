@@ -17,6 +17,7 @@
 #include "daemon/io/run_file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
+#include "daemon/replica/driver.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/run_record.h"
 #include "daemon/resource/task.h"
@@ -220,6 +221,8 @@ const struct resource_part *clean_part_of(const char *name, const struct leftove
 		part = part_among(hook_parts, name, leftover);
 	if (part == NULL)
 		part = part_among(unknown_parts, name, leftover);
+	if (part == NULL)
+		part = part_among(driver_parts, name, leftover);
 	for (enum resource_type i = 0; part == NULL && i < RESOURCE_TYPES; i++)
 		part = part_among(resource_kind(i)->parts, name, leftover);
 	return part;
@@ -245,7 +248,7 @@ static bool may_be_forged(const struct cleaning *cleaning, const struct resource
 {
 	const struct validation validation = {cleaning->site.run_dir, cleaning->config};
 	const enum ledger_kind kind = part->is_in_ledger ? part->kind : LEDGER_COMMAND;
-	return kind != LEDGER_SCRIPT && part != unknown_parts &&
+	return kind != LEDGER_SCRIPT && part != unknown_parts && part != driver_parts &&
 	       is_of_this_boot(cleaning, leftover) &&
 	       validate_target(&validation, kind, leftover->resource, &leftover->child, why) !=
 	           CODE_OK;
@@ -282,9 +285,10 @@ static enum code clean_record(void *context, const char *name, const struct left
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
 	const bool is_everywhere = everywhere_is_role(leftover->role);
+	const bool is_last = part->needs_no_lease && is_of_this_boot(cleaning, leftover);
 	cleaning->kinds[is_everywhere] |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
-	    is_everywhere != cleaning->is_everywhere ||
+	    is_everywhere != cleaning->is_everywhere || is_last != cleaning->is_last ||
 	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
@@ -450,6 +454,21 @@ void clean_end(struct cleaning *cleaning)
 	network_close(cleaning->site.network);
 }
 
+/* A server is killed even if its driver could not stop it. */
+static enum code clean_copies(struct cleaning *cleaning, struct error *error)
+{
+	const char *run_dir = cleaning->site.run_dir;
+	struct error later;
+	cleaning->is_last = true;
+	cleaning->is_everywhere = false;
+	cleaning->kind = LEFTOVER_SCRIPT;
+	const enum code code = run_records_read(run_dir, clean_record, cleaning, error);
+	cleaning->kind = LEFTOVER_CHILD;
+	const enum code killed =
+	    run_records_read(run_dir, clean_record, cleaning, code == CODE_OK ? error : &later);
+	return code != CODE_OK ? code : killed;
+}
+
 enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 {
 	struct cleaning cleaning;
@@ -476,6 +495,8 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
 			code = error->code;
 	}
+	if (code == CODE_OK && asked->adopted == NULL && asked->force_for.ns == 0)
+		code = clean_copies(&cleaning, error);
 	free(cleaning.scripts);
 	clean_end(&cleaning);
 	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)

@@ -602,6 +602,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.resources.log = settings->log;
 	made->site.resources.run_dir = settings->run_dir;
 	made->site.resources.memory = settings->memory;
+	made->site.resources.copies = settings->copies;
 	made->site.resources.shared = &made->shared;
 	made->site.resources.node = setup->members[setup->self].name;
 	enum code code =

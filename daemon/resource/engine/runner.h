@@ -25,6 +25,7 @@
 #include "proto/wire/heartbeat.h"
 
 struct action_times;
+struct copies;
 struct shared_memory;
 struct runner;
 
@@ -37,6 +38,7 @@ struct runner_settings {
 	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */
 	struct guard_channel *guard; /* likewise */
 	bool has_everywhere;         /* as in struct cleanup_remains */
+	struct copies *copies;       /* NULL: there are none */
 };
 
 struct resource_view {

@@ -130,3 +130,6 @@ enum code script_clean_all(const struct cleaning *cleaning, const struct leftove
  * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error);
+/* The same for the copy of a replicated resource, by the verb `stop`. */
+enum code script_clean_copy(const struct cleaning *cleaning, const struct leftover *leftover,
+                            struct error *error);

@@ -11,9 +11,11 @@
 
 #include "config/digest.h"
 #include "config/print.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "daemon/base/timer.h"
 #include "daemon/enforce/validate.h"
+#include "daemon/replica/driver.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/task.h"
 
@@ -33,7 +35,8 @@ struct stopping {
 	struct user user; /* whose rights the commands have */
 	bool has_user;    /* false: those of this process */
 	struct script_task command;
-	struct span limit; /* of the command under way */
+	struct command instead; /* of `stop`; no words: none */
+	struct span limit;      /* of the command under way */
 	struct timer *timer;
 	enum stage stage;
 	struct instant due;          /* of that command */
@@ -101,8 +104,8 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	stopping->resource.occasion = (struct occasion){"cleanup", ""};
 }
 
-/* Whether the configuration has these very commands. */
-static bool is_configured(const struct config *config, const struct config_resource *recorded)
+/* Whether the configuration has these very commands. Its nodes then replace the recorded ones. */
+static bool is_configured(const struct config *config, struct config_resource *recorded)
 {
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
@@ -110,8 +113,10 @@ static bool is_configured(const struct config *config, const struct config_resou
 		    resource->type == recorded->type &&
 		    digest_stop(resource) == digest_stop(recorded) &&
 		    (recorded->status.word_count == 0 ||
-		     digest_status(resource) == digest_status(recorded)))
+		     digest_status(resource) == digest_status(recorded))) {
+			recorded->peers = resource->peers;
 			return true;
+		}
 	}
 	return false;
 }
@@ -144,6 +149,7 @@ static enum code read_record(const struct resource_site *site, const struct left
 	config->status = leftover->status;
 	config->status_timeout = leftover->status_timeout;
 	config->parameters = leftover->parameters;
+	config->peers = leftover->peers;
 	config->type = RESOURCE_SCRIPT;
 	(void)type_find(leftover->type, &config->type);
 	const enum code code = validate_target(&validation, LEDGER_SCRIPT, leftover->resource,
@@ -199,6 +205,9 @@ static void run(struct stopping *stopping, enum script_action which, struct span
 	    .which = which,
 	    .is_probe = which == COMMAND_STATUS,
 	    .user = stopping->has_user ? &stopping->user : NULL,
+	    .instead = which == COMMAND_STOP && stopping->instead.word_count > 0
+	                   ? &stopping->instead
+	                   : NULL,
 	    .ended = on_ended,
 	    .gone = on_gone,
 	    .context = stopping,
@@ -221,11 +230,12 @@ static const char *problem_of(enum script_verdict verdict)
 
 static void judge(struct stopping *stopping)
 {
+	const struct dialect *dialect = stopping->resource.ops->dialect;
 	if (stopping->command.which == COMMAND_STATUS) {
 		snprintf(stopping->problem, sizeof stopping->problem, "%s",
 		         problem_of(stopping->verdict));
-	} else if (stopping->problem[0] == '\0' &&
-	           stopping->resource.ops->dialect->is_stop_confirmed) {
+	} else if (dialect->is_driver ||
+	           (stopping->problem[0] == '\0' && dialect->is_stop_confirmed)) {
 		run(stopping, COMMAND_STATUS, stopping->config.status_timeout);
 		return;
 	}
@@ -249,13 +259,17 @@ static void on_timer(void *context)
 }
 
 static void begin(struct stopping *stopping, const struct cleaning *cleaning,
-                  const struct leftover *leftover, uv_loop_t *loop)
+                  const struct leftover *leftover, const char *verb, uv_loop_t *loop)
 {
 	struct error why;
 	fill_stopping(stopping, cleaning, leftover, loop);
 	if (read_record(&stopping->site, leftover, &stopping->config, &why) != CODE_OK)
 		cleaning->asked->report(cleaning->asked->context, why.text);
 	stopping->resource.ops = cleaning->site.kind_of(stopping->config.type);
+	if (stopping->resource.ops->dialect->is_driver)
+		stopping->resource.occasion.reason = "lease-over";
+	if (verb != NULL)
+		replicated_command(&stopping->config, verb, &stopping->instead);
 	stopping->give_up_at = instant_plus(platform_now(), cleaning->asked->force_for);
 	const enum code code = find_user(stopping, &stopping->user, &why);
 	stopping->has_user = code == CODE_OK;
@@ -271,20 +285,22 @@ static enum code conclude(const struct stopping *stopping, const struct cleaning
                           struct error *error)
 {
 	const char *name = stopping->config.name;
+	const bool is_copy = stopping->instead.word_count > 0;
 	if (stopping->error.code != CODE_OK)
 		return error_set(error, stopping->error.code, "resource %s: %s", name,
 		                 stopping->error.text);
 	if (stopping->problem[0] != '\0')
 		return error_set(error, CODE_SYSTEM,
 		                 "resource %s: its stop command %s; stop it by hand, then delete "
-		                 "%s/left.script.%s",
-		                 name, stopping->problem, cleaning->site.run_dir, name);
-	clean_report(cleaning, name, "it running: stopped");
+		                 "%s/left.%s.%s",
+		                 name, stopping->problem, cleaning->site.run_dir,
+		                 is_copy ? DRIVER_RECORD : "script", name);
+	clean_report(cleaning, name, is_copy ? "its copy running: stopped" : "it running: stopped");
 	return CODE_OK;
 }
 
-enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
-                           size_t count, bool *are_down, struct error *error)
+static enum code stop_all(const struct cleaning *cleaning, const struct leftover *leftovers,
+                          size_t count, const char *verb, bool *are_down, struct error *error)
 {
 	struct stopping *all = calloc(count, sizeof *all);
 	uv_loop_t loop;
@@ -295,7 +311,7 @@ enum code script_clean_all(const struct cleaning *cleaning, const struct leftove
 		                 uv_strerror(failed));
 	}
 	for (size_t i = 0; i < count; i++)
-		begin(&all[i], cleaning, &leftovers[i], &loop);
+		begin(&all[i], cleaning, &leftovers[i], verb, &loop);
 	uv_run(&loop, UV_RUN_DEFAULT);
 	uv_loop_close(&loop);
 	enum code code = CODE_OK;
@@ -312,9 +328,20 @@ enum code script_clean_all(const struct cleaning *cleaning, const struct leftove
 	return code;
 }
 
+enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
+                           size_t count, bool *are_down, struct error *error)
+{
+	return stop_all(cleaning, leftovers, count, NULL, are_down, error);
+}
+
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error)
 {
-	bool is_down;
-	return script_clean_all(cleaning, leftover, 1, &is_down, error);
+	return stop_all(cleaning, leftover, 1, NULL, &(bool){false}, error);
+}
+
+enum code script_clean_copy(const struct cleaning *cleaning, const struct leftover *leftover,
+                            struct error *error)
+{
+	return stop_all(cleaning, leftover, 1, "stop", &(bool){false}, error);
 }

@@ -249,16 +249,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.stopped_at = resource->manual_stop.since;
 	leftover.grace_end = resource->manual_stop.until;
 	memcpy(leftover.stopped_by, resource->manual_stop.by, sizeof leftover.stopped_by);
-	(void)snprintf(leftover.node, sizeof leftover.node, "%s", resource->site->node);
-	leftover.stop = config->stop;
-	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
-	leftover.status = config->status;
-	leftover.status_timeout = resource_times(resource).status;
-	memcpy(leftover.user, config->user, sizeof leftover.user);
-	leftover.environment = config->environment;
-	leftover.secret_files = config->secret_files;
-	leftover.parameters = config->parameters;
-	memcpy(leftover.directory, config->directory, sizeof leftover.directory);
+	tracking_add_commands(resource, &leftover);
 	return tracking_add(resource, "script", &leftover, error);
 }
 

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Finds the copies of this node: those of the configuration, and those that an earlier worker has
+ * recorded. One that was recorded with another driver, user or parameters is stopped as it was
+ * started, before the new definition is used.
+ */
+#include "daemon/replica/copies.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/replicated.h"
+#include "daemon/replica/copy.h"
+
+/* Those of one configuration, and as many outgoing ones. */
+enum { COPIES_HERE_MAX = 2 * REPLICATED_ROLES_MAX };
+
+struct copies {
+	struct copies_settings settings;
+	struct resource_site site;
+	struct user self;
+	unsigned count;
+	struct copy *all[COPIES_HERE_MAX]; /* owned */
+};
+
+struct copy *copies_lookup(struct copies *copies, const char *resource)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+		if (strcmp(copies->all[i]->name, resource) == 0)
+			return copies->all[i];
+	return NULL;
+}
+
+static enum code find_or_add(struct copies *copies, const char *name, struct copy **found,
+                             struct error *error)
+{
+	if ((*found = copies_lookup(copies, name)) != NULL)
+		return CODE_OK;
+	if (copies->count == COPIES_HERE_MAX)
+		return error_set(error, CODE_TOO_LARGE, "%s has records of more than %d copies",
+		                 copies->site.run_dir, COPIES_HERE_MAX);
+	struct copy *copy = calloc(1, sizeof *copy);
+	if (copy == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	*found = copies->all[copies->count++] = copy;
+	copy->settings = &copies->settings;
+	copy->role = ROLES_MAX;
+	copy->stirred_at = platform_now();
+	memcpy(copy->name, name, sizeof copy->name);
+	copy->timer = timer_open(copies->site.loop, copy_turn, copy);
+	return copy->timer != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
+}
+
+static enum code open_driver(struct copies *copies, struct copy *copy,
+                             const struct config_resource *config, const char *role,
+                             struct error *error)
+{
+	copy->driver =
+	    driver_open(&(struct driver_options){&copies->site, config, role, copy_ended, copy});
+	return copy->driver != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
+}
+
+static enum code add_configured(struct copies *copies, uint8_t r, struct error *error)
+{
+	const struct config *config = copies->settings.config;
+	const struct setup_role *role = &config->setup.roles[r];
+	const uint8_t index = replicated_of(config, r);
+	struct copy *copy;
+	if (index == CONFIG_RESOURCES_MAX || role->retired ||
+	    !setup_role_lists(role, config->setup.self))
+		return CODE_OK;
+	if (find_or_add(copies, config->resources[index].name, &copy, error) != CODE_OK)
+		return error->code;
+	copy->role = r;
+	copy->needs_status = true;
+	return open_driver(copies, copy, &config->resources[index], role->name, error);
+}
+
+static enum code add_outgoing(struct copies *copies, struct copy *copy,
+                              const struct leftover *record, struct error *error)
+{
+	struct config_resource config = {.stop_timeout = record->stop_timeout};
+	memcpy(config.name, record->resource, sizeof config.name);
+	log_write(copies->site.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
+	          copy->driver != NULL ? "its configuration has changed"
+	                               : "it is no longer configured for this node");
+	copy->next = copy->driver;
+	copy->driver = NULL;
+	copy->is_outgoing = true;
+	copy->needs_status = false;
+	if (copies->settings.replicated->parts->define(&copies->site, record, &config, error) !=
+	    CODE_OK)
+		return error->code;
+	return open_driver(copies, copy, &config, record->role, error);
+}
+
+/* The record of a primary will do, too. The cleanup has removed those of another boot. */
+static enum code add_recorded(void *context, const char *name, const struct leftover *record,
+                              struct error *error)
+{
+	struct copies *copies = context;
+	struct copy *copy;
+	(void)name;
+	if (strcmp(record->type, type_word(RESOURCE_REPLICATED)) != 0)
+		return CODE_OK;
+	if (find_or_add(copies, record->resource, &copy, error) != CODE_OK)
+		return error->code;
+	if (copy->is_recorded)
+		return CODE_OK;
+	copy->is_recorded = true;
+	if (copy->driver == NULL || digest_program(driver_config(copy->driver)) != record->digest)
+		return add_outgoing(copies, copy, record, error);
+	return CODE_OK;
+}
+
+static enum code begin(struct copy *copy, struct error *error)
+{
+	/* Its nodes or time limits may have changed. */
+	if (copy->is_recorded && !copy->is_outgoing)
+		driver_record(copy->driver);
+	timer_set(copy->timer, (struct span){0});
+	return driver_adopt(copy->driver, error);
+}
+
+enum code copies_open(struct copies **copies, const struct copies_settings *settings,
+                      struct error *error)
+{
+	const struct setup *setup = &settings->config->setup;
+	struct copies *made = *copies = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	made->site = (struct resource_site){
+	    .config = settings->config,
+	    .loop = settings->loop,
+	    .log = settings->log,
+	    .run_dir = settings->run_dir,
+	    .node = setup->members[setup->self].name,
+	    .self = platform_self(&made->self, NULL) == CODE_OK ? &made->self : NULL};
+	enum code code = platform_boot(&made->site.boot, error);
+	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++)
+		code = add_configured(made, r, error);
+	if (code == CODE_OK)
+		code = run_records_read(settings->run_dir, add_recorded, made, error);
+	for (unsigned i = 0; code == CODE_OK && i < made->count; i++)
+		code = begin(made->all[i], error);
+	if (made->count == 0) {
+		free(made);
+		*copies = NULL;
+	}
+	return code;
+}
+
+void copies_close(struct copies *copies)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {
+		driver_close(copies->all[i]->driver);
+		driver_close(copies->all[i]->next);
+		timer_close(copies->all[i]->timer);
+		free(copies->all[i]);
+	}
+	free(copies);
+}
+
+void copies_update(struct copies *copies)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+		copy_check(copies->all[i]);
+}
+
+bool copies_leave(struct copies *copies)
+{
+	bool is_any = false;
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {
+		struct copy *copy = copies->all[i];
+		driver_close(copy->next);
+		copy->next = NULL;
+		copy->is_outgoing = true;
+		/* `stop` need not wait for a driver that does not answer. */
+		copy->needs_status &= copy->unreported.verb == VERB_STOP || copy->verb == VERB_STOP;
+		is_any |= copy->driver != NULL && copy->is_recorded;
+		timer_set(copy->timer, (struct span){0});
+	}
+	return is_any;
+}
+
+const char *copies_text(const struct copies *copies, uint8_t role)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {
+		const struct copy *copy = copies->all[i];
+		if (copy->role == role)
+			return copy->progress[0] != '\0'  ? copy->progress
+			       : copy->trouble[0] != '\0' ? copy->trouble
+			                                  : copy->detail;
+	}
+	return "";
+}

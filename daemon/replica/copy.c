@@ -1,0 +1,443 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The executor of one copy. It keeps the terms of member_copy_order: one verb runs at a time, a
+ * status follows each, and the next order is read only when the member has had that status. Two
+ * things do not wait. `demote` is safe at any moment. And `status` changes nothing, so a run of it
+ * that no verb has made necessary is dropped for the next verb.
+ */
+#include "daemon/replica/copy.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/text.h"
+#include "daemon/base/wall_clock.h"
+#include "proto/base/backoff.h"
+#include "proto/member.h"
+
+enum {
+	POLL_FIRST_MS = 10,
+	/* While something waits, a status is at most this fraction of the wait late. */
+	URGENT_FRACTION = 4,
+	RETRY_FIRST_MS = 25,
+	REBUILD_RETRY_FIRST_MS = 1000,
+	RETRY_LIMIT_MS = 30000,
+	/* A verb whose effect lasts this long has worked. */
+	LASTING_MS = 10000,
+	MESSAGE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
+};
+
+static struct copy_order read_order(const struct copy *copy)
+{
+	if (copy->role == ROLES_MAX)
+		return (struct copy_order){.primary = NO_MEMBER};
+	return member_copy_order(copy->settings->member, copy->role, platform_now());
+}
+
+static bool asks_the_same(const struct copy_order *a, const struct copy_order *b)
+{
+	return a->primary == b->primary && a->wait_for == b->wait_for && a->data == b->data &&
+	       a->epoch == b->epoch;
+}
+
+static bool is_news(const struct copy *copy, const struct copy_order *order)
+{
+	return !asks_the_same(order, &copy->seen) || order->verb != copy->seen.verb ||
+	       order->may_promote != copy->seen.may_promote ||
+	       order->is_urgent != copy->seen.is_urgent;
+}
+
+static void wake(struct copy *copy)
+{
+	timer_set(copy->timer, (struct span){0});
+}
+
+/* --- log and journal */
+
+static void journal(const struct copy *copy, enum resource_change_kind kind, const char *text)
+{
+	const struct copies_hooks *hooks = &copy->settings->hooks;
+	char line[MESSAGE_BYTES + NAME_BYTES + 16];
+	(void)snprintf(line, sizeof line, "resource %s: %s", copy->name, text);
+	if (kind != CHANGE_KEPT) /* the log has the driver's own words */
+		log_write(copy->settings->log, kind == CHANGE_REBUILT ? LEVEL_INFO : LEVEL_WARNING,
+		          "%s", line);
+	if (copy->role == ROLES_MAX)
+		return;
+	hooks->changed(hooks->context, &(struct resource_change){.kind = kind,
+	                                                         .role = copy->role,
+	                                                         .epoch = copy->order.epoch,
+	                                                         .resource = copy->name,
+	                                                         .text = line});
+}
+
+static void announce(const struct copy *copy)
+{
+	const struct setup *setup = &copy->settings->config->setup;
+	const struct copy_status *status = &copy->status;
+	char text[MESSAGE_BYTES];
+	if (copy->trouble[0] != '\0' && copy->failing == copy->verb)
+		return;
+	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
+		journal(copy, CHANGE_DEMOTING,
+		        status->state == COPY_PRIMARY
+		            ? "its copy is a primary without the lease: demoting it"
+		            : "its copy gives no status, and may be a primary: demoting it");
+	} else if (copy->verb == VERB_REBUILD) {
+		(void)snprintf(text, sizeof text, "its copy %s: rebuilding it from %s",
+		               status->state == COPY_EMPTY        ? "is empty"
+		               : status->data != copy->order.data ? "has other data"
+		                                                  : "has diverged",
+		               setup->members[copy->order.primary].name);
+		journal(copy, CHANGE_REBUILDING, text);
+	} else if (copy->verb != VERB_STATUS) {
+		log_write(copy->settings->log, LEVEL_DEBUG, "resource %s: %s", copy->name,
+		          verb_word(copy->verb));
+	}
+}
+
+static void note_trouble(struct copy *copy, enum copy_verb verb, const char *reason)
+{
+	copy->failing = verb;
+	copy->trouble[0] = '\0';
+	text_append(copy->trouble, sizeof copy->trouble, "%s failed: %s", verb_word(verb), reason);
+	plain_make(copy->trouble); /* it may end within a character */
+	if (log_throttle_is_due(&copy->throttles[verb], copy->trouble))
+		log_write(copy->settings->log, LEVEL_WARNING, "resource %s: %s", copy->name,
+		          copy->trouble);
+}
+
+/* --- what to run, and when */
+
+static enum copy_verb choose(const struct copy *copy, const struct copy_order *order)
+{
+	const struct copies_hooks *hooks = &copy->settings->hooks;
+	if (copy->goal == GOAL_DEMOTE)
+		return copy->has_demoted && copy->needs_status ? VERB_STATUS : VERB_DEMOTE;
+	if (copy->needs_status)
+		return VERB_STATUS;
+	if (copy->is_outgoing)
+		return copy->goal == GOAL_PRIMARY ? VERB_STATUS : VERB_STOP;
+	if (copy->goal == GOAL_PROMOTE)
+		return order->may_promote ? VERB_PROMOTE : order->verb;
+	/* A primary that has ended is the group's to restart. */
+	if (hooks->is_maintained(hooks->context, copy->role) ||
+	    (copy->goal == GOAL_PRIMARY && order->verb == VERB_START))
+		return VERB_STATUS;
+	return order->verb;
+}
+
+static struct instant status_due(const struct copy *copy, const struct copy_order *order)
+{
+	const struct span interval = times_of(driver_config(copy->driver), NULL).interval;
+	const struct instant last = copy->attempts[VERB_STATUS].ended_at;
+	if (copy->misses > 0 && copy->verb == VERB_STATUS)
+		return instant_plus(last, interval);
+	if (copy->needs_status)
+		return INSTANT_PAST;
+	struct span pause = span_divided(instant_since(last, copy->stirred_at),
+	                                 order->is_urgent ? URGENT_FRACTION : 1);
+	pause = pause.ns > span_ms(POLL_FIRST_MS).ns ? pause : span_ms(POLL_FIRST_MS);
+	return instant_plus(last, pause.ns < interval.ns ? pause : interval);
+}
+
+static struct instant verb_due(const struct copy *copy, enum copy_verb verb,
+                               const struct copy_order *order)
+{
+	const struct attempt *last = &copy->attempts[verb];
+	if (last->pause.ns == 0 || verb == VERB_PROMOTE || !asks_the_same(&last->order, order))
+		return INSTANT_PAST;
+	return instant_plus(last->ended_at, last->pause);
+}
+
+/* That the primary is out of sight is no reason: a reload there would undo hours of copying. */
+static bool has_lost_its_source(const struct copy *copy, const struct copy_order *order)
+{
+	return order->data != copy->order.data ||
+	       (order->epoch != 0 && order->epoch != copy->order.epoch);
+}
+
+static bool is_obsolete(const struct copy *copy, const struct copy_order *order)
+{
+	if (copy->verb == VERB_STATUS)
+		return false;
+	if (copy->goal == GOAL_DEMOTE)
+		return copy->verb != VERB_DEMOTE || !copy->has_demoted;
+	if (copy->is_outgoing || order->verb == VERB_STOP)
+		return copy->verb != VERB_STOP && copy->verb != VERB_DEMOTE;
+	if (copy->verb == VERB_CHECKPOINT)
+		return order->verb == VERB_WAIT_FOR; /* writes wait for that */
+	return (copy->verb == VERB_REBUILD || copy->verb == VERB_FOLLOW) &&
+	       has_lost_its_source(copy, order);
+}
+
+static struct occasion occasion_of(const struct copy *copy, enum copy_verb verb)
+{
+	if (verb == VERB_DEMOTE && (copy->goal != GOAL_DEMOTE || copy->is_hurried))
+		return (struct occasion){"lease-over", ""};
+	return verb == VERB_DEMOTE || verb == VERB_PROMOTE ? copy->client->resource->occasion
+	                                                   : (struct occasion){"", ""};
+}
+
+static void note_attempt(struct copy *copy, enum copy_verb verb, const struct copy_order *order)
+{
+	struct attempt *attempt = &copy->attempts[verb];
+	const struct instant due = verb_due(copy, verb, order);
+	if (due.ns != INSTANT_PAST.ns &&
+	    instant_before(platform_now(), instant_plus(due, span_ms(LASTING_MS))))
+		attempt->pause = backoff(attempt->pause, span_ms(RETRY_LIMIT_MS), 1);
+	else
+		attempt->pause =
+		    span_ms(verb == VERB_REBUILD ? REBUILD_RETRY_FIRST_MS : RETRY_FIRST_MS);
+	attempt->order = *order;
+}
+
+static void run(struct copy *copy, enum copy_verb verb, const struct copy_order *order)
+{
+	if (verb == VERB_PROMOTE && !copy->client->promoting(copy->client->resource)) {
+		wake(copy);
+		return;
+	}
+	if (verb == VERB_PROMOTE)
+		copy->goal = GOAL_PRIMARY;
+	copy->has_demoted |= verb == VERB_DEMOTE && copy->goal == GOAL_DEMOTE;
+	copy->is_running = true;
+	copy->verb = verb;
+	copy->order = *order;
+	if (verb != VERB_STATUS) {
+		note_attempt(copy, verb, order);
+		if (!copy->is_recorded)
+			driver_record(copy->driver);
+		copy->is_recorded = copy->needs_status = true;
+	}
+	driver_run(copy->driver, verb, order, occasion_of(copy, verb));
+	announce(copy);
+}
+
+/* The copy was stopped, as far as that is possible. */
+static void end_driver(struct copy *copy)
+{
+	driver_close(copy->driver);
+	copy->driver = copy->next;
+	copy->next = NULL;
+	copy->is_outgoing = copy->is_running = copy->is_recorded = false;
+	copy->needs_status = true;
+	copy->status = (struct copy_status){0};
+	copy->misses = 0;
+	copy->trouble[0] = copy->detail[0] = '\0';
+	memset(copy->attempts, 0, sizeof copy->attempts);
+}
+
+static bool is_over(const struct copy *copy)
+{
+	if (!copy->is_outgoing || copy->goal == GOAL_PRIMARY || copy->goal == GOAL_DEMOTE)
+		return false;
+	return !copy->is_recorded ||
+	       (copy->attempts[VERB_STOP].pause.ns != 0 && !copy->needs_status);
+}
+
+static void watch(struct copy *copy, const struct copy_order *order)
+{
+	char line[DETAIL_BYTES];
+	if (is_obsolete(copy, order))
+		(void)driver_cancel(copy->driver);
+	if (copy->verb != VERB_REBUILD)
+		return;
+	driver_progress(copy->driver, line);
+	copy->progress[0] = '\0';
+	text_append(copy->progress, DETAIL_BYTES, "rebuild%s%s", line[0] != '\0' ? ": " : "", line);
+	plain_make(copy->progress);
+	timer_set(copy->timer, times_of(driver_config(copy->driver), NULL).interval);
+}
+
+void copy_turn(void *context)
+{
+	struct copy *copy = context;
+	if (copy->driver != NULL && is_over(copy) &&
+	    (!copy->is_running || copy->verb == VERB_STATUS))
+		end_driver(copy);
+	if (copy->driver == NULL)
+		return;
+	const struct copy_order order = read_order(copy);
+	const struct instant now = platform_now();
+	if (!asks_the_same(&order, &copy->seen) || (order.is_urgent && !copy->seen.is_urgent))
+		copy->stirred_at = now;
+	copy->seen = order;
+	const enum copy_verb verb = choose(copy, &order);
+	const struct instant due =
+	    verb == VERB_STATUS ? INSTANT_NEVER : verb_due(copy, verb, &order);
+	if (copy->is_running && copy->verb != VERB_STATUS) {
+		watch(copy, &order);
+	} else if (instant_reached(now, due)) {
+		if (copy->is_running)
+			(void)driver_cancel(copy->driver);
+		run(copy, verb, &order);
+		watch(copy, &order);
+	} else if (!copy->is_running && instant_reached(now, status_due(copy, &order))) {
+		run(copy, VERB_STATUS, &order);
+	} else if (!copy->is_running || due.ns != INSTANT_NEVER.ns) {
+		const struct instant poll = copy->is_running ? due : status_due(copy, &order);
+		timer_set(copy->timer, instant_since(instant_earlier(due, poll), now));
+	}
+}
+
+void copy_check(struct copy *copy)
+{
+	const struct copy_order order = read_order(copy);
+	if (copy->driver != NULL && is_news(copy, &order))
+		wake(copy);
+}
+
+/* --- results */
+
+/* Whether the verb was in vain. What it says itself counts only where no status can tell. */
+static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has_failed)
+{
+	const struct copy_order order = read_order(copy);
+	const enum copy_state state = copy->status.state;
+	if (verb == VERB_STOP)
+		return state != COPY_STOPPED && state != COPY_EMPTY && state != COPY_BROKEN;
+	if (verb == VERB_PROMOTE)
+		return state != COPY_PRIMARY;
+	if (verb == VERB_DEMOTE || state == COPY_UNRESPONSIVE)
+		return state == COPY_PRIMARY || state == COPY_UNRESPONSIVE;
+	if (verb == VERB_CREATE || verb == VERB_REBUILD)
+		return copy->status.data != copy->attempts[verb].order.data ||
+		       state == COPY_EMPTY || state == COPY_DIVERGED;
+	if (verb == VERB_CHECKPOINT)
+		return has_failed;
+	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
+}
+
+static void judge(struct copy *copy, enum copy_verb verb)
+{
+	const char *reason = copy->unreported.reason;
+	char text[MESSAGE_BYTES];
+	if (has_no_effect(copy, verb, copy->unreported.has_failed)) {
+		(void)snprintf(text, sizeof text, "the copy is %s%s%s",
+		               copy_word(copy->status.state), copy->detail[0] != '\0' ? ": " : "",
+		               copy->detail);
+		if (copy->status.state != COPY_UNRESPONSIVE || copy->unreported.has_failed)
+			note_trouble(copy, verb, copy->unreported.has_failed ? reason : text);
+		return;
+	}
+	copy->trouble[0] = '\0';
+	copy->throttles[verb] = (struct log_throttle){0};
+	if (verb == VERB_REBUILD)
+		journal(copy, CHANGE_REBUILT, "its copy is rebuilt");
+	if (verb != VERB_STOP)
+		return;
+	log_write(copy->settings->log, LEVEL_INFO, "resource %s: its copy is stopped", copy->name);
+	driver_forget(copy->driver);
+	copy->is_recorded = false;
+}
+
+static void tell_client(struct copy *copy, enum copy_verb verb)
+{
+	char why[MESSAGE_BYTES];
+	if (copy->goal != GOAL_PRIMARY && (copy->goal != GOAL_DEMOTE || !copy->has_demoted))
+		return;
+	(void)snprintf(why, sizeof why, "its copy is %s%s%s", copy_word(copy->status.state),
+	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+	copy->client->heard(copy->client->resource, verb, copy->status.state,
+	                    copy->trouble[0] != '\0' ? copy->trouble : why);
+}
+
+static void report(struct copy *copy, struct copy_status status)
+{
+	const struct copies_hooks *hooks = &copy->settings->hooks;
+	status.verb = copy->unreported.verb;
+	status.epoch = copy->unreported.epoch;
+	status.has_failed = copy->unreported.has_failed;
+	status.wall_s = (uint32_t)wall_clock_s();
+	if (status.state != copy->status.state && status.state != COPY_UNRESPONSIVE)
+		copy->trouble[0] = '\0';
+	copy->status = status;
+	copy->needs_status = false;
+	if (!copy->is_outgoing)
+		hooks->heard(hooks->context, copy->role, &copy->status);
+	if (status.verb != VERB_STATUS)
+		judge(copy, status.verb);
+	else if (status.state != COPY_UNRESPONSIVE && choose(copy, &copy->seen) == VERB_STATUS &&
+	         copy->failing != VERB_PROMOTE && copy->failing != VERB_CREATE)
+		copy->trouble[0] = '\0';
+	memset(&copy->unreported, 0, sizeof copy->unreported);
+	tell_client(copy, status.verb);
+}
+
+/* The host may only be busy. A stop cannot wait for that. */
+static void miss(struct copy *copy, const struct driver_result *result)
+{
+	note_trouble(copy, VERB_STATUS, result->reason);
+	copy->detail[0] = '\0';
+	if (++copy->misses < driver_config(copy->driver)->status_fall && !copy->is_outgoing &&
+	    copy->goal != GOAL_DEMOTE)
+		return;
+	report(copy, (struct copy_status){.state = COPY_UNRESPONSIVE,
+	                                  .asked_at = result->status.asked_at,
+	                                  .is_async = copy->status.is_async,
+	                                  .data = copy->status.data,
+	                                  .follows = NO_MEMBER});
+}
+
+void copy_ended(void *context, const struct driver_result *result)
+{
+	struct copy *copy = context;
+	const struct instant now = platform_now();
+	copy->is_running = false;
+	copy->progress[0] = '\0';
+	copy->attempts[copy->verb].ended_at = copy->attempts[VERB_STATUS].ended_at = now;
+	if (copy->verb != VERB_STATUS) {
+		copy->stirred_at = now;
+		copy->unreported.verb = copy->verb;
+		copy->unreported.epoch = copy->order.epoch;
+		copy->unreported.has_failed = result->has_failed;
+		memcpy(copy->unreported.reason, result->reason, DETAIL_BYTES);
+	}
+	if (result->kept[0] != '\0')
+		journal(copy, CHANGE_KEPT, result->kept);
+	if (result->has_status) {
+		copy->misses = 0;
+		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
+		memcpy(copy->detail, result->detail, DETAIL_BYTES);
+		report(copy, result->status);
+	} else if (copy->verb == VERB_STATUS) {
+		miss(copy, result);
+	}
+	wake(copy);
+}
+
+/* --- the resource */
+
+static void demote_anew(struct copy *copy)
+{
+	copy->has_demoted = false;
+	copy->attempts[VERB_DEMOTE].pause = (struct span){0};
+	wake(copy);
+}
+
+bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goal goal)
+{
+	if (copy->client != NULL && copy->client != client)
+		return false;
+	if (goal == copy->goal)
+		return true;
+	copy->client = goal != GOAL_NONE ? client : NULL;
+	copy->goal = goal;
+	copy->is_hurried = false;
+	demote_anew(copy);
+	return true;
+}
+
+void copy_hurry(struct copy *copy)
+{
+	if (copy->is_hurried)
+		return;
+	copy->is_hurried = true;
+	demote_anew(copy);
+}
+
+const struct copy_status *copy_last_status(const struct copy *copy)
+{
+	return &copy->status;
+}

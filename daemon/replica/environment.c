@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What comes from an order is a row in privsep/permit.c; the rest is part of the permit.
+ */
+#include "daemon/replica/environment.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "config/command.h"
+#include "config/ocf.h"
+#include "config/text.h"
+
+enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
+
+static_assert(OCF_PARAMETERS_MAX + 5 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * sizeof "FAILOVERD_PARAM_" +
+                      sizeof(struct driver_peers) + NAMES_BYTES + 5 * 64 <
+                  TASK_KIND_BYTES,
+              "and their text");
+
+static void add_nodes(struct task_environment *environment, const char *variable,
+                      const struct setup *setup, uint16_t nodes)
+{
+	char names[NAMES_BYTES] = "";
+	for (uint8_t i = 0; nodes >> i != 0; i++)
+		if (set_has(nodes, i))
+			text_append(names, sizeof names, "%s%s", names[0] != '\0' ? "," : "",
+			            setup->members[i].name);
+	task_environment_add(environment, "%s=%s", variable, names);
+}
+
+void driver_add_variables(struct task_environment *environment,
+                          const struct config_resource *resource, const struct setup *setup,
+                          const struct copy_order *order)
+{
+	const struct copy_order none = {.primary = NO_MEMBER};
+	const char *name = NULL, *value;
+	char id[sizeof "0123abcd"] = "";
+	order = order != NULL ? order : &none;
+	if (order->data != 0)
+		(void)snprintf(id, sizeof id, "%08" PRIx32, order->data);
+	task_environment_add(environment, "FAILOVERD_DATA_ID=%s", id);
+	add_nodes(environment, "FAILOVERD_PRIMARY", setup, member_bit(order->primary));
+	add_nodes(environment, "FAILOVERD_WAIT_FOR", setup, order->wait_for);
+	task_environment_add(environment, "FAILOVERD_NODES=%s", resource->peers.nodes);
+	task_environment_add(environment, DRIVER_SECRET_VARIABLE "=%s", resource->peers.secret);
+	while (option_next(&resource->parameters, &name, &value))
+		task_environment_add(environment, "FAILOVERD_PARAM_%s=%s", name, value);
+}

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A status is taken whole or not at all: a position that was misread could get a copy promoted.
+ */
+#include "daemon/replica/status.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/text.h"
+
+static const char REPLICA[] = "replica.";
+
+static uint8_t find_node(const struct setup *setup, const char *name, size_t length)
+{
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (strlen(setup->members[i].name) == length &&
+		    memcmp(setup->members[i].name, name, length) == 0)
+			return i;
+	return setup->self;
+}
+
+static bool read_number(const char *text, uint64_t *number)
+{
+	*number = 0;
+	for (const char *at = text; *at != '\0'; at++) {
+		const unsigned digit = (unsigned)(*at - '0');
+		if (digit > 9 || *number > (UINT64_MAX - digit) / 10)
+			return false;
+		*number = *number * 10 + digit;
+	}
+	return *text != '\0';
+}
+
+static enum copy_state state_of(const char *word)
+{
+	for (enum copy_state state = COPY_EMPTY; state <= COPY_BROKEN; state++)
+		if (strcmp(word, copy_word(state)) == 0)
+			return state;
+	return COPY_UNKNOWN;
+}
+
+static bool read_state(struct status_reader *reader, const char *value)
+{
+	reader->status.state = state_of(value);
+	return reader->status.state != COPY_UNKNOWN;
+}
+
+static bool read_id(struct status_reader *reader, const char *value)
+{
+	const size_t length = strspn(value, "0123456789abcdefABCDEF");
+	reader->status.data = (uint32_t)strtoul(value, NULL, 16);
+	return value[length] == '\0' && (length == 8 || length == 0);
+}
+
+static bool read_mode(struct status_reader *reader, const char *value)
+{
+	reader->status.is_async = strcmp(value, "async") == 0;
+	return reader->status.is_async || strcmp(value, "sync") == 0;
+}
+
+static bool read_position(struct status_reader *reader, const char *value)
+{
+	return read_number(value, &reader->status.position);
+}
+
+static bool read_durable(struct status_reader *reader, const char *value)
+{
+	return read_number(value, &reader->status.durable);
+}
+
+static bool read_follows(struct status_reader *reader, const char *value)
+{
+	if (*value != '\0')
+		reader->status.follows = find_node(reader->setup, value, strlen(value));
+	return true;
+}
+
+static bool read_waits_for(struct status_reader *reader, const char *value)
+{
+	while (*value != '\0') {
+		const size_t length = strcspn(value, ",");
+		reader->status.waits_for |= member_bit(find_node(reader->setup, value, length));
+		value += length + (value[length] == ',');
+	}
+	return true;
+}
+
+static bool read_detail(struct status_reader *reader, const char *value)
+{
+	(void)snprintf(reader->detail, sizeof reader->detail, "%s", value);
+	plain_make(reader->detail);
+	return true;
+}
+
+static const struct key {
+	const char *name;
+	bool (*read)(struct status_reader *reader, const char *value);
+	const char *expected;
+} keys[] = {
+    {"state", read_state, "empty, stopped, starting, replica, diverged, primary or broken"},
+    {"id", read_id, "eight hexadecimal digits"},
+    {"mode", read_mode, "sync or async"},
+    {"position", read_position, "a decimal number of 64 bits"},
+    {"durable", read_durable, "a decimal number of 64 bits"},
+    {"follows", read_follows, "a node"},
+    {"waits-for", read_waits_for, "nodes"},
+    {"detail", read_detail, "text"},
+};
+
+static void read_replica(struct status_reader *reader, const char *name, const char *value,
+                         bool is_whole)
+{
+	struct copy_status *status = &reader->status;
+	const uint8_t node = find_node(reader->setup, name, strlen(name));
+	if (node == reader->setup->self)
+		return;
+	if (set_has(status->connected, node))
+		error_set(&reader->error, CODE_INVALID, "printed '%s%s' twice", REPLICA, name);
+	else if (!is_whole || !read_number(value, &status->confirmed[node]))
+		error_set(&reader->error, CODE_INVALID,
+		          "printed a wrong '%s%s': expected a decimal number of 64 bits", REPLICA,
+		          name);
+	status->connected |= member_bit(node);
+}
+
+/* Values are not quoted in errors: they may be private. */
+static void read_line(struct status_reader *reader, bool is_whole)
+{
+	char *name = reader->line, *value = strchr(name, '=');
+	if (value == NULL || reader->error.code != CODE_OK)
+		return;
+	*value++ = '\0';
+	if (strncmp(name, REPLICA, strlen(REPLICA)) == 0)
+		read_replica(reader, name + strlen(REPLICA), value, is_whole);
+	for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
+		if (strcmp(name, keys[i].name) != 0)
+			continue;
+		if ((reader->seen >> i & 1) != 0)
+			error_set(&reader->error, CODE_INVALID, "printed '%s' twice", name);
+		else if (!keys[i].read(reader, value) || (!is_whole && keys[i].read != read_detail))
+			error_set(&reader->error, CODE_INVALID, "printed a wrong '%s': expected %s",
+			          name, keys[i].expected);
+		reader->seen |= 1U << i;
+	}
+}
+
+static void end_line(struct status_reader *reader)
+{
+	const bool is_whole = reader->length < sizeof reader->line;
+	size_t length = is_whole ? reader->length : sizeof reader->line - 1;
+	if (length > 0 && reader->line[length - 1] == '\r')
+		length--;
+	reader->line[length] = '\0';
+	reader->length = 0;
+	read_line(reader, is_whole);
+}
+
+void status_reader_begin(struct status_reader *reader, const struct setup *setup)
+{
+	*reader = (struct status_reader){.setup = setup, .status.follows = NO_MEMBER};
+}
+
+void status_reader_feed(struct status_reader *reader, const char *bytes, size_t length)
+{
+	for (size_t i = 0; i < length; i++) {
+		if (bytes[i] == '\n')
+			end_line(reader);
+		else if (reader->length < sizeof reader->line)
+			reader->line[reader->length++] = bytes[i] != '\0' ? bytes[i] : '?';
+	}
+}
+
+enum code status_reader_end(struct status_reader *reader, struct error *error)
+{
+	if (reader->error.code != CODE_OK)
+		return error_set(error, reader->error.code, "%s", reader->error.text);
+	if (reader->length > 0)
+		return error_set(error, CODE_INVALID, "did not end its last line");
+	if (reader->status.state == COPY_UNKNOWN)
+		return error_set(error, CODE_NOT_FOUND, "printed no state");
+	return CODE_OK;
+}
+
+bool status_has_line(const char *line)
+{
+	const size_t length =
+	    strspn(line, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
+	return length > 0 && line[length] == '=';
+}
+
+enum copy_state status_state_of(const char *line)
+{
+	static const char key[] = "state=";
+	return strncmp(line, key, strlen(key)) == 0 ? state_of(line + strlen(key)) : COPY_UNKNOWN;
+}

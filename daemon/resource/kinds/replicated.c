@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `replicated`: it is up while the local copy is the primary. Its verbs take their turn among
+ * the others in daemon/replica/. From before `promote` until a status shows that the copy is no
+ * primary, it has the record and the ledger entry of a script. So a later worker, the guard and the
+ * cleanup treat it as one whose stop command is `demote`.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/replica/copies.h"
+#include "daemon/replica/environment.h"
+#include "daemon/replica/status.h"
+#include "daemon/resource/kinds/script.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/tracking.h"
+
+enum primary_phase {
+	PRIMARY_NOT,
+	PRIMARY_AWAITED, /* `promote` has not begun */
+	PRIMARY_PROMOTING,
+	PRIMARY_UP,
+	PRIMARY_DEMOTING,
+};
+
+struct primary {
+	struct copy *copy; /* borrowed; NULL: its role is retired, and nothing of it runs */
+	struct copy_client client;
+	enum primary_phase phase;
+	bool has_failed; /* and that is reported */
+};
+
+static void enter(struct primary *primary, enum primary_phase phase, enum copy_goal goal)
+{
+	primary->phase = phase;
+	primary->has_failed = false;
+	primary->client.resource->says[0] = '\0';
+	if (primary->copy != NULL)
+		(void)copy_aim(primary->copy, &primary->client, goal);
+}
+
+static void go_down(struct resource *resource)
+{
+	struct primary *primary = resource->kind;
+	if (primary->phase > PRIMARY_AWAITED)
+		tracking_remove(resource, "script");
+	enter(primary, PRIMARY_NOT, GOAL_NONE);
+	resource->may_run = false;
+	resource_report(resource, REPORT_DOWN);
+}
+
+static bool on_promoting(struct resource *resource)
+{
+	struct primary *primary = resource->kind;
+	struct error error;
+	const enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
+	if (code == CODE_OK && resource_may_act(resource)) {
+		enter(primary, PRIMARY_PROMOTING, GOAL_PROMOTE);
+		return true;
+	}
+	tracking_remove(resource, "script");
+	enter(primary, PRIMARY_NOT, GOAL_NONE);
+	if (code == CODE_OK)
+		resource_report(resource, REPORT_REFUSED);
+	else
+		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
+	return false;
+}
+
+static void come_up(struct resource *resource)
+{
+	(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+	enter(resource->kind, PRIMARY_UP, GOAL_PRIMARY);
+	resource_report(resource, REPORT_UP);
+}
+
+static void hear_of_demotion(struct resource *resource, enum copy_verb verb, enum copy_state state,
+                             const char *why)
+{
+	if (state != COPY_PRIMARY && state != COPY_UNRESPONSIVE) {
+		go_down(resource);
+		return;
+	}
+	if (verb != VERB_DEMOTE)
+		return;
+	(void)snprintf(resource->detail, DETAIL_BYTES, "%s", why);
+	if (!resource->may_run)
+		log_write(resource->site->log, LEVEL_ERROR,
+		          "resource %s: may still run here: %s; repeating the demotion",
+		          resource->config->name, why);
+	resource->may_run = true;
+	resource->listener->stop_failed(resource);
+}
+
+/* During a maintenance a failure has no consequences, and the copy may recover. */
+static void on_heard(struct resource *resource, enum copy_verb verb, enum copy_state state,
+                     const char *why)
+{
+	struct primary *primary = resource->kind;
+	if (primary->phase == PRIMARY_DEMOTING) {
+		hear_of_demotion(resource, verb, state, why);
+	} else if (state == COPY_PRIMARY && primary->phase == PRIMARY_PROMOTING) {
+		come_up(resource);
+	} else if (state == COPY_PRIMARY) {
+		primary->has_failed = false;
+		tracking_observe(resource, true);
+	} else if (!primary->has_failed) {
+		primary->has_failed = true;
+		resource_report_problem(resource, REPORT_FAILED, "%s", why);
+	}
+}
+
+static void replicated_start(struct resource *resource)
+{
+	struct primary *primary = resource->kind;
+	if (primary->copy == NULL || !copy_aim(primary->copy, &primary->client, GOAL_PROMOTE)) {
+		resource_report(resource, REPORT_REFUSED);
+		return;
+	}
+	enter(primary, PRIMARY_AWAITED, GOAL_PROMOTE);
+	(void)snprintf(resource->says, DETAIL_BYTES, "its copy is not ready to be promoted");
+}
+
+/* One that was promoted by hand is demoted, too. Data that was never seeded is not ours. */
+static bool may_be_primary(struct primary *primary)
+{
+	if (primary->phase > PRIMARY_AWAITED || primary->copy == NULL)
+		return primary->copy != NULL;
+	const struct copy_status *status = copy_last_status(primary->copy);
+	return status->state == COPY_PRIMARY && status->data != 0 &&
+	       copy_aim(primary->copy, &primary->client, GOAL_DEMOTE);
+}
+
+static void demote(struct resource *resource, bool is_forced)
+{
+	struct primary *primary = resource->kind;
+	if (!may_be_primary(primary)) {
+		go_down(resource);
+		return;
+	}
+	if (primary->phase != PRIMARY_DEMOTING)
+		(void)script_task_record(resource, SCRIPT_ENDS, NULL);
+	enter(primary, PRIMARY_DEMOTING, GOAL_DEMOTE);
+	if (is_forced)
+		copy_hurry(primary->copy);
+}
+
+static void replicated_stop(struct resource *resource)
+{
+	demote(resource, false);
+}
+
+/* Also when an orderly stop has had its time. */
+static void replicated_kill(struct resource *resource, struct span limit)
+{
+	(void)limit;
+	demote(resource, true);
+}
+
+static void replicated_clear(struct resource *resource)
+{
+	const struct primary *primary = resource->kind;
+	if (!resource->may_run || copy_last_status(primary->copy)->state == COPY_PRIMARY)
+		return;
+	log_write(resource->site->log, LEVEL_WARNING,
+	          "resource %s: counts as down: cleared by an operator", resource->config->name);
+	go_down(resource);
+}
+
+/* The next status reports it again. */
+static void replicated_look(struct resource *resource)
+{
+	struct primary *primary = resource->kind;
+	primary->has_failed = false;
+}
+
+static enum code replicated_adopt(struct resource *resource, enum group_found *found,
+                                  struct error *error)
+{
+	struct primary *primary = resource->kind;
+	struct leftover record;
+	*found = FOUND_NOTHING;
+	const enum code code = tracking_find(resource, "script", &record, error);
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	assert(primary->copy != NULL); /* copies_open has seen that record */
+	*found = record.is_up ? FOUND_UP : FOUND_REMAINS;
+	enter(primary, PRIMARY_UP, GOAL_PRIMARY);
+	if (resource->recorded != NULL || !record.is_up)
+		return CODE_OK;
+	log_write(resource->site->log, LEVEL_INFO, "resource %s: adopted; last seen up",
+	          resource->config->name);
+	tracking_restore_failure(resource, &record);
+	return script_task_record(resource, SCRIPT_IS_UP, error);
+}
+
+static enum code replicated_open(struct resource *resource, struct error *error)
+{
+	struct primary *primary = resource->kind = calloc(1, sizeof *primary);
+	struct account account;
+	if (primary == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	primary->copy = copies_lookup(resource->site->copies, resource->config->name);
+	primary->client = (struct copy_client){resource, on_promoting, on_heard};
+	task_account(resource, &account);
+	return CODE_OK;
+}
+
+static void replicated_close(struct resource *resource)
+{
+	enter(resource->kind, PRIMARY_NOT, GOAL_NONE);
+	free(resource->kind);
+}
+
+/* --- Without a loop: permits, and the cleanup, which never has a lease. */
+
+static void add_variables(struct task_environment *environment, const struct script_task *task)
+{
+	driver_add_variables(environment, task->resource->config, NULL, NULL);
+}
+
+/* Leaves the state as the last line of `status`. */
+static bool take(struct resource *resource, enum script_action which, const char *line)
+{
+	(void)resource;
+	return which == COMMAND_STATUS ? status_state_of(line) == COPY_UNKNOWN
+	                               : status_has_line(line);
+}
+
+static enum script_verdict verdict(bool exited, int number, const char *last_line)
+{
+	const enum copy_state state = status_state_of(last_line);
+	(void)number;
+	if (!exited || state == COPY_UNKNOWN)
+		return STATUS_INCONCLUSIVE;
+	return state == COPY_PRIMARY ? STATUS_RUNNING : STATUS_NOT_RUNNING;
+}
+
+static const struct dialect dialect = {.add_variables = add_variables,
+                                       .take = take,
+                                       .verdict = verdict,
+                                       .is_stop_confirmed = true,
+                                       .is_driver = true};
+
+const struct resource_ops replicated_ops = {
+    .open = replicated_open,
+    .close = replicated_close,
+    .adopt = replicated_adopt,
+    .continues = script_continues,
+    .start = replicated_start,
+    .stop = replicated_stop,
+    .kill = replicated_kill,
+    .clear = replicated_clear,
+    .look = replicated_look,
+    .may_provide = true,
+    .dialect = &dialect,
+    .parts = script_parts,
+    .end_copy = script_clean_copy,
+};
