@@ -38,6 +38,8 @@ enum { FILTER_PRIORITY = 1, FILTER_HANDLE = 0xfa110, REQUEST_BYTES = 128 };
 static struct bpf_tc_hook tc_hook_at(unsigned index, enum bpf_tc_attach_point point)
 {
 	struct bpf_tc_hook hook;
+	/* A daemon that finds the program loaded has yet to silence the library. */
+	(void)libbpf_set_print(NULL);
 	memset(&hook, 0, sizeof hook);
 	hook.sz = sizeof hook;
 	hook.ifindex = (int)index;
