@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/replicated.h"
 #include "config/value.h"
 
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789";
@@ -159,6 +160,13 @@ static bool is_for_one(const struct config_resource *resource)
 	return false;
 }
 
+static bool is_on_drbd(const struct subject *on, uint8_t role)
+{
+	const char *device = option_find(&resource_of(on)->parameters, "device", NULL);
+	return replicated_is_drbd(on->draft->config, role) && device != NULL &&
+	       strncmp(device, "/dev/drbd", strlen("/dev/drbd")) == 0;
+}
+
 /* Unmounting kills programs and writes what is cached, which may take longer than `release`. */
 static bool is_mounted_twice(const struct subject *on, struct evidence *evidence)
 {
@@ -168,7 +176,7 @@ static bool is_mounted_twice(const struct subject *on, struct evidence *evidence
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct config_role *role = &config->roles[r];
 		if (memchr(role->resources, on->a->index, role->resource_count) == NULL ||
-		    config->setup.roles[r].fences)
+		    config->setup.roles[r].fences || is_on_drbd(on, r))
 			continue;
 		evidence_add(evidence, 'x', config->setup.roles[r].name);
 		return true;
@@ -185,7 +193,7 @@ const struct rule ocf_rules[] = {
     {RULE_ERROR, needs_promotion, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: the agent {x} runs on several nodes and needs one of them promoted; "
-                 "failoverd runs a resource only on the owner of its role"},
+                 "use type = replicated, see failoverd-replication(7)"},
     {RULE_WARNING, is_address, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "agent"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a}: use type = vip instead of the agent {x}: such an address is silent as soon "

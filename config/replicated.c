@@ -37,6 +37,13 @@ static void set_command(struct command *command, const char *program, const char
 	command_add(command, verb);
 }
 
+bool replicated_is_drbd(const struct config *config, uint8_t role)
+{
+	const uint8_t index = replicated_of(config, role);
+	return index != CONFIG_RESOURCES_MAX &&
+	       strcmp(config->resources[index].driver, "drbd") == 0;
+}
+
 void replicated_command(const struct config_resource *resource, const char *verb,
                         struct command *command)
 {
@@ -205,6 +212,14 @@ static bool has_too_few_nodes(const struct subject *on, struct evidence *evidenc
 	       on->draft->config->resources[on->b->index].min_copies > role_of(on)->node_count;
 }
 
+static bool is_beyond_drbd(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	return is_first(on) && replicated_is_drbd(config, on->a->index) &&
+	       (role_of(on)->node_count != 2 || config->resources[on->b->index].min_copies > 1);
+}
+
 static bool has_too_many_resources(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
@@ -272,6 +287,11 @@ const struct rule replicated_rules[] = {
               {SECTION_ROLE, "nodes"},
               {SECTION_ROLE, "resources"}},
      .sentence = "{b}: min_copies is more than {a} has nodes; expected at most {x}"},
+    {RULE_ERROR, is_beyond_drbd, .a = IN_ROLE, .b = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "min_copies"},
+              {SECTION_ROLE, "nodes"},
+              {SECTION_ROLE, "resources"}},
+     .sentence = "{b}: the driver drbd needs exactly two nodes in {a}, and min_copies = 1"},
     {RULE_ERROR, has_too_many_resources, .a = IN_ROLE, .b = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}},
      .sentence = "{b} is replicated, so {a} can have at most {x} resources and addresses; move "
