@@ -339,6 +339,14 @@ static void tell_client(struct copy *copy, enum copy_verb verb)
 		return;
 	(void)snprintf(why, sizeof why, "its copy is %s%s%s", copy_word(copy->status.state),
 	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+	/* The data is unknown while a new worker has yet to hear of the set. */
+	const uint32_t data = read_order(copy).data;
+	if (copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY && data != 0 &&
+	    copy->status.data != data) {
+		copy->client->heard(copy->client->resource, verb, COPY_BROKEN,
+		                    "its copy has other data than the role, or none");
+		return;
+	}
 	copy->client->heard(copy->client->resource, verb, copy->status.state,
 	                    copy->trouble[0] != '\0' ? copy->trouble : why);
 }

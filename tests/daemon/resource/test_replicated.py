@@ -163,3 +163,13 @@ def test_a_seeded_role_moves_and_its_servers_run_until_the_shutdown(pair):
     assert not list((beta.path / "run").glob("left.*"))
     pair.cluster.owned("alpha")
     until(lambda: "waits-for=\n" in pair.read(alpha, "mode"), "alpha writes alone")
+
+
+def test_a_primary_whose_data_loses_its_id_gives_the_role_up(pair):
+    alpha, beta = pair.start().cluster.nodes
+    pair.seed()
+    pair.file(alpha, "other").write_text("0000beef\n")
+    pair.file(alpha, "other").rename(pair.file(alpha, "id"))
+    pair.logs(alpha, "its copy has other data than the role, or none")
+    pair.cluster.owned("beta")
+    until(lambda: "rebuild" in pair.verbs(alpha), "alpha is rebuilt")
