@@ -129,7 +129,8 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 		return CONDITION_UNSEEDED;
 	if (copy->is_in_set && !has_lost_data && majority_agrees(from, copy->member, true))
 		return CONDITION_IN_SYNC;
-	if (copy->is_connected && !has_lost_data)
+	/* A primary may list a replica for minutes after that one has lost its power. */
+	if (copy->is_connected && !has_lost_data && copy->fault != FAULT_UNREACHABLE)
 		return !copy->is_in_set && copy->lag.ns <= role->max_lag.ns &&
 		               __builtin_popcount(view->last_set) >= role->copies
 		           ? CONDITION_FOLLOWING
