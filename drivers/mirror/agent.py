@@ -76,8 +76,7 @@ class Agent:
         self.control, self.peers = listening(CONTROL), listening(PEERS)
         self.inode = os.stat(CONTROL).st_ino
         self.term = self.follows = self.puller = self.tunnel = self.tunnel_made = None
-        self.trouble = None
-        self.keeper = replica.Keeper()
+        self.trouble, self.is_diverged = None, False
         self.connections = set()
         programs.offer_files(NONE)
 
@@ -88,6 +87,10 @@ class Agent:
                     and driver.read(MARK) == self.mark.text()):
                 return
         os._exit(0)
+
+    def present(self):
+        """The mark, with the passes that changed nothing and so were not stored."""
+        return Mark(self.mark.id, self.mark.term, self.position, self.mark.is_dirty)
 
     async def store(self, term, position, is_dirty):
         self.check_place()
@@ -142,7 +145,8 @@ class Agent:
             detail = failure
         facts = {"id": self.mark.id, "durable": self.durable, "detail": detail}
         if not self.term:
-            return {"state": "replica", "position": self.position, "follows": self.follows, **facts}
+            return {"state": "diverged" if self.is_diverged else "replica", **facts,
+                    "position": self.position, "follows": self.follows}
         return {"state": "primary", "position": self.term.position(), **facts, **{
             f"replica.{node}": each.confirmed for node, each in self.term.followers.items()}}
 
@@ -162,10 +166,10 @@ class Agent:
         if self.term and not self.term.last:
             return
         await self.retire()
-        term = Term(Mark(self.mark.id, self.mark.term, self.position, self.mark.is_dirty))
+        term = Term(self.present())
         programs.offer_files(term.name)
         await self.store(term.name, term.position(), is_dirty=True)
-        self.term = term
+        self.term, self.is_diverged = term, False
 
     async def demote(self):
         if term := self.term:
@@ -190,6 +194,10 @@ class Agent:
         while True:
             try:
                 async with replica.source_at(node, self.mark.id) as source:
+                    self.is_diverged = not source.contains(self.present())
+                    if self.is_diverged:
+                        self.follows = self.trouble = None
+                        return
                     while True:
                         await self.make_pass(source)
             except (Failure, OSError, ValueError) as error:
@@ -199,9 +207,7 @@ class Agent:
     async def make_pass(self, source):
         position = await source.next_pass()
         self.check_place()
-        is_behind = source.contains(Mark(self.mark.id, self.mark.term, self.position,
-                                         self.mark.is_dirty))
-        has_changed = await (replica.fetch if is_behind else self.keeper.fetch)(source)
+        has_changed = await replica.fetch(source)
         self.position, self.trouble = position, None
         if has_changed or self.mark.term != source.term:  # an idle copy leaves its disk alone
             await self.store(source.term, position, is_dirty=False)

@@ -88,32 +88,27 @@ async def fetch(source):
     return has_changed
 
 
-class Keeper:
-    """Keeps what a pass replaces. Attempts share a directory, but overwrite nothing in it."""
-
-    def __init__(self, is_foreign=False):
-        self.is_foreign, self.place, self.attempts = is_foreign, None, 0
-
-    async def fetch(self, source):
-        self.place = self.place or aside.name(OWN, self.is_foreign)
-        self.attempts += 1
-        os.makedirs(self.place, exist_ok=True)
-        # After a power cut, the size and the time of a file do not vouch for its contents.
-        has_changed = await programs.fetch_files(
-            source.node, source.term, self.place, f"~{self.attempts}" * (self.attempts > 1),
-            is_thorough=True)
-        with contextlib.suppress(OSError):
-            os.rmdir(self.place)
-        await asyncio.to_thread(aside.prune, OWN, KEPT_ASIDE)
-        self.place, self.attempts = None, 0
-        return has_changed
-
-
 async def rebuild(node, data_id, former, stop):
     """`former` is the mark that the directory has; `stop` ends the agent."""
     async with source_at(node, data_id) as source:
         stop()
-        Mark(NONE).create()
+        # Until the copy is whole, its mark has the place for what is replaced, and counts the
+        # attempts: they share that place, and must overwrite nothing in it.
+        if former and former.id == NONE:
+            partial = Mark(NONE, former.term, former.position + 1)
+        else:
+            is_foreign = not former or former.id != data_id
+            partial = Mark(NONE, os.path.basename(aside.name(OWN, is_foreign)))
+        partial.create()
+        place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
+        os.makedirs(place, exist_ok=True)
         position = await source.next_pass()
-        await Keeper(is_foreign=not former or former.id != data_id).fetch(source)
+        # After a power cut, the size and the time of a file do not vouch for its contents.
+        await programs.fetch_files(node, source.term, place, suffix if partial.position else "",
+                                   is_thorough=True)
+        if os.listdir(place):
+            driver.say(f"what the copy has replaced is kept in {os.path.abspath(place)}")
+        else:
+            os.rmdir(place)
         Mark(data_id, source.term, position).create()
+        aside.prune(OWN, KEPT_ASIDE)

@@ -144,8 +144,11 @@ def test_an_old_primary_keeps_aside_what_it_would_lose(make, end):
     alpha.crash() if end == "crash" else alpha.run("demote", REASON=end)
     beta.run("promote")
     alpha.run("start")
-    alpha.follow(beta)
-    assert alpha.files() == {"first": "1"}
+    alpha.run("follow", PRIMARY="beta")
+    alpha.reaches("diverged")
+    assert alpha.files() == {"first": "changed", "new": "lost"}
+    alpha.run("rebuild", PRIMARY="beta")
+    assert " is kept in " in alpha.output and alpha.files() == {"first": "1"}
     assert alpha.aside() == [{"first": "changed", "new": "lost"}]
 
 
@@ -202,7 +205,8 @@ def test_a_backup_has_less_than_was_durable_and_replaces_nothing_for_good(make):
     (alpha.top / "backup").rename(alpha.data)
     assert int(alpha.run("start")["position"]) < durable
     alpha.run("promote")
-    beta.catch_up(alpha)
+    beta.reaches("diverged")
+    beta.join(alpha)
     assert beta.aside() == [{"second": "2"}]
 
 
@@ -227,13 +231,16 @@ def test_a_full_disk_is_named_and_costs_no_data(make):
 def test_a_copy_that_is_not_whole_has_no_id(make):
     alpha, beta = make("alpha"), make("beta")
     alpha.put(first="1", secret="2")
+    beta.put(first="theirs")
     (alpha.data / "secret").chmod(0)
     alpha.seed()
     beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
     assert beta.status() == {"state": "empty", "mode": "async"}
     (alpha.data / "secret").chmod(0o600)
+    alpha.put(first="3")
     beta.join(alpha)
     assert beta.files() == alpha.files()
+    assert beta.aside() == [{"first": "theirs", "first~1": "1"}]
 
 
 def test_an_agent_that_does_not_answer_proves_nothing_and_is_killed(make):
