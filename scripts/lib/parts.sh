@@ -48,6 +48,7 @@ packages_of() {
 		"${packages_test[@]}") ;;
 	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
 	drivers) list=("${packages_drivers[@]}") ;;
+	netns) list=("${packages_test[@]}" "${packages_async[@]}") ;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;
 	esac

@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Redis and a directory under real daemons: what is acknowledged before a planned move is there
+after it, a failure costs at most max_lag, and no copy is made from an empty or a stale side."""
+import os
+import shutil
+import subprocess
+import threading
+
+import pytest
+
+from lab import Role, boottime, paths
+from lab.status import wait_in_sync
+
+VIP, ROLE = "10.77.0.100", "store"
+MAX_LAG_S, PATIENCE = 4, 60
+
+
+class Store:
+    """Numbered items in a replicated resource. Each node has its own `data` at the same path."""
+
+    def __init__(self, make):
+        if missing := [name for name in self.programs if not shutil.which(name)]:
+            pytest.skip(f"not installed: {', '.join(missing)}")
+        self.cluster = cluster = make(timing="lan")
+        self.data = cluster.lab.directory / "data"
+        self.data.mkdir()
+        resource = {"type": "replicated", "driver": paths.ROOT / "drivers" / self.driver,
+                    "max_lag": f"{MAX_LAG_S}s", "user": "root", **self.params()}
+        cluster.roles.append(Role(ROLE, others=("data", "ip")))
+        cluster.add_section("resource", "data", resource)
+        cluster.add_section("resource", "ip", {"type": "vip", "address": f"{VIP}/24",
+                                               "interface": "eth0"})
+        for name in cluster.nodes:
+            self.disk(name).mkdir()
+            self.mount(name)
+
+    def disk(self, name):
+        return self.cluster.members[name].directory / "disk"
+
+    def mount(self, name):
+        self.cluster.inside(name, ["mount", "--bind", self.disk(name), self.data])
+
+    def power_on(self, name):
+        self.cluster.power_on(name, start=False)
+        self.mount(name)
+        self.cluster.start(name)
+
+    def seed(self):
+        self.cluster.start_all()
+        self.cluster.wait_admitted()
+        self.cluster.wait_all_agree()
+        self.cluster.must("alpha", "seed", ROLE, "alpha", "--wait")
+        self.wait_in_sync()
+        assert self.put("alpha", 0)
+        self.wait_copied("beta", 0)
+        return self
+
+    def wait_in_sync(self):
+        return wait_in_sync(self.cluster, ROLE, self.cluster.nodes, PATIENCE)
+
+    def wait_copied(self, name, item):
+        self.cluster.wait_for(lambda: item in self.items(name), f"{name} has {item}", PATIENCE)
+
+    def copy(self, name, seen_by):
+        [role] = self.cluster.status(seen_by).json["roles"]
+        return next(copy for copy in role["replication"]["copies"] if copy["member"] == name)
+
+    def wait_copy(self, name, state, seen_by):
+        self.cluster.wait_for(lambda: self.cluster.status(seen_by)
+                              and self.copy(name, seen_by)["state"] == state,
+                              f"the copy of {name} is {state}", PATIENCE)
+
+    def has_aside(self, name, item):
+        return any(self.is_in(path, item) for path in self.disk(name).glob("*/aside/diverged-*/*"))
+
+
+class Redis(Store):
+    driver, programs = "redis", ("redis-server", "redis-cli")
+
+    def params(self):
+        config = self.cluster.lab.directory / "redis.conf"
+        config.write_text(f"dir {self.data}\nrequirepass secret\nappendonly yes\n"
+                          "rdbcompression no\n")
+        return {"param.config": config}
+
+    def ask(self, name, address, *command):
+        host = self.cluster.members[name].host
+        return subprocess.run([paths.tool("host"), "plumb", str(host.pid), "timeout", "5",
+                               "redis-cli", "--no-auth-warning", "-a", "secret", "-h", address,
+                               *command], capture_output=True, text=True).stdout
+
+    def put(self, name, item):
+        return self.ask(name, "127.0.0.1", "set", f"item-{item}", "1").strip() == "OK"
+
+    def put_as_client(self, item):
+        return self.ask("w1", VIP, "set", f"item-{item}", "1").strip() == "OK"
+
+    def items(self, name):
+        return {int(word[5:]) for word in self.ask(name, "127.0.0.1", "keys", "*").split()
+                if word.startswith("item-")}
+
+    def is_in(self, path, item):
+        return path.is_file() and f"item-{item}".encode() in path.read_bytes()
+
+
+class Directory(Store):
+    driver, programs = "directory", ("rsync", "stunnel4")
+
+    def params(self):
+        return {"param.path": self.data, "param.interval": 0.5}
+
+    def put(self, name, item):
+        return (self.disk(name) / f"item-{item}").write_text("1")
+
+    def put_as_client(self, item):
+        """As a service of the role would: it counts if the address was there before and after."""
+        def holders():
+            return [name for name in self.cluster.nodes if self.cluster.members[name].host.is_on()
+                    and self.has_address(name)]
+        return any(self.put(name, item) and self.has_address(name) for name in holders())
+
+    def has_address(self, name):
+        try:
+            with open(f"/proc/{self.cluster.members[name].host.pid}/net/fib_trie") as routes:
+                return f"-- {VIP}\n" in routes.read()
+        except OSError:
+            return False
+
+    def items(self, name):
+        return {int(entry[5:]) for entry in os.listdir(self.disk(name)) if entry[0] != "."}
+
+    def is_in(self, path, item):
+        return path.name == f"item-{item}"
+
+
+class Writer(threading.Thread):
+    def __init__(self, store):
+        super().__init__()
+        self.store, self.is_over = store, threading.Event()
+        self.acknowledged = {}      # item: when
+
+    def run(self):
+        item = 0
+        while not self.is_over.wait(0.05):
+            item += 1
+            if self.store.put_as_client(item):
+                self.acknowledged[item] = boottime()
+
+    def wait_more(self, count=5):
+        wanted = len(self.acknowledged) + count
+        self.store.cluster.wait_for(lambda: len(self.acknowledged) >= wanted, "writes", PATIENCE)
+
+    def __enter__(self):
+        self.start()
+        return self
+
+    def __exit__(self, *_):
+        self.is_over.set()
+        self.join()
+
+
+@pytest.fixture(params=[Redis, Directory])
+def store(request, make):
+    return request.param(make).seed()
+
+
+def test_planned_moves_lose_nothing(store):
+    with Writer(store) as writer:
+        for target in ("beta", "alpha") * 2:
+            writer.wait_more()
+            store.cluster.must("alpha", "move", ROLE, target, "--wait")
+            writer.wait_more()
+            assert store.wait_in_sync() == target
+    assert set(writer.acknowledged) - store.items("alpha") == set()
+    assert list(store.cluster.lab.directory.glob("*/disk/*/aside/*")) == []
+
+
+def test_a_power_cut_loses_at_most_max_lag_and_the_old_primary_keeps_the_rest(store):
+    cluster = store.cluster
+    with Writer(store) as writer:
+        began = boottime()
+        cluster.wait_for(lambda: boottime() > began + MAX_LAG_S + 1, "old writes", PATIENCE)
+        cut = boottime()
+        cluster.isolate("alpha")
+        assert store.put("alpha", 999999)
+        cluster.power_off("alpha")
+        cluster.heal()
+        cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+        writer.wait_more()
+    lost = set(writer.acknowledged) - store.items("beta")
+    assert min(writer.acknowledged.values()) < cut - MAX_LAG_S
+    assert [item for item in lost if writer.acknowledged[item] < cut - MAX_LAG_S] == []
+    store.power_on("alpha")
+    assert store.wait_in_sync() == "beta"
+    assert store.items("alpha") == store.items("beta")
+    assert store.has_aside("alpha", 999999)
+
+
+def test_both_nodes_come_back_after_a_power_cut(store):
+    for name in store.cluster.nodes:
+        store.cluster.power_off(name)
+    for name in store.cluster.nodes:
+        store.power_on(name)
+    store.wait_in_sync()
+    assert store.items("alpha") == store.items("beta") == {0}
+
+
+def test_a_primary_that_comes_back_empty_is_filled_from_its_replica(store):
+    store.cluster.power_off("alpha")
+    shutil.rmtree(store.disk("alpha"))
+    store.disk("alpha").mkdir()
+    store.power_on("alpha")
+    assert store.wait_in_sync() == "beta"
+    assert store.items("alpha") == store.items("beta") == {0}
+
+
+def test_a_primary_whose_disk_is_emptied_while_it_runs_gives_the_role_up(store):
+    for entry in sorted(store.disk("alpha").iterdir()):
+        shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+    store.cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    assert store.items("beta") == {0}
+    store.wait_copied("alpha", 0)
+
+
+def test_a_stale_copy_starts_only_by_command_and_the_newer_data_is_kept(store):
+    cluster = store.cluster
+    cluster.power_off("beta")
+    store.wait_copy("beta", "stale", "alpha")
+    assert store.put("alpha", 1)
+    cluster.power_off("alpha")
+    store.power_on("beta")
+    store.wait_copy("beta", "stale", "beta")
+    cluster.wait_for(lambda: cluster.status("beta").may_vote, "beta votes", PATIENCE)
+    cluster.holds_for(2 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
+    assert not store.put_as_client(2)
+    cluster.must("beta", "move", ROLE, "beta", "--accept-data-loss", "--wait")
+    store.power_on("alpha")
+    assert store.wait_in_sync() == "beta"
+    assert store.items("alpha") == store.items("beta") == {0}
+    assert any(store.is_in(path, 1) for path in store.disk("alpha").glob("*/aside/foreign-*/**/*"))
