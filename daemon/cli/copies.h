@@ -56,4 +56,4 @@ bool copies_await_node(const struct options *options, const char *node);
 /* --- seed.c */
 
 /* `failoverd move --accept-data-loss` for a role that waits for a current copy. */
-enum exit_code seed_again(const struct options *options, const cJSON *status, bool waits);
+enum exit_code seed_again(const struct options *options, const cJSON *status);

@@ -18,8 +18,6 @@
 #include "daemon/cli/procedure.h"
 #include "proto/base/limits.h"
 
-static const struct cli_option wait_option = {.name = "--wait",
-                                              .help = "wait until the role is up on the target"};
 static const struct cli_option home_option = {.name = "--home",
                                               .help = "to the node that the role lists first"};
 static const struct cli_option loss_option = {
@@ -379,7 +377,7 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 
 static enum exit_code print_plan(struct procedure *procedure, const struct options *options)
 {
-	const enum exit_code result = option_is_set(options, &wait_option)
+	const enum exit_code result = option_is_set(options, &option_wait)
 	                                  ? procedure_plan_patiently(procedure, options, "move")
 	                                  : procedure_plan(procedure, options, "move");
 	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
@@ -411,7 +409,7 @@ static enum exit_code move_to(const struct options *options, const char *role, c
 
 	if (options->dry_run)
 		result = print_plan(&procedure, options);
-	else if (option_is_set(options, &wait_option))
+	else if (option_is_set(options, &option_wait))
 		result =
 		    move_and_wait(options, &(struct move_order){.role = role, .target = target});
 	else
@@ -442,7 +440,7 @@ static enum exit_code move_with_loss(const struct options *options, const char *
 	const cJSON *data = json_get(json_named(json_get(status, "roles"), role), "replication");
 
 	if (json_is(data, "seeded") && json_string(data, "outage", NULL) != NULL)
-		result = seed_again(options, status, option_is_set(options, &wait_option));
+		result = seed_again(options, status);
 	else if (result == EXIT_DONE)
 		result = move_to(options, role, target);
 	cJSON_Delete(status);
@@ -467,7 +465,7 @@ const struct subcommand command_move = {
     .operands = "ROLE [NODE]",
     .least = 1,
     .most = 2,
-    .options = {&wait_option, &home_option, &loss_option, &option_dry_run, CLIENT_OPTIONS},
+    .options = {&option_wait, &home_option, &loss_option, &option_dry_run, CLIENT_OPTIONS},
     .run = run_move,
     .summary = "move a role to a given node, or to the best other one",
     .details =

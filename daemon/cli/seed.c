@@ -13,9 +13,6 @@
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
 
-static const struct cli_option wait_option = {
-    .name = "--wait", .help = "wait until the role is up and its copies are in sync"};
-
 /* Only the target could answer. The daemon refuses unknown names. */
 static enum exit_code check_target(const struct options *options, const cJSON *status,
                                    const char *node)
@@ -53,7 +50,7 @@ static void print_loss(const cJSON *copy, const char *node)
 		(void)printf("\n  it gets a copy from %s; what it has is kept aside\n", node);
 }
 
-enum exit_code seed_again(const struct options *options, const cJSON *status, bool waits)
+enum exit_code seed_again(const struct options *options, const cJSON *status)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
 	const cJSON *role = json_named(json_get(status, "roles"), name), *copy;
@@ -70,7 +67,9 @@ enum exit_code seed_again(const struct options *options, const cJSON *status, bo
 	if (!prompt_confirm("Accept the loss?"))
 		return EXIT_REFUSED;
 	result = copies_command(options, "reseed", name, node);
-	return result == EXIT_DONE && waits ? procedure_await(options, name, NULL, node) : result;
+	return result == EXIT_DONE && option_is_set(options, &option_wait)
+	           ? procedure_await(options, name, NULL, node)
+	           : result;
 }
 
 /* --- the first copy */
@@ -107,7 +106,7 @@ static enum exit_code run_seed(const struct options *options)
 	cJSON_Delete(status);
 	if (result == EXIT_DONE && !is_seeded)
 		result = copies_command(options, "seed", name, node);
-	if (result == EXIT_DONE && option_is_set(options, &wait_option))
+	if (result == EXIT_DONE && option_is_set(options, &option_wait))
 		result = copies_await(options, name, NULL);
 	return result;
 }
@@ -117,10 +116,11 @@ const struct subcommand command_seed = {
     .operands = "ROLE NODE",
     .least = 2,
     .most = 2,
-    .options = {&wait_option, CLIENT_OPTIONS},
+    .options = {&option_wait, CLIENT_OPTIONS},
     .run = run_seed,
     .summary = "name the node that has the first copy of replicated data",
     .details = "Keeps the data on NODE, or initializes it if there is none. The other nodes get a "
 	       "copy of it, and keep aside what they had. Does nothing if the role is seeded "
-	       "already. Without --timeout, the driver may take ten minutes, and a copy any time.",
+	       "already. With --wait, succeeds when the role is up and its copies are in sync. "
+               "Without --timeout, the driver may take ten minutes, and a copy any time.",
 };

@@ -117,6 +117,7 @@ const struct cli_option option_json = {.name = "--json",
                                        .help = "print JSON; see failoverd-status(5)"};
 const struct cli_option option_dry_run = {.name = "--dry-run",
                                           .help = "only print what would happen"};
+const struct cli_option option_wait = {.name = "--wait", .help = "wait until it is complete"};
 const struct cli_option option_force = {.name = "--force",
                                         .help = "override a refusal that suggests this option"};
 

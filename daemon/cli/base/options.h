@@ -79,7 +79,7 @@ struct options {
 
 extern const struct cli_option option_config, option_key, option_state_dir, option_run_dir,
     option_timeout, option_json, option_dry_run, option_force, option_without, option_log_level,
-    option_cluster_name, option_reason;
+    option_cluster_name, option_reason, option_wait;
 
 #define FILE_OPTIONS   &option_config, &option_key
 #define HOST_OPTIONS   FILE_OPTIONS, &option_state_dir, &option_run_dir
