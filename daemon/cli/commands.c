@@ -116,7 +116,7 @@ static const struct subcommand *const table[] = {
     &config, &command_reload, &command_seed, &command_run, &command_web, &service,
     &(const struct subcommand){.summary = "Repair"},
     &command_force_quorum, &command_cleanup, &command_bundle, &command_replay,
-    &version_command, &help_command, &internal, NULL};
+    &command_check_driver, &version_command, &help_command, &internal, NULL};
 /* clang-format on */
 static const struct subcommand root = {.children = table};
 

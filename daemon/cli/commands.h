@@ -12,7 +12,8 @@ int commands_main(int argc, char **argv);
 
 /* Those that other commands, or other programs, use. */
 extern const struct subcommand command_drain, command_resume, command_reload,
-    command_import_keepalived, command_import_wsfc, command_bundle, command_replay, command_web;
+    command_import_keepalived, command_import_wsfc, command_bundle, command_replay, command_web,
+    command_check_driver;
 
 /* `cleanup` within a daemon, which holds the lock and has no other worker. Keeps the packet
  * gate. */

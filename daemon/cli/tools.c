@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The commands that run in programs of their own, which are installed beside this one: web in
- * failoverd-web; bundle, replay and import in failoverd-tools. Their rows are here, so that help,
- * completion and usage errors work without those programs.
+ * failoverd-web, the others in failoverd-tools. Their rows are here, so that help, completion and
+ * usage errors work without those programs.
  */
 #include "daemon/cli/tools.h"
 
@@ -118,6 +118,22 @@ const struct subcommand command_bundle = {
 	"Writes a tar archive with the status, facts, configurations and journals of all members "
 	"that answer, and the recordings of this host. With a command such as `ssh root@%m`, adds "
 	"the recordings of the others. Contains no secrets. Works without a daemon, too.",
+};
+
+const struct cli_option driver_client = {
+    .name = "--client", .value = "PROGRAM", .help = "writes to a copy, and reads from it"};
+
+const struct subcommand command_check_driver = {
+    .name = "check-driver",
+    .operands = "DRIVER DIRECTORY NAME=VALUE...",
+    .least = 3,
+    .most = OPERANDS_MAX,
+    .options = {&driver_client, &option_timeout},
+    .run = run_tool,
+    .summary = "try a driver for replicated data, without a cluster",
+    .details = "Makes DIRECTORY, and runs two copies in it as this user. In the parameters, %d is "
+	       "the directory of each copy and %a its address. See failoverd-driver(7).",
+    .is_hidden = true,
 };
 
 const struct cli_option replay_role = {

@@ -17,6 +17,7 @@ int main(int argc, char **argv)
 		enum exit_code (*run)(const struct options *options);
 	} tools[] = {
 	    {&command_bundle, tool_bundle},
+	    {&command_check_driver, tool_check_driver},
 	    {&command_replay, tool_replay},
 	    {&command_import_keepalived, tool_import_keepalived},
 	    {&command_import_wsfc, tool_import_wsfc},

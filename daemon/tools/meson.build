@@ -20,6 +20,8 @@ import_sources = files(
 # failoverd-tools, without its main.
 tools_sources = import_sources + files(
   'bundle.c',
+  'conformance/course.c',
+  'conformance/trial.c',
   'import.c',
   'replay.c',
   'replay/audit.c',

@@ -7,6 +7,7 @@
 #include "daemon/cli/base/options.h"
 
 enum exit_code tool_bundle(const struct options *options);
+enum exit_code tool_check_driver(const struct options *options);
 enum exit_code tool_replay(const struct options *options);
 enum exit_code tool_import_keepalived(const struct options *options);
 enum exit_code tool_import_wsfc(const struct options *options);

@@ -147,7 +147,7 @@ program_tests = {
   'check': ['check', 'check_html', 'check_ocf'],
   'control': ['local', 'local_users', 'placing', 'watch'],
   'worker': ['ends', 'life'],
-  'tools': ['bundle', 'replay', 'screens_agree', 'web'],
+  'tools': ['bundle', 'check_driver', 'replay', 'screens_agree', 'web'],
   'cli': ['cli', 'complete', 'init', 'rollout', 'screen', 'status'],
 }
 

@@ -51,7 +51,7 @@ struct subcommand {
 	enum exit_code (*run)(const struct options *options);
 	const char *summary;                      /* up to 62 characters */
 	const char *details;                      /* paragraphs, separated by "\n"; may be NULL */
-	bool is_hidden;                           /* only failoverd itself runs it */
+	bool is_hidden;                           /* operators do not need it */
 	const struct subcommand *const *children; /* instead of `run`; ends with NULL */
 };
 

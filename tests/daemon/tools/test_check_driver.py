@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`failoverd check-driver` with the example of failoverd-driver(7), whole and with faults."""
+import fcntl
+import re
+
+import pytest
+from test_replicated import example
+from typed import DONE, REFUSED, USAGE, failoverd
+
+#: A write waits while the primary waits for a node whose server does not run.
+CLIENT = """#!/bin/sh -e
+cd "$FAILOVERD_PARAM_root"
+test "$1" = write || exec cat words
+grep -qx state=primary "$FAILOVERD_NODE.mode"
+while other=$(sed -n 's/^waits-for=//p' "$FAILOVERD_NODE.mode") && test -n "$other" &&
+	flock -sn "$other.lock" true; do sleep 0.05; done
+echo "$2" >>words
+"""
+
+
+def check(path, driver=("", ""), client=("", "")):
+    """Each with one text replaced."""
+    for name, text, (old, new) in ("driver", example(), driver), ("client", CLIENT, client):
+        assert old in text
+        (path / name).write_text(text.replace(old, new, 1))
+        (path / name).chmod(0o755)
+    result = failoverd("check-driver", path / "driver", path / "trial", "root=%d/..",
+                       "--client", path / "client", "--timeout", "3s")
+    for lock in (path / "trial").glob("*.lock"):
+        with open(lock, encoding="utf-8") as file:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)  # or a server still runs
+    return result
+
+
+@pytest.mark.ci
+def test_the_example_of_the_manual_passes(tmp_path):
+    result = check(tmp_path)
+    assert result.code == DONE and "passes as a synchronous driver;" in result.out, result.text
+    assert "ok     alpha: a write waits\n" in result.out
+
+
+@pytest.mark.parametrize("old, new, line", [
+    ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
+    ("echo state=empty", "echo state=void", "alpha: it is empty: printed a wrong 'state'"),
+    ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: its id is not"),
+    ('mv "$me.id" "$me.old"', "echo it exists; exit 1",
+     "alpha: create, when repeated: create failed: it exists"),
+    ("start)\n", "start)\nsleep 1000\n", "alpha: start: start has not ended within --timeout"),
+    ("start)\n\tput mode state=replica", "start)\n\tput mode state=primary",
+     "alpha: start: state=primary; expected replica"),
+    ("stop) stop", "stop) :", "beta: stop: state=replica; expected stopped"),
+    ("stop) stop", "stop) stop; sleep 1000 & :", "beta: stop: stop left a process behind"),
+    ("follows=$FAILOVERD_PRIMARY", "", "beta: follow: `follows` has to name alpha"),
+    ("waits-for=$FAILOVERD_WAIT_FOR", "", "alpha: wait-for: `waits-for` has to name beta"),
+    ("echo position=0", "echo position=7",
+     "alpha: its replica catches up: replica.beta=0 does not reach position=7"),
+    ("echo position=0", "echo position=0; echo durable=1", "alpha: start: durable=1 is beyond"),
+    (' && runs "$node"', "", "alpha: its replica is gone: its status still has replica.beta"),
+    ("demote) put mode state=replica", "demote) :",
+     "alpha: demote: state=primary; expected stopped or replica"),
+])
+def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
+    result = check(tmp_path, driver=(old, new))
+    assert result.code == REFUSED and re.search(f"^FAILED {line}.*\n\\Z", result.out, re.M)
+
+
+@pytest.mark.parametrize("old, new, line", [
+    ("grep -qx", ": ", "beta: the replica refuses a write: it was acknowledged"),
+    ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
+    ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client still waits"),
+    (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
+])
+def test_a_broken_promise_about_writes_is_named(tmp_path, old, new, line):
+    result = check(tmp_path, client=(old, new))
+    assert result.code == REFUSED and re.search(f"^FAILED {line}.*\n\\Z", result.out, re.M)
+
+
+@pytest.mark.ci
+def test_real_data_is_left_alone(tmp_path):
+    driver, calls = tmp_path / "driver", tmp_path / "calls"
+    driver.write_text(f'#!/bin/sh\necho "$1:$FAILOVERD_SECRET" >>{calls}\necho state=primary\n')
+    driver.chmod(0o755)
+    assert failoverd("check-driver", driver, tmp_path / "trial", "data=/srv").code == USAGE
+    assert "already exists" in failoverd("check-driver", driver, tmp_path, "log=%d").err
+    assert not calls.exists()
+    result = failoverd("check-driver", driver, tmp_path / "trial", "log=%d")
+    assert result.code == REFUSED and "only scratch data?" in result.out
+    assert calls.read_text() == "status:\n"
