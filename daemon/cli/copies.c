@@ -196,6 +196,28 @@ enum code copy_request_receive(struct copy_request *request, struct client *clie
 	}
 }
 
+/* The answer has no text, and may overtake the report that has one. */
+static void print_driver_failure(const struct options *options, const char *role, const char *node)
+{
+	const struct instant end = instant_plus(platform_now(), span_ms(REPEAT_MS));
+
+	for (bool is_over = false; !is_over;) {
+		cJSON *status = NULL;
+
+		uv_sleep(2 * LOOK_EVERY_MS);
+		is_over = client_status(options, &status) != EXIT_DONE ||
+		          instant_reached(platform_now(), end);
+		const char *detail = json_string(
+		    copy_on(json_named(json_get(status, "roles"), role), node), "detail", NULL);
+
+		if (detail != NULL || is_over)
+			(void)command_fail(options, "%s",
+			                   detail != NULL ? detail : "see the log there");
+		is_over |= detail != NULL;
+		cJSON_Delete(status);
+	}
+}
+
 enum exit_code copies_command(const struct options *options, const char *action, const char *role,
                               const char *node)
 {
@@ -215,6 +237,8 @@ enum exit_code copies_command(const struct options *options, const char *action,
 	                                  ? client_print(options->command->name, answer)
 	                                  : client_failed(options->command->name, &error);
 
+	if (json_equals(answer, "verdict", "failed"))
+		print_driver_failure(options, role, node);
 	cJSON_Delete(answer);
 	return result;
 }

@@ -18,16 +18,11 @@ static enum exit_code check_target(const struct options *options, const cJSON *s
                                    const char *node)
 {
 	const cJSON *member = json_named(json_get(status, "members"), node);
-	const cJSON *copy =
-	    copy_on(json_named(json_get(status, "roles"), options->operands[0]), node);
 
 	if (!json_is(json_get(status, "quorum"), "seen"))
 		return command_fail(options, "no quorum here; see `failoverd status`");
 	if (json_equals(member, "kind", "node") && !turns_is_up(member))
 		return command_fail(options, "%s is unreachable; nothing was changed", node);
-	if (json_equals(copy, "state", "broken"))
-		return command_fail(options, "the copy on %s is %s", node,
-		                    json_string(copy, "text", "?"));
 	return EXIT_DONE;
 }
 
@@ -122,5 +117,5 @@ const struct subcommand command_seed = {
     .details = "Keeps the data on NODE, or initializes it if there is none. The other nodes get a "
 	       "copy of it, and keep aside what they had. Does nothing if the role is seeded "
 	       "already. With --wait, succeeds when the role is up and its copies are in sync. "
-               "Without --timeout, the driver may take ten minutes, and a copy any time.",
+	       "Without --timeout, the driver may take ten minutes, and a copy any time.",
 };

@@ -150,9 +150,7 @@ static void explain_by_copies(const struct status_sources *from, uint8_t target,
 	if (!member_view_copies(from->member, about->role, platform_now(), &view))
 		return;
 	about->is_seeded = view.data != 0;
-	if (request_is_seed(about->kind)) {
-		about->cause = status_copy_detail(from, about->role, target, platform_now());
-	} else if (status_copies_outage(from, about->role, platform_now(), text)) {
+	if (status_copies_outage(from, about->role, platform_now(), text)) {
 		about->outage = text;
 	} else {
 		status_copies_behind(from, about->role, target, platform_now(), text);
@@ -184,7 +182,7 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 		restart_cause(&sources, about, target, cause);
 		known.cause = cause;
 	}
-	if (about->kind == REQUEST_MOVE || request_is_seed(about->kind))
+	if (about->kind == REQUEST_MOVE)
 		explain_by_copies(&sources, target, &known, copies);
 	known.is_unowned = about->kind == REQUEST_START &&
 	                   role_locate(dispatcher->settings.member, about->role).owner == NO_MEMBER;

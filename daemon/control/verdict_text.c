@@ -98,7 +98,7 @@ static const char *const not_reloaded[VERDICTS] = {
 };
 
 static const char *const not_seeded[VERDICTS] = {
-    [VERDICT_FAILED] = "the driver failed on {target}: {why}",
+    [VERDICT_FAILED] = "the driver on {target} cannot make its copy the data of {role}",
     [VERDICT_MISMATCH] = "{role} has no replicated data in the configuration of {target}",
     [VERDICT_SUPERSEDED] = "nothing was changed: {role} has got an owner or a current copy in the "
 			   "meantime; see `failoverd status {role}`",

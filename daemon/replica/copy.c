@@ -304,6 +304,8 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 	if (verb == VERB_CREATE || verb == VERB_REBUILD)
 		return copy->status.data != copy->attempts[verb].order.data ||
 		       state == COPY_EMPTY || state == COPY_DIVERGED;
+	if (verb == VERB_START && state == COPY_STOPPED)
+		return true;
 	if (verb == VERB_CHECKPOINT)
 		return has_failed;
 	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
@@ -367,7 +369,8 @@ static void report(struct copy *copy, struct copy_status status)
 	if (status.verb != VERB_STATUS)
 		judge(copy, status.verb);
 	else if (status.state != COPY_UNRESPONSIVE && choose(copy, &copy->seen) == VERB_STATUS &&
-	         copy->failing != VERB_PROMOTE && copy->failing != VERB_CREATE)
+	         copy->failing != VERB_PROMOTE && copy->failing != VERB_CREATE &&
+	         copy->failing != VERB_START)
 		copy->trouble[0] = '\0';
 	memset(&copy->unreported, 0, sizeof copy->unreported);
 	tell_client(copy, status.verb);

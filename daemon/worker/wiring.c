@@ -56,6 +56,7 @@ static struct status_sources status_sources(void *context)
 	    .net = daemon->net,
 	    .store = daemon->store,
 	    .runner = daemon->runner,
+	    .copies = daemon->copies,
 	    .strays = &daemon->strays,
 	    .address_use = daemon->address_use,
 	    .resource_news = &daemon->resource_news,

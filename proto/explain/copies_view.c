@@ -31,7 +31,7 @@ static const struct record *stored_by(const struct sources *from, uint8_t voter)
 	return heard->known ? &heard->report.record : NULL;
 }
 
-/* Whether a majority has stored a set with this node; or else one without it, at the newest epoch. */
+/* Whether a majority has stored a set with this node; or one without it, at the newest epoch. */
 static bool majority_agrees(const struct sources *from, uint8_t node, bool has_it)
 {
 	const struct member *m = from->m;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The copies of a role's replicated data, as any member can know them: from the in-sync set that the
- * voters store, and from what each node last said. Changes nothing in the member.
+ * The copies of a role's replicated data, as any member can know them: from the in-sync set that
+ * the voters store, and from what each node last said. Changes nothing in the member.
  */
 #pragma once
 

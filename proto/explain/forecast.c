@@ -12,6 +12,7 @@
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/scheduler.h"
+#include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
@@ -183,6 +184,8 @@ static void complete(struct forecast *f, uint8_t r)
 	s->constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
 	if (s->setup->roles[r].retired) /* it is this member that has the old definition */
 		s->candidates[r].mismatch = 0;
+	if (s->setup->roles[r].copies > 0) /* a node may not know yet that it has left the set */
+		s->candidates[r].ready &= copy_set_members(f->member, r);
 	if (s->nodes[r] != NO_MEMBER)
 		return;
 	member_view_role(f->member, r, f->now, &view);

@@ -16,6 +16,7 @@
 #include "proto/policy/readiness.h"
 #include "proto/policy/retry.h"
 #include "proto/policy/scheduler.h"
+#include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
@@ -237,6 +238,10 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	if (owner == NO_MEMBER)
 		retry_at = instant_later(retry_at, retry_left_until(m, r, member, failed_at, now));
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
+	/* It may not know yet that it has left the set. */
+	if (standing.unfit == UNFIT_NOT && m->setup->roles[r].copies > 0 &&
+	    !set_has(copy_set_members(m, r), member))
+		standing.unfit = UNFIT_STALE;
 	if (standing.unfit == UNFIT_CONSTRAINT)
 		constraint = placement_forbids(m, r, member);
 	*view = (struct candidate_view){

@@ -244,6 +244,8 @@ static enum verdict judge_seed(const struct step *step, uint8_t r, const struct 
 		return VERDICT_SUPERSEDED;
 	if (request->kind == REQUEST_RESEED && role->record.wanted == WANTED_STOPPED)
 		return VERDICT_STOPPED;
+	if (role->replication.status.state == COPY_BROKEN)
+		return VERDICT_FAILED;
 	return m->paused ? VERDICT_PAUSED : VERDICT_ACCEPTED;
 }
 

@@ -172,8 +172,8 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	    status->verb != VERB_STATUS)
 		step_changed(step);
 	own->status = *status;
-	own->cannot_start =
-	    status->state == COPY_STOPPED && (own->cannot_start || status->verb == VERB_START);
+	own->cannot_start = status->state == COPY_STOPPED && status->verb != VERB_CREATE &&
+	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
 		own->followed_epoch = status->epoch;
 	/* Only here: between two statuses a rebuild may be under way. */

@@ -148,7 +148,7 @@ program_tests = {
   'control': ['local', 'local_users', 'placing', 'watch'],
   'worker': ['ends', 'life'],
   'tools': ['bundle', 'check_driver', 'replay', 'screens_agree', 'web'],
-  'cli': ['cli', 'complete', 'init', 'rollout', 'screen', 'status'],
+  'cli': ['cli', 'complete', 'copies', 'init', 'rollout', 'screen', 'status'],
 }
 
 on_linux = host_machine.system() == 'linux'

@@ -45,19 +45,11 @@ static uint8_t wanted_of(const struct subject *s)
 
 /* --- one copy */
 
-const char *status_copy_detail(const struct status_sources *from, uint8_t role, uint8_t node,
-                               struct instant now)
-{
-	(void)from;
-	(void)role;
-	(void)node;
-	(void)now;
-	return "";
-}
-
 static const char *driver_detail(const struct subject *s, const struct copy_view *copy)
 {
-	return status_copy_detail(s->from, s->index, copy->member, s->now);
+	return copy->member == s->setup->self
+	           ? copies_text(s->from->copies, s->index)
+	           : resource_news_copy(s->from->resource_news, s->index, copy->member, s->now);
 }
 
 static bool has_left_set(const struct subject *s, const struct copy_view *copy)
@@ -113,7 +105,8 @@ static void append_condition(const struct subject *s, const struct copy_view *co
 	            is_async ? "asynchronous" : texts[copy->condition]);
 	if (copy->condition == CONDITION_STALE && has_left_set(s, copy))
 		append_since(s, out);
-	if (copy->is_connected && (is_async || copy->condition != CONDITION_IN_SYNC))
+	if (copy->is_connected && (is_async || copy->condition == CONDITION_FOLLOWING ||
+	                           copy->condition == CONDITION_CATCHING_UP))
 		append_lag(copy, ", ", out);
 	if (is_async)
 		text_append(out, COPIES_TEXT_BYTES, " (max_lag %s)",
@@ -127,7 +120,8 @@ static void append_copy(const struct subject *s, const struct copy_view *copy,
 	const char *detail = driver_detail(s, copy);
 
 	append_condition(s, copy, out);
-	if (copy->fault != FAULT_NONE && (copy->fault != FAULT_BROKEN || detail[0] == '\0'))
+	if (copy->fault != FAULT_NONE && copy->condition != CONDITION_REBUILDING &&
+	    (copy->fault != FAULT_BROKEN || detail[0] == '\0'))
 		text_append(out, COPIES_TEXT_BYTES, ": %s", fault_text(copy->fault));
 	if (detail[0] != '\0')
 		text_append(out, COPIES_TEXT_BYTES, ": %s", detail);

@@ -21,6 +21,7 @@
 #include "daemon/observe/notify/notifier.h"
 #include "daemon/observe/resource_news.h"
 #include "daemon/observe/self_check.h"
+#include "daemon/replica/copies.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/standby/address_use.h"
@@ -46,6 +47,7 @@ struct status_sources {
 	const struct net *net;
 	const struct store *store;
 	const struct runner *runner;
+	const struct copies *copies; /* may be NULL */
 	const struct strays *strays;
 	const struct address_use *address_use; /* may be NULL */
 	const struct resource_news *resource_news;
@@ -103,10 +105,6 @@ bool status_copies_outage(const struct status_sources *from, uint8_t role, struc
  * "": there is none. */
 void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
                           struct instant now, char out[COPIES_TEXT_BYTES]);
-
-/* What the driver on that node has to say to people, or "". Borrowed until the next event. */
-const char *status_copy_detail(const struct status_sources *from, uint8_t role, uint8_t node,
-                               struct instant now);
 
 /* Appends "alpha, beta" for a set of members. */
 void names_list(const struct setup *setup, uint16_t members, struct buffer *out);

@@ -34,7 +34,7 @@ class Pair:
 
     def __init__(self, cluster):
         self.cluster, self.root = cluster, cluster.path / "data"
-        self.alpha, self.beta, self.w1 = cluster.members
+        self.alpha, self.beta, self.w1 = cluster.members[:3]
         self.root.mkdir()
         for name, text in ("example", example()), ("driver", WRAPPER):
             (self.root / name).write_text(text)

@@ -15,6 +15,7 @@ import time
 import pytest
 
 from chromium import PROGRAM, browse
+from test_replicated import Pair
 from lab.loopback import DONE, USER, free_port, until
 
 WEB = os.environ["FAILOVERD_WEB"]
@@ -355,3 +356,30 @@ def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):
     assert all(event["lost"] and "status" not in event for event in web.events(4))
     alpha.start()
     until(lambda: web.samples()["failoverd_up"] == "1", "it has started")
+
+
+@pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(cluster, tmp_path):
+    pair = Pair(cluster).start().seed()
+    web = Web(cluster.w1)
+    try:
+        beta = '{role="web",member="beta"}'
+        until(lambda: web.samples().get(f"failoverd_copy_in_sync{beta}") == "1", "it is in sync")
+        assert web.samples()[f"failoverd_copy_lag_bytes{beta}"] == "0"
+        subprocess.run(["promtool", "check", "metrics"], input=web.get("/metrics")[1], text=True,
+                       check=True, timeout=60)
+        (tmp_path / "browser").mkdir()
+        with browse(f"http://127.0.0.1:{web.port}/", tmp_path / "browser") as page:
+            page.until("document.body?.innerText.includes('copy on beta: in sync')")
+            pair.cut_power(cluster.beta)
+            page.until("document.body.innerText.includes('copy on beta: stale since')")
+            assert "next: beta" not in page.value("document.body.innerText")
+            assert page.complaints == []
+        samples = web.samples()
+        assert samples[f"failoverd_copy_in_sync{beta}"] == "0"
+        assert f"failoverd_copy_lag_seconds{beta}" not in samples
+        assert [samples[f'failoverd_role_{name}{{role="web"}}']
+                for name in ("copies_in_sync", "copies_wanted", "writes_wait")] == ["1", "2", "0"]
+    finally:
+        web.process.terminate()
+        web.process.communicate()

@@ -1,0 +1,290 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the commands say and do about replicated data; see OPERATION in failoverd-replication(7)."""
+import json
+import os
+import re
+import shlex
+import subprocess
+
+import jsonschema
+import pytest
+from test_replicated import Pair
+
+from lab import paths
+from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USAGE, Member, until
+
+SCHEMA = json.loads((paths.ROOT / "daemon/observe/status/status.schema.json").read_text())
+MANUAL = (paths.ROOT / "man/failoverd-replication.7").read_text()
+WAITS = r"web waits for alpha, which has the newest data; beta is stale since [\d :-]+ UTC"
+
+
+def example(text):
+    """A command of the manual."""
+    assert f"failoverd {text}\n" in MANUAL
+    return shlex.split(text.replace(" db ", " web "))
+
+
+class Copies(Pair):
+    """Each status passes through the script of sed in NODE.sed."""
+
+    def __init__(self, cluster):
+        super().__init__(cluster)
+        driver = self.root / "driver"
+        driver.write_text(driver.read_text().replace(
+            'exec ./example "$1"', './example "$1" >"$it.out"; sed -f "$it.sed" "$it.out"'))
+        for node in cluster.nodes:
+            self.says(node, "")
+
+    def write(self, keys="", nodes="alpha, beta"):
+        super().write(keys, nodes)
+        config = self.cluster.config
+        config.write_text(config.read_text().replace("max_lag = 1m", "max_lag = 3s"))
+        return self
+
+    def says(self, node, script):
+        self.file(node, "new.sed").write_text(script + "\n")
+        self.file(node, "new.sed").rename(self.file(node, "sed"))
+
+    def becomes(self, node, state):
+        return until(lambda: (copy := self.copy(node)).get("state") == state and copy, state)
+
+    def lag_behind(self):
+        self.says(self.alpha, "s/position=0/position=50000/")
+        self.becomes(self.beta, "catching-up")
+
+    def catch_up(self):
+        for node in self.cluster.nodes:
+            self.says(node, "s/=0$/=50000/")
+
+    def lose_the_newest(self):
+        self.cut_power(self.beta)
+        self.becomes(self.beta, "stale")
+        self.cut_power(self.alpha)
+        self.beta.start()
+        until(lambda: (self.role()["replication"]["outage"] or "").endswith("UTC"), "it waits")
+
+    def shows(self, member, pattern, *words):
+        return until(lambda: re.search(pattern, (result := member.ask(*words)).stdout) and result,
+                     f"{words} on {member.name}: {pattern}")
+
+    def begin(self, name, *words):
+        return subprocess.Popen([BINARY, name, *self.w1.options("run-dir"), *words], text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+@pytest.fixture(name="pair")
+def make_pair(cluster):
+    return Copies(cluster)
+
+
+def refusal(member, *words):
+    result = member.ask(*words)
+    assert result.returncode == REFUSED, result
+    return result.stdout + result.stderr
+
+
+@pytest.mark.ci
+def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
+    alpha, beta, w1 = pair.cluster.members
+    pair.file(beta, "id").write_text("0000abcd\n")
+    pair.cluster.start()
+    until(lambda: pair.copy(beta).get("driver_state") == "stopped" and
+          pair.copy(alpha)["reason"] == "empty", "both drivers have answered")
+    hint = "web is not seeded: run `failoverd seed web NODE`"
+    assert pair.shows(w1, hint, "status").returncode == UNHEALTHY
+    assert hint in refusal(w1, "move", "web", "beta", "--accept-data-loss")
+    assert "witness" in refusal(w1, "seed", "web", "w1")
+    pair.logs(alpha, hint)
+
+    said = pair.must(w1, *example("seed db alpha --wait"))
+    assert said.startswith("alpha: has no data: the role begins with none\n"
+                           "beta: gets a copy from alpha; any data that it has is kept aside\n")
+    assert "beta: in sync\n" in said and pair.role()["replication"]["in_sync"] == 2
+    for member in alpha, beta, w1:
+        pair.shows(member, r"(?s): healthy\n.*\nweb +alpha primary; beta in sync\n", "status")
+        jsonschema.validate(member.status(), SCHEMA)
+    assert re.search(r"2 of 2 in sync\n +alpha +primary\n +beta +in sync\n",
+                     pair.must(w1, "status", "web"))
+    assert "already seeded" in pair.must(beta, "seed", "web", "beta")
+    assert pair.calls(beta, "create") == []
+
+    assert ("web: alpha -> beta\n  no acknowledged write is lost; new writes go to one copy only\n"
+            in pair.must(w1, "what-if", "alpha"))
+    assert "  writes stall until the loss is noticed; new" in pair.must(w1, "what-if", "beta")
+    assert pair.must(beta, "what-if", "w1").endswith("web: stays on alpha\n")
+
+    pair.must(w1, "move", "web", "beta", "--accept-data-loss", "--wait")
+    assert pair.calls(beta, "create") == [], "with a primary it is an ordinary move"
+
+
+def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
+    alpha, beta, w1 = pair.start().cluster.members
+    pair.fault(alpha, "create", "echo no room on the disk; exit 1")
+    for member in alpha, w1:
+        assert re.search("create failed: .*no room", refusal(member, "seed", "web", "alpha"))
+    pair.mend(alpha, "create")
+    pair.fault(alpha, "start", "echo the port is in use; exit 1")
+    assert re.search("start failed: .*port is in use", refusal(w1, "seed", "web", "alpha"))
+    pair.mend(alpha, "start")
+    pair.says(beta, "s/state=.*/state=broken\\ndetail=set a password/")
+    until(lambda: pair.copy(beta)["detail"], "the detail arrives")
+    assert "set a password" in refusal(w1, "seed", "web", "beta") and pair.calls(beta) == []
+    assert "web: the copy on beta is broken: set a password" in w1.status()["problems"]
+    beta.end()
+    pair.shows(w1, "beta +node +silent", "status")
+    assert "beta is unreachable; nothing was changed" in refusal(w1, "seed", "web", "beta")
+    pair.must(w1, "seed", "web", "alpha")
+
+
+def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
+    alpha, beta, w1 = pair.cluster.members
+    config, notices = pair.cluster.config, pair.root / "notices"
+    config.write_text(config.read_text().replace("[cluster]\n", (
+        "[cluster]\n" + "notify_user = root\n" * (os.geteuid() == 0) +
+        f"notify = /bin/sh -c 'echo $FAILOVERD_EVENT $FAILOVERD_MEMBER >>{notices}'\n")))
+    pair.start().seed().lose_the_newest()
+    for member in beta, w1:
+        assert pair.shows(member, WAITS, "status").returncode == UNHEALTHY
+    pair.shows(beta, WAITS, "why", "web", *beta.options("state-dir"))
+    assert re.search(WAITS, beta.log)
+    assert re.search(WAITS + "; --accept-data-loss", refusal(w1, "move", "web", "beta"))
+    assert w1.ask("move", "web", "--accept-data-loss").returncode == USAGE
+    assert "alpha is unreachable" in refusal(w1, "move", "web", "alpha", "--accept-data-loss")
+
+    command = example("move db beta --accept-data-loss")
+    plan = pair.must(w1, *command, "--dry-run")
+    assert re.fullmatch(r"alpha is in sync: the node is unreachable\n.* kept aside\n"
+                        r"beta is stale since .*\n.* writes that it lacks are lost\n", plan)
+    assert pair.calls(beta, "create") == []
+    assert pair.must(w1, *command, "--wait") == plan + "web continues from the copy on beta\n"
+    assert pair.is_primary(beta)
+    pair.shows(beta, r"; a loss of data was accepted by \w+, on w1",
+               "why", "web", *beta.options("state-dir"))
+    pair.shows(w1, r"(?s)move --accept-data-loss web beta.*writes that only other copies have",
+               "history", "--all", *w1.options("state-dir"))
+    alpha.start()
+    pair.in_sync(beta)
+    until(lambda: {"seeded w1", "copy-in-sync beta", "copy-stale beta", "data-loss-accepted w1",
+                   "copy-in-sync alpha"} <= set(notices.read_text().splitlines()), "the notices")
+
+
+def test_a_backup_becomes_the_data_of_the_role(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    for node in beta, alpha:
+        node.end()
+        pair.file(node, "id").unlink()
+    pair.file(alpha, "id").write_text("0000abcd\n")
+    for node in alpha, beta:
+        node.start()
+    pair.shows(w1, "web has no current copy: alpha is stale: it has other data; "
+               "beta is stale.*: it is empty", "status")
+    assert "ALL DATA IS LOST" in pair.must(w1, "move", "web", "beta", "--accept-data-loss",
+                                           "--dry-run")
+    pair.must(w1, "move", "web", "alpha", "--accept-data-loss")
+    pair.in_sync(alpha)
+
+
+def test_no_copy_is_in_sync_without_a_quorum_or_after_a_forced_one(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    w1.kill()
+    pair.cut_power(alpha)
+    pair.shows(beta, "alpha not known to be in sync; beta not known to be in sync", "status")
+    assert beta.status()["roles"][0]["replication"]["outage"] is None
+    pair.must(beta, "force-quorum", "--voters", "beta", "--reason", "fire", "--others-are-off")
+    pair.shows(beta, "because quorum was forced; last known to be in sync: alpha, beta", "status")
+    assert beta.status()["roles"][0]["replication"]["in_sync"] == 0
+    pair.must(beta, "move", "web", "beta", "--accept-data-loss", "--wait")
+    assert pair.is_primary(beta)
+
+
+def test_a_move_waits_while_its_target_catches_up(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    pair.lag_behind()
+    behind = r"catching up, \d+\.\ds and 50 kB behind"
+    status = pair.shows(w1, f"web: the copy on beta is {behind}(?s:.*)none: beta catching-up",
+                        "status")
+    assert status.returncode == DEGRADED
+    assert re.search(f"web: down: beta is {behind}", w1.ask("what-if", "alpha").stdout)
+    assert re.search(f"acquire web now: beta is {behind}", refusal(w1, "move", "web"))
+    assert re.search(f"web: stays: beta is {behind}\nalpha has the only current copy of web",
+                     refusal(w1, "drain", "alpha"))
+    assert re.search(f"has not moved within 1s: the copy on beta is {behind}",
+                     refusal(w1, "move", "web", "beta", "--timeout", "1s"))
+    assert pair.must(w1, "move", "web", "beta", "--dry-run") == "web: beta\n"
+
+    # An earlier request that still waited would make the owner refuse the next as busy.
+    with pair.begin("move", "web", "beta") as interrupted:
+        assert re.match(f"waiting for beta: {behind}", interrupted.stdout.readline())
+        interrupted.kill()
+    until(lambda: "not moved" in refusal(w1, "move", "web", "beta", "--timeout", "500ms"),
+          "the interrupted move is withdrawn")
+    with pair.begin("move", "web", "beta", "--wait") as move:
+        assert re.match(f"waiting for beta: {behind}", move.stdout.readline())
+        assert pair.calls(alpha, "demote") == []
+        pair.catch_up()
+        assert "up on beta" in move.communicate(timeout=PATIENCE)[0] and move.returncode == DONE
+
+
+def test_a_move_to_a_broken_copy_is_refused_with_its_reason(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    pair.says(beta, "s/state=.*/state=broken\\ndetail=bad block/")
+    until(lambda: pair.copy(beta)["detail"], "the detail arrives")
+    assert ("web stays where it is: the copy on beta is broken: bad block"
+            in refusal(w1, "move", "web", "beta"))
+    assert pair.calls(alpha, "demote") == []
+
+
+def test_writes_that_wait_for_min_copies_are_an_outage(pair):
+    _, beta, w1 = pair.write("min_copies = 2\n").start().seed().cluster.members
+    forecast = w1.ask("what-if", "beta")
+    assert forecast.returncode == UNHEALTHY and "writes wait for 2 copies" in forecast.stdout
+    assert "web: no writes" in w1.ask("what-if").stdout
+    with pair.begin("roll", "--dry-run", "--", "/bin/true") as roll:
+        assert "web: stops: writes wait for 2 copies" in roll.communicate(timeout=PATIENCE)[0]
+        assert roll.returncode == REFUSED
+    pair.cut_power(beta)
+    status = pair.shows(w1, r"web accepts no writes until 2 copies get them", "status")
+    assert status.returncode == UNHEALTHY and pair.role()["replication"]["writes_wait"]
+
+
+def test_an_asynchronous_copy_is_shown_with_its_lag_and_its_bound(pair):
+    alpha, beta, w1 = pair.cluster.members
+    for node in alpha, beta:
+        pair.says(node, "/^state=/a mode=async")
+    pair.start().seed()
+    pair.shows(w1, r"(?s): healthy\n.*beta asynchronous, 0.0s and 0 bytes behind \(max_lag 3s\)",
+               "status")
+    assert "  may lose up to 3s of writes (max_lag); beta is now 0.0s" in pair.must(
+        w1, "what-if", "alpha")
+    assert "web: beta without the last writes" in pair.must(w1, "what-if")
+    assert "stall" not in pair.must(w1, "what-if", "beta")
+
+
+def test_a_copy_beyond_those_wanted_is_no_alarm_and_can_be_moved_to(cluster):
+    gamma = Member(cluster, "gamma", "127.0.0.4")
+    cluster.nodes.append(gamma)
+    cluster.members.append(gamma)
+    cluster.config.write_text(cluster.config.read_text() + gamma.section())
+    pair = Copies(cluster).write(nodes="alpha, beta, gamma").start()
+    pair.must(pair.w1, "seed", "web", "alpha", "--wait")
+    pair.shows(pair.w1, r"(?s): healthy\n.* following, 0.0s", "status")
+    assert "web runs on all of its nodes" in pair.must(pair.w1, "rehearse", "web")
+
+
+def test_a_roll_waits_for_the_copy_of_each_node(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    turns, gate = pair.root / "turns", pair.root / "gate"
+    script = f"echo %m >>{turns}; test %m != beta || while test ! -e {gate}; do sleep 0.1; done"
+    with pair.begin("roll", "--without", "w1", *w1.options("state-dir"), "--", "/bin/sh", "-c",
+                    script) as roll:
+        try:
+            until(turns.exists, "the turn of beta")
+            pair.lag_behind()
+            gate.touch()
+            assert any(line.startswith("beta: catching up") for line in roll.stdout)
+            assert turns.read_text() == "beta\n" and pair.calls(alpha, "demote") == []
+            pair.catch_up()
+            assert any(line == "== alpha\n" for line in roll.stdout)
+        finally:
+            gate.touch()
+            roll.kill()
