@@ -7,6 +7,7 @@
 
 #include "proto/state/peers.h"
 #include "tests/sim/chaos.h"
+#include "tests/sim/replicas.h"
 #include "tests/sim/takeover.h"
 
 /* Of the longest promise: for one change, and for what follows a ballot that fails. */
@@ -286,6 +287,8 @@ bool changes_heal(struct run *run)
 			                "the voters are not those of the file after healing");
 	if (world->check.violated)
 		return false;
+	if (run->has_copies)
+		return replicas_heal(run);
 	if (world->plan.is_pair)
 		return heal_core(run) && pair_lose_one(run);
 	/* That cuts a minority off for good, and counts on the voters of the file. */

@@ -5,6 +5,7 @@
 #include "tests/sim/chaos.h"
 
 #include "tests/sim/changes.h"
+#include "tests/sim/replicas.h"
 
 uint8_t chaos_host(struct run *run)
 {
@@ -92,7 +93,7 @@ void chaos_isolate(struct run *run, uint8_t h)
 	}
 }
 
-static void hit(struct run *run, uint8_t h)
+void chaos_hit(struct run *run, uint8_t h)
 {
 	switch (rng_below(&run->rng, 8)) {
 	case 0:
@@ -119,7 +120,7 @@ static void squeeze(struct run *run)
 	struct world *world = run->world;
 	uint8_t owner = chaos_owner(run);
 	net_heal(&world->net);
-	hit(run, owner);
+	chaos_hit(run, owner);
 	for (uint8_t i = 0; i < world->plan.member_count; i++) {
 		if (i == owner || rng_chance(&run->rng, 500))
 			continue;
@@ -226,7 +227,7 @@ static void kill_both(struct run *run)
 
 static void hit_owner(struct run *run)
 {
-	hit(run, chaos_owner(run));
+	chaos_hit(run, chaos_owner(run));
 }
 
 static void isolate_somebody(struct run *run)
@@ -351,8 +352,9 @@ void run_fault(struct world *world, void *context)
 	struct run *run = context;
 	if (run->is_over)
 		return;
-	int64_t next = rng_tail(&run->rng, run->gap) + 1;
-	if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)))
+	int64_t next = rng_tail(&run->rng, run->is_hunted ? run->lease / 6 : run->gap) + 1;
+	if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)) &&
+	    (!run->has_copies || !replicas_fault(run)))
 		faults[draw_fault(run)](run);
 	if (run->plot.is_on)
 		next = plot_go_on(run);

@@ -17,6 +17,8 @@ void chaos_power(struct run *run, uint8_t host);
 void chaos_kill(struct run *run, uint8_t host);
 void chaos_freeze(struct run *run, uint8_t host);
 void chaos_isolate(struct run *run, uint8_t host);
+/* One of these. */
+void chaos_hit(struct run *run, uint8_t host);
 
 /* What befalls the guard, and a daemon within a step: chaos_layers.c. */
 void chaos_guard_kill(struct run *run, uint8_t host);

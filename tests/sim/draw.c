@@ -5,6 +5,7 @@
 #include "tests/sim/changes.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
+#include "tests/sim/replicas.h"
 
 /* From so many roles on a heartbeat of older members has several pages. */
 enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, PRESETS = 4 };
@@ -65,6 +66,8 @@ static void draw_members(struct run *run, struct plan *plan)
 	int64_t ppm = run->profile->ppm_max > 0 ? run->profile->ppm_max : PPM_BOUND;
 	bool drifts = run->profile->ppm_max > 0 || rng_chance(rng, 700);
 	plan->member_count = run->profile->is_pair ? 2 : draw_count(rng);
+	if (run->is_hunted && plan->member_count > 3)
+		plan->member_count = rng_chance(rng, 700) ? 3 : (uint8_t)rng_between(rng, 4, 5);
 	/* Usually an odd cluster has a witness, as people build it. */
 	bool has_witness = plan->member_count % 2 == 1 && rng_chance(rng, 500);
 	for (uint8_t i = 0; i < plan->member_count; i++)
@@ -262,19 +265,33 @@ static void draw_layers(struct run *run, struct plan *plan)
 	plan->keeps_late = run->profile->lack == LACKS_MEMORY_FIRST;
 }
 
-void run_draw(struct run *run, uint64_t seed, const struct profile *profile, struct plan *plan)
+static void choose_profile(struct run *run, const struct profile *profile)
 {
-	run->rng = (struct rng){seed};
 	struct rng *rng = &run->rng;
 	run->profile = profile != NULL ? profile : draw_profile(rng);
+	run->has_copies = run->profile->has_copies;
+	if (run->has_copies)
+		replicas_borrow(run);
 	run->changes =
 	    run->profile->edit_permille > 0 || run->profile->is_pair ? run->profile : NULL;
+	if (run->has_copies && run->profile->borrows) {
+		run->has_random_policy = run->profile->has_random_policy;
+		run->profile = run_profile("mixed");
+		return;
+	}
 	/* Constraints between roles are promises of policy. */
 	run->has_random_policy = run->profile->has_random_policy;
 	while (run->has_random_policy && (run->profile->borrows || run->profile->has_constraints))
 		run->profile = draw_profile(rng);
 	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters))
 		run->profile = draw_profile(rng);
+}
+
+void run_draw(struct run *run, uint64_t seed, const struct profile *profile, struct plan *plan)
+{
+	run->rng = (struct rng){seed};
+	struct rng *rng = &run->rng;
+	choose_profile(run, profile);
 	*plan = (struct plan){
 	    .seed = rng_next(rng),
 	    .path_count = rng_chance(rng, 150) ? 2 : 1,
@@ -315,4 +332,6 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	changes_draw(run, plan);
 	if (run->profile->is_pair)
 		pair_draw(run, plan);
+	if (run->has_copies)
+		replicas_draw(run, plan);
 }

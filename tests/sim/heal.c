@@ -10,6 +10,7 @@
 #include "proto/policy/scheduler.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
+#include "tests/sim/replicas.h"
 #include "tests/sim/takeover.h"
 
 /*
@@ -537,7 +538,7 @@ bool heal_core(struct run *run)
 	return settle(run) && let_pauses_show(run) && stay(run, true) && come_to_rest(run, starts);
 }
 
-static bool is_majority_without(const struct run *run, uint8_t lost)
+bool heal_is_majority_without(const struct run *run, uint8_t lost)
 {
 	const struct world *world = run->world;
 	unsigned voters = 0, left = 0;
@@ -553,16 +554,16 @@ static bool lose_an_owner(struct run *run)
 {
 	struct world *world = run->world;
 	uint8_t owner = chaos_owner(run);
-	if (!is_majority_without(run, owner)) {
+	if (!heal_is_majority_without(run, owner)) {
 		const bool is_for_all = rng_chance(&run->rng, 300);
 		story_tell(world, NO_MEMBER, is_for_all ? "(all heal)" : "(more heal)");
 		for (uint8_t h = 0; h < world->plan.member_count; h++)
-			run->in_core[h] |= is_for_all || !is_majority_without(run, owner);
+			run->in_core[h] |= is_for_all || !heal_is_majority_without(run, owner);
 		if (!heal_core(run))
 			return false;
 		owner = chaos_owner(run);
 	}
-	return !is_majority_without(run, owner) || takeover_is_in_time(run, owner);
+	return !heal_is_majority_without(run, owner) || takeover_is_in_time(run, owner);
 }
 
 bool run_heal(struct run *run)
@@ -570,6 +571,8 @@ bool run_heal(struct run *run)
 	run->healed_at = run->world->now;
 	if (!choose_core(run))
 		return true; /* too many lost their memory: then nothing is promised */
+	if (run->has_copies)
+		return replicas_heal(run);
 	story_tell(run->world, NO_MEMBER, "(a majority heals)");
 	return heal_core(run) && lose_an_owner(run);
 }

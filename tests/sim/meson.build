@@ -15,6 +15,8 @@ simulation_lib = static_library('simulation',
   'plots.c',
   'profiles.c',
   'random_policy.c',
+  'replicas.c',
+  'replicas_heal.c',
   'run.c',
   'takeover.c',
   dependencies: world)

@@ -427,6 +427,7 @@ const struct profile run_profiles[] = {
                    [FAULT_FITNESS] = 2},
     },
     {.name = "random-policy", .has_random_policy = true, .borrows = true},
+    {.name = "replicas", .has_copies = true},
     {
 	.name = "planted-drift",
 	.ppm_max = 60000,

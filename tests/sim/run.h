@@ -91,6 +91,7 @@ struct profile {
 	bool is_pair;           /* two nodes that fence each other: pair.c */
 	bool has_long_turns;    /* as in the plan */
 	bool has_random_policy; /* random_policy.c; with `borrows` */
+	bool has_copies;        /* replicas.c, which draws all else */
 	bool borrows;           /* all else is as in a random profile */
 };
 
@@ -137,7 +138,10 @@ struct run {
 	struct rng rng;
 	int64_t lease; /* of the plan's first member: the unit of everything below */
 	int64_t gap;   /* between faults, on average */
-	bool has_random_policy;
+	bool has_random_policy, has_copies;
+	bool is_hunted; /* each primary is struck as soon as another copy could take over */
+	int64_t struck_at;
+	uint64_t struck_epoch;
 	bool is_over;                /* the time of faults */
 	unsigned timed[DELAYS];      /* takeovers of takeover.c */
 	unsigned timed_with_returns; /* of those */

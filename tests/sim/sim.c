@@ -29,6 +29,7 @@ struct options {
 struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
+	uint64_t rebuilds, excused;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -108,7 +109,9 @@ static void add(struct total *total, const struct run *run)
 {
 	const struct world *world = run->world;
 	total->seeds++;
-	total->takeovers += world->check.starts;
+	total->takeovers += run->has_copies ? world->check.data.takeovers : world->check.starts;
+	total->rebuilds += world->check.data.rebuilds;
+	total->excused += world->check.data.excused;
 	total->acknowledged += world->check.acknowledged;
 	for (unsigned i = 0; i < DELAYS; i++)
 		total->timed[i] += run->timed[i];
@@ -207,7 +210,12 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: %" PRIu64 " generations, %" PRIu64 " forced; %" PRIu64
 		       " seeds needed an operator after healing\n",
 		       total->generations, total->forced, total->rescued);
-	report_timed(total);
+	if (total->rebuilds == 0)
+		report_timed(total);
+	else
+		printf("sim: each takeover promoted another copy; %" PRIu64 " rebuilds; %" PRIu64
+		       " losses by a recent backup or a return from a force without --join\n",
+		       total->rebuilds, total->excused);
 }
 
 /* False: the run has shown nothing about renewals. */

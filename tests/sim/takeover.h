@@ -12,6 +12,7 @@ bool takeover_is_in_time(struct run *run, uint8_t owner);
 /* heal.c */
 /* Mends the core; and also demands what run_heal does of it. */
 void heal_begin(struct run *run);
+bool heal_is_majority_without(const struct run *run, uint8_t lost);
 bool heal_core(struct run *run);
 int64_t heal_longest_heartbeat(const struct world *world);
 /* It is of the core, may own the role, and waits out no failure. */

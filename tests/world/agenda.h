@@ -37,6 +37,9 @@ enum happening_kind {
 	HAPPEN_LOOK,       /* one that is only asked reads the power of host `role` */
 	HAPPEN_STORE,      /* a request of host `role` arrives at the passive witness */
 	HAPPEN_STORED,     /* its answer arrives there */
+	HAPPEN_DATA,       /* databases write and replicate */
+	HAPPEN_VERB,       /* a verb of a driver takes effect */
+	HAPPEN_DRIVER,     /* the daemon reads its status, or asks for the next */
 };
 
 struct happening {

@@ -68,10 +68,11 @@ static bool is_overdue(const struct world *world, uint8_t h, uint8_t role)
 	                                       claims(host, world->setup.roles[role].id));
 }
 
-/* Its claim began behind a force, for which a host was off that has returned without --join. */
+/* Its claim began behind a force, for which a host was off that has returned without --join; or any
+ * claim may outlast its lease. */
 static bool is_outdated(const struct world *world, uint8_t h, uint8_t role)
 {
-	return world->check.voters.is_outdated[h][role];
+	return world->check.voters.is_outdated[h][role] || world->plan.has_unfenced_pauses;
 }
 
 /* Of an owner that has to be off first nothing else is excused. */
@@ -139,6 +140,8 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 	if (host->stubs[role].state != STUB_DOWN)
 		check_violation(world, "%s starts on %s before it was released there", name, where);
 	check_constraints(world, h, role);
+	if (world->plan.roles[role].copies > 0)
+		check_data_start(world, h);
 	if (is_outdated(world, h, role))
 		return;
 	check_alone(world, h, role);

@@ -28,6 +28,7 @@
 #include "proto/state/effect.h"
 
 #include "tests/world/agenda.h"
+#include "tests/world/check_data.h"
 #include "tests/world/plan.h"
 #include "tests/world/voters.h"
 
@@ -70,6 +71,7 @@ struct check {
 	uint32_t put_back_id[MEMBERS_MAX]; /* the state id of that copy */
 	bool has_lost;                     /* some disk was, at some time */
 	struct voters_check voters;
+	struct data_check data;
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];

@@ -46,6 +46,7 @@ bool halt_defers(struct world *world, const struct happening *item)
 	switch (item->kind) {
 	case HAPPEN_WRITTEN:
 	case HAPPEN_DOWN:
+	case HAPPEN_VERB:
 		world_plan(world, halt->ends - world->now + 1, item);
 		return true;
 	case HAPPEN_GUARD_THAW:
@@ -72,6 +73,8 @@ bool halt_defers(struct world *world, const struct happening *item)
 	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
 	case HAPPEN_STORED:
+	case HAPPEN_DATA:
+	case HAPPEN_DRIVER:
 		break;
 	}
 	return false;

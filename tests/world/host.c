@@ -216,8 +216,10 @@ void host_step(struct world *world, uint8_t h, struct event *event)
 	carry_out(world, h, event->kind, doom);
 	if (host_is_up(host))
 		arm_timer(world, h);
-	if (host->has_ended && host->state == HOST_RUNNING && !host->is_adopting)
+	if (host->has_ended && host->state == HOST_RUNNING && !host->is_adopting &&
+	    !world->plan.has_unfenced_pauses)
 		check_belief(world, h);
+	driver_attend(world, h);
 }
 
 static void report(struct world *world, uint8_t h, uint8_t role, enum event_kind kind)
@@ -302,6 +304,7 @@ static void begin(struct world *world, uint8_t h)
 	            had_kept ? &host->layers.kept : NULL, rng_next(&world->rng),
 	            clock_show(&host->clock, world->now));
 	voters_begin(world, h);
+	driver_begin(world, h);
 	if (world->plan.older)
 		host->member->roles_id = 1u + h; /* unlike any other, so no report is brief */
 	if (had_kept)
@@ -423,6 +426,7 @@ void host_crash(struct world *world, uint8_t h, bool power, bool damage)
 	if (host_is_up(host) && !host->is_unkept)
 		keep_at_end(world, h);
 	host->is_unkept = false;
+	driver_end(world, h, power);
 	if (power) {
 		layers_reset(&host->layers);
 		host->powered = host->is_suspended = false;

@@ -14,7 +14,9 @@
 #include "tests/world/agenda.h"
 #include "tests/world/agent.h"
 #include "tests/world/clock.h"
+#include "tests/world/database.h"
 #include "tests/world/disk.h"
+#include "tests/world/driver.h"
 #include "tests/world/halt.h"
 #include "tests/world/layers.h"
 #include "tests/world/plan.h"
@@ -67,6 +69,8 @@ struct host {
 	bool is_suspended;     /* the whole machine stands still, and its clock with it */
 	int64_t resumed_until; /* it may not have heard of the world since it was resumed */
 	struct stub stubs[WORLD_ROLES_MAX];
+	struct database database;
+	struct driver driver;
 	bool unfit[WORLD_ROLES_MAX];
 	uint16_t penalties[WORLD_ROLES_MAX];
 	char version[VERSION_BYTES];        /* of failoverd; "": not said */

@@ -31,6 +31,8 @@ struct plan_role {
 	uint64_t never_with, avoid, with, after;
 	struct span after_timeout;
 	uint16_t load, priority;
+	uint8_t copies, min_copies; /* of the first role only: database.h */
+	struct span max_lag;
 };
 
 struct plan_member {
@@ -106,6 +108,12 @@ struct plan {
 	int64_t slew_max;    /* time daemons slew clocks by up to so many ppm */
 	bool edits;          /* files are edited, so it counts what each resource is: file.h */
 	int64_t change_max;  /* the next process, which reads another, begins within this */
+	/* Of replicated data: */
+	bool is_async;
+	int64_t status_interval, verb_max;
+	unsigned verb_permille;   /* a verb fails, lies about that, or takes very long */
+	bool has_random_policy;   /* so the role may start on any node */
+	bool has_unfenced_pauses; /* of machines, so only the data is promised one owner */
 	/* As in struct setup: */
 	bool is_pair;
 	bool has_long_turns; /* any agent ends well within fence_delay */

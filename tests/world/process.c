@@ -137,6 +137,14 @@ static void written(struct world *world, uint8_t h, uint64_t write_seq)
 		disk_write(world, h);
 }
 
+static void released(struct world *world, uint8_t h, const struct happening *item)
+{
+	struct event event = {.kind = EVENT_RELEASED,
+	                      .as.resources = {item->role, item->as.number}};
+	if (!driver_holds_release(world, h, item))
+		host_step(world, h, &event);
+}
+
 /* Reports whether the disk and the store take writes, whenever the timer of the daemon fires. */
 static void try_writes(struct world *world, uint8_t h)
 {
@@ -169,10 +177,10 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 		stub_up(world, h, item);
 		break;
 	case HAPPEN_DOWN:
-		host_step(world, h,
-		          &(struct event){
-			      .kind = EVENT_RELEASED,
-			      .as.resources = {.role = item->role, .epoch = item->as.number}});
+		released(world, h, item);
+		break;
+	case HAPPEN_DRIVER:
+		driver_wake(world, h, item);
 		break;
 	case HAPPEN_BREAKS:
 		breaks(world, h, item->role);
@@ -210,6 +218,8 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 	case HAPPEN_OFF:
 	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
+	case HAPPEN_DATA:
+	case HAPPEN_VERB:
 		assert(item->kind == HAPPEN_PAGE); /* these are not for a daemon */
 	}
 }

@@ -95,12 +95,32 @@ static void show_role(const struct world *world, uint8_t h, uint8_t r, char line
 	}
 }
 
+static void show_copy(const struct world *world, uint8_t h, char line[SHOW_LINE_BYTES])
+{
+	const struct database *db = &world->hosts[h].database;
+	const struct record record = check_stored_record(world, h);
+	unsigned members = 0;
+	for (uint8_t p = 0; p < world->plan.member_count; p++)
+		members |= in_sync_has(&record.in_sync, world->setup.members[p].id) ? 1u << p : 0;
+	snprintf(line, SHOW_LINE_BYTES,
+	         "  %s %08x at %u/%" PRIu64 "%s, follows %s, waits for 0x%x; stored: epoch %" PRIu64
+	         ", version %u, set 0x%x of %08x, floor %" PRIu64 ", force %u",
+	         copy_word(db->state), db->id, db->log.branch, db->log.position,
+	         world->plan.is_async ? " (async)" : "", story_host(world, db->follows),
+	         db->waits_for, record.epoch, record.in_sync.version, members, record.in_sync.data,
+	         record.in_sync.floor, record.in_sync.force);
+}
+
 void show_host(const struct world *world, uint8_t h, void (*print)(void *context, const char *line),
                void *context)
 {
 	char line[SHOW_LINE_BYTES];
 	show_state(world, h, line);
 	print(context, line);
+	if (world->plan.roles[DATA_ROLE].copies > 0) {
+		show_copy(world, h, line);
+		print(context, line);
+	}
 	const struct host *host = &world->hosts[h];
 	if (!host_is_up(host))
 		return;

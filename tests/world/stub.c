@@ -163,7 +163,7 @@ void stub_up(struct world *world, uint8_t h, const struct happening *item)
 		host_step(world, h, &event);
 		return;
 	}
-	if (waits_for_other(world, h, item->role) ||
+	if (waits_for_other(world, h, item->role) || driver_holds_start(world, h, item->role) ||
 	    !member_may_act(host->member, item->role, clock_show(&host->clock, world->now))) {
 		plan_act(world, h, item->role, HAPPEN_UP, ASK_AGAIN_NS);
 		return;

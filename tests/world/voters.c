@@ -44,7 +44,7 @@ void voters_begin(struct world *world, uint8_t h)
 	if (host->voters.joins || is_alone)
 		member_join(host->member);
 	else if (set_has(world->check.voters.must_join, h))
-		world->check.voters.is_split = true;
+		world->check.voters.is_split = world->check.voters.was_split = true;
 	world->check.voters.must_join &= (uint16_t)~member_bit(h);
 	if (world->check.voters.is_split)
 		forget_commands(world);

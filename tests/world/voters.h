@@ -35,6 +35,7 @@ struct voters_check {
 	uint32_t stored_force;            /* the last with the others off that has reached a disk */
 	uint16_t must_join; /* hosts that were off for it, and have not started since */
 	bool is_split;      /* one started without --join, and not all have followed yet */
+	bool was_split;
 	bool is_outdated[MEMBERS_MAX][WORLD_ROLES_MAX]; /* see check.c */
 };
 

@@ -104,6 +104,9 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->after_timeout = role->after_timeout;
 		out->load = role->load;
 		out->priority = role->priority;
+		out->copies = role->copies;
+		out->min_copies = role->min_copies;
+		out->max_lag = role->max_lag;
 	}
 }
 
@@ -184,6 +187,7 @@ void world_reset(struct world *world, const struct plan *plan)
 			           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
 	}
 	store_reset(world);
+	database_reset(world);
 }
 
 void world_plan(struct world *world, int64_t after, const struct happening *item)
@@ -217,6 +221,10 @@ static void go_on_elsewhere(struct world *world, const struct happening *item)
 		store_land(world, item);
 	else if (item->kind == HAPPEN_LOOK)
 		agent_look(world, item);
+	else if (item->kind == HAPPEN_DATA)
+		database_tick(world);
+	else if (item->kind == HAPPEN_VERB)
+		driver_act(world, item);
 	else
 		agent_deed(world, item);
 }
@@ -228,6 +236,14 @@ static void written(struct world *world, const struct happening *item)
 	check_written(world, item->host);
 	if (is_of_this_incarnation(world, item))
 		host_tell(world, item->host, item);
+}
+
+static void down(struct world *world, struct happening *item)
+{
+	if (stub_down(world, item->host, item))
+		host_tell(world, item->host, item);
+	host_notices_ends(world, item->host);
+	host_cleaned(world, item->host);
 }
 
 static void happen(struct world *world, struct happening *item)
@@ -248,6 +264,7 @@ static void happen(struct world *world, struct happening *item)
 	case HAPPEN_UP:
 	case HAPPEN_FENCED:
 	case HAPPEN_STORED:
+	case HAPPEN_DRIVER:
 		if (is_of_this_incarnation(world, item))
 			host_tell(world, h, item);
 		break;
@@ -255,10 +272,7 @@ static void happen(struct world *world, struct happening *item)
 		written(world, item);
 		break;
 	case HAPPEN_DOWN:
-		if (stub_down(world, h, item))
-			host_tell(world, h, item);
-		host_notices_ends(world, h);
-		host_cleaned(world, h);
+		down(world, item);
 		break;
 	case HAPPEN_GUARD:
 		layers_guard_looks(world, h, item->role);
@@ -280,6 +294,8 @@ static void happen(struct world *world, struct happening *item)
 	case HAPPEN_OFF:
 	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
+	case HAPPEN_DATA:
+	case HAPPEN_VERB:
 		go_on_elsewhere(world, item);
 		break;
 	case HAPPEN_THAW:

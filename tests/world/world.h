@@ -52,6 +52,8 @@ struct world {
 	struct effects effects;
 	struct heartbeat page;
 	struct copy *copy; /* owned; NULL: none was made yet */
+
+	struct history history; /* last, so no checkpoint has it */
 };
 
 /* Allocates; a world is used for many runs. */

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Worlds whose first role has replicated data, under the faults of any other profile and some of
+ * their own. Private to tests/sim.
+ */
+#pragma once
+
+#include "tests/sim/run.h"
+
+/* Chooses the profile whose world and faults are used. */
+void replicas_borrow(struct run *run);
+/* After the rest of the plan. */
+void replicas_draw(struct run *run, struct plan *plan);
+/* What befalls the data in the place of another fault; false: nothing. */
+bool replicas_fault(struct run *run);
+/* An operator takes back what commands and failures have left behind on a node. */
+void replicas_resume(struct world *world, uint8_t host);
+/* Heals all, and demands a primary, a full set and writes; then the same after a move, and with one
+ * node less: replicas_heal.c. */
+bool replicas_heal(struct run *run);

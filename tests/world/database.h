@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The replicated data of the first role: a database on each node, with writers, that behaves as
+ * failoverd-driver(7) allows. Knows nothing of votes or sets. No lease stops a primary: it goes on
+ * until it is demoted or loses power.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/copy_state.h"
+
+struct world;
+
+enum { DATA_ROLE = 0, BRANCHES_MAX = 4096 };
+
+/* The writes up to `position`, by way of a branch. Each promotion begins a branch. */
+struct writes {
+	uint16_t branch; /* 0: none at all */
+	uint64_t position;
+};
+
+struct history {
+	uint16_t count;
+	struct writes forks[BRANCHES_MAX]; /* where each branch leaves its parent */
+};
+
+struct database {
+	enum copy_state state; /* neither unknown, broken nor unresponsive */
+	uint32_t id;
+	struct writes log;
+	uint64_t synced; /* the rest of the log is lost with the power */
+	uint8_t follows;
+	uint16_t waits_for, connected;
+	uint64_t confirmed[MEMBERS_MAX];
+	bool has_clients;    /* it was promoted by its driver, not by hand */
+	bool is_broken;      /* it does not start */
+	bool is_stalled;     /* it stays connected, and receives nothing */
+	int64_t complete_at; /* it last had all that its primary had */
+	struct writes backup;
+	uint32_t backup_id;
+};
+
+bool writes_include(const struct world *world, struct writes all, struct writes part);
+
+void database_reset(struct world *world);
+/* HAPPEN_DATA: time passes, and the next is planned. */
+void database_tick(struct world *world);
+/* Clients write, replicas receive, primaries acknowledge. */
+void database_run(struct world *world);
+
+/* The effect of a verb; false: it has failed. A rebuild has emptied the copy before. */
+bool database_obey(struct world *world, uint8_t host, const struct copy_order *order,
+                   bool is_urgent);
+void database_status(const struct world *world, uint8_t host, struct copy_status *status);
+
+/* Its process dies; with `power` what was not synced is lost. */
+void database_crash(struct world *world, uint8_t host, bool power);
+void database_empty(struct world *world, uint8_t host);
+void database_back_up(struct world *world, uint8_t host);
+void database_restore(struct world *world, uint8_t host);
+void database_promote_by_hand(struct world *world, uint8_t host);
