@@ -146,12 +146,30 @@ static bool lose_after_a_stall(struct run *run, int64_t loss_max)
 	return world_run(world, world->now + 2 * round_time(world));
 }
 
+/* A node that cannot store a set does not keep the role from one that can. */
+static bool reboot_beside_a_full_disk(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t primary = world->check.data.primary, full = some_replica(run);
+	if (!may_lose(run, full) || world->plan.is_pair || world->plan.roles[DATA_ROLE].fences)
+		return true;
+	disk_fill(world, full, true);
+	story_tell(world, primary, "(power off)");
+	host_crash(world, primary, true, false);
+	world_plan(world, 2 * round_time(world),
+	           &(struct happening){.kind = HAPPEN_BOOT, .host = primary});
+	world->hosts[full].voters.is_held = true; /* nothing is demanded of it */
+	return become_whole(run, false, "a reboot beside a full disk");
+}
+
 static bool lose_one(struct run *run)
 {
 	struct world *world = run->world;
 	struct data_check *data = &world->check.data;
 	const uint8_t h = rng_chance(&run->rng, 700) ? data->primary : some_replica(run);
 	data->loss_max = world->plan.roles[DATA_ROLE].max_lag.ns + round_time(world);
+	if (rng_chance(&run->rng, 200))
+		return reboot_beside_a_full_disk(run);
 	if (!may_lose(run, h))
 		return true;
 	if (world->plan.is_async && rng_chance(&run->rng, 300))

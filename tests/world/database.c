@@ -270,7 +270,7 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 void database_crash(struct world *world, uint8_t h, bool power)
 {
 	struct database *db = database_of(world, h);
-	if (power)
+	if (power || world->plan.is_async)
 		db->log.position = db->synced;
 	if (runs(db))
 		enter(db, COPY_STOPPED);

@@ -55,7 +55,7 @@ bool database_obey(struct world *world, uint8_t host, const struct copy_order *o
                    bool is_urgent);
 void database_status(const struct world *world, uint8_t host, struct copy_status *status);
 
-/* Its process dies; with `power` what was not synced is lost. */
+/* Its process dies; what was not synced is lost with `power`, or if it is asynchronous. */
 void database_crash(struct world *world, uint8_t host, bool power);
 void database_empty(struct world *world, uint8_t host);
 void database_back_up(struct world *world, uint8_t host);

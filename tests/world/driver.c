@@ -115,6 +115,12 @@ static bool is_starting(const struct host *host)
 	return host->member->roles[DATA_ROLE].phase == PHASE_STARTING;
 }
 
+/* In place, at the same epoch. */
+static bool is_restarting(const struct host *host)
+{
+	return host->member->roles[DATA_ROLE].phase == PHASE_UP && host->driver.is_restarting;
+}
+
 static struct copy_order next_order(struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
@@ -122,7 +128,7 @@ static struct copy_order next_order(struct world *world, uint8_t h)
 	struct copy_order order = member_copy_order(host->member, DATA_ROLE, now);
 	if (host->driver.is_releasing)
 		order.verb = VERB_DEMOTE;
-	else if (is_starting(host) && order.may_promote)
+	else if ((is_starting(host) || is_restarting(host)) && order.may_promote)
 		order.verb = VERB_PROMOTE;
 	return order;
 }
@@ -157,11 +163,15 @@ static bool has_failed(struct world *world, uint8_t h)
 	struct host *host = &world->hosts[h];
 	struct driver *driver = &host->driver;
 	const struct role *role = &host->member->roles[DATA_ROLE];
-	if (!is_starting(host))
-		return role->phase == PHASE_UP && driver->status.state != COPY_PRIMARY;
-	if (driver->started_epoch != role->claim.epoch) {
+	const bool is_down = role->phase == PHASE_UP && driver->status.state != COPY_PRIMARY;
+	const bool is_new = is_down ? !driver->is_restarting : driver->started_epoch != role->claim.epoch;
+	driver->is_restarting = is_down;
+	if (!is_starting(host) && !is_down)
+		return false;
+	if (is_new) {
 		driver->started_epoch = role->claim.epoch;
 		driver->started_at = world->now;
+		return is_down && rng_chance(&world->rng, 500);
 	}
 	return world->now - driver->started_at > START_INTERVALS * world->plan.status_interval;
 }

@@ -28,6 +28,7 @@ struct driver {
 	struct copy_status status;
 	uint64_t started_epoch; /* the last at which it saw the role starting, since ... */
 	int64_t started_at;
+	bool is_restarting;
 	bool is_releasing; /* the other resources are down, and the daemon waits for the demotion */
 	uint64_t released_epoch;
 };
