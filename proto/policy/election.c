@@ -298,10 +298,12 @@ static void holding_down(struct step *step, uint8_t r)
 	enum unfit unfit;
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
-	if (role->operation.active)
-		return; /* command.c finishes it when a majority has stored it */
-	if (request_is_pending(m, r, REQUEST_STOP, step->now) ||
-	    request_wants_owner(m, r, step->now)) {
+	if (in_sync_cannot_commit(m, r)) {
+		release_to_best(step, r, RELEASE_UNFIT);
+	} else if (role->operation.active) {
+		/* command.c finishes it when a majority has stored it. */
+	} else if (request_is_pending(m, r, REQUEST_STOP, step->now) ||
+	           request_wants_owner(m, r, step->now)) {
 		/* Taken to write down what an operator decided: command.c begins that in the next
 		 * step, which the write of the confirmed record brings about. */
 	} else if (role->record.wanted == WANTED_STOPPED) {

@@ -102,6 +102,12 @@ bool in_sync_is_committed(const struct member *m, uint8_t r, struct instant now)
 	       lead->version == m->roles[r].record.in_sync.version;
 }
 
+bool in_sync_cannot_commit(const struct member *m, uint8_t r)
+{
+	return copy_is_here(m, r) && m->disk_fails &&
+	       record_newer(&m->roles[r].record, &m->roles[r].stored);
+}
+
 static void log_changes(struct step *step, uint8_t r, uint16_t members)
 {
 	const struct member *m = step->m;

@@ -12,6 +12,8 @@
 
 /* This node owns the role, and the newest set has it and is committed at its epoch. */
 bool in_sync_is_committed(const struct member *m, uint8_t role, struct instant now);
+/* Its own disk refuses the newest record, and no other member hears of one that is not there. */
+bool in_sync_cannot_commit(const struct member *m, uint8_t role);
 /* R1 and R2. True for a role without replicated data. */
 bool in_sync_allows_start(const struct member *m, uint8_t role, struct instant now);
 /* The other nodes for which the primary has to wait. Valid while in_sync_is_committed. */
