@@ -67,7 +67,7 @@ void record_write_set(struct step *step, uint8_t r, const struct in_sync_set *se
 {
 	const struct role *role = &step->m->roles[r];
 	struct record record = role->record;
-	assert(role->claim.state == CLAIM_HOLDING && record.epoch == role->claim.epoch);
+	assert(role->claim.state >= CLAIM_HOLDING && record.epoch == role->claim.epoch);
 	assert(!record_is_last(&record));
 	record.in_sync = *set;
 	record.in_sync.version = role->record.in_sync.version + 1;

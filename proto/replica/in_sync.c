@@ -56,10 +56,16 @@ static unsigned count_of(uint16_t members)
 	return (unsigned)__builtin_popcount(members);
 }
 
+static bool is_holding(const struct member *m, uint8_t r)
+{
+	return m->roles[r].claim.state == CLAIM_HOLDING;
+}
+
+/* Also while it stops: a file system cannot be unmounted while its writes wait for a lost copy. */
 static bool may_write(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
-	return role->claim.state == CLAIM_HOLDING && instant_before(now, role->claim.lease_end) &&
+	return role->claim.state >= CLAIM_HOLDING && instant_before(now, role->claim.lease_end) &&
 	       role->record.epoch == role->claim.epoch && !record_is_last(&role->record);
 }
 
@@ -167,8 +173,8 @@ static void propose(struct step *step, uint8_t r, struct in_sync_set set, uint16
 bool in_sync_allows_start(const struct member *m, uint8_t r, struct instant now)
 {
 	return m->setup->roles[r].copies == 0 ||
-	       (copy_is_here(m, r) && in_sync_is_committed(m, r, now) && copy_is_promotable(m, r) &&
-	        !copy_may_be_behind(m, r, now));
+	       (copy_is_here(m, r) && is_holding(m, r) && in_sync_is_committed(m, r, now) &&
+	        copy_is_promotable(m, r) && !copy_may_be_behind(m, r, now));
 }
 
 /* Below min_copies it waits for nodes outside the set; of those, for the connected ones first. */
@@ -242,7 +248,7 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 	struct member *m = step->m;
 	const struct setup_role *role = &m->setup->roles[r];
 	struct leadership *lead = &m->roles[r].replication.lead;
-	const bool trims = lead->tracks && lead->move_target == 0;
+	const bool trims = lead->tracks && lead->move_target == 0 && is_holding(m, r);
 	uint16_t kept = member_bit(m->setup->self);
 	for (uint8_t i = 0; i < node_count(m, r); i++) {
 		const uint8_t p = role->nodes[i];
@@ -436,7 +442,7 @@ void in_sync_hear(struct step *step, uint8_t r, const struct copy_status *status
 	if (!copy_is_here(m, r))
 		return;
 	copy_hear(step, r, status);
-	if (m->roles[r].claim.state != CLAIM_HOLDING)
+	if (m->roles[r].claim.state < CLAIM_HOLDING)
 		return;
 	struct leadership *lead = leadership_of(step, r);
 	const bool is_primary = status->state == COPY_PRIMARY && m->roles[r].phase != PHASE_DOWN;
@@ -466,15 +472,16 @@ static void lead_update(struct step *step, uint8_t r)
 	if (!leads(m, r, step->now))
 		return;
 	/* An owner that is only here for a command, or whose own copy has failed, drops nobody. */
-	if (copy_is_current(m, r) && role->record.wanted == WANTED_STARTED &&
-	    (lead->tracks || copy_is_promotable(m, r))) {
+	const bool will_promote = is_holding(m, r) && role->record.wanted == WANTED_STARTED &&
+	                          copy_is_promotable(m, r);
+	if (copy_is_current(m, r) && (lead->tracks || will_promote)) {
 		const uint16_t members = copy_set_members(m, r), kept = keepers(step, r, members);
 		if (count_of(kept) != in_sync_count(&role->record.in_sync))
 			propose(step, r, role->record.in_sync, kept);
 	}
 	note_commit(step, r);
 	grow(step, r, copy_set_members(m, r));
-	if (lead->tracks)
+	if (lead->tracks && is_holding(m, r))
 		raise_floor(step, r, copy_set_members(m, r));
 }
 
@@ -484,7 +491,7 @@ void in_sync_update(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	/* The role runs without replication now, so the set would go out of date unnoticed. */
 	if (m->setup->roles[r].copies == 0 && role->record.in_sync.data != 0 &&
-	    !m->setup->roles[r].retired && may_write(m, r, step->now))
+	    !m->setup->roles[r].retired && is_holding(m, r) && may_write(m, r, step->now))
 		record_write_set(step, r, &(struct in_sync_set){0});
 	if (!copy_is_here(m, r))
 		return;
