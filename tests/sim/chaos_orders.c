@@ -204,10 +204,7 @@ void chaos_drift(struct run *run)
 {
 	enum { PPM_BOUND = DRIFT_PER_MILLE * 1000 };
 	struct world *world = run->world;
-	const int64_t ppm = rng_between(&run->rng, -PPM_BOUND, PPM_BOUND);
-	const uint8_t h = chaos_host(run);
-	if (!world->hosts[h].halt.is_on)
-		host_drift(world, h, ppm);
+	host_drift(world, chaos_host(run), rng_between(&run->rng, -PPM_BOUND, PPM_BOUND));
 }
 
 /* A third of the time the clock goes as its oscillator. */

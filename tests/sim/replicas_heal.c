@@ -40,7 +40,8 @@ static bool is_whole(const struct world *world, int64_t since)
 		const struct host *host = &world->hosts[h];
 		if (host->voters.is_held)
 			continue;
-		if (record.epoch != data->epoch || in_sync_count(&record.in_sync) != copies ||
+		const uint8_t count = in_sync_count(&record.in_sync);
+		if (record.epoch != data->epoch || count < copies || count > role->copies ||
 		    host->state != HOST_RUNNING || host->database.complete_at <= since)
 			return false;
 	}
@@ -162,6 +163,27 @@ static bool reboot_beside_a_full_disk(struct run *run)
 	return become_whole(run, false, "a reboot beside a full disk");
 }
 
+/* It loses the link that clients and replicas use, and is ahead of all if they do not wait. */
+static bool make_primary_unfit(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t primary = world->check.data.primary;
+	if (!may_lose(run, primary))
+		return true;
+	story_tell(world, primary, "(unfit for good)");
+	world->hosts[primary].unfit[DATA_ROLE] = true;
+	world_plan(world, 0, &(struct happening){.kind = HAPPEN_FITNESS, .host = primary});
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		world->hosts[h].database.is_stalled = world->plan.is_async;
+	for (int64_t limit = world->now + round_time(world);
+	     world->hosts[primary].database.state == COPY_PRIMARY && world->now < limit;)
+		if (!world_run(world, world->now + run->lease / 20))
+			return false;
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		world->hosts[h].database.is_stalled = false;
+	return become_whole(run, false, "the primary became unfit");
+}
+
 static bool lose_one(struct run *run)
 {
 	struct world *world = run->world;
@@ -170,6 +192,8 @@ static bool lose_one(struct run *run)
 	data->loss_max = world->plan.roles[DATA_ROLE].max_lag.ns + round_time(world);
 	if (rng_chance(&run->rng, 200))
 		return reboot_beside_a_full_disk(run);
+	if (rng_chance(&run->rng, 200))
+		return make_primary_unfit(run);
 	if (!may_lose(run, h))
 		return true;
 	if (world->plan.is_async && rng_chance(&run->rng, 300))

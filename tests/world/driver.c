@@ -141,7 +141,7 @@ void driver_attend(struct world *world, uint8_t h)
 	if (host->state != HOST_RUNNING || (driver->state != DRIVER_IDLE && !rebuilds))
 		return;
 	struct copy_order order = next_order(world, h);
-	if (rebuilds && order.primary != driver->order.primary) {
+	if (rebuilds && order.epoch != 0 && order.epoch != driver->order.epoch) {
 		order.verb = VERB_STATUS;
 		begin_verb(world, h, &order);
 	} else if (rebuilds) {
@@ -164,7 +164,8 @@ static bool has_failed(struct world *world, uint8_t h)
 	struct driver *driver = &host->driver;
 	const struct role *role = &host->member->roles[DATA_ROLE];
 	const bool is_down = role->phase == PHASE_UP && driver->status.state != COPY_PRIMARY;
-	const bool is_new = is_down ? !driver->is_restarting : driver->started_epoch != role->claim.epoch;
+	const bool is_new =
+	    is_down ? !driver->is_restarting : driver->started_epoch != role->claim.epoch;
 	driver->is_restarting = is_down;
 	if (!is_starting(host) && !is_down)
 		return false;

@@ -524,6 +524,8 @@ static void follow_rate(struct world *world, uint8_t h)
 
 void host_drift(struct world *world, uint8_t h, int64_t ppm)
 {
+	if (world->hosts[h].halt.is_on)
+		return; /* its clock may go on from where it was paused */
 	clock_drift(&world->hosts[h].clock, world->now, ppm);
 	follow_rate(world, h);
 }
