@@ -118,13 +118,26 @@ static bool another_may_write(const struct member *m, uint8_t r, struct instant 
 	return false;
 }
 
+/* Or it has handed the role over for an operator, and is resumed if that fails. Waiting for any
+ * other would trade the loss of max_lag for an outage without end. */
+static bool may_take_over(const struct member *m, uint8_t r, uint8_t p)
+{
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	if (report->unfit == UNFIT_PAUSED)
+		return report->successor != 0;
+	return !m->peers[p].readiness.disk_fails &&
+	       (report->unfit == UNFIT_NOT || report->unfit == UNFIT_STALE ||
+	        report->unfit == UNFIT_YIELDS);
+}
+
 static bool another_is_ahead(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct copy_status *own = &m->roles[r].replication.status;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct copy_report *other = rival(m, r, p, now);
 		if (other != NULL && other->state != COPY_BROKEN && !other->is_rolled_back &&
-		    other->data == own->data && other->position > own->position)
+		    other->data == own->data && other->position > own->position &&
+		    may_take_over(m, r, p))
 			return true;
 	}
 	return false;

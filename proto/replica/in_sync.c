@@ -472,8 +472,8 @@ static void lead_update(struct step *step, uint8_t r)
 	if (!leads(m, r, step->now))
 		return;
 	/* An owner that is only here for a command, or whose own copy has failed, drops nobody. */
-	const bool will_promote = is_holding(m, r) && role->record.wanted == WANTED_STARTED &&
-	                          copy_is_promotable(m, r);
+	const bool will_promote =
+	    is_holding(m, r) && role->record.wanted == WANTED_STARTED && copy_is_promotable(m, r);
 	if (copy_is_current(m, r) && (lead->tracks || will_promote)) {
 		const uint16_t members = copy_set_members(m, r), kept = keepers(step, r, members);
 		if (count_of(kept) != in_sync_count(&role->record.in_sync))
