@@ -180,4 +180,9 @@ class Connection:
         return self.value("SELECT " + condition) == "t"
 
     def __del__(self):
+        """Without a last message the server would count the session as abandoned."""
+        try:
+            self.send(b"X", b"")
+        except Failure:
+            pass
         self.channel.close()

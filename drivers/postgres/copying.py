@@ -30,13 +30,10 @@ def data_id():
 def begin(server):
     """Refuses a place where data cannot be exchanged, and clears up after a run that was killed.
     Returns a lock, which programs that outlive this one keep."""
-    parent = os.path.dirname(server.data)
     if os.path.ismount(server.data):
         raise Failure(f"{server.data} is a mount point, so a new copy cannot take its place: "
                       "move the data into a directory below it")
-    if not os.access(parent, os.W_OK):
-        raise Failure(f"cannot write to {parent}, where a new copy is made: give it to the "
-                      "resource's user, and list it in ReadWritePaths= of failoverd.service")
+    driver.check_writable(os.path.dirname(server.data))
     server.store_password()
     lock = os.open(server.beside(), os.O_RDONLY)
     try:
@@ -54,7 +51,8 @@ def discard(data):
     if os.path.islink(data + "/pg_wal"):
         shutil.rmtree(os.path.realpath(data + "/pg_wal"), ignore_errors=True)
     if os.path.exists(data):
-        shutil.rmtree(data)
+        with driver.Heartbeat(f"removing {data}"):
+            shutil.rmtree(data)
 
 
 def move(source, target):
@@ -120,7 +118,8 @@ def create(server):
     if server.has_tablespaces():
         raise Failure(f"{server.data} has tablespaces, which this driver cannot copy")
     if not server.is_whole() and layout.entries(server.data):
-        raise Failure(f"{server.data} has only part of a database: move it away to begin anew")
+        raise Failure(f"{server.data} has only part of a database: move it away to begin anew, "
+                      f"or restore it and remove {server.beside(layout.REWINDING)}")
     take_over(server)
     if not server.is_whole():
         initialize(server)

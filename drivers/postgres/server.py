@@ -141,6 +141,9 @@ class Server(layout.Layout):
         self._connection = self._connection or self.connect()
         return self._connection
 
+    def hang_up(self):
+        self._connection = None
+
     def signal(self, number):
         if not (pid := self.postmaster()):
             raise Failure(f"no server runs in {self.data}")
@@ -238,7 +241,7 @@ class Server(layout.Layout):
 
     def stop(self, patience=SHUTDOWN_CHECKPOINT):
         """Ends every process, if need be by force. Without patience that is the first choice."""
-        self._connection = None
+        self.hang_up()
         pid = self.postmaster()
         unit = pid and unit_of(pid)
         if pid and patience:

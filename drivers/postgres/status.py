@@ -171,6 +171,7 @@ def status(server):
     if not is_running and server.processes() and not is_recovering(server):
         raise Failure(f"processes of a server still run in {server.data}, without its postmaster")
     facts = of_running(server) if is_running else {"state": "stopped"}
+    server.hang_up()
     if facts["state"] != "primary" and not server.is_whole():
         return {"state": "empty"}
     return {**facts, "id": server.data_id()}

@@ -133,6 +133,7 @@ def test_two_fresh_hosts_of_debian_need_no_parameters(host):
         facts = each.run("status", DATA_ID="")
         assert facts["state"] == "primary" and "id" not in facts
         assert each.shell("find /etc/postgresql /var/lib/postgresql -maxdepth 3 | sort") == before
+    assert alpha.sql("SELECT sum(sessions_abandoned) FROM pg_stat_database") == "0"
     alpha.sql("CREATE TABLE mine AS SELECT 7 AS n")
     alpha.lead()
     beta.join(alpha)
