@@ -2,7 +2,7 @@
 """The driver for PostgreSQL.
 
     layout     where the files are, and the settings
-    client     the protocol of the server
+    client     connections, through libpq
     server     its processes
     timelines  whether one copy can follow another
     status, replica, primary, copying: the verbs

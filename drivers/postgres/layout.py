@@ -192,6 +192,9 @@ class Layout:
         escaped = secret.replace("\\", "\\\\").replace(":", "\\:")
         return f"# {driver.variable('NODES')}\n*:*:*:{ROLE}:{escaped}\n"
 
+    def has_password(self):
+        return driver.read(self.beside(PASSWORD)) == self.password_file()
+
     def store_password(self):
         os.makedirs(self.beside(), 0o700, exist_ok=True)
         driver.write(self.beside(PASSWORD), self.password_file())

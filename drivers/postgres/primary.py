@@ -5,7 +5,7 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import client, layout, status, timelines
+from postgres import layout, status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, signal, until
 
@@ -52,21 +52,18 @@ def keep_slots(server, tag):
         timelines.drop_slots(server.sql, but=[stem + tag for stem in stems])
 
 
-def keep_role(server):
-    # The salt is the same each time, so that an unchanged password needs no write.
-    salt = f"failoverd{server.control()[0]}".encode()
-    verifier = client.Scram(driver.variable("SECRET"), salt).verifier
-    rows = server.sql.query("SELECT rolpassword, rolcanlogin AND rolreplication FROM pg_authid "
-                            f"WHERE rolname = '{ROLE}'")
-    if rows == [[verifier, "t"]]:
+def keep_role(server, verifier):
+    """Each promotion sets the password: the secret may have changed while this was a replica."""
+    exists = server.sql.holds(f"to_regrole('{ROLE}') IS NOT NULL")
+    if exists and not server.is_promoting() and server.has_password():
         return
-    sql = server.connect()
-    sql.query(PRIVATELY)
-    sql.query(f"""{'ALTER' if rows else 'CREATE'} ROLE {ROLE} LOGIN REPLICATION
-                      PASSWORD '{verifier}';
-                  GRANT CONNECT ON DATABASE postgres TO {ROLE};
-                  GRANT EXECUTE ON FUNCTION {FUNCTIONS} TO {ROLE};
-                  GRANT pg_checkpoint TO {ROLE}""")
+    verifier = verifier or server.sql.verifier(ROLE, driver.variable("SECRET"))
+    server.sql.query(PRIVATELY)
+    server.sql.query(f"""
+        {'ALTER' if exists else 'CREATE'} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}';
+        GRANT CONNECT ON DATABASE postgres TO {ROLE};
+        GRANT EXECUTE ON FUNCTION {FUNCTIONS} TO {ROLE};
+        GRANT pg_checkpoint TO {ROLE}""")
 
 
 def hba_line(address):
@@ -86,12 +83,12 @@ def keep_hba(server):
         server.signal(signal.SIGHUP)
 
 
-def admit_replicas(server):
+def admit_replicas(server, verifier=None):
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
     tags, timeline = timelines.read_tags(server), timelines.newest(server)
     tags.setdefault(timeline, driver.read(server.beside(layout.PROMOTING)) or new_tag())
-    keep_role(server)
+    keep_role(server, verifier)
     keep_slots(server, tags[timeline])
     timelines.write_tags(server, {n: tags.get(n) or new_tag() for n in timelines.ancestry(server)})
     keep_hba(server)
@@ -122,12 +119,12 @@ def has_promoted(server):
 
 
 def promote(server):
-    server.store_password()
     is_replica, names = server.sql.row(
         "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')")
     if is_replica != "t":
         wait_for(server)
         return
+    server.store_password()
     tag, known = new_tag(), timelines.newest(server)
     # `follow` may have stored the tag of a timeline whose history it did not get to store.
     timelines.write_tags(server, {n: old for n, old in timelines.read_tags(server).items()
@@ -140,9 +137,9 @@ def promote(server):
     mark_waiting(server, bool(driver.wait_for()))
     keep_slots(server, tag)
     server.sql.query("SELECT pg_promote(false)")
-    import hmac  # noqa: F401  for keep_role, while there is nothing else to do
+    verifier = server.sql.verifier(ROLE, driver.variable("SECRET"))  # it takes a while
     until(lambda: has_promoted(server))
-    admit_replicas(server)
+    admit_replicas(server, verifier)
 
 
 def mark_waiting(server, is_waiting):
@@ -156,10 +153,9 @@ def mark_waiting(server, is_waiting):
 
 def is_seen_waiting(server, probe, pid):
     """Commits once, and watches."""
-    import select
     probe.submit(TOUCH)
     end = time.monotonic() + ANSWER
-    while not select.select([probe.channel], [], [], 0.0001)[0] and time.monotonic() < end:
+    while not probe.is_ready(0) and time.monotonic() < end:
         if server.sql.holds(f"wait_event = 'SyncRep' FROM pg_stat_get_activity({pid})"):
             return True
     probe.rows()

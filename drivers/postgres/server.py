@@ -7,7 +7,7 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import client, layout
+from postgres import layout
 
 # Values of the state in pg_control.
 SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
@@ -37,6 +37,10 @@ def send(pid, number):
         os.kill(pid, number)
     except ProcessLookupError:
         pass
+
+
+def literal(text):
+    return "'" + text.replace("'", "''") + "'"
 
 
 def can_compile():
@@ -129,12 +133,10 @@ class Server(layout.Layout):
         if not directory:
             raise Failure("the server has no local socket: see unix_socket_directories")
         import pwd
+        from postgres import client  # `demote` does not need it
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
-        try:
-            channel = client.dial(directory, port, ANSWER)
-        except OSError as error:
-            raise Failure(f"cannot reach the server in {directory}: {error}") from None
-        return client.Connection(channel, "the server", user, seconds)
+        return client.Connection("the server", seconds, ANSWER, host=directory, port=port,
+                                 user=user)
 
     @property
     def sql(self):
@@ -154,7 +156,7 @@ class Server(layout.Layout):
         self.configure(changes)
         self.signal(signal.SIGHUP)
         condition = " AND ".join(
-            f"current_setting('{name}') = {client.literal(changes[name])}" for name in changes
+            f"current_setting('{name}') = {literal(changes[name])}" for name in changes
             if name.startswith(("primary_", "synchronous_")))
         if not until(lambda: self.sql.holds(condition), ANSWER):
             reason = self.sql.value("SELECT concat(sourcefile, ':', sourceline, ': ', error) "
@@ -206,6 +208,8 @@ class Server(layout.Layout):
                              file_actions=[(os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
                                            (os.POSIX_SPAWN_DUP2, log, 1),
                                            (os.POSIX_SPAWN_DUP2, log, 2)])
+        from postgres import client
+        client.load()  # while the server starts
 
         def is_up():
             if os.waitpid(pid, os.WNOHANG)[0]:

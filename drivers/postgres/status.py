@@ -4,7 +4,7 @@ import os
 
 import driver
 from driver import Failure
-from postgres import client, layout
+from postgres import layout
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, until
 
 #: The startup process has found no more WAL, and waits before it looks again.
@@ -51,8 +51,7 @@ def renew_access(server):
         return None
     from postgres import primary
     try:
-        if (server.is_promoting()
-                or driver.read(server.beside(layout.PASSWORD)) != server.password_file()):
+        if server.is_promoting() or not server.has_password():
             primary.admit_replicas(server)
         else:
             primary.keep_hba(server)
@@ -155,14 +154,15 @@ def is_stuck(server):
 
 
 def of_running(server):
+    from postgres.client import NotOpen
     try:
         is_replica = server.sql.holds("pg_is_in_recovery()")
-    except client.Refusal as refusal:
-        if refusal.code == client.CANNOT_CONNECT_NOW and is_recovering(server):
-            if is_stuck(server):
-                return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
-            return {"state": "starting", "detail": refusal}
-        raise
+    except NotOpen as refusal:
+        if not is_recovering(server):
+            raise
+        if is_stuck(server):
+            return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
+        return {"state": "starting", "detail": refusal}
     return of_replica(server) if is_replica else of_primary(server)
 
 

@@ -87,8 +87,7 @@ class Primary:
 
     def __init__(self, server, node, seconds=ANSWER):
         self.server, self.node, self.port = server, node, server.port()
-        self.sql = client.Connection(self.dial(), f"PostgreSQL on {node}", layout.ROLE, seconds,
-                                     driver.variable("SECRET"))
+        self.sql = self.connect(seconds)
         if self.sql.holds("pg_is_in_recovery()"):
             raise Failure(f"PostgreSQL on {node} is not the primary")
         version, system, position, segment, size, oldest = self.sql.row("""
@@ -109,21 +108,20 @@ class Primary:
             raise Failure(f"PostgreSQL on {node} was not promoted by failoverd")
         self.slot = slot_stem(driver.variable("NODE")) + self.tags[self.timeline]
 
-    def dial(self):
+    def connect(self, seconds):
         """Also leaves the node's addresses in `addresses`, first the one that has answered."""
         addresses = driver.nodes().get(self.node)
         if not addresses:
             raise Failure(f"'{self.node}' is not a node of the role")
         for address in addresses:
+            self.addresses = sorted(addresses, key=address.__ne__)
             try:
-                channel = client.dial(address, self.port, REACH)
-            except OSError as error:
-                reason = error.strerror or error
-                continue
-            self.addresses = sorted(addresses, key=lambda other: other != address)
-            return channel
-        raise Failure(f"cannot reach PostgreSQL on {self.node} "
-                      f"({', '.join(addresses)}, port {self.port}): {reason}")
+                return client.Connection(f"PostgreSQL on {self.node}", seconds, REACH,
+                                         host=address, port=self.port, user=layout.ROLE,
+                                         password=driver.variable("SECRET"))
+            except client.Unreachable as failure:
+                last = failure
+        raise last
 
     def read(self, *names):
         """Files in its data directory. One that is missing is empty."""
