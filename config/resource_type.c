@@ -157,6 +157,7 @@ static const struct type types[RESOURCE_TYPES] = {
                                       {"status_timeout", OPTIONAL},
                                       {"status_fall", OPTIONAL},
                                       {"user", OPTIONAL},
+                                      {"directory", OPTIONAL},
                                       {"environment", OPTIONAL}},
                              .defaults = {{"status_interval", "1s"}, {"restart", "none"}}},
 };

@@ -35,8 +35,10 @@ static const char base[] =
     "server = 10.0.9.53\n"
     "[role mail]\nnodes = alpha, beta\nresources = post\n"
     "[resource post]\ntype = process\ncommand = /opt/post\n"
+    "[role store]\nnodes = alpha, beta\nresources = data\n"
     "[role front]\nnodes = alpha, beta\nresources = door\n"
     "[resource lb]\ntype = health_port\nport = 59999\n"
+    "[resource data]\ntype = replicated\ndriver = redis\n"
     "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
     "[fence alpha]\nagent = /opt/off\n[fence beta]\nagent = /opt/off\n"
     "[match file]\nrole = ledger\nfile = /etc/a\n[match glob]\nrole = ledger\nglob = /etc/b*\n"
@@ -211,6 +213,10 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "keytab", "[resource name]", "[resource name]\nkeytab = /etc/k", DEFINITION},
     {SECTION_RESOURCE, "port", "59999", "59998", DEFINITION | IDENTITY},
+    {SECTION_RESOURCE, "driver", "redis", "valkey", DEFINITION | IDENTITY},
+    {SECTION_RESOURCE, "copies", "redis", "redis\ncopies = 1", DEFINITION},
+    {SECTION_RESOURCE, "min_copies", "redis", "redis\nmin_copies = 2", DEFINITION},
+    {SECTION_RESOURCE, "max_lag", "redis", "redis\nmax_lag = 9s", DEFINITION},
     {SECTION_RESOURCE, "unit", "nginx", "apache2", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "start_parameters", "[resource web]",
      "[resource web]\nstart_parameters = -m", DEFINITION},
@@ -259,7 +265,10 @@ static unsigned difference(const struct setup *a, const struct setup *b)
 {
 	struct voters x = setup_voters(a), y = setup_voters(b);
 	/* Only the last role, of an address alone, can be gated. */
-	const int edited = b->roles[b->role_count - 1].is_gated ? b->role_count - 1 : 0;
+	int edited = b->roles[b->role_count - 1].is_gated ? b->role_count - 1 : 0;
+	for (int i = 0; i < b->role_count; i++)
+		if (b->roles[i].copies > 0 && a->roles[i].definition != b->roles[i].definition)
+			edited = i;
 	const struct setup_role *r = &a->roles[edited], *s = &b->roles[edited];
 	bool same = identities_cover(&r->identities, &s->identities) &&
 	            identities_cover(&s->identities, &r->identities);
