@@ -10,13 +10,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/digest.h"
 #include "config/everywhere.h"
+#include "config/replicated.h"
 #include "daemon/check/facts.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/rollout/diff.h"
+#include "daemon/replica/driver.h"
 #include "daemon/resource/engine/role.h"
 #include "daemon/resource/engine/transition.h"
 #include "daemon/worker/retire.h"
@@ -130,8 +133,16 @@ static bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 	       strcmp(s->setup->members[s->nodes[r]].name, owner) != 0;
 }
 
+static bool awaits_seed(const struct reload_schedule *made, uint8_t r)
+{
+	return made->schedule.setup->roles[r].copies > 0 &&
+	       !json_is(json_get(role_seen(made, r), "replication"), "seeded");
+}
+
 bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
 {
+	if (awaits_seed(made, r) && json_equals(role_seen(made, r), "phase", "up"))
+		return true;
 	const cJSON *seen = role_seen(made, r);
 
 	/* Also while one of its resources is stopped by hand. */
@@ -155,6 +166,12 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 	const struct setup *setup = made->schedule.setup;
 	char constraint[CONSTRAINT_TEXT_BYTES];
 
+	if (awaits_seed(made, r)) {
+		buffer_add(out,
+		           "it has replicated data, and is down until `failoverd seed %s NODE`",
+		           setup->roles[r].name);
+		return;
+	}
 	constraint_text(setup, made->schedule.constraints[r], constraint);
 	buffer_add(out, "no node can take it%s%s", constraint[0] != '\0' ? "; " : "", constraint);
 	for (uint8_t i = 0; i < setup->roles[r].node_count; i++) {
@@ -281,6 +298,46 @@ static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 	plan->is_any = true;
 }
 
+/* Returns whether the new file makes it wait for its first copy. */
+static bool add_seeding(struct plan *plan, uint8_t index)
+{
+	struct buffer why = {0};
+
+	if (!awaits_seed(&plan->placed, index) ||
+	    cJSON_IsObject(json_get(role_seen(&plan->placed, index), "replication")))
+		return false;
+	reload_schedule_explain(&plan->placed, index, &why);
+	add_change(plan, "role", plan->after->setup.roles[index].name,
+	           why.text != NULL ? why.text : "");
+	buffer_clear(&why);
+	return true;
+}
+
+static enum code add_copy(void *context, const char *name, const struct leftover *record,
+                          struct error *error)
+{
+	struct plan *plan = context;
+	const struct config *after = plan->after;
+	const char *becomes = "stopped; its data stays";
+
+	(void)error;
+	if (!run_record_has_name(name, DRIVER_RECORD, record->resource))
+		return CODE_OK;
+	for (uint8_t r = 0; r < after->setup.role_count; r++) {
+		const uint8_t index = replicated_of(after, r);
+
+		if (index == CONFIG_RESOURCES_MAX ||
+		    strcmp(after->resources[index].name, record->resource) != 0 ||
+		    !setup_role_lists(&after->setup.roles[r], after->setup.self))
+			continue;
+		if (digest_program(&after->resources[index]) == record->digest)
+			return CODE_OK;
+		becomes = "restarts";
+	}
+	add_change(plan, "copy of", record->resource, becomes);
+	return CODE_OK;
+}
+
 static void add_role(struct plan *plan, const cJSON *role)
 {
 	const char *name = json_string(role, "name", "?");
@@ -292,6 +349,8 @@ static void add_role(struct plan *plan, const cJSON *role)
 		add_change(plan, "role", name,
 		           is_here(plan, role) ? "stopped: the new file does not have it"
 		                               : "removed");
+	else if (add_seeding(plan, index))
+		return;
 	else if (reload_schedule_stops(&plan->placed, index))
 		add_departure(plan, role, index);
 	else if (is_here(plan, role) && plan->acts[index].length > 0)
@@ -310,8 +369,10 @@ static void add_roles(struct plan *plan)
 		add_role(plan, role);
 	}
 	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (!json_is(json_named(roles, setup->roles[r].name), "configured"))
+		if (!json_is(json_named(roles, setup->roles[r].name), "configured")) {
 			add_change(plan, "role", setup->roles[r].name, "added");
+			(void)add_seeding(plan, r);
+		}
 	if (plan->implicit < ROLES_MAX && plan->acts[plan->implicit].length > 0)
 		add_change(plan, "resources", "everywhere", plan->acts[plan->implicit].text);
 }
@@ -467,6 +528,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 		reload_schedule_make(&plan.placed, &after->setup, status);
 		preview(&plan, options->run_dir);
 		add_roles(&plan);
+		(void)run_records_read(options->run_dir, add_copy, &plan, &(struct error){0});
 		add_settings(&plan, config);
 		add_rest(&plan, fact, made->is_current);
 	}

@@ -458,6 +458,11 @@ static void print_rest(const struct verification *verification)
 
 		if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
 			continue;
+		if (cJSON_IsFalse(json_get(json_get(seen, "replication"), "seeded"))) {
+			(void)printf("role %s is down until `failoverd seed %s NODE`\n", name,
+			             name);
+			continue;
+		}
 		if (!json_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
 			(void)printf("role %s was not up before, and is not yet; see `failoverd "
 			             "status %s`\n",
