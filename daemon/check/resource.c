@@ -17,8 +17,8 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/run_as.h"
-#include "daemon/resource/kinds/dns.h"
 #include "daemon/replica/status.h"
+#include "daemon/resource/kinds/dns.h"
 #include "daemon/resource/kinds/ocf.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
@@ -459,8 +459,9 @@ static void check_replicated(struct check *check, const struct config_resource *
 		return;
 	}
 	check_commands(&on, config, "driver", &user);
-	/* A running daemon asks all the time. */
-	if (check->missing == missing && !check->is_periodic && subject_can_act(&on))
+	/* A running daemon asks all the time, and this file may not be the one that it uses. */
+	if (check->missing == missing && !check->is_periodic && check->guard == 0 &&
+	    subject_can_act(&on))
 		ask_driver(&on, config);
 }
 

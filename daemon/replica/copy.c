@@ -76,7 +76,7 @@ static void announce(const struct copy *copy)
 	const struct setup *setup = &copy->settings->config->setup;
 	const struct copy_status *status = &copy->status;
 	char text[MESSAGE_BYTES];
-	if (copy->trouble[0] != '\0' && copy->failing == copy->verb)
+	if (copy->throttles[copy->verb].times > 0) /* it is only repeated */
 		return;
 	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
 		journal(copy, CHANGE_DEMOTING,
@@ -164,7 +164,7 @@ static bool is_obsolete(const struct copy *copy, const struct copy_order *order)
 	if (copy->goal == GOAL_DEMOTE)
 		return copy->verb != VERB_DEMOTE || !copy->has_demoted;
 	if (copy->is_outgoing || order->verb == VERB_STOP)
-		return copy->verb != VERB_STOP && copy->verb != VERB_DEMOTE;
+		return copy->verb != VERB_STOP;
 	if (copy->verb == VERB_CHECKPOINT)
 		return order->verb == VERB_WAIT_FOR; /* writes wait for that */
 	return (copy->verb == VERB_REBUILD || copy->verb == VERB_FOLLOW) &&
@@ -200,6 +200,11 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 	}
 	if (verb == VERB_PROMOTE)
 		copy->goal = GOAL_PRIMARY;
+	if (verb == VERB_DEMOTE && copy->is_hurried && copy->has_demoted &&
+	    driver_kill_server(copy->driver))
+		log_write(copy->settings->log, LEVEL_WARNING,
+		          "resource %s: its copy may still be a primary: killing its server",
+		          copy->name);
 	copy->has_demoted |= verb == VERB_DEMOTE && copy->goal == GOAL_DEMOTE;
 	copy->is_running = true;
 	copy->verb = verb;
@@ -311,16 +316,22 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
 }
 
+static void describe(const struct copy *copy, char text[MESSAGE_BYTES])
+{
+	(void)snprintf(text, MESSAGE_BYTES, "its copy is %s%s%s", copy_word(copy->status.state),
+	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+}
+
 static void judge(struct copy *copy, enum copy_verb verb)
 {
-	const char *reason = copy->unreported.reason;
 	char text[MESSAGE_BYTES];
 	if (has_no_effect(copy, verb, copy->unreported.has_failed)) {
-		(void)snprintf(text, sizeof text, "the copy is %s%s%s",
-		               copy_word(copy->status.state), copy->detail[0] != '\0' ? ": " : "",
-		               copy->detail);
-		if (copy->status.state != COPY_UNRESPONSIVE || copy->unreported.has_failed)
-			note_trouble(copy, verb, copy->unreported.has_failed ? reason : text);
+		if (copy->status.state == COPY_UNRESPONSIVE)
+			memcpy(text, copy->trouble, sizeof copy->trouble);
+		else
+			describe(copy, text);
+		note_trouble(copy, verb,
+		             copy->unreported.has_failed ? copy->unreported.reason : text);
 		return;
 	}
 	copy->trouble[0] = '\0';
@@ -339,8 +350,7 @@ static void tell_client(struct copy *copy, enum copy_verb verb)
 	char why[MESSAGE_BYTES];
 	if (copy->goal != GOAL_PRIMARY && (copy->goal != GOAL_DEMOTE || !copy->has_demoted))
 		return;
-	(void)snprintf(why, sizeof why, "its copy is %s%s%s", copy_word(copy->status.state),
-	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
+	describe(copy, why);
 	/* The data is unknown while a new worker has yet to hear of the set. */
 	const uint32_t data = read_order(copy).data;
 	if (copy->goal == GOAL_PRIMARY && copy->status.state == COPY_PRIMARY && data != 0 &&
@@ -360,8 +370,10 @@ static void report(struct copy *copy, struct copy_status status)
 	status.epoch = copy->unreported.epoch;
 	status.has_failed = copy->unreported.has_failed;
 	status.wall_s = (uint32_t)wall_clock_s();
-	if (status.state != copy->status.state && status.state != COPY_UNRESPONSIVE)
+	if (status.state != copy->status.state && status.state != COPY_UNRESPONSIVE) {
 		copy->trouble[0] = '\0';
+		memset(copy->throttles, 0, sizeof copy->throttles);
+	}
 	copy->status = status;
 	copy->needs_status = false;
 	if (!copy->is_outgoing)

@@ -318,6 +318,14 @@ bool driver_cancel(struct driver *driver)
 	return true;
 }
 
+bool driver_kill_server(struct driver *driver)
+{
+	struct slot *slot = &driver->slots[FOR_SERVER];
+	const bool runs = slot->task != NULL && !task_is_gone(slot->task);
+	kill_slot(slot);
+	return runs;
+}
+
 void driver_progress(const struct driver *driver, char text[DETAIL_BYTES])
 {
 	publish(driver,

@@ -44,6 +44,8 @@ void driver_run(struct driver *driver, enum copy_verb verb, const struct copy_or
                 struct occasion occasion);
 /* Kills the verb. True: it was `status`, which is over now, and `ended` does not follow. */
 bool driver_cancel(struct driver *driver);
+/* Kills what `start` has left. False: there is nothing. */
+bool driver_kill_server(struct driver *driver);
 /* The last line for people of the verb under way, redacted; "": none. */
 void driver_progress(const struct driver *driver, char text[DETAIL_BYTES]);
 

@@ -454,19 +454,21 @@ void clean_end(struct cleaning *cleaning)
 	network_close(cleaning->site.network);
 }
 
-/* A server is killed even if its driver could not stop it. */
-static enum code clean_copies(struct cleaning *cleaning, struct error *error)
+/* Even after a failure, whose `code` is returned: a server that could not be demoted or stopped is
+ * killed. */
+static enum code clean_copies(struct cleaning *cleaning, enum code code, struct error *error)
 {
-	const char *run_dir = cleaning->site.run_dir;
+	static const enum leftover_kind order[] = {LEFTOVER_SCRIPT, LEFTOVER_CHILD};
 	struct error later;
 	cleaning->is_last = true;
 	cleaning->is_everywhere = false;
-	cleaning->kind = LEFTOVER_SCRIPT;
-	const enum code code = run_records_read(run_dir, clean_record, cleaning, error);
-	cleaning->kind = LEFTOVER_CHILD;
-	const enum code killed =
-	    run_records_read(run_dir, clean_record, cleaning, code == CODE_OK ? error : &later);
-	return code != CODE_OK ? code : killed;
+	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {
+		cleaning->kind = order[i];
+		const enum code one = run_records_read(cleaning->site.run_dir, clean_record,
+		                                       cleaning, code == CODE_OK ? error : &later);
+		code = code != CODE_OK ? code : one;
+	}
+	return code;
 }
 
 enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
@@ -495,8 +497,8 @@ enum code cleanup_run(const struct cleanup_options *asked, struct error *error)
 		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
 			code = error->code;
 	}
-	if (code == CODE_OK && asked->adopted == NULL && asked->force_for.ns == 0)
-		code = clean_copies(&cleaning, error);
+	if (cleaning.site.network != NULL && asked->adopted == NULL && asked->force_for.ns == 0)
+		code = clean_copies(&cleaning, code, error);
 	free(cleaning.scripts);
 	clean_end(&cleaning);
 	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)

@@ -67,8 +67,7 @@ struct dialect {
 	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a
 	 * `status` then. */
 	bool is_stop_confirmed;
-	/* For the cleanup: `status` alone counts, whatever `stop` exits with, and `stop` is told that
-	 * the lease is over. */
+	/* For the cleanup: `status` alone counts, and `stop` is told that the lease is over. */
 	bool is_driver;
 	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
 	bool ends_with_commands;
