@@ -20,6 +20,9 @@ daemon_tests = {
     'net': ['realtime'],
     'writer': [],
   },
+  'replica': {
+    'driver_status': ['pure', 'portable'],
+  },
   'run': {
     'account': [],
     'output_lines': ['pure', 'portable'],
@@ -232,7 +235,8 @@ foreach folder, names : program_tests
       continue
     endif
     # These wait longest, so several of their tests run at a time.
-    at_once = name in ['dns', 'everywhere', 'guard_process', 'local', 'replicated'] ? ['-n', '3'] : []
+    is_long = name in ['dns', 'everywhere', 'guard_process', 'local', 'replicated']
+    at_once = is_long ? ['-n', '3'] : []
     test(name, daemon_python,
       args: ['-m', 'pytest', '-q', at_once, files(folder / 'test_' + name + '.py')],
       env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',

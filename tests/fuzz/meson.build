@@ -50,6 +50,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/guard_channel.c',
       '../../daemon/platform/linux/starter_link.c',
       '../../daemon/resource/kinds/dns_records.c',
+      '../../daemon/replica/status.c',
       '../../daemon/run/output_lines.c',
       '../../daemon/resource/kinds/sd_notify.c',
       '../../daemon/resource/run_record.c',
@@ -66,7 +67,8 @@ if get_option('fuzzers')
   wrapped = {
     'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
   }
-  foreach name : ['admission',  'config', 'connections', 'control', 'dns', 'door', 'import', 'join',
+  foreach name : ['admission',  'config', 'connections', 'control', 'dns', 'door', 'driver',
+      'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'renewal', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,

@@ -116,4 +116,32 @@ HOST = [
         "if (lifetime->is_closing && code != CODE_OK)",
         "an address that the guard removed during an extension does not come back",
         killers=("daemon/lifetime_race",)),
+    Mutant(
+        "demotion-believed", "daemon/resource/kinds/replicated.c",
+        "state != COPY_PRIMARY && state != COPY_UNRESPONSIVE",
+        "state != COPY_UNRESPONSIVE",
+        "a primary is down only when a status shows that",
+        killers=("daemon/test_replicated.py::"
+                 "test_a_demotion_counts_only_when_a_status_shows_it",)),
+    Mutant(
+        "silence-is-a-demotion", "daemon/resource/kinds/replicated.c",
+        " && state != COPY_UNRESPONSIVE",
+        "",
+        "a copy without a status may be a primary",
+        killers=("daemon/test_replicated.py::"
+                 "test_an_operator_clears_a_primary_that_gives_no_status",)),
+    Mutant(
+        "slow-demotion-goes-on", "daemon/resource/kinds/replicated.c",
+        "if (is_forced)",
+        "if (is_forced && false)",
+        "the end of the lease does not wait for an orderly demotion",
+        killers=("daemon/test_replicated.py::"
+                 "test_the_end_of_the_lease_cuts_a_slow_demotion_short",)),
+    Mutant(
+        "old-verbs-go-on", "daemon/replica/driver.c",
+        '{"verb", .has_output = true, .end = clean_quietly}',
+        '{"verb", .needs_no_lease = true, .has_output = true, .end = clean_quietly}',
+        "no verb of an earlier worker runs beside a status",
+        killers=("daemon/test_replicated.py::"
+                 "test_a_rebuild_outlasts_only_a_reload_of_the_primary",)),
 ]

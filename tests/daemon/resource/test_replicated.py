@@ -3,30 +3,27 @@
 import json
 import os
 import signal
+import tarfile
 
 import pytest
 
-from lab import paths
-from lab.loopback import DONE, USER, runs, until
+from lab.loopback import DONE, REFUSED, USER, runs, until
+from lab.manual import Manual
 from lab.status import named
 
-#: Around the driver of the manual. It notes each verb, and runs the file NODE.VERB.fault in its place.
+#: Around the driver of the manual. It notes each verb, and first runs the file NODE.VERB.fault.
 WRAPPER = """#!/bin/sh
 cd "$FAILOVERD_PARAM_root"
 it=$FAILOVERD_NODE
-test "$1" = status ||
-	echo "$1|$FAILOVERD_REASON|$FAILOVERD_PRIMARY$FAILOVERD_WAIT_FOR|$FAILOVERD_PARAM_v" >>"$it.calls"
+nodes=$FAILOVERD_PRIMARY$FAILOVERD_WAIT_FOR
+test "$1" = status || echo "$1|$FAILOVERD_REASON|$nodes|$FAILOVERD_PARAM_v" >>"$it.calls"
 hang() { echo $$ >"$it.hangs"; exec sleep 1000; }
 once() { rm "$it.$1.fault"; }
 test ! -e "$it.$1.fault" || . "./$it.$1.fault"
 exec ./example "$1"
 """
+EXAMPLE = Manual("failoverd-driver.7").block("#!/bin/sh")
 QUICK = "status_interval = 200ms\nmax_lag = 1m\n"
-
-
-def example():
-    text = (paths.ROOT / "man/failoverd-driver.7").read_text()
-    return "#!" + text.split("\n#!")[1].split(".Ed\n")[0]
 
 
 class Pair:
@@ -36,7 +33,7 @@ class Pair:
         self.cluster, self.root = cluster, cluster.path / "data"
         self.alpha, self.beta, self.w1 = cluster.members[:3]
         self.root.mkdir()
-        for name, text in ("example", example()), ("driver", WRAPPER):
+        for name, text in ("example", EXAMPLE), ("driver", WRAPPER):
             (self.root / name).write_text(text)
             (self.root / name).chmod(0o755)
         self.original = cluster.config.read_text()
@@ -50,11 +47,16 @@ class Pair:
             f"param.root = {self.root}\n{USER}{QUICK}{keys}")
         return self
 
+    def remove(self):
+        self.cluster.config.write_text(self.original)
+        return self
+
     def start(self):
         self.cluster.start()
-        until(lambda: {self.copy(node).get("driver_state") for node in self.cluster.nodes}
-              == {"empty"} and all(node["no_takeover"] in (None, "not-ready")
-                                   for node in self.role()["nodes"]), "both drivers have answered")
+        until(lambda: all(self.copy(node).get("driver_state") in ("empty", "stopped")
+                          for node in self.cluster.nodes), "both drivers have answered")
+        until(lambda: all(member.status() and member.seen.may_vote
+                          for member in self.cluster.members), "all may vote")
         return self
 
     def seed(self):
@@ -143,7 +145,6 @@ def make_pair(cluster):
 
 
 @pytest.mark.ci
-@pytest.mark.keys("resource.driver", "resource.copies", "resource.param.NAME")
 def test_a_seeded_role_moves_and_its_servers_run_until_the_shutdown(pair):
     alpha, beta = pair.start().cluster.nodes
     assert pair.calls(alpha) == pair.calls(beta) == [], "only `status` runs before the seed"
@@ -173,3 +174,302 @@ def test_a_primary_whose_data_loses_its_id_gives_the_role_up(pair):
     pair.logs(alpha, "its copy has other data than the role, or none")
     pair.cluster.owned("beta")
     until(lambda: "rebuild" in pair.verbs(alpha), "alpha is rebuilt")
+
+
+@pytest.mark.ci
+def test_the_replica_takes_over_after_a_power_cut(pair):
+    pair.start().seed().cut_power(pair.alpha)
+    pair.cluster.owned("beta")
+    assert pair.calls(pair.beta, "promote") == ["promote|takeover||"]
+    pair.alpha.start()
+    pair.in_sync(pair.beta)
+
+
+@pytest.mark.ci
+def test_no_reload_or_killed_worker_interrupts_a_server(pair):
+    nodes = pair.start().seed().cluster.nodes
+    servers, epoch = list(map(pair.server, nodes)), pair.role()["epoch"]
+    before = [len(pair.calls(node)) for node in nodes]
+    pair.write("status_fall = 4\n").reload()
+    pair.in_sync(pair.alpha)
+    for node in nodes:
+        incarnation = node.status()["incarnation"]
+        os.kill(node.worker, signal.SIGKILL)
+        until(lambda n=node, i=incarnation: (n.status() or {}).get("incarnation", 0) > i,
+              "there is a new worker")
+        pair.in_sync(pair.alpha)
+    assert all(map(runs, servers)) and pair.role()["epoch"] == epoch
+    assert {verb for node, count in zip(nodes, before) for verb in pair.verbs(node)[count:]} <= {
+        "follow", "wait-for"}
+
+
+def test_a_frozen_worker_is_replaced_and_the_primary_demoted(pair):
+    server = pair.start().seed().server(pair.alpha)
+    os.kill(pair.alpha.worker, signal.SIGSTOP)
+    pair.in_sync(pair.beta)
+    assert [call.split("|")[1] for call in pair.calls(pair.alpha, "demote")] == ["lease-over"]
+    assert runs(server)
+
+
+def test_the_end_of_the_lease_cuts_a_slow_demotion_short(pair):
+    pair.start().seed().fault(pair.alpha, "demote", 'test "$FAILOVERD_REASON" = lease-over || hang')
+    pair.must(pair.w1, "move", "web", "beta")
+    slow = pair.hangs(pair.alpha)
+    for member in pair.beta, pair.w1:
+        member.end()
+    until(lambda: not pair.is_primary(pair.alpha), "alpha is demoted")
+    assert [call.split("|")[1] for call in pair.calls(pair.alpha, "demote")] == [
+        "move", "lease-over"]
+    assert not runs(slow)
+
+
+@pytest.mark.ci
+def test_a_demotion_counts_only_when_a_status_shows_it(pair):
+    pair.start().seed().fault(pair.alpha, "demote", "exit 0")
+    pair.must(pair.w1, "move", "web", "beta")
+    pair.logs(pair.alpha, "resource db: may still run here: demote failed: its copy is primary")
+    until(lambda: len(pair.calls(pair.alpha, "demote")) >= 3, "it is repeated")
+    pair.alpha.ask("clear", "web", "alpha")
+    os.kill(pair.alpha.worker, signal.SIGKILL)
+    until(lambda: pair.alpha.log.count("may still run here: demote") >= 2, "the next worker tries")
+    assert not pair.calls(pair.beta, "promote")
+    pair.mend(pair.alpha, "demote")
+    pair.cluster.owned()
+    assert [pair.is_primary(node) for node in pair.cluster.nodes].count(True) == 1
+
+
+def test_a_primary_that_no_demotion_ends_is_killed_after_the_stop_timeout(pair):
+    pair.write("stop_timeout = 1s\n").start().seed().fault(pair.alpha, "demote", "exit 0")
+    server = pair.server(pair.alpha)
+    pair.must(pair.w1, "move", "web", "beta")
+    until(lambda: not runs(server), "the server is killed")
+    until(lambda: "resource db: down" in "".join(pair.journal(pair.alpha, "resource-down")), "down")
+
+
+def test_an_operator_clears_a_primary_that_gives_no_status(pair):
+    pair.start().seed()
+    pair.fault(pair.alpha, "demote", "exit 0")
+    pair.fault(pair.alpha, "status", "echo no answer; exit 1")
+    pair.logs(pair.alpha, "resource db: may still run here")
+    assert not pair.calls(pair.beta, "promote")
+    pair.must(pair.w1, "clear", "web", "alpha")
+    pair.cluster.owned("beta")
+
+
+def test_a_promotion_counts_only_when_a_status_shows_it(pair):
+    pair.start().seed().fault(pair.beta, "promote", "exit 0")
+    pair.must(pair.w1, "move", "web", "beta")
+    pair.logs(pair.beta, "promote failed: its copy is replica; role web fails on this node")
+    pair.cluster.owned("alpha")
+    assert "resource app: up" not in pair.beta.log
+
+
+def test_verbs_that_work_and_say_otherwise_do_no_harm(pair):
+    for node in pair.cluster.nodes:
+        for verb in "status create start rebuild promote wait-for checkpoint demote".split():
+            pair.fault(node, verb, './example "$1"; exit 1')
+    pair.start().seed().must(pair.w1, "move", "web", "beta")
+    pair.in_sync(pair.beta)
+    assert len(pair.calls(pair.alpha, "demote")) == len(pair.calls(pair.beta, "promote")) == 1
+
+
+@pytest.mark.parametrize("name, verb", [
+    ("alpha", "checkpoint"), ("alpha", "demote"), ("alpha", "follow"), ("alpha", "wait-for"),
+    ("beta", "rebuild"), ("beta", "start"), ("beta", "promote"), ("beta", "status")])
+def test_a_verb_that_hangs_is_killed(pair, name, verb):
+    node = getattr(pair, name)
+    pair.write("start_timeout = 2s\nstop_timeout = 2s\nstatus_timeout = 2s\n")
+    pair.fault(node, verb, 'once "$1"; hang')
+    pair.start().seed().must(pair.w1, "move", "web", "beta")
+    hanging = pair.hangs(node)
+    until(lambda: not runs(hanging), "it is killed")
+    pair.in_sync(pair.alpha if verb == "promote" else pair.beta)
+
+
+def test_a_seed_fails_if_create_hangs_and_a_shutdown_kills_the_server_if_stop_does(pair):
+    pair.write("start_timeout = 2s\nstop_timeout = 2s\n").start()
+    pair.fault(pair.alpha, "create", 'once "$1"; hang')
+    assert pair.w1.ask("seed", "web", "alpha").returncode == REFUSED
+    pair.logs(pair.alpha, "create failed: took longer than 2s")
+    pair.seed().fault(pair.beta, "stop", "hang")
+    assert pair.beta.end() == DONE
+    assert not runs(pair.server(pair.beta)) and not runs(pair.hangs(pair.beta))
+
+
+def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
+    pair.file(pair.beta, "id").write_text("0000beef\n")
+    pair.fault(pair.beta, "rebuild", "for i in $(seq 15); do echo copying; sleep 0.2; done")
+    pair.write("start_timeout = 2s\n").start().must(pair.w1, "seed", "web", "alpha")
+    until(lambda: pair.copy(pair.beta)["detail"] == "rebuild: copying", "the witness shows it")
+    pair.in_sync(pair.alpha)
+    assert pair.verbs(pair.beta) == ["rebuild", "start", "follow"]
+    until(lambda: pair.journal(pair.beta, "rebuilt"), "the journal has it")
+    assert pair.journal(pair.beta, "rebuilding") + pair.journal(pair.beta, "data-kept") == [
+        "resource db: its copy has other data: rebuilding it from alpha",
+        "resource db: the former data is kept in beta.old"]
+    until(lambda: pair.copy(pair.beta)["detail"] is None, "the progress is gone")
+
+
+def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
+    pair.fault(pair.beta, "rebuild", "hang")
+    pair.start().must(pair.w1, "seed", "web", "alpha")
+    first = pair.hangs(pair.beta)
+    pair.reload(pair.alpha)
+    until(lambda: pair.copy(pair.alpha)["state"] == "primary", "alpha is back")
+    assert runs(first)
+    os.kill(pair.beta.worker, signal.SIGKILL)
+    until(lambda: pair.hangs(pair.beta) != first, "the next worker rebuilds")
+    second = pair.hangs(pair.beta)
+    assert not runs(first)
+    pair.mend(pair.beta, "rebuild")
+    pair.must(pair.w1, "stop", "web")
+    until(lambda: not pair.is_primary(pair.alpha), "alpha is demoted")
+    pair.must(pair.w1, "start", "web")
+    pair.in_sync(pair.alpha)
+    assert not runs(second)
+
+
+def test_a_verb_without_effect_is_repeated_ever_more_slowly_and_its_reason_is_shown(pair):
+    pair.fault(pair.beta, "follow", 'date +%s.%N >>beta.times; echo "no route" >&2; exit 1')
+    pair.start().must(pair.w1, "seed", "web", "alpha")
+    until(lambda: len(pair.read(pair.beta, "times").split()) >= 7, "seven attempts")
+    times = list(map(float, pair.read(pair.beta, "times").split()))
+    assert times[6] - times[5] >= 0.8
+    assert pair.beta.log.count("follow failed: no route") < 7
+    assert pair.copy(pair.beta)["detail"] == "follow failed: no route"
+
+
+@pytest.mark.parametrize("fault, reason", [
+    ("head -c 100000 /dev/urandom; echo; exit", "status failed: printed no state"),
+    ("printf 'state=primary\\nposition=1'; exit", "status failed: did not end its last line")])
+def test_a_primary_fails_after_status_fall_runs_without_a_status(pair, fault, reason):
+    pair.start().seed().fault(pair.alpha, "status", "echo >>alpha.misses; " + fault)
+    pair.fault(pair.alpha, "demote", "cp alpha.misses alpha.counted; once status")
+    pair.cluster.owned("beta")
+    assert pair.read(pair.alpha, "counted").count("\n") >= 3
+    assert f"resource db: {reason}; role web fails on this node" in pair.alpha.log
+
+
+def test_a_missing_driver_is_reported_by_check_and_by_the_status(pair):
+    def check():
+        return pair.alpha.command("check", *pair.alpha.options()).stdout
+    assert "the copy is empty" in check()
+    pair.fault(pair.alpha, "status", "echo state=fine; exit")
+    assert "the driver printed a wrong 'state'" in check()
+    (pair.root / "driver").unlink()
+    assert any("MISSING" in line and "db driver" in line for line in check().splitlines())
+    pair.cluster.start()
+    until(lambda: pair.copy(pair.alpha).get("reason") == "unresponsive", "it has no status")
+    until(lambda: "No such file" in str(pair.copy(pair.alpha)["detail"]), "the witness says why")
+    assert pair.alpha.end() == DONE
+
+
+def test_a_primary_without_the_lease_is_demoted(pair):
+    pair.start().seed().file(pair.beta, "mode").write_text("state=primary\n")
+    until(lambda: pair.journal(pair.beta, "demoting"), "the journal has it")
+    pair.in_sync(pair.alpha)
+    assert pair.calls(pair.beta, "demote")[0].startswith("demote|lease-over|")
+    assert not any(member["strays"] for member in pair.w1.status()["members"])
+
+
+def test_a_restart_and_a_maintenance_keep_the_role_in_place(pair):
+    alpha = pair.start().seed().alpha
+    pair.fault(alpha, "demote", "exec ./example stop")
+    pair.must(pair.w1, "restart", "web")
+    pair.in_sync(alpha)
+    assert pair.verbs(alpha)[4:7] == ["demote", "start", "promote"]
+
+    pair.must(alpha, "maintenance", "web")
+    before = pair.calls(alpha)
+    os.kill(pair.server(alpha), signal.SIGKILL)
+    pair.logs(alpha, "its copy is stopped; ignored until the maintenance")
+    pair.fault(alpha, "status", "echo >>alpha.asked")
+    until(lambda: len(pair.read(alpha, "asked")) >= 3, "it is only watched")
+    assert pair.calls(alpha) == before
+    pair.must(alpha, "maintenance", "web", "--end")
+    pair.cluster.owned("beta")
+
+
+def test_a_changed_parameter_restarts_each_copy_which_is_stopped_as_it_was_started(pair):
+    nodes = pair.write("param.v = old\n").start().seed().cluster.nodes
+    before = [len(pair.calls(node)) for node in nodes]
+    assert "copy of db: restarts" in pair.write("param.v = new\n").reload()
+    until(lambda: len(pair.calls(pair.alpha, "promote")) == 2, "alpha is promoted again")
+    pair.in_sync(pair.alpha)
+    done = [[(call.split("|")[0], call.split("|")[3]) for call in pair.calls(node)[count:]]
+            for node, count in zip(nodes, before)]
+    assert done[0][:4] == [("demote", "old"), ("stop", "old"), ("start", "new"), ("promote", "new")]
+    assert [call for call in done[1] if call != ("follow", "old")][:2] == [
+        ("stop", "old"), ("start", "new")]
+
+
+def test_a_reload_that_removes_a_node_or_the_resource_stops_the_copy(pair):
+    alpha, beta = pair.start().seed().cluster.nodes
+    assert "copy of db: stopped" in pair.write(nodes="alpha").reload(beta, alpha, pair.w1)
+    pair.logs(beta, "resource db: its copy is stopped")
+    assert pair.is_primary(alpha) and not runs(pair.server(beta))
+    pair.remove().reload()
+    pair.logs(alpha, "resource db: its copy is stopped")
+    assert pair.verbs(alpha)[-2:] == ["demote", "stop"]
+    pair.cluster.owned()
+
+
+def test_a_reload_that_adds_the_resource_says_so_and_leaves_a_running_database_alone(pair):
+    pair.remove().cluster.start().owned("alpha")
+    pair.fault(pair.alpha, "status", "echo state=primary; exit")
+    pair.write()
+    push = pair.alpha.command("config", "push", *pair.alpha.options(), "--", "/bin/false", "%m")
+    assert push.returncode == REFUSED and "is down until `failoverd seed" in push.stderr, push
+    assert "down until `failoverd seed web NODE`" in pair.reload()
+    until(lambda: pair.role().get("phase") != "up" and not any(
+        node["phase"] in ("up", "starting", "stopping") for node in pair.role()["nodes"]), "down")
+    assert pair.alpha.end() == DONE
+    assert not pair.calls(pair.alpha)
+
+
+def test_a_role_that_was_stopped_for_the_change_is_seeded_and_started(pair):
+    pair.remove().cluster.start().owned("alpha").all_ready()
+    pair.must(pair.w1, "stop", "web")
+    pair.write().reload()
+    until(lambda: pair.copy(pair.alpha).get("driver_state"), "its driver has answered")
+    pair.must(pair.w1, "seed", "web", "alpha")
+    pair.must(pair.w1, "start", "web")
+    pair.in_sync(pair.alpha)
+
+
+def test_cleanup_demotes_and_stops_what_a_dead_daemon_has_left(pair):
+    alpha = pair.start().seed().alpha
+    alpha.kill()
+    pair.fault(alpha, "demote", './example "$1"; exit 1')
+    pair.fault(alpha, "stop", "exit 0")
+    result = alpha.command("cleanup", *alpha.options())
+    assert result.returncode == DONE, result
+    assert pair.calls(alpha)[-2:] == ["demote|lease-over||", "stop|lease-over||"]
+    assert not runs(pair.server(alpha)) and not list((alpha.path / "run").glob("left.*"))
+
+
+def test_cleanup_reports_a_demotion_that_failed_and_ends_the_server_all_the_same(pair):
+    alpha = pair.start().seed().alpha
+    alpha.kill()
+    pair.fault(alpha, "demote", "exit 0")
+    assert "it still runs" in alpha.command("cleanup", *alpha.options()).stderr
+    assert not runs(pair.server(alpha))
+
+
+def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
+    for node in pair.cluster.nodes:
+        pair.fault(node, "start", 'echo "$FAILOVERD_SECRET" | tee $it.secret')
+        pair.fault(node, "status", 'echo "detail=with $FAILOVERD_SECRET"')
+    pair.fault(pair.beta, "follow", 'echo "refused: $FAILOVERD_SECRET"; exit 1')
+    pair.start().must(pair.w1, "seed", "web", "alpha")
+    pair.logs(pair.beta, "follow failed")
+    secret = pair.read(pair.alpha, "secret").strip()
+    assert len(secret) == 32 and secret == pair.read(pair.beta, "secret").strip()
+    bundle = pair.root / "bundle.tar"
+    pair.beta.command("bundle", bundle, *pair.beta.options())
+    with tarfile.open(bundle) as archive:
+        shown = [archive.extractfile(one).read() for one in archive if one.isfile()]
+    for member in pair.cluster.members:
+        shown += [member.log.encode(), json.dumps(member.status()).encode()]
+        shown += [one.read_bytes() for one in (member.path / "state").rglob("*") if one.is_file()]
+    assert not any(secret.encode() in text for text in shown)
