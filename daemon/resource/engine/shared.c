@@ -490,6 +490,27 @@ static void shared_clear(struct resource *resource)
 		instance->ops->clear(instance);
 }
 
+/* Only the implicit role is in maintenance whenever another is, so that all have deferred the same
+ * failure. The first to look does so for all. */
+static void shared_look(struct resource *resource)
+{
+	struct shared *shared = ((struct proxy *)resource->kind)->shared;
+	struct resource *instance = &shared->instance;
+	if (shared->implicit != NULL && ((struct proxy *)resource->kind)->want == WANT_UP)
+		return;
+	if (shared->implicit == NULL || shared->implicit->want != WANT_REMAINS ||
+	    instance->ops->look == NULL || resource_failed_at(instance).ns != 0) {
+		resource->listener->report(resource, REPORT_FAILED);
+		return;
+	}
+	shared->state = IS_UP;
+	instance->detail[0] = '\0';
+	for (struct proxy *proxy = shared->proxies; proxy != NULL; proxy = proxy->next)
+		if (proxy->want == WANT_REMAINS)
+			proxy->want = WANT_UP;
+	instance->ops->look(instance);
+}
+
 /* Only the instance has run records. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
@@ -501,6 +522,7 @@ const struct resource_ops shared_ops = {
     .stop = shared_stop,
     .kill = shared_kill,
     .clear = shared_clear,
+    .look = shared_look,
     .reload = shared_reload,
     .parts = parts,
 };

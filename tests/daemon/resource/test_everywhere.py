@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Resources that run on every node of their role, with real daemons."""
+import getpass
 import os
 import signal
 
@@ -8,7 +9,7 @@ import pytest
 from lab.loopback import DONE, REFUSED, USER, runs, until
 from lab.status import named
 
-#: As a process (`run`) and as a script. The files NODE.RESOURCE.slow and .broken hinder a start.
+#: As a process (`run`) and as a script. The files NODE.RESOURCE.slow, .broken and .stuck hinder it.
 PROGRAM = """#!/bin/sh
 cd "$(dirname "$0")"
 it=$FAILOVERD_NODE.$1
@@ -22,7 +23,8 @@ run | start)
 	echo $$ >"$it"
 	sleep 1000 &
 	wait ;;
-stop) test ! -e "$it" || note "stop $1"; rm -f "$it" ;;
+stop) while test -e "$it.stuck"; do sleep 0.1; done
+	test ! -e "$it" || note "stop $1"; rm -f "$it" ;;
 status) test -e "$it" ;;
 probe) test ! -e "$it.slow" && read -r pid <"$it" && grep -q program "/proc/$pid/cmdline" ;;
 esac
@@ -300,6 +302,45 @@ def test_a_maintenance_defers_its_restart_on_the_owner_only(farm):
     farm.did(farm.alpha, "start httpd", "start app")
     farm.must(farm.alpha, "maintenance", "web", "--end")
     farm.did(farm.alpha, "stop app", "start httpd", "start app", after=2)
+
+
+def test_what_was_repaired_in_a_maintenance_is_not_restarted_but_watched(farm):
+    farm.write(kind="script").start().up()
+    farm.must(farm.alpha, "maintenance", "httpd")
+    farm.file(farm.alpha).unlink()
+    farm.shows(alpha="failed", beta="up")
+    farm.file(farm.alpha).touch()
+    farm.up().must(farm.alpha, "maintenance", "httpd", "--end")
+    until(lambda: farm.alpha.log.count("the maintenance is over") == 2, "it is over")
+    farm.up().must(farm.w1, "restart", "app")
+    farm.did(farm.alpha, "stop app", "start app", after=2)
+    farm.file(farm.alpha).unlink()
+    farm.did(farm.alpha, "stop app", "start httpd", "start app", after=4)
+
+
+def test_a_stop_that_hangs_is_shown_and_keeps_the_role_from_no_other_node(farm):
+    farm.write(kind="script", httpd=EVERYWHERE + "restart = none\n").start().up()
+    farm.file(farm.alpha, ".stuck").touch()
+    farm.file(farm.alpha).unlink()
+    farm.cluster.owned("beta")
+    farm.shows(alpha="failed", beta="up")
+    farm.must(farm.w1, "stop", "web")
+    until(lambda: any(risk.startswith("httpd is stopping on alpha")
+                      for risk in farm.w1.status()["risks"]), "the witness says so")
+    farm.file(farm.alpha, ".stuck").unlink()
+    farm.shows(alpha="down", beta="down")
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"),
+                    reason="resource-agents is not installed")
+def test_an_ocf_agent_is_monitored_on_a_standby(farm):
+    farm.write(ROLE + "[resource httpd]\ntype = ocf\nagent = ocf:heartbeat:Dummy\n"
+               f"user = {getpass.getuser()}\nstatus_interval = 1s\nparam.state = runs\n{EVERYWHERE}"
+               f"directory = {farm.alpha.path}\ndirectory.beta = {farm.beta.path}\n",
+               httpd=None).start().up()
+    (farm.beta.path / "runs").unlink()
+    until((farm.beta.path / "runs").exists, "it is restarted")
+    farm.up().did(farm.alpha, "start app")
 
 
 @both_kinds
