@@ -224,10 +224,9 @@ def test_an_address_goes_where_the_proxy_answers(examples):
     """The proxy runs on both nodes; that of the owner is stopped."""
     owner = examples.wait_up("proxy", timeout=PATIENCE)
     examples.shell(owner, "systemctl stop haproxy")
-    try:
-        examples.wait_up("proxy", after=owner, timeout=PATIENCE)
-    finally:
-        examples.shell(owner, "systemctl start haproxy")
+    examples.wait_up("proxy", after=owner, timeout=PATIENCE)
+    examples.wait_for(lambda: examples.status("w1").is_ready("proxy", owner),
+                      "the proxy is started again", PATIENCE)
 
 
 def test_the_address_of_a_web_farm_goes_where_nginx_answers(equipped):
