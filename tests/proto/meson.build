@@ -13,6 +13,7 @@ proto_tests = [
   'client_path',
   'clock_correction',
   'clock_pause',
+  'copies_view',
   'counters',
   'decision_word',
   'disarm',
