@@ -62,13 +62,15 @@ static bool describe_failure(struct survey *survey, const char *members, char ou
 		const bool is_uncertain = json_is(role, "uncertain");
 		const bool waits = json_double(role, "wait_ms") > 0;
 		const char *nowhere = is_uncertain ? "cannot tell" : "down";
+		const bool stays = next != NULL && strcmp(owner, next) == 0;
+		const bool stalls = json_is(role, "writes_wait");
 
-		if (json_is(role, "writes_wait")) {
-			survives = false;
-			text_append(out, TEXT_BYTES, "%s%s: no writes", out[0] != '\0' ? ", " : "",
-			            json_string(role, "name", "?"));
-		}
-		if (json_is(role, "writes_wait") || (next != NULL && strcmp(owner, next) == 0))
+		survives &= !stalls;
+		if (stalls || (stays && json_string(role, "data", NULL) != NULL))
+			text_append(out, TEXT_BYTES, "%s%s: %s", out[0] != '\0' ? ", " : "",
+			            json_string(role, "name", "?"),
+			            stalls ? "no writes" : "loses a copy");
+		if (stalls || stays)
 			continue;
 		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
 			survives = false;

@@ -140,6 +140,8 @@ def test_what_if_shows_the_plan_and_gives_no_command(ps):
         assert ps(f"{name} {target} -WhatIf") == [] and ps.screen.count("What if") == 1, name
     for code in "Move-FailoverdRole web", "Suspend-FailoverdNode -Drain":
         assert ps(f"{code} -WhatIf") == [] and "beta" in ps.screen
+    assert ps("Move-FailoverdRole web beta -AcceptDataLoss -WhatIf") == []
+    assert "--accept-data-loss" in ps.screen
     assert ps.error("Move-FailoverdRole web w1 -WhatIf").startswith("Refused,")
     assert ps(given) == before
 

@@ -123,7 +123,7 @@ static void append_copy(const struct subject *s, const struct copy_view *copy,
 	if (copy->fault != FAULT_NONE && copy->condition != CONDITION_REBUILDING &&
 	    (copy->fault != FAULT_BROKEN || detail[0] == '\0'))
 		text_append(out, COPIES_TEXT_BYTES, ": %s", fault_text(copy->fault));
-	if (detail[0] != '\0')
+	if (detail[0] != '\0' && strcmp(detail, verb_word(VERB_REBUILD)) != 0)
 		text_append(out, COPIES_TEXT_BYTES, ": %s", detail);
 }
 
@@ -275,7 +275,7 @@ static void write_prospect(const struct subject *s, const struct forecast *forec
 	} else if (!s->view.is_async && (forecast->down & s->view.in_sync) != 0) {
 		text_append(out, COPIES_TEXT_BYTES, "writes stall until the loss is noticed");
 	}
-	if (left.receiving == 1 && s->view.count > 1)
+	if (left.receiving == 1 && copies_without(&s->view, 0).receiving > 1)
 		text_append_item(out, COPIES_TEXT_BYTES, "; ", "new writes go to one copy only");
 }
 

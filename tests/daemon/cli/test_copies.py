@@ -111,6 +111,7 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     assert ("web: alpha -> beta\n  no acknowledged write is lost; new writes go to one copy only\n"
             in pair.must(w1, "what-if", "alpha"))
     assert "  writes stall until the loss is noticed; new" in pair.must(w1, "what-if", "beta")
+    assert re.search(r"^beta .* web: loses a copy$", pair.must(w1, "what-if"), re.M)
     assert pair.must(beta, "what-if", "w1").endswith("web: stays on alpha\n")
 
     pair.must(w1, "move", "web", "beta", "--accept-data-loss", "--wait")
@@ -223,6 +224,15 @@ def test_a_move_waits_while_its_target_catches_up(pair):
         assert pair.calls(alpha, "demote") == []
         pair.catch_up()
         assert "up on beta" in move.communicate(timeout=PATIENCE)[0] and move.returncode == DONE
+
+
+def test_a_drained_node_keeps_its_copy_and_gets_the_role_back(pair):
+    alpha, _, w1 = pair.start().seed().cluster.members
+    pair.must(w1, *example("drain alpha"))
+    pair.shows(w1, "alpha in sync; beta primary", "status")
+    pair.must(w1, *example("resume alpha"))
+    pair.must(w1, *example("move db alpha --wait"))
+    assert pair.is_primary(alpha)
 
 
 def test_a_move_to_a_broken_copy_is_refused_with_its_reason(pair):
