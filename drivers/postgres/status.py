@@ -113,6 +113,14 @@ def why_not_streaming(server, node, slot, position):
     return {"detail": f"it does not receive from {node} yet; see {server.log()}"}
 
 
+def lack_of_room(server):
+    """A receiver that cannot make its next segment says so only in the server's log."""
+    space = os.statvfs(server.file("pg_wal"))
+    size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
+    is_full = space.f_bavail * space.f_frsize < int(size)
+    return {"detail": f"{server.file('pg_wal')}: No space left on device"} if is_full else {}
+
+
 def of_replica(server):
     if server.is_promoting():
         raise Failure("the server may be about to become the primary")
@@ -133,7 +141,8 @@ def of_replica(server):
     if reason := unsafe_setting(server):
         return {**facts, "follows": None, "detail": reason}
     if node and is_streaming != "t":
-        return {**facts, **why_not_streaming(server, node, slot, int(position))}
+        return {**facts, **why_not_streaming(server, node, slot, int(position)),
+                **lack_of_room(server)}
     return facts
 
 
