@@ -25,6 +25,7 @@ BuildRequires:  pkgconfig(libsystemd)
 BuildRequires:  pkgconfig(libuv)
 Recommends:     libcurl
 Recommends:     openssl-libs
+Suggests:       failoverd-drivers
 Suggests:       failoverd-web
 Conflicts:      failoverd-witness
 %{?systemd_requires}
@@ -52,6 +53,17 @@ Requires:       (failoverd or failoverd-witness)
 Serves the status of a failoverd cluster over HTTP: a page for browsers, metrics for Prometheus, and
 health checks for load balancers.
 
+%package drivers
+Summary:        Drivers of failoverd for replicated data
+BuildArch:      noarch
+Requires:       failoverd = %{version}-%{release}
+Requires:       python3 >= 3.9
+Requires(post): python3
+
+%description drivers
+With these, the data of a role follows it from node to node: PostgreSQL, DRBD, Redis, Valkey, or a
+directory.
+
 %prep
 %autosetup
 
@@ -74,6 +86,18 @@ install -D -m 755 -t %{buildroot}%{_sysconfdir}/needrestart/restart.d \
 
 %post web
 %systemd_post failoverd-web.service
+
+# The users of the drivers cannot write there, and would compile them in each run.
+%post drivers
+python3 -m compileall -q -f %{_libexecdir}/failoverd/drivers || :
+if [ "$1" -eq 1 ] && systemctl --quiet is-active failoverd.service 2>/dev/null; then
+	echo "The drivers can write to their data only after a restart of the daemon," \
+		"which hands its roles over: systemctl restart failoverd" >&2
+fi
+
+%preun drivers
+[ "$1" -gt 0 ] ||
+	find %{_libexecdir}/failoverd/drivers -name __pycache__ -prune -exec rm -r {} + || :
 
 # Anything that an earlier daemon left running needs this program to be stopped.
 %preun
@@ -127,7 +151,8 @@ fi
 %files witness
 %license LICENSE
 %common_files
-%{_unitdir}/failoverd.service.d
+%dir %{_unitdir}/failoverd.service.d
+%{_unitdir}/failoverd.service.d/witness.conf
 %{_datadir}/failoverd/drop-ins/clusters.conf
 %{_datadir}/failoverd/drop-ins/credential.conf
 %{_datadir}/failoverd/drop-ins/operators.conf
@@ -135,6 +160,12 @@ fi
 %{_datadir}/failoverd/notify-keepalived
 %{_datadir}/failoverd/notify-mail
 %{_datadir}/failoverd/notify-webhook
+
+%files drivers
+%license LICENSE
+%{_libexecdir}/failoverd
+%dir %{_unitdir}/failoverd.service.d
+%{_unitdir}/failoverd.service.d/failoverd-drivers.conf
 
 %files web
 %license LICENSE
