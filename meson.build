@@ -70,8 +70,7 @@ if host_machine.system() == 'windows'
 else
   subdir('drivers')
 endif
-install_data('scripts/notify-keepalived', 'scripts/notify-mail',
-  'scripts/notify-webhook', 'scripts/postgresql',
+install_data('scripts/notify-keepalived', 'scripts/notify-mail', 'scripts/notify-webhook',
   install_dir: get_option('datadir') / 'failoverd', install_mode: 'rwxr-xr-x')
 install_data('scripts/windows/export-wsfc.ps1', install_dir: get_option('datadir') / 'failoverd')
 install_data('scripts/completion/failoverd.bash', rename: 'failoverd',
