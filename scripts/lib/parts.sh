@@ -41,7 +41,9 @@ packages_of() {
 	model) list=(spin) ;;
 	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
-	systemd* | services) list=("${packages_containers[@]}" "${packages_test[@]}") ;;
+	systemd* | services)
+		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
+		;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
 	packages) list=("${packages_packages[@]}") ;;
 	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
@@ -67,7 +69,7 @@ install_for() {
 	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_chromium
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
-	[[ " $* " != *" drivers "* || $set = ci ]] || for name in "${conda_postgresql[@]}"; do
+	[[ ! " $* " =~ \ (drivers|services)\  || $set = ci ]] || for name in "${conda_postgresql[@]}"; do
 		need_conda "postgresql-${name%.*}" "postgresql=$name"
 	done
 	[[ ! " $* " =~ \ (powershell|mixed)\  ]] || need_conda powershell "${conda_powershell[@]}"
@@ -311,7 +313,12 @@ part_systemd() {
 	run_directory -m "${marks[$set]:-not own_machines}"
 }
 
-part_services() { run_directory -m own_machines; }
+part_services() {
+	local -A faults=([release]=100)
+	FAILOVERD_CAMPAIGN_FAULTS=${FAILOVERD_CAMPAIGN_FAULTS:-${faults[$set]:-}} \
+		run_directory -m own_machines
+}
+
 part_mixed() { build_windows && run_directory; }
 
 part_chaos() {

@@ -142,7 +142,7 @@ class ObjectStore(Server):
 
 
 def add_witness(cluster, section):
-    """Gives the store its identity and its first votes."""
+    """Gives the store its first votes and its identity, which it returns."""
     section = {**section, "user": "root"}
     cluster.add_section("witness", "share", section)
     said = cluster.inside("alpha", [
@@ -150,6 +150,7 @@ def add_witness(cluster, section):
         *cluster.members["alpha"].options("config", "key")])
     identity = re.search(r"^id += (\w+)$", said, re.M)[1]
     cluster.add_section("witness", "share", {**section, "id": identity})
+    return identity
 
 
 def expect_silence(cluster, seconds=5):

@@ -14,13 +14,13 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from lab import Lab, LabError, Role, boottime, claims, stalls, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
-from nodes import (UNIT, EquippedCluster, UnitCluster, make_base, make_product,  # noqa: E402
-                   make_services, why_impossible)
+from nodes import (UNIT, DatabaseCluster, EquippedCluster, UnitCluster, make_base,  # noqa: E402
+                   make_database, make_product, make_services, why_impossible)
 
 #: Each of these files has machines of its own; the tests of all others share a cluster. In this
 #: order, after those of the shared cluster, which take longest. The README is a single test, and
 #: whoever runs it gets the next file, too.
-OWN_MACHINES = ("test_postgresql.py", "test_readme.py", "test_cookbook.py",
+OWN_MACHINES = ("test_campaign.py", "test_copies.py", "test_readme.py", "test_cookbook.py",
                 "test_forced_release.py", "test_services.py", "test_examples.py",
                 "test_managers.py", "test_dependencies.py", "test_manuals.py", "test_strays.py",
                 "test_failed_stop.py", "test_unit_timeouts.py", "test_container.py",
@@ -31,9 +31,9 @@ OPEN_LABS = []
 
 
 @contextlib.contextmanager
-def open_lab():
+def open_lab(**wishes):
     """While it is open, its clusters are judged after each test. They end with it."""
-    lab = Lab()
+    lab = Lab(**wishes)
     OPEN_LABS.append(lab)
     try:
         yield lab
@@ -77,7 +77,8 @@ def pytest_xdist_make_scheduler(config, log):
 
     class ByMachines(LoadScopeScheduling):
         def _split_scope(self, nodeid):
-            return _own_machines(nodeid)
+            # Each campaign is long, and has a cluster of its own.
+            return nodeid if "test_campaign.py" in nodeid else _own_machines(nodeid)
     return ByMachines(config, log)
 
 
@@ -123,6 +124,18 @@ def equipped(tmp_path_factory):
             cluster.start(*cluster.members)
             yield cluster
     return open_cluster
+
+
+@pytest.fixture(scope="session")
+def database_layers(tmp_path_factory):
+    return make_database(tmp_path_factory.mktemp("database"))
+
+
+@pytest.fixture
+def database(database_layers):
+    """Makes a DatabaseCluster, whose machines have yet to boot."""
+    with open_lab(is_in_memory=True) as lab:
+        yield lambda **wishes: DatabaseCluster(lab, database_layers, **wishes)
 
 
 @pytest.fixture

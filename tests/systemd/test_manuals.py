@@ -2,7 +2,8 @@
 """Every configuration of the README, the manuals and examples/linux runs in the shipped unit: its
 roles come up with all their resources. A fragment is completed first, and the reader's own programs
 and units have stand-ins. Those of failoverd-examples(7) run with the real services in
-test_examples.py and test_postgresql.py, and those for Windows in tests/windows/examples.py."""
+test_examples.py, and those for Windows in tests/windows/examples.py. Replicated data has to be
+prepared and seeded: see test_readme.py, test_directory.py and tests/vm."""
 
 import re
 import sys
@@ -57,7 +58,8 @@ def examples():
         (_, _, loose), *sections = claims.sections(text)
         if not sections and re.match(r"(interface|address)\S* += ", text):
             sections = [("resource", "ip", loose)]
-        if sections and all(kind in KINDS for kind, _, _ in sections):
+        if sections and all(kind in KINDS and ("type", "replicated") not in pairs
+                            for kind, _, pairs in sections):
             yield pytest.param(sections, id=f"{source}-{sections[0][0]}-{sections[0][1]}")
 
 

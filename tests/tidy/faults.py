@@ -12,7 +12,7 @@ import re
 import sys
 from pathlib import Path
 
-FAULTS = 72
+FAULTS = 77
 LIST = "tests/FAULTS.md"
 ENTRY = re.compile(r"^### (\d+)\. .*?(?=^#|\Z)", re.M | re.DOTALL)
 NAMED = re.compile(r"^- `([^`]+)`\n", re.M)

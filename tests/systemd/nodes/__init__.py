@@ -9,10 +9,10 @@ from lab.manual import Manual
 from .base import make_base, make_product, why_impossible
 from .beacons import BEACON, PATIENCE, Beacons
 from .cluster import PROGRAM, UNIT, UnitCluster
+from .database import DatabaseCluster, make_database
 from .fresh import FreshCluster, make_fresh
 from .services import ADDRESSES, EquippedCluster, make_services
 
-__all__ = ["ADDRESSES", "BEACON", "Beacons", "EquippedCluster", "FreshCluster", "Manual",
-           "PATIENCE", "PROGRAM",
-           "UNIT", "UnitCluster", "make_base", "make_fresh", "make_product", "make_services",
-           "why_impossible"]
+__all__ = ["ADDRESSES", "BEACON", "Beacons", "DatabaseCluster", "EquippedCluster", "FreshCluster",
+           "Manual", "PATIENCE", "PROGRAM", "UNIT", "UnitCluster", "make_base", "make_database",
+           "make_fresh", "make_product", "make_services", "why_impossible"]

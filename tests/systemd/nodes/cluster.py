@@ -51,11 +51,17 @@ class UnitCluster(Cluster):
             self.started_with.add((member.directory / "failoverd.ini").read_text())
             member.daemon = self._boot(member)
         for name in names:
-            self.containers[name].wait_booted()
+            self._wait_booted(name)
+
+    def _wait_booted(self, name):
+        self.containers[name].wait_booted()
+
+    def _binds(self, _member):
+        return ()
 
     def _boot(self, member):
-        self.containers[member.name] = Container(member.host, self._lower,
-                                                 member.directory / "container")
+        self.containers[member.name] = Container(
+            member.host, self._lower, member.directory / "container", self._binds(member))
         member.lives.append(self.containers[member.name].program)
         return member.lives[-1]
 

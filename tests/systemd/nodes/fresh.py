@@ -79,7 +79,8 @@ def make_fresh(directory):
     with layer(directory, "fresh", _make_restarter()) as root:
         made = _must([paths.ROOT / "scripts/package", root / "root"]).split()
         # The package for witnesses excludes the others, and needs nothing that they do not.
-        make_archive(root, *(package for package in made if "witness" not in package))
+        make_archive(root, "postgresql",
+                     *(package for package in made if "witness" not in package))
         write(root, "etc/needrestart/conf.d/lab.conf", NEEDRESTART)
         write(root, "etc/systemd/system/lab-network.service", NETWORK)
         enable(root, "lab-network.service")

@@ -20,6 +20,7 @@ BOOT_TIMEOUT = 90
 #: lasts until the next boot; and the container.
 BOOT = """set -e
 lower=$1 directory=$2 group=$3 name=$4
+shift 4
 if ! [ -d /run/root ]; then
     mount -t tmpfs tmpfs /run
     mkdir -p /run/root /run/systemd/nspawn
@@ -36,7 +37,7 @@ exec systemd-nspawn --quiet --boot --keep-unit --register=no --machine="$name" \
     --directory=/run/root --network-namespace-path=/proc/1/ns/net --bind=/sys/fs/bpf \
     --capability=CAP_NET_ADMIN,CAP_IPC_LOCK,CAP_BPF,CAP_PERFMON \
     --system-call-filter='bpf perf_event_open open_by_handle_at' \
-    --resolv-conf=off --timezone=off --link-journal=no --console=pipe
+    --resolv-conf=off --timezone=off --link-journal=no --console=pipe "$@"
 """
 
 
@@ -76,14 +77,16 @@ class Process(NamedTuple):
 class Container:
     """From boot to the end of its first process; a reboot is another one."""
 
-    def __init__(self, host, lower, directory):
+    def __init__(self, host, lower, directory, binds=()):
+        """`binds`: OUTSIDE:INSIDE for each directory that is mounted in it."""
         self.host = host
         # Another cluster of these tests may have a machine of this name.
         self.group = f"failoverd-lab-{os.getpid()}-{host.pid}"
         for part in ("upper", "work"):
             (directory / part).mkdir(exist_ok=True)
         self.program = host.start(f"container of {host.name}", [
-            "sh", "-c", BOOT, "sh", lower, directory, self.group, host.name])
+            "sh", "-c", BOOT, "sh", lower, directory, self.group, host.name,
+            *(f"--bind={bind}" for bind in binds)])
         self._first = None
 
     @property
@@ -91,8 +94,8 @@ class Container:
         """The first process, as seen from outside."""
         if self._first is None:
             pid = self.program.pid
-            for word in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-                if Path(f"/proc/{word}/comm").read_text().strip() == "systemd":
+            for word in read(Path(f"/proc/{pid}/task/{pid}/children")).split():
+                if read(Path(f"/proc/{word}/comm")).strip() == "systemd":
                     self._first = int(word)
         return self._first
 
