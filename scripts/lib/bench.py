@@ -15,6 +15,7 @@ from measure import (PORT, PROBE_US, ROOT, Row, move_once, new_cluster, processo
                      record_one, resident_mib, verdict_of)
 from beside import BESIDE_MEASUREMENTS
 from cost import measure_crowd, measure_floor, measure_large
+from database import measure_database
 from faults import FAULT_MEASUREMENTS
 from gate import measure_gate
 from many import measure_many, measure_storm
@@ -163,7 +164,8 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
 ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows,
-        "windows-move": measure_windows_move, "calm": measure_calm, "clients": measure_clients}
+        "windows-move": measure_windows_move, "calm": measure_calm, "clients": measure_clients,
+        "database": measure_database}
 
 
 def parse():
@@ -174,6 +176,7 @@ def parse():
                         "; beside (this build beside another), or some of it: " +
                         ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
                         "clients (that wait on a TCP connection, beside keepalived; as root); "
+                        "database (PostgreSQL, beside Patroni; boots containers, as root); "
                         "windows (under wine); windows-move (likewise, beside another "
                         "failoverd.exe); calm (half an hour without a fault)")
     parser.add_argument("--other", type=Path, metavar="PROGRAM",
