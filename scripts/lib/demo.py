@@ -1,17 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """The show of scripts/demo: two nodes and a witness on this machine, a page behind a virtual
-address, and a client that watches while the owner loses its power. Called with everything built."""
+address, and a client that watches while the owner loses its power; or the same with a database.
+Called with everything built."""
 
+import contextlib
 import signal
 import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/systemd")]
 
+import nodes  # noqa: E402
 from lab import (SHORTEST_MS, Cluster, Lab, LabError, Role, boottime,  # noqa: E402
                  enter_user_namespace, paths, why_impossible)
+from nodes import database  # noqa: E402
 
 PAGE_PORT = 80
 ADDRESS = "10.77.0.100"
@@ -33,6 +37,32 @@ def tell(text):
 
 
 class Show:
+    """A subclass has a `cluster`, and `answering`: who has answered the client since the last
+    call, with None for each failure."""
+
+    def picture(self, seconds):
+        """The live client for so long: one letter for each tenth of a second."""
+        sys.stdout.write("  client  ")
+        end = boottime() + seconds
+        tick = boottime()
+        while tick < end:
+            tick += TICK
+            self.cluster.wait_for(lambda: boottime() >= tick, "a tenth of a second")
+            names = self.answering()
+            sys.stdout.write(paint(names[-1][0], names[-1]) if names and None not in names
+                             else paint(".", "red"))
+            sys.stdout.flush()
+        print(flush=True)
+
+    def run(self, member, *words):
+        """A command as an operator types it, and what it prints."""
+        print(f"  {member}$ failoverd {' '.join(words)}", flush=True)
+        _, out, err = self.cluster.command(member, *words)
+        for line in (out + err).rstrip().splitlines():
+            tell(paint(line, "grey"))
+
+
+class WebShow(Show):
     def __init__(self, lab):
         page = {"type": "process",
                 "command": f"{sys.executable} -S -E {ROOT}/scripts/lib/page.py {PAGE_PORT}"}
@@ -55,30 +85,10 @@ class Show:
             return events and events[-1]["node"] == node
         self.lab.wait_for(loads, 20, f"the page comes from {node}")
 
-    def picture(self, seconds):
-        """The live client for so long: one letter for each tenth of a second."""
-        sys.stdout.write("  client  ")
-        end = boottime() + seconds
-        tick = boottime()
-        while tick < end:
-            tick += TICK
-            self.lab.wait_for(lambda: boottime() >= tick, 10, "a tenth of a second")
-            loads = self.browser.events("load")[self.shown:]
-            self.shown += len(loads)
-            nodes = [load["node"] for load in loads]
-            missing = None in nodes or not nodes
-            node = next((n for n in reversed(nodes) if n), None)
-            mark = paint(".", "red") if missing or node is None else paint(node[0], node)
-            sys.stdout.write(mark)
-            sys.stdout.flush()
-        print(flush=True)
-
-    def run(self, member, *words):
-        """A command as an operator types it, and what it prints."""
-        print(f"  {member}$ failoverd {' '.join(words)}", flush=True)
-        _, out, err = self.cluster.command(member, *words)
-        for line in (out + err).rstrip().splitlines():
-            tell(paint(line, "grey"))
+    def answering(self):
+        loads = self.browser.events("load")[self.shown:]
+        self.shown += len(loads)
+        return [load["node"] for load in loads]
 
     def outage(self, since, after):
         """How long there was no answer at the address, and no page, until `after`, in words."""
@@ -138,16 +148,93 @@ class Show:
             self.picture(6)
 
 
-def play(once):
+class DatabaseShow(Show):
+    def __init__(self, cluster):
+        self.cluster, self.ledger = cluster, cluster.ledger
+        self.shown = 0      # commits that are in the picture already
+
+    def answering(self):
+        commits = self.ledger.commits()[self.shown:]
+        self.shown += len(commits)
+        return [commit.server for commit in commits]
+
+    def introduce(self):
+        self.cluster.boot()
+        tell("alpha and beta have PostgreSQL as its package leaves it. The file says:")
+        for line in self.cluster.configuration.partition("[resource pg]\n")[2].splitlines()[:2]:
+            tell(paint(line, "grey"))
+        self.run("alpha", "seed", database.ROLE, "alpha", "--wait")
+        self.cluster.begin_writing()
+        self.run("alpha", "status")
+        tell("Four clients insert rows: a is a commit on alpha, b on beta, a dot is none.")
+        self.picture(4)
+
+    def count(self, since):
+        if found := self.ledger.violations(database.ADDRESS):
+            raise LabError("; ".join(found))
+        tell(f"No commit for {self.ledger.longest_silence(since) * 1000:.0f} ms. "
+             f"Of {len(self.ledger.commits())} acknowledged commits, none is lost.")
+
+    def lose_power(self):
+        title("alpha loses its power")
+        since = self.cluster.power_off("alpha")
+        self.picture(6)
+        self.ledger.wait_commit(server="beta")
+        self.cluster.wait_up(database.ROLE, "beta")
+        self.count(since)
+        self.run("beta", "status")
+
+    def boot_again(self):
+        title("alpha gets its power back")
+        self.cluster.power_on("alpha")
+        self.picture(4)
+        self.cluster.wait_in_sync()
+        tell("It has become a replica by itself, and is in sync.")
+        self.run("beta", "status")
+
+    def move_back(self):
+        title("The database moves back, on command")
+        since = boottime()
+        self.run("w1", "move", database.ROLE, "alpha", "--wait")
+        self.ledger.wait_commit(server="alpha")
+        self.picture(4)
+        self.count(since)
+
+    def stay(self):
+        title("The cluster keeps running until you press Ctrl-C")
+        tell("In another terminal, as root, for failoverd or runuser -u postgres psql:")
+        for name, container in self.cluster.containers.items():
+            tell(f"  nsenter -a -t {container.first}    # {name}")
+        while True:
+            self.picture(6)
+
+
+@contextlib.contextmanager
+def web_show():
     with Lab() as lab:
-        show = Show(lab)
+        yield WebShow(lab)
+
+
+@contextlib.contextmanager
+def database_show():
+    if reason := nodes.why_impossible():
+        raise LabError(reason)
+    title("Two nodes and a witness, one PostgreSQL")
+    tell("Each is a container with systemd. Making their system takes minutes the first time.")
+    with Lab() as lab, contextlib.closing(nodes.DatabaseCluster(
+            lab, nodes.make_database(lab.directory), timing="lan")) as cluster:
+        yield DatabaseShow(cluster)
+
+
+def play(make_show, once):
+    with make_show() as show:
         show.introduce()
         show.lose_power()
         show.boot_again()
         show.move_back()
         if not once:
             show.stay()
-        title("Cleaned up: nothing is left on this machine")
+    title("Cleaned up: nothing is left on this machine")
 
 
 def main():
@@ -157,7 +244,7 @@ def main():
         sys.exit(f"scripts/demo: {reason}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     try:
-        play("--once" in sys.argv[1:])
+        play(database_show if "database" in sys.argv[1:] else web_show, "--once" in sys.argv[1:])
     except KeyboardInterrupt:
         print("\nCleaned up: nothing is left on this machine")
     except LabError as error:

@@ -127,6 +127,34 @@ def test_the_readme_makes_a_cluster_that_is_kept_grown_upgraded_and_removed(fres
     restore(fresh)
 
 
+def test_the_readme_replicates_a_database_with_ten_lines_and_two_commands(fresh):
+    lines, commands = block("type      = replicated"), block("failoverd seed")
+    assert len(lines.splitlines()) <= 10 and len(re.split(r"\n|&&|;", commands.strip())) <= 2
+    give_addresses(fresh, block("[cluster]", "[role web]"))
+    begin(fresh)
+    for name in ("alpha", "beta"):
+        out = fresh.shell(name, "apt install --no-install-recommends postgresql "
+                                "./failoverd-drivers_*.deb 2>&1")
+        fresh.shell(name, re.search("systemctl restart failoverd", out)[0])
+        sql(fresh, name, f"CREATE TABLE notes AS SELECT 'of {name}' note")
+        agree(fresh, *FIRST)
+    fresh.containers["alpha"].must("tee", "-a", CONFIGURATION, text=lines)
+    with fresh.logins("alpha"):
+        print(fresh.shell("alpha", commands))
+    assert sql(fresh, "beta", "TABLE notes") == "of alpha"
+    assert ".kept-" in fresh.shell("beta", "ls /var/lib/postgresql/*")
+    sql(fresh, "alpha", "UPDATE notes SET note = 'acknowledged'")
+    fresh.power_off("alpha")
+    fresh.wait_up("db", "beta", PATIENCE)
+    assert sql(fresh, "beta", "DELETE FROM notes RETURNING note") == "acknowledged"
+    fresh.shell("beta", "apt remove failoverd-drivers; test ! -e /usr/libexec/failoverd")
+
+
+def sql(fresh, name, statement):
+    return fresh.containers[name].must("runuser", "-u", "postgres", "--", "psql", "-Atqc",
+                                       statement).strip()
+
+
 def begin(fresh):
     """From nothing to a cluster that is up, with few commands."""
     since, typed = boottime(), []
@@ -176,7 +204,7 @@ def extend(fresh, text):
 
 
 def day_to_day(fresh):
-    type_each(fresh, block("failoverd move web beta --wait"))
+    type_each(fresh, block("failoverd move web beta --wait").partition("\n")[2])  # after the push
     type_each(fresh, TUTORIAL.block("failoverd move web beta --wait", "failoverd drain"))
 
 
@@ -228,7 +256,7 @@ def grow(fresh):
     join(fresh, "alpha", COOKBOOK.block("failoverd invite"), "gamma")
     assert len({file_of(fresh, name) for name in fresh.members}) == 1
     fresh.shell("alpha", f"sed -i 's/= alpha, beta/= alpha, beta, gamma/' {CONFIGURATION}")
-    fresh.shell("alpha", block("failoverd config push"))
+    fresh.shell("alpha", block("failoverd config push", "what-if").splitlines()[0])
     assert agree(fresh, *fresh.members) == "alpha"
     fresh.shell("beta", "failoverd move web gamma --wait")
     assert agree(fresh, *fresh.members) == "gamma"
