@@ -24,7 +24,7 @@ OWN_MACHINES = ("test_campaign.py", "test_copies.py", "test_readme.py", "test_co
                 "test_forced_release.py", "test_services.py", "test_examples.py",
                 "test_managers.py", "test_dependencies.py", "test_manuals.py", "test_strays.py",
                 "test_failed_stop.py", "test_unit_timeouts.py", "test_container.py",
-                "test_release.py", "test_first_start.py", "test_sandbox.py")
+                "test_release.py", "test_first_start.py", "test_sandbox.py", "test_directory.py")
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}
 OPEN_LABS = []

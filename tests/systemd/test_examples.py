@@ -16,7 +16,9 @@ from nodes import BEACON, PATIENCE, Manual
 EXAMPLES, CONFIGURATION = Manual("failoverd-examples.7"), Manual("failoverd.ini.5")
 COOKBOOK = Manual("failoverd-cookbook.7")
 #: The unit of each role that is on alpha before each test.
-UNITS = {"web": "nginx", "cache": "redis-server", "files": "nfs-ganesha"}
+UNITS = {"web": "nginx", "files": "nfs-ganesha"}
+#: Those, and the ones with replicated data.
+ROLES = (*UNITS, "cache", "uploads")
 #: Those that stand in the manual for services of the reader.
 MADE_UP = ("broker", "ssis-scaleout-master")
 #: In the control group of the unit, and outside of its sandbox.
@@ -85,6 +87,14 @@ mkdir -p /dev/disk/by-label
 mknod /dev/disk/by-label/files b {number}""")
 
 
+def seed(cluster):
+    """With what the services had before the roles were added."""
+    cluster.shell("alpha", "echo picture >/srv/uploads/old; chown www-data: /srv/uploads/old")
+    cluster.wait_for(lambda: all(cluster.status(name).may_vote for name in cluster.members),
+                     "all members vote", PATIENCE)
+    cluster.shell("alpha", EXAMPLES.block("seed cache") + EXAMPLES.block("seed uploads"))
+
+
 @pytest.fixture(scope="module")
 def shared_examples(equipped, disk):
     with equipped(add_beacons) as cluster:
@@ -92,25 +102,32 @@ def shared_examples(equipped, disk):
         start_name_server(cluster)
         for name in cluster.nodes:
             connect_disk(cluster, name, disk)
+        cluster.wait_for(lambda: cluster.containers["beta"].run(
+            "redis-cli", "set", "greeting", "hello")[1] == "OK\n", "Redis runs", PATIENCE)
         cluster.everywhere("".join(EXAMPLES.block(word) for word in (
-            "disable --now nginx", "requirepass", "ganesha.conf")) + COOKBOOK.block("monitor-uri"))
-        cluster.add("".join(EXAMPLES.block(f"[role {role}]") for role in (*UNITS, "orders"))
+            "disable --now nginx", "requirepass", "directory.conf", "ganesha.conf"))
+            + COOKBOOK.block("monitor-uri"))
+        cluster.add("".join(EXAMPLES.block(f"[role {role}]") for role in (*ROLES, "orders"))
                     + CONFIGURATION.block("[role ssis]") + COOKBOOK.block("[role proxy]"))
+        seed(cluster)
         yield cluster
 
 
 def is_well(cluster):
-    """Each unit runs where its role is, and nowhere else."""
-    return all(cluster.owner(role) is not None
-               and [name for name in cluster.nodes if cluster.is_beating(name, unit)]
-               == [cluster.owner(role)] for role, unit in UNITS.items())
+    """Each unit runs where its role is, and nowhere else. All copies are in sync."""
+    status = cluster.status("w1")
+    return status and all(status.is_in_sync(role, name) for role in ROLES if role not in UNITS
+                          for name in cluster.nodes) and all(
+        cluster.owner(role) is not None
+        and [name for name in cluster.nodes if cluster.is_beating(name, unit)]
+        == [cluster.owner(role)] for role, unit in UNITS.items())
 
 
 @pytest.fixture
 def examples(shared_examples):
     """The roles are on alpha."""
     cluster = shared_examples
-    for role in UNITS:
+    for role in ROLES:
         cluster.wait_up(role, timeout=PATIENCE)
         cluster.bring(role, "alpha")
     cluster.wait_for(lambda: is_well(cluster), "all is well", PATIENCE)
@@ -126,13 +143,13 @@ def answers(cluster):
     questions = {
         "web": "curl -sf http://10.0.0.102/ | grep -o 'Welcome to nginx' | head -n 1",
         "name": "dig +short @10.0.0.53 www.example.org",
-        "cache": "redis-cli -h 10.0.0.103 --no-auth-warning -a secret ping",
+        "cache": "redis-cli -h 10.0.0.103 --no-auth-warning -a secret get greeting",
         "files": "nfs-ls 'nfs://10.0.0.104/files?version=4' | grep -o 'lost+found'"}
     return {name: cluster.containers["w1"].run("sh", "-c", question)[1].strip()
             for name, question in questions.items()}
 
 
-ANSWERS = {"web": "Welcome to nginx", "name": "10.0.0.102", "cache": "PONG", "files": "lost+found"}
+ANSWERS = {"web": "Welcome to nginx", "name": "10.0.0.102", "cache": "hello", "files": "lost+found"}
 
 
 def wait_answers(cluster):
@@ -142,9 +159,19 @@ def wait_answers(cluster):
 def test_services_answer_where_they_are_moved(examples):
     """Fault 49: a web server, a cache and a file server."""
     wait_answers(examples)
-    for role in UNITS:
+    for role in ROLES:
         examples.must("alpha", "move", role, "beta", "--wait", timeout=PATIENCE)
     wait_answers(examples)
+
+
+def test_the_last_write_before_a_move_is_there_after_it(examples):
+    cache = "redis-cli -h 10.0.0.103 --no-auth-warning -a secret"
+    examples.shell("alpha", f"""{cache} set last write
+        failoverd move cache beta --wait
+        runuser -u www-data -- sh -c 'umask 27; echo text >/srv/uploads/new'
+        failoverd move uploads beta --wait""")
+    assert examples.shell("beta", f"{cache} get last; cd /srv/uploads; cat *; stat -c '%U %a' new"
+                          ).split() == ["write", "text", "picture", "www-data", "640"]
 
 
 def test_services_of_a_host_without_power_answer_elsewhere(examples):
@@ -161,7 +188,7 @@ def test_services_of_a_host_that_is_cut_off_end_before_others_start(examples):
     """Fault 6: a web server, a cache and a file server."""
     examples.isolate("alpha")
     try:
-        for role in UNITS:
+        for role in ROLES:
             examples.wait_up(role, "beta", seen_by="beta", timeout=PATIENCE)
     finally:
         examples.heal()

@@ -12,7 +12,7 @@ from .fresh import make_installed
 
 SERVICES = ("postgresql", "nginx-light", "redis-server", "redis-tools", "nfs-ganesha-vfs",
             "libnfs-utils", "resource-agents", "kmod", "psmisc", "curl", "bind9-dnsutils",
-            "haproxy")
+            "haproxy", "python3", "rsync", "stunnel4")
 #: As in failoverd.ini(5); gamma is the one that the README adds.
 ADDRESSES = {"alpha": "10.0.0.11", "beta": "10.0.0.12", "w1": "10.0.0.13", "gamma": "10.0.0.14"}
 
@@ -51,7 +51,7 @@ class EquippedCluster(Beacons, UnitCluster):
         return super().report() + "".join(
             f"\n== services of {name}\n" + container.run("bash", "-c", """
                 journalctl --no-pager -o short-precise -n 300 -u 'postgresql@*' -u nginx -u 'redis*'
-                tail -n 300 /var/log/postgresql/*.log""")[1]
+                tail -n 300 /var/log/postgresql/*.log /var/log/redis/*.log""")[1]
             for name, container in self.containers.items())
 
     def add(self, text):
