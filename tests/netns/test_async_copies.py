@@ -238,3 +238,42 @@ def test_a_stale_copy_starts_only_by_command_and_the_newer_data_is_kept(store):
     assert store.wait_in_sync() == "beta"
     assert store.items("alpha") == store.items("beta") == {0}
     assert any(store.is_in(path, 1) for path in store.disk("alpha").glob("*/aside/foreign-*/**/*"))
+
+
+def test_a_replica_that_receives_nothing_leaves_the_set_and_returns(store):
+    """Its node is well: only the lag can show it."""
+    host = store.cluster.members["beta"].host
+    host.plumb(["nft", "-f", "-"], """table inet stall {
+        chain input {
+            type filter hook input priority 0
+            iifname "eth0" tcp sport { 6379, 7873 } drop
+        }\n}""")
+    assert store.put("alpha", 1)
+    store.cluster.wait_log("alpha", "the copy on beta is stale", timeout=PATIENCE)
+    assert store.copy("beta", "alpha")["state"] != "in-sync" and store.items("beta") == {0}
+    host.plumb(["nft", "delete", "table", "inet", "stall"])
+    assert store.wait_in_sync() == "alpha"
+    store.wait_copied("beta", 1)
+
+
+def test_a_replica_that_is_promoted_by_hand_is_demoted_and_kept_aside(make):
+    store = Redis(make).seed()
+    assert store.ask("beta", "127.0.0.1", "replicaof", "no", "one").strip() == "OK"
+    assert store.put("alpha", 1)
+    store.wait_copied("beta", 1)
+    assert store.wait_in_sync() == "alpha"
+    assert store.has_aside("beta", 0)
+
+
+def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
+    store = Directory(make).seed()
+    cluster, backup = store.cluster, store.cluster.lab.directory / "backup"
+    subprocess.run(["cp", "-a", store.disk("alpha"), backup], check=True)
+    assert store.put("alpha", 1)
+    store.wait_copied("beta", 1)
+    cluster.power_off("alpha")
+    shutil.rmtree(store.disk("alpha"))
+    backup.rename(store.disk("alpha"))
+    store.power_on("alpha")
+    assert store.wait_in_sync() == "beta"
+    assert store.items("alpha") == store.items("beta") == {0, 1}
