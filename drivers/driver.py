@@ -41,11 +41,11 @@ def derived_secret(purpose):
 
 
 def check_writable(directory):
+    """Without naming it: the daemon hides the values of parameters in all that it shows."""
     if os.statvfs(directory).f_flag & os.ST_RDONLY:
-        raise Failure(f"{directory} is read-only here: add ReadWritePaths={directory} to "
-                      "failoverd.service with a drop-in and restart it, or mount it for writing")
+        raise Failure("the directory is read-only: add it to ReadWritePaths= of failoverd.service")
     if not os.access(directory, os.W_OK, effective_ids=True):
-        raise Failure(f"user {os.geteuid()} cannot write to {directory}: set `user` to its owner")
+        raise Failure(f"user {os.geteuid()} cannot write to the directory: set `user` to its owner")
 
 
 def read(path, default=None):

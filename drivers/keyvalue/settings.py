@@ -87,8 +87,7 @@ class Settings:
                 raise Failure(f"the driver needs the command {values[0]}, which {self.path} "
                               "renames: deny it to clients with an ACL instead")
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
-            raise Failure("the server has no password, so it cannot be opened to the other nodes: "
-                          f"set `requirepass` in {self.path}")
+            raise Failure(f"replication needs a password: set `requirepass` in {self.path}")
 
     def tls_context(self):
         """As the server's own connections to a primary: the issuer counts, the name does not."""

@@ -97,8 +97,7 @@ class Copy:
     def advice(self):
         product = self.settings.product
         unit = f"{product}-server" if os.path.exists("/etc/debian_version") else product
-        return (f"a server that failoverd has not started has port {self.settings.port}: "
-                f"end it for good, as by `systemctl disable --now {unit}`")
+        return f"another server has port {self.settings.port}: run `systemctl disable --now {unit}`"
 
     def check(self):
         """Raises what keeps the server from being started."""
@@ -137,7 +136,7 @@ class Copy:
         is_primary = info["role"] == "master"
         if not is_primary and not is_loaded(info):
             return {"state": "starting", "id": self.data_id(link)}
-        if user.startswith(PROMOTED):
+        if user.startswith(PROMOTED) and driver.variable("SECRET"):
             self.offer(link, info, user[len(PROMOTED):])
         facts = {"id": self.data_id(link), "position": history(info)[1],
                  "durable": self.durable(), "detail": self.trouble(info)}

@@ -41,6 +41,15 @@ async def end(*tasks):
     await asyncio.gather(*filter(None, tasks), return_exceptions=True)
 
 
+def adopt(variables):
+    """Takes over those of a verb, unless that only looks: see `status` in failoverd-driver(7)."""
+    if not variables.get("FAILOVERD_SECRET"):
+        return
+    for name in [name for name in os.environ if name.startswith("FAILOVERD_")]:
+        del os.environ[name]
+    os.environ.update(variables)
+
+
 class Follower:
     """A replica, as the primary sees it."""
 
@@ -123,13 +132,10 @@ class Agent:
         verb, *variables = os.fsdecode(await reader.read()).split("\0")
         self.check_place()
         try:
-            if verb:
-                for name in [name for name in os.environ if name.startswith("FAILOVERD_")]:
-                    del os.environ[name]
-                os.environ.update(variable.split("=", 1) for variable in variables)
-                if verb != "status":
-                    await {"follow": self.follow, "promote": self.promote,
-                           "demote": self.demote}[verb]()
+            adopt(dict(variable.split("=", 1) for variable in variables))
+            verbs = {"follow": self.follow, "promote": self.promote, "demote": self.demote}
+            if verb in verbs:
+                await verbs[verb]()
             facts = await self.status()
         except (Failure, OSError) as error:
             facts = {"failure": error}
@@ -161,8 +167,7 @@ class Agent:
 
     async def promote(self):
         if self.mark.id != driver.variable("DATA_ID"):
-            raise Failure(f"{self.path} does not have the data {driver.variable('DATA_ID')}: "
-                          "it is not promoted")
+            raise Failure(f"the directory does not have the data {driver.variable('DATA_ID')}")
         if self.term and not self.term.last:
             return
         await self.retire()
@@ -287,6 +292,6 @@ def launch():
         os.close(done)
         asyncio.run(agent.run())
     except OSError as error:
-        os.write(done, os.fsencode(f"cannot start in {os.getcwd()}: {error}"))
+        os.write(done, os.fsencode(f"cannot start: {error}"))
     finally:
         os._exit(1)

@@ -23,7 +23,7 @@ VANISHED = 24  # rsync's exit code: the next pass sees what became of these file
 def port():
     text = driver.param("port", DEFAULT_PORT)
     if not text.isdecimal() or not 0 < int(text) < 65536:
-        raise Failure(f"param.port is {text}, which is no port")
+        raise Failure("param.port has to be a number from 1 to 65535")
     return int(text)
 
 

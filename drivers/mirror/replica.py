@@ -25,7 +25,7 @@ REPLACED = f"{TEMPORARY}/replaced"
 def interval():
     text = driver.param("interval", "1")
     if not text.replace(".", "", 1).isdecimal() or not 0.1 <= float(text) <= 3600:
-        raise Failure(f"param.interval is {text}: it has to be a number of seconds, 0.1 to 3600")
+        raise Failure("param.interval has to be a number of seconds, 0.1 to 3600")
     return float(text)
 
 
@@ -107,7 +107,7 @@ async def rebuild(node, data_id, former, stop):
         await programs.fetch_files(node, source.term, place, suffix if partial.position else "",
                                    is_thorough=True)
         if os.listdir(place):
-            driver.say(f"what the copy has replaced is kept in {os.path.abspath(place)}")
+            driver.say(f"what the copy has replaced is kept in {place}")
         else:
             os.rmdir(place)
         Mark(data_id, source.term, position).create()

@@ -20,13 +20,12 @@ def enter():
     try:
         os.chdir(path)
     except OSError as error:
-        raise Failure(f"{path}: {error.strerror}; it has to be a directory of the resource's user "
-                      "on each node") from None
+        raise Failure(f"param.path: {error.strerror}; make it a directory of the resource's user"
+                      ) from None
     facts = os.stat(".")
     # Whoever can replace the driver's own files in it can run commands as the driver's user.
     if os.geteuid() == 0 and (facts.st_uid != 0 or facts.st_mode & 0o022):
-        raise Failure(f"others than root can write to {path}: set `user` to its owner, or "
-                      "replicate a directory above it")
+        raise Failure("others than root can write to the directory: set `user` to its owner")
 
 
 def connect(timeout):
@@ -92,7 +91,7 @@ def status():
 
 def order(verb):
     if not ask(verb):
-        raise Failure(f"the copy in {os.getcwd()} is not started")
+        raise Failure("the copy is not started")
 
 
 def demote():
@@ -112,7 +111,7 @@ def start():
         return
     driver.check_writable(os.getcwd())
     if not (found := mark.read()) or found.id == NONE:
-        raise Failure(f"{os.getcwd()} has no copy to start")
+        raise Failure("the directory has no copy to start")
     from . import agent
     agent.launch()
 

@@ -210,6 +210,13 @@ def test_a_backup_has_less_than_was_durable_and_replaces_nothing_for_good(make):
     assert beta.aside() == [{"second": "2"}]
 
 
+def test_a_status_without_the_secret_disturbs_nothing(make):
+    alpha, beta = pair(make)
+    assert [node.run("status", SECRET="")["state"] for node in (alpha, beta)] == ["primary", "replica"]
+    alpha.put(second="2")
+    beta.catch_up(alpha)
+
+
 def test_a_full_disk_is_named_and_costs_no_data(make):
     alpha, beta = make("alpha"), make("beta")
     beta.mount("size=1m,mode=777")
@@ -290,5 +297,5 @@ def test_mistakes_are_named(make):
     alpha.mount("ro,mode=777")
     assert "others than root can write" in make("beta", user="root").run(
         "status", PARAM_path=alpha.data)["detail"]
-    assert f"ReadWritePaths={alpha.data}" in alpha.status()["detail"]
-    alpha.refuses("create", f"ReadWritePaths={alpha.data}")
+    assert "ReadWritePaths=" in alpha.status()["detail"]
+    alpha.refuses("create", "ReadWritePaths=")

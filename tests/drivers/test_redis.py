@@ -346,6 +346,13 @@ def test_a_primary_that_does_not_answer_proves_nothing_and_is_killed(make):
     assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
 
 
+def test_a_status_without_the_secret_disturbs_nothing(make):
+    alpha, beta = pair(make)
+    assert [node.run("status", SECRET="")["state"] for node in (alpha, beta)] == ["primary", "replica"]
+    alpha.put("second")
+    beta.catch_up(alpha)
+
+
 def test_a_full_disk_costs_no_data(make):
     alpha, beta = make("alpha"), make("beta")
     alpha.mount("size=1m,mode=777")
