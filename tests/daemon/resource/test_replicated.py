@@ -390,6 +390,13 @@ def test_a_restart_and_a_maintenance_keep_the_role_in_place(pair):
     pair.cluster.owned("beta")
 
 
+def test_writes_go_on_when_the_replica_is_lost_during_a_maintenance(pair):
+    alpha = pair.start().seed().alpha
+    pair.must(alpha, "maintenance", "web")
+    pair.cut_power(pair.beta)
+    until(lambda: "waits-for=\n" in pair.read(alpha, "mode"), "alpha writes alone")
+
+
 def test_a_changed_parameter_restarts_each_copy_which_is_stopped_as_it_was_started(pair):
     nodes = pair.write("param.v = old\n").start().seed().cluster.nodes
     before = [len(pair.calls(node)) for node in nodes]
