@@ -27,9 +27,9 @@ class Node(WindowsNodes, Cluster):
 
     with_windows = ("alpha",)
 
-    def __init__(self, lab):
+    def __init__(self, lab, resources):
         super().__init__(lab, nodes=1, witnesses=2, timing="wan",
-                         roles=[Role("app", resources=RESOURCES)])
+                         roles=[Role("app", resources=resources)])
         self.alpha = self.members["alpha"]
         self.drive = self.alpha.directory / "windows/drive_c"
         self.pool = self.drive / "iis/apppool.Shop"
@@ -70,7 +70,7 @@ class Node(WindowsNodes, Cluster):
 @pytest.fixture
 def node(request):
     with Lab() as lab:
-        made = Node(lab)
+        made = Node(lab, getattr(request, "param", RESOURCES))
         yield made
         print(made.log("alpha"))
         assert claims.unfounded(request.node, [made]) == []
@@ -163,3 +163,23 @@ def test_iis_is_stopped_although_the_worker_hangs(node):
     os.kill(worker, signal.SIGSTOP)
     node.wait_for(lambda: node.iis() == {"Stopped false"}, "IIS is stopped", PATIENCE)
     assert not re.search(r"(pool|site): service killed", node.log("alpha"))
+
+
+@pytest.mark.parametrize("node", [{**RESOURCES, "sql": {**RESOURCES["sql"], "everywhere": "yes"}}],
+                         indirect=True)
+def test_a_service_that_runs_everywhere_outlasts_a_worker_and_a_lease_but_not_a_stop(node):
+    assert f"{SQL} may run on every node" in node.failoverd("check")
+    node.up()
+    (node.drive / "parameters").unlink()  # each start writes it
+    since = boottime()
+    node.alpha.daemon.kill_worker()
+    node.wait_log("alpha", "sql: adopted", since, timeout=PATIENCE)
+    node.isolate("alpha")
+    node.wait_log("alpha", "app: released", since, timeout=PATIENCE)
+    assert "RUNNING" in node.type("sc", "query", SQL) and node.iis() == {"Stopped false"}
+    node.heal()
+    node.wait_for(lambda: node.iis() == {"Started false"}, "the role is back", PATIENCE)
+    node.wait_up("app", timeout=PATIENCE)
+    assert not (node.drive / "parameters").exists()
+    node.must("w1", "stop", "app")
+    node.wait_for(lambda: "STOPPED" in node.type("sc", "query", SQL), "it is stopped", PATIENCE)
