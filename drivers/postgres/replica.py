@@ -81,7 +81,7 @@ def follow(server):
     if not node:
         return
     server.store_password()
-    primary = timelines.Primary(server, node)
+    primary = timelines.Primary(server, node, timelines.LOGIN)
     if (status.followed(conninfo) == node and slot == primary.slot and is_streaming == "t"
             and primary.slot_state() == "active" and not status.unsafe_setting(server)):
         return

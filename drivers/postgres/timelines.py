@@ -12,8 +12,9 @@ from driver import Failure
 from postgres import client, layout
 
 SLOT_PREFIX = "failoverd_"
-#: Seconds. A verb that waits for a lost primary holds up the promotion.
-REACH, ANSWER = 0.25, 2
+#: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
+#: busy one, and the daemon ends them when there is a new owner.
+REACH, ANSWER, LOGIN = 0.25, 2, 20
 
 
 def history_name(timeline):
@@ -133,7 +134,7 @@ class Primary:
     def conninfo(self):
         passfile = self.server.beside(layout.PASSWORD).replace("\\", "\\\\").replace("'", "\\'")
         return (f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
-                f"passfile='{passfile}' connect_timeout=2 gssencmode=disable")
+                f"passfile='{passfile}' connect_timeout={LOGIN} gssencmode=disable")
 
     def receiver_settings(self):
         return {"primary_slot_name": self.slot,

@@ -221,6 +221,15 @@ def test_a_primary_that_does_not_answer_has_no_state_and_is_ended(alpha):
     alpha.reaches("replica")
 
 
+@only_debian
+def test_a_primary_that_is_slow_to_let_clients_in_is_copied_and_followed(host, alpha):
+    alpha.sql("ALTER SYSTEM SET pre_auth_delay = 3", "SELECT pg_reload_conf()")
+    beta = host("beta")
+    for verb in ("rebuild", "start", "follow"):
+        beta.run(verb, PRIMARY="alpha")
+    until(lambda: beta.sql("SELECT status FROM pg_stat_wal_receiver") == "streaming")
+
+
 @both_ends
 def test_a_lost_postmaster_with_orphans_and_a_stale_pid_file(alpha):
     postmaster = alpha.postmaster()

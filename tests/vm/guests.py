@@ -20,7 +20,7 @@ from nodes.fresh import make_installed
 PACKAGES = ("postgresql", "python3", "drbd-utils", "resource-agents", "kmod", "psmisc", "e2fsprogs",
             "busybox-static", "nftables")
 #: Seconds. The processor is emulated, and five to fifteen times slower for it.
-PATIENCE = 300
+PATIENCE = 900
 #: The second disk, which is blank at first.
 DISK = "/dev/vdb"
 
