@@ -38,6 +38,9 @@ void guard_log(enum log_level level, const char *format, ...)
 enum {
 	/* Retry interval for what did not go away. */
 	STRIKE_AGAIN_MS = 5,
+	/* After a round the guard rests so many times as long as that took, within a limit. */
+	REST_FACTOR = 4,
+	REST_LIMIT_MS = 250,
 	/* Check interval for a service that its manager may restart. */
 	RETURN_AGAIN_MS = 20,
 	GRACE_MIN_MS = 100,
@@ -152,14 +155,26 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 	return next;
 }
 
+/* The guard has real-time priority. Where rounds are slow, it must leave the processor to the stop
+ * commands: a process that waits for a frozen device ends only after one of them. */
+static struct instant end_of_rest(struct instant began)
+{
+	const struct instant now = platform_now();
+	return instant_earlier(
+	    instant_plus(now, span_times(instant_since(now, began), REST_FACTOR)),
+	    instant_plus(now, span_ms(REST_LIMIT_MS)));
+}
+
 static struct instant enforce_all(struct shared_memory *memory, struct network *network,
                                   const struct round *round)
 {
+	const struct instant began = platform_now();
 	struct instant a = enforce_kind(memory, network, round, LEDGER_ADDRESS);
 	struct instant b = enforce_kind(memory, network, round, LEDGER_CHILD);
 	struct instant c = enforce_kind(memory, network, round, LEDGER_COMMAND);
 	struct instant d = enforce_services(memory, round);
-	return instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
+	return instant_later(instant_earlier(instant_earlier(a, b), instant_earlier(c, d)),
+	                     end_of_rest(began));
 }
 
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,

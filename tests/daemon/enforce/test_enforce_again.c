@@ -6,7 +6,9 @@
 #include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
+#include <uv.h>
 
+#include "daemon/platform/platform.h"
 #include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/suite.h"
 
@@ -15,12 +17,14 @@ enum { ROLE = 7, LEASE_MS = 100 };
 static struct network {
 	unsigned returns; /* so often it will be there again after a removal */
 	bool is_there;
+	unsigned takes_ms;
 } network;
 
 enum code network_remove(struct network *from, const struct network_address *address,
                          struct error *error)
 {
 	(void)address, (void)error;
+	uv_sleep(from->takes_ms);
 	from->is_there = from->returns > 0;
 	from->returns -= from->is_there;
 	return CODE_OK;
@@ -52,10 +56,27 @@ START_TEST(an_address_that_is_there_again_is_not_taken_for_released)
 }
 END_TEST
 
+START_TEST(a_slow_round_is_followed_by_a_longer_rest)
+{
+	enum { ROUND_MS = 40 };
+	struct bench bench = bench_open();
+	const struct instant end = {LEASE_MS * 1000000}, began = platform_now();
+	const struct ledger_entry ip = {.kind = LEDGER_ADDRESS, .role = ROLE, .resource = "ip"};
+	ck_assert(ledger_add(bench.memory, &ip));
+	shared_memory_set_lease(bench.memory, ROLE, end, span_ms(LEASE_MS));
+	network = (struct network){.returns = 1, .is_there = true, .takes_ms = ROUND_MS};
+	const struct instant next = guard_enforce(bench.memory, &network, end, true);
+	ck_assert(instant_before(instant_plus(began, span_ms(4 * ROUND_MS)), next));
+	ck_assert(instant_before(next, instant_plus(platform_now(), span_ms(1000))));
+	bench_close(&bench);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    an_address_that_is_there_again_is_not_taken_for_released,
+	    a_slow_round_is_followed_by_a_longer_rest,
 	};
 	return suite_run(&(struct suite){.name = "enforce_again"}, tests);
 }
