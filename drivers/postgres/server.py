@@ -129,7 +129,9 @@ class Server(layout.Layout):
     def connect(self, seconds=ANSWER):
         if not self.postmaster():
             raise Failure(f"no server runs in {self.data}")
-        port, directory = self.lock_file()[3:5]
+        port, directory, _, _, state = self.lock_file()[3:8]
+        if not directory and not state:
+            raise Failure("the server has yet to open its socket")
         if not directory:
             raise Failure("the server has no local socket: see unix_socket_directories")
         import pwd
