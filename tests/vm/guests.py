@@ -130,8 +130,9 @@ class Guest:
         self._shell = None
         for name in ("shell", "monitor"):
             (self.place / name).unlink(missing_ok=True)
+        # Linux divides the processor among sessions: each machine has a share of its own.
         self.program = port.host.start("qemu", [
-            "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none",
+            "setsid", "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none",
             "-accel", "tcg", "-m", "512", "-no-reboot",
             "-kernel", self.image.kernel, "-initrd", self.image.initrd,
             "-append", f"{ARGUMENTS} name={self.name} address={port.ipv4}",

@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Random faults against replicated data in virtual machines, which lose in a power cut what they
+have not synced: see lab/campaign.py. A fault takes a minute or two.
+
+FAILOVERD_CAMPAIGN_FAULTS is their number, and FAILOVERD_CAMPAIGN_SEED repeats a plan.
+"""
+
+import shutil
+
+import pytest
+
+from guest_cluster import GuestCluster, make_image
+from guests import DISK, PATIENCE
+from lab import Lab, paths
+from lab.campaign import FREEZES, MOVES, PARTITIONS, POWER, SEQUENCES, Campaign, wishes
+from lab.manual import Manual
+from lab.status import wait_in_sync
+
+MANUAL = Manual("failoverd-replication.7")
+KINDS = POWER + PARTITIONS + FREEZES + MOVES + SEQUENCES
+ADDRESS = "10.77.0.100"
+VIP = f"[resource ip]\ntype = vip\naddress = {ADDRESS}/24\ninterface = eth0\n"
+SLOW = "start_timeout = 3m\nstop_timeout = 3m\nstatus_timeout = 1m\n"
+SLOW_COPY = SLOW + "status_interval = 3s\nmax_lag = 15s\n"
+#: A server that knows nothing of replication. The file of its process id is that of another host.
+SERVER = """#!/bin/sh
+rm -f /srv/files/postmaster.pid
+exec /usr/lib/postgresql/*/bin/postgres -c data_directory=/srv/files -c max_wal_size=32MB \\
+    -c min_wal_size=32MB -D /etc/postgresql/*/main
+"""
+#: The data that is there before the seed. The disk has room for DRBD's metadata.
+FILL = f"""mkfs.ext4 -q -b 4096 -d /var/lib/postgresql/*/main {DISK} 76M
+mount {DISK} /mnt; chown postgres /mnt; chmod 700 /mnt; rmdir /mnt/lost+found; umount /mnt"""
+#: The ledger tells primaries apart by their timelines. A server on DRBD has only one, but it is
+#: started anew wherever the role goes.
+TIMELINE = """CREATE FUNCTION public.pg_walfile_name(pg_lsn) RETURNS text LANGUAGE sql
+    RETURN to_hex(extract(epoch FROM pg_postmaster_start_time())::bigint);
+ALTER DATABASE postgres SET search_path = public, pg_catalog"""
+
+
+@pytest.fixture(scope="module")
+def image(guests_are_possible, tmp_path_factory):
+    place = tmp_path_factory.mktemp("image")
+    yield make_image(place)
+    shutil.rmtree(place)
+
+
+@pytest.fixture
+def lab(request):
+    """What the machines have said is kept in the build directory."""
+    with Lab() as lab:
+        yield lab
+        (paths.BUILD / f"{request.node.name}.log").write_text(
+            "".join(cluster.report() for cluster in lab.clusters))
+
+
+def seed(cluster, role):
+    cluster.must("alpha", "seed", role, "alpha", timeout=PATIENCE - 10)
+    wait_in_sync(cluster, role, cluster.nodes, PATIENCE)
+    is_ready = ["pg_isready", "-t", "30", "-h", ADDRESS, "-U", "postgres"]
+    cluster.wait_for(lambda: cluster.client.run(is_ready)[0] == 0, "the server answers", PATIENCE)
+
+
+def run(cluster, role, faults):
+    cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes), period=0.6, impatient=20)
+    Campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
+
+
+def test_drbd_loses_no_acknowledged_write(lab, image):
+    text = (MANUAL.block("driver     = drbd").replace("/dev/vg/files\n", f"{DISK}\n{SLOW_COPY}")
+            .replace("files-disk, files-mount", "files-disk, files-mount, server, ip")
+            + f"{SLOW}status_interval = 1m\n{VIP}[resource server]\ntype = process\n"
+            "command = /bin/sh /etc/server\nuser = postgres\n"
+            "stop_signal = INT\nstop_timeout = 3m\n")
+    cluster = GuestCluster(lab, image, text, disk_mib=80)
+    cluster.boot(f"cat >/etc/server <<'END'\n{SERVER}END\n{MANUAL.block('ocf.conf')}")
+    cluster.guests["alpha"].must(FILL)
+    seed(cluster, "files")
+    cluster.ledger.sql(ADDRESS, TIMELINE)
+    run(cluster, "files", 30)
+
+
+def test_postgresql_loses_no_acknowledged_commit(lab, image):
+    cluster = GuestCluster(lab, image, (
+        "[role db]\nnodes = alpha, beta\nresources = pg, ip\n"
+        f"[resource pg]\ntype = replicated\ndriver = postgresql\n{SLOW_COPY}{VIP}"))
+    cluster.boot()
+    seed(cluster, "db")
+    run(cluster, "db", 20)
