@@ -212,7 +212,8 @@ def test_a_backup_has_less_than_was_durable_and_replaces_nothing_for_good(make):
 
 def test_a_status_without_the_secret_disturbs_nothing(make):
     alpha, beta = pair(make)
-    assert [node.run("status", SECRET="")["state"] for node in (alpha, beta)] == ["primary", "replica"]
+    assert alpha.run("status", SECRET="")["state"] == "primary"
+    assert beta.run("status", SECRET="")["state"] == "replica"
     alpha.put(second="2")
     beta.catch_up(alpha)
 

@@ -348,7 +348,8 @@ def test_a_primary_that_does_not_answer_proves_nothing_and_is_killed(make):
 
 def test_a_status_without_the_secret_disturbs_nothing(make):
     alpha, beta = pair(make)
-    assert [node.run("status", SECRET="")["state"] for node in (alpha, beta)] == ["primary", "replica"]
+    assert alpha.run("status", SECRET="")["state"] == "primary"
+    assert beta.run("status", SECRET="")["state"] == "replica"
     alpha.put("second")
     beta.catch_up(alpha)
 
