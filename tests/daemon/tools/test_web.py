@@ -15,6 +15,7 @@ import time
 import pytest
 
 from chromium import PROGRAM, browse
+from test_everywhere import Farm
 from test_replicated import Pair
 from lab.loopback import DONE, USER, free_port, until
 
@@ -380,6 +381,28 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
         assert f"failoverd_copy_lag_seconds{beta}" not in samples
         assert [samples[f'failoverd_role_{name}{{role="web"}}']
                 for name in ("copies_in_sync", "copies_wanted", "writes_wait")] == ["1", "2", "0"]
+    finally:
+        web.process.terminate()
+        web.process.communicate()
+
+
+@pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+def test_what_runs_everywhere_is_in_the_metrics_and_on_the_dashboard(cluster, tmp_path):
+    farm = Farm(cluster).write(httpd="everywhere = yes\nrestart = none\n").start().up()
+    web = Web(cluster.beta)
+    series = ('failoverd_resource_up{role="web",resource="httpd"}',
+              'failoverd_role_ready{role="web",member="beta"}')
+    try:
+        until(lambda: [web.samples().get(one) for one in series] == ["1", "1"], "it is up")
+        (tmp_path / "browser").mkdir()
+        with browse(f"http://127.0.0.1:{web.port}/", tmp_path / "browser") as page:
+            page.until("document.body?.textContent.includes('httpd on beta: up')")
+            farm.file(cluster.beta, ".broken").touch()
+            farm.crash(cluster.beta)
+            page.until("document.body.textContent.includes('httpd on beta: failed')")
+            assert "httpd on alpha: up" in page.value("document.body.textContent")
+            assert page.complaints == []
+        until(lambda: [web.samples()[one] for one in series] == ["0", "0"], "it has failed")
     finally:
         web.process.terminate()
         web.process.communicate()
