@@ -18,6 +18,7 @@ from table_policy import POLICY
 from table_privsep import PRIVSEP
 from table_proofs import PROOFS
 from table_questions import QUESTIONS
+from table_replicas import REPLICAS
 from table_stores import STORES
 from table_votes import VOTES
 from table_wire import WIRE
@@ -170,9 +171,7 @@ MUTANTS = [
         killers=("proto/record", "sim")),
     Mutant(
         "acknowledged-early", "proto/policy/command.c",
-        "instant_before(step->now, role->claim.lease_end) &&\n"
-        "\t\t    record_is_decided(m, r, step->now))",
-        "instant_before(step->now, role->claim.lease_end))",
+        "if (record_is_decided(step->m, r, step->now))", "if (true)",
         "a command is acknowledged when a majority has it on disk",
         killers=("proto/record", "sim")),
     Mutant(
@@ -457,5 +456,5 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",)),
 ]
-MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR
+MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS
 MUTANTS += GATES + GENERATIONS + POLICY + PRIVSEP + PROOFS + QUESTIONS + STORES + VOTES + WIRE

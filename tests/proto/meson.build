@@ -13,7 +13,9 @@ proto_tests = [
   'client_path',
   'clock_correction',
   'clock_pause',
+  'copies',
   'copies_view',
+  'copy',
   'counters',
   'decision_word',
   'disarm',
@@ -36,6 +38,7 @@ proto_tests = [
   'hold',
   'identities',
   'image',
+  'in_sync',
   'join',
   'lease',
   'liar',
@@ -64,6 +67,7 @@ proto_tests = [
   'peers',
   'placement',
   'power_status',
+  'progress',
   'proposal',
   'quarantine',
   'query',
@@ -103,8 +107,8 @@ proto_tests = [
   'witness_votes',
 ]
 proto_fixtures = static_library('proto_fixtures',
-  files('bodies.c', 'cluster.c', 'pages.c', 'puppets.c', 'random.c', 'sealed.c', 'solo.c',
-    'witnessed.c'),
+  files('bodies.c', 'cluster.c', 'pages.c', 'puppets.c', 'random.c', 'replicated.c', 'sealed.c',
+    'solo.c', 'witnessed.c'),
   include_directories: root, dependencies: [proto, check])
 foreach name : proto_tests
   test(name, executable('test_proto_' + name, 'test_' + name + '.c',
