@@ -357,6 +357,8 @@ static void raise_floor(struct step *step, uint8_t r, uint16_t members)
 	set.floor = least;
 	own->lead.floor_at = step->now;
 	propose(step, r, set, members);
+	/* It has the members of the committed one, so nothing waits for a disk. */
+	own->lead.version = m->roles[r].record.in_sync.version;
 }
 
 bool in_sync_is_changing(const struct member *m, uint8_t r)
@@ -418,8 +420,9 @@ enum move_wait in_sync_prepare_move(struct step *step, uint8_t r, uint8_t target
 	const struct member *m = step->m;
 	struct leadership *lead = leadership_of(step, r);
 	const struct role_report *report = copy_report_of(m, r, target, step->now);
-	if (!copy_is_here(m, r) || !lead->tracks || report == NULL || report->copy.ticket != 0 ||
-	    is_damaged(&report->copy, m->roles[r].record.in_sync.data))
+	const bool is_stuck = in_sync_cannot_commit(m, r) && !in_sync_is_committed(m, r, step->now);
+	if (!copy_is_here(m, r) || !lead->tracks || is_stuck || report == NULL ||
+	    report->copy.ticket != 0 || is_damaged(&report->copy, m->roles[r].record.in_sync.data))
 		return MOVE_GO;
 	if (lead->move_target != 0 &&
 	    (lead->move_requester != requester || lead->move_request != request))

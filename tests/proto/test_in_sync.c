@@ -197,6 +197,7 @@ START_TEST(the_floor_is_what_every_member_has_on_disk)
 	solo_hear(s, "BC");
 	replicated_hear(s, status);
 	ck_assert_uint_eq(s->role->record.in_sync.floor, 700);
+	ck_assert(in_sync_is_committed(&s->m, CLAIM_ROLE, s->now));
 	free(s);
 }
 END_TEST
@@ -231,6 +232,17 @@ START_TEST(an_owner_whose_disk_refuses_the_set_releases_the_role)
 	s->m.disk_fails = true;
 	election_update(solo_step(s), CLAIM_ROLE);
 	ck_assert_int_eq(s->claim->state, CLAIM_RELEASING);
+	free(s);
+}
+END_TEST
+
+START_TEST(a_move_does_not_wait_for_a_set_that_the_disk_refuses)
+{
+	struct solo *s = replicated_primary("ABC");
+	lose(s, C);
+	ck_assert_int_eq(in_sync_prepare_move(solo_step(s), CLAIM_ROLE, B, 1, 1), MOVE_WAIT);
+	s->m.disk_fails = true;
+	ck_assert_int_eq(in_sync_prepare_move(solo_step(s), CLAIM_ROLE, B, 1, 1), MOVE_GO);
 	free(s);
 }
 END_TEST
@@ -308,6 +320,7 @@ int main(void)
 	    the_floor_is_what_every_member_has_on_disk,
 	    an_owner_that_stops_drops_a_lost_member_but_not_its_successor,
 	    an_owner_whose_disk_refuses_the_set_releases_the_role,
+	    a_move_does_not_wait_for_a_set_that_the_disk_refuses,
 	    after_a_force_only_an_owner_that_kept_its_lease_has_a_set,
 	    a_seed_names_the_copy_only_when_that_has_its_new_id,
 	    a_move_waits_for_its_target_to_be_in_the_set_and_for_a_checkpoint,
