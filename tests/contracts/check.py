@@ -81,7 +81,8 @@ def check_callees(proof: str) -> None:
     known = {"assert", "UINT64_C", *functions_of("common"), *functions_of(proof)}
     for header in re.findall(r'#include "tests/contracts/(\w+)\.h"', text):
         known.update(functions_of(header))
-    for file in ["proto/base/clock.h", *re.findall(r'#include "(.*\.c)"', text)]:
+    for file in ["proto/base/clock.h", "proto/base/setup.h",
+                 *re.findall(r'#include "(.*\.c)"', text)]:
         text += (ROOT / file).read_text()
     for function in functions_of(proof):
         body = body_of(function, text)

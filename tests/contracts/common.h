@@ -19,7 +19,8 @@ predicate continues(struct stamp stamp, struct stamp before) =
 	stamp.incarnation == before.incarnation && (uint64_t)(stamp.seq - before.seq) < 1 << 32;
 
 predicate is_newer(struct record a, struct record than) =
-	a.epoch > than.epoch || (a.epoch == than.epoch && a.counter > than.counter);
+	a.epoch > than.epoch || (a.epoch == than.epoch && (a.counter > than.counter ||
+	(a.counter == than.counter && a.in_sync.version > than.in_sync.version)));
 
 // `promise` on the fastest clock takes no less time than `covered` on the slowest.
 predicate outlasts(integer promise, integer covered) =
