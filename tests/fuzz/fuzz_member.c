@@ -199,8 +199,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	game_setup(&g->setup, bits);
 	member_init(g->member, &g->setup, NULL, NULL, bits, g->now);
 	write_disk(g);
-	for (unsigned i = 0; i < ACTS_MOST && g->tape.left > 0 && !g->has_left; i++)
-		acts[game_take(g, 1) % ACTS](g);
+	for (unsigned i = 0; i < ACTS_MOST && g->tape.left > 0 && !g->has_left; i++) {
+		const uint64_t pick = game_take(g, 1);
+		(g->setup.roles[0].copies > 0 && pick >= 192 ? game_hear_driver
+		                                             : acts[pick % ACTS])(g);
+	}
 	game_look(g);
 	return 0;
 }

@@ -85,6 +85,10 @@ static void vote_for_it(struct heartbeat *page, const struct heartbeat *its)
 		                            .top = top_of(report),
 		                            .record = report->record,
 		                            .identities = report->identities};
+		if (report->copy.state != COPY_UNKNOWN)
+			own->copy = (struct copy_report){.state = COPY_REPLICA,
+			                                 .data = report->record.in_sync.data,
+			                                 .durable = report->copy.durable};
 		if (!claims)
 			continue;
 		own->holder = its->sender;
@@ -212,8 +216,9 @@ static void lie_of_what_was(struct game *g, struct heartbeat *page)
 {
 	struct role_report *report = take_report(g, page);
 	report->top = take_epoch(g);
-	report->record =
-	    (struct record){take_epoch(g), (uint32_t)game_take(g, 4), game_take(g, 1) % 2};
+	report->record.epoch = take_epoch(g);
+	report->record.counter = (uint32_t)game_take(g, 4);
+	report->record.wanted = game_take(g, 1) % 2;
 }
 
 static void lie_of_what_it_is(struct game *g, struct heartbeat *page)
@@ -339,5 +344,8 @@ void game_lie(struct game *g, struct heartbeat *page)
 {
 	/* The last values of the byte, so that most of the corpus keeps its meaning. */
 	const uint64_t pick = game_take(g, 1);
-	(pick >= UINT8_MAX - LIES ? lie_of_generations : lies[pick % LIES])(g, page);
+	if (g->setup.roles[0].copies > 0 && pick % 4 == 3)
+		game_lie_of_copies(g, take_report(g, page));
+	else
+		(pick >= UINT8_MAX - LIES ? lie_of_generations : lies[pick % LIES])(g, page);
 }

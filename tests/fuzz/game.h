@@ -36,10 +36,11 @@ struct game {
 	uint32_t questions[GAME_MEMBERS]; /* the number of the last about each */
 	uint32_t lives[GAME_MEMBERS];     /* as of the last order to switch it off */
 	bool has_left;
+	struct copy_status copy; /* the last that the driver said */
 };
 
 /* Three nodes and a witness with two roles; `bits`: 1 takes the vote of the second node, 2 lets the
- * second role fence. */
+ * second role fence; 64 to 95 give the first replicated data. */
 void game_setup(struct setup *setup, uint8_t bits);
 /* One step, and what follows from it. Aborts with a sentence where a rule is broken. */
 void game_step(struct game *g, struct event event);
@@ -58,3 +59,6 @@ struct span game_take_span(struct game *g);
 void game_speak(struct game *g, uint8_t sender, struct heartbeat *page);
 /* Changes a page in what whoever holds the key of a member can sign. */
 void game_lie(struct game *g, struct heartbeat *page);
+/* Of replicated data: game_copy.c. */
+void game_hear_driver(struct game *g);
+void game_lie_of_copies(struct game *g, struct role_report *report);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/explain/copies_view.h"
 #include "proto/lease/invariants.h"
 #include "proto/wire/wire.h"
 #include "tests/fuzz/game.h"
@@ -54,6 +55,11 @@ void game_setup(struct setup *setup, uint8_t bits)
 		for (uint8_t i = 0; i < GAME_NODES; i++)
 			role->nodes[i] = (uint8_t)((i + r) % GAME_NODES);
 	}
+	if (bits / 32 != 2)
+		return;
+	setup->roles[0].copies = (uint8_t)(1 + bits / 4 % 3);
+	setup->roles[0].min_copies = (bits & 16) != 0 ? setup->roles[0].copies : 1;
+	setup->roles[0].max_lag = span_ms(5000);
 }
 
 void game_look(const struct game *g)
@@ -63,6 +69,7 @@ void game_look(const struct game *g)
 	struct member_view whole;
 	struct peer_view peer;
 	struct role_view role;
+	struct copies_view copies;
 	member_keep(g->member, &kept);
 	assert(kept_check(&kept, g->now) == NULL);
 	(void)member_durable(g->member, &durable);
@@ -71,6 +78,7 @@ void game_look(const struct game *g)
 		member_view_peer(g->member, i, g->now, &peer);
 	for (uint8_t i = 0; i < member_role_count(g->member); i++)
 		member_view_role(g->member, i, g->now, &role);
+	(void)member_view_copies(g->member, 0, g->now, &copies);
 }
 
 /* What it says is legal, or every other member would be lost to it. */

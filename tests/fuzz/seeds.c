@@ -103,6 +103,11 @@ int main(int argc, char **argv)
 	save_page(argv[1], "plain", &page);
 	page.roles[page.role_count++] = role_largest(1);
 	save_page(argv[1], "role", &page);
+	page.roles[0].identities.count = 1;
+	page.roles[0].record.in_sync = (struct in_sync_set){1, 2, 3, 4, 5, {11, 12}};
+	page.roles[0].copy =
+	    (struct copy_report){.state = COPY_PRIMARY, .data = 2, .replicas = {{12, 6, 7, 8}}};
+	save_page(argv[1], "copies", &page);
 	page = page_crowded();
 	page.sender = 11;
 	save_page(argv[1], "crowded", &page);
