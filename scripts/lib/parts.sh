@@ -132,12 +132,14 @@ part_sim() {
 		simulate 10000 "$(seed_of_commit)"
 		simulate 10000 "$(seed_of_commit)" changing
 		simulate 2000 "$(seed_of_commit)" random-policy
+		simulate 5000 "$(seed_of_commit)" replicas
 		simulate 2000 "$(seed_of_commit)" "" --sealed
 		;;
 	*)
 		simulate 100000 1
 		simulate 50000 "$(seed_of_commit)" changing
 		simulate 50000 "$(seed_of_commit)" random-policy
+		simulate 200000 1 replicas
 		simulate 30000 "$(seed_of_commit)" "" --sealed
 		simulate 10000 "$(seed_of_commit)" changing --sealed
 		;;

@@ -33,7 +33,7 @@ test('sealed', sim, args: ['--sealed', '--takeovers', '1000'], suite: 'sim', tim
 test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
   timeout: 600)
 foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing',
-  'random-policy', 'ranking']
+  'random-policy', 'ranking', 'replicas']
   test(profile, sim, args: ['--profile', profile, '--takeovers', '1000'], suite: 'sim',
     timeout: 600)
 endforeach
