@@ -6,6 +6,7 @@ proto_sources = files(
   'base/error.c',
   'base/generation.c',
   'base/identities.c',
+  'base/in_sync_set.c',
   'base/quorum.c',
   'base/setup.c',
   'base/stamp.c',

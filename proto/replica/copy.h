@@ -14,7 +14,7 @@
 bool copy_is_here(const struct member *m, uint8_t role);
 /* The newest known set; 0 if there is none, or a forced quorum may have lost a later one. */
 uint16_t copy_set_members(const struct member *m, uint8_t role);
-/* What `peer` last said of the role, if it is reachable; else NULL. Borrowed until the next step. */
+/* What `peer` last said of the role, if it is reachable; else NULL. Valid until the next step. */
 const struct role_report *copy_report_of(const struct member *m, uint8_t role, uint8_t peer,
                                          struct instant now);
 /* The other node whose copy is the primary at the newest known epoch; NO_MEMBER: none. */

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Why no acknowledged write is lost. A replica cannot know whether it is current; the voters can.
- * They store the in-sync set in the role's record, as in PacificA (Lin, Yang, Zhang, Zhou, 2008) and
- * Vertical Paxos (Lamport, Malkhi, Zhou, 2009). A set is committed when a majority has it on disk.
+ * They store the in-sync set in the role's record, as in PacificA (Lin, Yang, Zhang, Zhou, 2008)
+ * and Vertical Paxos (Lamport, Malkhi, Zhou, 2009). A set is committed when a majority has it on
+ * disk.
  *
  *   R1  Only a member of the newest set is promoted. A voter refuses a candidate with an older
  *       record than its own (voter.c), so an owner knows the last committed set, or a later one.
@@ -19,7 +20,9 @@
  * So every set that a later owner can find consists of copies for which the primary has waited
  * since they had all that was acknowledged. An old primary acknowledges nothing once a member of
  * its set is promoted, because that one confirms nothing more, and it cannot commit a smaller set.
- * This holds even if the old primary outlasts its lease.
+ * This holds even if the old primary outlasts its lease, with one gap in R5: a voter gives its vote
+ * back to an owner whatever it has granted since (voter.c). So an owner whose clock has stopped
+ * must notice that (clock_correction.c), unless the record of its successor has reached that voter.
  *
  * An asynchronous driver cannot keep R3. Its set has the copies that were within max_lag.
  */

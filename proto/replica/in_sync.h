@@ -29,8 +29,8 @@ bool in_sync_is_changing(const struct member *m, uint8_t role);
 void in_sync_seed(struct step *step, uint8_t role);
 
 enum move_wait { MOVE_GO, MOVE_WAIT, MOVE_BUSY };
-/* An operator's request to move the role to `target`, in every step until it is answered. MOVE_WAIT:
- * the target is being brought into the set, or the primary is writing a checkpoint. */
+/* An operator's request to move the role to `target`, in every step until it is answered.
+ * MOVE_WAIT: the target is being brought into the set, or the primary is writing a checkpoint. */
 enum move_wait in_sync_prepare_move(struct step *step, uint8_t role, uint8_t target,
                                     uint64_t requester, uint64_t request);
 

@@ -1,28 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Encodes and validates the in-sync set and the report on a copy.
+ * Encodes and validates the report on a copy.
  */
 #include "proto/wire/copies.h"
 
 #include <assert.h>
 
 #include "proto/base/bytes.h"
-
-uint8_t in_sync_count(const struct in_sync_set *set)
-{
-	uint8_t count = 0;
-	while (count < IN_SYNC_MAX && set->members[count] != 0)
-		count++;
-	return count;
-}
-
-bool in_sync_has(const struct in_sync_set *set, uint64_t member)
-{
-	for (uint8_t i = 0; i < in_sync_count(set); i++)
-		if (set->members[i] == member)
-			return true;
-	return false;
-}
 
 const char *copy_word(enum copy_state state)
 {
@@ -35,43 +19,6 @@ const char *copy_word(enum copy_state state)
 	};
 	assert((unsigned)state < COPY_STATES);
 	return words[state];
-}
-
-void in_sync_put(struct writer *writer, const struct in_sync_set *set)
-{
-	const uint8_t count = in_sync_count(set);
-
-	writer_put(writer, set->version, 4);
-	writer_put(writer, count, 1);
-	if (count == 0)
-		return;
-	writer_put(writer, set->data, 4);
-	writer_put(writer, set->force, 4);
-	writer_put(writer, set->shrunk_s, 4);
-	writer_put(writer, set->floor, 8);
-	for (uint8_t i = 0; i < count; i++)
-		writer_put(writer, set->members[i], 8);
-}
-
-bool in_sync_get(struct reader *reader, struct in_sync_set *set)
-{
-	*set = (struct in_sync_set){.version = (uint32_t)reader_take(reader, 4)};
-	const uint64_t count = reader_take(reader, 1);
-
-	if (count == 0 || count > IN_SYNC_MAX)
-		return count == 0;
-	set->data = (uint32_t)reader_take(reader, 4);
-	set->force = (uint32_t)reader_take(reader, 4);
-	set->shrunk_s = (uint32_t)reader_take(reader, 4);
-	set->floor = reader_take(reader, 8);
-	for (uint8_t i = 0; i < count; i++) {
-		const uint64_t member = reader_take(reader, 8);
-
-		if (member == 0 || in_sync_has(set, member))
-			return false;
-		set->members[i] = member;
-	}
-	return set->version != 0 && set->data != 0;
 }
 
 /* The byte after the state: two bits, and the number of replicas above them. */

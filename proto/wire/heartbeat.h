@@ -99,8 +99,8 @@ struct request {
 	uint64_t target;
 	/* The state that the command was given in, so that it is not applied twice or after a later
 	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
-	 * pause and resume the node's pause_counter, for restart and reload see restart_follows, for
-	 * seed and reseed the version of the in-sync set. 0 for clear, which is idempotent. */
+	 * pause and resume the node's pause_counter, for restart and reload see restart_follows,
+	 * for seed and reseed the version of the in-sync set. 0 for clear, which is idempotent. */
 	uint64_t follows;
 };
 

@@ -54,6 +54,25 @@ static void receive(struct world *world, uint8_t h, const struct happening *item
 		      .as.heartbeat = {.page = heartbeat, .sender = sender, .path = item->path}});
 }
 
+static void take_page(struct world *world, uint8_t h, const struct happening *item)
+{
+	(world->sealing != NULL ? sealing_receive : receive)(world, h, item);
+	net_drop(&world->net, item->page);
+}
+
+/* Reports whether the disk and the store take writes, whenever the timer of the daemon fires. */
+static void try_writes(struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	struct event event = {
+	    .kind = EVENT_WRITES,
+	    .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0, false}};
+	if (host->state == HOST_RUNNING &&
+	    (event.as.writes.disk_fails != host->member->disk_fails ||
+	     event.as.writes.witness_fails != host->member->witness_fails))
+		host_step(world, h, &event);
+}
+
 static void wake(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
@@ -61,6 +80,7 @@ static void wake(struct world *world, uint8_t h)
 	host_step(world, h, &(struct event){.kind = EVENT_DEADLINE});
 	if (host->version[0] != '\0' && host->state == HOST_RUNNING)
 		versions_follow(world, h);
+	try_writes(world, h);
 }
 
 static void breaks(struct world *world, uint8_t h, uint8_t role)
@@ -145,30 +165,15 @@ static void released(struct world *world, uint8_t h, const struct happening *ite
 		host_step(world, h, &event);
 }
 
-/* Reports whether the disk and the store take writes, whenever the timer of the daemon fires. */
-static void try_writes(struct world *world, uint8_t h)
-{
-	const struct host *host = &world->hosts[h];
-	struct event event = {
-	    .kind = EVENT_WRITES,
-	    .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0, false}};
-	if (host->state == HOST_RUNNING &&
-	    (event.as.writes.disk_fails != host->member->disk_fails ||
-	     event.as.writes.witness_fails != host->member->witness_fails))
-		host_step(world, h, &event);
-}
-
 void process_handle(struct world *world, uint8_t h, const struct happening *item)
 {
 	assert(world->hosts[h].state == HOST_RUNNING);
 	switch (item->kind) {
 	case HAPPEN_PAGE:
-		(world->sealing != NULL ? sealing_receive : receive)(world, h, item);
-		net_drop(&world->net, item->page);
+		take_page(world, h, item);
 		break;
 	case HAPPEN_WAKE:
 		wake(world, h);
-		try_writes(world, h);
 		break;
 	case HAPPEN_WRITTEN:
 		written(world, h, item->as.number);
