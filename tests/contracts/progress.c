@@ -29,7 +29,8 @@ requires \valid(progress) && \valid_read(status) && member < MEMBERS_MAX;
 assigns *progress;
 behavior behind:
 	assumes !has(status->connected, member) || status->confirmed[member] < progress->mark;
-	ensures progress->has_all == \old(progress->has_all) && progress->mark == \old(progress->mark);
+	ensures progress->has_all == \old(progress->has_all);
+	ensures progress->mark == \old(progress->mark);
 	ensures progress->is_mark_awaited == \old(progress->is_mark_awaited);
 behavior reached:
 	assumes has(status->connected, member) && status->confirmed[member] >= progress->mark;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The first role with replicated data: a driver that obeys or says anything, and lies about sets and
- * copies.
+ * The first role with replicated data: a driver that obeys or says anything, and lies about sets
+ * and copies.
  */
 #include "tests/fuzz/game.h"
 

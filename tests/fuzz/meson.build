@@ -18,7 +18,8 @@ if get_option('fuzzers')
     dependencies: fuzz_dependencies, override_options: ['optimization=2'],
     c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp,stack-depth,indirect-calls'])
   fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
-    files('game.c', 'game_copy.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
+    files('game.c', 'game_copy.c', 'game_step.c', 'imported.c',
+      '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c', 'admitted.c',
       '../../daemon/tools/tar.c',
       '../../daemon/io/file.c',

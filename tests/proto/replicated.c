@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * See replicated.h.
+ * Writes into a member what an in-sync set, its peers and its driver would have left there.
  */
 #include "tests/proto/replicated.h"
 

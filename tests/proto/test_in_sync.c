@@ -238,8 +238,8 @@ END_TEST
 
 START_TEST(a_move_does_not_wait_for_a_set_that_the_disk_refuses)
 {
-	struct solo *s = replicated_primary("ABC");
-	lose(s, C);
+	struct solo *s = replicated_primary("AB");
+	s->role->record.in_sync.version++;
 	ck_assert_int_eq(in_sync_prepare_move(solo_step(s), CLAIM_ROLE, B, 1, 1), MOVE_WAIT);
 	s->m.disk_fails = true;
 	ck_assert_int_eq(in_sync_prepare_move(solo_step(s), CLAIM_ROLE, B, 1, 1), MOVE_GO);

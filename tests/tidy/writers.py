@@ -23,7 +23,8 @@ RULES = [
      "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record"
      "|stored_vote|vote_write_seq",
      "proto/lease/"),
-    ("proto/state/copy_state.h", "leadership", "has_committed|version|excluded|joining", "proto/replica/"),
+    ("proto/state/copy_state.h", "leadership", "has_committed|version|excluded|joining",
+     "proto/replica/"),
     ("proto/state/member_state.h", "member",
      r"incarnation|granted|gates|abstain\w+|relearn\w+|state_id|reconfirm_since|persisted"
      r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*", "proto/lease/"),

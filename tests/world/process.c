@@ -188,10 +188,8 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 		driver_wake(world, h, item);
 		break;
 	case HAPPEN_BREAKS:
-		breaks(world, h, item->role);
-		break;
 	case HAPPEN_STALLS:
-		stalls(world, h, item->role);
+		(item->kind == HAPPEN_BREAKS ? breaks : stalls)(world, h, item->role);
 		break;
 	case HAPPEN_FITNESS:
 		fitness(world, h, item);
