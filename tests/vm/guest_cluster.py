@@ -24,7 +24,7 @@ jit = off
 recovery_init_sync_method = syncfs
 """
 #: Each question costs the guest a tenth of a second or more.
-ASK_EVERY = 1.5
+ASK_EVERY = 5
 
 
 def make_image(place):

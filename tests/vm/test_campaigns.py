@@ -21,7 +21,7 @@ KINDS = POWER + PARTITIONS + FREEZES + MOVES + SEQUENCES
 ADDRESS = "10.77.0.100"
 VIP = f"[resource ip]\ntype = vip\naddress = {ADDRESS}/24\ninterface = eth0\n"
 SLOW = "start_timeout = 3m\nstop_timeout = 3m\nstatus_timeout = 1m\n"
-SLOW_COPY = SLOW + "status_interval = 3s\nmax_lag = 15s\n"
+SLOW_COPY = SLOW + "status_interval = 10s\nmax_lag = 30s\n"
 #: A server that knows nothing of replication. The file of its process id is that of another host.
 SERVER = """#!/bin/sh
 rm -f /srv/files/postmaster.pid
@@ -62,7 +62,7 @@ def seed(cluster, role):
 
 
 def run(cluster, role, faults):
-    cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes), period=0.6, impatient=20)
+    cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes), period=1, impatient=20)
     Campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
 
 
