@@ -10,6 +10,7 @@ import os
 import driver
 from driver import Failure
 from postgres import client, layout
+from postgres.server import until
 
 SLOT_PREFIX = "failoverd_"
 #: Seconds. `status` must not wait long for a lost primary. Other verbs must also succeed with a
@@ -76,11 +77,20 @@ def slot_stem(node):
 
 
 def drop_slots(sql, but=()):
-    """Drops the driver's slots, in use or not."""
+    """Drops the driver's slots, in use or not. A receiver whose sender has ended may take its slot
+    again at once, but after a second loss it pauses."""
     others = (f"FROM pg_replication_slots WHERE starts_with(slot_name, '{SLOT_PREFIX}') "
               f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')")
-    if sql.query(f"SELECT pg_terminate_backend(active_pid, 1000) {others}"):
-        sql.query(f"SELECT pg_drop_replication_slot(slot_name) {others}")
+
+    def are_gone():
+        if not sql.query(f"SELECT pg_terminate_backend(active_pid) {others}"):
+            return True
+        sql.query(f"DO $$ BEGIN PERFORM pg_drop_replication_slot(slot_name) {others} "
+                  "AND NOT active; EXCEPTION WHEN object_in_use THEN NULL; END $$")
+        return False
+
+    if not until(are_gone, LOGIN):
+        raise Failure("a replica keeps using a slot of an earlier primary")
 
 
 class Primary:

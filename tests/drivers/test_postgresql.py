@@ -379,6 +379,19 @@ def test_a_replica_asks_to_follow_again_when_its_slot_is_gone(alpha, beta):
 
 
 @only_debian
+def test_a_former_primary_is_promoted_while_its_replica_receives_from_it(alpha, beta):
+    """A receiver whose last failure is older than its retry interval connects again at once."""
+    for _ in range(3):
+        alpha.run("demote")
+        alpha.run("start")
+        until(lambda: alpha.sql("SELECT count(*) FROM pg_stat_replication "
+                                "WHERE backend_start < now() - interval '1.5s'") == "1")
+        assert alpha.run("promote")["state"] == "primary", alpha.output
+        beta.follow(alpha)
+        until(lambda: alpha.has_reached(beta))
+
+
+@only_debian
 def test_lines_of_pg_hba_conf_come_back(alpha, beta):
     beta.run("follow")
     alpha.path(alpha.config + "/pg_hba.conf").write_text("local all all peer\n")
