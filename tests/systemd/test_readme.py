@@ -134,7 +134,7 @@ def test_the_readme_replicates_a_database_with_ten_lines_and_two_commands(fresh)
     begin(fresh)
     for name in ("alpha", "beta"):
         out = fresh.shell(name, "apt install --no-install-recommends postgresql "
-                                "./failoverd-drivers_*.deb 2>&1")
+                                "./failoverd-drivers_*.deb 2>&1", timeout=10 * PATIENCE)
         fresh.shell(name, re.search("systemctl restart failoverd", out)[0])
         sql(fresh, name, f"CREATE TABLE notes AS SELECT 'of {name}' note")
         agree(fresh, *FIRST)
