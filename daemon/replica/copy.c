@@ -306,6 +306,8 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 		return state != COPY_PRIMARY;
 	if (verb == VERB_DEMOTE || state == COPY_UNRESPONSIVE)
 		return state == COPY_PRIMARY || state == COPY_UNRESPONSIVE;
+	if (verb == VERB_REBUILD && has_failed && state == COPY_STOPPED)
+		return true; /* a stopped copy does not show that it has diverged */
 	if (verb == VERB_CREATE || verb == VERB_REBUILD)
 		return copy->status.data != copy->attempts[verb].order.data ||
 		       state == COPY_EMPTY || state == COPY_DIVERGED;

@@ -310,6 +310,17 @@ def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
     until(lambda: pair.copy(pair.beta)["detail"] is None, "the progress is gone")
 
 
+def test_a_rebuild_that_has_only_stopped_the_server_is_not_journalled_as_done(pair):
+    pair.start().seed()
+    until(lambda: pair.journal(pair.beta, "rebuilt"), "the first copy is made")
+    pair.fault(pair.beta, "rebuild", "./example stop >/dev/null; echo alpha is gone; exit 1")
+    pair.file(pair.beta, "other").write_text("state=diverged\n")
+    pair.file(pair.beta, "other").rename(pair.file(pair.beta, "mode"))
+    until(lambda: pair.verbs(pair.beta).count("start") == 2, "it is started again")
+    assert "rebuild failed: alpha is gone" in pair.beta.log
+    assert len(pair.journal(pair.beta, "rebuilt")) == 1
+
+
 def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
     pair.fault(pair.beta, "rebuild", "hang")
     pair.start().must(pair.w1, "seed", "web", "alpha")
