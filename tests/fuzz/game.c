@@ -89,6 +89,8 @@ static void vote_for_it(struct heartbeat *page, const struct heartbeat *its)
 			own->copy = (struct copy_report){.state = COPY_REPLICA,
 			                                 .data = report->record.in_sync.data,
 			                                 .durable = report->copy.durable};
+		if (report->unfit == UNFIT_STALE)
+			own->unfit = UNFIT_STALE;
 		if (!claims)
 			continue;
 		own->holder = its->sender;
