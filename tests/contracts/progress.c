@@ -27,6 +27,7 @@ static void mark(struct progress *progress, const struct copy_status *status, ui
 /*@
 requires \valid(progress) && \valid_read(status) && member < MEMBERS_MAX;
 assigns *progress;
+ensures by_the_mark: progress->has_all ==> \old(progress->has_all || progress->is_mark_awaited);
 behavior behind:
 	assumes !has(status->connected, member) || status->confirmed[member] < progress->mark;
 	ensures progress->has_all == \old(progress->has_all);

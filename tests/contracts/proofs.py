@@ -53,7 +53,7 @@ MORE_FAULTS = [
     ("promise-without-drift", "common", "timing_promise", "outlasts"),
     ("todays-lease", "lease", "add_vote", "from_the_send"),
     ("own-vote-beyond-its-promise", "lease", "add_own_vote", "within_promise"),
-    ("grows-before-caught-up", "progress", "check", "reached"),
+    ("grows-before-caught-up", "progress", "check", "by_the_mark"),
     ("commits-without-votes", "commit", "has_stored", "with_its_vote"),
     ("witness-takes-own-name", "passive", "may_take", "promise_kept"),
 ]
