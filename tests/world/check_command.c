@@ -124,7 +124,7 @@ static void tell_answer(struct world *world, const struct check_request *request
 	if (world->verdict_text != NULL)
 		world->verdict_text(world, request, answer, text);
 	const char *word = verdict_word(answer->verdict);
-	story_tell(world, request->host, "! %s%s%.300s", word, text[0] == '\0' ? "" : ": ", text);
+	story_tell(world, request->host, "! %s%s%.512s", word, text[0] == '\0' ? "" : ": ", text);
 }
 
 void check_answer(struct world *world, uint8_t h, uint64_t handle, const struct answer *answer)

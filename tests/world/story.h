@@ -13,7 +13,7 @@
 
 struct world;
 
-enum { STORY_LINES = 128, STORY_TEXT_BYTES = 320, STORY_LINE_BYTES = 360 };
+enum { STORY_LINES = 128, STORY_TEXT_BYTES = 544, STORY_LINE_BYTES = 584 };
 
 struct story_line {
 	int64_t at;
