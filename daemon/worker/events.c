@@ -56,7 +56,8 @@ void events_demand(struct daemon *daemon)
 	if (!daemon->has_everywhere || is_closing(daemon))
 		return;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		demand.started |= (uint64_t)(m->roles[r].record.wanted == WANTED_STARTED) << r;
+		if (m->roles[r].record.wanted == WANTED_STARTED && !m->setup->roles[r].retired)
+			demand.started |= UINT64_C(1) << r;
 		demand.claimed |= (uint64_t)leases_has_claim(&daemon->leases, r) << r;
 		for (uint8_t p = 0; p < m->setup->member_count; p++)
 			if (m->peers[p].link == PEER_UP &&

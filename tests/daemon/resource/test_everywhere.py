@@ -281,6 +281,14 @@ def test_two_roles_share_it_until_both_are_stopped(farm):
     farm.did(farm.beta, "start httpd", "start smtp", "stop smtp", "stop httpd")
 
 
+def test_the_former_name_of_its_role_does_not_keep_it_running(farm):
+    farm.write().start().up()
+    farm.write(ROLE.replace("web", "www")).reload()
+    until(lambda: farm.calls(farm.alpha).count("start app") == 2, "www is up")
+    farm.must(farm.w1, "stop", "www")
+    farm.did(farm.alpha, "stop app", "start app", "stop app", "stop httpd", after=2)
+
+
 def test_restart_is_for_the_owner(farm):
     farm.write(kind="script").start().up()
     farm.must(farm.w1, "restart", "httpd")
