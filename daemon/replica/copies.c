@@ -77,6 +77,18 @@ static enum code add_configured(struct copies *copies, uint8_t r, struct error *
 	return open_driver(copies, copy, &config->resources[index], role->name, error);
 }
 
+static void find_successor(struct copies *copies, struct copy *former, const char *role)
+{
+	const struct setup *setup = &copies->settings.config->setup;
+	for (unsigned i = 0; i < copies->count; i++) {
+		struct copy *copy = copies->all[i];
+		if (copy->role != ROLES_MAX && strcmp(setup->roles[copy->role].name, role) == 0) {
+			copy->former = former;
+			former->successor = copy;
+		}
+	}
+}
+
 static enum code add_outgoing(struct copies *copies, struct copy *copy,
                               const struct leftover *record, struct error *error)
 {
@@ -85,6 +97,8 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 	log_write(copies->site.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
 	          copy->driver != NULL ? "its configuration has changed"
 	                               : "it is no longer configured for this node");
+	if (copy->driver == NULL)
+		find_successor(copies, copy, record->role);
 	copy->next = copy->driver;
 	copy->driver = NULL;
 	copy->is_outgoing = true;

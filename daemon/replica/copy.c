@@ -231,6 +231,8 @@ static void end_driver(struct copy *copy)
 	copy->misses = 0;
 	copy->trouble[0] = copy->detail[0] = '\0';
 	memset(copy->attempts, 0, sizeof copy->attempts);
+	if (copy->successor != NULL)
+		wake(copy->successor);
 }
 
 static bool is_over(const struct copy *copy)
@@ -261,7 +263,7 @@ void copy_turn(void *context)
 	if (copy->driver != NULL && is_over(copy) &&
 	    (!copy->is_running || copy->verb == VERB_STATUS))
 		end_driver(copy);
-	if (copy->driver == NULL)
+	if (copy->driver == NULL || (copy->former != NULL && copy->former->driver != NULL))
 		return;
 	const struct copy_order order = read_order(copy);
 	const struct instant now = platform_now();

@@ -22,6 +22,9 @@ struct copy {
 	struct driver *driver; /* owned, as are the next two; NULL: it has ended */
 	struct driver *next;   /* takes its place then: the configuration has changed */
 	struct timer *timer;
+	/* Borrowed: what its role had under another name, and what it has now. The data and the
+	 * ports may be the same, so nothing runs until the former has ended. */
+	struct copy *former, *successor;
 	bool is_outgoing; /* `driver` is only to stop the copy; the member hears nothing of it */
 	bool is_recorded; /* see driver_record */
 

@@ -421,6 +421,22 @@ def test_a_changed_parameter_restarts_each_copy_which_is_stopped_as_it_was_start
         ("stop", "old"), ("start", "new")]
 
 
+def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
+    nodes, config = pair.start().seed().cluster.nodes, pair.cluster.config
+    for node in nodes:
+        pair.fault(node, "stop", 'sleep 1; ./example stop; touch "$it.ended"; exit')
+        pair.fault(node, "status",
+                   'test "$FAILOVERD_RESOURCE" = db -o -e "$it.ended" || touch "$it.early"')
+    config.write_text(config.read_text().replace("= db,", "= sql,").replace(" db]", " sql]"))
+    pair.reload()
+    for node in nodes:
+        pair.logs(node, "resource db: its copy is stopped")
+    assert not list(pair.root.glob("*.early"))
+    until(lambda: len(pair.calls(pair.alpha, "promote")) == 2, "alpha is promoted again")
+    pair.in_sync(pair.alpha)
+    assert "fails on this node" not in pair.alpha.log
+
+
 def test_a_reload_that_removes_a_node_or_the_resource_stops_the_copy(pair):
     alpha, beta = pair.start().seed().cluster.nodes
     assert "copy of db: stopped" in pair.write(nodes="alpha").reload(beta, alpha, pair.w1)
