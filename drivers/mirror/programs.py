@@ -17,6 +17,8 @@ from .mark import OWN, PEERS, TEMPORARY
 DEFAULT_PORT = "7873"
 SETTINGS = f"{OWN}/rsyncd.conf"
 STALLED_S = 60
+#: No signal comes for a parent that has died before setpriv asked for one.
+UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
 VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
 
 
@@ -100,7 +102,8 @@ def server_settings():
 async def running(command, descriptors, **options):
     """The program and its children end with the block, and also if this process is killed."""
     child = await asyncio.create_subprocess_exec(
-        find("setpriv"), "--pdeathsig", "TERM", *command, pass_fds=descriptors,
+        find("setpriv"), "--pdeathsig", "TERM", "/bin/sh", "-c", UNLESS_ORPHANED, str(os.getpid()),
+        *command, pass_fds=descriptors,
         start_new_session=True, env={"PATH": os.environ["PATH"]},
         **{"stdin": DEVNULL, "stdout": DEVNULL, "stderr": DEVNULL, **options})
     try:

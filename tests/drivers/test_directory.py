@@ -259,6 +259,20 @@ def test_an_agent_that_does_not_answer_proves_nothing_and_is_killed(make):
     assert alpha.run("demote", REASON="lease-over")["state"] == "stopped"
 
 
+def test_a_program_that_is_just_starting_does_not_outlive_the_agent(make):
+    alpha = make("alpha")
+    gate, late = alpha.top / "gate", alpha.top / "setpriv"
+    late.write_text(f"#!/bin/sh\ntouch {gate}\nwhile test -e {gate}; do sleep 0.05; done\n"
+                    f'exec {shutil.which("setpriv")} "$@"\n')
+    late.chmod(0o755)
+    alpha.command[:0] = ["env", f"PATH={alpha.top}:/usr/bin:/bin"]
+    alpha.seed()
+    until(gate.exists, "stunnel is about to start")
+    assert alpha.run("stop")["state"] == "stopped"
+    gate.unlink()
+    until(lambda: not alpha.processes(), "nothing is left")
+
+
 def test_only_the_secret_opens_the_port_and_it_can_be_changed(make):
     alpha, beta = pair(make)
     plain = subprocess.run(["rsync", f"rsync://{alpha.address}:{PORT}/"], capture_output=True,
