@@ -43,8 +43,8 @@ static uint8_t find_node(const struct draft *draft, unsigned line, const char *k
 /* Keys that identify a resource must be the same on all nodes: mutual exclusion depends on them. */
 static bool may_differ(const struct row *row)
 {
-	static const char *const keys[] = {"mac",    "port",       "driver",
-	                                   "copies", "min_copies", "max_lag"};
+	static const char *const keys[] = {"mac",        "port",    "driver",    "copies",
+	                                   "min_copies", "max_lag", "everywhere"};
 	for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
 		if (strcmp(row->key, keys[i]) == 0)
 			return false;
@@ -135,6 +135,9 @@ void local_check(struct draft *draft)
 			findings_error(draft->findings, local->line,
 			               "resources of type %s have no key '%s'", type_word(type),
 			               row->key);
+		else if (type == RESOURCE_REPLICATED && strcmp(row->key, "critical") == 0)
+			findings_error(draft->findings, local->line,
+			               "critical: a replicated resource is critical on all nodes");
 		local->line = 0; /* the text is gone soon */
 	}
 }

@@ -44,6 +44,19 @@ bool replicated_is_drbd(const struct config *config, uint8_t role)
 	       strcmp(config->resources[index].driver, "drbd") == 0;
 }
 
+/* One of the drivers that come with failoverd, wherever it is installed. */
+static bool has_driver(const struct config_resource *resource, const char *name)
+{
+	const char *slash = strrchr(resource->driver, '/');
+	return strcmp(slash != NULL ? slash + 1 : resource->driver, name) == 0;
+}
+
+bool replicated_counts_bytes(const struct config *config, uint8_t role)
+{
+	const uint8_t index = replicated_of(config, role);
+	return index == CONFIG_RESOURCES_MAX || !has_driver(&config->resources[index], "directory");
+}
+
 void replicated_command(const struct config_resource *resource, const char *verb,
                         struct command *command)
 {
@@ -140,6 +153,15 @@ static bool needs_more_than_it_keeps(const struct subject *on, struct evidence *
 {
 	evidence_number(evidence, 'x', resource_of(on)->copies);
 	return resource_of(on)->min_copies > resource_of(on)->copies;
+}
+
+static bool cannot_make_writes_wait(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = resource_of(on);
+	(void)evidence;
+	return resource->min_copies > 1 &&
+	       (has_driver(resource, "directory") || has_driver(resource, "redis") ||
+	        has_driver(resource, "valkey"));
 }
 
 /* A replica is seen to have caught up only by a later status. */
@@ -259,6 +281,10 @@ const struct rule replicated_rules[] = {
     {RULE_ERROR, needs_more_than_it_keeps, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "copies"}},
      .sentence = "{a}: min_copies is more than copies; expected at most {x}"},
+    {RULE_ERROR, cannot_make_writes_wait, .a = IN_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "driver"}},
+     .sentence = "{a}: its driver is asynchronous, and cannot make writes wait for a replica; "
+                 "remove min_copies"},
     {RULE_ERROR, lag_cannot_be_measured, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
      .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "

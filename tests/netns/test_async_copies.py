@@ -196,6 +196,12 @@ def test_a_power_cut_loses_at_most_max_lag_and_the_old_primary_keeps_the_rest(st
     assert store.has_aside("alpha", 999999)
 
 
+def test_the_lag_is_shown_in_bytes_only_where_the_driver_counts_them(store):
+    copy = store.cluster.wait_for(
+        lambda: (copy := store.copy("beta", "w1"))["lag_ms"] is not None and copy, "a lag", PATIENCE)
+    assert (copy["lag_bytes"] is not None) == ("bytes" in copy["text"]) == (store.driver == "redis")
+
+
 def test_both_nodes_come_back_after_a_power_cut(store):
     for name in store.cluster.nodes:
         store.cluster.power_off(name)

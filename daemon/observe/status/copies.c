@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/replicated.h"
 #include "config/text.h"
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
@@ -16,7 +17,7 @@
 enum { DAY_S = 24 * 3600 };
 
 /* One role. */
-struct subject {
+struct dataset {
 	const struct status_sources *from;
 	const struct setup *setup;
 	const struct setup_role *role;
@@ -26,40 +27,40 @@ struct subject {
 };
 
 /* False: the role has no replicated data. */
-static bool look_at(struct subject *s, const struct status_sources *from, uint8_t role,
+static bool look_at(struct dataset *s, const struct status_sources *from, uint8_t role,
                     struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 
-	*s = (struct subject){.from = from, .setup = setup, .index = role, .now = now};
+	*s = (struct dataset){.from = from, .setup = setup, .index = role, .now = now};
 	if (!member_view_copies(from->member, role, now, &s->view))
 		return false;
 	s->role = &setup->roles[role];
 	return true;
 }
 
-static uint8_t wanted_of(const struct subject *s)
+static uint8_t wanted_of(const struct dataset *s)
 {
 	return s->role->copies < s->view.count ? s->role->copies : s->view.count;
 }
 
 /* --- one copy */
 
-static const char *driver_detail(const struct subject *s, const struct copy_view *copy)
+static const char *driver_detail(const struct dataset *s, const struct copy_view *copy)
 {
 	return copy->member == s->setup->self
 	           ? copies_text(s->from->copies, s->index)
 	           : resource_news_copy(s->from->resource_news, s->index, copy->member, s->now);
 }
 
-static bool has_left_set(const struct subject *s, const struct copy_view *copy)
+static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
 {
 	return s->view.shrunk_s != 0 && !s->view.is_forced && !copy->is_in_set &&
 	       copy->condition != CONDITION_UNKNOWN;
 }
 
 /* The set has only the time of its last loss, which among more nodes may be that of another. */
-static void append_since(const struct subject *s, char out[COPIES_TEXT_BYTES])
+static void append_since(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
 	char when[UTC_BYTES];
 
@@ -70,7 +71,7 @@ static void append_since(const struct subject *s, char out[COPIES_TEXT_BYTES])
 	            s->view.count > 2 ? " or earlier" : "");
 }
 
-static void append_lag(const struct copy_view *copy, const char *before,
+static void append_lag(const struct dataset *s, const struct copy_view *copy, const char *before,
                        char out[COPIES_TEXT_BYTES])
 {
 	static const char *const units[] = {"bytes", "kB", "MB", "GB", "TB"};
@@ -80,12 +81,15 @@ static void append_lag(const struct copy_view *copy, const char *before,
 
 	for (; amount >= 10000 && unit + 1 < sizeof units / sizeof *units; unit++)
 		amount /= 1000;
-	text_append(out, COPIES_TEXT_BYTES, "%s%" PRId64 ".%" PRId64 "s and %" PRIu64 " %s behind",
-	            before, tenths / 10, tenths % 10, amount, units[unit]);
+	text_append(out, COPIES_TEXT_BYTES, "%s%" PRId64 ".%" PRId64 "s", before, tenths / 10,
+	            tenths % 10);
+	if (replicated_counts_bytes(s->from->config, s->index))
+		text_append(out, COPIES_TEXT_BYTES, " and %" PRIu64 " %s", amount, units[unit]);
+	text_append(out, COPIES_TEXT_BYTES, " behind");
 }
 
 /* Appends what follows "beta is": "stale since 03:12 UTC". */
-static void append_condition(const struct subject *s, const struct copy_view *copy,
+static void append_condition(const struct dataset *s, const struct copy_view *copy,
                              char out[COPIES_TEXT_BYTES])
 {
 	static const char *const texts[COPY_CONDITIONS] = {
@@ -107,14 +111,14 @@ static void append_condition(const struct subject *s, const struct copy_view *co
 		append_since(s, out);
 	if (copy->is_connected && (is_async || copy->condition == CONDITION_FOLLOWING ||
 	                           copy->condition == CONDITION_CATCHING_UP))
-		append_lag(copy, ", ", out);
+		append_lag(s, copy, ", ", out);
 	if (is_async)
 		text_append(out, COPIES_TEXT_BYTES, " (max_lag %s)",
 		            health_seconds((struct span){s->role->max_lag.ns - 1}).text);
 }
 
 /* The same with the reason. */
-static void append_copy(const struct subject *s, const struct copy_view *copy,
+static void append_copy(const struct dataset *s, const struct copy_view *copy,
                         char out[COPIES_TEXT_BYTES])
 {
 	const char *detail = driver_detail(s, copy);
@@ -127,7 +131,7 @@ static void append_copy(const struct subject *s, const struct copy_view *copy,
 		text_append(out, COPIES_TEXT_BYTES, ": %s", detail);
 }
 
-static void add_copy(cJSON *list, const struct subject *s, const struct copy_view *copy)
+static void add_copy(cJSON *list, const struct dataset *s, const struct copy_view *copy)
 {
 	cJSON *json = json_append(list);
 	char text[COPIES_TEXT_BYTES] = "", since[UTC_BYTES];
@@ -142,14 +146,15 @@ static void add_copy(cJSON *list, const struct subject *s, const struct copy_vie
 	json_text(json, "detail", driver_detail(s, copy), true);
 	json_number_if(json, "position", copy->position, copy->position != 0);
 	json_ms_if(json, "lag_ms", copy->lag, copy->is_connected);
-	json_number_if(json, "lag_bytes", copy->behind, copy->is_connected);
+	json_number_if(json, "lag_bytes", copy->behind,
+	               copy->is_connected && replicated_counts_bytes(s->from->config, s->index));
 	json_text(json, "stale_since", since, has_left_set(s, copy));
 }
 
 /* --- sentences about all copies */
 
 /* "beta is stale since 03:12 UTC; gamma is broken", of those that are not among `except`. */
-static void append_others(const struct subject *s, uint16_t except, const char *before,
+static void append_others(const struct dataset *s, uint16_t except, const char *before,
                           char out[COPIES_TEXT_BYTES])
 {
 	for (uint8_t i = 0; i < s->view.count; i++) {
@@ -164,7 +169,7 @@ static void append_others(const struct subject *s, uint16_t except, const char *
 	}
 }
 
-static void append_names(const struct subject *s, uint16_t members, const char *between,
+static void append_names(const struct dataset *s, uint16_t members, const char *between,
                          char out[COPIES_TEXT_BYTES])
 {
 	for (const char *before = ""; members != 0; members &= (uint16_t)(members - 1)) {
@@ -175,7 +180,7 @@ static void append_names(const struct subject *s, uint16_t members, const char *
 }
 
 /* The members of the set that only have to come back. */
-static uint16_t find_absent(const struct subject *s)
+static uint16_t find_absent(const struct dataset *s)
 {
 	uint16_t absent = 0;
 
@@ -186,7 +191,7 @@ static uint16_t find_absent(const struct subject *s)
 }
 
 /* What follows the name of a role that is down for want of a current copy; else "". */
-static void write_outage(const struct subject *s, char out[COPIES_TEXT_BYTES])
+static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
 	const uint16_t absent = find_absent(s);
 
@@ -218,7 +223,7 @@ static void write_outage(const struct subject *s, char out[COPIES_TEXT_BYTES])
 bool status_copies_outage(const struct status_sources *from, uint8_t role, struct instant now,
                           char out[COPIES_TEXT_BYTES])
 {
-	struct subject s;
+	struct dataset s;
 
 	out[0] = '\0';
 	if (look_at(&s, from, role, now))
@@ -229,7 +234,7 @@ bool status_copies_outage(const struct status_sources *from, uint8_t role, struc
 void status_copies_behind(const struct status_sources *from, uint8_t role, uint8_t node,
                           struct instant now, char out[COPIES_TEXT_BYTES])
 {
-	struct subject s;
+	struct dataset s;
 
 	out[0] = '\0';
 	if (!look_at(&s, from, role, now))
@@ -258,7 +263,7 @@ const char *status_copy_word(const struct status_sources *from, uint8_t role, ui
 
 /* --- forecasts */
 
-static void write_prospect(const struct subject *s, const struct forecast *forecast,
+static void write_prospect(const struct dataset *s, const struct forecast *forecast,
                            bool loses_primary, char out[COPIES_TEXT_BYTES])
 {
 	const struct copies_outlook left = copies_without(&s->view, forecast->down);
@@ -269,7 +274,7 @@ static void write_prospect(const struct subject *s, const struct forecast *forec
 		            "may lose up to %s of writes (max_lag); %s is now",
 		            health_seconds((struct span){s->role->max_lag.ns - 1}).text,
 		            s->setup->members[next->member].name);
-		append_lag(next, " ", out);
+		append_lag(s, next, " ", out);
 	} else if (loses_primary) {
 		text_append(out, COPIES_TEXT_BYTES, "no acknowledged write is lost");
 	} else if (!s->view.is_async && (forecast->down & s->view.in_sync) != 0) {
@@ -285,7 +290,7 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 {
 	const struct forecast_role *role = &forecast->roles[r];
 	char text[COPIES_TEXT_BYTES] = "";
-	struct subject s;
+	struct dataset s;
 
 	if (!look_at(&s, from, r, forecast->now))
 		return;
@@ -313,7 +318,7 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 
 /* --- the object of a role */
 
-static void warn_of_waiting(cJSON *problems, const struct subject *s)
+static void warn_of_waiting(cJSON *problems, const struct dataset *s)
 {
 	char text[COPIES_TEXT_BYTES] = "";
 
@@ -329,7 +334,7 @@ static void warn_of_waiting(cJSON *problems, const struct subject *s)
 }
 
 /* An unreachable member has its own sentence, unless its copy is missed. */
-static void warn_of_copy(const struct status_health *health, const struct subject *s,
+static void warn_of_copy(const struct status_health *health, const struct dataset *s,
                          const struct copy_view *copy)
 {
 	const char *node = s->setup->members[copy->member].name;
@@ -357,7 +362,7 @@ static void warn_of_copy(const struct status_health *health, const struct subjec
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,
                          const struct role_view *role, struct instant now)
 {
-	struct subject s;
+	struct dataset s;
 
 	if (!look_at(&s, from, role->setup_role, now))
 		return;
@@ -374,7 +379,7 @@ void status_judge_copies(const struct status_health *health, const struct status
 void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, struct instant now)
 {
 	char outage[COPIES_TEXT_BYTES];
-	struct subject s;
+	struct dataset s;
 
 	if (!look_at(&s, from, role, now)) {
 		json_null(to, "replication");
