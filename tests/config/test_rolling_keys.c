@@ -38,7 +38,7 @@ static const char base[] =
     "[role store]\nnodes = alpha, beta\nresources = data\n"
     "[role front]\nnodes = alpha, beta\nresources = door\n"
     "[resource lb]\ntype = health_port\nport = 59999\n"
-    "[resource data]\ntype = replicated\ndriver = redis\n"
+    "[resource data]\ntype = replicated\ndriver = postgresql\n"
     "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
     "[fence alpha]\nagent = /opt/off\n[fence beta]\nagent = /opt/off\n"
     "[match file]\nrole = ledger\nfile = /etc/a\n[match glob]\nrole = ledger\nglob = /etc/b*\n"
@@ -213,10 +213,10 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "keytab", "[resource name]", "[resource name]\nkeytab = /etc/k", DEFINITION},
     {SECTION_RESOURCE, "port", "59999", "59998", DEFINITION | IDENTITY},
-    {SECTION_RESOURCE, "driver", "redis", "valkey", DEFINITION | IDENTITY},
-    {SECTION_RESOURCE, "copies", "redis", "redis\ncopies = 1", DEFINITION},
-    {SECTION_RESOURCE, "min_copies", "redis", "redis\nmin_copies = 2", DEFINITION},
-    {SECTION_RESOURCE, "max_lag", "redis", "redis\nmax_lag = 9s", DEFINITION},
+    {SECTION_RESOURCE, "driver", "postgresql", "valkey", DEFINITION | IDENTITY},
+    {SECTION_RESOURCE, "copies", "postgresql", "postgresql\ncopies = 1", DEFINITION},
+    {SECTION_RESOURCE, "min_copies", "postgresql", "postgresql\nmin_copies = 2", DEFINITION},
+    {SECTION_RESOURCE, "max_lag", "postgresql", "postgresql\nmax_lag = 9s", DEFINITION},
     {SECTION_RESOURCE, "unit", "nginx", "apache2", DEFINITION | IDENTITY},
     {SECTION_RESOURCE, "start_parameters", "[resource web]",
      "[resource web]\nstart_parameters = -m", DEFINITION},
