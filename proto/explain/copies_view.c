@@ -135,7 +135,9 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 		               __builtin_popcount(view->last_set) >= role->copies
 		           ? CONDITION_FOLLOWING
 		           : CONDITION_CATCHING_UP;
-	return copy->is_in_set && !has_lost_data ? CONDITION_UNKNOWN : CONDITION_STALE;
+	/* After a forced quorum the set does not count, but its members may well be current. */
+	return set_has(view->last_set, copy->member) && !has_lost_data ? CONDITION_UNKNOWN
+	                                                               : CONDITION_STALE;
 }
 
 static struct copy_view view_copy(const struct sources *from, const struct copies_view *view,
@@ -161,7 +163,7 @@ static struct copy_view view_copy(const struct sources *from, const struct copie
 
 /* --- all of them */
 
-static uint8_t find_primary(const struct sources *from)
+static void view_primary(const struct sources *from, struct copies_view *view)
 {
 	struct role_view role;
 	member_view_role(from->m, from->role, from->now, &role);
@@ -169,7 +171,8 @@ static uint8_t find_primary(const struct sources *from)
 	                  role.owner_phase != PHASE_DOWN &&
 	                  last_report(from, role.owner)->state == COPY_PRIMARY &&
 	                  set_has(copy_set_members(from->m, from->role), role.owner);
-	return runs ? role.owner : NO_MEMBER;
+	view->primary = runs ? role.owner : NO_MEMBER;
+	view->has_unheard_owner = role.is_phase_unknown;
 }
 
 /* R3 of in_sync.c, and min_copies. */
@@ -205,10 +208,13 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 	view->data = set->data;
 	view->is_forced = set->data != 0 && set->force != m->membership.stored.id.force;
 	view->shrunk_s = set->shrunk_s;
-	view->primary = find_primary(&from);
+	view_primary(&from, view);
 	for (uint8_t i = 0; i < in_sync_count(set); i++)
 		view->last_set |= member_bit(member_index(m, set->members[i]));
 	for (uint8_t i = 0; i < role->node_count && i < COPIES_MAX; i++) {
+		/* Only this daemon still lists itself, in order to release the role. */
+		if (role->retired && role->nodes[i] == m->setup->self)
+			continue;
 		const struct copy_view copy = view_copy(&from, view, role->nodes[i]);
 		view->copies[view->count++] = copy;
 		view->is_async |= last_report(&from, copy.member)->is_async;
@@ -236,7 +242,7 @@ bool copies_lack_current(const struct copies_view *view)
 		     copy->fault == FAULT_UNASKED))
 			return false;
 	}
-	return view->has_quorum && view->primary == NO_MEMBER;
+	return view->has_quorum && view->primary == NO_MEMBER && !view->has_unheard_owner;
 }
 
 struct copies_outlook copies_without(const struct copies_view *view, uint16_t down)

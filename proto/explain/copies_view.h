@@ -61,6 +61,8 @@ struct copies_view {
 	bool is_forced; /* a forced quorum may have lost a later set, so this one does not count */
 	bool is_async;
 	bool has_quorum;
+	/* A node that is not heard renews its lease at a witness, so it may be the primary. */
+	bool has_unheard_owner;
 	uint8_t primary;   /* NO_MEMBER: none is known */
 	uint16_t in_sync;  /* the primary is one of them */
 	uint16_t last_set; /* the members of the newest set, even if it does not count */

@@ -6,6 +6,7 @@ import pytest
 
 from lab import Role
 from lab.manual import Manual
+from lab.shares import Directory, add_witness
 from lab.status import wait_in_sync
 
 
@@ -35,3 +36,26 @@ def test_an_isolated_primary_is_demoted_and_its_successor_waits_for_min_copies(m
     cluster.heal()
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "beta"
     assert (tmp_path / "alpha.pid").read_text() == server
+
+
+def test_no_loss_is_offered_while_a_store_shows_that_the_primary_runs(make, tmp_path):
+    driver = tmp_path / "driver"
+    driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
+    driver.chmod(0o755)
+    cluster = make(timing="lan", witnesses=0, roles=[Role("db", resources={"data": {
+        "type": "replicated", "driver": driver, "param.root": tmp_path}})])
+    add_witness(cluster, Directory(None, tmp_path / "share").section)
+    cluster.start_all()
+    cluster.wait_admitted()
+    cluster.wait_for(lambda: cluster.status("beta").copy("db", "alpha")["driver_state"], "a status")
+    cluster.must("beta", "seed", "db", "alpha")
+    assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"
+
+    cluster.isolate("beta")
+    said = cluster.wait_for(lambda: "beta stale" in (out := cluster.command("beta", "status")[1])
+                            and "as share shows" in out and out, "beta knows both")
+    assert "--accept-data-loss" not in said
+    assert "are lost" not in cluster.command("beta", "move", "db", "beta", "--accept-data-loss",
+                                             "--dry-run")[1]
+    cluster.power_off("alpha")
+    cluster.wait_for(lambda: "--accept-data-loss" in cluster.command("beta", "status")[1], "a hint")

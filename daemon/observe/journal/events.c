@@ -15,6 +15,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "proto/base/quorum.h"
+#include "proto/explain/copies_view.h"
 #include "proto/explain/decision.h"
 
 /* --- context: what the member knew when it decided. Only `why` needs it, so it is neither in the
@@ -40,12 +41,18 @@ static void list_candidates(struct journal_entry *entry, const struct member *me
 {
 	const struct setup *setup = member->setup;
 	struct role_view view;
+	struct copies_view copies;
 	member_view_role(member, role, platform_now(), &view);
+	(void)member_view_copies(member, role, platform_now(), &copies);
 	journal_set(entry->event, sizeof entry->event, "candidates");
 	(void)snprintf(entry->text, sizeof entry->text, "%s: nodes:", setup->roles[role].name);
 	for (uint8_t i = 0; i < view.candidate_count; i++) {
 		const struct candidate_view *node = &view.candidates[i];
-		const char *word = candidate_word(node);
+		/* A primary cannot be promoted, but it is not stale. */
+		const char *word =
+		    node->unfit == UNFIT_STALE && set_has(copies.in_sync, node->member)
+			? condition_word(CONDITION_IN_SYNC)
+			: candidate_word(node);
 		char penalty[32] = "";
 		if (node->penalty != 0 && node->penalty != PENALTY_UNKNOWN)
 			(void)snprintf(penalty, sizeof penalty, " with penalty %u", node->penalty);

@@ -190,6 +190,16 @@ static uint16_t find_absent(const struct dataset *s)
 	return absent;
 }
 
+/* The members of the set that the role no longer lists. */
+static uint16_t find_unlisted(const struct dataset *s)
+{
+	uint16_t unlisted = s->view.last_set;
+
+	for (uint8_t i = 0; i < s->view.count; i++)
+		unlisted &= (uint16_t)~member_bit(s->view.copies[i].member);
+	return unlisted;
+}
+
 /* What follows the name of a role that is down for want of a current copy; else "". */
 static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
@@ -214,6 +224,11 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 		text_append(out, COPIES_TEXT_BYTES, ", which %s the newest data",
 		            __builtin_popcount(absent) > 1 ? "have" : "has");
 		append_others(s, absent, "; ", out);
+	} else if (find_unlisted(s) != 0) {
+		text_append(out, COPIES_TEXT_BYTES, "has its newest data on ");
+		append_names(s, find_unlisted(s), " and ", out);
+		text_append(out, COPIES_TEXT_BYTES, ", which must be among its nodes again");
+		append_others(s, 0, "; ", out);
 	} else {
 		text_append(out, COPIES_TEXT_BYTES, "has no current copy");
 		append_others(s, 0, ": ", out);
@@ -311,7 +326,8 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 		return;
 	if (!waits && copies_lack_current(&s.view))
 		write_outage(&s, text);
-	else if (!waits && left.in_sync <= (forecast->down == 0 ? 1 : 0))
+	else if (!waits && (left.in_sync == 0 || (left.in_sync == 1 && forecast->down == 0 &&
+	                                          set_has(s.view.in_sync, role->owner))))
 		append_others(&s, s.view.in_sync, "", text);
 	(void)snprintf(reason, FORECAST_TEXT_BYTES, "%.*s", FORECAST_TEXT_BYTES - 1, text);
 }

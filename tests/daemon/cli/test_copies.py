@@ -169,6 +169,18 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
                    "copy-in-sync alpha"} <= set(notices.read_text().splitlines()), "the notices")
 
 
+def test_a_current_copy_is_not_called_stale_nor_is_another_blamed_for_it(pair):
+    alpha, _, w1 = pair.start().seed().cluster.members
+    pair.lag_behind()
+    pair.must(alpha, "stop", "web")
+    released = until(lambda: pair.journal(alpha, "candidates")[1:], "the release is journalled")
+    assert "alpha stale" not in released[0]
+    pair.must(alpha, "drain", "alpha", "--keep-roles")
+    pair.must(w1, "start", "web")
+    pair.shows(w1, "run `failoverd resume alpha`", "status")
+    assert "beta is" not in refusal(w1, "move", "web", "alpha")
+
+
 def test_a_backup_becomes_the_data_of_the_role(pair):
     alpha, beta, w1 = pair.start().seed().cluster.members
     for node in beta, alpha:
@@ -194,6 +206,7 @@ def test_no_copy_is_in_sync_without_a_quorum_or_after_a_forced_one(pair):
     pair.must(beta, "force-quorum", "--voters", "beta", "--reason", "fire", "--others-are-off")
     pair.shows(beta, "because quorum was forced; last known to be in sync: alpha, beta", "status")
     assert beta.status()["roles"][0]["replication"]["in_sync"] == 0
+    assert "stale" not in pair.must(beta, "move", "web", "beta", "--accept-data-loss", "--dry-run")
     pair.must(beta, "move", "web", "beta", "--accept-data-loss", "--wait")
     assert pair.is_primary(beta)
 
