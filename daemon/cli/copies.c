@@ -22,11 +22,6 @@ enum {
 	PATIENCE_MS = 10 * 60 * 1000,
 };
 
-const cJSON *copies_of(const cJSON *role)
-{
-	return json_get(json_get(role, "replication"), "copies");
-}
-
 const cJSON *copy_on(const cJSON *role, const char *node)
 {
 	const cJSON *copy;
@@ -39,15 +34,10 @@ const cJSON *copy_on(const cJSON *role, const char *node)
 	return NULL;
 }
 
-static bool is_in_sync(const cJSON *copy)
-{
-	return json_equals(copy, "state", "primary") || json_equals(copy, "state", "in-sync");
-}
-
 static bool is_well(const cJSON *copy)
 {
 	return json_string(copy, "reason", NULL) == NULL &&
-	       (is_in_sync(copy) || json_equals(copy, "state", "following"));
+	       (copy_is_in_sync(copy) || json_equals(copy, "state", "following"));
 }
 
 /* --- showing */
@@ -122,7 +112,7 @@ void copies_warn_of_last(const struct options *options, const char *node)
 	(void)client_status(options, &status);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		if (is_in_sync(copy_on(role, node)) &&
+		if (copy_is_in_sync(copy_on(role, node)) &&
 		    json_double(json_get(role, "replication"), "in_sync") == 1)
 			(void)printf("%s has the only current copy of %s, which cannot run without "
 			             "it\n",

@@ -11,8 +11,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/paint.h"
 
-/* The list of its copies; NULL: it has no replicated data. */
-const cJSON *copies_of(const cJSON *role);
 const cJSON *copy_on(const cJSON *role, const char *node); /* NULL: there is none */
 
 /* A table with a line for each role that has copies, and how many lines that is. */

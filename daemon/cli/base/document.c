@@ -180,3 +180,13 @@ void role_order_step(const cJSON *status, char name[NAME_BYTES], int by)
 		(void)snprintf(name, NAME_BYTES, "%s",
 		               json_string(cJSON_GetArrayItem(roles, place), "name", ""));
 }
+
+const cJSON *copies_of(const cJSON *role)
+{
+	return json_get(json_get(role, "replication"), "copies");
+}
+
+bool copy_is_in_sync(const cJSON *copy)
+{
+	return json_equals(copy, "state", "primary") || json_equals(copy, "state", "in-sync");
+}

@@ -44,3 +44,8 @@ void role_order_apply(cJSON *status, enum role_order order);
 void role_order_step(const cJSON *status, char name[NAME_BYTES], int by);
 /* The index of the role; the number of roles if it is unknown. */
 int role_order_place(const cJSON *status, const char *name);
+
+/* The copies of a role of the status; NULL: it has no replicated data. */
+const cJSON *copies_of(const cJSON *role);
+/* Also of the primary. */
+bool copy_is_in_sync(const cJSON *copy);

@@ -10,6 +10,7 @@
 
 #include "config/digest.h"
 #include "config/load.h"
+#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/io/file.h"
@@ -403,6 +404,72 @@ static bool loses_identity(const struct config *before, const struct config *aft
 	return false;
 }
 
+/* `role` is of the status. */
+static bool drops_current_copies(const struct setup *after, uint8_t r, const cJSON *role,
+                                 char why[RELOAD_WHY_BYTES])
+{
+	const cJSON *copy;
+	const char *dropped = NULL;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		const char *node = json_string(copy, "member", "?");
+
+		if (!copy_is_in_sync(copy))
+			continue;
+		if (setup_role_lists(&after->roles[r], setup_member_of(after, name_id(node))))
+			return false;
+		dropped = node;
+	}
+	if (dropped != NULL)
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "%s has the newest data of %s, and no node that the new file lists for "
+		    "that role is in sync: first add a node, and move the role there",
+		    dropped, after->roles[r].name);
+	return dropped != NULL;
+}
+
+/* The in-sync set belongs to the name of the role. While the members reload, the old role would go
+ * from node to node, and nothing would tell on which to seed the new one. */
+static bool takes_data_in_use(const struct config *before, const struct config *after, uint8_t r,
+                              const cJSON *roles, char why[RELOAD_WHY_BYTES])
+{
+	const struct config_resource *data = &after->resources[replicated_of(after, r)];
+
+	for (uint8_t old = 0; old < before->setup.role_count; old++) {
+		const struct setup_role *from = &before->setup.roles[old];
+		const uint8_t had = replicated_of(before, old);
+		const cJSON *role = json_named(roles, from->name);
+
+		if (had == CONFIG_RESOURCES_MAX || from->id == after->setup.roles[r].id ||
+		    strcmp(before->resources[had].name, data->name) != 0 ||
+		    !json_is(json_get(role, "replication"), "seeded") ||
+		    json_equals(role, "wanted", "stopped"))
+			continue;
+		(void)snprintf(why, RELOAD_WHY_BYTES,
+		               "%s will not know which copies of %s are current: first `failoverd "
+		               "stop %s`, and afterwards seed it on a node that was in sync",
+		               after->setup.roles[r].name, data->name, from->name);
+		return true;
+	}
+	return false;
+}
+
+static bool loses_data(const struct config *before, const struct config *after, const cJSON *status,
+                       char why[RELOAD_WHY_BYTES])
+{
+	const cJSON *roles = json_get(status, "roles");
+
+	for (uint8_t r = 0; r < after->setup.role_count; r++)
+		if (replicated_of(after, r) != CONFIG_RESOURCES_MAX &&
+		    (drops_current_copies(&after->setup, r,
+		                          json_named(roles, after->setup.roles[r].name), why) ||
+		     takes_data_in_use(before, after, r, roles, why)))
+			return true;
+	return false;
+}
+
 static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
@@ -422,7 +489,8 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		    cut_off_is(before, after, i, why))
 			return true;
 	return skips_fencing(&after->setup, status, why) ||
-	       forgets_stray(before, after, status, why) || loses_identity(before, after, why);
+	       forgets_stray(before, after, status, why) || loses_identity(before, after, why) ||
+	       loses_data(before, after, status, why);
 }
 
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,

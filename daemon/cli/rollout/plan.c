@@ -338,6 +338,29 @@ static enum code add_copy(void *context, const char *name, const struct leftover
 	return CODE_OK;
 }
 
+/* Of a role that the new file has at `index`, or lacks. */
+static void add_data(struct plan *plan, const cJSON *role, uint8_t index)
+{
+	const cJSON *data = json_get(role, "replication"), *copy;
+	const char *name = json_string(role, "name", "?");
+	const bool is_kept = index < plan->after->setup.role_count;
+	const uint8_t least = is_kept ? plan->after->setup.roles[index].min_copies : 0;
+	unsigned receiving = 0;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		receiving += copy_is_in_sync(copy) || cJSON_IsNumber(json_get(copy, "lag_ms"));
+		if (!is_kept && copy_is_in_sync(copy))
+			buffer_add(plan->lines, "role %s: %s has its newest data\n", name,
+			           json_string(copy, "member", "?"));
+	}
+	if (receiving > 0 && receiving < least && least > json_double(data, "min_copies") &&
+	    !json_is(data, "async"))
+		buffer_add(plan->lines,
+		           "role %s: accepts no writes until %u copies get them; now %u can\n",
+		           name, least, receiving);
+}
+
 static void add_role(struct plan *plan, const cJSON *role)
 {
 	const char *name = json_string(role, "name", "?");
@@ -367,6 +390,8 @@ static void add_roles(struct plan *plan)
 	cJSON_ArrayForEach(role, roles)
 	{
 		add_role(plan, role);
+		if (json_is(role, "configured"))
+			add_data(plan, role, role_of(plan, json_string(role, "name", "?")));
 	}
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (!json_is(json_named(roles, setup->roles[r].name), "configured")) {

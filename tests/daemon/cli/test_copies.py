@@ -169,6 +169,50 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
                    "copy-in-sync alpha"} <= set(notices.read_text().splitlines()), "the notices")
 
 
+def reload_says(member, code, *words):
+    result = member.command("reload", *member.options(), *words)
+    assert result.returncode == code, result
+    return result.stdout + result.stderr
+
+
+def test_a_file_without_the_only_current_copy_is_refused_and_then_named_as_the_cause(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    pair.lag_behind()
+    pair.write(nodes="beta")
+    for member in alpha, beta, w1:
+        assert "alpha has the newest data of web" in reload_says(member, REFUSED)
+    for member in alpha, beta, w1:
+        reload_says(member, DONE, "--force")
+    for member in alpha, beta, w1:
+        pair.shows(member, "web has its newest data on alpha, which must be among its nodes "
+                   r"again; beta(?s:.*)\nweb +beta stale[^;\n]*\n", "status")
+    pair.catch_up()
+    pair.write().reload()
+    pair.in_sync(alpha)
+
+
+def test_a_role_is_stopped_before_it_is_renamed(pair):
+    alpha, beta, w1 = pair.start().seed().cluster.members
+    pair.lag_behind()
+    config = pair.cluster.config
+    config.write_text(config.read_text().replace("[role web]", "[role shop]"))
+    assert "first `failoverd stop web`" in reload_says(alpha, REFUSED)
+    pair.must(alpha, "stop", "web")
+    assert re.findall(r"role web: (\w+) has its newest data", pair.reload()) == ["alpha"]
+    pair.shows(w1, "shop is not seeded", "status")
+
+
+def test_a_reload_says_that_min_copies_will_stop_the_writes(pair):
+    alpha, beta, _ = pair.start().seed().cluster.members
+    pair.write("min_copies = 2\n")
+    assert "no writes" not in reload_says(alpha, DONE, "--dry-run")
+    pair.cut_power(beta)
+    pair.says(alpha, "/^replica/d")
+    pair.becomes(beta, "stale")
+    until(lambda: "web: accepts no writes until 2 copies get them; now 1 can" in
+          reload_says(alpha, DONE, "--dry-run"), "the warning")
+
+
 def test_a_current_copy_is_not_called_stale_nor_is_another_blamed_for_it(pair):
     alpha, _, w1 = pair.start().seed().cluster.members
     pair.lag_behind()
