@@ -84,20 +84,36 @@ static void print_fate(const cJSON *copy, const char *node)
 	(void)fflush(stdout);
 }
 
+/* It looks like the wrong name if only other nodes have data. */
+static bool confirm_seed(const cJSON *role, const char *node)
+{
+	const cJSON *copy;
+	bool is_any = false;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		print_fate(copy, node);
+		is_any |= !json_equals(copy, "reason", "empty");
+	}
+	return !is_any || !json_equals(copy_on(role, node), "reason", "empty") ||
+	       prompt_confirm("Begin without data?");
+}
+
 static enum exit_code run_seed(const struct options *options)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
-	const cJSON *role = json_named(json_get(status, "roles"), name), *copy;
+	const cJSON *role = json_named(json_get(status, "roles"), name);
 	const bool is_seeded = json_is(json_get(role, "replication"), "seeded");
 
 	if (is_seeded)
 		(void)printf("%s is already seeded; nothing was changed\n", name);
 	else if (result == EXIT_DONE)
 		result = check_target(options, status, node);
-	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL)
-		cJSON_ArrayForEach(copy, copies_of(role)) print_fate(copy, node);
+	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL &&
+	    !confirm_seed(role, node))
+		result = EXIT_REFUSED;
 	cJSON_Delete(status);
 	if (result == EXIT_DONE && !is_seeded)
 		result = copies_command(options, "seed", name, node);

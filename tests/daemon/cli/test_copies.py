@@ -8,6 +8,7 @@ import subprocess
 
 import jsonschema
 import pytest
+from terminal import Terminal
 from test_replicated import Pair
 
 from lab import paths
@@ -116,6 +117,16 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
 
     pair.must(w1, "move", "web", "beta", "--accept-data-loss", "--wait")
     assert pair.calls(beta, "create") == [], "with a primary it is an ordinary move"
+
+
+def test_a_terminal_asks_before_an_empty_copy_replaces_data(pair, tmp_path):
+    pair.file(pair.beta, "id").write_text("0000abcd\n")
+    pair.start()
+    with Terminal(tmp_path, [BINARY, "seed", "web", "alpha", *pair.w1.options("run-dir")]) as tty:
+        until(lambda: "Begin without data?" in tty.shown(), "the question")
+        tty.press("no", "Enter")
+        until(tty.has_ended, "the end")
+    assert pair.calls(pair.alpha) == []
 
 
 def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
