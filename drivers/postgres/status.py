@@ -166,12 +166,12 @@ def of_running(server):
     from postgres.client import NotOpen
     try:
         is_replica = server.sql.holds("pg_is_in_recovery()")
-    except NotOpen as refusal:
+    except NotOpen:
         if not is_recovering(server):
             raise
         if is_stuck(server):
             return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
-        return {"state": "starting", "detail": refusal}
+        return {"state": "starting"}
     return of_replica(server) if is_replica else of_primary(server)
 
 
