@@ -330,6 +330,13 @@ static enum code check_released(struct course *course, uint8_t on)
 	return finish_client(course, run);
 }
 
+static enum code check_given_up(struct course *course, uint8_t on)
+{
+	if (check_released(course, on) == CODE_OK)
+		return error_set(&course->error, CODE_INVALID, "it was acknowledged");
+	return CODE_OK;
+}
+
 static enum code check_refused(struct course *course, uint8_t on)
 {
 	const enum code code = finish_client(course, start_client(course, on, "refused"));
@@ -405,9 +412,16 @@ static const struct step steps[] = {
     {BETA, .verb = VERB_DEMOTE, .reason = "lease-over"},
     {ALPHA, .verb = VERB_PROMOTE},
     {ALPHA, .check = check_read, .title = "it has every write", .needs_client = true},
-    {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
-    {ALPHA, .verb = VERB_STOP},
+
+    /* A demotion while a write waits. */
     {BETA, .verb = VERB_STOP},
+    {ALPHA, .verb = VERB_WAIT_FOR, .with_other = true, .needs_sync = true},
+    {ALPHA, .check = check_blocked, .title = "a write waits", .needs_sync = true,
+     .needs_client = true},
+    {ALPHA, .verb = VERB_DEMOTE, .reason = "shutdown"},
+    {ALPHA, .check = check_given_up, .title = "that write is given up", .needs_sync = true,
+     .needs_client = true},
+    {ALPHA, .verb = VERB_STOP},
 };
 
 static bool take_step(struct course *course, const struct step *step)

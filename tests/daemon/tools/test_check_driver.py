@@ -4,7 +4,7 @@ import fcntl
 import re
 
 import pytest
-from test_replicated import example
+from test_replicated import EXAMPLE
 from typed import DONE, REFUSED, USAGE, failoverd
 
 #: A write waits while the primary waits for a node whose server does not run.
@@ -14,13 +14,14 @@ test "$1" = write || exec cat words
 grep -qx state=primary "$FAILOVERD_NODE.mode"
 while other=$(sed -n 's/^waits-for=//p' "$FAILOVERD_NODE.mode") && test -n "$other" &&
 	flock -sn "$other.lock" true; do sleep 0.05; done
+grep -q =primary "$FAILOVERD_NODE.mode"
 echo "$2" >>words
 """
 
 
 def check(path, driver=("", ""), client=("", "")):
     """Each with one text replaced."""
-    for name, text, (old, new) in ("driver", example(), driver), ("client", CLIENT, client):
+    for name, text, (old, new) in ("driver", EXAMPLE, driver), ("client", CLIENT, client):
         assert old in text
         (path / name).write_text(text.replace(old, new, 1))
         (path / name).chmod(0o755)
@@ -65,9 +66,11 @@ def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
 
 
 @pytest.mark.parametrize("old, new, line", [
-    ("grep -qx", ": ", "beta: the replica refuses a write: it was acknowledged"),
+    ("grep -qx", "test $2 != refused || exit 0; grep -qx",
+     "beta: the replica refuses a write: it was acknowledged"),
     ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
     ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client still waits"),
+    ("grep -q =", ": ", "alpha: that write is given up: it was acknowledged"),
     (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
 ])
 def test_a_broken_promise_about_writes_is_named(tmp_path, old, new, line):
