@@ -71,8 +71,11 @@ static void follow_demand(const struct local_role *roles, struct local_role *imp
 			    ~slot_bit(role_slot_of(implicit, roles[r].resources[i].config));
 	if (implicit->unwanted == before)
 		return;
-	for (uint8_t i = 0; i < group->count; i++)
+	for (uint8_t i = 0; i < group->count; i++) {
 		group->slots[i].is_omitted = role_omits(implicit, i);
+		if (set_has(before & ~implicit->unwanted, i)) /* as when a role starts */
+			group->slots[i].was_up = group->slots[i].has_failed = false;
+	}
 	group_interrupt_all(group, implicit->unwanted & ~before, platform_now());
 	(void)group_retry(group, before & ~implicit->unwanted, platform_now());
 	role_run_actions(implicit);

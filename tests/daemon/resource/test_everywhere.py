@@ -18,6 +18,7 @@ case $2 in
 run | start)
 	test ! -e "$it.broken" || { echo "bad syntax"; exit 4; }
 	trap 'note "stop $1"; rm "$it"; exit' TERM
+	echo "$FAILOVERD_REASON" >"$it.reason"
 	note "start $1"
 	test "$2" = start && exec touch "$it"
 	echo $$ >"$it"
@@ -266,6 +267,11 @@ def test_stop_ends_it_on_every_node_and_start_begins_it(farm, kind):
     farm.must(farm.w1, "start", "web")
     farm.cluster.owned().all_ready()
     farm.shows(alpha="up", beta="up")
+    farm.must(farm.w1, "stop", "web")
+    farm.shows("cache", alpha="down", beta="down")
+    farm.must(farm.w1, "start", "web")
+    farm.shows(alpha="up", beta="up")
+    assert farm.file(farm.beta, ".reason").read_text() == "start\n"
 
 
 def test_two_roles_share_it_until_both_are_stopped(farm):
