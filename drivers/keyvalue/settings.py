@@ -46,18 +46,20 @@ class Settings:
         usual = f"/etc/{product}/{product}.conf"
         older = f"/etc/{product}.conf"
         self.path = driver.param("config", older if os.path.exists(older) else usual)
+        #: For messages, in which the daemon hides the value of a parameter.
+        self.name = "the config file" if driver.param("config", "") else self.path
         self.lines = list(directives(self.path))
         self.last = dict(self.lines)
         self.program = driver.param("program", f"{product}-server")
         self.directory = driver.param("directory", self.get("dir", "."))
         if not os.path.isabs(self.directory):
-            raise Failure(f"{self.path} has no absolute `dir`: set it there, or param.directory")
+            raise Failure(f"{self.name} has no absolute `dir`: set it there, or param.directory")
         self.tls = self.get("tls-replication") == "yes"
         self.port_name = "tls-port" if self.tls else "port"
         port = driver.param("port", self.get(self.port_name, "6379"))
         if not port.isdecimal() or not 0 < int(port) < 65536:
             raise Failure(f"replicas cannot connect to port {port}: set `{self.port_name}` in "
-                          f"{self.path}, or param.port")
+                          f"{self.name}, or param.port")
         self.port = int(port)
         self.appends = self.get("appendonly") == "yes"
         self.persists = self.appends or self.get("save", "by default") != ""
@@ -81,13 +83,13 @@ class Settings:
     def check(self):
         """Raises what keeps a server with these settings from being a copy."""
         if self.get("cluster-enabled") == "yes":
-            raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.path}")
+            raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.name}")
         for name, values in self.lines:
             if name == "rename-command" and values and values[0].lower() in NEEDED_COMMANDS:
-                raise Failure(f"the driver needs the command {values[0]}, which {self.path} "
+                raise Failure(f"the driver needs the command {values[0]}, which {self.name} "
                               "renames: deny it to clients with an ACL instead")
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
-            raise Failure(f"replication needs a password: set `requirepass` in {self.path}")
+            raise Failure(f"replication needs a password: set `requirepass` in {self.name}")
 
     def tls_context(self):
         """As the server's own connections to a primary: the issuer counts, the name does not."""

@@ -393,6 +393,7 @@ def test_a_newer_server_follows_an_older_one_but_not_the_reverse(make):
 def test_settings_that_cannot_work_are_named_before_anything_runs(make, settings, password, reason):
     alpha = make("alpha", settings, password=password)
     facts = alpha.status()
+    assert str(alpha.variables["PARAM_config"]) not in facts["detail"], "the daemon would hide it"
     assert facts["state"] == "broken" and reason in facts["detail"]
     alpha.refuses("create", reason)
     assert os.listdir(alpha.data) == []
