@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Roles of a daemon on Windows: a service that hangs, one that comes back without its role, and a
-file and a value of the registry that only the owner has.
+"""Roles of a daemon on Windows: a service that hangs, one that comes back without its role, a
+file and a value of the registry that only the owner has, and replicated data.
 
 usage: roles.py FAILOVERD ACTOR EXAMPLE
 """
@@ -9,6 +9,7 @@ usage: roles.py FAILOVERD ACTOR EXAMPLE
 import contextlib
 import os
 import re
+import shutil
 import sys
 from pathlib import Path
 
@@ -25,6 +26,39 @@ probe = file C:/beats newer 2s
 probe_interval = 500ms
 probe_timeout = 30s
 probe_fall = 1
+"""
+REPLICATED = """[resource proxy]
+type = process
+command = {} sleep
+everywhere = yes
+[resource data]
+type = replicated
+driver = C:/copy/driver.cmd
+status_timeout = 1m
+"""
+#: Its data is nothing but the id.
+DRIVER = """@echo off
+cd /d %~dp0
+goto %~1
+:create
+>id echo id=%FAILOVERD_DATA_ID%
+goto status
+:start
+:demote
+echo state=replica>state
+goto status
+:promote
+echo state=primary>state
+goto status
+:stop
+del state
+:status
+if not exist id goto empty
+type id
+if exist state (type state) else (echo state=stopped)
+exit /b
+:empty
+echo state=empty
 """
 
 
@@ -72,6 +106,30 @@ def a_service_that_comes_back_without_its_role_is_stopped(program):
     wait_until(lambda: read_log().count("app: up") == 2, LOG)
 
 
+def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
+    copy = DRIVE / "copy"
+    shutil.rmtree(copy, ignore_errors=True)
+    copy.mkdir()
+    (copy / "driver.cmd").write_text(DRIVER, newline="\r\n")
+    place = prepare(program, ROLE.format("proxy, data") + REPLICATED.format(
+        f"Z:{Path(actor).resolve()}"), timing="wan")
+    daemon = start(program, LOG)
+    try:
+        wait_until(lambda: "resource proxy: up" in read_log(), LOG)
+        wait_until(lambda: "not seeded: it is empty" in run(program, "status", "app", expected=None)
+                   and "may vote" in read_log(), LOG)
+        run(program, "seed", "app", "alpha")
+        wait_until(lambda: "app: up at" in read_log(), LOG)
+        assert (copy / "state").read_text() == "state=primary\n"
+        run(program, "stop", "app")
+        wait_until(lambda: "resource proxy: down" in read_log(), LOG)
+        assert (copy / "state").read_text() == "state=replica\n"
+    finally:
+        stop(daemon)
+        shutil.rmtree(place / "state", ignore_errors=True)  # it has the stop and the seed
+    assert not (copy / "state").exists()
+
+
 def expect_settings(sections, whose):
     key = re.search(r"HKLM[^']*", sections).group()
     assert f"{whose}.xml" in run("reg", "query", key, "/ve")
@@ -97,6 +155,7 @@ def main(program, actor, example):
         expect_settings(settings, "standby")
     finally:
         run("sc", "delete", "probed")
+    replicated_data_is_seeded_beside_what_runs_everywhere(program, actor)
 
 
 if __name__ == "__main__":
