@@ -198,7 +198,7 @@ def test_a_power_cut_loses_at_most_max_lag_and_the_old_primary_keeps_the_rest(st
 
 def test_the_lag_is_shown_in_bytes_only_where_the_driver_counts_them(store):
     copy = store.cluster.wait_for(
-        lambda: (copy := store.copy("beta", "w1"))["lag_ms"] is not None and copy, "a lag", PATIENCE)
+        lambda: (copy := store.copy("beta", "w1"))["lag_ms"] is not None and copy, "lag", PATIENCE)
     assert (copy["lag_bytes"] is not None) == ("bytes" in copy["text"]) == (store.driver == "redis")
 
 
