@@ -134,6 +134,14 @@ static inline bool set_has(uint64_t set, uint8_t index)
 	return index != NO_MEMBER && (set >> index & 1) != 0;
 }
 
+static inline unsigned set_size(uint64_t set)
+{
+	unsigned size = 0;
+	for (; set != 0; set &= set - 1)
+		size++;
+	return size;
+}
+
 /* The empty set for NO_MEMBER. */
 static inline uint16_t member_bit(uint8_t member)
 {

@@ -132,7 +132,7 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 	/* A primary may list a replica for minutes after that one has lost its power. */
 	if (copy->is_connected && !has_lost_data && copy->fault != FAULT_UNREACHABLE)
 		return !copy->is_in_set && copy->lag.ns <= role->max_lag.ns &&
-		               __builtin_popcount(view->last_set) >= role->copies
+		               set_size(view->last_set) >= role->copies
 		           ? CONDITION_FOLLOWING
 		           : CONDITION_CATCHING_UP;
 	/* After a forced quorum the set does not count, but its members may well be current. */

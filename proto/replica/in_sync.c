@@ -54,11 +54,6 @@ static const struct progress *progress_of(const struct member *m, uint8_t r, uin
 	return NULL;
 }
 
-static unsigned count_of(uint16_t members)
-{
-	return (unsigned)__builtin_popcount(members);
-}
-
 static bool is_holding(const struct member *m, uint8_t r)
 {
 	return m->roles[r].claim.state == CLAIM_HOLDING;
@@ -132,7 +127,7 @@ static void log_changes(struct step *step, uint8_t r, uint16_t members)
 				   .peer = p,
 				   .detail = progress != NULL ? (uint8_t)progress->dropped
 		                                              : STALE_REMOVED,
-				   .count = count_of(members),
+				   .count = set_size(members),
 				   .total = m->setup->roles[r].copies});
 	}
 }
@@ -160,8 +155,8 @@ static void propose(struct step *step, uint8_t r, struct in_sync_set set, uint16
 	struct member *m = step->m;
 	struct replication *own = &m->roles[r].replication;
 	uint8_t count = 0;
-	assert(set_has(members, m->setup->self) && count_of(members) <= IN_SYNC_MAX);
-	if (count_of(members) < in_sync_count(&set))
+	assert(set_has(members, m->setup->self) && set_size(members) <= IN_SYNC_MAX);
+	if (set_size(members) < in_sync_count(&set))
 		set.shrunk_s = own->status.wall_s;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (set_has(members, p))
@@ -186,7 +181,7 @@ uint16_t in_sync_awaited(const struct member *m, uint8_t r)
 	const struct setup_role *role = &m->setup->roles[r];
 	const struct replication *own = &m->roles[r].replication;
 	uint16_t awaited = copy_set_members(m, r) | own->lead.joining | member_bit(m->setup->self);
-	for (unsigned i = 0; i < 2u * role->node_count && count_of(awaited) < role->min_copies;
+	for (unsigned i = 0; i < 2u * role->node_count && set_size(awaited) < role->min_copies;
 	     i++) {
 		const uint8_t node = role->nodes[i % role->node_count];
 		if (i >= role->node_count || set_has(own->status.connected, node))
@@ -258,7 +253,7 @@ static uint16_t keepers(struct step *step, uint8_t r, uint16_t members)
 		if (p == m->setup->self || !set_has(members, p))
 			continue;
 		enum stale_reason reason = judge(step, r, p);
-		if (reason == STALE_NOT && trims && count_of(kept) >= role->copies)
+		if (reason == STALE_NOT && trims && set_size(kept) >= role->copies)
 			reason = STALE_SURPLUS;
 		if (reason == STALE_NOT)
 			kept |= member_bit(p);
@@ -299,7 +294,7 @@ static bool has_room(const struct member *m, uint8_t r, uint16_t members, uint8_
 {
 	const bool is_target = set_has(m->roles[r].replication.lead.move_target, p);
 	return !set_has(members, p) &&
-	       count_of(members) < (is_target ? IN_SYNC_MAX : m->setup->roles[r].copies);
+	       set_size(members) < (is_target ? IN_SYNC_MAX : m->setup->roles[r].copies);
 }
 
 /* Returns the replica that is joining; NO_MEMBER: none. */
@@ -482,7 +477,7 @@ static void lead_update(struct step *step, uint8_t r)
 	    is_holding(m, r) && role->record.wanted == WANTED_STARTED && copy_is_promotable(m, r);
 	if (copy_is_current(m, r) && (lead->tracks || will_promote)) {
 		const uint16_t members = copy_set_members(m, r), kept = keepers(step, r, members);
-		if (count_of(kept) != in_sync_count(&role->record.in_sync))
+		if (set_size(kept) != in_sync_count(&role->record.in_sync))
 			propose(step, r, role->record.in_sync, kept);
 	}
 	note_commit(step, r);

@@ -222,7 +222,7 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 		text_append(out, COPIES_TEXT_BYTES, "waits for ");
 		append_names(s, absent, " or ", out);
 		text_append(out, COPIES_TEXT_BYTES, ", which %s the newest data",
-		            __builtin_popcount(absent) > 1 ? "have" : "has");
+		            set_size(absent) > 1 ? "have" : "has");
 		append_others(s, absent, "; ", out);
 	} else if (find_unlisted(s) != 0) {
 		text_append(out, COPIES_TEXT_BYTES, "has its newest data on ");
@@ -354,7 +354,7 @@ static void warn_of_copy(const struct status_health *health, const struct datase
                          const struct copy_view *copy)
 {
 	const char *node = s->setup->members[copy->member].name;
-	const bool is_short = __builtin_popcount(s->view.in_sync) < wanted_of(s);
+	const bool is_short = set_size(s->view.in_sync) < wanted_of(s);
 	const bool is_missed =
 	    set_has(s->view.in_sync, copy->member) ? copy->fault != FAULT_NONE : is_short;
 	char text[COPIES_TEXT_BYTES] = "";
@@ -405,7 +405,7 @@ void status_copies(cJSON *to, const struct status_sources *from, uint8_t role, s
 
 	json_bool(json, "seeded", s.view.data != 0);
 	json_bool(json, "async", s.view.is_async);
-	json_number(json, "in_sync", (uint64_t)__builtin_popcount(s.view.in_sync));
+	json_number(json, "in_sync", set_size(s.view.in_sync));
 	json_number(json, "wanted", wanted_of(&s));
 	json_number(json, "min_copies", s.role->min_copies);
 	json_ms(json, "max_lag_ms", s.role->max_lag);
