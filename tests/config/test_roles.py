@@ -15,6 +15,8 @@ PAGES = ("failoverd-cookbook.7", "failoverd-examples.7")
 GAMMA = "[node gamma]\naddress = 10.0.0.14, 192.168.9.14\nvotes = 0\nkey = "
 #: The public key of nobody.
 KEY = "11qYAYKxCrfVS/7TyWQHOg7hcvPapiMlrwIaaPcHURo="
+#: `init` writes one.
+DIGEST_KEY = "digest_key = 00112233445566778899aabbccddeeff"
 
 FENCED = """[role fenced]
 nodes     = alpha, beta
@@ -34,7 +36,8 @@ def blocks(page):
 def members(directory):
     """The cluster, its nodes and its witness."""
     found = [text for text in blocks(directory / "failoverd.ini.5") if text.startswith("[cluster]")]
-    return found[0].split("[role ")[0] + f"{GAMMA}{KEY}\n\n"
+    head = found[0].split("[role ")[0]
+    return head.replace("[cluster]\n", f"[cluster]\n{DIGEST_KEY}\n", 1) + f"{GAMMA}{KEY}\n\n"
 
 
 def complete(text):

@@ -202,7 +202,7 @@ TITLED = {
                                  "scenario/a: there is no fault 99"),
     "one in Python": ("tests/netns/test_a.py", 'def test_b(c, d):\n    """Fault 99: x."""\n',
                       "netns/test_a.py::test_b: there"),
-    "one in C": ("tests/daemon/test_a.c", "/* Fault 73: x\n * y. */\nSTART_TEST(b)\n",
+    "one in C": ("tests/daemon/test_a.c", "/* Fault 99: x\n * y. */\nSTART_TEST(b)\n",
                  "daemon/test_a.c::b: there"),
 }
 

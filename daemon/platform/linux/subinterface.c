@@ -274,8 +274,8 @@ static bool is_this(const struct upper_search *search, const struct upper *link)
 	return link->index == search->index;
 }
 
-/* A macvlan on another macvlan really sits on that one's lower interface (see
- * linux/drivers/net/macvlan.c). */
+/* A macvlan on another macvlan really sits on that one's lower interface (Linux,
+ * net/macvlan.c among its drivers). */
 static unsigned real_one(struct network *network, unsigned index)
 {
 	struct upper_search search = {.kind = UPPER_MACVLAN, .fits = is_this, .index = index};

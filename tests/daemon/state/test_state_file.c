@@ -39,7 +39,8 @@ START_TEST(the_largest_state_fits)
 		before.voters.ids[i] = i + 1U;
 	before.role_count = ROLES_MAX;
 	for (uint8_t i = 0; i < ROLES_MAX; i++)
-		before.roles[i] = (struct durable_role){.role = i + 1U};
+		before.roles[i] = (struct durable_role){
+		    .role = i + 1U, .record.in_sync = {9, 8, 7, 6, 5, {1, 2, 3, 4}}};
 	ck_assert_uint_eq(state_file_encode(&owner, &before, bytes), STATE_FILE_BYTES);
 	ck_assert_int_eq(state_file_decode(bytes, STATE_FILE_BYTES, &whose, &after, NULL), CODE_OK);
 	durable_assert_same(&before, &after);
@@ -109,7 +110,8 @@ START_TEST(values_out_of_range_are_damage_even_with_a_right_checksum)
 	ck_assert_int_eq(decode_with(roles - 1, 65), CODE_DAMAGED);   /* too many roles */
 	ck_assert_int_eq(decode_with(roles + 7, 42), CODE_DAMAGED);   /* a role twice */
 	ck_assert_int_eq(decode_with(roles + 20, 2), CODE_DAMAGED);   /* wanted: neither */
-	ck_assert_int_eq(decode_with(roles + 41, 0), CODE_DAMAGED);   /* a vote without a page */
+	ck_assert_int_eq(decode_with(roles + 25, 5), CODE_DAMAGED);   /* too many in sync */
+	ck_assert_int_eq(decode_with(roles + 46, 0), CODE_DAMAGED);   /* a vote without a page */
 	ck_assert_int_eq(decode_with(11, 1), CODE_DAMAGED);           /* length of the body */
 }
 END_TEST
@@ -142,7 +144,7 @@ END_TEST
 START_TEST(a_generation_that_nobody_can_have_stored_is_damage)
 {
 	const struct durable changed = durable_changed_sample(7);
-	const size_t at = STATE_FILE_HEAD_BYTES + 26 + 3 * 12 + 1 + 2 * 50 + 12;
+	const size_t at = STATE_FILE_HEAD_BYTES + 26 + 3 * 12 + 1 + 2 * 55 + 12;
 
 	ck_assert_int_eq(decode_patched(changed, at + 3, 2), CODE_OK);        /* as it was */
 	ck_assert_int_eq(decode_patched(changed, at + 12, 31), CODE_DAMAGED); /* an unknown flag */

@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "6025fafd180e7253e7375ddbe52a4d8ad8ca39a8"
+COMMIT = "24afadde511c44aeb1454f288ea590c67a8013b5"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
