@@ -142,7 +142,7 @@ struct config_interfaces {
 
 enum { DRIVER_NODES_BYTES = 1152, DRIVER_SECRET_BYTES = 33 };
 
-/* What a driver is told about the cluster; see failoverd-driver(7). */
+/* The variables that describe the cluster to a driver; see failoverd-driver(7). */
 struct driver_peers {
 	char nodes[DRIVER_NODES_BYTES];
 	char secret[DRIVER_SECRET_BYTES]; /* "": there is no digest_key */

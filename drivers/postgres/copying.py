@@ -118,7 +118,7 @@ def create(server):
     if server.has_tablespaces():
         raise Failure(f"{server.data} has tablespaces, which this driver cannot copy")
     if not server.is_whole() and layout.entries(server.data):
-        raise Failure(f"{server.data} has only part of a database: move it away to begin anew, "
+        raise Failure(f"{server.data} has only part of a database: move it away to start over, "
                       f"or restore it and remove {server.beside(layout.REWINDING)}")
     take_over(server)
     if not server.is_whole():
