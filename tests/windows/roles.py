@@ -31,6 +31,7 @@ REPLICATED = """[resource proxy]
 type = process
 command = {} sleep
 everywhere = yes
+restart_dependents = no
 [resource data]
 type = replicated
 driver = C:/copy/driver.cmd
@@ -113,6 +114,7 @@ def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
     (copy / "driver.cmd").write_text(DRIVER, newline="\r\n")
     place = prepare(program, ROLE.format("proxy, data") + REPLICATED.format(
         f"Z:{Path(actor).resolve()}"), timing="wan")
+    shutil.rmtree(place / "state", ignore_errors=True)  # so that it logs when it may vote
     daemon = start(program, LOG)
     try:
         wait_until(lambda: "resource proxy: up" in read_log(), LOG)
