@@ -37,7 +37,7 @@ struct role_report role_largest(uint64_t role)
 	    .granted = 10,
 	    .by = {11, 12},
 	    .top = 13,
-	    .record = {14, 15, WANTED_STOPPED},
+	    .record = {14, 15, WANTED_STOPPED, {0}},
 	    .placed = true,
 	};
 }

@@ -40,7 +40,7 @@ static struct role_report report_of(uint8_t number, const struct echo *holder)
 	    .granted = 1200u + number,
 	    .by = {holder->stamp.incarnation, holder->stamp.seq - 2},
 	    .top = 1200u + number,
-	    .record = {1200u + number, 1, WANTED_STARTED},
+	    .record = {1200u + number, 1, WANTED_STARTED, {0}},
 	};
 }
 
@@ -152,13 +152,13 @@ START_TEST(the_section_is_laid_out_as_the_manual_says)
 	                                     .granted = 1201,
 	                                     .by = {3, 99998},
 	                                     .top = 1201,
-	                                     .record = {1201, 1, WANTED_STARTED}};
+	                                     .record = {1201, 1, WANTED_STARTED, {0}}};
 	page.roles[1] = (struct role_report){.number = 2,
 	                                     .holder = 12,
 	                                     .granted = 4,
 	                                     .by = {5, 70001},
 	                                     .top = 5,
-	                                     .record = {4, 0, WANTED_STOPPED}};
+	                                     .record = {4, 0, WANTED_STOPPED, {0}}};
 	page.roles[2] = (struct role_report){.number = 3};
 	page.role_count = 3;
 	struct body body = body_of(&page);

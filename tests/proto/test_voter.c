@@ -179,7 +179,9 @@ START_TEST(memory_and_disk_limit_what_is_granted)
 	     REFUSED_RELEARNING},
 	    {{.reserved_epoch = 4, .longest_promise = {2000000000}}, REFUSED_NOT_STORED},
 	    {{.reserved_epoch = 9, .longest_promise = {999999999}}, REFUSED_NOT_STORED},
-	    {{.reserved_epoch = 9, .longest_promise = {2000000000}, .record = {3, 1, 0}},
+	    {{.reserved_epoch = 9,
+	      .longest_promise = {2000000000},
+	      .record = {.epoch = 3, .counter = 1}},
 	     REFUSED_OLD_RECORD},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -22,7 +22,10 @@ static struct witness_votes votes_of(uint8_t roles, uint8_t identities)
 		    .release = {11},
 		    .endless = i % 2 == 0,
 		    .top = 12,
-		    .record = {13, UINT32_MAX - i, i % 2 == 0 ? WANTED_STOPPED : WANTED_STARTED},
+		    .record = {13,
+		               UINT32_MAX - i,
+		               i % 2 == 0 ? WANTED_STOPPED : WANTED_STARTED,
+		               {0}},
 		    .identities = {.count = identities},
 		};
 		for (uint8_t id = 0; id < identities; id++)

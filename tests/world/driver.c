@@ -155,7 +155,9 @@ void driver_attend(struct world *world, uint8_t h)
 
 static void report(struct world *world, uint8_t h, enum event_kind kind, uint64_t epoch)
 {
-	host_step(world, h, &(struct event){.kind = kind, .as.resources = {DATA_ROLE, epoch}});
+	host_step(
+	    world, h,
+	    &(struct event){.kind = kind, .as.resources = {.role = DATA_ROLE, .epoch = epoch}});
 }
 
 static bool has_failed(struct world *world, uint8_t h)

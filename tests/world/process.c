@@ -160,7 +160,7 @@ static void written(struct world *world, uint8_t h, uint64_t write_seq)
 static void released(struct world *world, uint8_t h, const struct happening *item)
 {
 	struct event event = {.kind = EVENT_RELEASED,
-	                      .as.resources = {item->role, item->as.number}};
+	                      .as.resources = {.role = item->role, .epoch = item->as.number}};
 	if (!driver_holds_release(world, h, item))
 		host_step(world, h, &event);
 }

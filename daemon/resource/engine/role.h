@@ -88,7 +88,7 @@ static inline const char *role_name(const struct local_role *role)
 /* The worker knows nothing of the implicit role. */
 static inline const struct runner_callbacks *role_hooks(const struct local_role *role)
 {
-	static const struct runner_callbacks none = {NULL};
+	static const struct runner_callbacks none = {0};
 	return role->is_implicit ? &none : &role->site->hooks;
 }
 
