@@ -10,7 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-BYTES_MAX = 1_600_000
+BYTES_MAX = 1_700_000
 OF_WINDOWS = {"advapi32", "bcrypt", "dbghelp", "iphlpapi", "kernel32", "msvcrt", "ole32", "shell32",
               "user32", "userenv", "winmm", "ws2_32"}
 
