@@ -7,6 +7,7 @@ usage: roles.py FAILOVERD ACTOR EXAMPLE
 """
 
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -107,6 +108,11 @@ def a_service_that_comes_back_without_its_role_is_stopped(program):
     wait_until(lambda: read_log().count("app: up") == 2, LOG)
 
 
+def may_vote(program):
+    status = json.loads(run(program, "status", "--json", expected=None))
+    return not status["abstaining"] and not status["relearning"]
+
+
 def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
     copy = DRIVE / "copy"
     shutil.rmtree(copy, ignore_errors=True)
@@ -114,12 +120,11 @@ def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
     (copy / "driver.cmd").write_text(DRIVER, newline="\r\n")
     place = prepare(program, ROLE.format("proxy, data") + REPLICATED.format(
         f"Z:{Path(actor).resolve()}"), timing="wan")
-    shutil.rmtree(place / "state", ignore_errors=True)  # so that it logs when it may vote
     daemon = start(program, LOG)
     try:
         wait_until(lambda: "resource proxy: up" in read_log(), LOG)
         wait_until(lambda: "not seeded: it is empty" in run(program, "status", "app", expected=None)
-                   and "may vote" in read_log(), LOG)
+                   and may_vote(program), LOG)
         run(program, "seed", "app", "alpha")
         wait_until(lambda: "app: up at" in read_log(), LOG)
         assert (copy / "state").read_text() == "state=primary\n"
