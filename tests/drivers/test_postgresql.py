@@ -79,6 +79,7 @@ def switch_over(old, new):
 
 def diverge(alpha, beta):
     """alpha has the row 2, which it has not acknowledged; beta is the primary, and has 3."""
+    alpha.sql("CHECKPOINT")  # pg_rewind 15 needs one since the promotion
     beta.run("follow")
     alpha.insert_that_waits(2)
     alpha.crash()
