@@ -74,11 +74,14 @@ def test_status_has_exactly_the_documented_members(cluster):
     collect(cluster.alpha.status())
     # Parts of what is null here: "kernel" of a role without addresses, "fencing" of a member
     # without agents, "witness" of a host, "disarmed" while failover is on, "change" of voters at
-    # rest; and "matches" of a file without any.
+    # rest, "replication" of a role without data; "instances" and "matches" where there are none.
     elsewhere = {"gate", "gate_error", "dropped", "lifetime", "running", "last", "off", "took_ms",
                  "text", "left_ms", "by", "note", "seconds_ago", "longest_ms",
                  "agrees", "days_left", "path", "health", "why", "answered_ms", "took_99_ms",
-                 "needed_by", "holders", "release", "accepted", "needed", "failing", "fallback"}
+                 "needed_by", "holders", "release", "accepted", "needed", "failing", "fallback",
+                 "seeded", "async", "in_sync", "min_copies", "max_lag_ms", "writes_wait", "outage",
+                 "copies", "driver_state", "position", "lag_ms", "lag_bytes", "stale_since",
+                 "instances"}
     assert found | elsewhere == documented | elsewhere
 
 

@@ -49,6 +49,7 @@ USES = [
     Use("run", (REFUSED,)), Use("init --cluster-name other", (REFUSED,)),
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
+    Use("seed web alpha", (REFUSED,)),
     Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
     Use("internal directory here", (REFUSED,)),
     Use("service fix", (REFUSED,)),
