@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Resources of type `replicated`: the commands of their drivers, what these are told about the
+ * Resources of type `replicated`: the commands of their drivers, the variables that describe the
  * cluster, and the rules. See failoverd-driver(7).
  */
 #pragma once

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The copies of replicated data on this node, whoever owns their roles. For each, the member's
+ * The copies of replicated data on this node, as a primary or a replica. For each, the member's
  * orders are carried out, and the driver's statuses are reported back. Every function but the first
  * accepts NULL, for a node that has none.
  */

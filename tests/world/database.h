@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The replicated data of the first role: a database on each node, with writers, that behaves as
- * failoverd-driver(7) allows. Knows nothing of votes or sets. No lease stops a primary: it goes on
+ * failoverd-driver(7) allows. Knows nothing of votes or sets. No lease stops a primary: it runs
  * until it is demoted or loses power.
  */
 #pragma once

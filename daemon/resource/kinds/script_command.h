@@ -67,7 +67,7 @@ struct dialect {
 	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a
 	 * `status` then. */
 	bool is_stop_confirmed;
-	/* For the cleanup: `status` alone counts, and `stop` is told that the lease is over. */
+	/* For the cleanup: only `status` counts, and `stop` runs with the reason lease-over. */
 	bool is_driver;
 	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
 	bool ends_with_commands;
