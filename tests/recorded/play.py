@@ -11,6 +11,7 @@ otherwise today; --update accepts that, too.
 """
 import difflib
 import pathlib
+import re
 import subprocess
 import sys
 
@@ -25,6 +26,7 @@ def play(failoverd, directory, is_update):
     done = subprocess.run([failoverd, "replay", *recordings], capture_output=True, text=True,
                           check=False)
     told = (done.stdout + done.stderr).replace(f"{directory}/", "")
+    told = re.sub(r"failoverd \S+ (?=decides differently)", "this version ", told)
     file = directory / EXPECTED
     if is_update:
         file.write_text(told, encoding="utf-8")
