@@ -61,18 +61,23 @@ struct store {
 static enum code read_copy(const char *path, const struct state_owner *owner,
                            struct durable *durable, struct error *error)
 {
-	uint8_t bytes[STATE_FILE_BYTES];
+	/* The file of a later version may be longer, and must not pass for a damaged one. */
+	enum { ANY_VERSION_BYTES = STATE_FILE_HEAD_BYTES + UINT16_MAX + STATE_FILE_SUM_BYTES };
+	uint8_t *bytes = malloc(ANY_VERSION_BYTES);
 	size_t length = 0;
 	struct state_owner found;
-	enum code code = file_read_own(path, bytes, sizeof bytes, &length, error);
 
+	if (bytes == NULL)
+		return error_set(error, CODE_SYSTEM, "%s: out of memory", path);
+	enum code code = file_read_own(path, bytes, ANY_VERSION_BYTES, &length, error);
+	const bool is_read = code == CODE_OK;
+	if (is_read)
+		code = state_file_decode(bytes, length, &found, durable, error);
+	free(bytes);
 	if (code == CODE_TOO_LARGE)
 		return error_set(error, CODE_DAMAGED, "%s: damaged: it is too long", path);
 	if (code != CODE_OK)
-		return code;
-	code = state_file_decode(bytes, length, &found, durable, error);
-	if (code != CODE_OK)
-		return error_wrap(error, "%s", path);
+		return is_read ? error_wrap(error, "%s", path) : code;
 	if (found.cluster != owner->cluster || found.member != owner->member)
 		return error_set(error, CODE_INVALID,
 		                 "%s: this is the state of another %s (a copied disk, or a changed "

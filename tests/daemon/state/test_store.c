@@ -6,11 +6,13 @@
 #include "daemon/state/store.h"
 
 #include <check.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/io/file.h"
 #include "tests/daemon/fixtures/durable.h"
 #include "tests/suite.h"
 
@@ -240,6 +242,25 @@ START_TEST(the_state_of_another_member_or_cluster_is_refused)
 }
 END_TEST
 
+/* After a downgrade. If it passed for damaged, it would be replaced. */
+START_TEST(the_state_of_a_later_version_is_refused_even_if_it_is_longer)
+{
+	uint8_t bytes[2 * STATE_FILE_BYTES] = "failover\0\2";
+	const size_t end = sizeof bytes - STATE_FILE_SUM_BYTES;
+	struct bench bench;
+	struct durable durable;
+	enum store_origin origin = STORE_NONE;
+	char path[64];
+
+	open_bench(&bench);
+	path_of(&bench, "state", path);
+	(void)crypto_generichash(bytes + end, STATE_FILE_SUM_BYTES, bytes, end, NULL, 0);
+	ck_assert_int_eq(file_replace(path, bytes, sizeof bytes, NULL), CODE_OK);
+	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_UNSUPPORTED);
+	close_bench(&bench);
+}
+END_TEST
+
 START_TEST(many_writes_at_once_become_few_and_the_last_one_wins)
 {
 	enum { ASKED = 200 };
@@ -358,6 +379,7 @@ int main(void)
 	    two_damaged_copies_are_lost_state,
 	    a_damaged_file_set_aside_does_not_push_out_the_good_old_one,
 	    the_state_of_another_member_or_cluster_is_refused,
+	    the_state_of_a_later_version_is_refused_even_if_it_is_longer,
 	    many_writes_at_once_become_few_and_the_last_one_wins,
 	    a_failed_write_is_reported_once_and_tried_again_until_it_succeeds,
 	    while_a_write_waits_to_be_tried_again_newer_state_takes_its_place,
