@@ -49,10 +49,10 @@ static struct minor_version minor_of(const char *text)
 	return version;
 }
 
-/* By more than one minor version. */
+/* By more than one minor version. Any 0.x may turn out to be the last before 1.0. */
 static bool is_far_behind(struct minor_version a, struct minor_version b)
 {
-	return a.major != b.major ? a.major < b.major : a.minor < b.minor - 1;
+	return a.major != b.major ? a.major < b.major - (b.minor == 0) : a.minor < b.minor - 1;
 }
 
 static enum version_standing standing_of(const struct minor_version versions[MEMBERS_MAX],

@@ -38,7 +38,10 @@ START_TEST(neighbours_of_the_majority_are_near)
 	judge("===", (const char *[MEMBERS_MAX]){"0.1.0", "0.2.0", "0.1.9"});
 	judge("=n=", (const char *[MEMBERS_MAX]){"0.1.0", "0.3.0", "0.1.9"});
 	judge("o==", (const char *[MEMBERS_MAX]){"0.9.0", "0.11.0", "0.11.1"});
-	judge("o==", (const char *[MEMBERS_MAX]){"0.9", "1.0", "1.0"});
+	judge("===", (const char *[MEMBERS_MAX]){"0.9", "1.0", "1.0"});
+	judge("===", (const char *[MEMBERS_MAX]){"0.9", "0.9", "1.0"});
+	judge("o==", (const char *[MEMBERS_MAX]){"0.9", "1.1", "1.1"});
+	judge("o==", (const char *[MEMBERS_MAX]){"0.9", "2.0", "2.0"});
 	/* In the middle of an upgrade over several minor versions. */
 	judge("====", (const char *[MEMBERS_MAX]){"0.1.0", "0.1.0", "0.4.0", "0.4.0"});
 }
