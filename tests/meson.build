@@ -16,7 +16,8 @@ in_one_process = ['CK_FORK=no']
 
 parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario']
 if host_machine.system() == 'linux'
-  parts += ['chaos', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy', 'witness']
+  parts += ['chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy',
+    'witness']
   if get_option('b_sanitize') == 'none'
     parts += 'scripts'
   endif
