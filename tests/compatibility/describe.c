@@ -60,7 +60,9 @@ static bool read_config(struct work *work, const char *path, const char *key)
 	if (config_load((char *)work->bytes, work->length, key != NULL ? &work->public : NULL,
 	                &work->config, &work->findings) == CODE_OK)
 		return true;
-	(void)error_set(&work->error, CODE_INVALID, "%s", work->findings.items[0].text);
+	for (unsigned i = 0; i < work->findings.count; i++)
+		fprintf(stderr, "%s\n", work->findings.items[i].text);
+	(void)error_set(&work->error, CODE_INVALID, "the configuration is refused");
 	return false;
 }
 
