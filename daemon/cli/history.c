@@ -75,9 +75,9 @@ static const char *const routine[] = {"acquired",
 
 /* Every member writes these. */
 static const char *const echoed[] = {
-    "member-lost",    "member-leaving", "member-one-way", "config-differs",
-    "voters-changed", "disarmed",       "armed",          "fenced",
-    "found-off",      "quarantined",    "failover-limit", NULL,
+    "member-lost",    "member-leaving", "member-one-way",   "config-differs",
+    "voters-changed", "maintenance",    "maintenance-over", "fenced",
+    "found-off",      "quarantined",    "failover-limit",   NULL,
 };
 
 /* Shown only if the fault that they end was shown. */

@@ -29,13 +29,13 @@ enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
 /* Members that have not confirmed yet, ... */
 static bool is_late(const cJSON *member, bool disarmed)
 {
-	return turns_is_up(member) && json_is(member, "disarmed") != disarmed;
+	return turns_is_up(member) && json_is(member, "maintenance") != disarmed;
 }
 
 /* ... and those that cannot. */
 static bool learns_later(const cJSON *member, bool disarmed)
 {
-	return !turns_is_up(member) && json_is(member, "disarmed") != disarmed;
+	return !turns_is_up(member) && json_is(member, "maintenance") != disarmed;
 }
 
 /* Lists the names; returns how many there are. A passive witness learns of nothing. */

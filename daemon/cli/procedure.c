@@ -241,7 +241,7 @@ bool procedure_is_disarmed(const struct options *options)
 {
 	cJSON *status = NULL;
 	const bool is = client_status(options, &status) == EXIT_DONE &&
-	                cJSON_IsObject(json_get(status, "disarmed"));
+	                cJSON_IsObject(json_get(status, "maintenance"));
 
 	cJSON_Delete(status);
 	return is;

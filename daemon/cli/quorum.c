@@ -207,7 +207,7 @@ static void print_votes(const cJSON *status)
 
 static void print_head(const struct paint *paint, const cJSON *status)
 {
-	if (cJSON_IsObject(json_get(status, "disarmed")))
+	if (cJSON_IsObject(json_get(status, "maintenance")))
 		(void)printf(
 		    "The cluster is in maintenance: no failover until `failoverd maintenance "
 		    "--cluster --end`.\n\n");

@@ -41,7 +41,7 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	if (no_takeover != NULL)
 		return json_is(node, "ready") ? json_string(node, "detail", no_takeover)
 		                              : no_takeover;
-	return cJSON_IsObject(json_get(status, "disarmed"))
+	return cJSON_IsObject(json_get(status, "maintenance"))
 	           ? "the cluster is in maintenance until `failoverd maintenance --cluster --end`"
 	           : NULL;
 }

@@ -107,8 +107,8 @@ groups:
         annotations:
           summary: "{{ $labels.member }} has a different configuration"
 
-      - alert: FailoverdDisarmed
-        expr: failoverd_disarmed == 1
+      - alert: FailoverdInMaintenance
+        expr: failoverd_maintenance == 1
         for: 4h
         labels: {severity: warning}
         annotations:

@@ -586,8 +586,8 @@ static const struct sentence {
 	"that no other node can"},
     [DECISION_QUARANTINE_CLEARED] = {"quarantine-cleared", LEVEL_INFO, .text =
 	"{peer} is out of quarantine: cleared by an operator"},
-    [DECISION_DISARMED] = {"disarmed", LEVEL_WARNING, .write = disarmed},
-    [DECISION_ARMED] = {"armed", LEVEL_WARNING, .write = armed},
+    [DECISION_DISARMED] = {"maintenance", LEVEL_WARNING, .write = disarmed},
+    [DECISION_ARMED] = {"maintenance-over", LEVEL_WARNING, .write = armed},
     [DECISION_WITNESS_NEEDED] = {"witness-needed", LEVEL_WARNING, .text =
 	"{role}: its lease needs the vote of {peer}: too few other members answer"},
     [DECISION_WITNESS_SPARE] = {"witness-spare", LEVEL_INFO, .text =
@@ -691,7 +691,7 @@ const char *obstacle_word(enum obstacle obstacle)
 	static const char *const words[OBSTACLES] = {
 	    [OBSTACLE_NONE] = "none",
 	    [OBSTACLE_UNWANTED] = "stopped",
-	    [OBSTACLE_DISARMED] = "disarmed",
+	    [OBSTACLE_DISARMED] = "maintenance",
 	    [OBSTACLE_UNFIT] = "unfit",
 	    [OBSTACLE_CONSTRAINT] = "constraint",
 	    [OBSTACLE_DISK] = "not-stored",

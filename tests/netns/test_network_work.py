@@ -38,7 +38,8 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
 
 def test_the_last_maintenance_counts_across_a_partition(cluster):
     def given_on():
-        return {(cluster.status(name).json["disarmed"] or {}).get("by") for name in cluster.members}
+        return {(cluster.status(name).json["maintenance"] or {}).get("by")
+                for name in cluster.members}
 
     since = boottime()
     cluster.isolate("beta")

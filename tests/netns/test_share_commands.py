@@ -18,7 +18,7 @@ def share(make, tmp_path):
 def test_disarm_does_not_wait_for_the_witness(share):
     cluster = share.cluster
     assert "share" not in cluster.must("alpha", "maintenance", "--cluster")
-    assert cluster.status("beta").json["disarmed"] is not None
+    assert cluster.status("beta").json["maintenance"] is not None
     share.store.take_away()
     share.wait_health(share.store.MISSED)
     assert "share" not in cluster.must("alpha", "maintenance", "--cluster")

@@ -242,6 +242,6 @@ def test_mail_reaches_postfix_as_the_manual_says_even_if_that_starts_late(hosts)
             box = hosts.containers["alpha"].run("cat", "/var/mail/root")[1]
             return "\nalpha: cluster maintenance ended, " in box and box
         box = hosts.wait_for(mail, "root has mail", 2 * PATIENCE)
-    assert re.search(r"^Subject: \[\S+\] alpha: disarmed .*\n(.+\n)*\n"
+    assert re.search(r"^Subject: \[\S+\] alpha: maintenance .*\n(.+\n)*\n"
                      "alpha: cluster maintenance for ", box,
                      re.M), box

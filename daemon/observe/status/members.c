@@ -334,7 +334,7 @@ static void add_member(cJSON *list, const struct status_health *health,
 	json_bool(json, "disk_fails", view.disk_fails);
 	json_bool(json, "witness_refuses", view.witness_refuses);
 	json_bool(json, "leaving", view.leaving);
-	json_bool(json, "disarmed", view.disarmed);
+	json_bool(json, "maintenance", view.disarmed);
 	json_bool(json, "voters_differ", view.voters_differ);
 	json_bool(json, "config_differs", view.config_differs);
 	json_bool(json, "disbelieved", view.disbelieved);

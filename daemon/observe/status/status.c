@@ -75,10 +75,10 @@ static void add_disarmed(cJSON *to, const struct status_health *health, const st
 	cJSON *json;
 
 	if (view->disarmed_for.ns == 0) {
-		json_null(to, "disarmed");
+		json_null(to, "maintenance");
 		return;
 	}
-	json = cJSON_AddObjectToObject(to, "disarmed");
+	json = cJSON_AddObjectToObject(to, "maintenance");
 	json_ms(json, "left_ms", view->disarmed_for);
 	json_member(json, "by", setup, view->disarmed_by);
 	json_text(json, "note", view->disarmed_reason, true);

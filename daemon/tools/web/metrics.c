@@ -114,7 +114,7 @@ static bool is_in_sync(const struct sample *sample)
 
 static bool is_disarmed(const struct sample *sample)
 {
-	return cJSON_IsObject(json_get(sample->object, "disarmed"));
+	return cJSON_IsObject(json_get(sample->object, "maintenance"));
 }
 
 /* A name that ends in _total is a counter, every other one a gauge. */
@@ -147,7 +147,8 @@ static const struct metric metrics[] = {
      .member = "generation.contested"},
     {OF_THIS, "failoverd_joining", "This member has no vote until it hears the voters.",
      .member = "generation.joining"},
-    {OF_THIS, "failoverd_disarmed", "Failover is suspended in the cluster.", .value = is_disarmed},
+    {OF_THIS, "failoverd_maintenance", "Failover is suspended in the cluster.",
+     .value = is_disarmed},
     {OF_THIS, "failoverd_promise_seconds",
      "No other node takes a role over earlier than this after the loss of its owner.",
      .member = "timing.promise_ms", .unit = MS},

@@ -73,7 +73,7 @@ def test_status_has_exactly_the_documented_members(cluster):
 
     collect(cluster.alpha.status())
     # Parts of what is null here: "kernel" of a role without addresses, "fencing" of a member
-    # without agents, "witness" of a host, "disarmed" while failover is on, "change" of voters at
+    # without agents, "witness" of a host, "maintenance" while failover is on, "change" of voters at
     # rest, "replication" of a role without data; "instances" and "matches" where there are none.
     elsewhere = {"gate", "gate_error", "dropped", "lifetime", "running", "last", "off", "took_ms",
                  "text", "left_ms", "by", "note", "seconds_ago", "longest_ms",
@@ -303,7 +303,7 @@ def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     result = cluster.w1.ask("maintenance", "--cluster", "--for", "1h", "--reason", "new switches")
     assert (result.returncode, result.stdout) == (DONE, "no failover for 1h\n"), result
     status = cluster.beta.status()
-    assert status["disarmed"]["by"] == "w1" and status["disarmed"]["note"] == "new switches"
+    assert status["maintenance"]["by"] == "w1" and status["maintenance"]["note"] == "new switches"
     assert status["degraded"] and any("no failover: new switches" in r for r in status["risks"])
     cluster.alpha.kill()
     until(lambda: "the cluster is in maintenance" in cluster.beta.log, "beta says why it waits")
@@ -324,7 +324,7 @@ def test_people_write_in_their_language_and_steer_no_terminal(cluster):
     note = "Köln: 停電 \x1b[2J\u202e"
     assert cluster.w1.ask("maintenance", "--cluster", "--reason", note).returncode == DONE
     for member in cluster.members:
-        until(lambda m=member: m.status()["disarmed"]["note"] == "Köln: 停電 ?[2J???",
+        until(lambda m=member: m.status()["maintenance"]["note"] == "Köln: 停電 ?[2J???",
               f"{member.name} says it")
         until(lambda m=member: "Köln: 停電 ?[2J???" in m.log, "so does the log")
 
