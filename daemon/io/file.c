@@ -12,9 +12,10 @@
 #include <uv.h>
 
 #include "daemon/platform/files.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
-enum { STANDARD_INPUT = 0 };
+enum { STANDARD_INPUT = 0, OTHERS_READ = 0004 };
 
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error)
@@ -176,6 +177,16 @@ static void keep_old(const char *path)
 int file_open_to_append(const char *path, int mode)
 {
 	return file_open_or_make(path, O_WRONLY | O_APPEND, mode);
+}
+
+/* Where a system has no modes, the test for secrets decides. */
+bool file_is_private(const char *path)
+{
+	struct error error;
+	uv_stat_t facts;
+
+	return file_stat(path, &facts) == 0 && ((facts.st_mode & OTHERS_READ) == 0 ||
+	                                        platform_check_secret(path, &error) == CODE_OK);
 }
 
 uint64_t file_room(const char *directory)

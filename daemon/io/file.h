@@ -63,6 +63,10 @@ static inline bool file_has_room(const char *directory)
 	return file_room(directory) > FILE_RESERVE_BYTES;
 }
 
+/* Whether it exists, and is closed to other users. That is all of a file's rights that travels with
+ * it, since hosts differ in their users and groups. */
+bool file_is_private(const char *path);
+
 /* Renames a file, over what has that name; survives a power cut when the call returns. */
 enum code file_rename(const char *from, const char *to, struct error *error);
 /* Gives the file a second name, which must be free. */

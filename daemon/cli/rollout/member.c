@@ -217,7 +217,7 @@ static enum code check_readable(const struct options *options, const struct vers
 {
 	struct user user;
 
-	if (config_file_is_private(versions->file) || !config_file_is_private(versions->staged) ||
+	if (file_is_private(versions->file) || !file_is_private(versions->staged) ||
 	    platform_lesser_writer(options->state_dir, &user, error) != CODE_OK ||
 	    platform_may_use(&user, versions->staged, USE_READ, error) != CODE_DENIED)
 		return CODE_OK;

@@ -15,7 +15,7 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 /* The same as a rollback, on this host alone. */
 enum exit_code config_rollback_here(const struct options *options);
 
-#define RECEIVE_PRIVATE "private" /* see config_file_is_private */
+#define RECEIVE_PRIVATE "private" /* see file_is_private */
 #define SWITCH_BACK     "back"    /* the switch undoes the last one, and so retires no key */
 
 /* The prefixes of their reply lines; a digest follows. Output of the remote login may precede

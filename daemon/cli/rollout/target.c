@@ -16,6 +16,7 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/member.h"
+#include "daemon/io/file.h"
 
 enum { ASK_AGAIN_MS = 200, FIXED_WORDS = 6, MORE_WORDS = 2 };
 
@@ -45,7 +46,7 @@ static void ask(const struct target_site *site, const struct target *target, con
 	                                      .problems = &talk->problems};
 	const struct span limit = span_times(site->options->timeout, limits);
 
-	if (has_input && config_file_is_private(site->options->config))
+	if (has_input && file_is_private(site->options->config))
 		*more++ = RECEIVE_PRIVATE;
 	if (has_input && site->is_forced)
 		*more = "--force";

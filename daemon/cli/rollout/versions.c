@@ -23,7 +23,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 
-enum { MODE = 0644, OTHERS_READ = 0004, ASK_AGAIN_MS = 100 };
+enum { MODE = 0644, ASK_AGAIN_MS = 100 };
 
 void version_seal(struct version *version)
 {
@@ -78,7 +78,7 @@ enum code version_write(const struct versions *versions, const char *path,
 	file_remove(fresh);
 	enum code code =
 	    file_create(fresh, 0600, (const uint8_t *)version->text, version->length, error);
-	if (code == CODE_OK && version->is_private && !config_file_is_private(versions->file))
+	if (code == CODE_OK && version->is_private && !file_is_private(versions->file))
 		code = platform_secret_share(fresh, error);
 	else if (code == CODE_OK)
 		code = file_take_rights(fresh, versions->file, MODE, error);
@@ -237,7 +237,7 @@ enum code versions_restrict(const struct versions *versions, struct error *error
 {
 	bool is_same = false;
 
-	if (config_file_is_private(versions->file) || !config_file_is_private(versions->staged))
+	if (file_is_private(versions->file) || !file_is_private(versions->staged))
 		return CODE_OK;
 	const enum code code = compare(versions->file, versions->staged, &is_same, error);
 	return is_same ? file_rename(versions->staged, versions->file, error) : code;
@@ -296,16 +296,6 @@ enum code config_file_try(const char *text, size_t length, const struct public_k
 		}
 	free(trial);
 	return code;
-}
-
-/* Where a system has no modes, the test for secrets decides. */
-bool config_file_is_private(const char *path)
-{
-	struct error error;
-	uv_stat_t facts;
-
-	return file_stat(path, &facts) == 0 && ((facts.st_mode & OTHERS_READ) == 0 ||
-	                                        platform_check_secret(path, &error) == CODE_OK);
 }
 
 enum code config_file_create_private(const char *path, const uint8_t *bytes, size_t length,

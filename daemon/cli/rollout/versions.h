@@ -80,10 +80,6 @@ enum code config_file_is_missing(const char *path, struct error *error);
 enum code config_file_try(const char *text, size_t length, const struct public_key *self,
                           struct error *error);
 
-/* Whether it exists, and is closed to other users. That is all of a file's rights that travels with
- * it, since hosts differ in their users and groups. */
-bool config_file_is_private(const char *path);
-
 /* CODE_EXISTS: nothing is written. */
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
                              struct error *error);

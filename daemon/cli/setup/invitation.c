@@ -218,7 +218,7 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	    .port = invitation->port,
 	    .limit = span_ms(JOIN_MINUTES * 60 * 1000),
 	    .count = invitation->count,
-	    .is_private = config_file_is_private(invitation->config),
+	    .is_private = file_is_private(invitation->config),
 	    .hooks = {waiting, fits, joined, left, complete, missed, ended},
 	};
 	if (inviter_open(&waiting->inviter, &settings, &error) != CODE_OK) {
