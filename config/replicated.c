@@ -174,15 +174,21 @@ static bool lag_cannot_be_measured(const struct subject *on, struct evidence *ev
 	return resource_of(on)->max_lag.ns <= least.ns;
 }
 
-static bool has_no_secret(const struct subject *on, struct evidence *evidence)
+bool replicated_has_secret_file(const struct config_resource *resource)
 {
 	static const char name[] = DRIVER_SECRET_VARIABLE "=";
-	const struct command *files = &resource_of(on)->secret_files;
-	(void)evidence;
+	const struct command *files = &resource->secret_files;
 	for (uint8_t i = 0; i < files->word_count; i++)
 		if (strncmp(command_word(files, i), name, strlen(name)) == 0)
-			return false;
-	return on->draft->config->digest_key[0] == '\0';
+			return true;
+	return false;
+}
+
+static bool has_no_secret(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return !replicated_has_secret_file(resource_of(on)) &&
+	       on->draft->config->digest_key[0] == '\0';
 }
 
 /* --- rules about the role `a` and its resource `b` */

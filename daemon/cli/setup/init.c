@@ -138,7 +138,8 @@ static enum exit_code run_init(const struct options *options)
 	    .nodes_vote = true,
 	    .context = &file,
 	    .compose = compose,
-	    .write = config_file_create,
+	    .is_private = true, /* for the digest_key */
+	    .write = config_file_create_private,
 	};
 	memcpy(invitation.address.bytes, file.self.addresses[0].bytes, ADDRESS_BYTES);
 	const enum exit_code result = invitation_run(&invitation);

@@ -75,7 +75,7 @@ void compose_first(struct buffer *out, const struct first_file *file,
 	buffer_add(out, "; The same file is on every member. failoverd.ini(5) has all keys.\n"
 	                "[cluster]\n");
 	buffer_add(out, "name   = %s\ntiming = %s\n", file->cluster, file->timing);
-	buffer_add(out, "; Random, and as private as the commands in this file.\ndigest_key = %s\n",
+	buffer_add(out, "; Random. Keep it, and so this file, from other users.\ndigest_key = %s\n",
 	           key);
 	compose_member(out, &file->self, true);
 	for (size_t i = 0; i < guests->count; i++)
@@ -218,7 +218,7 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	    .port = invitation->port,
 	    .limit = span_ms(JOIN_MINUTES * 60 * 1000),
 	    .count = invitation->count,
-	    .is_private = file_is_private(invitation->config),
+	    .is_private = invitation->is_private,
 	    .hooks = {waiting, fits, joined, left, complete, missed, ended},
 	};
 	if (inviter_open(&waiting->inviter, &settings, &error) != CODE_OK) {

@@ -43,6 +43,7 @@ struct invitation {
 	uint8_t count;   /* of guests; 0: the file is written at once */
 	bool starts;     /* the guests are to start their daemons */
 	bool nodes_vote; /* `compose` gives them a vote, as it does every witness */
+	bool is_private; /* other users of the guests must not read the file */
 	void *context;   /* borrowed */
 	/* The whole text with these guests. */
 	enum code (*compose)(void *context, const struct inviter_guests *guests,

@@ -82,6 +82,7 @@ static enum exit_code invite(const struct options *options, struct host *host)
 	    .starts = options->operand_count > 0,
 	    .context = work,
 	    .compose = compose,
+	    .is_private = file_is_private(options->config),
 	    .write = config_file_replace,
 	};
 	if (work == NULL)

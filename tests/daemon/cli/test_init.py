@@ -64,6 +64,8 @@ def test_three_hosts_get_one_file(invite, tmp_path):
 
     texts = {(tmp_path / name / "failoverd.ini").read_text() for name in ("alpha", "beta", "w1")}
     assert len(texts) == 1
+    for name in "alpha", "beta", "w1":  # it has the digest_key
+        assert (tmp_path / name / "failoverd.ini").stat().st_mode & 0o007 == 0, name
     text = texts.pop()
     assert "[witness w1]" in text and "nodes     = alpha, beta\n" in text and "[role db]" in text
     again = failoverd("init", *first, *FIRST)
