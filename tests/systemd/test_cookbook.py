@@ -70,7 +70,7 @@ class Members(UnitCluster):
 
     def make_new_key(self, name):
         return self.shell(name, "mkdir -p /etc/failoverd\n"
-                          + COOKBOOK.block("keygen --out", "chgrp")).split()[-1]
+                          + COOKBOOK.block("keygen --out")).split()[-1]
 
     def agree(self, *names):
         """Until these vote with each other and see one owner; its name."""
