@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Manual pages; `mandoc -Tlint` of each is a test of the tidy suite.
 manuals = files(
+  'failoverd-comparison.7',
   'failoverd-compatibility.7',
   'failoverd-cookbook.7',
   'failoverd-driver.7',
