@@ -5,7 +5,10 @@ The responder of a machine runs beside its container, in the same network, and t
 switch: they tell who has the address, whatever happens inside.
 """
 
+import contextlib
+import os
 import shutil
+import threading
 from pathlib import Path
 
 from lab import Cluster, LabError, WAIT, recordings
@@ -15,6 +18,16 @@ from .machine import BOOT_TIMEOUT, REBOOT, Container, remove_groups
 
 UNIT = "failoverd.service"
 PROGRAM = "/usr/local/sbin/failoverd"
+#: In place of ssh, one call at a time: the test runs the words on the other machine.
+SSH = """#!/bin/sh
+cd /run/login
+cat >in
+echo "$@" >words
+read -r code <code
+cat out
+cat err >&2
+exit "$code"
+"""
 
 
 class UnitCluster(Cluster):
@@ -124,6 +137,33 @@ class UnitCluster(Cluster):
         if 0 in map(int, pids):
             raise LabError(f"{name}: there is no such process")
         self.containers[name].must("kill", f"-{int(number)}", *pids)
+
+    @contextlib.contextmanager
+    def logins(self, name):
+        """Meanwhile `ssh root@MEMBER WORDS` works on this machine."""
+        container = self.containers[name]
+        container.must("sh", "-ec", "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
+                       "mkfifo /run/login/words /run/login/code", text=SSH)
+        place = Path(f"/proc/{container.first}/root/run/login")
+        # Open for writing, too: it never reads an end of file, and no writer waits.
+        requests = os.open(place / "words", os.O_RDWR)
+
+        def serve():
+            with open(requests, closefd=False) as lines:
+                while words := lines.readline().split():
+                    code, out, err = self.containers[words[0].removeprefix("root@")].run(
+                        *words[1:], text=(place / "in").read_text())
+                    for file, text in (("out", out), ("err", err), ("code", f"{code}\n")):
+                        (place / file).write_text(text)
+        server = threading.Thread(target=serve, daemon=True)
+        server.start()
+        try:
+            yield
+        finally:
+            os.write(requests, b"\n")
+            server.join(60)
+            os.close(requests)
+            container.run("rm", "-r", "/run/login")
 
     # roles
 

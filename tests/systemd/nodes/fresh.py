@@ -3,11 +3,7 @@
 that has what the packages need. Knows nothing of what is typed on them.
 """
 
-import contextlib
-import os
 import subprocess
-import threading
-from pathlib import Path
 
 from lab import LabError, paths
 from lab.programs import make_once
@@ -18,16 +14,6 @@ from .cluster import UnitCluster
 ARCHIVE = "srv/archive"
 #: Restarts without a question what uses a replaced library, as on Ubuntu.
 NEEDRESTART = "$nrconf{restart} = 'a';\n"
-#: In place of ssh, one call at a time: the test runs the words on the other machine.
-SSH = """#!/bin/sh
-cd /run/login
-cat >in
-echo "$@" >words
-read -r code <code
-cat out
-cat err >&2
-exit "$code"
-"""
 
 
 def _must(command, **settings):
@@ -103,29 +89,3 @@ class FreshCluster(UnitCluster):
         """Types this as root, in root's home, and `y` where it asks; everything printed."""
         return self.containers[name].must("sh", "-e", "-c", f"cd /root\n{text}", text="y\n" * 9,
                                           timeout=timeout)
-
-    @contextlib.contextmanager
-    def logins(self, name):
-        """Meanwhile `ssh root@MEMBER WORDS` works on this machine."""
-        container = self.containers[name]
-        container.must("sh", "-ec", "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
-                       "mkfifo /run/login/words /run/login/code", text=SSH)
-        place = Path(f"/proc/{container.first}/root/run/login")
-        # Open for writing, too: it never reads an end of file, and no writer waits.
-        requests = os.open(place / "words", os.O_RDWR)
-
-        def serve():
-            with open(requests, closefd=False) as lines:
-                while words := lines.readline().split():
-                    code, out, err = self.containers[words[0].removeprefix("root@")].run(
-                        *words[1:], text=(place / "in").read_text())
-                    for file, text in (("out", out), ("err", err), ("code", f"{code}\n")):
-                        (place / file).write_text(text)
-        server = threading.Thread(target=serve, daemon=True)
-        server.start()
-        try:
-            yield
-        finally:
-            os.write(requests, b"\n")
-            server.join(60)
-            os.close(requests)
