@@ -368,6 +368,11 @@ static void typed(struct look *look, const struct event *event)
 	const struct setup_role *named;
 	struct audit_role *role;
 
+	/* Each worker counts its handles from the start. */
+	for (unsigned i = 0; i < AUDIT_REQUESTS_MAX; i++)
+		if (audit->requests[i].member == look->player->member.self_id &&
+		    audit->requests[i].handle == event->as.request.handle)
+			audit->requests[i] = (struct audit_request){0};
 	if (event->as.request.kind != REQUEST_START && event->as.request.kind != REQUEST_STOP)
 		return;
 	if (event->as.request.role >= look->player->setup.role_count)

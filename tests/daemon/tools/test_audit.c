@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * An audit finds the overlap that a packet gate leaves when it falls away too late for a release.
- * The members are made by hand.
+ * It tells the answer to a stop from that to another command. The members are made by hand.
  */
 #include "daemon/tools/replay/audit.h"
 
@@ -120,6 +120,34 @@ START_TEST(but_not_once_it_is_released_or_its_release_is_over)
 }
 END_TEST
 
+/* On beta, and accepted at once. Each new worker counts its handles from 1. */
+static void command(struct scene *scene, int64_t ms, enum request_kind kind, uint64_t handle)
+{
+	struct player *player = &scene->players[BETA];
+
+	player->entry.event.as.request.kind = kind;
+	player->entry.event.as.request.handle = handle;
+	player->effects.count = 1;
+	player->effects.items[0] =
+	    (struct effect){.kind = EFFECT_ANSWER,
+	                    .as.answer = {.handle = handle, .answer.verdict = VERDICT_ACCEPTED}};
+	ck_assert(step(scene, BETA, ms, EVENT_REQUEST));
+}
+
+START_TEST(a_command_with_the_handle_of_an_old_stop_stops_nothing)
+{
+	enum { LATER_MS = 100 * 1000 };
+	struct scene *scene = owned();
+
+	command(scene, START_MS, REQUEST_STOP, 1);
+	ck_assert(scene->audit.roles[0].is_stopped);
+	command(scene, END_MS, REQUEST_START, 2);
+	command(scene, LATER_MS, REQUEST_CLEAR, 1);
+	start(scene, BETA, LATER_MS);
+	free(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -127,6 +155,7 @@ int main(void)
 	    one_whose_gate_fell_just_before_is,
 	    so_is_one_whose_gate_falls_after_the_takeover,
 	    but_not_once_it_is_released_or_its_release_is_over,
+	    a_command_with_the_handle_of_an_old_stop_stops_nothing,
 	};
 	const struct suite suite = {
 	    .name = "audit",
