@@ -17,6 +17,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/base/wall_clock.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
 #include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
 
@@ -549,6 +550,7 @@ static void take_turn(void *context)
 
 	if (waiting == NULL) {
 		free_documents(remote);
+		platform_pages_for_tables(false); /* returns them to the system */
 		return;
 	}
 	for (int i = 0; i < TURN_PIECES && waiting != NULL; i++) {

@@ -101,5 +101,6 @@ void *platform_pages_take(size_t size);
 void platform_pages_return(void *pages, size_t size);
 
 /* True: malloc and calloc take every table from such pages, too. That is slow, and for the start of
- * a process that keeps its tables. False: they reuse memory again; what is free now is returned. */
+ * a process that keeps its tables, or for rare work with large ones. False: they reuse memory
+ * again; what is free now is returned. */
 void platform_pages_for_tables(bool is_wanted);

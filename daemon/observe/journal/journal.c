@@ -17,6 +17,7 @@
 #include "daemon/observe/journal/reader.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
 #include "daemon/platform/sockets.h"
 
 /* About ten takeovers. */
@@ -398,6 +399,7 @@ static void on_read(uv_work_t *work, int status)
 
 	(void)status;
 	free(tail->unwritten);
+	platform_pages_for_tables(false);
 	tail->is_reading = false;
 	tail->read_at = platform_now();
 	if (tail->is_closed)
@@ -431,9 +433,11 @@ char *journal_tail_take(struct journal_tail *tail, const struct journal *journal
 	if (text != NULL)
 		return text;
 	tail->unwritten = copy_unwritten(journal, &tail->unwritten_count);
+	/* Or each thread that has ever read it would keep several times its size. */
+	platform_pages_for_tables(true);
 	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, on_read) == 0;
 	if (!tail->is_reading)
-		free(tail->unwritten);
+		on_read(&tail->work, 0);
 	return NULL;
 }
 
