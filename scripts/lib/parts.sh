@@ -15,6 +15,9 @@ computing_release=(unit-pure golden tidy scenario sim search model contracts cla
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
 	drivers powershell mixed chaos mutants packages vm versions stores domain routed keepalived
 	agents)
+# The soak is in no set, and runs only by name.
+computing_named=("${computing_release[@]}")
+waiting_named=("${waiting_release[@]}" soak)
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
@@ -24,7 +27,8 @@ declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
-	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers)
+	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
+	[soak]=tests/systemd/soak)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -41,7 +45,7 @@ packages_of() {
 	model) list=(spin) ;;
 	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
-	systemd* | services)
+	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
@@ -320,6 +324,9 @@ part_services() {
 	FAILOVERD_CAMPAIGN_FAULTS=${FAILOVERD_CAMPAIGN_FAULTS:-${faults[$set]:-}} \
 		run_directory -m own_machines
 }
+
+# Its log has a line for each minute.
+part_soak() { run_directory -s; }
 
 part_mixed() { build_windows && run_directory; }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Every test belongs to a part of `scripts/test release`.
+"""Every test belongs to a part of `scripts/test release`, or to the soak.
 
 usage: parts.py ROOT BUILD
 
@@ -47,8 +47,9 @@ def violations(root, selected, tests, targets):
 
 
 def main(root, build):
-    listed = subprocess.run([root / "scripts/test", "release", "--list"], check=True,
-                            capture_output=True, text=True).stdout
+    listed = "".join(subprocess.run([root / "scripts/test", name, "--list"], check=True,
+                                    capture_output=True, text=True).stdout
+                     for name in ("release", "soak"))
     tests, targets = (json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
                       for what in ("tests", "targets"))
     found = list(violations(root, {line.split()[1] for line in listed.splitlines()}, tests,
