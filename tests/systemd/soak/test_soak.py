@@ -40,6 +40,10 @@ CONFIGURATION = "/etc/failoverd/failoverd.ini"
 EDIT = f"sed -i 's/= 10s$/= 11s/; t; s/= 11s$/= 10s/' {CONFIGURATION}"
 #: Seconds, after which the nodes ask whether the address of a role without an owner is in use.
 OWNERLESS = 15
+#: The memory for `why` and `history --all` grows with the journal up to 128 KB: failoverd(8).
+FILL_JOURNAL = f"""while [ "$(stat -c %s /var/lib/failoverd/journal.jsonl)" -lt 140000 ]; do
+    failoverd start {WEB} >/dev/null
+done"""
 SSH = ("--", "ssh", "root@%m")
 #: Commands that change nothing, and their exit codes in a cluster that is well.
 LOOKS = {"status": (0, 6), f"status {ROLE} --json": (0, 6), f"why {ROLE}": (0,), f"why {WEB}": (0,),
@@ -59,6 +63,8 @@ class Soak(Campaign):
     def run(self, seconds, period):
         print(f"{self.spared} and {self.cluster.witness} are spared after {len(OPENING)} steps")
         self.settle(may_end=self.cluster.members)
+        for container in self.cluster.containers.values():
+            container.must("sh", "-ec", FILL_JOURNAL, timeout=PATIENCE)
         steps = plan(self.seed, len(OPENING), OPENING) + plan(
             self.seed, math.ceil(seconds / period) - len(OPENING), ENDING + SPARING)
         began, first = boottime(), None
