@@ -30,6 +30,7 @@
  */
 #include "proto/voters/two_node.h"
 
+#include "proto/replica/copy.h"
 #include "proto/state/disarm.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
@@ -110,18 +111,29 @@ static void log_if_stuck(struct step *step)
 
 /* --- fencing */
 
+/* A role that is wanted would stay down if this node won. */
+static bool needs_partner(const struct member *m, struct instant now)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (m->roles[r].record.wanted == WANTED_STARTED && copy_is_unfit(m, r, now) &&
+		    set_has(copy_set_members(m, r), partner_of(m)))
+			return true;
+	return false;
+}
+
 /*
  * Two that fence at the same time may both end up off. So they take turns of `fence_delay`, counted
  * from their last contact, the first node of the file first; and an agent is started only early in
- * a turn. Roles, fitness and earlier attempts play no part: the two may see those differently.
+ * a turn. Roles, fitness and earlier attempts play no part in whose turn it is: the two may see
+ * those differently. But the first node lets its first turn pass if it needs its partner's data.
  */
 static struct instant next_turn(const struct member *m, struct instant now)
 {
 	const struct span turn = m->setup->fence_delay, round = span_times(turn, 2);
 	const struct span early = span_plus(span_divided(turn, 10), m->timing.heartbeat);
-	const struct instant first =
-	    instant_plus(m->pair.contact_until,
-	                 span_plus(m->timing.heartbeat, span_times(turn, m->setup->self)));
+	const int before = m->setup->self == 0 && needs_partner(m, now) ? 2 : m->setup->self;
+	const struct instant first = instant_plus(
+	    m->pair.contact_until, span_plus(m->timing.heartbeat, span_times(turn, before)));
 	if (instant_before(now, first) || round.ns == 0)
 		return instant_later(now, first);
 	const int64_t into = instant_since(now, first).ns % round.ns;

@@ -56,7 +56,7 @@ PAIR = [
         killers=("scenario/two-nodes-fence-disk-full",)),
     Mutant(
         "pair-both-go-first", "proto/voters/two_node.c",
-        "span_times(turn, m->setup->self)", "span_times(turn, 0)",
+        "span_times(turn, before)", "span_times(turn, 0 * before)",
         "the two nodes have different turns", killers=("sim:pair-turns",)),
     Mutant(
         "pair-fences-out-of-turn", "proto/voters/two_node.c", "into <= early.ns", "early.ns > 0",

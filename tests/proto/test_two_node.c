@@ -228,6 +228,36 @@ START_TEST(an_agent_starts_only_early_in_a_turn_and_a_new_worker_keeps_the_turns
 	END_TEST
 }
 
+START_TEST(a_node_whose_partner_has_the_only_current_copy_leaves_it_the_first_turn)
+{
+	const struct {
+		bool is_in_set, is_stopped;
+		int after_ms;
+		bool is_due;
+	} rows[] = {{true, false, 200, true},
+	            {false, true, 200, true},
+	            {false, false, 200, false},
+	            {false, false, 20200, true}};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = pair_new();
+		struct record *record = &s->m.roles[0].record;
+		s->setup.fence_delay = span_ms(10000);
+		s->setup.roles[0].copies = 2;
+		record->wanted = rows[i].is_stopped ? WANTED_STOPPED : WANTED_STARTED;
+		record->in_sync = (struct in_sync_set){
+		    .data = 1,
+		    .members = {s->setup.members[B].id, rows[i].is_in_set ? s->m.self_id : 0}};
+		s->m.roles[0].replication.status =
+		    (struct copy_status){.state = COPY_REPLICA, .data = 1};
+		update(s);
+		solo_wait(s, LEASE_MS + rows[i].after_ms);
+		ck_assert_int_eq(update(s), PAIR_FENCING);
+		ck_assert_msg(s->m.pair.is_due == rows[i].is_due, "row %u", i);
+		free(s);
+	}
+	END_TEST
+}
+
 START_TEST(a_partner_that_was_never_heard_is_not_fenced)
 {
 	struct solo *s = pair_new();
@@ -366,6 +396,7 @@ int main(void)
 	    only_a_node_that_is_not_current_warns_of_a_partner_without_its_state,
 	    a_new_process_of_the_partner_is_spared_for_the_longer_lease_of_the_two,
 	    an_agent_starts_only_early_in_a_turn_and_a_new_worker_keeps_the_turns,
+	    a_node_whose_partner_has_the_only_current_copy_leaves_it_the_first_turn,
 	    a_partner_that_was_never_heard_is_not_fenced,
 	    fencing_ends_when_the_node_stores_that_it_is_alone,
 	    a_node_without_a_use_lets_its_agent_finish_but_starts_no_other,
