@@ -37,6 +37,7 @@ struct push {
 	const char *action;  /* "push" or "rollback" */
 	const char *invited; /* a member that has the file already; NULL: none */
 	bool is_new;         /* the daemon of this host used another version at the start */
+	struct verification *verification; /* borrowed, while the members switch forward */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
 };
@@ -151,7 +152,7 @@ static void print_states(const struct push *push)
 	};
 
 	const char *without = push->site.options->without;
-	/* A rollback exchanges the two files of this host when its turn comes, the last one. */
+	/* A rollback exchanges the two files of this host when its turn comes. */
 	const char *on = push->action, *back = "rollback";
 
 	if (strcmp(push->action, "rollback") == 0 && !has_switched_here(push))
@@ -218,6 +219,9 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
 		switch (target_switch(&push->site, target)) {
 		case TARGET_DONE:
 			*is_any = true;
+			if (push->verification != NULL && target->state == TARGET_SWITCHED &&
+			    !verification_wait_member(push->verification, target->name))
+				return EXIT_REFUSED;
 			break;
 		case TARGET_WAITS:
 			*waits = *waits == NULL ? target : *waits;
@@ -306,11 +310,27 @@ static void go_back(struct push *push, const struct version *before,
 	              push->site.options->config);
 }
 
+/* So that a file with which the replicas do not start stops no primary. */
+static void put_primaries_last(struct push *push, const struct verification *verification)
+{
+	for (unsigned i = push->count, end = push->count; i-- > 0;) {
+		const struct target target = push->targets[i];
+
+		if (!verification_restarts_primary(verification, target.name))
+			continue;
+		memmove(&push->targets[i], &push->targets[i + 1], (--end - i) * sizeof target);
+		push->targets[end] = target;
+	}
+}
+
 static enum exit_code switch_and_verify(struct push *push, const struct version *before,
                                         struct verification *verification)
 {
+	put_primaries_last(push, verification);
+	push->verification = verification;
 	const bool is_switched = switch_all(push) == EXIT_DONE;
 
+	push->verification = NULL;
 	if (is_switched && verification_wait(verification)) {
 		print_left_out(push);
 		return EXIT_DONE;

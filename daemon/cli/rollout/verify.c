@@ -14,6 +14,7 @@
 #include "config/digest.h"
 #include "config/load.h"
 #include "config/print.h"
+#include "config/replicated.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
@@ -35,11 +36,13 @@ struct node {
 	char name[NAME_BYTES];
 	double failures; /* more than these are new */
 	unsigned clears;
+	bool had_replica; /* running, before the change */
 };
 
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
+	bool restarts_copies;        /* the new version does, of its replicated data */
 	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
@@ -56,6 +59,7 @@ struct watched {
 struct verification {
 	const struct options *options;
 	bool is_restoring;
+	bool has_failed; /* verification_wait_member has */
 	unsigned count;
 	struct watched roles[ROLES_MAX];
 	cJSON *found; /* owned: the last answers; NULL: the daemon here gave none */
@@ -101,6 +105,19 @@ static const cJSON *role_in(const cJSON *status, const char *name)
 static const cJSON *own_report(const cJSON *status, const char *role)
 {
 	return view_node(role_in(status, role), json_string(status, "self", "?"));
+}
+
+/* NULL: the role has no replicated data there. */
+static const cJSON *copy_on(const cJSON *role, const char *member)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (json_equals(copy, "member", member))
+			return copy;
+	}
+	return NULL;
 }
 
 /* The document of the owner, else that of this member. */
@@ -517,7 +534,7 @@ bool verification_wait_restored(struct verification *verification)
 
 bool verification_has_failed(struct verification *verification)
 {
-	bool is_any = false;
+	bool is_any = verification->has_failed;
 
 	refresh(verification);
 	for (unsigned i = 0; i < verification->count; i++) {
@@ -527,6 +544,58 @@ bool verification_has_failed(struct verification *verification)
 		    role->was_up && is_wanted(verification, role) && has_failed(verification, role);
 	}
 	return is_any;
+}
+
+/* --- between two members */
+
+bool verification_restarts_primary(const struct verification *verification, const char *member)
+{
+	for (unsigned i = 0; i < verification->count; i++)
+		if (verification->roles[i].restarts_copies &&
+		    strcmp(verification->roles[i].owner, member) == 0)
+			return true;
+	return false;
+}
+
+/* It need not follow: the primary may still have another port or password. */
+static enum outcome judge_replica(const struct verification *verification,
+                                  const struct watched *role, const char *member, bool is_late)
+{
+	const cJSON *seen = role_in(status_of(verification, member), role->name);
+	const cJSON *copy = copy_on(seen, member);
+
+	if (json_equals(copy, "driver_state", "replica") ||
+	    json_equals(copy, "driver_state", "primary") || !is_wanted(verification, role) ||
+	    json_double(seen, "maintenance_ms") > 0)
+		return OUTCOME_UP;
+	if (!json_equals(copy, "state", "broken") && !is_late)
+		return OUTCOME_PENDING;
+	(void)fprintf(stderr, "failoverd: config: role %s: the copy on %s is %s\n", role->name,
+	              member, json_string(copy, "text", "not reported"));
+	return OUTCOME_FAILED;
+}
+
+bool verification_wait_member(struct verification *verification, const char *member)
+{
+	const struct instant began = platform_now();
+	enum outcome outcome = OUTCOME_UP;
+
+	for (unsigned i = 0; i < verification->count && outcome == OUTCOME_UP; i++) {
+		struct watched *role = &verification->roles[i];
+		const struct node *node = find_node(role, member);
+		const struct instant end = instant_plus(began, role->limit);
+
+		if (!role->restarts_copies || node == NULL || !node->had_replica)
+			continue;
+		do {
+			uv_sleep(POLL_MS);
+			refresh(verification);
+			outcome = judge_replica(verification, role, member,
+			                        instant_reached(platform_now(), end));
+		} while (outcome == OUTCOME_PENDING);
+	}
+	verification->has_failed = outcome == OUTCOME_FAILED;
+	return !verification->has_failed;
 }
 
 /* --- before the change */
@@ -544,8 +613,11 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	{
 		struct node *node = find_node(role, json_string(report, "member", ""));
 
-		if (node != NULL)
+		if (node != NULL) {
 			node->failures = json_double(report, "failures");
+			node->had_replica =
+			    json_equals(copy_on(seen, node->name), "driver_state", "replica");
+		}
 		failures += json_double(report, "failures");
 	}
 	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
@@ -596,6 +668,24 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	}
 }
 
+/* `is`: its index in the new version. A node that leaves the role only stops its copy. */
+static void find_restarts(struct watched *role, const struct loaded *loaded, uint8_t is)
+{
+	const struct setup *setup = &loaded->after.setup;
+	const uint8_t index = replicated_of(&loaded->after, is);
+
+	if (index == CONFIG_RESOURCES_MAX || !role->was_up)
+		return;
+	const struct config_resource *data = &loaded->after.resources[index];
+	role->restarts_copies = program_of(&loaded->before, data->name) != digest_program(data);
+	for (unsigned i = 0; i < role->node_count; i++) {
+		const uint8_t member = setup_member_of(setup, name_id(role->nodes[i].name));
+
+		role->nodes[i].had_replica &=
+		    memchr(setup->roles[is].nodes, member, setup->roles[is].node_count) != NULL;
+	}
+}
+
 static void compare(struct verification *verification, struct loaded *loaded,
                     const struct version *before, const struct version *after)
 {
@@ -612,6 +702,8 @@ static void compare(struct verification *verification, struct loaded *loaded,
 
 		role->is_removed = !find_role(&loaded->after, role->name, &is);
 		excuse(role, status_of(verification, role->owner), is_known ? loaded : NULL);
+		if (is_known && !role->is_removed)
+			find_restarts(role, loaded, is);
 		if (is_known)
 			role->is_changed = role->is_removed ||
 			                   !find_role(&loaded->before, role->name, &was) ||

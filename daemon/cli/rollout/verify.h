@@ -18,6 +18,14 @@ struct verification *verification_open(const struct options *options, const stru
                                        const struct version *after, bool is_changed);
 void verification_close(struct verification *verification); /* accepts NULL */
 
+/* Whether the new version restarts a primary copy of replicated data on this member. */
+bool verification_restarts_primary(const struct verification *verification, const char *member);
+
+/* Waits until the replicas that the new version has restarted on this member run again. Blocks for
+ * the time-outs of their roles at most. False, after a message: one does not, and its role counts
+ * as failed. */
+bool verification_wait_member(struct verification *verification, const char *member);
+
 /* Whether one of these roles has failed since. Does not wait; prints role, resource and error. */
 bool verification_has_failed(struct verification *verification);
 

@@ -2,12 +2,13 @@
 """Resources of type `replicated`, with real daemons and the driver of failoverd-driver(7)."""
 import json
 import os
+import shlex
 import signal
 import tarfile
 
 import pytest
 
-from lab.loopback import DONE, REFUSED, USER, runs, until
+from lab.loopback import BINARY, DONE, REFUSED, USER, runs, until
 from lab.manual import Manual
 from lab.status import named
 
@@ -128,6 +129,20 @@ class Pair:
                    for member in members or self.cluster.members]
         assert all(result.returncode == DONE for result in results), results
         return results[0].stdout
+
+    def give_own_files(self):
+        """Before the start. A script then stands in for ssh."""
+        for member in self.cluster.members:
+            member.places["config"] = member.path / "failoverd.ini"
+            member.places["config"].write_text(self.cluster.config.read_text())
+            (member.path / "login").write_text(
+                f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n')
+        return self
+
+    def push(self, member):
+        member.places["config"].write_text(self.cluster.config.read_text())
+        return member.command("config", "push", *member.options(),
+                              "--", "/bin/sh", self.cluster.path / "%m/login")
 
     def cut_power(self, node):
         app = named(node.status()["resources"], "app")["pid"]
@@ -430,6 +445,24 @@ def test_a_changed_parameter_restarts_each_copy_which_is_stopped_as_it_was_start
     assert done[0][:4] == [("demote", "old"), ("stop", "old"), ("start", "new"), ("promote", "new")]
     assert [call for call in done[1] if call != ("follow", "old")][:2] == [
         ("stop", "old"), ("start", "new")]
+
+
+@pytest.mark.parametrize("name", ["alpha", "beta"])
+def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pair, name):
+    alpha, beta = pair.give_own_files().start().seed().cluster.nodes
+    pair.reload()   # which keeps a copy of the file to go back to
+    for node in alpha, beta:
+        pair.fault(node, "start", 'test "$FAILOVERD_PARAM_v" != bad || exec echo a typo')
+    push = pair.write("param.v = bad\n").push(getattr(pair, name))
+    assert push.returncode == REFUSED, push
+    assert "demote" not in pair.verbs(alpha), push
+    assert "role web: the copy on beta is broken" in push.stderr, push
+    assert "the members use the previous configuration" in push.stderr, push
+    pair.in_sync(alpha)
+
+    push = pair.write("param.v = good\n").push(getattr(pair, name))
+    assert push.returncode == DONE, push
+    assert push.stdout.index("beta: uses") < push.stdout.index("alpha: uses")
 
 
 def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
