@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/command.h"
+#include "config/option.h"
 #include "config/places.h"
 #include "config/text.h"
 #include "config/value.h"
@@ -66,16 +67,25 @@ void replicated_command(const struct config_resource *resource, const char *verb
 	set_command(command, program, verb);
 }
 
-static const char *user_of(const char *driver)
+/* The drivers that come with failoverd. */
+static const struct shipped {
+	const char *name, *user, *parameters;
+} shipped[] = {
+    {"directory", "", "checksum, interval, path, port"},
+    {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout"},
+    {"postgresql", "postgres",
+     "bin, config, data, initdb, listen, log, options, port, slot_limit, superuser"},
+    {"redis", "redis", "config, directory, port, program"},
+    {"valkey", "valkey", "config, directory, port, program"},
+};
+
+/* NULL: it has another driver, or names one by its path. */
+static const struct shipped *find_shipped(const struct config_resource *resource)
 {
-	static const struct {
-		const char *driver, *user;
-	} users[] = {
-	    {"postgresql", "postgres"}, {"redis", "redis"}, {"valkey", "valkey"}, {"drbd", "root"}};
-	for (size_t i = 0; i < sizeof users / sizeof *users; i++)
-		if (strcmp(users[i].driver, driver) == 0)
-			return users[i].user;
-	return "";
+	for (size_t i = 0; i < sizeof shipped / sizeof *shipped; i++)
+		if (strcmp(shipped[i].name, resource->driver) == 0)
+			return &shipped[i];
+	return NULL;
 }
 
 void replicated_add_commands(struct config_resource *resource, const struct config_member *self)
@@ -89,9 +99,9 @@ void replicated_add_commands(struct config_resource *resource, const struct conf
 	set_command(&resource->start, program, "promote");
 	set_command(&resource->stop, program, "demote");
 	set_command(&resource->status, program, "status");
-	if (resource->user[0] == '\0')
+	if (resource->user[0] == '\0' && find_shipped(resource) != NULL)
 		(void)snprintf(resource->user, sizeof resource->user, "%s",
-		               user_of(resource->driver));
+		               find_shipped(resource)->user);
 }
 
 static void list_nodes(const struct config *config, const struct setup_role *role,
@@ -162,6 +172,30 @@ static bool cannot_make_writes_wait(const struct subject *on, struct evidence *e
 	return resource->min_copies > 1 &&
 	       (has_driver(resource, "directory") || has_driver(resource, "redis") ||
 	        has_driver(resource, "valkey"));
+}
+
+static bool is_listed(const char *list, const char *name)
+{
+	for (size_t length; *list != '\0'; list += length + strspn(list + length, ", ")) {
+		length = strcspn(list, ",");
+		if (length == strlen(name) && strncmp(list, name, length) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_unknown_parameter(const struct subject *on, struct evidence *evidence)
+{
+	const struct shipped *driver = find_shipped(resource_of(on));
+	const char *name = NULL, *value;
+	while (driver != NULL && option_next(&resource_of(on)->parameters, &name, &value)) {
+		if (is_listed(driver->parameters, name))
+			continue;
+		evidence_add(evidence, 'x', name);
+		evidence_add(evidence, 'y', driver->parameters);
+		return true;
+	}
+	return false;
 }
 
 /* A replica is seen to have caught up only by a later status. */
@@ -291,6 +325,8 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_RESOURCE, "min_copies"}, {SECTION_RESOURCE, "driver"}},
      .sentence = "{a}: its driver is asynchronous, and cannot make writes wait for a replica; "
                  "remove min_copies"},
+    {RULE_ERROR, has_unknown_parameter, .a = IN_RESOURCE, .keys = {{SECTION_RESOURCE, "driver"}},
+     .sentence = "{a}: its driver has no param.{x}; expected one of {y}"},
     {RULE_ERROR, lag_cannot_be_measured, .a = IN_RESOURCE,
      .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
      .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "

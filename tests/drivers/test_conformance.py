@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The bundled drivers pass `failoverd check-driver`. DRBD needs two kernels, and so cannot."""
+import re
 import shutil
 import subprocess
 import tempfile
@@ -60,3 +61,13 @@ def test_postgresql(top):
          "options=-k %d -c shared_buffers=8MB",
          "initdb=--auth-host=scram-sha-256 --auth-local=peer --wal-segsize=1"],
         f'{ask} "CREATE TABLE $2 ()" postgres', f'{ask} "SELECT tablename FROM pg_tables" postgres')
+
+
+@pytest.mark.ci
+def test_the_configuration_knows_the_parameters_that_each_driver_reads():
+    refusals = DRIVERS.parent / "tests/config/golden/193-replicated-parameters-refused.expect"
+    known = re.findall(r"expected one of (.*)", refusals.read_text())
+    sources = "postgres/*.py", "drbd", "keyvalue/*.py", "mirror/*.py"
+    for names, pattern in zip(known, sources, strict=True):
+        text = "".join(file.read_text() for file in DRIVERS.glob(pattern))
+        assert set(names.split(", ")) == set(re.findall(r'(?:param|number)\("(\w+)"', text))
