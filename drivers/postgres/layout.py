@@ -17,6 +17,7 @@ ID = "failoverd.id"
 TAGS = "failoverd.timelines"
 DIVERGED = "failoverd.diverged"
 BY_HAND = "failoverd.promoted-by-hand"
+OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf is that of param.port
 SIGNAL = "standby.signal"
 # Files in the directory beside it, which belong to the node.
 PASSWORD = "pgpass"
@@ -175,14 +176,20 @@ class Layout:
 
     def configure(self, changes, data=None):
         """Puts settings into postgresql.auto.conf, which overrides all other files."""
-        path = f"{data or self.data}/postgresql.auto.conf"
+        path, own_port = (f"{data or self.data}/{name}"
+                          for name in ("postgresql.auto.conf", OWN_PORT))
         changes = {**self.required(), **changes}
+        if param("port"):
+            driver.write(own_port, "")
+        removed = TARGETS + ["port"] * os.path.exists(own_port)
         lines = [line for line in driver.read(path, "").splitlines()
-                 if assignment(line)[0] not in (*changes, *TARGETS)]
+                 if assignment(line)[0] not in (*changes, *removed)]
         for name, value in sorted(changes.items()):
             quoted = value.replace("\\", "\\\\").replace("'", "''")
             lines.append(f"{name} = '{quoted}'")
         driver.write(path, "\n".join(lines) + "\n")
+        if not param("port"):
+            driver.remove(own_port)
 
     def password_file(self):
         """Its text. It names the nodes too, so that one comparison shows a change of either."""

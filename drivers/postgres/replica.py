@@ -76,6 +76,11 @@ def follow(server):
             current_setting('primary_slot_name'), {status.IS_STREAMING}""")
     if is_replica != "t" or server.is_promoting():
         raise Failure("the server is a primary")
+    if node and server.sql.holds("pg_is_wal_replay_paused()"):
+        # It pauses when its primary has a higher max_connections or the like, and would end in
+        # its promotion. `start` gives it the values that it needs.
+        server.stop()
+        return
     if not node or status.followed(conninfo) != node:
         disconnect(server)
     if not node:

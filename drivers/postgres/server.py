@@ -161,10 +161,14 @@ class Server(layout.Layout):
             f"current_setting('{name}') = {literal(changes[name])}" for name in changes
             if name.startswith(("primary_", "synchronous_")))
         if not until(lambda: self.sql.holds(condition), ANSWER):
-            reason = self.sql.value("SELECT concat(sourcefile, ':', sourceline, ': ', error) "
-                                    "FROM pg_file_settings WHERE error IS NOT NULL")
             raise Failure("the server does not take new settings: "
-                          + (reason or "see its command line"))
+                          + (self.mistake() or "see its command line"))
+
+    def mistake(self):
+        """An error in the configuration files that makes the server ignore every reload."""
+        return self.sql.value("""
+            SELECT concat(substring(sourcefile FROM '[^/]*$'), ':', sourceline, ': ', error)
+            FROM pg_file_settings WHERE error ~ '^(unrecognized|syntax|could not open)' LIMIT 1""")
 
     def output_of(self, program, *arguments):
         import subprocess

@@ -39,6 +39,12 @@ def unsafe_setting(server):
             AND setting NOT IN ('on', 'remote_apply')""")
 
 
+def blocked_settings(server):
+    """`promote`, `follow` and `wait-for` all depend on a reload."""
+    mistake = server.data_id() and server.mistake()
+    return f"{mistake}; failover would fail" if mistake else None
+
+
 def is_managed(server):
     """Whether the access of the replicas is the driver's to keep."""
     return server.data_id() and driver.variable("SECRET") and driver.nodes()
@@ -94,7 +100,7 @@ def of_primary(server):
             WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
         if node in driver.nodes():
             facts["replica." + node] = flushed
-    return {**facts, "detail": problem or detail}
+    return {**facts, "detail": problem or blocked_settings(server) or detail}
 
 
 def why_not_streaming(server, node, slot, position):
@@ -127,9 +133,9 @@ def of_replica(server):
     # An idle startup process wakes once a second, for a moment.
     if not until(lambda: server.sql.holds(HAS_REPLAYED), 0.1):
         return {"state": "starting"}
-    position, replayed, is_streaming, conninfo, slot = server.sql.row(f"""
-        SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, current_setting('primary_conninfo'),
-            current_setting('primary_slot_name')""")
+    position, replayed, is_streaming, is_paused, conninfo, slot = server.sql.row(f"""
+        SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
+            current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
     node = followed(conninfo)
     facts = {"state": "replica", "position": position, "durable": replayed, "follows": node}
     if is_managed(server):
@@ -140,10 +146,12 @@ def of_replica(server):
         return {**facts, "state": "diverged", "detail": reason}
     if reason := unsafe_setting(server):
         return {**facts, "follows": None, "detail": reason}
+    if is_paused == "t":
+        return {**facts, "follows": None, "detail": "its replay is paused"}
     if node and is_streaming != "t":
         return {**facts, **why_not_streaming(server, node, slot, int(position)),
                 **lack_of_room(server)}
-    return facts
+    return {**facts, "detail": blocked_settings(server)}
 
 
 def is_recovering(server):

@@ -582,3 +582,38 @@ def test_settings_with_which_a_replica_would_not_start(host):
     alpha.reaches("replica")
     alpha.run("promote")
     host("beta").join(alpha)
+
+
+@both_ends
+def test_a_port_ends_with_its_parameter(alpha):
+    for variables, port in ({"PARAM_port": "5440"}, "5440"), ({}, "5432"):
+        alpha.run("stop")
+        alpha.run("start", **variables)
+        assert alpha.path("postmaster.pid").read_text().split("\n")[3] == port
+
+
+@both_ends
+def test_a_replica_that_pauses_for_a_higher_setting_of_its_primary_is_restarted(alpha, beta):
+    alpha.sql("ALTER SYSTEM SET max_connections = 25")
+    for verb in "demote", "start", "promote":
+        alpha.run(verb)
+    beta.follow(alpha)
+    until(lambda: beta.sql("SELECT pg_is_wal_replay_paused()") == "t", "the pause")
+    assert "follows" not in beta.status()
+    assert beta.follow(alpha)["state"] == "stopped"
+    beta.run("start")
+    beta.reaches("replica")
+    assert beta.follow(alpha)["follows"] == "alpha"
+    assert beta.sql("SHOW max_connections") == "25"
+
+
+@both_ends
+def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_needed(alpha, beta):
+    for each in alpha, beta:
+        file = each.path(each.config + "/postgresql.conf")
+        text = file.read_text() + "shared_buffers = 3MB\n"   # it only waits for a restart
+        for line in "shared_bufers = 1GB", "work_mem 1 MB", "include 'missing.conf'":
+            file.write_text(f"{text}{line}\n")
+            assert "failover would fail" in each.status().get("detail", ""), line
+        file.write_text(text)
+        assert "detail" not in each.status()
