@@ -452,10 +452,10 @@ static void check_replicated(struct check *check, const struct config_resource *
 
 	if (!value_is_absolute(config->driver) &&
 	    platform_may_use(NULL, config->start.words, USE_EXECUTE, &error) == CODE_NOT_FOUND) {
-		check_missing(
-		    check, check_name(config->name, "driver").text,
-		    "%s is not installed: there is no %s; see the package failoverd-drivers",
-		    config->driver, config->start.words);
+		check_missing(check, check_name(config->name, "driver").text,
+		              "%s is not installed: there is no %s; on Linux, see the package "
+		              "failoverd-drivers",
+		              config->driver, config->start.words);
 		return;
 	}
 	check_commands(&on, config, "driver", &user);

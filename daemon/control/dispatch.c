@@ -165,6 +165,7 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	uint8_t target = answer->target != 0 ? setup_member_of(setup, answer->target) : NO_MEMBER;
 	bool done = answer->verdict == VERDICT_ACCEPTED || answer->verdict == VERDICT_ALREADY;
 	struct answer_about known = *about;
+	struct member_view view;
 	cJSON *json = cJSON_CreateObject();
 	char text[ANSWER_TEXT_BYTES], lack[HOSTS_SENTENCE_BYTES], cause[ANSWER_TEXT_BYTES],
 	    copies[COPIES_TEXT_BYTES];
@@ -184,6 +185,8 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	}
 	if (about->kind == REQUEST_MOVE)
 		explain_by_copies(&sources, target, &known, copies);
+	member_view(dispatcher->settings.member, platform_now(), &view);
+	known.lacks_quorum = !view.quorum;
 	known.is_unowned = about->kind == REQUEST_START &&
 	                   role_locate(dispatcher->settings.member, about->role).owner == NO_MEMBER;
 	verdict_text(setup, &known, answer, text);

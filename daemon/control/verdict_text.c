@@ -163,6 +163,9 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	const enum request_kind kind = about->kind;
 	const bool follows = about->constraint.kind == CONSTRAINT_WITH;
 
+	if (verdict == VERDICT_NO_OWNER && about->lacks_quorum)
+		return "no quorum here, so nothing can be done for {role}: start or reconnect the "
+		       "other voters; if they are lost, see `failoverd help force-quorum`";
 	if (kind == REQUEST_RELOAD && not_reloaded[verdict] != NULL)
 		return not_reloaded[verdict];
 	if (request_is_restart(kind) && not_restarted[verdict] != NULL)

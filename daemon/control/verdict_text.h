@@ -20,6 +20,7 @@ struct answer_about {
 	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */
 	struct span limit;
 	struct constraint constraint; /* what is known to keep the role from the target */
+	bool lacks_quorum;            /* this member does */
 	bool is_unowned;              /* the role has no owner */
 	const char *lack; /* what the target lacks, as far as is known here; NULL: not known */
 	/* The resource to restart or reload, or one that a clear retries; borrowed from the

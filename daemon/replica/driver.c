@@ -157,7 +157,11 @@ static void take_result(struct driver *driver, const char *problem)
 		problem = error.text;
 	else if (result->reason[0] != '\0' || problem == NULL)
 		return;
-	(void)snprintf(result->reason, DETAIL_BYTES, "%.*s", DETAIL_BYTES - 1, problem);
+	/* With secret_files, what the driver has printed is not quoted. */
+	const bool is_hidden = end.exited && end.last_line[0] != '\0' && result->reason[0] == '\0';
+	result->reason[0] = '\0';
+	text_append(result->reason, DETAIL_BYTES, "%s%s", problem,
+	            is_hidden ? "; see the log there" : "");
 	plain_make(result->reason);
 }
 

@@ -170,6 +170,9 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, stru
 		buffer_add(out,
 		           "it has replicated data, and is down until `failoverd seed %s NODE`",
 		           setup->roles[r].name);
+		/* The voters keep the in-sync set of a role that has left the file. */
+		if (!json_is(role_seen(made, r), "configured"))
+			buffer_add(out, ", unless it was seeded under this name before");
 		return;
 	}
 	constraint_text(setup, made->schedule.constraints[r], constraint);

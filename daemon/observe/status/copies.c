@@ -349,7 +349,8 @@ static void warn_of_waiting(cJSON *problems, const struct dataset *s)
 		              s->role->name, text);
 }
 
-/* An unreachable member has its own sentence, unless its copy is missed. */
+/* An unreachable member has its own sentence, unless its copy is missed. What a driver says of a
+ * copy that is in order otherwise may be the only sign that the next failover will fail. */
 static void warn_of_copy(const struct status_health *health, const struct dataset *s,
                          const struct copy_view *copy)
 {
@@ -357,6 +358,7 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 	const bool is_short = set_size(s->view.in_sync) < wanted_of(s);
 	const bool is_missed =
 	    set_has(s->view.in_sync, copy->member) ? copy->fault != FAULT_NONE : is_short;
+	const bool is_remarked = copy->fault == FAULT_NONE && driver_detail(s, copy)[0] != '\0';
 	char text[COPIES_TEXT_BYTES] = "";
 
 	append_copy(s, copy, text);
@@ -367,7 +369,8 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 		json_sentence(health->risks, "%s: the copy on %s is %s", s->role->name, node, text);
 	else if (!copies_lack_current(&s->view) &&
 	         (copy->condition == CONDITION_BROKEN ||
-	          (s->view.primary != NO_MEMBER && copy->fault > FAULT_UNREACHABLE)))
+	          (s->view.primary != NO_MEMBER &&
+	           (copy->fault > FAULT_UNREACHABLE || is_remarked))))
 		json_sentence(health->warnings, "%s: the copy on %s is %s", s->role->name, node,
 		              text);
 	else if (s->view.data == 0 && copy->condition == CONDITION_BROKEN)

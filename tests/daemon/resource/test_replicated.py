@@ -515,6 +515,46 @@ def test_a_role_that_was_stopped_for_the_change_is_seeded_and_started(pair):
     pair.in_sync(pair.alpha)
 
 
+def test_a_reload_demands_no_seed_of_a_role_that_may_have_had_one(pair):
+    config = pair.start().seed().cluster.config
+    pair.must(pair.w1, "stop", "web")
+    config.write_text(config.read_text().replace("[role web]", "[role www]"))
+    pair.reload()
+    assert "unless it was seeded under this name before" in pair.write().reload()
+    pair.must(pair.w1, "start", "web")
+    pair.in_sync(pair.alpha)
+
+
+def test_the_status_shows_what_the_driver_says_of_a_copy_in_sync(pair):
+    pair.start().seed()
+    for node in pair.cluster.nodes:
+        pair.fault(node, "status", 'echo "detail=$it has a typo"')
+    until(lambda: {"web: the copy on alpha is primary: alpha has a typo",
+                   "web: the copy on beta is in sync: beta has a typo"}
+          <= set(pair.w1.status()["warnings"]), "the witness warns")
+
+
+def test_a_move_without_quorum_says_so(pair):
+    beta = pair.start().seed().beta
+    pair.cut_power(pair.alpha)
+    pair.w1.kill()
+    until(lambda: not beta.status()["quorum"]["seen"], "beta has no quorum")
+    for words in [], ["--accept-data-loss"]:
+        until(lambda w=words: "no quorum here" in beta.ask("move", "web", "beta", *w).stderr,
+              "the refusal says why")
+
+
+def test_the_reason_that_a_secret_file_hides_is_in_the_log(pair):
+    secret = pair.root / "secret"
+    secret.write_text("of the replication\n")
+    secret.chmod(0o600)
+    pair.fault(pair.beta, "rebuild", "echo wrong password; exit 1")
+    pair.write(f"secret_files = FAILOVERD_SECRET={secret}\n").start()
+    pair.must(pair.w1, "seed", "web", "alpha")
+    until(lambda: "see the log there" in pair.copy(pair.beta)["text"], "the status refers to it")
+    pair.logs(pair.beta, "wrong password")
+
+
 def test_cleanup_demotes_and_stops_what_a_dead_daemon_has_left(pair):
     alpha = pair.start().seed().alpha
     alpha.kill()
