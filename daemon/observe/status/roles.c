@@ -250,6 +250,19 @@ static bool is_followed_nowhere(const struct role_view *view)
 	return follows;
 }
 
+/* A stopped role that it is with, directly or through others; NULL: there is none. */
+static const char *stopped_leader(const struct status_sources *from, const struct role_view *view)
+{
+	struct role_view other = *view;
+
+	while (other.leader != ROLES_MAX) {
+		member_view_role(from->member, other.leader, from->member->now, &other);
+		if (other.wanted == WANTED_STOPPED)
+			return from->config->setup.roles[other.setup_role].name;
+	}
+	return NULL;
+}
+
 /* Why a wanted role is not up, as far as this member can know: it sees owners only through the
  * heartbeats of the members it hears. */
 static void explain_role(cJSON *problems, const struct status_sources *from, const char *name,
@@ -277,6 +290,9 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		              from->config->setup.members[view->owner].name);
 	else if (!quorum)
 		json_sentence(problems, "%s: owner unknown: no quorum here", name);
+	else if (stopped_leader(from, view) != NULL)
+		json_sentence(problems, "%s is down: it follows %s, which is stopped", name,
+		              stopped_leader(from, view));
 	else if (status_copies_outage(from, view->setup_role, from->member->now, copies))
 		json_sentence(problems, "%s %s", name, copies);
 	else if (stuck_on(view) != NO_MEMBER && !waits)

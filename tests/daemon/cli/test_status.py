@@ -203,6 +203,17 @@ def test_status_of_a_role_says_that_an_operator_stopped_it(cluster):
           in cluster.beta.ask("status", "web").stdout, "beta says so")
 
 
+def test_status_says_that_a_role_is_down_because_it_follows_a_stopped_one(cluster):
+    cluster.config.write_text(cluster.config.read_text() + "".join(
+        f"[role {name}]\nwith = {leader}\nresources = app\n"
+        for name, leader in [("api", "web"), ("jobs", "api")]))
+    cluster.start().owned("alpha")
+    assert cluster.alpha.ask("stop", "web").returncode == DONE
+    until(lambda: cluster.beta.status()["problems"] == [
+        f"{name} is down: it follows web, which is stopped" for name in ("api", "jobs")],
+          "beta says so")
+
+
 def test_status_of_a_member_shows_its_paths(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "beta").stdout
