@@ -75,7 +75,7 @@ struct copy_client {
 /* `client` is borrowed until GOAL_NONE. False: another one has a goal, and nothing is changed. */
 bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goal goal);
 /* The lease is over: a `demote` that takes its time is replaced by one that does not. If that
- * fails, the server is killed. */
-void copy_hurry(struct copy *copy);
+ * fails, or takes longer than a `limit` other than 0, the server is killed. */
+void copy_hurry(struct copy *copy, struct span limit);
 /* The last; all zero: there was none. */
 const struct copy_status *copy_last_status(const struct copy *copy);

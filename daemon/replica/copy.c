@@ -24,6 +24,8 @@ enum {
 	RETRY_LIMIT_MS = 30000,
 	/* A verb whose effect lasts this long has worked. */
 	LASTING_MS = 10000,
+	/* However short the release, `demote` gets this long: a killed server may lose data. */
+	HURRY_LEAST_MS = 1000,
 	MESSAGE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
 };
 
@@ -192,6 +194,14 @@ static void note_attempt(struct copy *copy, enum copy_verb verb, const struct co
 	attempt->order = *order;
 }
 
+static void kill_server(const struct copy *copy)
+{
+	if (driver_kill_server(copy->driver))
+		log_write(copy->settings->log, LEVEL_WARNING,
+		          "resource %s: its copy may still be a primary: killing its server",
+		          copy->name);
+}
+
 static void run(struct copy *copy, enum copy_verb verb, const struct copy_order *order)
 {
 	if (verb == VERB_PROMOTE && !copy->client->promoting(copy->client->resource)) {
@@ -200,11 +210,8 @@ static void run(struct copy *copy, enum copy_verb verb, const struct copy_order 
 	}
 	if (verb == VERB_PROMOTE)
 		copy->goal = GOAL_PRIMARY;
-	if (verb == VERB_DEMOTE && copy->is_hurried && copy->has_demoted &&
-	    driver_kill_server(copy->driver))
-		log_write(copy->settings->log, LEVEL_WARNING,
-		          "resource %s: its copy may still be a primary: killing its server",
-		          copy->name);
+	if (verb == VERB_DEMOTE && copy->is_hurried && copy->has_demoted)
+		kill_server(copy);
 	copy->has_demoted |= verb == VERB_DEMOTE && copy->goal == GOAL_DEMOTE;
 	copy->is_running = true;
 	copy->verb = verb;
@@ -243,11 +250,27 @@ static bool is_over(const struct copy *copy)
 	       (copy->attempts[VERB_STOP].pause.ns != 0 && !copy->needs_status);
 }
 
+/* The verb continues: it may have more to end than the server, such as a mount. */
+static void watch_demotion(struct copy *copy)
+{
+	const struct instant now = platform_now();
+	if (!copy->is_hurried || copy->kill_at.ns == INSTANT_NEVER.ns)
+		return;
+	if (instant_before(now, copy->kill_at)) {
+		timer_set(copy->timer, instant_since(copy->kill_at, now));
+		return;
+	}
+	copy->kill_at = INSTANT_NEVER;
+	kill_server(copy);
+}
+
 static void watch(struct copy *copy, const struct copy_order *order)
 {
 	char line[DETAIL_BYTES];
 	if (is_obsolete(copy, order))
 		(void)driver_cancel(copy->driver);
+	else
+		watch_demotion(copy);
 	if (copy->verb != VERB_REBUILD)
 		return;
 	driver_progress(copy->driver, line);
@@ -456,12 +479,19 @@ bool copy_aim(struct copy *copy, const struct copy_client *client, enum copy_goa
 	return true;
 }
 
-void copy_hurry(struct copy *copy)
+void copy_hurry(struct copy *copy, struct span limit)
 {
-	if (copy->is_hurried)
+	if (!copy->is_hurried) {
+		copy->is_hurried = true;
+		copy->kill_at = INSTANT_NEVER;
+		demote_anew(copy);
+	}
+	if (limit.ns == 0)
 		return;
-	copy->is_hurried = true;
-	demote_anew(copy);
+	if (limit.ns < span_ms(HURRY_LEAST_MS).ns)
+		limit = span_ms(HURRY_LEAST_MS);
+	copy->kill_at = instant_earlier(copy->kill_at, instant_plus(platform_now(), limit));
+	wake(copy);
 }
 
 const struct copy_status *copy_last_status(const struct copy *copy)

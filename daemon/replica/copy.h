@@ -32,6 +32,8 @@ struct copy {
 	enum copy_goal goal;
 	bool is_hurried;  /* see copy_hurry */
 	bool has_demoted; /* since that became the goal, or a hurry */
+	/* Only in a hurry: when the server is killed, if `demote` still runs. */
+	struct instant kill_at;
 
 	bool is_running;
 	enum copy_verb verb;     /* that runs, or ran last */

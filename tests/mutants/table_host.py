@@ -132,8 +132,8 @@ HOST = [
                  "test_an_operator_clears_a_primary_that_gives_no_status",)),
     Mutant(
         "slow-demotion-goes-on", "daemon/resource/kinds/replicated.c",
-        "if (is_forced)",
-        "if (is_forced && false)",
+        "if (primary->phase == PRIMARY_DEMOTING)\n\t\tcopy_hurry",
+        "if (primary->phase == PRIMARY_DEMOTING && false)\n\t\tcopy_hurry",
         "the end of the lease does not wait for an orderly demotion",
         killers=("daemon/test_replicated.py::"
                  "test_the_end_of_the_lease_cuts_a_slow_demotion_short",)),

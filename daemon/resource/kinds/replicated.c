@@ -132,7 +132,7 @@ static bool may_be_primary(struct primary *primary)
 	       copy_aim(primary->copy, &primary->client, GOAL_DEMOTE);
 }
 
-static void demote(struct resource *resource, bool is_forced)
+static void replicated_stop(struct resource *resource)
 {
 	struct primary *primary = resource->kind;
 	if (!may_be_primary(primary)) {
@@ -142,20 +142,15 @@ static void demote(struct resource *resource, bool is_forced)
 	if (primary->phase != PRIMARY_DEMOTING)
 		(void)script_task_record(resource, SCRIPT_ENDS, NULL);
 	enter(primary, PRIMARY_DEMOTING, GOAL_DEMOTE);
-	if (is_forced)
-		copy_hurry(primary->copy);
-}
-
-static void replicated_stop(struct resource *resource)
-{
-	demote(resource, false);
 }
 
 /* Also when an orderly stop has had its time. */
 static void replicated_kill(struct resource *resource, struct span limit)
 {
-	(void)limit;
-	demote(resource, true);
+	const struct primary *primary = resource->kind;
+	replicated_stop(resource);
+	if (primary->phase == PRIMARY_DEMOTING)
+		copy_hurry(primary->copy, limit);
 }
 
 static void replicated_clear(struct resource *resource)

@@ -238,6 +238,19 @@ def test_the_end_of_the_lease_cuts_a_slow_demotion_short(pair):
     assert not runs(slow)
 
 
+def test_a_server_is_killed_when_its_demotion_hangs_after_the_lease(pair):
+    pair.write("stop_timeout = 1h\n").start().seed().fault(pair.alpha, "demote", "hang")
+    server = pair.server(pair.alpha)
+    for member in pair.beta, pair.w1:
+        member.end()
+    demotion = pair.hangs(pair.alpha)
+    until(lambda: not runs(server), "the server is killed")
+    assert runs(demotion)  # it may have more to end than the server
+    pair.mend(pair.alpha, "demote")
+    os.kill(demotion, signal.SIGKILL)
+    pair.logs(pair.alpha, "web: released")
+
+
 @pytest.mark.ci
 def test_a_demotion_counts_only_when_a_status_shows_it(pair):
     pair.start().seed().fault(pair.alpha, "demote", "exit 0")
