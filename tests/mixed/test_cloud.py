@@ -68,6 +68,7 @@ def test_the_port_is_open_on_the_owner_only_and_outlives_a_worker(cluster):
     assert "continues" in cluster.wait_log("alpha", "resource lb: process", since, PATIENCE)
     cluster.bring("beta")
     assert cluster.answers() == ["ConnectionRefusedError"] * 2
+    assert "did not stop" not in cluster.log("alpha")
 
 
 def test_ping(cluster):

@@ -289,8 +289,10 @@ static void process_stop(struct resource *resource)
 	} else if (process->was_asked) {
 		/* Many programs take a second signal as an order to end at once. */
 		task_await(process->task);
-	} else if (task_has_ended(process->task)) {
-		/* Nothing is left to stop the children of a crashed program in an orderly way. */
+	} else if (task_has_ended(process->task) ||
+	           resource->config->type == RESOURCE_HEALTH_PORT) {
+		/* Nothing is left to stop the children of a crashed program in an orderly way. A
+		 * health port has nothing to finish, and on Windows no console to be asked by. */
 		task_kill(process->task);
 	} else {
 		task_ask(process->task);
