@@ -54,6 +54,7 @@ struct scan {
 	const char *shell;     /* the first shell syntax found, or NULL */
 	const char *suspect;   /* the first thing a shell would expand, or NULL */
 	const char *lookalike; /* the first imitation of a syntax character, or NULL */
+	bool lost_backslash;   /* one that made no character literal, as in a path of Windows */
 };
 
 /* Characters of variable names. */
@@ -151,14 +152,22 @@ static void judge_quoted(struct scan *scan)
 		scan->suspect = "`";
 }
 
+/* `at` is behind a backslash. */
+static void judge_escaped(struct scan *scan)
+{
+	scan->lost_backslash |= *scan->at != '\0' && strchr(name_signs, *scan->at) != NULL;
+}
+
 /* Reads up to and including the closing quote. False if there is none. */
 static bool quoted_part(struct scan *scan, char quote)
 {
 	for (; *scan->at != quote; scan->at++) {
-		if (quote == '"' && *scan->at == '\\')
+		if (quote == '"' && *scan->at == '\\') {
 			scan->at++;
-		else if (quote == '"')
+			judge_escaped(scan);
+		} else if (quote == '"') {
 			judge_quoted(scan);
+		}
 		if (*scan->at == '\0')
 			return false;
 		put(scan, *scan->at);
@@ -188,6 +197,7 @@ static enum code next_word(struct scan *scan, struct error *error)
 				return error_set(error, CODE_INVALID,
 				                 "the line ends with a backslash; a command cannot "
 				                 "continue on the next line");
+			judge_escaped(scan);
 			c = *scan->at++;
 		}
 		put(scan, c);
@@ -235,6 +245,10 @@ static void doubt_word(const struct scan *scan, const char *word, struct error *
 		                "'%s' contains a character that looks like %s but is not; put "
 		                "the word in quotes if that is intended",
 		                excerpt_of(word).text, scan->lookalike);
+	else if (scan->lost_backslash)
+		(void)error_set(doubt, CODE_INVALID,
+		                "'%s' has lost a backslash; to keep it, use single quotes",
+		                excerpt_of(word).text);
 	else if (scan->suspect != NULL)
 		(void)error_set(doubt, CODE_INVALID,
 		                "the %s in '%s' is passed to the program unchanged, because no "
@@ -247,6 +261,7 @@ static enum code add_word(struct scan *scan, struct error *doubt, struct error *
 {
 	const char *word = scan->command.words + scan->command.length;
 	scan->shell = scan->suspect = scan->lookalike = NULL;
+	scan->lost_backslash = false;
 	enum code code = next_word(scan, error);
 	if (code == CODE_OK && scan->full)
 		return error_set(error, CODE_TOO_LARGE,
@@ -369,6 +384,7 @@ const char *assignment_value(const char *word)
 
 enum code value_secret_files(const char *text, struct command *list, struct error *error)
 {
+	static const char hint[] = "; write it with /, or in single quotes, which keep a backslash";
 	struct command found = {0};
 	struct error doubt;
 	const enum code code = take_variables(text, true, &found, &doubt, error);
@@ -382,8 +398,9 @@ enum code value_secret_files(const char *text, struct command *list, struct erro
 		/* The value is not quoted: it may be the secret itself. */
 		if (!value_is_absolute(assignment_value(word)))
 			return error_set(error, CODE_INVALID,
-			                 "expected the absolute path of a file after '%.*s='",
-			                 (int)strcspn(word, "="), word);
+			                 "expected the absolute path of a file after '%.*s='%s",
+			                 (int)strcspn(word, "="), word,
+			                 strchr(text, '\\') != NULL ? hint : "");
 	}
 	memcpy(list, &found, sizeof *list);
 	return CODE_OK;

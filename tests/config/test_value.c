@@ -212,6 +212,9 @@ START_TEST(what_is_probably_not_meant_in_a_command_is_doubted)
 	    {"/bin/a x\u00ady", "looks like nothing"},
 	    {"/bin/a \ufeffx", "looks like nothing"},
 	    {"/bin/a --x=~/y", "the ~ in '--x=~/y'"},
+	    {"C:/a.exe C:\\data\\new.cfg", "'C:datanew.cfg' has lost a backslash"},
+	    {"C:/a.exe \"C:\\Program Files\"", "'C:Program Files' has lost a backslash"},
+	    {"C:/a.exe D:\\2024", "'D:2024' has lost a backslash"},
 	};
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
 		struct command command;
@@ -229,6 +232,7 @@ START_TEST(what_is_quoted_or_for_a_shell_is_not_doubted)
 	static const char *const texts[] = {
 	    "/bin/a '$HOME' '*' \\$x",
 	    "/bin/sh -c \"echo $HOME `date` $(date) > /tmp/x\"",
+	    "C:/a.exe 'C:\\data' C:\\\\data a\\ b \"\\\"x\\\"\"",
 	    "/bin/a cost$ 10$ \"a$\"",
 	    "/bin/a 'K\u00f6ln \u2013 Bonn' M\u00fcnchen a~b",
 	};
