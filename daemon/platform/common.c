@@ -40,6 +40,9 @@ static enum code check_line(const char *path, const char *line, size_t length, s
 {
 	if (length == 0)
 		return error_set(error, CODE_INVALID, "%s: contains no secret", path);
+	if (length >= 2 && memcmp(line, "\xff\xfe", 2) == 0)
+		return error_set(error, CODE_INVALID, "%s: the file is in UTF-16; save it as UTF-8",
+		                 path);
 	for (size_t i = 0; i < length; i++)
 		if ((unsigned char)line[i] < ' ' || line[i] == 0x7f)
 			return error_set(error, CODE_INVALID,
@@ -51,6 +54,8 @@ static enum code check_line(const char *path, const char *line, size_t length, s
 static enum code take_line(const char *path, char *secret, size_t size, size_t got, size_t *length,
                            struct error *error)
 {
+	/* Editors of Windows put this before UTF-8, and show nothing of it. */
+	static const char mark[] = "\xef\xbb\xbf";
 	size_t end = got;
 	if (end > 0 && secret[end - 1] == '\n')
 		end--;
@@ -59,6 +64,10 @@ static enum code take_line(const char *path, char *secret, size_t size, size_t g
 	if (end == size)
 		return error_set(error, CODE_INVALID, "%s: a secret has at most %zu characters",
 		                 path, size - 2);
+	if (end >= sizeof mark - 1 && memcmp(secret, mark, sizeof mark - 1) == 0) {
+		end -= sizeof mark - 1;
+		memmove(secret, secret + sizeof mark - 1, end);
+	}
 	enum code code = check_line(path, secret, end, error);
 	if (code != CODE_OK)
 		return code;

@@ -59,6 +59,27 @@ START_TEST(a_secret_that_was_made_private_can_be_read)
 }
 END_TEST
 
+/* As Notepad and Windows PowerShell write them. */
+START_TEST(a_byte_order_mark_is_no_part_of_a_secret)
+{
+	static const uint8_t narrow[] = "\xef\xbb\xbfword\r\n", wide[] = "\xff\xfew\0\r\0\n\0";
+	char secret[SECRET_BYTES];
+	struct error error;
+	size_t length = 0;
+	const char *path = path_of("narrow");
+	ck_assert_int_eq(file_create(path, 0600, narrow, sizeof narrow - 1, &error), CODE_OK);
+	ck_assert_int_eq(platform_secret_read(path, secret, sizeof secret, &length, &error),
+	                 CODE_OK);
+	ck_assert_str_eq(secret, "word");
+	ck_assert_uint_eq(length, 4);
+	path = path_of("wide");
+	ck_assert_int_eq(file_create(path, 0600, wide, sizeof wide - 1, &error), CODE_OK);
+	ck_assert_int_eq(platform_secret_read(path, secret, sizeof secret, &length, &error),
+	                 CODE_INVALID);
+	ck_assert_ptr_nonnull(strstr(error.text, "is in UTF-16"));
+}
+END_TEST
+
 START_TEST(a_file_is_replaced_as_a_whole)
 {
 	const char *path = path_of("state");
@@ -262,6 +283,7 @@ int main(void)
 	    the_clock_moves_and_never_goes_back,
 	    a_boot_has_one_identity,
 	    a_secret_that_was_made_private_can_be_read,
+	    a_byte_order_mark_is_no_part_of_a_secret,
 	    a_file_is_replaced_as_a_whole,
 	    a_file_is_told_from_another_of_its_name,
 	    shared_memory_is_shared_and_outlives_its_users,
