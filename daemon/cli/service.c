@@ -53,7 +53,8 @@ static void fix_service(void *context, const struct service *service)
 static void fix_resource(struct check *check, const struct config_resource *resource, void *context)
 {
 	(void)check;
-	services_of(&resource->start, fix_service, context);
+	if (!resource->everywhere)
+		services_of(&resource->start, fix_service, context);
 }
 
 static enum exit_code run_service_fix(const struct options *options)
@@ -168,7 +169,7 @@ const struct subcommand command_service_fix = {
     .summary = "keep Windows from starting the services of roles",
     .details = "Sets their start type to Manual, and removes their recovery actions and triggers. "
 	       "Services that depend on them no longer start by themselves either. Prints each "
-               "change, and stops nothing.",
+	       "change, and stops nothing.",
 };
 
 const struct subcommand command_service_uninstall = {

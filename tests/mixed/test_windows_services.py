@@ -169,6 +169,7 @@ def test_iis_is_stopped_although_the_worker_hangs(node):
                          indirect=True)
 def test_a_service_that_runs_everywhere_outlasts_a_worker_and_a_lease_but_not_a_stop(node):
     assert f"{SQL} may run on every node" in node.failoverd("check")
+    assert "Automatic" not in node.failoverd("service", "fix")
     node.up()
     (node.drive / "parameters").unlink()  # each start writes it
     since = boottime()
