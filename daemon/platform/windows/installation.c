@@ -58,7 +58,7 @@ static void close_service(struct service *service)
 static enum code ended(struct error *error)
 {
 	return error_set(error, CODE_SYSTEM,
-	                 "the service ended: `failoverd run` in a console says why");
+	                 "the service ended: its log or `failoverd check` says why");
 }
 
 static enum code failed(DWORD reason, const char *what, struct error *error)
