@@ -10,6 +10,7 @@ import pytest
 
 from lab import paths, powershell
 from lab.loopback import USER, until
+from lab.manual import Manual
 
 pytestmark = powershell.NEEDED
 MODULE = paths.ROOT / "scripts/windows/Failoverd"
@@ -48,6 +49,8 @@ EXAMPLES = {
     "Get-FailoverdLog -TimeSpan 15 | Where-Object Role -eq web": {"Role": "web"},
     "Get-FailoverdLog -Local | Select-Object -Last 3": {"Node": "alpha"},
 }
+#: The one that needs another cluster.
+SEED = "Initialize-FailoverdRole db -Node alpha -Confirm:$false"
 
 
 class Shell:
@@ -104,7 +107,7 @@ def test_every_cmdlet_has_examples_that_work(ps):
     helps = ps("""Get-Command -Module Failoverd -CommandType Function | ForEach-Object {
         @{ Codes = @((Get-Help $_.Name).examples.example.code) } }""")
     assert len(helps) == (MODULE / "Failoverd.psm1").read_text().count(".SYNOPSIS")
-    assert {code for one in helps for code in one["Codes"]} == set(EXAMPLES)
+    assert {code for one in helps for code in one["Codes"]} == {*EXAMPLES, SEED}
     for code, expected in EXAMPLES.items():
         last = ps(code)[-1]
         assert last == (last | expected if isinstance(expected, dict) else expected), code
@@ -137,6 +140,7 @@ def test_what_if_shows_the_plan_and_gives_no_command(ps):
     before = ps(given)
     for name in ps("(Get-Command -Module Failoverd).Name -notmatch '^(Get|Test)'"):
         target = "alpha" if "Node" in name else "app" if "Resource" in name else "web"
+        target += " alpha" if "Initialize" in name else ""
         assert ps(f"{name} {target} -WhatIf") == [] and ps.screen.count("What if") == 1, name
     for code in "Move-FailoverdRole web", "Suspend-FailoverdNode -Drain":
         assert ps(f"{code} -WhatIf") == [] and "beta" in ps.screen
@@ -197,3 +201,22 @@ def test_a_cluster_in_trouble(shell, cluster):
     ps("Stop-FailoverdRole db; Suspend-FailoverdNode alpha")
     assert ps("(Get-FailoverdResource web).State") == ["Offline"]
     assert ps.error("Start-FailoverdRole db -Wait 1").startswith("Timeout,")
+
+
+def test_replicated_data_is_seeded_only_when_that_is_confirmed(shell, cluster):
+    driver = cluster.path / "driver"
+    driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
+    driver.chmod(0o755)
+    (cluster.path / "data").mkdir()
+    with cluster.config.open("a") as config:
+        config.write("[role db]\nnodes = beta, alpha\nresources = data\n[resource data]\n"
+                     f"type = replicated\ndriver = {driver}\n"
+                     f"param.root = {cluster.path}/data\n{USER}")
+    cluster.start()
+    until(lambda: all(member.status() and member.seen.may_vote for member in cluster.members)
+          and cluster.alpha.ask("status", "db").stdout.count("it is empty") == 2,
+          "it can be seeded")
+    ps = shell.on(cluster.alpha)
+    assert "NonInteractive" in ps.error("Initialize-FailoverdRole db alpha")
+    [role] = ps(SEED)
+    assert (role["OwnerNode"], role["State"]) == ("alpha", "Online")

@@ -12,7 +12,8 @@
         'Get-FailoverdCluster', 'Test-FailoverdCluster', 'Get-FailoverdQuorum', 'Get-FailoverdLog',
         'Get-FailoverdNode', 'Suspend-FailoverdNode', 'Resume-FailoverdNode', 'Get-FailoverdRole',
         'Move-FailoverdRole', 'Stop-FailoverdRole', 'Start-FailoverdRole', 'Get-FailoverdResource',
-        'Restart-FailoverdResource', 'Suspend-FailoverdResource', 'Resume-FailoverdResource')
+        'Restart-FailoverdResource', 'Suspend-FailoverdResource', 'Resume-FailoverdResource',
+        'Initialize-FailoverdRole')
     AliasesToExport      = @(
         'Get-FailoverdGroup', 'Move-FailoverdGroup', 'Stop-FailoverdGroup', 'Start-FailoverdGroup')
 }

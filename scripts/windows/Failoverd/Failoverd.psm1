@@ -548,6 +548,33 @@ function Start-FailoverdRole {
     }
 }
 
+function Initialize-FailoverdRole {
+    <#
+    .SYNOPSIS
+    Makes the data on a node the first copy of a role with replicated data.
+    .DESCRIPTION
+    Runs `failoverd seed`, and returns the role when it is up and its copies are in sync. The other
+    nodes keep aside what they had. It asks first, unless it is given -Confirm:$false.
+    .EXAMPLE
+    Initialize-FailoverdRole db -Node alpha -Confirm:$false
+    #>
+    [CmdletBinding(SupportsShouldProcess, ConfirmImpact = 'High')] [OutputType('Failoverd.Role')]
+    param(
+        # Roles, or their names.
+        [Parameter(Mandatory, ValueFromPipeline)] [object[]] $Name,
+        # The node that has the data.
+        [Parameter(Mandatory)] $Node
+    )
+    process {
+        if (-not ($source = Find-Target $Node)) { return }
+        foreach ($role in Find-Object Role $Name) {
+            if (Invoke-Change $role 'seed', $role.Name, $source, '--wait') {
+                Wait-Object Role $role $IsUp
+            }
+        }
+    }
+}
+
 function Get-FailoverdResource {
     <#
     .SYNOPSIS
