@@ -439,7 +439,22 @@ static void print_kernel(const cJSON *kernel, const struct paint *paint)
 	           json_is(kernel, "lifetime") ? "expire" : "do not expire");
 }
 
-static void print_resource(const cJSON *resource, const struct paint *paint)
+/* Names of addresses often differ only at their ends, so none is cut. */
+static int name_width(const cJSON *resources)
+{
+	const cJSON *resource;
+	int width = NAME_WIDTH;
+
+	cJSON_ArrayForEach(resource, resources)
+	{
+		const int length = (int)strnlen(json_string(resource, "name", ""), NAME_BYTES);
+
+		width = length > width ? length : width;
+	}
+	return width;
+}
+
+static void print_resource(const cJSON *resource, int width, const struct paint *paint)
 {
 	const bool failed = json_equals(resource, "state", "failed");
 	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
@@ -463,18 +478,19 @@ static void print_resource(const cJSON *resource, const struct paint *paint)
 	               cJSON_IsFalse(json_get(resource, "critical")) ? "(not critical) " : "", stop,
 	               json_string(resource, "detail", ""));
 	paint_text(paint, "  ");
-	paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), width);
 	paint_cell(paint, PAINT_PLAIN, json_string(resource, "type", "?"), TYPE_WIDTH);
 	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, json_string(resource, "state", "?"),
 	           DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, pid, NUMBER_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, restarts, NUMBER_WIDTH);
 	paint_rest(paint, PAINT_PLAIN, detail,
-	           NAME_WIDTH + TYPE_WIDTH + DETAIL_STATE_WIDTH + 2 * NUMBER_WIDTH + 7);
+	           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + 2 * NUMBER_WIDTH + 7);
 }
 
 static void print_resources(const cJSON *status, const char *role, const struct paint *paint)
 {
+	const int width = name_width(json_get(status, "resources"));
 	const cJSON *resource;
 	bool any = false;
 
@@ -485,7 +501,7 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 		if (!any) {
 			paint_text(paint, "\nresources on %s\n  ",
 			           json_string(status, "self", "?"));
-			paint_cell(paint, PAINT_HEAD, "RESOURCE", NAME_WIDTH);
+			paint_cell(paint, PAINT_HEAD, "RESOURCE", width);
 			paint_cell(paint, PAINT_HEAD, "TYPE", TYPE_WIDTH);
 			paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
 			paint_cell(paint, PAINT_HEAD, "PID", NUMBER_WIDTH);
@@ -493,7 +509,7 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 			paint_rest(paint, PAINT_HEAD, "DETAIL", 0);
 			any = true;
 		}
-		print_resource(resource, paint);
+		print_resource(resource, width, paint);
 	}
 }
 
@@ -501,9 +517,10 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 static void print_reported(const cJSON *list, const char *head, const char *key,
                            const struct paint *paint)
 {
+	const int width = name_width(list);
 	const cJSON *resource;
 
-	paint_cell(paint, PAINT_HEAD, "RESOURCE", NAME_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "RESOURCE", width);
 	paint_cell(paint, PAINT_HEAD, head, TYPE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "SINCE", NUMBER_WIDTH);
@@ -516,12 +533,12 @@ static void print_reported(const cJSON *list, const char *head, const char *key,
 
 		view_ms(json_get(resource, "since_ms"), since);
 		paint_text(paint, "  ");
-		paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), NAME_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), width);
 		paint_cell(paint, PAINT_PLAIN, json_string(resource, key, "?"), TYPE_WIDTH);
 		paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, state, DETAIL_STATE_WIDTH);
 		paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
 		paint_rest(paint, PAINT_PLAIN, json_string(resource, "detail", ""),
-		           NAME_WIDTH + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
+		           width + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
 	}
 }
 

@@ -187,6 +187,15 @@ def test_a_dead_node_is_listed_above_its_consequences(cluster):
         assert member.ask("status").stdout.splitlines()[2] == "! beta was shut down"
 
 
+def test_the_tables_of_a_role_have_room_for_its_longest_resource(cluster):
+    name = "ip-address-10.0.0.60"  # as the import of a Windows cluster names them
+    cluster.config.write_text(re.sub(r"\bapp\b", name, cluster.config.read_text()))
+    cluster.start().owned("alpha")
+    until(lambda: cluster.beta.ask("status", "web").stdout.count(f"{name} process") == 2,
+          "both tables are there")
+    assert cluster.beta.ask("status", "web").stdout.count(f"{'RESOURCE':{len(name)}} TYPE") == 2
+
+
 def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "web").stdout
