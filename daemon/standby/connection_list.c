@@ -7,6 +7,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "daemon/base/internet_checksum.h"
 #include "proto/wire/query.h"
 
 enum { PORTS_BYTES = 4, COUNT_BYTES = 4, PROTOCOL_TCP = 6, FLAG_ACK = 0x10, WINDOW = 1024 };
@@ -93,14 +94,6 @@ bool connection_section_next(const uint8_t *document, size_t length, size_t *at,
 	return true;
 }
 
-static uint32_t sum_of(const uint8_t *bytes, size_t length)
-{
-	uint32_t sum = 0;
-	for (size_t i = 0; i < length; i += 2)
-		sum += get_16(bytes + i);
-	return sum;
-}
-
 /* The pseudo-headers of IPv4 and IPv6 have the same sum apart from their addresses (RFC 9293, 3.1;
  * RFC 8200, 8.1), and the unused bytes of an IPv4 address are zero. */
 void connection_tickle(const struct connection *connection, uint8_t segment[SEGMENT_BYTES])
@@ -111,10 +104,8 @@ void connection_tickle(const struct connection *connection, uint8_t segment[SEGM
 	segment[12] = SEGMENT_BYTES / 4 << 4;
 	segment[13] = FLAG_ACK;
 	put_16(segment + 14, WINDOW);
-	uint32_t sum = sum_of(connection->local.bytes, ADDRESS_BYTES) +
-	               sum_of(connection->remote.bytes, ADDRESS_BYTES) + PROTOCOL_TCP +
-	               SEGMENT_BYTES + sum_of(segment, SEGMENT_BYTES);
-	while (sum > UINT16_MAX)
-		sum = (sum & UINT16_MAX) + (sum >> 16);
-	put_16(segment + 16, ~sum);
+	const uint32_t pseudo_header = internet_sum(connection->local.bytes, ADDRESS_BYTES) +
+	                               internet_sum(connection->remote.bytes, ADDRESS_BYTES) +
+	                               PROTOCOL_TCP + SEGMENT_BYTES;
+	internet_checksum_put(segment + 16, pseudo_header + internet_sum(segment, SEGMENT_BYTES));
 }

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "config/print.h"
+#include "daemon/base/internet_checksum.h"
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/loop.h"
 #include "daemon/platform/linux/netlink.h"
@@ -140,19 +141,6 @@ static void frame_arp_request(struct frame *frame, const uint8_t station[6],
 	put_arp(frame, station, address, &arp);
 }
 
-/* The Internet checksum over the pseudo-header and the message, whose own checksum is 0 so far. */
-static unsigned checksum(const uint8_t addresses[32], const uint8_t *message, size_t length)
-{
-	uint32_t sum = (uint32_t)length + NEXT_ICMPV6;
-	for (size_t i = 0; i < 32; i += 2)
-		sum += (uint32_t)addresses[i] << 8 | addresses[i + 1];
-	for (size_t i = 0; i < length; i += 2)
-		sum += (uint32_t)message[i] << 8 | message[i + 1];
-	while (sum > 0xffff)
-		sum = (sum & 0xffff) + (sum >> 16);
-	return ~sum & 0xffff;
-}
-
 struct discovery {
 	uint8_t type, flags, option; /* the option carries the link address */
 	const uint8_t *from, *to;    /* IPv6 addresses; `to` is a group */
@@ -180,9 +168,10 @@ static void put_discovery(struct frame *frame, const uint8_t station[6], const u
 	put_byte(frame, discovery->option);
 	put_byte(frame, 1); /* in units of eight bytes */
 	put(frame, station, STATION_BYTES);
-	unsigned sum = checksum(frame->bytes + addresses, frame->bytes + message, DISCOVERY_BYTES);
-	frame->bytes[message + 2] = (uint8_t)(sum >> 8);
-	frame->bytes[message + 3] = (uint8_t)sum;
+	/* The pseudo-header has both addresses, which the message follows. */
+	internet_checksum_put(frame->bytes + message + 2,
+	                      internet_sum(frame->bytes + addresses, frame->length - addresses) +
+	                          DISCOVERY_BYTES + NEXT_ICMPV6);
 }
 
 static void advertisement_form(struct frame *frame, const uint8_t station[6],

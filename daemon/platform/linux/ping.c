@@ -15,6 +15,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/base/internet_checksum.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 #include "daemon/platform/ping.h"
@@ -137,17 +138,11 @@ static int send_echo(const struct ping *ping, const struct address *to, unsigned
 	const int fd = ping->sockets[kind].fd;
 	const uint32_t interface = htonl(index);
 	uint8_t message[ECHO_BYTES] = {is_ipv4 ? ECHO4 : ECHO6};
-	uint32_t sum = 0;
 	if (fd < 0)
 		return ping->reasons[kind];
 	memcpy(message + 4, ping->token, 2); /* the identifier, by which NAT tells senders apart */
 	memcpy(message + HEAD_BYTES, ping->token, TOKEN_BYTES);
-	for (size_t i = 0; i < sizeof message; i += 2)
-		sum += (uint32_t)message[i] << 8 | message[i + 1];
-	while (sum > 0xffff)
-		sum = (sum & 0xffff) + (sum >> 16);
-	message[2] = (uint8_t)(~sum >> 8);
-	message[3] = (uint8_t)~sum;
+	internet_checksum_put(message + 2, internet_sum(message, sizeof message));
 	if (setsockopt(fd, is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6,
 	               is_ipv4 ? IP_UNICAST_IF : IPV6_UNICAST_IF, &interface,
 	               sizeof interface) != 0)
