@@ -29,6 +29,12 @@ struct gate_processes;
 struct leftover;
 struct runner_callbacks;
 struct shared;
+struct teardown;
+
+/* Addresses that are being taken down; see kinds/vip_teardown.c. */
+struct teardowns {
+	struct teardown *first; /* of those that a thread has; they free themselves */
+};
 
 /* Shared by all resources of one runner, which borrow it. */
 struct resource_site {
@@ -46,7 +52,8 @@ struct resource_site {
 	struct shared_memory *memory;      /* the guard's ledger; NULL: there is no guard */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */
-	struct copies *copies;             /* of replicated data; NULL: there are none */
+	struct teardowns *teardowns;
+	struct copies *copies; /* of replicated data; NULL: there are none */
 };
 
 /* What a resource reports. */

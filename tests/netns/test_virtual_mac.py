@@ -144,3 +144,18 @@ def test_a_reload_gives_and_takes_the_station_without_a_move(make):
         assert len(cluster.watch.standing("10.77.0.100")) == 1
     assert prober.changes(since) == []
     print("outages:", [round(outage["ms"]) for outage in prober.outages(since)])
+
+
+def test_a_role_with_another_name_keeps_the_station_that_it_has_made(make):
+    """Its address comes back on the same node while a thread still deletes the old interface."""
+    cluster = boot(make, ", ".join(VIPS), timing="lan")
+    virtual = sorted(stations(cluster)["alpha"])
+    for name in ("shop", "web"):
+        cluster.roles[0].name = name
+        cluster.write_configuration()
+        for member in ("w1", "beta", "alpha"):
+            cluster.must(member, "reload")
+        cluster.wait_up(name, "alpha", seen_by="alpha")
+        assert cluster.holds_for(1, lambda: not cluster.said_anywhere("another program")), \
+            cluster.said_anywhere("another program")
+        assert sorted(stations(cluster)["alpha"]) == virtual

@@ -20,13 +20,15 @@
 #include "daemon/resource/engine/role.h"
 #include "daemon/resource/engine/shared.h"
 #include "daemon/resource/kinds/table.h"
+#include "daemon/resource/kinds/vip.h"
 #include "daemon/resource/tracking.h"
 
 struct runner {
 	struct role_site site; /* first: schedule_callbacks finds the runner by it */
 	struct config *copy;   /* owned: site.config, with the implicit role; NULL: there is none */
 	struct user self;
-	struct shared *shared;             /* the list of shared.c */
+	struct shared *shared; /* the list of shared.c */
+	struct teardowns teardowns;
 	struct network_listener *listener; /* owned */
 	uv_idle_t idle;
 	bool is_open;     /* the handle */
@@ -604,6 +606,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.resources.memory = settings->memory;
 	made->site.resources.copies = settings->copies;
 	made->site.resources.shared = &made->shared;
+	made->site.resources.teardowns = &made->teardowns;
 	made->site.resources.node = setup->members[setup->self].name;
 	enum code code =
 	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
@@ -644,6 +647,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	runner->role_count = 0;
 	outgoing_close(runner->site.outgoing);
 	runner->site.outgoing = NULL;
+	vip_abandon_teardowns(&runner->teardowns);
 	hook_debts_close(runner->site.debts);
 	network_listener_close(runner->listener);
 	if (runner->is_open)

@@ -347,8 +347,10 @@ static void come(struct vip *vip)
 	struct error error;
 	bool had_right = false;
 	vip_cancel_teardown(vip);
-	if (vip->teardown != NULL || vip_waits(vip)) {
+	if (vip_is_in_teardown(vip) || vip_waits(vip)) {
 		vip->state = VIP_ADDING;
+		if (vip->teardown == NULL && vip_is_in_teardown(vip)) /* another's wakes nobody */
+			timer_set(vip->retry, span_ms(1));
 		return;
 	}
 	enum code code = add(vip, &had_right, &error);

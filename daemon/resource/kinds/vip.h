@@ -135,6 +135,10 @@ void vip_clear(struct vip *vip, void (*done)(void *vip));
 void vip_cancel_teardown(struct vip *vip);
 /* `done` is not called. */
 void vip_forget_teardown(struct vip *vip);
+/* Whether a thread has work on its address, for this resource or for another. */
+bool vip_is_in_teardown(const struct vip *vip);
+/* Before `teardowns` is freed; the threads continue. */
+void vip_abandon_teardowns(struct teardowns *teardowns);
 
 /* Updates the interface state from the kernel or from an event; returns enum
  * interface_state_change. */

@@ -7,11 +7,13 @@
  * same: they would come back to life with the address, and deliver old data. Its subinterface, if
  * any, is deleted last.
  *
- * The address is not added meanwhile, or the thread would take the new one for the old.
+ * The address is not added meanwhile, or the thread would take the new one for the old. That holds
+ * for every resource with this address: after a reload, it may return in another one.
  */
 #include "daemon/resource/kinds/vip.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "daemon/platform/connections.h"
 #include "daemon/resource/tracking.h"
@@ -24,6 +26,8 @@ struct teardown {
 	struct error error;
 	struct vip *vip; /* NULL: it is closed */
 	void (*done)(void *vip);
+	struct teardowns *all; /* NULL: the runner is closed */
+	struct teardown *next;
 };
 
 static void run(uv_work_t *work)
@@ -53,10 +57,21 @@ static void log_reset(const struct vip *vip, const struct teardown *teardown)
 		          teardown->count, teardown->count == 1 ? "" : "s", vip->text);
 }
 
+static void take_off_list(struct teardown *teardown)
+{
+	if (teardown->all == NULL)
+		return;
+	struct teardown **at = &teardown->all->first;
+	while (*at != teardown)
+		at = &(*at)->next;
+	*at = teardown->next;
+}
+
 static void ended(uv_work_t *work, int status)
 {
 	struct teardown *teardown = work->data;
 	struct vip *vip = teardown->vip;
+	take_off_list(teardown);
 	if (vip != NULL) {
 		vip->teardown = NULL;
 		vip->has_connections |= status == UV_ECANCELED && teardown->resets;
@@ -68,6 +83,7 @@ static void ended(uv_work_t *work, int status)
 
 static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 {
+	struct teardowns *all = vip->resource->site->teardowns;
 	const bool resets = vip->has_connections && connections_may_exist();
 	vip->has_connections = resets;
 	if (!resets && !(is_removed && network_has_subinterface(&vip->address)))
@@ -85,12 +101,14 @@ static bool begin(struct vip *vip, bool is_removed, void (*done)(void *vip))
 	                              .resets = resets,
 	                              .is_removed = is_removed,
 	                              .vip = vip,
-	                              .done = done};
+	                              .done = done,
+	                              .all = all,
+	                              .next = all->first};
 	if (uv_queue_work(vip->resource->site->loop, &teardown->work, run, ended) != 0) {
 		free(teardown);
 		return false;
 	}
-	vip->teardown = teardown;
+	vip->teardown = all->first = teardown;
 	vip->has_connections = false;
 	return true;
 }
@@ -119,4 +137,20 @@ void vip_forget_teardown(struct vip *vip)
 	if (vip->teardown != NULL)
 		vip->teardown->vip = NULL;
 	vip->teardown = NULL;
+}
+
+bool vip_is_in_teardown(const struct vip *vip)
+{
+	const struct address *address = &vip->address.address;
+	const struct teardown *at = vip->resource->site->teardowns->first;
+	while (at != NULL && memcmp(&at->address.address, address, sizeof *address) != 0)
+		at = at->next;
+	return at != NULL;
+}
+
+void vip_abandon_teardowns(struct teardowns *teardowns)
+{
+	for (struct teardown *at = teardowns->first; at != NULL; at = at->next)
+		at->all = NULL;
+	teardowns->first = NULL;
 }
