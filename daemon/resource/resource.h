@@ -34,6 +34,7 @@ struct teardown;
 /* Addresses that are being taken down; see kinds/vip_teardown.c. */
 struct teardowns {
 	struct teardown *first; /* of those that a thread has; they free themselves */
+	struct instant next_at; /* no orderly stop switches an interface off before this */
 };
 
 /* Shared by all resources of one runner, which borrow it. */

@@ -159,3 +159,20 @@ def test_a_role_with_another_name_keeps_the_station_that_it_has_made(make):
         assert cluster.holds_for(1, lambda: not cluster.said_anywhere("another program")), \
             cluster.said_anywhere("another program")
         assert sorted(stations(cluster)["alpha"]) == virtual
+
+
+def test_the_loop_turns_while_dozens_of_stations_are_switched_off(make):
+    """That can take longer than the leases of all roles. How long depends on the kernel's load, so
+    the evidence is a status from the middle of the release."""
+    cluster = boot(make, ", ".join(f"10.77.0.{100 + i}/24" for i in range(48)), timing="lan")
+    alpha = cluster.members["alpha"]
+    watch = alpha.host.start("watch", [alpha.binary, "status", "--watch", "--json",
+                                       *alpha.options("run-dir")])
+
+    def counts():
+        return [sum(resource["state"] == "up" for resource in json.loads(text)["resources"])
+                for _, text in watch.lines]
+    cluster.wait_for(lambda: 48 in counts(), "the watch has begun")
+    cluster.must("alpha", "stop", "web")
+    cluster.wait_for(lambda: 0 in counts(), "all are down")
+    assert set(counts()) - {0, 48}

@@ -412,6 +412,22 @@ static void leave(struct vip *vip)
 	clear_up(vip);
 }
 
+/* The kernel needs tens of milliseconds to switch off an interface with a link address of its own.
+ * The leases of all roles must be renewed between two of those. */
+static void leave_in_turn(struct vip *vip)
+{
+	struct instant *next_at = &vip->resource->site->teardowns->next_at;
+	if (!network_has_subinterface(&vip->address)) {
+		leave(vip);
+	} else if (instant_before(platform_now(), *next_at)) {
+		timer_set(vip->retry, span_ms(VIP_TURN_MS));
+	} else {
+		*next_at = INSTANT_NEVER; /* its report may stop the next one */
+		leave(vip);
+		*next_at = instant_plus(platform_now(), span_ms(VIP_TURN_MS));
+	}
+}
+
 /* With a million connections, or with every thread waiting for a disk, it goes regardless. */
 static void vip_stop(struct resource *resource)
 {
@@ -423,7 +439,7 @@ static void vip_stop(struct resource *resource)
 	if (reaches_clients && vip_reset_connections(vip, resume))
 		timer_set(vip->retry, span_ms(VIP_RESET_MS));
 	else
-		leave(vip);
+		leave_in_turn(vip);
 }
 
 static void vip_kill(struct resource *resource, struct span limit)
@@ -514,7 +530,7 @@ static void resume(void *context)
 			look_for_address(vip);
 		break;
 	case VIP_REMOVING:
-		leave(vip);
+		leave_in_turn(vip);
 		break;
 	}
 	vip_report_fitness(vip);

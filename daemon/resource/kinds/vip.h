@@ -70,6 +70,7 @@ enum vip_state {
 
 enum {
 	VIP_RETRY_MS = 20,   /* before what failed is tried again */
+	VIP_TURN_MS = 2,     /* enough for a timer to wait for the next turn of the loop */
 	VIP_RESET_MS = 1000, /* a stop waits this long at most for the reset of connections */
 };
 
