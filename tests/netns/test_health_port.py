@@ -166,6 +166,12 @@ def test_a_changed_port_replaces_the_old_one(balanced):
                      == ["59998"] * 2, "only the new port is open")
 
 
+def take_port(cluster, node):
+    cluster.members[node].host.start("other", ["/usr/bin/python3", "-uc", f"""import socket, time
+taken = socket.create_server(("{cluster.switch.ports[node][0].ipv4}", {PORT}))
+print("listens"); time.sleep(1000)"""]).wait_line("listens")
+
+
 def test_check_finds_a_port_that_is_taken(balanced):
     cluster, _ = balanced
 
@@ -174,7 +180,15 @@ def test_check_finds_a_port_that_is_taken(balanced):
         _, text = member.host.run([member.binary, "check", *member.options()])
         return next(line for line in text.splitlines() if "lb port" in line)
     assert "the role is here" in row("alpha") and "is free" in row("beta")
-    cluster.members["beta"].host.start("other", ["/usr/bin/python3", "-uc", f"""import socket, time
-taken = socket.create_server(("10.77.0.12", {PORT})); print("listens"); time.sleep(1000)"""]
-                                       ).wait_line("listens")
+    take_port(cluster, "beta")
     assert row("beta").lower().startswith("missing") and "already in use" in row("beta")
+
+
+def test_a_move_to_a_node_whose_port_is_taken_does_not_succeed(make):
+    cluster = make(timing="lan", roles=[recipe()]).boot()
+    take_port(cluster, "beta")
+    code, out, err = cluster.command("alpha", "move", "web", "beta", "--wait")
+    assert code == 1 and "up on beta" not in out, out + err
+    cluster.wait_up("web", "alpha")
+    daemon = cluster.members["beta"].daemon
+    assert daemon.said("already in use") and not daemon.said("resource lb: up")

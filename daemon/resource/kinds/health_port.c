@@ -8,6 +8,7 @@
  */
 #include "daemon/resource/kinds/health_port.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <uv.h>
 
@@ -140,6 +141,8 @@ enum code health_port_serve(uint16_t port, bool is_trial, struct error *error)
 		                 failed == UV_EACCES && port < 1024 ? "one above 1023" : "another");
 	if (is_trial)
 		return CODE_OK;
+	(void)puts(HEALTH_PORT_READY);
+	(void)fflush(stdout);
 	(void)uv_run(loop, UV_RUN_DEFAULT);
 	return error_set(error, CODE_SYSTEM, "out of memory");
 }

@@ -9,6 +9,9 @@
 
 #include "proto/base/error.h"
 
+/* The line that it prints once it listens. */
+#define HEALTH_PORT_READY "listening"
+
 /* Listens on all addresses of both families, and returns only if it cannot, or with `is_trial`.
  * For a process that exits afterwards. */
 enum code health_port_serve(uint16_t port, bool is_trial, struct error *error);

@@ -16,6 +16,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/gate.h"
+#include "daemon/resource/kinds/health_port.h"
 #include "daemon/resource/kinds/sd_notify.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/task.h"
@@ -35,6 +36,11 @@ struct process {
 };
 
 /* --- readiness */
+
+static bool is_ready_at_once(const struct config_resource *config)
+{
+	return !config->tells_ready && config->type != RESOURCE_HEALTH_PORT;
+}
 
 static void come_up(void *context)
 {
@@ -67,8 +73,19 @@ static void on_began(void *context)
 {
 	struct process *process = context;
 	put_behind_gate(process);
-	if (!process->resource->config->tells_ready)
+	if (is_ready_at_once(process->resource->config))
 		become_ready(process);
+}
+
+/* A health port reports on its output, since Windows has no NOTIFY_SOCKET. */
+static bool take_ready_line(void *context, const char *line)
+{
+	struct process *process = context;
+	if (process->resource->config->type != RESOURCE_HEALTH_PORT ||
+	    strcmp(line, HEALTH_PORT_READY) != 0)
+		return false;
+	become_ready(process);
+	return true;
 }
 
 static void refuse_message(struct process *process, int64_t pid)
@@ -188,8 +205,11 @@ static struct task_options options_of(struct process *process)
 
 static struct task_events events_of(struct process *process)
 {
-	return (struct task_events){
-	    .context = process, .began = on_began, .ended = on_ended, .gone = on_gone};
+	return (struct task_events){.context = process,
+	                            .began = on_began,
+	                            .ended = on_ended,
+	                            .gone = on_gone,
+	                            .take = take_ready_line};
 }
 
 static enum code run(struct process *process, struct error *error)
@@ -241,7 +261,7 @@ static enum group_found resume(struct process *process, const struct leftover *r
 	    record->is_stopping || !tracking_same_program(process->resource->site, config, record);
 	if (process->is_leaving)
 		return FOUND_REMAINS;
-	process->is_ready = record->is_up || !config->tells_ready;
+	process->is_ready = record->is_up || is_ready_at_once(config);
 	listen_again(process);
 	if (record->is_up || (process->is_ready && process->delay == NULL))
 		return FOUND_UP;
