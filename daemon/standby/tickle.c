@@ -10,9 +10,12 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
+#include "daemon/io/file.h"
+#include "daemon/io/run_file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/vip.h"
 #include "daemon/standby/connection_list.h"
+#include "proto/wire/query.h"
 
 enum {
 	INTERVAL_MS = 100, /* between two lists, and between two fetches */
@@ -203,16 +206,21 @@ static void begin_listing(struct tickler *tickler, uint64_t roles)
 		free(listing);
 }
 
-void tickler_document(const struct tickler *tickler, struct buffer *document)
+static void add_sections(const struct tickler *tickler, uint64_t roles, struct buffer *document)
 {
-	const uint64_t roles = tickler == NULL ? 0 : tickler->listed & roles_here(tickler);
-	for (size_t i = 0; roles != 0 && i < tickler->count; i++) {
+	for (size_t i = 0; i < tickler->count; i++) {
 		const struct tickled *at = &tickler->addresses[i];
 		const struct connection_section section =
 		    section_of(&at->config->address, &at->entries);
 		if ((roles >> at->role & 1) != 0)
 			connection_section_add(document, &section);
 	}
+}
+
+void tickler_document(const struct tickler *tickler, struct buffer *document)
+{
+	if (tickler != NULL)
+		add_sections(tickler, tickler->listed & roles_here(tickler), document);
 }
 
 /* --- the standby's copy */
@@ -231,10 +239,17 @@ static void take_section(struct tickler *tickler, uint64_t roles,
 	}
 }
 
+static void take_sections(struct tickler *tickler, uint64_t roles, const uint8_t *document,
+                          size_t length)
+{
+	struct connection_section section;
+	for (size_t at = 0; connection_section_next(document, length, &at, &section);)
+		take_section(tickler, roles, &section);
+}
+
 void tickler_receive(struct tickler *tickler, uint8_t member, const char *document, size_t length,
                      uint64_t edition)
 {
-	struct connection_section section;
 	if (tickler == NULL)
 		return;
 	struct source *source = &tickler->sources[member];
@@ -245,9 +260,7 @@ void tickler_receive(struct tickler *tickler, uint8_t member, const char *docume
 		return;
 	source->next_at = after_pause(source->asked_at, FETCH_PAUSE);
 	source->edition = edition;
-	for (size_t at = 0;
-	     connection_section_next((const uint8_t *)document, length, &at, &section);)
-		take_section(tickler, roles, &section);
+	take_sections(tickler, roles, (const uint8_t *)document, length);
 }
 
 static void fetch(struct tickler *tickler, uint8_t member, struct instant now)
@@ -375,6 +388,35 @@ void tickler_started(struct tickler *tickler, uint8_t role)
 	}
 }
 
+/* --- from one worker to the next: the owner may be lost already, and cannot be asked again */
+
+static const char SAVED[] = "connections";
+
+static void save(const struct tickler *tickler)
+{
+	struct buffer document = {0};
+	add_sections(tickler, ~roles_here(tickler), &document);
+	if (document.length > 0 && !document.has_failed)
+		(void)run_file_replace(tickler->settings.run_dir, SAVED, document.text,
+		                       document.length, NULL);
+	buffer_clear(&document);
+}
+
+/* Only once: a worker that is killed must not leave an older list to the next. */
+static void load(struct tickler *tickler)
+{
+	char path[FILE_PATH_BYTES];
+	size_t length;
+	if (file_path(path, tickler->settings.run_dir, SAVED, NULL) != CODE_OK)
+		return;
+	uint8_t *document = malloc(REPLY_BYTES_MAX);
+	if (document != NULL &&
+	    file_read_own(path, document, REPLY_BYTES_MAX, &length, NULL) == CODE_OK)
+		take_sections(tickler, tickler->roles, document, length);
+	free(document);
+	file_remove(path);
+}
+
 /* --- opening */
 
 /* Fills in addresses[] if `tickler` is not NULL; returns their number. */
@@ -419,6 +461,7 @@ enum code tickler_open(struct tickler **tickler, const struct tickler_settings *
 		tickler_close(made);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
+	load(made);
 	timer_set(made->timer, span_ms(0));
 	*tickler = made;
 	return CODE_OK;
@@ -428,6 +471,7 @@ void tickler_close(struct tickler *tickler)
 {
 	if (tickler == NULL)
 		return;
+	save(tickler);
 	timer_close(tickler->timer);
 	for (size_t i = 0; i < tickler->count; i++) {
 		timer_close(tickler->addresses[i].timer);

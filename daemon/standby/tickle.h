@@ -36,6 +36,7 @@ struct tickler_hooks {
 struct tickler_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	struct log *log;
+	const char *run_dir;
 	uv_loop_t *loop;
 	struct tickler_hooks hooks;
 };
@@ -44,6 +45,7 @@ struct tickler_settings {
  * NULL, and none blocks. */
 enum code tickler_open(struct tickler **tickler, const struct tickler_settings *settings,
                        struct error *error);
+/* Leaves the lists of other owners in the run directory, for the next worker. */
 void tickler_close(struct tickler *tickler);
 
 /* The role is up here: tickles the connections of its previous owner. */

@@ -470,6 +470,7 @@ static enum code open_tickler(struct daemon *daemon, struct error *error)
 	const struct tickler_settings settings = {
 	    .config = &daemon->config,
 	    .log = daemon->log,
+	    .run_dir = daemon->run_dir,
 	    .loop = &daemon->loop,
 	    .hooks = {.context = daemon, .roles_up = roles_up, .fetch = fetch_connections},
 	};

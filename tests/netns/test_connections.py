@@ -223,6 +223,16 @@ def test_clients_are_tickled_however_the_owner_is_lost(make, fault):
     all_told(*clients)
 
 
+def test_a_standby_that_is_reloaded_after_the_loss_still_tickles(make):
+    cluster = boot(make, tickle=True, timing="lan")
+    clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))
+    cluster.must("w1", "maintenance", "--cluster")      # the takeover waits for the reload
+    cluster.power_off("alpha")
+    cluster.must("beta", "reload")
+    cluster.must("w1", "maintenance", "--cluster", "--end")
+    all_told(*clients)
+
+
 def test_a_standby_that_was_restarted_and_a_third_node_tickle_too(make):
     cluster = boot(make, tickle=True, nodes=3, witnesses=2)
     first = hold(cluster.client, VIP)
