@@ -69,7 +69,7 @@ struct runner_callbacks {
 	/* Called once for each role after open, and on each change. */
 	void (*fitness)(void *context, uint8_t role, bool fit, const char *why);
 	/* Of a role with probes_nodes: the sum of the weights of its probes that fail here, or
-	 * PENALTY_UNKNOWN. Called on each change of it or of `why`. May be NULL. */
+	 * PENALTY_UNKNOWN. Called at first, and on each change of it or of `why`. May be NULL. */
 	void (*penalty)(void *context, uint8_t role, uint16_t sum, const char *why);
 	/* The role's resources last proved at `at` that they work; from the first such call on, its
 	 * lease depends on that. INSTANT_NEVER: it no longer does. May be NULL. */

@@ -9,10 +9,13 @@
 #include <string.h>
 
 #include "config/text.h"
+#include "daemon/io/file.h"
+#include "daemon/io/run_file.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/notify/notice.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/forecast.h"
 #include "proto/wire/statement.h"
@@ -193,6 +196,29 @@ static void apply_decision(struct daemon *daemon, const struct effect *effect)
 	    command_log_admit_refusal(&daemon->command_log,
 	                              effect->as.decision.peer == daemon->config.setup.self))
 		journal_decision(daemon->journal, &daemon->member, &effect->as.decision, text);
+}
+
+/* The member begins without a penalty, so only a file shows that an earlier worker reported one. */
+void effects_note_penalty(struct daemon *daemon, uint8_t r, uint16_t before)
+{
+	const struct role *role = &daemon->member.roles[r];
+	const struct effect gone = {.kind = EFFECT_DECISION,
+	                            .as.decision = {.kind = DECISION_PENALTY_GONE,
+	                                            .role = role->id,
+	                                            .epoch = role->claim.epoch,
+	                                            .peer = NO_MEMBER}};
+	char name[NAME_BYTES + 8], path[FILE_PATH_BYTES];
+
+	(void)snprintf(name, sizeof name, "penalty.%s", daemon->config.setup.roles[r].name);
+	if (role->penalty == PENALTY_UNKNOWN ||
+	    file_path(path, daemon->run_dir, name, NULL) != CODE_OK)
+		return;
+	if (role->penalty == 0) {
+		if (platform_file_remove(path) == 0 && (before == 0 || before == PENALTY_UNKNOWN))
+			apply_decision(daemon, &gone);
+	} else if (role->penalty != before) {
+		(void)run_file_replace(daemon->run_dir, name, "\n", 1, NULL);
+	}
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)

@@ -625,11 +625,13 @@ static void penalty(void *context, uint8_t role, uint16_t sum, const char *why)
 {
 	struct daemon *daemon = context;
 	char *known = daemon->roles[role].penalty_why;
+	const uint16_t before = daemon->member.roles[role].penalty;
 
 	daemon->roles[role].penalty = sum;
 	(void)snprintf(known, HOST_ROLE_WHY_BYTES, "%s", why);
 	events_step(daemon,
 	            (struct event){.kind = EVENT_PENALTY, .as.penalty = {role, sum, known}});
+	effects_note_penalty(daemon, role, before);
 }
 
 static void changed(void *context, const struct resource_change *change)

@@ -172,6 +172,9 @@ static inline bool is_closing(const struct daemon *daemon)
 
 /* Applies daemon->effects. Never steps the member: results come back later, as events. */
 void effects_apply(struct daemon *daemon);
+/* After EVENT_PENALTY, with the penalty before it: reports the end of one that an earlier worker
+ * has reported. */
+void effects_note_penalty(struct daemon *daemon, uint8_t role, uint16_t before);
 /* Before the loop sleeps: sends a heartbeat that was held back for an imminent change. */
 void effects_send(struct daemon *daemon);
 /* After that: prepares the start of the roles for which votes have just been requested. */

@@ -135,6 +135,30 @@ def test_a_move_to_a_worse_node_outlasts_new_workers_but_not_a_change(make, tmp_
     cluster.wait_up("web", "alpha")
 
 
+def test_a_new_worker_reports_once_that_a_penalty_has_gone_meanwhile(make, tmp_path):
+    gateway = probe(tmp_path, "up", probe_weight=10, probe_interval="1h")
+    role = Role("web", VIP, resources={"gateway": gateway})
+    cluster = prepare(make, tmp_path, {"up": ("alpha",)}, role).boot()
+
+    def reload_beta(*events):
+        cluster.must("beta", "reload")
+        cluster.wait_for(lambda: None not in (penalties(cluster, "beta") or [None]), "results")
+        cluster.wait_for(lambda: told() == list(events), told)
+
+    def told():
+        return [entry["event"] for entry in cluster.journal("beta") if "penalty" in entry["event"]]
+
+    wait_penalties(cluster, 0, 10)
+    set_file(cluster, "up", True, "beta")
+    reload_beta("penalty", "penalty-gone")
+    reload_beta("penalty", "penalty-gone")
+    set_file(cluster, "up", False, "beta")
+    reload_beta("penalty", "penalty-gone", "penalty")
+    role.resources.clear()
+    cluster.write_configuration()
+    reload_beta(*["penalty", "penalty-gone"] * 2)
+
+
 def test_drain_and_resume_go_by_penalty(make, tmp_path):
     cluster = prepare(make, tmp_path, {"up": ("alpha", "gamma")}, Role(
         "web", resources={"up": probe(tmp_path, "up", probe_weight=10)}), nodes=3).boot()

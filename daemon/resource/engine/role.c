@@ -619,8 +619,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	if (!role->is_listed)
 		return CODE_OK;
-	role->pending.fitness = true;
-	role->pending.penalty = site->config->setup.roles[index].probes_nodes;
+	role->pending.fitness = role->pending.penalty = true;
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);
