@@ -64,6 +64,9 @@ static const char *name_of(const struct script_task *task)
 static void on_ended(void *context, const char *problem)
 {
 	struct script_task *task = context;
+	/* The next start is another event, even if it says the same. */
+	if (task->which == COMMAND_START && problem == NULL)
+		task->throttle = (struct log_throttle){.times = 0};
 	task->ended(task->context, task->which, problem);
 }
 

@@ -146,6 +146,20 @@ def test_the_name_follows_the_owner(cluster, server):
     until_it_leads_to(server, ("A", other.address))
 
 
+def test_each_move_logs_what_it_has_replaced(cluster, server):
+    server.start()
+    add_name(cluster, server)
+    owner, other = owner_of(cluster.start())
+    cluster.all_ready()
+    for move in range(6):   # of lines that repeat, the third is the first to be left out
+        until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
+        assert owner.ask("move", "web", other.name, "--wait").returncode == DONE
+        says = f"{NAME} points to A {other.address}; previously to A {owner.address}"
+        owner, other = other, owner
+        until(lambda: sum(says in line and "debug" not in line
+                          for line in owner.log.splitlines()) == move // 2 + 1, says)
+
+
 def test_what_somebody_else_changes_is_put_right(cluster, server):
     server.start()
     add_name(cluster, server)
