@@ -316,7 +316,6 @@ static void add_route(struct keepalived *import, struct keepalived_role *role, u
 		return;
 	for (unsigned i = 0; i < count; i++)
 		(void)block_use(line, i);
-	import->has_routes = true;
 }
 
 void role_find_routes(struct keepalived *import, struct keepalived_role *role)

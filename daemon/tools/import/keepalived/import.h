@@ -59,7 +59,7 @@ struct keepalived {
 	struct address addresses[CONFIG_RESOURCES_MAX]; /* of all roles */
 	unsigned slot_count, local_count;               /* both are limited in a configuration */
 	const char *notify_user; /* of all notify scripts; "": they differ; NULL: there are none */
-	bool has_checks, has_routes;
+	bool has_checks;
 };
 
 /* Parses the sources into *import, which must be zeroed. CODE_INVALID: one cannot be parsed. */

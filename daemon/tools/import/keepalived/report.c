@@ -370,12 +370,11 @@ static void write_general(struct keepalived *import)
 	    "keepalived kept the addresses up on the last host that was left. Here that takes "
 	    "%u of the %u members: see no_quorum and drop_voter_after in failoverd.ini(5).",
 	    import->members.count / 2 + 1, import->members.count);
-	if (import->has_checks || import->has_routes || import->notify_user != NULL)
+	if (import->has_checks || import->notify_user != NULL)
 		sheet_remark(
 		    sheet,
 		    "Commands run in the sandbox of the systemd unit, where root has few rights. "
-		    "For "
-		    "routes, and for scripts that need more, install the drop-in ocf.conf: see "
+		    "For scripts that need more, install the drop-in ocf.conf: see "
 		    "failoverd-security(7).");
 	if (import->has_checks || import->notify_user != NULL)
 		sheet_remark(
