@@ -260,6 +260,17 @@ def test_no_connection_returns_to_life_with_the_address(make, tickle):
         all_told(client)
 
 
+def test_the_next_worker_clears_what_the_guard_has_left_of_an_address(make):
+    cluster = boot(make, vip_keys={"mac": "virtual"}, timing="lan")
+    alpha, daemon = host_of(cluster, "alpha"), cluster.members["alpha"].daemon
+    hold(cluster.client, VIP)
+    daemon.stop_worker()
+    cluster.wait_up("web", "beta", seen_by="beta")
+    daemon.kill_worker()
+    cluster.wait_for(lambda: connections(alpha, VIP) == 0, "the connection is dropped")
+    cluster.wait_for(lambda: "vip-" not in alpha.run(["ip", "link"])[1], "the macvlans are gone")
+
+
 def test_a_firewall_that_drops_invalid_packets_defeats_the_tickle(make):
     cluster = boot(make, tickle=True)
     cluster.client.plumb(["nft", "-f", "-"], DROP_INVALID)

@@ -3,6 +3,7 @@
 second station with that address."""
 
 import json
+import re
 import signal
 
 import pytest
@@ -116,15 +117,18 @@ def test_a_node_without_guard_and_worker_is_silent_from_its_lease_end_on(make):
     alpha.daemon.cont_both()
 
 
-def test_cleanup_removes_the_station(make):
+@pytest.mark.parametrize("has_expired", [False, True])
+def test_cleanup_removes_the_station(make, has_expired):
     """Fault 32: guard and worker are killed together."""
     cluster = boot(make, nodes=1, witnesses=0, timing="wan")
     cluster.end_daemon("alpha", signal.SIGKILL)
     alpha = cluster.members["alpha"]
     assert len(stations(cluster)["alpha"]) == 1
+    if has_expired:
+        alpha.host.ip("addr flush to 10.77.0.100/32")
     code, said = alpha.host.run([alpha.binary, "cleanup", *alpha.options(
         "config", "key", "state-dir", "run-dir")])
-    assert code == 0, said
+    assert code == 0 and re.search(r"10.77.0.100 on interface (eth0|vip-\w+): removed", said), said
     assert stations(cluster, is_on=False)["alpha"] == []
 
 

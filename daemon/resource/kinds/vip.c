@@ -128,6 +128,16 @@ static enum code vip_remove(struct vip *vip, struct error *error)
 	return CODE_OK;
 }
 
+static void resume(void *context);
+
+/* Clears what is left of it, unless it is needed again. */
+static void clear_up(struct vip *vip)
+{
+	vip->needs_clearing = true;
+	if (vip->state == VIP_ABSENT)
+		vip_clear(vip, resume);
+}
+
 /* Adopting or removing an address that an earlier worker left. It need not have a record: a
  * configured address that is present before the daemon has added anything can have no other
  * owner. */
@@ -195,8 +205,9 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		return network_clear(cleaning->site.network, address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
+	/* The address may have expired, and left only its link address. */
 	if (network_find(cleaning->site.network, &address->address, &place, NULL) != CODE_OK)
-		snprintf(place.interface, sizeof place.interface, "that is gone");
+		memcpy(place.interface, address->interface, sizeof place.interface);
 	address_format(&address->address, text);
 	snprintf(detail, sizeof detail, "%s on interface %s: removed", text, place.interface);
 	code = remove_and_report(cleaning, resource, address, error);
@@ -235,8 +246,8 @@ static enum code find_address(struct vip *vip, bool *is_present, bool *is_here, 
 	return *is_present ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
 
-/* A recorded address that is absent was removed by the guard, or never added; a start brings it
- * back. */
+/* A recorded address that is absent was removed by the guard, or never added. A start brings it
+ * back; without a lease there is none, and no stop either that would clear what is left of it. */
 static enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
@@ -249,6 +260,10 @@ static enum code vip_adopt(struct resource *resource, enum group_found *found, s
 		return CODE_OK;
 	if (code == CODE_OK)
 		code = find_address(vip, &is_present, &is_here, error);
+	if (code == CODE_OK && !is_here && !resource_may_act(resource)) {
+		vip->has_connections = true;
+		clear_up(vip);
+	}
 	/* It still has the lifetime that the previous worker gave it, which must be extended from
 	 * now on. */
 	if (code == CODE_OK && is_here)
@@ -329,16 +344,6 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	else if (vip_remove(vip, &(struct error){0}) != CODE_OK)
 		code = error_set(error, CODE_SYSTEM, "%s may be partly added", vip->text);
 	return code;
-}
-
-static void resume(void *context);
-
-/* Clears what is left of it, unless it is needed again. */
-static void clear_up(struct vip *vip)
-{
-	vip->needs_clearing = true;
-	if (vip->state == VIP_ABSENT)
-		vip_clear(vip, resume);
 }
 
 static void come(struct vip *vip)
