@@ -119,8 +119,8 @@ static enum verdict_of_move compare(struct move *move)
 	if (is_newer && !on_target) {
 		(void)fprintf(
 		    stderr,
-		    "failoverd: move: %s could not acquire %s; %s owns it now: see the log of %s\n",
-		    move->target, move->role, move->now.owner, move->target);
+		    "failoverd: move: %s did not start on %s; %s owns it now: see the log of %s\n",
+		    move->role, move->target, move->now.owner, move->target);
 		return MOVE_FAILED;
 	}
 	if (elsewhere && on_target && !move->taken) {

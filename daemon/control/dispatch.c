@@ -158,6 +158,14 @@ static void explain_by_copies(const struct status_sources *from, uint8_t target,
 	}
 }
 
+/* What keeps the node from running the role, as `failoverd status ROLE` shows it; "": not known. */
+static const char *lack_of(const struct status_sources *sources, uint8_t role, uint8_t node)
+{
+	if (node == sources->config->setup.self)
+		return host_role_why(&sources->roles[role]);
+	return resource_news_why(sources->resource_news, role, node, platform_now());
+}
+
 static void reply_answer(struct dispatcher *dispatcher, struct control_client *client,
                          const struct answer_about *about, const struct answer *answer)
 {
@@ -179,6 +187,9 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 		                                     target, platform_now());
 	if (target != NO_MEMBER && hosts_apart_sentence(sources.hosts, target, lack))
 		known.lack = lack;
+	if (about->kind == REQUEST_MOVE && target != NO_MEMBER &&
+	    answer->detail == UNFIT_RESOURCE && lack_of(&sources, about->role, target)[0] != '\0')
+		known.lack = lack_of(&sources, about->role, target);
 	if (answer->verdict == VERDICT_FAILED) {
 		restart_cause(&sources, about, target, cause);
 		known.cause = cause;

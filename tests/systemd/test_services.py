@@ -276,8 +276,9 @@ def test_a_standby_with_a_masked_unit_is_not_ready_until_it_is_mended(services):
     services.wait_for(lambda: alpha_seen_by("beta")["reason"] == "resource-unfit",
                       "alpha is not ready", PATIENCE)
     assert alpha_seen_by("alpha")["detail"] == "masked.service: masked: run systemctl unmask"
+    services.wait_for(lambda: alpha_seen_by("beta")["detail"], "beta knows why", PATIENCE)
     code, _, err = services.command("beta", "move", "masked", "alpha")
-    assert code != 0 and "it lacks what a resource needs" in err
+    assert code != 0 and "masked.service: masked" in err
     services.must("beta", "clear", "masked")
     services.systemctl("alpha", "unmask", "masked.service")
     services.wait_for(lambda: alpha_seen_by("beta")["ready"], "alpha is ready", PATIENCE)

@@ -211,7 +211,9 @@ def test_a_broken_standby_is_not_ready_until_it_has_recovered_by_itself(farm):
     farm.shows(alpha="up", beta="failed")
     until(lambda: any("web cannot run on beta: resource httpd has failed: exited with status 4"
                       in risk for risk in farm.w1.status()["risks"]), "the witness says why")
-    assert farm.w1.ask("move", "web", "beta").returncode == REFUSED
+    for member in farm.cluster.members:
+        until(lambda m=member: "beta cannot acquire web: resource httpd has failed"
+              in m.ask("move", "web", "beta").stderr, f"move on {member.name} says why")
     until(lambda: farm.beta.log.count("no restarts left") > 1, "it is retried")
     farm.file(farm.beta, ".broken").unlink()
     farm.cluster.all_ready()
