@@ -30,6 +30,12 @@ bool everywhere_is_used(const struct config *config)
 	return false;
 }
 
+bool everywhere_has_room(const struct setup *setup)
+{
+	return setup->role_count < ROLES_MAX ||
+	       everywhere_is_role(setup->roles[ROLES_MAX - 1].name);
+}
+
 /* The first role that lists a resource decides what it needs, so no circle can arise. In the
  * implicit role "all that precede it" would include those of other roles. */
 static void take_resources(struct config *config, uint8_t role, struct config_role *to)

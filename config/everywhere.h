@@ -15,6 +15,8 @@ enum { EVERYWHERE_EPOCH = 1 };
 bool everywhere_is_role(const char *name);
 /* Whether a role of this node lists such a resource. */
 bool everywhere_is_used(const struct config *config);
+/* Whether it has the implicit role, or room for it. If not, nothing is adopted for that role. */
+bool everywhere_has_room(const struct setup *setup);
 /* Appends the implicit role, with the resources of those `roles` (bits) that list this node. False:
  * there is no room for another role. */
 bool everywhere_add_role(struct config *config, uint64_t roles);

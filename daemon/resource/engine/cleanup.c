@@ -191,7 +191,8 @@ static bool is_adopted(const struct cleaning *cleaning, const struct resource_pa
 {
 	if (everywhere_is_role(leftover->role))
 		return part->is_adopted && cleaning->asked->adopted != NULL &&
-		       is_of_this_boot(cleaning, leftover);
+		       is_of_this_boot(cleaning, leftover) &&
+		       everywhere_has_room(&cleaning->config->setup);
 	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
 }
 

@@ -569,7 +569,9 @@ static enum code open_all(struct runner *runner, struct guard_channel *guard, st
 static enum code add_implicit(struct runner *runner, const struct runner_settings *settings,
                               struct error *error)
 {
-	if (!settings->has_everywhere && !everywhere_is_used(settings->config))
+	const bool adopts =
+	    settings->has_everywhere && everywhere_has_room(&settings->config->setup);
+	if (!adopts && !everywhere_is_used(settings->config))
 		return CODE_OK;
 	runner->copy = calloc(1, sizeof *runner->copy);
 	if (runner->copy == NULL)

@@ -297,6 +297,23 @@ def test_the_former_name_of_its_role_does_not_keep_it_running(farm):
     farm.did(farm.alpha, "stop app", "start app", "stop app", "stop httpd", after=2)
 
 
+@pytest.mark.parametrize("change", ["rename", "replace"])
+def test_a_reload_succeeds_although_the_table_of_roles_is_full(farm, change):
+    """A role that is being given up and the implicit role each take one of the 64 places."""
+    names = [f"r{number}" for number in range(62 if change == "rename" else 63)]
+    others = [f"[role {name}]\nnodes = beta\nresources = idle\n" for name in names]
+    farm.write(ROLE + "".join(others[:62]), idle="").start().up()
+    httpd = farm.pid(farm.beta)
+    if change == "rename":
+        farm.write(ROLE.replace("web", "www") + "".join(others), idle="").reload()
+        until(lambda: farm.calls(farm.alpha).count("start app") == 2, "www is up")
+    else:
+        farm.write(ROLE.replace("httpd, ", "") + "".join(others), httpd=None, idle="").reload()
+        until(lambda: not runs(httpd), "httpd has ended")
+    until(lambda: all(role["phase"] == "up" for role in farm.w1.status()["roles"]
+                      if role["configured"]), "all roles are up")
+
+
 def test_restart_is_for_the_owner(farm):
     farm.write(kind="script").start().up()
     farm.must(farm.w1, "restart", "httpd")
