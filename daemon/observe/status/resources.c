@@ -425,6 +425,14 @@ static void warn(cJSON *risks, const char *name, struct span left, const char *r
 	json_sentence(risks, "%s is in maintenance for another %s: failures are ignored%s%s", name,
 	              health_seconds((struct span){left.ns - 1}).text,
 	              reason[0] != '\0' ? ": " : "", reason);
+	/* Each role of a shared resource reports it. */
+	cJSON *last = cJSON_GetArrayItem(risks, cJSON_GetArraySize(risks) - 1);
+	for (const cJSON *risk = last != NULL ? risks->child : NULL; risk != last;
+	     risk = risk->next)
+		if (cJSON_Compare(risk, last, true)) {
+			cJSON_Delete(cJSON_DetachItemViaPointer(risks, last));
+			return;
+		}
 }
 
 static void warn_of_resources(cJSON *risks, const struct status_sources *from,

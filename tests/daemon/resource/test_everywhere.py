@@ -314,6 +314,13 @@ def test_a_reload_succeeds_although_the_table_of_roles_is_full(farm, change):
                       if role["configured"]), "all roles are up")
 
 
+def test_the_maintenance_of_a_shared_resource_is_reported_once(farm):
+    farm.write(ROLE + "[role api]\nnodes = alpha\nresources = httpd\n").start().up()
+    until(lambda: farm.alpha.ask("am-i", "api").returncode == DONE, "api is up")
+    farm.must(farm.alpha, "maintenance", "httpd")
+    assert sum("httpd is in maintenance" in risk for risk in farm.alpha.status()["risks"]) == 1
+
+
 def test_restart_is_for_the_owner(farm):
     farm.write(kind="script").start().up()
     farm.must(farm.w1, "restart", "httpd")
