@@ -160,6 +160,7 @@ struct daemon {
 	struct dispatcher dispatcher;
 	struct cleanup_remains remains; /* found at the start, of roles without a kept claim */
 	struct retire retire;
+	cJSON *file; /* owned: facts_config of the file; NULL: `config` has no retired roles */
 };
 
 /* Once this is true, the runner and the journal must not be used. */

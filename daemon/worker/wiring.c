@@ -410,7 +410,8 @@ static bool make_document(void *context, enum query_subject document, struct buf
 		json = facts_json(&sources, platform_now());
 		break;
 	case QUERY_CONFIG:
-		json = facts_config(sources.config);
+		json = daemon->file != NULL ? cJSON_Duplicate(daemon->file, true)
+		                            : facts_config(sources.config);
 		break;
 	case QUERY_JOURNAL:
 		text = journal_tail_take(daemon->journal_tail, daemon->journal);

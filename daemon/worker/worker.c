@@ -14,6 +14,7 @@
 #include "config/everywhere.h"
 #include "config/print.h"
 #include "daemon/base/version.h"
+#include "daemon/check/facts.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/events.h"
 #include "daemon/observe/journal/journal.h"
@@ -304,6 +305,8 @@ static enum code open_loop(struct daemon *daemon, struct error *error)
 		code = wiring_open(daemon, BEFORE_MEMBER, error);
 	if (code == CODE_OK)
 		code = open_member(daemon, kept, error);
+	if (daemon->retire.roles != 0)
+		daemon->file = facts_config(daemon->settings->config);
 	if (code == CODE_OK)
 		code = wiring_open(daemon, BEFORE_RUNNER, error);
 	if (code == CODE_OK)
@@ -403,6 +406,7 @@ void daemon_close(struct daemon *daemon)
 {
 	if (daemon->loop_open)
 		wiring_close(daemon);
+	cJSON_Delete(daemon->file);
 	log_close(daemon->log);
 	sodium_free(daemon->secret);
 	platform_pages_return(daemon, sizeof *daemon);

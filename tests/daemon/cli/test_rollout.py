@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from lab.loopback import BINARY, DONE, REFUSED, until
+from lab.loopback import BINARY, DONE, REFUSED, USER, until
 
 MARK = "; from elsewhere\n"
 
@@ -150,3 +150,16 @@ def test_an_edit_of_an_argument_is_undone_without_a_digest_key(hosts):
     file_of(hosts.alpha).write_text(keyless.replace("sleep 1000", "sleep 1001"))
     config(hosts, "rollback")
     assert texts(hosts.members) == {keyless}
+
+
+def plan(member):
+    return member.command("reload", "--dry-run", *member.options()).stdout.splitlines()
+
+
+@pytest.mark.parametrize("change", [("role web", "role www"), ("alpha, beta", "beta")],
+                         ids=["renamed", "moved"])
+def test_a_role_that_a_node_has_given_up_is_no_part_of_its_configuration(hosts, change):
+    file_of(hosts.alpha).write_text(
+        hosts.configuration.replace(*change).replace("sleep 1000", "sleep 1001"))
+    config(hosts, "push")
+    assert [line for line in plan(hosts.alpha) if "kept" not in line] == ["nothing changes"]
