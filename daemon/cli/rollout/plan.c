@@ -199,6 +199,7 @@ struct plan {
 	struct buffer acts[ROLES_MAX]; /* of each role of `after` that stays here: "restarts db" */
 	uint8_t implicit;              /* index in `acts`; ROLES_MAX: it has none */
 	bool is_any;                   /* change */
+	bool is_rekeyed;               /* digest_key changes, and with it all digests of values */
 };
 
 static uint8_t role_of(const struct plan *plan, const char *name)
@@ -439,6 +440,25 @@ static const char *value_of(const char *line)
 	return *value == '\0' ? "set" : value + strlen(" = ");
 }
 
+/* The length of a value without the digest of its private parts, " #1234abcd". */
+static size_t public_length(const char *value)
+{
+	const size_t length = strlen(value), tag = strlen(" #1234abcd");
+	const bool has_tag = length >= tag && strncmp(value + length - tag, " #", 2) == 0;
+
+	return has_tag ? length - tag : length;
+}
+
+static bool look_alike(const char *a, const char *b)
+{
+	return public_length(a) == public_length(b) && strncmp(a, b, public_length(a)) == 0;
+}
+
+static bool is_digest_key(const char *line)
+{
+	return strncmp(line + 2, "digest_key = ", strlen("digest_key = ")) == 0;
+}
+
 static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 {
 	const char *section = cJSON_GetStringValue(head), *other = counterpart(head, line);
@@ -447,6 +467,9 @@ static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 
 	if (is_new && other != NULL)
 		return; /* printed with the old value */
+	if (plan->is_rekeyed && other != NULL && !is_digest_key(line) &&
+	    look_alike(value_of(line), value_of(other)))
+		return;
 	buffer_add(plan->lines, "%s %.*s: %s -> %s\n", section, length, line + 2,
 	           is_new ? "not set" : value_of(line),
 	           is_new          ? value_of(line)
@@ -475,6 +498,10 @@ static void add_settings(struct plan *plan, const cJSON *before)
 
 	cJSON_ArrayForEach(line, lines)
 	{
+		plan->is_rekeyed |= is_digest_key(cJSON_GetStringValue(line));
+	}
+	cJSON_ArrayForEach(line, lines)
+	{
 		const char *text = cJSON_GetStringValue(line);
 
 		if (text[0] != '[') {
@@ -491,6 +518,9 @@ static void add_settings(struct plan *plan, const cJSON *before)
 			plan->is_any = true;
 		}
 	}
+	if (plan->is_rekeyed)
+		buffer_add(plan->lines,
+		           "private values are not compared, since digest_key changes\n");
 	cJSON_Delete(lines);
 	cJSON_Delete(after);
 }
