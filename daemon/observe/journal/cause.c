@@ -436,6 +436,7 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 	    {"leaving", "the daemon on %s was shut down"},
 	    {"resource-unfit", "%s cannot run it"},
 	    {"not-heard-on-network", "%s was not heard on the network of its address"},
+	    {"not-listed", "the configuration no longer lets %s own it"},
 	    {"constraint", "another role does not allow it on %s"},
 	};
 	const struct journal_entry *sign = &incident->entries[incident->sign];
@@ -454,7 +455,10 @@ static void describe_hand_over(struct cause *cause, const struct incident *incid
 		         incident->from, gap + 2);
 		return;
 	}
-	if (command_before(incident, sign, "move", incident->role, "") != NULL)
+	/* An earlier one has brought the role to that node. */
+	const struct journal_entry *move =
+	    command_before(incident, sign, "move", incident->role, "");
+	if (move != NULL && incident_index(incident, move) >= incident->first)
 		describe_who(cause, incident, "it was moved", sign, "move", incident->role);
 	else
 		describe(cause, "%s released it", incident->from);
@@ -483,6 +487,11 @@ static void describe_obstacle(struct cause *cause, const struct incident *incide
 {
 	const struct journal_entry *unowned =
 	    incident_last(incident, incident->end, (struct wanted_entry){"unowned", NULL, NULL});
+	const struct journal_entry *wanted =
+	    incident_last(incident, incident->end, (struct wanted_entry){"wanted", NULL, NULL});
+	if (wanted != NULL && incident_index(incident, wanted) > incident->sign &&
+	    strcmp(wanted->reason, "started") == 0)
+		describe(cause, "; it was started again, but has not come up");
 	if (is_later(unowned, incident->next) && strcmp(unowned->reason, "stopped") != 0)
 		describe(cause, "; %s cannot acquire it: %s", unowned->member,
 		         after_name(after_name(unowned->text)));

@@ -35,6 +35,21 @@ static const struct story {
 	.more = "No journal could be fetched from w1.",
     },
     {
+	.lines = {UP_ON_ALPHA, "5000 alpha wanted 1 reason=stopped asked_on=w1",
+                  "5001 alpha releasing 1 reason=stop", "5004 alpha released 1",
+                  "9000 alpha wanted 1 reason=started asked_on=w1"},
+	.question = {.is_majority = true},
+	.cause = "web is down: it was stopped by an operator, on w1; it was started again, but has "
+		 "not come up",
+    },
+    {
+	/* The command had brought the role to the node that has now given it up. */
+	.lines = {UP_ON_ALPHA, "1000 alpha command 1 reason=move",
+                  "1001 alpha releasing 1 reason=move", "1004 alpha released 1",
+                  "1010 alpha owner-seen 2 peer=beta", "9000 alpha acquired 3", "9009 alpha up 3"},
+	.cause = "web went from beta to alpha: beta released it",
+    },
+    {
 	/* That it had acquired the role never reached the disk. */
 	.lines = {SEEN_ON_BETA, "5000 alpha daemon-started 0 reason=crash-loop",
                   "5400 alpha releasing 2 reason=shutdown", "5405 alpha released 2",
