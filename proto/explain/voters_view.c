@@ -73,12 +73,26 @@ static bool have_forgotten(const struct member *m, uint16_t lost, struct change 
 	       voters.count;
 }
 
+/* A member that wants no change yet does not say which voters its file has. */
+static uint8_t known_dissenter(const struct member *m, struct instant now)
+{
+	const uint8_t first = proposal_dissenter(m, now);
+	for (uint8_t p = first; first != NO_MEMBER && p < m->setup->member_count; p++) {
+		const uint64_t file = m->membership.peers[p].stance.file;
+		if (p != m->setup->self && peer_is_fresh(m, p, now) && !m->peers[p].relearning &&
+		    !m->setup->members[p].is_passive && file != m->membership.stance.file &&
+		    (file != 0 || m->peers[p].config != m->setup->config_digest))
+			return p;
+	}
+	return NO_MEMBER;
+}
+
 static void view_change(const struct member *m, struct instant now, struct membership_view *view)
 {
 	struct change accepted = {0};
 	view->accepted = voters_among(m, paxos_accepted(m, &accepted), &m->voters);
 	const struct proposal desired = proposal_of(m, accepted, now);
-	const uint8_t dissenter = proposal_dissenter(m, now);
+	const uint8_t dissenter = known_dissenter(m, now);
 	const uint16_t lost = lost_voters(m, now);
 	view->change = desired.change;
 	const uint8_t supporters = count_supporters(m, now, &view->change);
@@ -95,6 +109,10 @@ static void view_change(const struct member *m, struct instant now, struct membe
 	if (dissenter != NO_MEMBER) {
 		view->hindrance = HINDRANCE_FILES;
 		view->who = dissenter;
+	} else if (supporters == 0 && m->setup->members[m->setup->self].votes &&
+	           !voters_include(m, m->setup->self)) {
+		view->hindrance = HINDRANCE_ABSENT;
+		view->who = m->setup->self;
 	} else if (supporters < voters_among(m, membership_present(m, now), &m->voters) &&
 	           supporters < view->needed) {
 		view->hindrance = HINDRANCE_OPINIONS;
@@ -126,12 +144,17 @@ void member_view_membership(const struct member *m, struct instant now,
 		own->is_unsettled && own->id.number == 0 && voters_include(m, m->setup->self),
 	    .needed = quorum_of(m->voters.count),
 	    .who = NO_MEMBER,
+	    .probation = proposal_probation(m->setup),
 	    .pair = two_node_state_of(m, now),
 	};
 	view->is_contested = view->is_closed && handover_is_contested(m);
 	view_members(m, now, view);
 	view_change(m, now, view);
 	view->awaited = awaited_by(m, view, now);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (set_has(view->awaited, p) && !peer_is_fresh(m, p, now) &&
+		    !passive_answers(m, p, now))
+			view->unheard |= member_bit(p);
 }
 
 static bool claims_nothing(const struct member *m, uint8_t r, uint8_t p, struct instant now)

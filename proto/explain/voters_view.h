@@ -53,10 +53,12 @@ struct membership_view {
 	struct change change; /* wanted or under way */
 	uint8_t accepted, needed;
 	enum hindrance hindrance;
-	uint8_t who;          /* NO_MEMBER: no particular member */
-	uint16_t apart;       /* members that have long been heard in another generation */
-	uint16_t left_behind; /* said to be off for the last force, and not heard since */
-	bool is_contested;    /* the forced voters need every member; see force.c */
+	uint8_t who;           /* NO_MEMBER: no particular member */
+	uint16_t unheard;      /* those of `awaited` that are not reachable */
+	struct span probation; /* as from proposal_probation */
+	uint16_t apart;        /* members that have long been heard in another generation */
+	uint16_t left_behind;  /* said to be off for the last force, and not heard since */
+	bool is_contested;     /* the forced voters need every member; see force.c */
 	enum pair_state pair;
 };
 

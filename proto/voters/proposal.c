@@ -112,11 +112,16 @@ static void remove_lost(struct scene *scene)
 
 /* --- the file, and silence */
 
+struct span proposal_probation(const struct setup *setup)
+{
+	const struct span most = span_ms(BACK_MS);
+	return setup->drop_voter_after.ns < most.ns ? setup->drop_voter_after : most;
+}
+
 static bool is_back(const struct scene *scene, uint8_t p)
 {
 	const struct member *m = scene->m;
-	const struct span most = span_ms(BACK_MS), drop_voter_after = m->setup->drop_voter_after;
-	const struct span steady = drop_voter_after.ns < most.ns ? drop_voter_after : most;
+	const struct span steady = proposal_probation(m->setup);
 	if (p == m->setup->self || m->setup->members[p].is_passive)
 		return true;
 	return set_has(scene->present, p) && m->peers[p].link == PEER_UP &&

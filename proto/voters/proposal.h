@@ -16,6 +16,8 @@ struct proposal {
 	uint8_t who;
 };
 
+/* How long a member has to be reachable before it gets its vote. */
+struct span proposal_probation(const struct setup *setup);
 /* `accepted`: as from paxos_accepted. */
 struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now);
 /* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */

@@ -5,6 +5,7 @@
  */
 #include "daemon/observe/status/sections.h"
 
+#include "config/print.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/json.h"
 #include "daemon/observe/status/status.h"
@@ -88,12 +89,17 @@ static void describe_hindrance(const struct setup *setup, const struct membershi
 	const uint8_t passive = setup_passive(setup);
 	const bool is_named =
 	    view->hindrance == HINDRANCE_FILES || view->hindrance == HINDRANCE_ABSENT;
+	char probation[SPAN_TEXT_BYTES];
 
 	buffer_add(out, "the voters differ from the configuration: ");
 	if (is_named)
 		buffer_add(out, "%s ",
 		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);
-	buffer_add(out, "%s", hindrances[view->hindrance].text);
+	span_text(view->probation, probation);
+	if (view->hindrance == HINDRANCE_ABSENT && view->probation.ns > 0)
+		buffer_add(out, "gets its vote when it has been reachable for %s", probation);
+	else
+		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)
 		buffer_add(out, " without %s, which takes no part in changes",
 		           setup->members[passive].name);
@@ -104,9 +110,13 @@ static void describe_wait(const struct setup *setup, const struct membership_vie
 {
 	buffer_add(out, "%s: waiting for ", what);
 	names_list(setup, view->awaited, out);
-	buffer_add(out, "%s",
-	           view->awaited == 0 ? "earlier promises to expire"
-	                              : "; if that is in vain, see `failoverd help force-quorum`");
+	/* After each ordinary change, the members that are reachable are awaited for a moment. */
+	const bool is_routine =
+	    view->hindrance == HINDRANCE_UNSETTLED && !view->is_closed && view->unheard == 0;
+	if (view->awaited == 0)
+		buffer_add(out, "earlier promises to expire");
+	else if (!is_routine)
+		buffer_add(out, "; if that is in vain, see `failoverd help force-quorum`");
 }
 
 /* Adds nothing while no change is pending. */

@@ -270,3 +270,16 @@ def test_an_unknown_name_is_refused_in_every_form(cluster):
             assert (result.returncode, result.stdout) == (REFUSED, ""), result
             assert "unknown " in result.stderr
     assert cluster.alpha.ask("status", "web", "--json", "--cluster-name", "local").stdout != ""
+
+
+def test_a_member_that_waits_for_its_vote_is_not_called_unreachable_or_different(cluster):
+    whole = cluster.config.read_text().replace("[cluster]", "[cluster]\ndrop_voter_after = 5m")
+    cluster.config.write_text(whole.replace("[witness w1]", "[witness w1]\nvotes = 0"))
+    cluster.start().owned("alpha")
+    cluster.config.write_text(whole)
+    for member in cluster.members:
+        assert member.command("reload", *member.options()).returncode == DONE
+    for member in cluster.members:
+        until(lambda m=member: m.status()["generation"]["text"] == "the voters differ from the "
+              "configuration: w1 gets its vote when it has been reachable for 1m",
+              f"{member.name} says what they wait for")

@@ -76,11 +76,34 @@ START_TEST(a_voter_that_contests_a_force_says_what_to_do)
 }
 END_TEST
 
+START_TEST(a_change_that_waits_for_reachable_members_does_not_suggest_a_force)
+{
+	struct puppets *p = puppets_new(A, SET_ABC, SET_ABCD);
+
+	memcpy(p->setup.members[B].name, "beta", sizeof "beta");
+	memcpy(p->setup.members[C].name, "gamma", sizeof "gamma");
+	p->disk.succession = succession_second();
+	p->disk.succession.is_unsettled = true;
+	puppets_enter(p, SET_ALL, p->disk.succession, SET_ABC);
+	/* A has yet to take over this promise, which draws the moment out. */
+	p->of[B].role = p->of[C].role =
+	    (struct role_report){p->of[B].role.role, .holder = B + 1, .granted = 3,
+	                         .by = {1, 1},       .endless = true, .top = 3};
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	cJSON_Delete(expect_sentence(
+	    &p->member, p->now,
+	    "the last change of the voters is not finished: waiting for beta, gamma"));
+	free(p);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    voters_that_have_all_lost_their_state_are_told_to_force,
 	    a_voter_that_contests_a_force_says_what_to_do,
+	    a_change_that_waits_for_reachable_members_does_not_suggest_a_force,
 	};
 	const struct suite suite = {.name = "status of voters"};
 	return suite_run(&suite, tests);
