@@ -238,7 +238,7 @@ static void write_forced(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "quorum was forced on %s%s: %s",
 	         w->decision->peer == NO_MEMBER ? "a former member" : w->peer,
-	         w->decision->detail != 0 ? ", with no other member running" : "",
+	         w->decision->detail != 0 ? ", with the others declared off" : "",
 	         w->decision->text == NULL ? "" : w->decision->text);
 }
 

@@ -69,7 +69,7 @@ In any case, commands that the new voters do not know of are lost.
     with calm(cluster, seconds=0):
         cluster.heal()
         cluster.wait_voters(*cluster.nodes)
-    forced = "quorum was forced on gamma, with no other member running: user U at TIME: fire"
+    forced = "quorum was forced on gamma, with the others declared off: user U at TIME: fire"
     stories = [[forced,
                 "the forced quorum is open: all its voters were heard, and their earlier promises "
                 "are over",
