@@ -19,6 +19,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/platform/platform.h"
+#include "proto/wire/heartbeat.h"
 
 enum {
 	/* A daemon that is asked more often keeps an old document, see remote.c. */
@@ -37,6 +38,7 @@ struct node {
 	double failures; /* more than these are new */
 	unsigned clears;
 	bool had_replica; /* running, before the change */
+	bool was_broken;  /* it lacked a resource before the change */
 };
 
 struct watched {
@@ -181,6 +183,27 @@ static double count_restarts(const cJSON *status, const char *role, const cJSON 
 	return count;
 }
 
+/* Among the critical resources of the role that run everywhere, the first that the member of this
+ * document reports in that state on itself; NULL: there is none. */
+static const cJSON *find_instance(const cJSON *status, const char *role, const char *state)
+{
+	const cJSON *instance, *resource;
+
+	cJSON_ArrayForEach(instance, json_get(role_in(status, role), "instances"))
+	{
+		if (!json_equals(instance, "member", json_string(status, "self", "?")) ||
+		    !json_equals(instance, "state", state))
+			continue;
+		cJSON_ArrayForEach(resource, json_get(status, "resources"))
+		{
+			if (is_critical_in(resource, role) &&
+			    json_equals(resource, "name", json_string(instance, "name", "?")))
+				return instance;
+		}
+	}
+	return NULL;
+}
+
 static bool is_left_down(const cJSON *resource)
 {
 	return json_is(resource, "failure_ignored") || json_equals(resource, "state", "failed");
@@ -315,6 +338,41 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
+/* As find_instance, on any standby where the new file may be the cause. */
+static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
+                                    const char *state)
+{
+	const cJSON *member;
+
+	if (!role->was_up || !role->is_changed || verification->is_restoring)
+		return NULL;
+	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
+	{
+		const cJSON *status = json_get(member, "document");
+		const cJSON *instance = find_instance(status, role->name, state);
+		const char *name = json_string(member, "name", "");
+
+		if (instance == NULL || json_equals(role_in(status, role->name), "owner", name))
+			continue;
+		const struct node *node = find_node(role, name);
+		if (node != NULL && !node->was_broken)
+			return instance;
+	}
+	return NULL;
+}
+
+static bool has_failed_on_standby(const struct verification *verification, struct watched *role)
+{
+	const cJSON *failed = find_on_standby(verification, role, "failed");
+
+	if (failed != NULL)
+		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
+		              role->name, json_string(failed, "member", "?"),
+		              json_string(failed, "name", "?"),
+		              json_string(failed, "detail", "see the log there"));
+	return failed != NULL;
+}
+
 static bool has_failed(const struct verification *verification, struct watched *role)
 {
 	const cJSON *member;
@@ -326,7 +384,8 @@ static bool has_failed(const struct verification *verification, struct watched *
 		if (report != NULL && has_failed_on(verification, role, report))
 			return true;
 	}
-	return role->was_up && has_restarted(verification, role);
+	return (role->was_up && has_restarted(verification, role)) ||
+	       has_failed_on_standby(verification, role);
 }
 
 /* --- waiting */
@@ -369,6 +428,8 @@ static enum outcome judge(const struct verification *verification, struct watche
 	role->up_since = instant_earlier(role->up_since, now);
 	if (!role->is_changed || verification->is_restoring)
 		return OUTCOME_UP;
+	if (find_on_standby(verification, role, "starting") != NULL)
+		return OUTCOME_PENDING;
 	const int64_t up_ms = instant_since(now, role->up_since).ns / 1000000;
 	const cJSON *unverified = find_unverified(status, role->name);
 	const bool is_overdue = up_ms >= MONITOR_MS && json_equals(unverified, "detail", "");
@@ -613,12 +674,14 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	{
 		struct node *node = find_node(role, json_string(report, "member", ""));
 
-		if (node != NULL) {
-			node->failures = json_double(report, "failures");
-			node->had_replica =
-			    json_equals(copy_on(seen, node->name), "driver_state", "replica");
-		}
 		failures += json_double(report, "failures");
+		if (node == NULL)
+			continue;
+		const cJSON *status = status_of(verification, node->name);
+		node->failures = json_double(report, "failures");
+		node->had_replica = json_equals(copy_on(seen, node->name), "driver_state", "replica");
+		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
+		                   find_instance(status, role->name, "failed") != NULL;
 	}
 	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
 	role->incarnation = json_double(status_of(verification, role->owner), "incarnation");

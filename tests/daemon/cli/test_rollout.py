@@ -171,3 +171,33 @@ def test_a_new_digest_key_is_not_shown_as_a_change_of_every_command(hosts):
     assert "private values are not compared, since digest_key changes" in plan(hosts.alpha)
     file_of(hosts.alpha).write_text(file_of(hosts.alpha).read_text().replace("/bin/", "/usr/bin/"))
     assert [line for line in plan(hosts.alpha) if "[resource app] command" in line]
+
+
+def with_proxy(hosts):
+    return (hosts.configuration.replace("resources = app", "resources = proxy, app")
+            + f"[resource proxy]\ntype = process\neverywhere = yes\n{USER}"
+            "command = /bin/sleep 1002\nprobe = exec /bin/sh -c 'test -z \"$A\"'\n")
+
+
+@pytest.mark.parametrize("mistake", ["command.beta = /bin/false\n",
+                                     "environment.beta = A=1\nstart_timeout = 8s\n"],
+                         ids=["exits", "never answers"])
+def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(hosts, mistake):
+    good = with_proxy(hosts)
+    file_of(hosts.alpha).write_text(good)
+    config(hosts, "push")
+    file_of(hosts.alpha).write_text(good + mistake)
+    assert "role web failed on beta: resource proxy" in config(hosts, "push", expected=REFUSED)
+    assert texts(hosts.members) == {good}
+    hosts.all_ready()
+
+
+def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
+    broken = with_proxy(hosts) + "command.beta = /bin/false\n"
+    for member in hosts.members:
+        file_of(member).write_text(broken)
+        assert member.command("reload", *member.options()).returncode == DONE
+    until(lambda: [one["state"] for one in hosts.alpha.status()["roles"][0]["instances"]]
+          == ["up", "failed"], "proxy has failed on beta")
+    file_of(hosts.alpha).write_text(broken.replace("sleep 1000", "sleep 1001"))
+    config(hosts, "push")
