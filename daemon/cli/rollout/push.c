@@ -310,13 +310,13 @@ static void go_back(struct push *push, const struct version *before,
 	              push->site.options->config);
 }
 
-/* So that a file with which the replicas do not start stops no primary. */
-static void put_primaries_last(struct push *push, const struct verification *verification)
+/* So that a file with which the standbys fail stops nothing on the owner. */
+static void put_owners_last(struct push *push, const struct verification *verification)
 {
 	for (unsigned i = push->count, end = push->count; i-- > 0;) {
 		const struct target target = push->targets[i];
 
-		if (!verification_restarts_primary(verification, target.name))
+		if (!verification_goes_last(verification, target.name))
 			continue;
 		memmove(&push->targets[i], &push->targets[i + 1], (--end - i) * sizeof target);
 		push->targets[end] = target;
@@ -326,7 +326,7 @@ static void put_primaries_last(struct push *push, const struct verification *ver
 static enum exit_code switch_and_verify(struct push *push, const struct version *before,
                                         struct verification *verification)
 {
-	put_primaries_last(push, verification);
+	put_owners_last(push, verification);
 	push->verification = verification;
 	const bool is_switched = switch_all(push) == EXIT_DONE;
 

@@ -44,7 +44,8 @@ struct node {
 struct watched {
 	char name[NAME_BYTES];
 	bool was_up, is_changed, is_removed;
-	bool restarts_copies;        /* the new version does, of its replicated data */
+	bool restarts_copies;   /* the new version does, of its replicated data */
+	bool changes_instances; /* it has critical resources that run everywhere, and changes */
 	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
 	unsigned node_count;
 	struct node nodes[MEMBERS_MAX];
@@ -595,8 +596,10 @@ bool verification_wait_restored(struct verification *verification)
 
 bool verification_has_failed(struct verification *verification)
 {
-	bool is_any = verification->has_failed;
+	bool is_any = false;
 
+	if (verification->has_failed)
+		return true;
 	refresh(verification);
 	for (unsigned i = 0; i < verification->count; i++) {
 		struct watched *role = &verification->roles[i];
@@ -609,10 +612,11 @@ bool verification_has_failed(struct verification *verification)
 
 /* --- between two members */
 
-bool verification_restarts_primary(const struct verification *verification, const char *member)
+bool verification_goes_last(const struct verification *verification, const char *member)
 {
 	for (unsigned i = 0; i < verification->count; i++)
-		if (verification->roles[i].restarts_copies &&
+		if ((verification->roles[i].restarts_copies ||
+		     verification->roles[i].changes_instances) &&
 		    strcmp(verification->roles[i].owner, member) == 0)
 			return true;
 	return false;
@@ -636,6 +640,20 @@ static enum outcome judge_replica(const struct verification *verification,
 	return OUTCOME_FAILED;
 }
 
+/* One that takes too long is left to verification_wait. */
+static enum outcome judge_instances(const struct verification *verification, struct watched *role,
+                                    const char *member, bool is_late)
+{
+	const cJSON *status = status_of(verification, member);
+
+	if (has_failed_on_standby(verification, role))
+		return OUTCOME_FAILED;
+	return !is_late && (find_instance(status, role->name, "stopping") != NULL ||
+	                    find_instance(status, role->name, "starting") != NULL)
+	           ? OUTCOME_PENDING
+	           : OUTCOME_UP;
+}
+
 bool verification_wait_member(struct verification *verification, const char *member)
 {
 	const struct instant began = platform_now();
@@ -645,14 +663,21 @@ bool verification_wait_member(struct verification *verification, const char *mem
 		struct watched *role = &verification->roles[i];
 		const struct node *node = find_node(role, member);
 		const struct instant end = instant_plus(began, role->limit);
+		const bool has_replica = role->restarts_copies && node != NULL && node->had_replica;
+		const bool has_instances = role->changes_instances && node != NULL &&
+		                           !node->was_broken && strcmp(role->owner, member) != 0;
 
-		if (!role->restarts_copies || node == NULL || !node->had_replica)
+		if (!has_replica && !has_instances)
 			continue;
 		do {
 			uv_sleep(POLL_MS);
 			refresh(verification);
-			outcome = judge_replica(verification, role, member,
-			                        instant_reached(platform_now(), end));
+			const bool is_late = instant_reached(platform_now(), end);
+
+			outcome = has_replica ? judge_replica(verification, role, member, is_late)
+			                      : OUTCOME_UP;
+			if (has_instances && outcome == OUTCOME_UP)
+				outcome = judge_instances(verification, role, member, is_late);
 		} while (outcome == OUTCOME_PENDING);
 	}
 	verification->has_failed = outcome == OUTCOME_FAILED;
@@ -679,7 +704,8 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 			continue;
 		const cJSON *status = status_of(verification, node->name);
 		node->failures = json_double(report, "failures");
-		node->had_replica = json_equals(copy_on(seen, node->name), "driver_state", "replica");
+		node->had_replica =
+		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
 		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
 		                   find_instance(status, role->name, "failed") != NULL;
 	}
@@ -749,6 +775,15 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	}
 }
 
+static bool runs_everywhere(const struct config *config, uint8_t role)
+{
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
+		if (config->resources[config->roles[role].resources[i]].everywhere &&
+		    config_is_critical(config, role, i))
+			return true;
+	return false;
+}
+
 static void compare(struct verification *verification, struct loaded *loaded,
                     const struct version *before, const struct version *after)
 {
@@ -772,6 +807,8 @@ static void compare(struct verification *verification, struct loaded *loaded,
 			                   !find_role(&loaded->before, role->name, &was) ||
 			                   digest_role(&loaded->before, was, FOR_THIS_HOST) !=
 			                       digest_role(&loaded->after, is, FOR_THIS_HOST);
+		role->changes_instances = role->was_up && role->is_changed && !role->is_removed &&
+		                          runs_everywhere(&loaded->after, is);
 	}
 }
 

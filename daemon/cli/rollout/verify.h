@@ -18,10 +18,11 @@ struct verification *verification_open(const struct options *options, const stru
                                        const struct version *after, bool is_changed);
 void verification_close(struct verification *verification); /* accepts NULL */
 
-/* Whether the new version restarts a primary copy of replicated data on this member. */
-bool verification_restarts_primary(const struct verification *verification, const char *member);
+/* Whether the member owns a role whose change can be tried on the standbys first: on replicas, or
+ * on resources that run everywhere. */
+bool verification_goes_last(const struct verification *verification, const char *member);
 
-/* Waits until the replicas that the new version has restarted on this member run again. Blocks for
+/* Waits until those that the new version has restarted on this member run again. Blocks for
  * the time-outs of their roles at most. False, after a message: one does not, and its role counts
  * as failed. */
 bool verification_wait_member(struct verification *verification, const char *member);

@@ -192,6 +192,19 @@ def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(
     hosts.all_ready()
 
 
+def test_a_mistake_in_a_resource_that_runs_everywhere_does_not_reach_the_owner(hosts):
+    good = with_proxy(hosts)
+    file_of(hosts.alpha).write_text(good)
+    config(hosts, "push")
+    assert hosts.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
+    hosts.all_ready()
+    before = [resource["pid"] for resource in hosts.beta.status()["resources"]]
+    file_of(hosts.alpha).write_text(good.replace("sleep 1002", "sleep 10x"))
+    assert "role web failed on alpha: resource proxy" in config(hosts, "push", expected=REFUSED)
+    assert texts(hosts.members) == {good}
+    assert [resource["pid"] for resource in hosts.beta.status()["resources"]] == before
+
+
 def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
     broken = with_proxy(hosts) + "command.beta = /bin/false\n"
     for member in hosts.members:
