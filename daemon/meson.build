@@ -176,6 +176,7 @@ command_sources = files(
   'cli/rollout/plan.c',
   'cli/rollout/push.c',
   'cli/rollout/reload.c',
+  'cli/rollout/reports.c',
   'cli/rollout/target.c',
   'cli/rollout/verify.c',
   'cli/rollout/versions.c',

@@ -18,6 +18,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/rollout/reports.h"
 #include "daemon/platform/platform.h"
 #include "proto/wire/heartbeat.h"
 
@@ -27,8 +28,6 @@ enum {
 	ANSWER_MS = 5000,
 	/* A process is up as soon as it runs; one with a wrong argument exits a moment later. */
 	SETTLE_MS = 5000,
-	/* A first status or probe that is due later than this is not waited for. */
-	MONITOR_MS = 65000,
 	/* Of each node in a rollback: a start that the reload interrupts may fail once more. */
 	CLEARS_MAX = 2,
 };
@@ -99,115 +98,14 @@ static const cJSON *status_here(const struct verification *verification)
 	return status_of(verification, json_string(verification->found, "self", ""));
 }
 
-static const cJSON *role_in(const cJSON *status, const char *name)
-{
-	return json_named(json_get(status, "roles"), name);
-}
-
-/* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
-static const cJSON *own_report(const cJSON *status, const char *role)
-{
-	return view_node(role_in(status, role), json_string(status, "self", "?"));
-}
-
-/* NULL: the role has no replicated data there. */
-static const cJSON *copy_on(const cJSON *role, const char *member)
-{
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (json_equals(copy, "member", member))
-			return copy;
-	}
-	return NULL;
-}
-
 /* The document of the owner, else that of this member. */
 static const cJSON *best_status(const struct verification *verification, const char *role)
 {
 	const cJSON *here = status_here(verification);
-	const cJSON *there = status_of(verification, json_string(role_in(here, role), "owner", ""));
+	const cJSON *there =
+	    status_of(verification, json_string(report_role(here, role), "owner", ""));
 
 	return there != NULL ? there : here;
-}
-
-static bool is_critical_in(const cJSON *resource, const char *role)
-{
-	return json_equals(resource, "role", role) && json_is(resource, "critical");
-}
-
-/* The first critical resource that is not up; NULL: there is none. */
-static const cJSON *find_missing(const cJSON *role)
-{
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, json_get(role, "resources"))
-	{
-		if (json_is(resource, "critical") && !json_equals(resource, "state", "up"))
-			return resource;
-	}
-	return NULL;
-}
-
-/* The first critical resource whose status or probes have yet to succeed; NULL: there is none. */
-static const cJSON *find_unverified(const cJSON *status, const char *role)
-{
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, json_get(status, "resources"))
-	{
-		const cJSON *due = json_get(resource, "unverified_ms");
-
-		if (is_critical_in(resource, role) && cJSON_IsNumber(due) &&
-		    cJSON_GetNumberValue(due) < MONITOR_MS)
-			return resource;
-	}
-	return NULL;
-}
-
-/* *worst: the critical resource with the most of them. */
-static double count_restarts(const cJSON *status, const char *role, const cJSON **worst)
-{
-	const cJSON *resource;
-	double count = 0;
-
-	*worst = NULL;
-	cJSON_ArrayForEach(resource, json_get(status, "resources"))
-	{
-		if (!is_critical_in(resource, role))
-			continue;
-		count += json_double(resource, "restarts");
-		if (json_double(resource, "restarts") > json_double(*worst, "restarts"))
-			*worst = resource;
-	}
-	return count;
-}
-
-/* Among the critical resources of the role that run everywhere, the first that the member of this
- * document reports in that state on itself; NULL: there is none. */
-static const cJSON *find_instance(const cJSON *status, const char *role, const char *state)
-{
-	const cJSON *instance, *resource;
-
-	cJSON_ArrayForEach(instance, json_get(role_in(status, role), "instances"))
-	{
-		if (!json_equals(instance, "member", json_string(status, "self", "?")) ||
-		    !json_equals(instance, "state", state))
-			continue;
-		cJSON_ArrayForEach(resource, json_get(status, "resources"))
-		{
-			if (is_critical_in(resource, role) &&
-			    json_equals(resource, "name", json_string(instance, "name", "?")))
-				return instance;
-		}
-	}
-	return NULL;
-}
-
-static bool is_left_down(const cJSON *resource)
-{
-	return json_is(resource, "failure_ignored") || json_equals(resource, "state", "failed");
 }
 
 static bool is_excused(const struct watched *role, const cJSON *resource)
@@ -226,18 +124,11 @@ static const cJSON *find_left_down(const cJSON *status, const struct watched *ro
 
 	cJSON_ArrayForEach(resource, json_get(status, "resources"))
 	{
-		if (role->is_switched && is_critical_in(resource, role->name) &&
-		    is_left_down(resource) && !is_excused(role, resource))
+		if (role->is_switched && report_is_critical(resource, role->name) &&
+		    report_is_left_down(resource) && !is_excused(role, resource))
 			return resource;
 	}
 	return NULL;
-}
-
-/* Its start has ended on its owner, whatever has become of its resources since. */
-static bool has_come_up(const cJSON *role)
-{
-	return json_equals(view_node(role, json_string(role, "owner", "")), "phase", "up") ||
-	       json_equals(role, "phase", "up");
 }
 
 /* Whether a role starts or stops anywhere; another one may be waiting for that. */
@@ -247,9 +138,9 @@ static bool is_any_in_transition(const struct verification *verification)
 
 	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
 	{
-		const cJSON *missing = has_come_up(role) ? find_missing(role) : NULL;
+		const cJSON *missing = report_has_come_up(role) ? report_missing(role) : NULL;
 
-		if (missing != NULL && !is_left_down(missing))
+		if (missing != NULL && !report_is_left_down(missing))
 			return true;
 		cJSON_ArrayForEach(node, json_get(role, "nodes"))
 		{
@@ -312,8 +203,8 @@ static bool has_failed_on(const struct verification *verification, struct watche
 static bool has_restarted(const struct verification *verification, struct watched *role)
 {
 	const cJSON *status = best_status(verification, role->name), *worst;
-	const char *owner = json_string(role_in(status, role->name), "owner", "");
-	const double restarts = count_restarts(status, role->name, &worst);
+	const char *owner = json_string(report_role(status, role->name), "owner", "");
+	const double restarts = report_restarts(status, role->name, &worst);
 
 	if (!json_equals(status, "self", owner) || status == NULL)
 		return false;
@@ -339,7 +230,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 	return true;
 }
 
-/* As find_instance, on any standby where the new file may be the cause. */
+/* As report_instance, on any standby where the new file may be the cause. */
 static const cJSON *find_on_standby(const struct verification *verification, struct watched *role,
                                     const char *state)
 {
@@ -350,10 +241,10 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
 	{
 		const cJSON *status = json_get(member, "document");
-		const cJSON *instance = find_instance(status, role->name, state);
+		const cJSON *instance = report_instance(status, role->name, state);
 		const char *name = json_string(member, "name", "");
 
-		if (instance == NULL || json_equals(role_in(status, role->name), "owner", name))
+		if (instance == NULL || json_equals(report_role(status, role->name), "owner", name))
 			continue;
 		const struct node *node = find_node(role, name);
 		if (node != NULL && !node->was_broken)
@@ -380,7 +271,7 @@ static bool has_failed(const struct verification *verification, struct watched *
 
 	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
 	{
-		const cJSON *report = own_report(json_get(member, "document"), role->name);
+		const cJSON *report = report_own(json_get(member, "document"), role->name);
 
 		if (report != NULL && has_failed_on(verification, role, report))
 			return true;
@@ -394,7 +285,8 @@ static bool has_failed(const struct verification *verification, struct watched *
 static bool is_wanted(const struct verification *verification, const struct watched *role)
 {
 	return (!role->is_removed || verification->is_restoring) &&
-	       !json_equals(role_in(status_here(verification), role->name), "wanted", "stopped");
+	       !json_equals(report_role(status_here(verification), role->name), "wanted",
+	                    "stopped");
 }
 
 /* What a maintenance leaves down is not waited for, unless the new file may be the cause. */
@@ -405,7 +297,8 @@ static bool awaits_resource(const struct watched *role, const cJSON *seen)
 	cJSON_ArrayForEach(resource, json_get(seen, "resources"))
 	{
 		if (json_is(resource, "critical") && !json_equals(resource, "state", "up") &&
-		    !(is_left_down(resource) && (!role->is_changed || is_excused(role, resource))))
+		    !(report_is_left_down(resource) &&
+		      (!role->is_changed || is_excused(role, resource))))
 			return true;
 	}
 	return false;
@@ -421,8 +314,8 @@ static enum outcome judge(const struct verification *verification, struct watche
 	if (!role->was_up)
 		return OUTCOME_UP;
 	const cJSON *status = best_status(verification, role->name);
-	const cJSON *seen = role_in(status, role->name);
-	if (!has_come_up(seen) || awaits_resource(role, seen)) {
+	const cJSON *seen = report_role(status, role->name);
+	if (!report_has_come_up(seen) || awaits_resource(role, seen)) {
 		role->up_since = INSTANT_NEVER;
 		return OUTCOME_PENDING;
 	}
@@ -432,7 +325,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 	if (find_on_standby(verification, role, "starting") != NULL)
 		return OUTCOME_PENDING;
 	const int64_t up_ms = instant_since(now, role->up_since).ns / 1000000;
-	const cJSON *unverified = find_unverified(status, role->name);
+	const cJSON *unverified = report_unverified(status, role->name);
 	const bool is_overdue = up_ms >= MONITOR_MS && json_equals(unverified, "detail", "");
 	return up_ms >= SETTLE_MS && (unverified == NULL || is_overdue) ? OUTCOME_UP
 	                                                                : OUTCOME_PENDING;
@@ -441,10 +334,10 @@ static enum outcome judge(const struct verification *verification, struct watche
 static void print_not_up(const struct verification *verification, const char *name)
 {
 	const cJSON *status = best_status(verification, name), *member;
-	const cJSON *role = role_in(status, name), *resource = find_missing(role);
+	const cJSON *role = report_role(status, name), *resource = report_missing(role);
 
 	if (resource == NULL)
-		resource = find_unverified(status, name);
+		resource = report_unverified(status, name);
 	(void)fprintf(stderr, "failoverd: config: role %s is not up: ", name);
 	if (resource != NULL)
 		(void)fprintf(stderr, "resource %s on %s: %s", json_string(resource, "name", "?"),
@@ -455,7 +348,7 @@ static void print_not_up(const struct verification *verification, const char *na
 		            stderr);
 	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
 	{
-		const cJSON *report = own_report(json_get(member, "document"), name);
+		const cJSON *report = report_own(json_get(member, "document"), name);
 		const char *why = json_string(report, "detail", json_string(report, "reason", ""));
 
 		if (resource == NULL && why[0] != '\0')
@@ -480,7 +373,7 @@ static void read_limits(struct verification *verification)
 	{
 		for (unsigned i = 0; i < verification->count; i++) {
 			struct watched *role = &verification->roles[i];
-			const cJSON *facts = role_in(json_get(member, "document"), role->name);
+			const cJSON *facts = report_role(json_get(member, "document"), role->name);
 
 			raise_to(&role->takeover, json_double(facts, "takeover_ms"));
 			raise_to(&role->limit, json_double(facts, "takeover_ms") +
@@ -533,7 +426,7 @@ static void print_rest(const struct verification *verification)
 	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
 	{
 		const char *name = json_string(role, "name", "?");
-		const cJSON *seen = role_in(best_status(verification, name), name);
+		const cJSON *seen = report_role(best_status(verification, name), name);
 
 		if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
 			continue;
@@ -542,7 +435,7 @@ static void print_rest(const struct verification *verification)
 			             name);
 			continue;
 		}
-		if (!json_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
+		if (!json_equals(seen, "phase", "up") || report_missing(seen) != NULL) {
 			(void)printf("role %s was not up before, and is not yet; see `failoverd "
 			             "status %s`\n",
 			             name, name);
@@ -626,8 +519,8 @@ bool verification_goes_last(const struct verification *verification, const char 
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
-	const cJSON *seen = role_in(status_of(verification, member), role->name);
-	const cJSON *copy = copy_on(seen, member);
+	const cJSON *seen = report_role(status_of(verification, member), role->name);
+	const cJSON *copy = report_copy(seen, member);
 
 	if (json_equals(copy, "driver_state", "replica") ||
 	    json_equals(copy, "driver_state", "primary") || !is_wanted(verification, role) ||
@@ -648,8 +541,8 @@ static enum outcome judge_instances(const struct verification *verification, str
 
 	if (has_failed_on_standby(verification, role))
 		return OUTCOME_FAILED;
-	return !is_late && (find_instance(status, role->name, "stopping") != NULL ||
-	                    find_instance(status, role->name, "starting") != NULL)
+	return !is_late && (report_instance(status, role->name, "stopping") != NULL ||
+	                    report_instance(status, role->name, "starting") != NULL)
 	           ? OUTCOME_PENDING
 	           : OUTCOME_UP;
 }
@@ -705,16 +598,16 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 		const cJSON *status = status_of(verification, node->name);
 		node->failures = json_double(report, "failures");
 		node->had_replica =
-		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
+		    json_equals(report_copy(seen, node->name), "driver_state", "replica");
 		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
-		                   find_instance(status, role->name, "failed") != NULL;
+		                   report_instance(status, role->name, "failed") != NULL;
 	}
-	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
+	role->restarts = report_restarts(status_of(verification, role->owner), role->name, &worst);
 	role->incarnation = json_double(status_of(verification, role->owner), "incarnation");
 	role->was_up =
 	    json_equals(seen, "wanted", "started") &&
-	    (has_come_up(seen) ? role->restarts == 0 || find_missing(seen) == NULL
-	                       : json_equals(seen, "phase", "starting") && failures == 0);
+	    (report_has_come_up(seen) ? role->restarts == 0 || report_missing(seen) == NULL
+	                              : json_equals(seen, "phase", "starting") && failures == 0);
 	role->is_changed = is_changed;
 	role->up_since = INSTANT_NEVER;
 }
@@ -749,7 +642,7 @@ static void excuse(struct watched *role, const cJSON *status, const struct loade
 	{
 		const char *name = json_string(resource, "name", "");
 
-		if (is_critical_in(resource, role->name) && is_left_down(resource) &&
+		if (report_is_critical(resource, role->name) && report_is_left_down(resource) &&
 		    role->excused_count < CONFIG_ROLE_RESOURCES_MAX &&
 		    (loaded == NULL ||
 		     program_of(&loaded->before, name) == program_of(&loaded->after, name)))

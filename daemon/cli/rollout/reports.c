@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Looks things up in a status document. All results are borrowed from it.
+ */
+#include "daemon/cli/rollout/reports.h"
+
+#include "daemon/cli/base/document.h"
+
+const cJSON *report_role(const cJSON *status, const char *name)
+{
+	return json_named(json_get(status, "roles"), name);
+}
+
+const cJSON *report_own(const cJSON *status, const char *role)
+{
+	return view_node(report_role(status, role), json_string(status, "self", "?"));
+}
+
+const cJSON *report_copy(const cJSON *role, const char *member)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (json_equals(copy, "member", member))
+			return copy;
+	}
+	return NULL;
+}
+
+bool report_is_critical(const cJSON *resource, const char *role)
+{
+	return json_equals(resource, "role", role) && json_is(resource, "critical");
+}
+
+const cJSON *report_missing(const cJSON *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	{
+		if (json_is(resource, "critical") && !json_equals(resource, "state", "up"))
+			return resource;
+	}
+	return NULL;
+}
+
+const cJSON *report_unverified(const cJSON *status, const char *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		const cJSON *due = json_get(resource, "unverified_ms");
+
+		if (report_is_critical(resource, role) && cJSON_IsNumber(due) &&
+		    cJSON_GetNumberValue(due) < MONITOR_MS)
+			return resource;
+	}
+	return NULL;
+}
+
+double report_restarts(const cJSON *status, const char *role, const cJSON **worst)
+{
+	const cJSON *resource;
+	double count = 0;
+
+	*worst = NULL;
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		if (!report_is_critical(resource, role))
+			continue;
+		count += json_double(resource, "restarts");
+		if (json_double(resource, "restarts") > json_double(*worst, "restarts"))
+			*worst = resource;
+	}
+	return count;
+}
+
+const cJSON *report_instance(const cJSON *status, const char *role, const char *state)
+{
+	const cJSON *instance, *resource;
+
+	cJSON_ArrayForEach(instance, json_get(report_role(status, role), "instances"))
+	{
+		if (!json_equals(instance, "member", json_string(status, "self", "?")) ||
+		    !json_equals(instance, "state", state))
+			continue;
+		cJSON_ArrayForEach(resource, json_get(status, "resources"))
+		{
+			if (report_is_critical(resource, role) &&
+			    json_equals(resource, "name", json_string(instance, "name", "?")))
+				return instance;
+		}
+	}
+	return NULL;
+}
+
+bool report_is_left_down(const cJSON *resource)
+{
+	return json_is(resource, "failure_ignored") || json_equals(resource, "state", "failed");
+}
+
+bool report_has_come_up(const cJSON *role)
+{
+	return json_equals(view_node(role, json_string(role, "owner", "")), "phase", "up") ||
+	       json_equals(role, "phase", "up");
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the status document of one member says of a role and its resources, for verify.c.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+
+/* A first status or probe that is due later than this is not waited for. */
+enum { MONITOR_MS = 65000 };
+
+const cJSON *report_role(const cJSON *status, const char *name);
+/* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
+const cJSON *report_own(const cJSON *status, const char *role);
+/* NULL: the role has no replicated data there. */
+const cJSON *report_copy(const cJSON *role, const char *member);
+bool report_is_critical(const cJSON *resource, const char *role);
+/* The first critical resource that is not up; NULL: there is none. */
+const cJSON *report_missing(const cJSON *role);
+/* The first critical resource whose status or probes have yet to succeed; NULL: there is none. */
+const cJSON *report_unverified(const cJSON *status, const char *role);
+/* *worst: the critical resource with the most of them. */
+double report_restarts(const cJSON *status, const char *role, const cJSON **worst);
+/* Among the critical resources of the role that run everywhere, the first that the member of this
+ * document reports in that state on itself; NULL: there is none. */
+const cJSON *report_instance(const cJSON *status, const char *role, const char *state);
+bool report_is_left_down(const cJSON *resource);
+/* Its start has ended on its owner, whatever has become of its resources since. */
+bool report_has_come_up(const cJSON *role);
