@@ -523,6 +523,7 @@ static enum outcome judge_replica(const struct verification *verification,
 	const cJSON *copy = report_copy(seen, member);
 
 	if (json_equals(copy, "driver_state", "replica") ||
+	    json_equals(copy, "driver_state", "diverged") ||
 	    json_equals(copy, "driver_state", "primary") || !is_wanted(verification, role) ||
 	    json_double(seen, "maintenance_ms") > 0)
 		return OUTCOME_UP;

@@ -473,6 +473,11 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
     assert "the members use the previous configuration" in push.stderr, push
     pair.in_sync(alpha)
 
+    # As DRBD does when it cannot connect to a primary that has the earlier parameters.
+    pair.fault(beta, "rebuild", "exit 1")
+    pair.fault(beta, "status", 'test "$FAILOVERD_PARAM_v" != good || grep -q good alpha.calls || '
+               "{ ./example status | sed s/=replica/=diverged/; exit; }")
+    pair.fault(beta, "start", "exec ./example start >/dev/null")
     push = pair.write("param.v = good\n").push(getattr(pair, name))
     assert push.returncode == DONE, push
     assert push.stdout.index("beta: uses") < push.stdout.index("alpha: uses")
