@@ -4,9 +4,9 @@ resource app
 role web
 epoch 2
 boot ;%83%c32%09CDa%b6`%f5%ed%15%a5%a9%fc
-pid 17573
-started 2520362
-group /sys/fs/cgroup/unified/failoverd.app.17152.16ec2d54d88b
+pid 20187
+started 2845244
+group /sys/fs/cgroup/unified/failoverd.app.19880.19e0999efa92
 family 0
 address 
 prefix 0
