@@ -14,7 +14,7 @@ computing_release=(unit-pure golden tidy scenario sim search model contracts cla
 	sanitizers-pure windows-pure mutants-generated)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
 	drivers powershell mixed chaos mutants packages vm versions stores domain routed keepalived
-	agents)
+	agents fresh)
 # The soak is in no set, and runs only by name.
 computing_named=("${computing_release[@]}")
 waiting_named=("${waiting_release[@]}" soak)
@@ -28,7 +28,7 @@ declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
 	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
-	[soak]=tests/systemd/soak)
+	[fresh]=tests/fresh [soak]=tests/systemd/soak)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -49,6 +49,7 @@ packages_of() {
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
 		;;
 	mixed) list=("${packages_containers[@]}" "${packages_windows[@]}") ;;
+	fresh) list=("${packages_containers[@]}" debian-archive-keyring) ;;
 	packages) list=("${packages_packages[@]}") ;;
 	vm) list=("${packages_machines[@]}" "${packages_containers[@]}" "${packages_writers[@]}"
 		"${packages_test[@]}") ;;
@@ -350,6 +351,11 @@ part_keepalived() { run_directory --numprocesses $((4 * processors)); }
 part_stores() { run_directory; }
 part_powershell() { run_directory; }
 part_packages() { run_directory; }
+
+part_fresh() {
+	run_directory -s
+	sed -n 's/^time: /  /p' "$log"
+}
 
 # Builds machines of its own; 77: it cannot here, and says why.
 part_vm() {
