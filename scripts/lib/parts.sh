@@ -40,10 +40,9 @@ packages_of() {
 	[ "$set" != quick ] || return 0
 	case $1 in
 	unit-pure | golden | scenario | sim | clang | fuzz | sanitizers-pure | gate_silence | tidy) ;;
-	search | powershell) ;;
+	search | powershell | contracts) ;;
 	mutants-generated) list=(clang python3-clang) ;;
 	model) list=(spin) ;;
-	contracts) list=(frama-c-base why3 cvc4) ;;
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services | soak)
 		list=("${packages_containers[@]}" "${packages_test[@]}" "${packages_writers[@]}")
@@ -71,7 +70,8 @@ install_for() {
 		"${packages_runners[@]}" ${more[@]+"${more[@]}"}
 	[[ ! " $* " =~ \ (clang|fuzz|sanitizers|sanitizers-pure)\  ]] || need_clang_runtime
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
-	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_chromium
+	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_if_offered chromium
+	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
 	[[ ! " $* " =~ \ (drivers|services)\  || $set = ci ]] || for name in "${conda_postgresql[@]}"; do

@@ -88,25 +88,25 @@ need_packages() {
 
 # The runtime of clang's sanitizers and fuzzer has the version in its name.
 need_clang_runtime() {
-	local version package
+	local version
 	version=$(clang -dumpversion 2>/dev/null | cut -d. -f1)
 	[ -n "$version" ] || return 0
-	package=libclang-rt-$version-dev
-	! apt-cache show "$package" >/dev/null 2>&1 || need_packages "$package"
+	need_if_offered "libclang-rt-$version-dev"
 }
 
 # The agent for IPMI has a package of its own in newer systems.
 need_fence_agent() {
 	if apt-cache show fence-agents-ipmilan >/dev/null 2>&1; then
 		need_packages fence-agents-ipmilan fence-agents-mpath fence-agents-scsi
-	elif apt-cache show fence-agents >/dev/null 2>&1; then
-		need_packages fence-agents
+	else
+		need_if_offered fence-agents
 	fi
 }
 
-# Only some distributions have it as a package of this kind.
-need_chromium() {
-	! apt-cache show chromium >/dev/null 2>&1 || need_packages chromium
+# need_if_offered PACKAGE OTHER...: all of them, if this distribution has the first. Ubuntu has no
+# chromium, and Debian 13 no Frama-C; skips.py excuses their tests there.
+need_if_offered() {
+	! apt-cache show "$1" >/dev/null 2>&1 || need_packages "$@"
 }
 
 # need_conda NAME PACKAGE...: what Debian does not have comes from conda-forge, into build/NAME.

@@ -57,8 +57,8 @@ def lacks_packages():
     return shutil.which("apt-get") is None or shutil.which("dpkg-query") is None
 
 
-def lacks_chromium():
-    return lacks_packages() or subprocess.run(["apt-cache", "show", "chromium"],
+def lacks_package(name):
+    return lacks_packages() or subprocess.run(["apt-cache", "show", name],
                                               capture_output=True).returncode != 0
 
 
@@ -115,7 +115,8 @@ EXCUSES = [
     (r"tests install no services", always),
     (r"wine", lambda: platform.machine() != "x86_64" or lacks_packages()),
     (r"micromamba", lambda: shutil.which("micromamba") is None),
-    (r"chromium", lacks_chromium),
+    (r"chromium", lambda: lacks_package("chromium")),
+    (r"frama-c", lambda: lacks_package("frama-c-base")),
     (r"not installed", lacks_packages),
 ]
 
