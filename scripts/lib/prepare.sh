@@ -29,6 +29,9 @@ conda_postgresql=(16.14 17.10 18.6)
 conda_valkey=(valkey-server=9.1.0)
 conda_powershell=(powershell=7.6.6 actionlint=1.7.12)
 
+# On Debian only root has these in PATH, and with them nft and the servers that tests start.
+PATH=$PATH:/usr/sbin:/sbin
+
 say() {
 	printf '%s\n' "$*" >&2
 }

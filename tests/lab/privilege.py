@@ -48,6 +48,7 @@ def enter_user_namespace(command, before=lambda: None):
     if trial.returncode == 0:
         before()
         os.environ[INSIDE] = "1"
+        os.environ["PATH"] += ":/usr/sbin:/sbin"    # as root has it
         os.execvp(UNSHARE[0], UNSHARE + list(command))
 
 
