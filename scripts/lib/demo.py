@@ -241,7 +241,8 @@ def main():
     enter_user_namespace([sys.executable, *sys.argv])
     reason = why_impossible()
     if reason is not None:
-        sys.exit(f"scripts/demo: {reason}")
+        advice = "; run it as root" if "namespaces" in reason else ""
+        sys.exit(f"scripts/demo: {reason}{advice}")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     try:
         play(database_show if "database" in sys.argv[1:] else web_show, "--once" in sys.argv[1:])

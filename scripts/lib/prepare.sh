@@ -86,6 +86,9 @@ need_packages() {
 	[ ${#missing[@]} -eq 0 ] && return 0
 	say "Missing packages, to be installed with apt-get: ${missing[*]}"
 	may_install || die "packages are missing; run again with --yes to install them"
+	[ "$(id -u)" -eq 0 ] || command -v sudo >/dev/null ||
+		die "there is no sudo; as root, run: apt-get install ${missing[*]}"
+	say "installing"
 	install_packages "${missing[@]}" || die "apt-get could not install: ${missing[*]}"
 }
 
@@ -159,6 +162,8 @@ build() {
 	if ! { flock 9 && configure "$@" && ninja -C "$1" ${targets[@]+"${targets[@]}"}; } \
 		>"$log" 2>&1 9<"$1"; then
 		tail -n 60 "$log" >&2
+		! grep -qF '[-Werror' "$log" ||
+			say "If only a warning stopped it: meson configure $1 -Dwerror=false"
 		rm -f "$log"
 		return 1
 	fi
