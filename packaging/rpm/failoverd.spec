@@ -2,7 +2,7 @@
 # For Fedora and its relatives; scripts/package-rpm builds it. An installation starts nothing, an
 # upgrade stops nothing, and a removal hands the roles over.
 Name:           failoverd
-Version:        0.9.0
+Version:        %{failoverd_version}
 Release:        1%{?dist}
 Summary:        Failover daemon for small clusters
 License:        Apache-2.0
