@@ -6,8 +6,8 @@ recorded in it, and the packages whose headers the compiler read for it.
 usage: sbom.py VERSION BUILD_DIRECTORY TARGET PROGRAM [INPUTS]
 
 TARGET is the program in the build directory, PROGRAM the file that is shipped. For a static
-program, INPUTS is what the linker wrote with --dependency-file. SOURCE_DATE_EPOCH is the time of
-the document. Only for Debian and its relatives, whose packages it names.
+program for Linux, INPUTS is what the linker wrote with --dependency-file. SOURCE_DATE_EPOCH is the
+time of the document. Only for Debian and its relatives, whose packages it names.
 """
 import datetime
 import hashlib
@@ -18,6 +18,7 @@ import re
 import subprocess
 import sys
 import uuid
+from pathlib import Path
 
 #: Of what each source package contributes to the program, not of all that is in it.
 LICENSES = {
@@ -25,6 +26,7 @@ LICENSES = {
     "curl": "curl",
     "elfutils": "LGPL-3.0-or-later OR GPL-2.0-or-later",
     "gcc": "GPL-3.0-or-later WITH GCC-exception-3.1",
+    "gcc-mingw-w64": "GPL-3.0-or-later WITH GCC-exception-3.1",
     "glibc": "LGPL-2.1-or-later",
     "inih": "BSD-3-Clause",
     "libinih": "BSD-3-Clause",
@@ -32,9 +34,11 @@ LICENSES = {
     "libmicrohttpd": "LGPL-2.1-or-later",
     "libmnl": "LGPL-2.1-or-later",
     "libsodium": "ISC",
+    "libuv": "MIT",
     "libuv1": "MIT",
     "linux": "GPL-2.0-only WITH Linux-syscall-note",
     "llvm-toolchain": "Apache-2.0 WITH LLVM-exception",
+    "mingw-w64": "ZPL-2.1",
     "openssl": "Apache-2.0",
     "systemd": "LGPL-2.1-or-later",
     "zlib": "Zlib",
@@ -42,6 +46,9 @@ LICENSES = {
 #: Packages of libraries that the program loads when it needs them, by the file it asks for. Others
 #: that it can do without, such as libcurl, are not listed.
 LOADED = {b"libsystemd.so.0": "libsystemd0"}
+#: What the compiler adds to every program for Windows.
+MINGW_ARCHIVES = ("libgcc.a", "libmingw32.a", "libmingwex.a")
+SUBPROJECTS = Path(__file__).resolve().parents[1] / "subprojects"
 FIELDS = "${Package}\t${Version}\t${source:Package}\t${source:Version}\t${Architecture}\n"
 
 
@@ -56,13 +63,33 @@ def libraries(program):
     return {os.path.realpath(found[name]) for name in needed if name in found}
 
 
+def subprojects(text):
+    """(name, version) of each whose archive the text names. scripts/fetch-sources puts Debian's
+    version into the directory of a wrap file, which may be named after another one."""
+    found = set()
+    for directory in re.findall(r"\bsubprojects/([^/\s]+)/\S+\.a\b", text):
+        name, version = re.fullmatch(r"(.+)-[vr]?([0-9.]+)", directory).groups()
+        changes = SUBPROJECTS / directory / "debian/changelog"
+        if changes.exists():
+            version = re.search(r"\((.+?)\)", changes.read_text(encoding="utf-8"))[1]
+        found.add((name, version))
+    return found
+
+
 def archives(inputs):
-    """Paths of those of the system in a static program, and (name, version) of each subproject."""
-    with open(inputs, encoding="utf-8") as file:
-        paths = file.read().split("\n\n")[0].replace("\\\n", "").split()[1:]
+    """Paths of those of the system in a static program, and its subprojects."""
+    rule = Path(inputs).read_text(encoding="utf-8").split("\n\n")[0]
+    paths = [line.strip(" \\").replace("\\ ", " ") for line in rule.splitlines()[1:]]
     files = {os.path.realpath(path) for path in paths if os.path.isabs(path)}
-    sources = re.findall(r"\bsubprojects/([^/ ]+)-v?([0-9.]+)/", " ".join(paths))
-    return {path for path in files if path.startswith("/usr/")}, set(sources)
+    return {path for path in files if path.startswith("/usr/")}, subprojects(rule)
+
+
+def archives_for_windows(build, target):
+    """The same. The DLLs that it uses are all part of Windows, and are not listed."""
+    command = output("ninja", "-C", build, "-t", "commands", "-s", target)
+    compiler = re.search(r"\S*-mingw32-gcc\S*", command)[0]
+    return ({os.path.realpath(output(compiler, f"-print-file-name={name}").strip())
+             for name in MINGW_ARCHIVES}, subprojects(command))
 
 
 def headers(build, target):
@@ -128,7 +155,12 @@ def document(version, build, target, program, inputs=None):
         content = file.read()
     digest = hashlib.sha256(content).hexdigest()
     name = os.path.basename(program)
-    files, sources = archives(inputs) if inputs else (libraries(program), set())
+    is_for_windows = content.startswith(b"MZ")
+    if is_for_windows:
+        files, sources = archives_for_windows(build, target)
+    else:
+        files, sources = archives(inputs) if inputs else (libraries(program), set())
+    link = "STATIC_LINK" if inputs or is_for_windows else "DYNAMIC_LINK"
     linked = packages(files)
     loaded = {package for name, package in LOADED.items() if name in content}
     included = packages(headers(build, target)) - linked - loaded
@@ -141,8 +173,7 @@ def document(version, build, target, program, inputs=None):
     later = list(map(describe_package, sorted(loaded)))
     read = list(map(describe_package, sorted(included)))
     relations = [("SPDXRef-DOCUMENT", "DESCRIBES", itself["SPDXID"])]
-    relations += [(itself["SPDXID"], "STATIC_LINK" if inputs else "DYNAMIC_LINK", part["SPDXID"])
-                  for part in within]
+    relations += [(itself["SPDXID"], link, part["SPDXID"]) for part in within]
     relations += [(part["SPDXID"], "RUNTIME_DEPENDENCY_OF", itself["SPDXID"]) for part in later]
     relations += [(part["SPDXID"], "BUILD_DEPENDENCY_OF", itself["SPDXID"]) for part in read]
     return {

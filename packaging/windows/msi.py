@@ -80,7 +80,7 @@ def contents(options):
     found[PROGRAMS / "manuals/manual.css"] = HERE / "manual.css"
     found[PROGRAMS / "licenses/failoverd.txt"] = ROOT / "LICENSE"
     for name in "LICENSE", "LICENSE.txt", "COPYING":
-        found |= {PROGRAMS / "licenses" / f"{path.parent.name}.txt": path
+        found |= {PROGRAMS / "licenses" / f"{library}.txt": path
                   for library in ("cJSON", "inih", "libmicrohttpd", "libsodium", "libuv")
                   for path in ROOT.glob(f"subprojects/{library}-*/{name}")}
     return found
