@@ -18,7 +18,9 @@ packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev wixl msitools mandoc osslsigncod
 [ "$(uname -m)" != x86_64 ] || packages_windows+=(wine wine64)
 packages_containers=(mmdebstrap systemd-container dpkg-dev)
 packages_writers=(python3-psycopg2 postgresql-client)
-packages_packages=(dpkg-dev rpm)
+# The version of systemd decides what the unit may use.
+packages_packages=(dpkg-dev rpm xz-utils python3 git systemd gcc-mingw-w64-x86-64 wixl msitools
+	mandoc)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)

@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Packages as scripts/package makes them here, once for all tests."""
+"""The artifacts as scripts/package-all makes them here, once for all tests."""
 
 import os
+import re
+import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-#: Any time will do, if it is the same everywhere.
-TIME = {"SOURCE_DATE_EPOCH": "1700000000"}
+VERSION = re.search(r"^  version: '(.*)',", (ROOT / "meson.build").read_text(), re.MULTILINE)[1]
+#: A directory that scripts/package-all has filled from the last commit: it saves a build.
+BUILT = os.environ.get("FAILOVERD_ARTIFACTS")
 
 
 def run(*command, **settings):
@@ -19,22 +22,34 @@ def run(*command, **settings):
     return done.stdout
 
 
-def make(script, out, source=ROOT, umask=0o022, **environment):
-    """The files that it makes."""
-    out.mkdir()
-    made = run(source / "scripts" / script, out, umask=umask,
-               env=os.environ | TIME | environment)
-    return [Path(path) for path in made.split()]
-
-
-def make_packages(out, **wishes):
-    """By name."""
-    return {path.name.split("_")[0]: path for path in make("package", out, **wishes)}
+@pytest.fixture(scope="session")
+def repository(tmp_path_factory):
+    """One whose last commit has the sources as they are now, committed or not."""
+    if BUILT:
+        return ROOT
+    copy = tmp_path_factory.mktemp("repository") / "source"
+    shutil.copytree(ROOT, copy, symlinks=True,
+                    ignore=shutil.ignore_patterns(".git", "build", "build-*"))
+    git = ["git", "-C", copy, "-c", "user.name=Tester", "-c", "user.email=tester@example.org"]
+    for words in (["init"], ["add", "--all"], ["commit", "--no-gpg-sign", "--message", "Sources"]):
+        run(*git, *words)
+    return copy
 
 
 @pytest.fixture(scope="session")
-def packages(tmp_path_factory):
-    return make_packages(tmp_path_factory.mktemp("packages") / "out")
+def artifacts(repository, tmp_path_factory):
+    """Their directory."""
+    if BUILT:
+        return Path(BUILT).resolve()
+    out = tmp_path_factory.mktemp("artifacts")
+    run(repository / "scripts/package-all", out)
+    return out
+
+
+@pytest.fixture(scope="session")
+def packages(artifacts):
+    """Those for Debian, by name."""
+    return {path.name.split("_")[0]: path for path in artifacts.glob("*.deb")}
 
 
 @pytest.fixture(scope="session")

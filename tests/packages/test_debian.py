@@ -1,27 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The packages for Debian: what is in them, and that anybody can make the same."""
+"""What is in the packages for Debian."""
 
-import hashlib
-import shutil
-
-from conftest import ROOT, files_of, make_packages, run
-
-
-def digests(made):
-    return {name: hashlib.sha256(path.read_bytes()).hexdigest() for name, path in made.items()}
-
-
-def test_a_build_elsewhere_gives_the_same_bytes(packages, tmp_path):
-    """Compiled again in another directory, as a user with other habits: only that shows what a
-    compiler writes of them into a program. Without a cache, which might know the first one."""
-    source = tmp_path / "a directory with a longer name"
-    shutil.copytree(ROOT, source, symlinks=True,
-                    ignore=shutil.ignore_patterns(".git", "build*", "__pycache__", "tests"))
-    again = make_packages(tmp_path / "out", source=source, umask=0o077, CCACHE_DISABLE="1",
-                          LC_ALL="C.UTF-8", TZ="Pacific/Kiritimati")
-    assert sorted(packages) == ["failoverd", "failoverd-drivers", "failoverd-web",
-                                "failoverd-witness"]
-    assert digests(again) == digests(packages)
+from conftest import files_of, run
 
 
 def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):

@@ -3,14 +3,14 @@
 
 import pytest
 
-from conftest import files_of, make, run
+from conftest import files_of, run
 
 
 @pytest.fixture(scope="module")
-def rpms(tmp_path_factory):
+def rpms(artifacts):
     """By name."""
-    made = make("package-rpm", tmp_path_factory.mktemp("rpm") / "out")
-    return {run("rpm", "-qp", "--queryformat", "%{NAME}", path): path for path in made}
+    return {run("rpm", "-qp", "--queryformat", "%{NAME}", path): path
+            for path in artifacts.glob("*.rpm")}
 
 
 def files_in(package):

@@ -8,15 +8,13 @@ import sys
 
 import pytest
 
-from conftest import ROOT, make, run
+from conftest import ROOT, VERSION, run
 
 
 @pytest.fixture(scope="module")
-def program(tmp_path_factory):
-    if not list(ROOT.glob("subprojects/libmnl-*/")):
-        run(ROOT / "scripts/fetch-sources")
+def program(artifacts, tmp_path_factory):
     place = tmp_path_factory.mktemp("static")
-    tarball, = make("package-static", place / "out")
+    tarball, = artifacts.glob("*.tar.xz")
     run("tar", "-C", place, "--strip-components=1", "-xf", tarball)
     return place / "sbin/failoverd"
 
@@ -25,8 +23,8 @@ def test_it_runs_where_nothing_else_is(program, tmp_path):
     shutil.copy(program, tmp_path)
     parts = run("readelf", "--segments", "--dynamic", program)
     assert "INTERP" not in parts and "NEEDED" not in parts
-    assert "failoverd 0." in run("unshare", "--map-root-user", "--root", tmp_path, "/failoverd",
-                                 "version")
+    assert f"failoverd {VERSION}" in run("unshare", "--map-root-user", "--root", tmp_path,
+                                         "/failoverd", "version")
 
 
 def test_it_comes_with_its_tools(program):
@@ -42,6 +40,8 @@ def test_its_bill_names_what_is_inside(program):
               for relation in json.loads(text)["relationships"]
               if relation["relationshipType"] == "STATIC_LINK"}
     assert {"cJSON", "libmnl", "libc6-dev", "libsodium-dev", "libuv1-dev"} <= inside
+    notices = program.parents[1] / "share/doc/failoverd/licenses"
+    assert {path.name for path in notices.iterdir()} == inside
 
 
 def test_a_cluster_of_it_takes_over(program):
