@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds the installer on Debian, and tries on real Windows what wine cannot show: see UNVERIFIED in
-# failoverd-windows(7). This workflow has not run yet.
+# failoverd-windows(7). This workflow has not run on GitHub yet.
 name: Windows
 on:
   workflow_dispatch:

@@ -99,6 +99,7 @@ def test_fence_hyperv(tmp_path, values, status, text):
     assert done.returncode == status and text in done.stdout, done
 
 
-def test_the_workflow_is_valid():
-    subprocess.run([powershell.PROGRAMS / "actionlint", ROOT / ".github/workflows/windows.yml"],
-                   check=True)
+def test_the_workflows_are_valid():
+    workflows = sorted(ROOT.glob(".github/workflows/*"))
+    assert workflows
+    subprocess.run([powershell.PROGRAMS / "actionlint", *workflows], check=True)
