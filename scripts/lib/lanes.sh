@@ -6,6 +6,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 
 declare -A pids=() # of the parts that run
+repeated=()        # the parts that were called once more
+#: The line of CHANGELOG.md with the result of the set release.
+figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 
 # Whatever is running when we are told to stop, stops with us.
 stop() {
@@ -79,6 +82,7 @@ lanes() {
 	done
 	for part in "$@"; do
 		[ -s "$logs/$part.again" ] || continue
+		repeated+=("$part")
 		launch "$part"
 		wait "${pids[$part]}"
 		rm -f "$logs/$part.again"
@@ -86,38 +90,61 @@ lanes() {
 	done
 }
 
-# The commit and every change to it; nothing outside a repository.
+# CHANGELOG.md without what is known only after the tests: the date and the figures in its first
+# section, and the empty lines that come with them.
+changelog_before_tests() {
+	awk -v figures="$figures_pattern" '
+		/^## / && ++section == 1 { sub(/ - [0-9-]+$/, "") }
+		NF && !(section == 1 && $0 ~ figures)' CHANGELOG.md
+}
+
+# A hash of the names, modes and contents of all files that git does not ignore, committed or not;
+# nothing outside a repository.
 state_of_sources() {
+	local name
+	local -a files=()
 	git rev-parse HEAD &>/dev/null || return 0
 	{
-		git rev-parse HEAD
-		git diff --binary HEAD
-		git ls-files -z --others --exclude-standard | xargs -0 -r sha256sum
+		while IFS= read -r -d '' name; do
+			if [ -L "$name" ]; then
+				printf 'link %s %s\n' "$name" "$(readlink -- "$name")"
+			elif [ "$name" = CHANGELOG.md ]; then
+				changelog_before_tests
+			elif [ -f "$name" ]; then
+				files+=("$name")
+				[ ! -x "$name" ] || printf 'executable %s\n' "$name"
+			fi
+		done < <(git ls-files -z --cached --others --exclude-standard | LC_ALL=C sort -zu)
+		printf '%s\0' "${files[@]}" | xargs -0 sha256sum --
 	} | sha256sum | cut -d ' ' -f 1
 }
 
-# passed_with STATE PART: prints the counts of the part if it has passed in this state of the
-# sources, and fails otherwise. An empty STATE matches nothing.
+# passed_with STATE PART: prints "PASSED FAILED SKIPPED SECONDS" if the part has passed in this
+# state of the sources, and fails otherwise. An empty STATE matches nothing.
 passed_with() {
-	local known counts
-	[ -n "$1" ] && read -r known counts 2>/dev/null <"$logs/$2.passed" && [ "$known" = "$1" ] &&
-		printf '%s\n' "$counts"
+	local known result
+	[ -n "$1" ] && read -r known result 2>/dev/null <"$logs/$2.passed" && [ "$known" = "$1" ] &&
+		printf '%s\n' "$result"
 }
 
 # resume STATE PART...: one at a time, but for those that have passed in this state of the sources.
+# A part that needed a repeat is not remembered.
 resume() {
-	local state=$1 part before counts
+	local state=$1 part before began result
 	shift
 	for part in "$@"; do
-		if counts=$(passed_with "$state" "$part"); then
-			printf '%-15s passed earlier with these sources\n' "$part"
-			# shellcheck disable=SC2086 # three numbers
-			add $counts
+		if result=$(passed_with "$state" "$part"); then
+			printf '%-15s passed earlier with these sources, in %d s\n' "$part" "${result##* }"
+			# shellcheck disable=SC2086 # numbers
+			add $result
 			continue
 		fi
-		before=$failed
+		before="$failed ${#repeated[@]}"
+		began=$SECONDS
 		lanes 1 "$part"
-		[ "$failed" -ne "$before" ] ||
-			printf '%s %s\n' "$state" "$(cat "$logs/$part.counts")" >"$logs/$part.passed"
+		[ "$failed ${#repeated[@]}" != "$before" ] ||
+			echo "$state $(cat "$logs/$part.counts") $((SECONDS - began))" >"$logs/$part.passed"
 	done
+	[ ${#repeated[@]} -eq 0 ] ||
+		echo "Run this again before a release; it repeated a test in: ${repeated[*]}"
 }

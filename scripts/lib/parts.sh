@@ -112,18 +112,19 @@ simulate() {
 	done
 }
 
-# The same for every run of a commit, and different for the next one.
-seed_of_commit() {
-	local commit
-	commit=$(git rev-parse HEAD 2>/dev/null) || commit=0
-	printf '%d' $((16#${commit:0:8} + 1))
+# The same for every run with these sources, and different after a change.
+seed_of_sources() {
+	local state
+	state=$(state_of_sources)
+	printf '%d' $((16#0${state:0:8} + 1))
 }
 
 # The suite of meson shows that the simulator finds planted faults.
 part_sim() {
-	local code=0 result=build/meson-logs/sim.json
+	local code=0 result=build/meson-logs/sim.json seed
 	local -a counted=()
 	if [ "$set" != quick ]; then
+		seed=$(seed_of_sources)
 		rm -f "$result"
 		meson test -C build --no-rebuild --print-errorlogs --logbase sim \
 			--suite "${suite_of[sim]}" >>"$log" 2>&1 || code=$?
@@ -134,19 +135,19 @@ part_sim() {
 		simulate 5000 1
 		;;
 	ci)
-		simulate 10000 "$(seed_of_commit)"
-		simulate 10000 "$(seed_of_commit)" changing
-		simulate 2000 "$(seed_of_commit)" random-policy
-		simulate 5000 "$(seed_of_commit)" replicas
-		simulate 2000 "$(seed_of_commit)" "" --sealed
+		simulate 10000 "$seed"
+		simulate 10000 "$seed" changing
+		simulate 2000 "$seed" random-policy
+		simulate 5000 "$seed" replicas
+		simulate 2000 "$seed" "" --sealed
 		;;
 	*)
 		simulate 100000 1
-		simulate 50000 "$(seed_of_commit)" changing
-		simulate 50000 "$(seed_of_commit)" random-policy
+		simulate 50000 "$seed" changing
+		simulate 50000 "$seed" random-policy
 		simulate 200000 1 replicas
-		simulate 30000 "$(seed_of_commit)" "" --sealed
-		simulate 10000 "$(seed_of_commit)" changing --sealed
+		simulate 30000 "$seed" "" --sealed
+		simulate 10000 "$seed" changing --sealed
 		;;
 	esac
 	tally "$code" "${counted[@]}"

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""scripts/release in a temporary repository, after the real scripts/test has run two fake parts."""
+"""scripts/release in a temporary repository, after the real scripts/test has run two fake parts.
+The real scripts/package-all is tested in tests/packages."""
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -9,12 +11,20 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-SPEC = "packaging/rpm/failoverd.spec"
+MANIFEST = "scripts/windows/Failoverd/Failoverd.psd1"
+TESTED = "Tested: 7 passed, 1 skipped"
 FILES = {
     ".gitignore": "build/\n",
     "meson.build": "project('failoverd', 'c',\n  version: '1.2.0',\n  meson_version: '>=1',\n)\n",
-    SPEC: "Name:           failoverd\nVersion:        1.2.0\n",
-    "CHANGELOG.md": "# Changelog\n\n## 1.2.0 - 2027-01-31\n\n## 1.1.0 - 2027-01-01\n",
+    MANIFEST: "@{\n    ModuleVersion        = '1.2.0'\n}\n",
+    "CHANGELOG.md": f"# Changelog\n\n## 1.2.0 - 2027-01-31\n\n- New.\n\n{TESTED}\n\n"
+                    "## 1.1.0 - 2027-01-01\n\nTested: 5 passed, 0 skipped\n",
+    "scripts/package-all": """#!/bin/sh -e
+[ -z "$BUILD_FAILS" ]
+for out; do :; done
+mkdir -p "$out"
+echo "0123abcd  failoverd.msi" >"$out/SHA256SUMS"
+""",
     "scripts/lib/parts.sh": """
 computing_release=(sim)
 waiting_release=(netns)
@@ -22,7 +32,13 @@ declare -A suite_of=() directory_of=()
 install_for() { :; }
 build() { :; }
 part_sim() { echo 3 0 0 >"$logs/sim.counts"; }
-part_netns() { echo 4 "${NETNS_FAILURES:-0}" 1 >"$logs/netns.counts"; }
+part_netns() {
+    if [[ -n ${NETNS_STALLS:-} && ! -e $logs/netns.again ]]; then
+        echo test_timed >"$logs/netns.again"
+    else
+        echo 4 "${NETNS_FAILURES:-0}" 1 >"$logs/netns.counts"
+    fi
+}
 """,
 }
 pytestmark = pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
@@ -37,6 +53,7 @@ class Repository:
         for name, text in FILES.items():
             (path / name).parent.mkdir(parents=True, exist_ok=True)
             (path / name).write_text(text)
+        (path / "scripts/package-all").chmod(0o755)
         self.git("init")
         self.git("config", "user.name", "Tester")
         self.git("config", "user.email", "tester@example.org")
@@ -55,6 +72,12 @@ class Repository:
     def commit(self, subject):
         self.git("add", "--all")
         self.git("commit", "--allow-empty", "--message", subject)
+
+    def edit(self, name, old, new):
+        text = (self.path / name).read_text()
+        assert old in text
+        (self.path / name).write_text(text.replace(old, new))
+        self.commit(f"Edit {name}")
 
     def pass_tests(self):
         done = self.run("scripts/test", "release")
@@ -81,7 +104,10 @@ def test_a_tested_commit_is_tagged_once_and_nothing_is_pushed(repository, tmp_pa
     done = repository.run("scripts/release")
     assert done.returncode == 0, done.stderr
     assert repository.git("describe", "--exact-match") == "v1.2.0\n"
-    assert "7 passed, 1 skipped" in repository.git("cat-file", "tag", "v1.2.0")
+    message = repository.git("cat-file", "tag", "v1.2.0")
+    assert TESTED in message
+    assert (repository.path / "build/failoverd-1.2.0/SHA256SUMS").read_text() in message
+    assert re.search(r"^netns +4 passed, 1 skipped +\d+ s$", done.stdout, re.MULTILINE)
     assert repository.git("ls-remote", "origin") == ""
     assert "v1.2.0 exists already" in repository.refusal()
 
@@ -95,24 +121,72 @@ def test_uncommitted_changes_are_refused_even_if_they_were_tested(repository, na
 
 
 @pytest.mark.parametrize("name, old, new", [
-    (SPEC, "1.2.0", "1.1.0"),
+    (MANIFEST, "1.2.0", "1.1.0"),
     ("CHANGELOG.md", "1.2.0", "1.2.01"),
     ("CHANGELOG.md", " - 2027-01-31", ""),
-    ("CHANGELOG.md", "## 1.2.0", "## Unreleased\n\n## 1.2.0")])
+    ("CHANGELOG.md", "## 1.2.0", "## Unreleased")])
 def test_all_files_must_name_the_version(repository, name, old, new):
-    (repository.path / name).write_text(FILES[name].replace(old, new))
-    repository.commit("Change a version")
+    repository.edit(name, old, new)
     repository.pass_tests()
     assert name in repository.refusal()
 
 
-def test_every_part_must_have_passed_on_this_commit(repository):
+def test_every_part_must_have_passed_with_these_sources(repository):
     assert "sources: sim netns;" in repository.refusal()
     assert repository.run("scripts/test", "release", NETNS_FAILURES="1").returncode == 1
     assert "sources: netns;" in repository.refusal()
+
+
+@pytest.mark.parametrize("change", [
+    "echo >>meson.build", "chmod +x meson.build", "touch new", "mv scripts/lib/page.py scripts",
+    "ln -s scripts link", "sed -i s/New/Old/ CHANGELOG.md", "sed -i s/5/6/ CHANGELOG.md",
+    "sed -i s/01-01/01-02/ CHANGELOG.md", "sed -i '/7 passed/s/$/ on Windows/' CHANGELOG.md"])
+def test_any_other_change_needs_new_tests(repository, change):
     repository.pass_tests()
+    assert repository.run("sh", "-c", change).returncode == 0
     repository.commit("Later")
     assert "sources: sim netns;" in repository.refusal()
+
+
+def test_the_figures_and_the_date_are_written_after_the_tests(repository):
+    repository.edit("CHANGELOG.md", f"\n{TESTED}\n", "")
+    repository.pass_tests()
+    assert repository.refusal().endswith(TESTED)
+    repository.edit("CHANGELOG.md", "0 skipped\n", f"0 skipped\n{TESTED}\n")
+    repository.pass_tests()
+    assert repository.refusal().endswith(TESTED)
+    repository.edit("CHANGELOG.md", "- New.\n", "- New.\n\nTested: 8 passed, 1 skipped\n")
+    assert repository.refusal().endswith(TESTED)
+    repository.edit("CHANGELOG.md", "8 passed", "7 passed")
+    repository.edit("CHANGELOG.md", "2027-01-31", "2027-02-01")
+    assert repository.run("scripts/release").returncode == 0
+
+
+def test_a_part_that_repeated_a_test_has_to_run_again(repository):
+    done = repository.run("scripts/test", "release", NETNS_STALLS="1")
+    assert done.stdout.endswith("7 passed, 0 failed\n")
+    assert "sources: netns;" in repository.refusal()
+    assert "repeated a test in: netns\n" in done.stdout
+    done = repository.run("scripts/test", "release")
+    assert re.findall(r"(\w+) +passed earlier with these sources, in \d+ s", done.stdout) == ["sim"]
+    assert repository.run("scripts/release").returncode == 0
+
+
+def test_there_is_no_tag_without_the_artifacts(repository):
+    repository.pass_tests()
+    assert repository.run("scripts/release", BUILD_FAILS="1").returncode == 2
+    assert repository.git("tag") == ""
+
+
+def test_the_seeds_change_with_the_sources_and_not_with_the_figures(repository):
+    def seed():
+        return int(repository.run("bash", "-c", f". scripts/lib/lanes.sh; "
+                                  f". '{ROOT}/scripts/lib/parts.sh'; seed_of_sources").stdout)
+    first = seed()
+    repository.edit("CHANGELOG.md", "7 passed", "8 passed")
+    assert seed() == first
+    repository.edit("CHANGELOG.md", "New", "Old")
+    assert seed() != first
 
 
 def test_the_draft_lists_the_commits_since_the_last_release(repository):
