@@ -5,6 +5,8 @@
 # shellcheck shell=sh disable=SC2034,SC2154
 umask 022
 export LC_ALL=C TZ=UTC
+# With a base directory, ccache rewrites paths that end up in the program of the packet gate.
+export CCACHE_BASEDIR=
 
 usage() {
 	echo "usage: scripts/${0##*/} [OUTPUT DIRECTORY]"
