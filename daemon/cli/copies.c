@@ -22,18 +22,6 @@ enum {
 	PATIENCE_MS = 10 * 60 * 1000,
 };
 
-const cJSON *copy_on(const cJSON *role, const char *node)
-{
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (json_equals(copy, "member", node))
-			return copy;
-	}
-	return NULL;
-}
-
 static bool is_well(const cJSON *copy)
 {
 	return json_string(copy, "reason", NULL) == NULL &&

@@ -11,8 +11,6 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/paint.h"
 
-const cJSON *copy_on(const cJSON *role, const char *node); /* NULL: there is none */
-
 /* A table with a line for each role that has copies, and how many lines that is. */
 void copies_print_overview(const cJSON *status, const struct paint *paint);
 int copies_overview_rows(const cJSON *status);

@@ -186,6 +186,18 @@ const cJSON *copies_of(const cJSON *role)
 	return json_get(json_get(role, "replication"), "copies");
 }
 
+const cJSON *copy_on(const cJSON *role, const char *node)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (json_equals(copy, "member", node))
+			return copy;
+	}
+	return NULL;
+}
+
 bool copy_is_in_sync(const cJSON *copy)
 {
 	return json_equals(copy, "state", "primary") || json_equals(copy, "state", "in-sync");

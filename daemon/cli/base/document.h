@@ -47,5 +47,6 @@ int role_order_place(const cJSON *status, const char *name);
 
 /* The copies of a role of the status; NULL: it has no replicated data. */
 const cJSON *copies_of(const cJSON *role);
+const cJSON *copy_on(const cJSON *role, const char *node); /* NULL: there is none */
 /* Also of the primary. */
 bool copy_is_in_sync(const cJSON *copy);

@@ -16,18 +16,6 @@ const cJSON *report_own(const cJSON *status, const char *role)
 	return view_node(report_role(status, role), json_string(status, "self", "?"));
 }
 
-const cJSON *report_copy(const cJSON *role, const char *member)
-{
-	const cJSON *copy;
-
-	cJSON_ArrayForEach(copy, copies_of(role))
-	{
-		if (json_equals(copy, "member", member))
-			return copy;
-	}
-	return NULL;
-}
-
 bool report_is_critical(const cJSON *resource, const char *role)
 {
 	return json_equals(resource, "role", role) && json_is(resource, "critical");

@@ -13,8 +13,6 @@ enum { MONITOR_MS = 65000 };
 const cJSON *report_role(const cJSON *status, const char *name);
 /* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
 const cJSON *report_own(const cJSON *status, const char *role);
-/* NULL: the role has no replicated data there. */
-const cJSON *report_copy(const cJSON *role, const char *member);
 bool report_is_critical(const cJSON *resource, const char *role);
 /* The first critical resource that is not up; NULL: there is none. */
 const cJSON *report_missing(const cJSON *role);

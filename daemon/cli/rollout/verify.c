@@ -520,7 +520,7 @@ static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
 {
 	const cJSON *seen = report_role(status_of(verification, member), role->name);
-	const cJSON *copy = report_copy(seen, member);
+	const cJSON *copy = copy_on(seen, member);
 
 	if (json_equals(copy, "driver_state", "replica") ||
 	    json_equals(copy, "driver_state", "diverged") ||
@@ -599,7 +599,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 		const cJSON *status = status_of(verification, node->name);
 		node->failures = json_double(report, "failures");
 		node->had_replica =
-		    json_equals(report_copy(seen, node->name), "driver_state", "replica");
+		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
 		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
 		                   report_instance(status, role->name, "failed") != NULL;
 	}
