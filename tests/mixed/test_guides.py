@@ -11,10 +11,10 @@ import re
 import pytest
 
 from conftest import OPEN_CLUSTERS
+from guide_site import Site
 from lab import Lab, paths
 from pages import NODES, Page, sections
 from products import POOL, Product
-from servers import Site
 
 #: Lines in a row that show where the product runs.
 BEATS = 50
