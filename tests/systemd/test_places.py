@@ -103,7 +103,7 @@ READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear
            "maintenance web --for 1s", "what-if alpha", "maintenance --cluster --for 1s",
            "maintenance --cluster --end", "restart app", "am-i web", "standby",
            "config polkit", "internal unit status failoverd", "internal probe tcp 127.0.0.1:9",
-           "replay",
+           "replay", "seed web alpha",
            "replay --audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
            "internal complete -- sta", "internal spn HTTP/a.example.org /dev/null",
            "force-quorum --voters alpha --reason none", "internal health-port try 59999",
