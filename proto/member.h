@@ -71,8 +71,9 @@ void member_set_timing(struct member *m, struct timing timing);
  * so that they outlast the change, with the next heartbeat, which is due at the next event. Until
  * member_set_timing. */
 void member_prolong(struct member *m, struct span lease);
-/* Whether every lease of this member has half of that left and needs no packet gate, and no role is
- * sought, starts or stops here: what is half up when the process ends has failed for the next. */
+/* Whether every lease of this member has half of that left and needs no packet gate, an owner has
+ * stored its state, and no role is sought, starts or stops here: what is half up when the process
+ * ends has failed for the next. */
 bool member_may_be_replaced(const struct member *m, struct instant now);
 
 /* What the passive witness is to be asked for; after a step with `ask_witness`. */

@@ -74,13 +74,17 @@ void member_prolong(struct member *m, struct span lease)
 bool member_may_be_replaced(const struct member *m, struct instant now)
 {
 	struct instant enough = instant_plus(now, span_divided(m->timing.lease, 2));
+	/* From now on nothing is renewed until that write has ended, and the first one of the next
+	 * process, too. */
+	const bool is_writing = m->persisted < m->write_seq;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		const struct role *role = &m->roles[r];
 		bool is_short = instant_before(role->claim.lease_end, enough);
 		/* A start that failed during maintenance is over, and may need a new file. */
 		bool starts = role->phase == PHASE_STARTING && !role->claim.policy.failure_due;
 		bool moves = starts || role->phase == PHASE_STOPPING || role->restart.active;
-		if (has_lease(&role->claim, now) && (is_short || moves || role->claim.is_gated))
+		if (has_lease(&role->claim, now) &&
+		    (is_short || is_writing || moves || role->claim.is_gated))
 			return false;
 		/* The next process would seek again, and the prolonged promises that this one was
 		 * given would block the role until they expire (voter.c). */

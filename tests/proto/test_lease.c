@@ -99,6 +99,20 @@ START_TEST(a_member_that_asks_for_it_gets_leases_that_outlast_a_change_of_its_pr
 }
 END_TEST
 
+/* The next process would renew nothing until that write and its own are done. */
+START_TEST(an_owner_is_not_replaced_while_it_waits_for_its_disk)
+{
+	struct cluster *c = cluster_settled(false);
+	struct member *alpha = &c->members[ALPHA];
+	c->disk_full[ALPHA] = true;
+	member_prolong(alpha, span_ms(8000));
+	cluster_run(c, span_ms(400));
+	ck_assert_int_gt(instant_since(member_lease_end(alpha, 0), c->now).ns, span_ms(4000).ns);
+	ck_assert(!member_may_be_replaced(alpha, c->now));
+	cluster_free(c);
+}
+END_TEST
+
 /* The next process would seek anew, and wait for the long promises that this one was given. */
 START_TEST(a_member_that_seeks_is_not_replaced)
 {
@@ -471,6 +485,7 @@ int main(void)
 	    a_raised_setting_costs_no_lease_while_the_disks_of_others_are_slow,
 	    a_longer_timing_costs_no_lease_after_a_restart_either,
 	    a_member_that_asks_for_it_gets_leases_that_outlast_a_change_of_its_program,
+	    an_owner_is_not_replaced_while_it_waits_for_its_disk,
 	    a_member_that_seeks_is_not_replaced,
 	    a_raised_setting_lengthens_the_lease_once_it_is_stored_and_heard,
 	    a_lowered_setting_does_not_lengthen_anything,

@@ -355,7 +355,7 @@ def test_a_rebuild_outlasts_only_a_reload_of_the_primary(pair):
     first = pair.hangs(pair.beta)
     pair.reload(pair.alpha)
     until(lambda: pair.copy(pair.alpha)["state"] == "primary", "alpha is back")
-    assert runs(first)
+    assert runs(first), pair.alpha.log + pair.beta.log
     os.kill(pair.beta.worker, signal.SIGKILL)
     until(lambda: pair.hangs(pair.beta) != first, "the next worker rebuilds")
     second = pair.hangs(pair.beta)
