@@ -17,6 +17,7 @@
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
+#include "daemon/io/run_file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/engine/runner.h"
 #include "daemon/run/account.h"
@@ -141,7 +142,7 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 {
 	const struct retire_settings *settings = &retire->settings;
 	const struct setup *setup = &settings->config->setup;
-	char path[FILE_PATH_BYTES];
+	char name[COPY_NAME_BYTES];
 	struct error error;
 	/* Its commands would run with the rights of this process. */
 	const enum code code =
@@ -164,8 +165,8 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	          "%s: up here, but the configuration no longer lets this node own it: "
 	          "stopping it in order, as in a move",
 	          setup->roles[r].name);
-	if (copy_path(path, settings->run_dir, role, &error) != CODE_OK ||
-	    file_replace(path, (const uint8_t *)work->text, work->length, &error) != CODE_OK)
+	name_copy(name, role);
+	if (run_file_replace(settings->run_dir, name, work->text, work->length, &error) != CODE_OK)
 		log_write(settings->log, LEVEL_WARNING, "%s", error.text);
 }
 
@@ -222,7 +223,6 @@ static enum code retire_save(const struct config *config, const struct retire_se
                              struct error *error)
 {
 	struct work *work = calloc(1, sizeof *work);
-	char path[FILE_PATH_BYTES];
 	enum code code;
 	if (work == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
@@ -232,11 +232,9 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);
-	if (code == CODE_OK)
-		code = file_path(path, settings->run_dir, NAME, error);
 	/* Most restarts change nothing, and their leases do not wait for a write. */
 	if (code == CODE_OK && !compare_with_copy(config, settings, work))
-		code = file_replace(path, (const uint8_t *)work->text, work->length, error);
+		code = run_file_replace(settings->run_dir, NAME, work->text, work->length, error);
 	free(work);
 	return code == CODE_OK ? code : error_wrap(error, "the configuration of this daemon");
 }

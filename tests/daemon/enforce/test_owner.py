@@ -259,8 +259,7 @@ SECRET = "for root only\n"
 PLANTS = {"symlink": os.symlink, "hardlink": os.link, "fifo": lambda _, name: os.mkfifo(name)}
 #: Names that the daemon replaces or can do without.
 SPARE = [f"run/{name}" for name in (
-    "new-left", "running.ini", "running.ini.new", "running.ini.old", "running.ini.old.new",
-    "control.sock", "status.sock")] + [f"state/{name}" for name in (
+    "new-left", "running.ini", "control.sock", "status.sock")] + [f"state/{name}" for name in (
         "state.new", "state.old.new", "journal.jsonl", "journal.jsonl.old", "recording",
         "recording.old", "notices", "rehearsals", "last-escalation", "roll", "roll.lock")]
 
