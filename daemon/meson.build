@@ -79,6 +79,7 @@ running_sources = files(
   'run/account.c',
   'run/output_lines.c',
   'run/program.c',
+  'run/sweeper.c',
   'standby/address_use.c',
   'standby/connection_list.c',
   'standby/monitor.c',

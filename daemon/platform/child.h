@@ -199,6 +199,10 @@ void platform_child_close(struct child *child); /* accepts NULL */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error);
 
+/* Removes the control groups of children that were started more than `age` ago, by this daemon or
+ * an earlier one, and of which nothing runs. May block; callable from any thread. */
+void platform_child_sweep(struct span age);
+
 /* Whether a record in `run_dir` that names `id` is borne out by the system, so that the owner of
  * that directory gains nothing by forging it: the control group is one of a resource, and the
  * process is in it, has the `mark`, belongs to that owner or to the unprivileged `user` ("": none),

@@ -16,6 +16,7 @@
  *   │  ├─ refused_log          refused datagrams, for the log
  *   │  ├─ realtime             locked memory and scheduling priority
  *   │  ├─ run_directory        notices when it is emptied
+ *   │  ├─ sweeper              removes the control groups of children that are gone
  *   │  ├─ strays               resources that are up here without a claim to their role
  *   │  ├─ net                  a socket on each path
  *   │  ├─ store                the state file, written by a worker thread
@@ -70,6 +71,7 @@
 #include "daemon/replica/copies.h"
 #include "daemon/resource/engine/reannounce.h"
 #include "daemon/resource/engine/runner.h"
+#include "daemon/run/sweeper.h"
 #include "daemon/standby/address_use.h"
 #include "daemon/standby/standby.h"
 #include "daemon/standby/strays.h"
@@ -129,6 +131,7 @@ struct daemon {
 	struct reannounce reannounce;
 	struct guard_link guard_link;
 	struct run_directory run_directory;
+	struct sweeper sweeper;
 	struct shutdown shutdown;
 	struct refused_log refused_log;
 	struct realtime realtime;

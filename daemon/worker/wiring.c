@@ -615,6 +615,7 @@ void wiring_close(struct daemon *daemon)
 	recorder_close(daemon->recorder);
 	daemon->recorder = NULL;
 	run_directory_close(&daemon->run_directory);
+	sweeper_close(&daemon->sweeper);
 	strays_close(&daemon->strays);
 	refused_log_close(&daemon->refused_log);
 	realtime_close(&daemon->realtime);

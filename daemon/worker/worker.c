@@ -300,6 +300,7 @@ static enum code open_loop(struct daemon *daemon, struct error *error)
 	code = open_remains(daemon, kept, error);
 	refused_log_open(&daemon->refused_log, &daemon->loop, daemon->log, &daemon->config.setup,
 	                 &daemon->admission);
+	sweeper_open(&daemon->sweeper, &daemon->loop);
 	realtime_open(&daemon->realtime, &daemon->loop, daemon->log);
 	if (code == CODE_OK)
 		code = wiring_open(daemon, BEFORE_MEMBER, error);

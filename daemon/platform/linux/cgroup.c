@@ -5,6 +5,7 @@
  */
 #include "daemon/platform/linux/cgroup.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -299,6 +300,33 @@ void cgroup_remove(const char *path)
 {
 	if (path[0] != '\0')
 		rmdir(path);
+}
+
+/* A younger group may be empty because its child has yet to join. */
+static bool is_older(const char *name, struct span age)
+{
+	if (fnmatch("failoverd.*.*.*", name, 0) != 0)
+		return false;
+	const uint64_t made_ns = strtoull(strrchr(name, '.') + 1, NULL, 16);
+	const int64_t limit_ns = instant_minus(platform_now(), age).ns;
+	return limit_ns > 0 && made_ns < (uint64_t)limit_ns;
+}
+
+void platform_child_sweep(struct span age)
+{
+	char directory[CHILD_PATH_BYTES], path[CHILD_GROUP_BYTES];
+	DIR *all = cgroup_directory_of(0, "", directory) ? opendir(directory) : NULL;
+	if (all == NULL)
+		return;
+	for (const struct dirent *entry = readdir(all); entry != NULL; entry = readdir(all)) {
+		const int length = snprintf(path, sizeof path, "%s/%s", directory, entry->d_name);
+		if (length <= 0 || (size_t)length >= sizeof path || !is_older(entry->d_name, age) ||
+		    !cgroup_is_empty(path))
+			continue;
+		cgroup_limits_remove(path);
+		cgroup_remove(path);
+	}
+	closedir(all);
 }
 
 /*

@@ -204,6 +204,12 @@ bool platform_child_knows(const char *way)
 	return way[0] == '\0' || strcmp(way, "TERM") == 0 || strcmp(way, "INT") == 0;
 }
 
+/* A job ends with its last process and handle. */
+void platform_child_sweep(struct span age)
+{
+	(void)age;
+}
+
 static BOOL WINAPI stay(DWORD event)
 {
 	return event == CTRL_C_EVENT;
