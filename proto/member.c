@@ -136,6 +136,7 @@ static void persisted(struct step *step, uint64_t write_seq)
 		         (struct decision){.kind = DECISION_JOINED,
 		                           .epoch = m->incarnation,
 		                           .peer = NO_MEMBER,
+		                           .detail = m->has_kept,
 		                           .span = instant_since(m->abstain_until, step->now)});
 		if (m->relearning)
 			step_log(step,

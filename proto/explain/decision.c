@@ -363,10 +363,12 @@ static void words_of(const struct setup *setup, const struct decision *decision,
 
 static void joined(const struct words *w, char *out, size_t size)
 {
-	bool waits = w->decision->span.ns > 0;
+	const bool waits = w->decision->span.ns > 0;
+	const char *rest = w->decision->detail != 0
+	                       ? "continues with the promises and roles of its previous incarnation"
+	                       : "every promise given before the start has expired";
 	snprintf(out, size, "joined as incarnation %" PRIu64 "; %s%s%s", w->decision->epoch,
-	         waits ? "grants no new votes for " : "continues with the promises ",
-	         waits ? w->span : "and roles of its previous incarnation",
+	         waits ? "grants no new votes for " : rest, waits ? w->span : "",
 	         waits ? ", because its earlier promises are unknown" : "");
 }
 

@@ -14,7 +14,7 @@
 #include "proto/wire/heartbeat.h"
 
 enum decision_kind {
-	DECISION_JOINED,     /* epoch: incarnation; span: abstains this long */
+	DECISION_JOINED,     /* epoch: incarnation; span: abstains this long; detail: has_kept */
 	DECISION_STATE_LOST, /* no stored state: relearning */
 	DECISION_FORMED,
 	DECISION_ABSTENTION_OVER,

@@ -148,7 +148,7 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	/* What policy has noted belongs to the state that ends. */
 	claim->policy.open_since = claim->policy.reserved_since = INSTANT_NEVER;
 	claim->policy.maintained = MAINTAINED_NOTHING;
-	claim->policy.failure_due = claim->policy.deferral_noted = false;
+	claim->policy.failure_due = claim->policy.deferral_noted = claim->policy.is_resumed = false;
 	step_changed(step);
 }
 

@@ -122,6 +122,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	                    : RELEASE_RESTARTED;
 	claim->policy.placed = holds && kept->placed;
 	claim->policy.ignores_penalties = holds && kept->ignores_penalties;
+	claim->policy.is_resumed = true;
 	claim->first_seq = 1;
 	claim->release_due = !holds;
 	/* What was not proven before is no better proven now. */
@@ -231,6 +232,7 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
 	m->abstain_until = instant_plus(now, m->longest_promise);
 	m->needed_since = now;
+	m->has_kept = kept != NULL;
 	if (kept != NULL)
 		snapshot_take_kept(m, kept, now);
 	m->abstaining = instant_before(now, m->abstain_until);

@@ -239,7 +239,7 @@ void pace_lease_lost(struct step *step, uint8_t r)
 	struct span reign = instant_since(step->now, role->claim.since);
 	if (role->claim.state != CLAIM_HOLDING)
 		return;
-	if (reign.ns > SHORT_REIGN_PROMISES * promise.ns) {
+	if (role->claim.policy.is_resumed || reign.ns > SHORT_REIGN_PROMISES * promise.ns) {
 		role->short_reigns = 0;
 		return;
 	}

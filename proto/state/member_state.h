@@ -137,6 +137,7 @@ struct claim_policy {
 	struct instant maintained_until; /* of MAINTAINED_ROLE; for display */
 	bool failure_due; /* the resources have failed, and the release is deferred */
 	bool deferral_noted;
+	bool is_resumed; /* from an earlier incarnation, so it is older than `since` says */
 };
 
 /* This member's claim to one role. Only proto/lease/ writes it, except for `policy`. */
@@ -311,6 +312,7 @@ struct member {
 	uint8_t next_dropouts;        /* the member whose dropouts are reported next */
 	bool fenced_page, first_page; /* still to be made */
 
+	bool has_kept; /* the memory of its previous incarnation */
 	bool abstaining;
 	struct instant abstain_until;
 	/* See recovery.c. */

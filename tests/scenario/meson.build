@@ -143,6 +143,8 @@ foreach name : [
   'resource-hangs',
   'restart-too-late',
   'restart-with-memory',
+  'restart-then-cut-off',
+  'start-with-slow-disk',
   'restart-without-memory',
   'restarted-by-guard',
   'ring-of-three',
