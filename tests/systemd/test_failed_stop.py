@@ -134,10 +134,14 @@ def test_the_guard_does_not_kill_the_stop_command_of_a_worker_that_hangs(guests)
     guests.wait_for(lambda: guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split()
                     == ["stop", "stop"], "the stop commands run")
     guests.type("alpha", "touch /run/hangs-guest /run/hangs-client")
+    earlier = len(guests.log("alpha"))
     guests.signal("alpha", signal.SIGSTOP, guests.worker("alpha"))
+    guests.wait_for(lambda: all(f"{unit}: still up here" in guests.log("alpha")[earlier:]
+                                for unit in UNITS), "lease and release are over")
+    assert guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split() == ["stop", "stop"]
+    guests.type("alpha", "rm /run/hangs-*")
     for unit in UNITS:
         guests.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
-    guests.type("alpha", "rm /run/hangs-*")
     guests.wait_well()
 
 
