@@ -201,6 +201,17 @@ START_TEST(a_report_is_brief_only_with_a_list_and_from_a_node_that_is_ready)
 }
 END_TEST
 
+START_TEST(a_report_with_an_in_sync_set_or_a_copy_is_never_brief)
+{
+	const struct heartbeat page = page_of_five();
+	struct role_report with_set = report_of(1, &page.echoes[0]), with_copy = with_set;
+	with_set.record.in_sync.version = 1;
+	with_copy.copy.state = COPY_EMPTY;
+	ck_assert_uint_eq(wire_brief_bytes(&page, &with_set), 0);
+	ck_assert_uint_eq(wire_brief_bytes(&page, &with_copy), 0);
+}
+END_TEST
+
 START_TEST(a_free_vote_with_a_record_of_the_highest_epoch_is_four_bytes)
 {
 	const struct heartbeat page = page_of_five();
@@ -211,7 +222,8 @@ END_TEST
 
 START_TEST(a_brief_report_names_only_pages_and_counters_that_can_exist)
 {
-	/* Place, bits, epoch; with a grant its holder and how many pages ago; the record. */
+	/* Place, bits, epoch; with a grant its holder and how many pages ago; the record.
+	 * With bit 4, failures and penalty come before the record. */
 	static const struct {
 		size_t length;
 		uint8_t bytes[8];
@@ -224,6 +236,7 @@ START_TEST(a_brief_report_names_only_pages_and_counters_that_can_exist)
 	    {6, {1, 0x20, 5, 0, 11, 0}, false},
 	    {8, {1, 0, 5, 0xff, 0xff, 0xff, 0xff, 0x1f}, true},
 	    {8, {1, 0, 5, 0x80, 0x80, 0x80, 0x80, 0x20}, false},
+	    {8, {1, 0x10, 5, 0x80, 0x80, 0x80, 0x08, 0}, false},
 	};
 	struct heartbeat page = page_of_five();
 	page.stamp.seq = 10;
@@ -333,6 +346,7 @@ int main(void)
 	    the_section_is_laid_out_as_the_manual_says,
 	    impossible_brief_reports_are_refused,
 	    a_report_is_brief_only_with_a_list_and_from_a_node_that_is_ready,
+	    a_report_with_an_in_sync_set_or_a_copy_is_never_brief,
 	    a_free_vote_with_a_record_of_the_highest_epoch_is_four_bytes,
 	    a_brief_report_names_only_pages_and_counters_that_can_exist,
 	    more_brief_reports_than_a_page_holds_are_refused,

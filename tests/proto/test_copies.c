@@ -5,6 +5,7 @@
 #include "proto/wire/copies.h"
 
 #include <check.h>
+#include <string.h>
 
 #include "proto/base/bytes.h"
 #include "tests/suite.h"
@@ -76,6 +77,34 @@ START_TEST(the_largest_report_comes_back)
 }
 END_TEST
 
+START_TEST(a_report_has_bytes_only_for_the_replicas_that_it_names)
+{
+	struct copy_report report = {.state = COPY_PRIMARY}, got;
+
+	for (size_t count = 0; count < COPIES_MAX - 1; count++) {
+		uint8_t bytes[COPY_REPORT_BYTES];
+		struct writer writer = {bytes, sizeof bytes, 0};
+		copy_report_put(&writer, &report);
+		ck_assert_uint_eq(writer.used, 26 + 24 * count);
+		ck_assert(copy_report_get(&(struct reader){bytes, writer.used, false}, &got));
+		ck_assert_mem_eq(got.replicas, report.replicas, sizeof got.replicas);
+		report.replicas[count] = largest_report.replicas[count];
+	}
+}
+END_TEST
+
+START_TEST(a_replica_too_many_is_refused_even_if_all_its_bytes_are_there)
+{
+	uint8_t bytes[2 * COPY_REPORT_BYTES];
+	struct copy_report got;
+
+	memset(bytes, 1, sizeof bytes);
+	copy_report_put(&(struct writer){bytes, sizeof bytes, 0}, &largest_report);
+	bytes[1] = COPIES_MAX << 4;
+	ck_assert(!copy_report_get(&(struct reader){bytes, sizeof bytes, false}, &got));
+}
+END_TEST
+
 static const uint8_t bad_reports[][2] = {
     {0, COPY_UNKNOWN},
     {0, COPY_STATES},
@@ -98,6 +127,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_largest_and_the_empty_set_come_back,
 	    the_largest_report_comes_back,
+	    a_report_has_bytes_only_for_the_replicas_that_it_names,
+	    a_replica_too_many_is_refused_even_if_all_its_bytes_are_there,
 	};
 	const struct suite suite = {
 	    .name = "copies",

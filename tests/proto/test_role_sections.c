@@ -5,12 +5,13 @@
 #include "proto/wire/wire.h"
 
 #include <check.h>
+#include <string.h>
 
 #include "tests/proto/bodies.h"
 #include "tests/proto/pages.h"
 #include "tests/suite.h"
 
-enum { IDENTITIES = 8 }; /* the kind of the section */
+enum { REPORTS = 5, IDENTITIES = 8 }; /* the kinds of the sections */
 enum { ROLES = 4 };
 
 static struct heartbeat sent(const struct heartbeat *page)
@@ -108,6 +109,7 @@ START_TEST(what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it)
 	report->successor = 3;
 	report->fences = report->may_run = report->placed = report->in_maintenance = true;
 	report->endless = true;
+	report->penalty = 4;
 	const struct body body = body_of(&page);
 	ck_assert_uint_eq(body.length, idle.length);
 	ck_assert_mem_eq(body.bytes, idle.bytes, idle.length);
@@ -151,6 +153,85 @@ START_TEST(a_grant_counts_back_from_the_newest_page_of_the_same_process)
 }
 END_TEST
 
+/* --- replicated data */
+
+static const struct in_sync_set some_set = {1, 2, 3, 4, 5, {6, 7}};
+static const struct copy_report some_copy = {
+    .state = COPY_PRIMARY, .data = 2, .position = 9, .durable = 8, .replicas = {{7, 1, 2, 3}}};
+enum { SET_BYTES = 41, COPY_BYTES = 50 };
+
+/* The report is the last thing in the statement. */
+static struct heartbeat page_of_data(bool has_set, bool has_copy)
+{
+	struct heartbeat page = page_of_candidate();
+
+	page.role_count = 1;
+	if (has_set)
+		page.roles[0].record.in_sync = some_set;
+	if (has_copy)
+		page.roles[0].copy = some_copy;
+	return page;
+}
+
+START_TEST(an_in_sync_set_and_a_copy_arrive_together_and_alone)
+{
+	for (unsigned parts = 0; parts < 4; parts++) {
+		const struct heartbeat page = page_of_data((parts & 1) != 0, (parts & 2) != 0);
+		const struct role_report said = page.roles[0], got = sent(&page).roles[0];
+
+		ck_assert_mem_eq(&got.record.in_sync, &said.record.in_sync, sizeof some_set);
+		ck_assert(got.copy.state == said.copy.state && got.copy.data == said.copy.data);
+		ck_assert_uint_eq(got.copy.position, said.copy.position);
+		ck_assert_mem_eq(got.copy.replicas, said.copy.replicas, sizeof some_copy.replicas);
+	}
+}
+END_TEST
+
+START_TEST(a_member_that_is_no_candidate_sends_the_set_but_no_copy)
+{
+	struct heartbeat page = page_of_data(true, true);
+
+	page.roles[0].is_candidate = false;
+	page = sent(&page);
+	ck_assert_mem_eq(&page.roles[0].record.in_sync, &some_set, sizeof some_set);
+	ck_assert_int_eq(page.roles[0].copy.state, COPY_UNKNOWN);
+}
+END_TEST
+
+START_TEST(an_impossible_set_or_copy_spoils_the_page)
+{
+	const struct heartbeat page = page_of_data(true, true);
+	struct body no_version = body_of(&page), no_state = no_version;
+	const size_t copy_at = body_counters(&no_state) - COPY_BYTES;
+
+	memset(no_version.bytes + copy_at - SET_BYTES, 0, 4);
+	body_refused(&no_version, "an impossible in-sync set or copy");
+	no_state.bytes[copy_at] = COPY_UNKNOWN;
+	body_refused(&no_state, "an impossible in-sync set or copy");
+}
+END_TEST
+
+/* What is missing reads as zeros, which are not what the sender got wrong. */
+START_TEST(a_report_that_ends_within_its_set_or_copy_is_cut_short_and_not_impossible)
+{
+	const struct heartbeat page = page_of_data(true, true);
+	const struct body whole = body_of(&page);
+	const size_t length_at = body_section(&whole, REPORTS) + WIRE_SECTION_BYTES + 8;
+
+	for (unsigned missing = 1; missing <= SET_BYTES + COPY_BYTES; missing++) {
+		struct body body = whole;
+		/* That leaves a report with a set alone. */
+		if (missing == COPY_BYTES)
+			continue;
+		body_remove(&body, body_counters(&body) - missing, missing);
+		body.bytes[length_at] = (uint8_t)(whole.bytes[length_at] - missing);
+		/* The length of the section, which is below 256. */
+		body.bytes[length_at - 9] = (uint8_t)(whole.bytes[length_at - 9] - missing);
+		body_refused(&body, "roles: cut short");
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -161,6 +242,10 @@ int main(void)
 	    what_belongs_to_a_claim_or_a_grant_is_not_sent_without_it,
 	    a_gated_claim_arrives_as_such,
 	    a_grant_counts_back_from_the_newest_page_of_the_same_process,
+	    an_in_sync_set_and_a_copy_arrive_together_and_alone,
+	    a_member_that_is_no_candidate_sends_the_set_but_no_copy,
+	    an_impossible_set_or_copy_spoils_the_page,
+	    a_report_that_ends_within_its_set_or_copy_is_cut_short_and_not_impossible,
 	};
 	return suite_run(&(struct suite){.name = "role_sections"}, tests);
 }
