@@ -5,6 +5,7 @@
 #include "proto/record/witness_votes.h"
 
 #include <check.h>
+#include <string.h>
 
 #include "tests/suite.h"
 
@@ -112,6 +113,59 @@ START_TEST(a_count_above_its_limit_is_refused_and_not_used)
 }
 END_TEST
 
+START_TEST(an_in_sync_set_returns_as_it_was)
+{
+	static const struct in_sync_set sets[] = {
+	    {1, 2, 3, 4, 5, {6, 7, 8, 9}}, {0}, {.version = 1}};
+	struct witness_votes votes = votes_of(3, 1), read;
+	uint8_t bytes[WITNESS_VOTES_BYTES];
+
+	for (size_t i = 0; i < votes.count; i++)
+		votes.votes[i].record.in_sync = sets[i];
+	ck_assert(read_votes(bytes, write_votes(votes, bytes), &read));
+	for (size_t i = 0; i < votes.count; i++) {
+		ck_assert_mem_eq(&read.votes[i].record.in_sync, &sets[i], sizeof *sets);
+		check_same(&read.votes[i], &votes.votes[i]);
+	}
+}
+END_TEST
+
+START_TEST(an_impossible_in_sync_set_is_refused_by_its_reader)
+{
+	struct witness_votes votes = votes_of(1, 0);
+
+	votes.votes[0].record.in_sync = (struct in_sync_set){.version = 1, .members = {6}};
+	ck_assert(!is_readable(votes));
+	votes.votes[0].record.in_sync.data = 2;
+	ck_assert(is_readable(votes));
+}
+END_TEST
+
+START_TEST(an_in_sync_set_has_exactly_the_length_that_stands_before_it)
+{
+	/* How a vote ends: that length, the set, and the count of the identities. */
+	static const struct {
+		size_t length;
+		uint8_t bytes[8];
+		bool is_possible;
+	} rows[] = {
+	    {7, {EMPTY_SET_BYTES, 0, 0, 0, 1, 0, 0}, true},
+	    {6, {EMPTY_SET_BYTES - 1, 0, 0, 0, 1, 0}, false},
+	    {8, {EMPTY_SET_BYTES + 1, 0, 0, 0, 1, 0, 0, 0}, false},
+	    {2, {EMPTY_SET_BYTES, 0}, false},
+	};
+	uint8_t bytes[WITNESS_VOTES_BYTES];
+	const size_t at = write_votes(votes_of(1, 0), bytes) - 2;
+	struct witness_votes read;
+
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		memcpy(bytes + at, rows[i].bytes, rows[i].length);
+		ck_assert_msg(read_votes(bytes, at + rows[i].length, &read) == rows[i].is_possible,
+		              "row %zu", i);
+	}
+}
+END_TEST
+
 START_TEST(a_vote_that_no_member_can_have_written_spoils_all)
 {
 	const int64_t longest = span_ms(TIMING_MAX_MS).ns;
@@ -187,6 +241,9 @@ int main(void)
 	    all_roles_with_all_identities_return_as_they_were,
 	    votes_cut_at_any_length_are_refused,
 	    a_count_above_its_limit_is_refused_and_not_used,
+	    an_in_sync_set_returns_as_it_was,
+	    an_impossible_in_sync_set_is_refused_by_its_reader,
+	    an_in_sync_set_has_exactly_the_length_that_stands_before_it,
 	    a_vote_that_no_member_can_have_written_spoils_all,
 	    a_role_has_one_vote,
 	    a_version_is_above_zero_and_far_from_wrapping_around,
