@@ -404,6 +404,22 @@ START_TEST(a_repeated_entry_is_found_in_the_middle_of_any_list)
 }
 END_TEST
 
+START_TEST(brief_reports_may_come_in_any_order_but_each_only_once)
+{
+	static const uint8_t numbers[] = {2, 1, UINT8_MAX, 3};
+	struct heartbeat page = page_plain();
+
+	for (; page.role_count < sizeof numbers; page.role_count++)
+		page.roles[page.role_count].number = numbers[page.role_count];
+	believed(&page);
+	page.role_count++;
+	for (size_t i = 0; i < sizeof numbers; i++) {
+		page.roles[sizeof numbers].number = numbers[i];
+		refused(&page, "role 4: same role");
+	}
+}
+END_TEST
+
 START_TEST(one_member_may_get_answers_to_several_requests)
 {
 	struct heartbeat page = page_crowded();
@@ -434,6 +450,17 @@ START_TEST(only_a_claim_can_be_gated)
 	page.roles[0].gated = true;
 	refused(&page, "role 0: gated, but has no claim");
 	page.roles[0].claim = CLAIM_SEEKING;
+	believed(&page);
+}
+END_TEST
+
+START_TEST(only_a_candidate_has_a_copy)
+{
+	struct heartbeat page = page_with_role();
+
+	page.roles[0] = (struct role_report){.role = 1, .copy = {.state = COPY_EMPTY}};
+	refused(&page, "role 0: a copy, but no candidate");
+	page.roles[0].is_candidate = true;
 	believed(&page);
 }
 END_TEST
@@ -475,9 +502,11 @@ int main(void)
 	    every_epoch_of_a_page_has_the_same_limit,
 	    no_path_loses_more_than_everything,
 	    a_repeated_entry_is_found_in_the_middle_of_any_list,
+	    brief_reports_may_come_in_any_order_but_each_only_once,
 	    one_member_may_get_answers_to_several_requests,
 	    a_field_that_does_not_apply_is_not_checked,
 	    only_a_claim_can_be_gated,
+	    only_a_candidate_has_a_copy,
 	    a_free_vote_has_no_part_of_a_grant,
 	};
 	return suite_run(&(struct suite){.name = "heartbeat"}, tests);
