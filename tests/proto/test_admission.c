@@ -205,6 +205,27 @@ START_TEST(a_mismatch_lasts_until_an_envelope_opens)
 }
 END_TEST
 
+START_TEST(junk_does_not_hide_a_mismatch)
+{
+	struct datagram datagram = next(1);
+
+	datagram.bytes[datagram.length - 1] ^= 1;
+	ck_assert_int_eq(offer(datagram), REFUSAL_BAD_TAG);
+	ck_assert_int_eq(offer((struct datagram){1, {0}}), REFUSAL_JUNK);
+	ck_assert_int_eq(admission_mismatch(&a.admission, b.self, now), REFUSAL_BAD_TAG);
+}
+END_TEST
+
+START_TEST(a_stranger_leaves_no_mismatch)
+{
+	start(&b, 2, 1);
+	a.admission.member_count = 2;
+	ck_assert_int_eq(arrive(&a, next(1), 2, 0), REFUSAL_UNKNOWN_MEMBER);
+	for (uint8_t member = 0; member < MEMBERS_MAX; member++)
+		ck_assert_int_eq(admission_mismatch(&a.admission, member, now), REFUSAL_NONE);
+}
+END_TEST
+
 /* Fault 57: members of neighbouring versions. */
 START_TEST(another_minor_version_is_let_in)
 {
@@ -635,6 +656,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    every_other_member_is_let_in_and_nothing_is_counted,
 	    a_mismatch_lasts_until_an_envelope_opens,
+	    junk_does_not_hide_a_mismatch,
+	    a_stranger_leaves_no_mismatch,
 	    another_minor_version_is_let_in,
 	    every_single_flipped_bit_is_refused_and_changes_only_a_counter,
 	    a_datagram_cut_at_any_length_is_refused,

@@ -21,6 +21,14 @@ START_TEST(sets_meet_in_any_of_their_elements)
 }
 END_TEST
 
+START_TEST(a_set_covers_its_own_elements_in_any_order_and_no_others)
+{
+	const struct identities set = {3, {1, 2, 3}};
+	ck_assert(identities_cover(&set, &(struct identities){2, {3, 1}}));
+	ck_assert(!identities_cover(&set, &(struct identities){2, {1, 4}}));
+}
+END_TEST
+
 START_TEST(only_what_is_wanted_is_kept)
 {
 	struct identities set = {4, {10, 20, 30, 40}};
@@ -54,6 +62,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    sets_meet_in_any_of_their_elements,
+	    a_set_covers_its_own_elements_in_any_order_and_no_others,
 	    only_what_is_wanted_is_kept,
 	    each_element_is_added_once,
 	    nothing_is_added_unless_all_of_it_fits,

@@ -270,6 +270,27 @@ START_TEST(a_page_that_does_not_fit_is_refused_and_its_length_untouched)
 }
 END_TEST
 
+START_TEST(a_page_may_fill_a_body_to_the_last_byte)
+{
+	struct heartbeat page = page_plain();
+	uint8_t bytes[WIRE_BODY_BYTES];
+	size_t length, letters = 0;
+
+	/* Roles fill most of it, and the text of a reason the rest. */
+	page.disarm = (struct disarm_report){.counter = 1, .by = 1, .left_ms = 1};
+	for (; body_of(&page).length + DISARM_REASON_BYTES - 2 < WIRE_BODY_BYTES; page.role_count++)
+		page.roles[page.role_count] =
+		    (struct role_report){.role = 1u + page.role_count, .is_candidate = true};
+	while (body_of(&page).length < WIRE_BODY_BYTES)
+		page.disarm.reason[letters++] = 'x';
+	const struct body body = body_of(&page);
+	const struct heartbeat arrived = body_decoded(&body);
+	ck_assert(page_equal(&page, &arrived));
+	page.disarm.reason[letters] = 'x';
+	ck_assert_int_eq(wire_encode(&page, bytes, &length, NULL), CODE_TOO_LARGE);
+}
+END_TEST
+
 START_TEST(a_timing_finer_than_the_wire_is_rounded_up_never_down)
 {
 	struct heartbeat page = page_plain();
@@ -408,6 +429,7 @@ int main(void)
 	    a_claim_that_fences_and_a_promise_without_an_end_are_a_bit_each,
 	    what_may_still_run_is_a_bit,
 	    a_page_that_does_not_fit_is_refused_and_its_length_untouched,
+	    a_page_may_fill_a_body_to_the_last_byte,
 	    a_timing_finer_than_the_wire_is_rounded_up_never_down,
 	    what_means_nothing_is_not_sent,
 	    an_unknown_section_is_skipped_wherever_it_stands,
