@@ -198,7 +198,7 @@ START_TEST(nothing_is_left_of_the_candidacy_of_an_unlisted_node)
 		struct role_report report;
 	} rows[] = {
 	    {{.claim = CLAIM_RELEASING, .claim_epoch = 5, .expired = true, .gated = true}},
-	    {{.claim_epoch = 5, .successor = MEMBER_ID + B, .placed = true}},
+	    {{.claim_epoch = 5, .successor = MEMBER_ID + B, .placed = true, .penalty = 3}},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
@@ -210,6 +210,7 @@ START_TEST(nothing_is_left_of_the_candidacy_of_an_unlisted_node)
 		ck_assert_int_eq(report.claim, CLAIM_NONE);
 		ck_assert_uint_eq(report.claim_epoch, 0);
 		ck_assert_uint_eq(report.successor, 0);
+		ck_assert_uint_eq(report.penalty, 0);
 		ck_assert_msg(!report.is_candidate && !report.placed && !report.expired &&
 		                  !report.gated,
 		              "row %u", i);

@@ -213,6 +213,45 @@ START_TEST(a_new_stamp_never_makes_a_record_older)
 }
 END_TEST
 
+/* A set with members needs a version above 0. Without members, 0 keeps it off the pages. */
+START_TEST(a_set_keeps_its_version_in_a_new_epoch_unless_that_is_the_last_or_the_set_is_empty)
+{
+	const struct row {
+		uint64_t epoch;
+		uint32_t data, before, after;
+	} rows[] = {
+	    {4, 9, 7, 7},          {4, 9, UINT32_MAX, 1},          {4, 0, 7, 0},
+	    {4, 0, UINT32_MAX, 0}, {5, 9, UINT32_MAX, UINT32_MAX}, {5, 0, 7, 7},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = solo_new();
+		struct role *role = &s->m.roles[0];
+		role->claim = (struct claim){.state = CLAIM_HOLDING, .epoch = 5};
+		role->record = (struct record){
+		    .epoch = row->epoch, .in_sync = {.version = row->before, .data = row->data}};
+		record_restamp(solo_step(s), 0);
+		ck_assert_msg(role->record.in_sync.version == row->after, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(the_versions_of_a_set_end_before_they_wrap)
+{
+	struct solo *s = solo_new();
+	struct role *role = &s->m.roles[0];
+	const struct in_sync_set set = {.data = 9, .members = {MEMBER_ID + A}};
+	role->claim = (struct claim){.state = CLAIM_HOLDING, .epoch = 5};
+	role->record = (struct record){.epoch = 5, .in_sync.version = UINT32_MAX - 1};
+	ck_assert(!record_is_last(&role->record));
+	record_write_set(solo_step(s), 0, &set);
+	ck_assert_uint_eq(role->record.in_sync.version, UINT32_MAX);
+	ck_assert(record_is_last(&role->record));
+	free(s);
+}
+END_TEST
+
 START_TEST(a_record_is_decided_by_disks_that_have_it_and_have_lost_nothing)
 {
 	const struct row {
@@ -388,6 +427,8 @@ int main(void)
 	    an_endless_vote_ends_by_time_once_the_record_of_its_holder_is_succeeded,
 	    a_command_follows_a_record_whose_counter_has_only_begun_again,
 	    a_new_stamp_never_makes_a_record_older,
+	    a_set_keeps_its_version_in_a_new_epoch_unless_that_is_the_last_or_the_set_is_empty,
+	    the_versions_of_a_set_end_before_they_wrap,
 	    a_record_is_decided_by_disks_that_have_it_and_have_lost_nothing,
 	    a_peer_that_has_not_spoken_of_a_role_acknowledges_nothing,
 	    a_longer_promise_is_on_disk_only_with_its_own_write,

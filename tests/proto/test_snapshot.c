@@ -295,10 +295,11 @@ END_TEST
 START_TEST(an_owner_continues_as_it_was_while_its_lease_lasts)
 {
 	const struct row {
-		bool placed;
+		bool placed, ignores_penalties;
 	} rows[] = {
-	    {true},
-	    {false},
+	    {true, true},
+	    {true, false},
+	    {false, false},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
@@ -306,12 +307,14 @@ START_TEST(an_owner_continues_as_it_was_while_its_lease_lasts)
 		s->now = (struct instant){0}; /* a clock may begin anywhere */
 		struct claim *claim = hold(s);
 		claim->policy.placed = row->placed;
+		claim->policy.ignores_penalties = row->ignores_penalties;
 		save(s);
 		resume(s);
 		ck_assert(member_may_act(&s->m, 0, s->now));
 		ck_assert_uint_eq(claim->won, 5);
 		ck_assert_uint_eq(claim->first_seq, 1);
 		ck_assert_int_eq(claim->policy.placed, row->placed);
+		ck_assert_int_eq(claim->policy.ignores_penalties, row->ignores_penalties);
 		free(s);
 	}
 }
@@ -352,13 +355,14 @@ START_TEST(a_release_continues_and_keeps_its_reason_while_the_lease_lasts)
 		claim->state = row->kept;
 		claim->reason = RELEASE_STOP;
 		claim->forced = row->forced;
-		claim->policy.placed = true;
+		claim->policy.placed = claim->policy.ignores_penalties = true;
 		save(s);
 		s->kept.roles[0].releasing = row->releasing;
 		solo_wait(s, row->away_ms);
 		resume(s);
 		ck_assert_msg(claim->state == CLAIM_RELEASING && !claim->policy.placed, "row %u",
 		              i);
+		ck_assert_msg(!claim->policy.ignores_penalties, "row %u", i);
 		ck_assert_msg(claim->reason == row->reason, "row %u", i);
 		free(s);
 	}
