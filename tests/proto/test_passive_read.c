@@ -78,10 +78,10 @@ END_TEST
 START_TEST(every_change_but_a_renewal_is_stored)
 {
 	static const struct row {
-		uint8_t seq, holder, granted, top, lease, release, counter; /* added */
+		uint8_t seq, holder, granted, top, lease, release, counter, set; /* added */
 	} rows[] = {
 	    {.seq = 1},   {.holder = 1},  {.granted = 1}, {.top = 1},
-	    {.lease = 1}, {.release = 1}, {.counter = 1},
+	    {.lease = 1}, {.release = 1}, {.counter = 1}, {.set = 1},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
@@ -100,6 +100,7 @@ START_TEST(every_change_but_a_renewal_is_stored)
 		vote->lease.ns += row->lease;
 		vote->release.ns += row->release;
 		vote->record.counter += row->counter;
+		vote->record.in_sync.version += row->set;
 		witnessed_answer(s, &votes);
 		ck_assert_msg((s->m.write_seq == before) == (row->seq != 0), "row %u", i);
 		free(s);

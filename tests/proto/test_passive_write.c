@@ -150,6 +150,33 @@ START_TEST(a_seeker_gives_the_members_a_heartbeat_unless_the_last_owner_abstains
 }
 END_TEST
 
+/* The members renew its lease, but one of them cannot store, and the writes of clients wait. */
+START_TEST(an_owner_turns_to_the_witness_when_its_set_is_not_committed_for_half_a_lease)
+{
+	static const struct row {
+		uint64_t epoch;
+		int pending_ms;
+		bool is_committed, writes;
+	} rows[] = {
+	    {EPOCH, LEASE_MS / 2 - 1, false, false},
+	    {EPOCH, LEASE_MS / 2, false, true},
+	    {EPOCH, LEASE_MS / 2, true, false},
+	    {EPOCH - 1, LEASE_MS / 2, false, false},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = claiming(CLAIM_HOLDING);
+		struct leadership *lead = &s->m.roles[ROLE].replication.lead;
+		witnessed_support(s);
+		lead->epoch = row->epoch;
+		lead->pending_since =
+		    row->is_committed ? INSTANT_NEVER : solo_after(s, -row->pending_ms);
+		ck_assert_msg(witnessed_writes(s) == row->writes, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(a_recent_vote_is_written_again_if_it_does_not_support_the_claim)
 {
 	static const struct row {
@@ -558,6 +585,7 @@ int main(void)
 	    a_claimant_keeps_the_rules_of_a_voter,
 	    a_vote_in_another_role_blocks_if_another_node_has_the_same_resource,
 	    a_seeker_gives_the_members_a_heartbeat_unless_the_last_owner_abstains,
+	    an_owner_turns_to_the_witness_when_its_set_is_not_committed_for_half_a_lease,
 	    a_recent_vote_is_written_again_if_it_does_not_support_the_claim,
 	    a_role_without_an_owner_is_added_only_by_a_majority_that_is_sure,
 	    a_role_is_not_added_as_free_while_a_member_has_an_endless_vote,
