@@ -93,18 +93,24 @@ START_TEST(a_new_worker_waits_for_the_longest_promise_that_it_has_stored)
 }
 END_TEST
 
-/* A is current, and has just heard B. */
-static struct solo *pair_new(void)
+/* It is current, and has just heard its partner. */
+static struct solo *pair_as(uint8_t self)
 {
 	struct solo *s = solo_new();
+	s->setup.self = self;
 	s->setup.member_count = 2;
 	s->setup.is_pair = true;
 	for (unsigned r = 0; r < SOLO_ROLES; r++)
 		s->setup.roles[r].node_count = 2;
 	solo_boot(s, &s->disk, NULL);
-	solo_hear(s, "B");
+	solo_hear(s, self == A ? "B" : "A");
 	s->m.pair.is_current = true;
 	return s;
+}
+
+static struct solo *pair_new(void)
+{
+	return pair_as(A);
 }
 
 /* Twice, with a disk that works in between. */
@@ -228,35 +234,44 @@ START_TEST(an_agent_starts_only_early_in_a_turn_and_a_new_worker_keeps_the_turns
 	END_TEST
 }
 
+/* The first turn of A begins after 0.2 s, that of B after 10.2 s. */
 START_TEST(a_node_whose_partner_has_the_only_current_copy_leaves_it_the_first_turn)
 {
-	const struct {
-		bool is_in_set, is_stopped;
+	const struct row {
+		uint8_t self, role;
+		const char *set;
 		int after_ms;
-		bool is_due;
-	} rows[] = {{true, false, 200, true},
-	            {false, true, 200, true},
-	            {false, false, 200, false},
-	            {false, false, 20200, true}};
+		bool is_stopped, is_due;
+	} rows[] = {
+	    {A, 0, "AB", 200, .is_due = true},
+	    {A, 0, "B", 200, .is_stopped = true, .is_due = true},
+	    {A, 0, "", 200, .is_due = true},
+	    {A, 0, "B", 200, .is_due = false},
+	    {A, 1, "B", 200, .is_due = false},
+	    {A, LAST_ROLE, "B", 200, .is_due = false},
+	    {A, 0, "B", 20200, .is_due = true},
+	    {B, 0, "A", 10200, .is_due = true},
+	    {B, 0, "A", 20200, .is_due = false},
+	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
-		struct solo *s = pair_new();
-		struct record *record = &s->m.roles[0].record;
+		const struct row *row = &rows[i];
+		struct solo *s = pair_as(row->self);
+		struct role *role = &s->m.roles[row->role];
 		s->setup.fence_delay = span_ms(10000);
-		s->setup.roles[0].copies = 2;
-		record->wanted = rows[i].is_stopped ? WANTED_STOPPED : WANTED_STARTED;
-		record->in_sync = (struct in_sync_set){
-		    .data = 1,
-		    .members = {s->setup.members[B].id, rows[i].is_in_set ? s->m.self_id : 0}};
-		s->m.roles[0].replication.status =
-		    (struct copy_status){.state = COPY_REPLICA, .data = 1};
+		s->setup.roles[row->role].copies = 2;
+		role->record.wanted = row->is_stopped ? WANTED_STOPPED : WANTED_STARTED;
+		role->record.in_sync.data = 1;
+		for (unsigned n = 0; row->set[n] != '\0'; n++)
+			role->record.in_sync.members[n] = s->setup.members[row->set[n] - 'A'].id;
+		role->replication.status = (struct copy_status){.state = COPY_REPLICA, .data = 1};
 		update(s);
-		solo_wait(s, LEASE_MS + rows[i].after_ms);
+		solo_wait(s, LEASE_MS + row->after_ms);
 		ck_assert_int_eq(update(s), PAIR_FENCING);
-		ck_assert_msg(s->m.pair.is_due == rows[i].is_due, "row %u", i);
+		ck_assert_msg(s->m.pair.is_due == row->is_due, "row %u", i);
 		free(s);
 	}
-	END_TEST
 }
+END_TEST
 
 START_TEST(a_partner_that_was_never_heard_is_not_fenced)
 {
