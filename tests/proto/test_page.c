@@ -13,6 +13,7 @@
 
 /* What a page with the list of roles leaves for resources, matches and the host. */
 enum { NEWS_BYTES = 128 };
+enum { SET_VERSION = 3, SIZES = 4 * IDENTITIES_MAX };
 
 static struct heartbeat first_page(struct solo *s)
 {
@@ -204,6 +205,15 @@ START_TEST(a_mere_voter_reports_the_roles_of_which_it_knows_an_epoch_or_a_record
 }
 END_TEST
 
+START_TEST(the_reports_end_with_the_table_of_roles_whatever_lies_behind_it)
+{
+	struct solo *s = large(2, 3, B);
+	s->m.roles[3] = s->m.roles[2];
+	ck_assert_uint_eq(first_page(s).role_count, 3);
+	free(s);
+}
+END_TEST
+
 START_TEST(later_pages_name_the_list_only_for_brief_reports)
 {
 	struct solo *s = large(MEMBERS_MAX, ROLES_MAX, A);
@@ -288,6 +298,147 @@ START_TEST(roles_of_every_size_fit_the_pages_of_the_largest_cluster)
 }
 END_TEST
 
+/* The largest cluster, without brief reports. A owns the roles, each with `many` identities. */
+static struct solo *owning(uint8_t roles, uint8_t many)
+{
+	struct solo *s = large(MEMBERS_MAX, roles, A);
+	s->m.peers[B].roles_id = 0;
+	for (unsigned r = 0; r < roles; r++)
+		s->m.roles[r].claim =
+		    (struct claim){.state = CLAIM_HOLDING, .epoch = 500, .covers.count = many};
+	return s;
+}
+
+static void replicate(struct solo *s, uint8_t r)
+{
+	struct role *role = &s->m.roles[r];
+	s->setup.roles[r].copies = IN_SYNC_MAX;
+	role->stored.in_sync = (struct in_sync_set){.version = SET_VERSION, .data = 9};
+	for (unsigned i = 0; i < IN_SYNC_MAX; i++)
+		role->stored.in_sync.members[i] = MEMBER_ID + i;
+	role->replication.status = (struct copy_status){.state = COPY_PRIMARY, .data = 9};
+}
+
+/* A page after the first, which begins with role 0. As `size` goes up to SIZES, that report takes
+ * every length: an identity has four bytes, and a penalty and a record make up the rest. */
+static struct heartbeat later_page(struct solo *s, unsigned size)
+{
+	struct heartbeat page;
+	struct role *role = &s->m.roles[0];
+	role->claim.covers.count = (uint8_t)(size / 4 + 1);
+	role->penalty = size & 1;
+	role->stored.epoch = size & 2;
+	s->m.pages_due = true;
+	s->m.first_page = false;
+	s->m.next_page_role = 0;
+	ck_assert(member_next_page(&s->m, s->now, &page));
+	ck_assert_uint_gt(page.role_count, 0);
+	ck_assert_uint_le(wire_bytes(&page), WIRE_BODY_BYTES);
+	return page;
+}
+
+/* Of all echoes, or of none. */
+static bool has_paths(const struct heartbeat *page)
+{
+	for (unsigned i = 1; i < page->echo_count; i++)
+		ck_assert_uint_eq(page->echoes[i].path_count, page->echoes[0].path_count);
+	return page->echoes[0].path_count > 0;
+}
+
+/* Both the set and the copy, or only the version of the set. */
+static bool has_copies(const struct role_report *report)
+{
+	const bool has_set = in_sync_count(&report->record.in_sync) > 0;
+	ck_assert_uint_eq(report->record.in_sync.version, SET_VERSION);
+	ck_assert_int_eq(report->copy.state, has_set ? COPY_PRIMARY : COPY_UNKNOWN);
+	return has_set;
+}
+
+START_TEST(a_later_page_drops_its_paths_only_for_a_role_that_does_not_fit_beside_them)
+{
+	struct solo *s = owning(1, 0);
+	size_t most = 0;
+	replicate(s, 0);
+	for (unsigned size = 0; size < SIZES; size++) {
+		const struct heartbeat page = later_page(s, size);
+		if (has_paths(&page) && wire_bytes(&page) > most)
+			most = wire_bytes(&page);
+	}
+	ck_assert_uint_eq(most, WIRE_BODY_BYTES);
+	free(s);
+}
+END_TEST
+
+/* PAGES_MAX counts on two roles for each page, and on no more. */
+START_TEST(the_paths_make_room_for_a_second_role_but_not_for_a_third)
+{
+	static const struct row {
+		uint8_t many;
+		bool has_paths;
+	} rows[] = {
+	    {20, true},
+	    {50, false},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const struct row *row = &rows[i];
+		struct solo *s = owning(3, row->many);
+		const struct heartbeat page = later_page(s, 4u * (row->many - 1u));
+		ck_assert_msg(page.role_count == 2, "row %u", i);
+		ck_assert_msg(has_paths(&page) == row->has_paths, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
+START_TEST(a_role_loses_its_copies_only_if_no_page_has_room_for_them)
+{
+	struct solo *s = owning(1, 0);
+	size_t most = 0;
+	replicate(s, 0);
+	for (unsigned size = 0; size < SIZES; size++) {
+		const struct heartbeat page = later_page(s, size);
+		if (has_copies(&page.roles[0]) && !has_paths(&page) && wire_bytes(&page) > most)
+			most = wire_bytes(&page);
+	}
+	ck_assert_uint_eq(most, WIRE_BODY_BYTES);
+	free(s);
+}
+END_TEST
+
+START_TEST(the_next_role_gets_all_the_room_that_the_copies_have_left)
+{
+	struct solo *s = owning(2, 6);
+	size_t most = 0;
+	replicate(s, 0);
+	for (unsigned size = 0; size < SIZES; size++) {
+		const struct heartbeat page = later_page(s, size);
+		if (!has_copies(&page.roles[0]) && wire_bytes(&page) > most)
+			most = wire_bytes(&page);
+	}
+	ck_assert_uint_eq(most, WIRE_BODY_BYTES);
+	free(s);
+}
+END_TEST
+
+/* While a file changes, a role has the identities of both. */
+START_TEST(a_role_that_a_file_allows_waits_for_the_next_page_rather_than_lose_its_copies)
+{
+	for (uint8_t many = 1; many <= 2 * REPLICATED_RESOURCES_MAX; many++) {
+		struct solo *s = owning(2, many);
+		unsigned whole = 0;
+		replicate(s, 0);
+		replicate(s, 1);
+		struct heartbeat page = first_page(s);
+		do {
+			for (unsigned i = 0; i < page.role_count; i++)
+				whole += has_copies(&page.roles[i]);
+		} while (member_next_page(&s->m, s->now, &page));
+		ck_assert_msg(whole == 2, "%u identities", many);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(a_node_of_two_is_mute_while_it_stores_that_it_goes_on_alone)
 {
 	struct solo *s = large(2, 1, A);
@@ -310,12 +461,18 @@ int main(void)
 	    every_request_is_sent_unless_it_is_held_back,
 	    a_successor_is_named_for_a_promise_and_until_a_later_owner_is_known,
 	    a_mere_voter_reports_the_roles_of_which_it_knows_an_epoch_or_a_record,
+	    the_reports_end_with_the_table_of_roles_whatever_lies_behind_it,
 	    later_pages_name_the_list_only_for_brief_reports,
 	    the_list_is_not_named_where_no_room_for_news_would_remain,
 	    brief_reports_fill_a_page_but_for_the_news,
 	    long_reports_fill_a_page_to_its_end,
 	    only_long_reports_are_limited_in_number,
 	    roles_of_every_size_fit_the_pages_of_the_largest_cluster,
+	    a_later_page_drops_its_paths_only_for_a_role_that_does_not_fit_beside_them,
+	    the_paths_make_room_for_a_second_role_but_not_for_a_third,
+	    a_role_loses_its_copies_only_if_no_page_has_room_for_them,
+	    the_next_role_gets_all_the_room_that_the_copies_have_left,
+	    a_role_that_a_file_allows_waits_for_the_next_page_rather_than_lose_its_copies,
 	    a_node_of_two_is_mute_while_it_stores_that_it_goes_on_alone,
 	};
 	return suite_run(&(struct suite){.name = "page"}, tests);
