@@ -66,6 +66,7 @@ START_TEST(no_moment_of_a_new_member_depends_on_where_its_clock_began)
 	    &role->successor_until,
 	    &role->fence_since,
 	    &role->fence_retry_at,
+	    &role->replication.primary_at,
 	    &peer->fresh_until,
 	    &peer->first_heard_at,
 	    &peer->lag.missed_at,
@@ -210,6 +211,19 @@ START_TEST(a_release_that_nobody_asked_for_delays_no_election)
 }
 END_TEST
 
+/* A forced shutdown stops all roles at once, also one that waits for its followers. */
+START_TEST(a_role_that_is_down_before_its_turn_is_not_released_again)
+{
+	struct solo *s = solo_new();
+	member_find_remains(&s->m, 0, 1, s->now);
+	ck_assert(s->m.roles[0].claim.release_due);
+	happen(s, (struct event){.kind = EVENT_RELEASED, .as.resources.epoch = 1});
+	ck_assert_int_eq(s->m.roles[0].claim.state, CLAIM_NONE);
+	ck_assert_uint_eq(count_of(s, EFFECT_RELEASE), 0);
+	free(s);
+}
+END_TEST
+
 START_TEST(what_the_host_reports_is_kept_with_its_reason)
 {
 	struct solo *s = running();
@@ -219,6 +233,18 @@ START_TEST(what_the_host_reports_is_kept_with_its_reason)
 	ck_assert_int_eq(fitness_of(&s->m, 0, s->now), UNFIT_YIELDS);
 	happen(s, (struct event){.kind = EVENT_STRAY, .as.is_stray = true});
 	ck_assert(s->m.stray);
+	free(s);
+}
+END_TEST
+
+START_TEST(the_status_of_a_copy_reaches_its_role)
+{
+	struct solo *s = running();
+	const struct copy_status status = {.state = COPY_REPLICA, .data = 9, .follows = NO_MEMBER};
+	s->setup.roles[LAST_ROLE].copies = 2;
+	happen(s, (struct event){.kind = EVENT_COPY,
+	                         .as.copy = {.role = LAST_ROLE, .status = &status}});
+	ck_assert_int_eq(s->m.roles[LAST_ROLE].replication.status.state, COPY_REPLICA);
 	free(s);
 }
 END_TEST
@@ -253,7 +279,9 @@ int main(void)
 	    the_hints_of_the_last_step_are_not_repeated,
 	    leaving_is_announced_at_once_and_answered_once,
 	    a_release_that_nobody_asked_for_delays_no_election,
+	    a_role_that_is_down_before_its_turn_is_not_released_again,
 	    what_the_host_reports_is_kept_with_its_reason,
+	    the_status_of_a_copy_reaches_its_role,
 	    a_waiting_seeker_gets_the_vote_in_a_role_that_the_file_lacks,
 	};
 	const struct suite suite = {
