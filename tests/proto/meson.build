@@ -77,6 +77,7 @@ proto_tests = [
   'record',
   'recovery',
   'rejoin',
+  'renewal',
   'replay_window',
   'report_sections',
   'restart',
