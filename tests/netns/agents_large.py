@@ -24,6 +24,8 @@ TABLES = {
     "samba": {
         "share": ("smb-share", {"share": "it", "path": "/mnt", "confd": "/mnt", "guest_ok": "yes",
                                 "outfile": "/mnt/it.conf", "includesfile": "/mnt/all.conf"},
+                  # smbd misses a stop within the second of the start: see failoverd.ini(5).
+                  "until [ $(date +%s) -gt $(stat -c %Y /mnt/all.conf) ]; do sleep 0.1; done\n"
                   "smbclient -N //127.0.0.1/it -c ls", """
 mkdir /run/samba; echo '[global]' >/mnt/all.conf; cat >/etc/samba/smb.conf <<'END'
 [global]
