@@ -4,7 +4,7 @@
 # Behaviour: `stop` closes the sessions, removes the share from the files and exits 0 without a
 # reload. The share ends only when smbd notices the changed file by itself. With Samba 4.17.12 it
 # was still served two minutes after a stop that came within a second of the start.
-# Seen 2026-12-29 with resource-agents 4.12.0 of Debian 12; smbcontrol only notes its arguments here.
+# Seen 2026-12-29 with resource-agents 4.12.0 of Debian 12; here smbcontrol is a stand-in.
 set -eu
 
 work=$(mktemp -d)
