@@ -87,11 +87,12 @@ bool constraints_bar(const struct world *world, uint8_t role, uint8_t h)
 {
 	const struct plan_role *plan = &world->plan.roles[role];
 	unsigned load = plan->load, capacity = world->plan.members[h].capacity;
+	const bool has_failed_twice = world->hosts[h].member->roles[role].failures >= 2;
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
 		enum stub_state state = world->hosts[h].stubs[r].state;
-		/* What has a lower priority gives way. */
+		/* What has a lower priority gives way: see `priority` in failoverd.ini(5). */
 		bool stays = r != role && state != STUB_DOWN &&
-		             world->plan.roles[r].priority >= plan->priority;
+		             (has_failed_twice || world->plan.roles[r].priority >= plan->priority);
 		load += stays ? world->plan.roles[r].load : 0;
 		if (((plan->never_with & bit(r)) != 0 && stays) ||
 		    ((plan->with & bit(r)) != 0 && state != STUB_UP))
