@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Calls platform_child_sweep periodically, in a thread. The first call is late too, so that a new
- * worker can still read why an adopted child has ended.
+ * Calls platform_child_sweep periodically, in a thread. The first call waits a whole period, so
+ * that a new worker can still read why an adopted child has ended.
  */
 #include "daemon/run/sweeper.h"
 

@@ -232,7 +232,6 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);
-	/* Most restarts change nothing, and their leases do not wait for a write. */
 	if (code == CODE_OK && !compare_with_copy(config, settings, work))
 		code = run_file_replace(settings->run_dir, NAME, work->text, work->length, error);
 	free(work);

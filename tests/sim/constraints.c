@@ -90,7 +90,7 @@ bool constraints_bar(const struct world *world, uint8_t role, uint8_t h)
 	const bool has_failed_twice = world->hosts[h].member->roles[role].failures >= 2;
 	for (uint8_t r = 0; r < world->plan.role_count; r++) {
 		enum stub_state state = world->hosts[h].stubs[r].state;
-		/* What has a lower priority gives way: see `priority` in failoverd.ini(5). */
+		/* A lower priority gives way, but not to a role that has failed twice there. */
 		bool stays = r != role && state != STUB_DOWN &&
 		             (has_failed_twice || world->plan.roles[r].priority >= plan->priority);
 		load += stays ? world->plan.roles[r].load : 0;
