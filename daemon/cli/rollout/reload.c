@@ -16,6 +16,7 @@
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/process.h"
 
 enum { LOOK_EVERY_MS = 20 };
 
@@ -47,8 +48,19 @@ static struct worker ask_worker(const struct options *options, struct error *err
 	return worker;
 }
 
+/* Its process id, which a reload does not change; -1: unknown. */
+static int64_t find_guard(const struct options *options)
+{
+	char path[FILE_PATH_BYTES];
+	struct error error;
+
+	return file_path(path, options->run_dir, "lock", &error) == CODE_OK
+	           ? platform_lock_holder(path)
+	           : -1;
+}
+
 /* The next command, or the reload of the next member, must find this one back in the cluster. */
-static enum exit_code wait_for_another(const struct options *options, double before)
+static enum exit_code wait_for_another(const struct options *options, double before, int64_t guard)
 {
 	const struct instant until = instant_plus(platform_now(), options->timeout);
 	struct error error;
@@ -60,6 +72,11 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 		if (now.pid > 0 && now.pid != before && (!now.is_starting || is_late)) {
 			(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
 			return EXIT_DONE;
+		}
+		if (now.pid == 0 && guard > 0 && uv_kill((int)guard, 0) == UV_ESRCH) {
+			(void)fputs("failoverd: reload: the daemon has exited; see its log\n",
+			            stderr);
+			return EXIT_NOT_RUNNING;
 		}
 	}
 	(void)fputs("failoverd: reload: the daemon has ended, and its replacement does not respond "
@@ -73,6 +90,7 @@ static enum exit_code replace(const struct options *options)
 	struct error error;
 	cJSON *answer = NULL;
 	enum exit_code result;
+	int64_t guard = find_guard(options);
 	double before = ask_worker(options, &error).pid;
 	enum code code = before == 0 ? error.code : ask(options, "reload-binary", &answer, &error);
 
@@ -81,7 +99,7 @@ static enum exit_code replace(const struct options *options)
 	result = client_print("reload", answer);
 	cJSON_Delete(answer);
 	if (result == EXIT_DONE)
-		result = wait_for_another(options, before);
+		result = wait_for_another(options, before, guard);
 	if (result == EXIT_DONE)
 		applied_keep(options->config);
 	return result;
