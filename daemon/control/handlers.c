@@ -522,12 +522,13 @@ void handle_digest(const struct call *call)
 /* The running daemon, not the client, decides which binary and configuration are loaded. */
 void handle_reload(const struct call *call)
 {
-	if (call->daemon->hooks.replace(call->daemon->hooks.context))
+	const char *refusal = call->daemon->hooks.replace(call->daemon->hooks.context);
+
+	if (refusal == NULL)
 		control_done(call->client,
 		             "the daemon switches to the installed binary and configuration");
 	else
-		control_refuse(call->client,
-		               "this daemon has no guard, so it cannot be replaced while it runs");
+		control_refuse(call->client, refusal);
 }
 
 void handle_rehearsed(const struct call *call)

@@ -45,6 +45,7 @@ struct guard {
 	bool manager_knows; /* the service manager knows that one is ready */
 	bool is_ready;      /* the current worker has reported that */
 	bool is_asked_to_end;
+	bool owes_end;         /* to the next worker that is ready */
 	bool is_replacing;     /* the worker ends for another program to take over */
 	enum worker_task task; /* of the present or next worker */
 	bool is_releasing_all;
@@ -227,13 +228,20 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		switch_program(guard);
 		return false;
 	}
+	/* It has left everything up, and only a worker can hand that over. */
+	if (guard->is_replacing && !guard->is_hurried) {
+		guard->owes_end = true;
+		start_at_once(guard);
+		if (guard->is_running)
+			return false;
+	}
 	/* On Windows a process that is killed has an exit status, too. */
 	const bool has_left_scripts = !guard->is_hurried && ledger_has_scripts(guard->memory);
 	if (end->exited && !has_left_scripts && (guard->is_asked_to_end || !guard->has_worked)) {
 		*status = end->status;
 		return true;
 	}
-	/* It was not yet listening, so it has started nothing. */
+	/* A second request found it not yet listening. */
 	if (guard->is_asked_to_end && !guard->is_ready && end->was_asked) {
 		*status = 0;
 		return true;
@@ -308,8 +316,11 @@ static void notify_manager(struct guard *guard, struct instant now)
 static void worker_is_ready(struct guard *guard)
 {
 	guard->is_ready = true;
-	if (!guard->manager_knows)
+	if (!guard->manager_knows && !guard->is_asked_to_end)
 		guard_host_notify_manager(guard->host, MANAGER_READY);
+	if (guard->owes_end)
+		guard_host_ask_worker(guard->host);
+	guard->owes_end = false;
 	guard->has_worked = guard->manager_knows = true;
 }
 
@@ -318,7 +329,8 @@ static void worker_is_replaced(struct guard *guard)
 {
 	guard->is_replacing = true;
 	guard->manager_knows = false;
-	guard_host_notify_manager(guard->host, MANAGER_RELOADING);
+	if (!guard->is_asked_to_end)
+		guard_host_notify_manager(guard->host, MANAGER_RELOADING);
 }
 
 /* Runs the installed `failoverd reload`, which checks the file and logs its changes or its
@@ -341,15 +353,17 @@ static void start_reload(struct guard *guard)
 
 static void asked_to_end(struct guard *guard)
 {
-	/* The worker is already leaving, and would take a second request as an order to force. */
-	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
+	/* Before and after, the request would kill the worker, and leave its roles to the guard. */
+	const bool is_listening = guard->is_ready && !guard->is_replacing;
 	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
 	guard_host_notify_manager(guard->host, MANAGER_STOPPING);
 	if (guard->is_hurried && guard->task == WORKER_CLEANS_UP)
 		guard_host_kill_worker(guard->host);
-	else if (!is_leaving)
+	else if (guard->is_hurried || (guard->task == WORKER_RUNS && is_listening))
 		guard_host_ask_worker(guard->host);
+	else /* a worker with another task is leaving, and would force at a second request */
+		guard->owes_end = guard->task == WORKER_RUNS;
 }
 
 static struct instant next_wake(const struct guard *guard, struct instant enforce_at)

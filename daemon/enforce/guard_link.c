@@ -109,15 +109,22 @@ static bool has_waited_enough(const struct guard_link *link)
 	           span_times(link->settings.heartbeat, REPLACE_HEARTBEATS).ns;
 }
 
+static void stay(struct guard_link *link)
+{
+	link->is_replacing = false;
+	(void)uv_timer_stop(&link->timer);
+	link->settings.hooks.stay(link->settings.hooks.context);
+	if (guard_channel_is_dead(link->settings.channel))
+		seek_guard(&link->timer);
+}
+
 static void replace(uv_timer_t *timer)
 {
 	struct guard_link *link = timer->data;
 
 	/* The guard has died since the request: no process would adopt what runs. */
 	if (guard_channel_is_dead(link->settings.channel)) {
-		link->is_replacing = false;
-		link->settings.hooks.stay(link->settings.hooks.context);
-		seek_guard(timer);
+		stay(link);
 		return;
 	}
 	if (!link->settings.hooks.prolong(link->settings.hooks.context) &&
@@ -141,6 +148,12 @@ bool guard_link_replace(struct guard_link *link)
 	(void)link->settings.hooks.prolong(link->settings.hooks.context);
 	(void)uv_timer_start(&link->timer, replace, REPLACE_AFTER_MS, 0);
 	return true;
+}
+
+void guard_link_stay(struct guard_link *link)
+{
+	if (link->is_replacing && uv_is_active((const uv_handle_t *)&link->timer) != 0)
+		stay(link);
 }
 
 bool guard_link_restart(struct guard_link *link)

@@ -65,6 +65,8 @@ void guard_link_wake_guard(struct guard_link *link);
 /* Exits soon, without releasing anything, so that the installed binary takes over. False: there is
  * no guard to start it. */
 bool guard_link_replace(struct guard_link *link);
+/* Calls that off, unless the guard knows of it already. */
+void guard_link_stay(struct guard_link *link);
 /* After this process has shut down, the guard executes the installed binary and starts a new
  * worker. False: there is no guard. */
 bool guard_link_restart(struct guard_link *link);

@@ -94,6 +94,7 @@ static void ask(struct shutdown *leave)
 	const struct event event = {.kind = EVENT_LEAVE};
 
 	leave->stage = LEAVE_ASKED;
+	leave->settings.hooks.begins(leave->settings.hooks.context);
 	log_write(leave->settings.log, LEVEL_INFO,
 	          "shutting down: handing over or releasing all roles (signal again to force)");
 	leave->asked_at = platform_now();

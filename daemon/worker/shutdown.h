@@ -26,6 +26,7 @@ struct states;
 /* Called from the loop. */
 struct shutdown_hooks {
 	void *context; /* borrowed until shutdown_close */
+	void (*begins)(void *context);
 	void (*step)(void *context, const struct event *event);
 	/* The role is released by force, within `limit`. */
 	void (*force)(void *context, uint8_t role, struct span limit);

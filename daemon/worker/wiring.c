@@ -21,11 +21,15 @@ static void step(void *context, const struct event *event)
 	events_step(context, *event);
 }
 
-static bool replace(void *context)
+static const char *replace(void *context)
 {
 	struct daemon *daemon = context;
 
-	return guard_link_replace(&daemon->guard_link);
+	if (daemon->shutdown.stage != LEAVE_NOT)
+		return "this daemon is shutting down; the next one reads the file";
+	if (!guard_link_replace(&daemon->guard_link))
+		return "this daemon has no guard, so it cannot be replaced while it runs";
+	return NULL;
 }
 
 static void maintain(void *context, uint8_t role, uint8_t scope, const struct maintenance *time)
@@ -150,6 +154,13 @@ static void force(void *context, uint8_t role, struct span limit)
 	runner_release(daemon->runner, role, daemon->roles[role].epoch, true, limit);
 }
 
+static void shutdown_begins(void *context)
+{
+	struct daemon *daemon = context;
+
+	guard_link_stay(&daemon->guard_link);
+}
+
 static bool is_guarded(void *context)
 {
 	const struct daemon *daemon = context;
@@ -168,7 +179,11 @@ static enum code open_shutdown(struct daemon *daemon, struct error *error)
 	    .roles = daemon->roles,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
-	    .hooks = {.context = daemon, .step = step, .force = force, .is_guarded = is_guarded},
+	    .hooks = {.context = daemon,
+	              .begins = shutdown_begins,
+	              .step = step,
+	              .force = force,
+	              .is_guarded = is_guarded},
 	};
 
 	return shutdown_open(&daemon->shutdown, &settings, error);

@@ -8,6 +8,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import time
 
 import pytest
@@ -464,6 +465,82 @@ def test_a_worker_that_dies_after_an_upgrade_is_the_program_of_its_guard(program
     os.kill(first, signal.SIGKILL)
     second = another_worker(alpha, first)
     assert os.readlink(f"/proc/{second}/exe") == f"{program} (deleted)"
+
+
+def ends_in_order(cluster, owner, other):
+    assert owner.process.wait(PATIENCE) == DONE
+    owner.process = None
+    assert owner.log.count("shutting down:") == 1 and "guard:" not in owner.log.split(
+        "exiting to be replaced")[1]
+    cluster.owned(other.name)
+    assert "released" in owner.log.split("shutting down:")[1]
+
+
+def begin_reload(member):
+    return subprocess.Popen([BINARY, "reload", *member.options("config", "key", "run-dir")],
+                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+
+
+def test_sigterm_after_the_old_worker_of_a_reload_still_hands_over(cluster):
+    owner, other = owner_of(cluster.start())
+    cluster.all_ready()
+    worker = owner.worker
+    os.kill(owner.process.pid, signal.SIGSTOP)
+    try:
+        command = begin_reload(owner)
+        until(lambda: state(worker) == "Z", "the old worker exits")
+        owner.process.send_signal(signal.SIGTERM)
+    finally:
+        os.kill(owner.process.pid, signal.SIGCONT)
+    ends_in_order(cluster, owner, other)
+    assert "does not respond" not in command.communicate(timeout=2 * PATIENCE)[1]
+
+
+def test_sigterm_before_the_new_worker_of_a_reload_still_hands_over(program, cluster, monkeypatch):
+    owner, other = owner_of(cluster.start())
+    cluster.all_ready()
+    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY)
+    # The guard has blocked the signal, so it waits for the new program.
+    replace_file(program, f"""#!{sys.executable}
+import os, signal, sys
+os.kill(os.getpid(), signal.SIGTERM)
+os.execv("{BINARY}", ["failoverd", *sys.argv[1:]])
+""".encode())
+    command = begin_reload(owner)
+    ends_in_order(cluster, owner, other)
+    assert "does not respond" not in command.communicate(timeout=2 * PATIENCE)[1]
+
+
+def test_sigterm_while_a_reload_waits_for_longer_leases_calls_it_off(cluster):
+    owner, other = owner_of(cluster.start())
+    cluster.all_ready()
+    voters = [member.worker for member in cluster.members if member is not owner]
+    for pid in voters:
+        os.kill(pid, signal.SIGSTOP)
+    try:
+        command = begin_reload(owner)
+        until(lambda: "exiting to be replaced" in owner.log, "the reload begins")
+        owner.process.send_signal(signal.SIGTERM)
+        until(lambda: "shutting down:" in owner.log, "the shutdown begins")
+    finally:
+        for pid in voters:
+            os.kill(pid, signal.SIGCONT)
+    ends_in_order(cluster, owner, other)
+    assert '"replaced"' not in (owner.path / "state" / "journal.jsonl").read_text()
+    assert "the daemon has exited" in command.communicate(timeout=2 * PATIENCE)[1]
+
+
+def test_a_reload_is_refused_during_a_shutdown(cluster):
+    cluster.config.write_text(cluster.config.read_text().replace(
+        "/bin/sleep 1000", "/usr/bin/env --ignore-signal=TERM /bin/sleep 1000"))
+    owner, other = owner_of(cluster.start())
+    app = owner.status()["resources"][0]["pid"]
+    owner.process.send_signal(signal.SIGTERM)
+    until(lambda: "shutting down:" in owner.log, "the shutdown begins")
+    result = reload(owner)
+    assert result.returncode == REFUSED and "is shutting down" in result.stderr
+    assert other.end() == DONE
+    os.kill(app, signal.SIGKILL)
 
 
 def of_reload(words):
