@@ -187,7 +187,10 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 	bool sound = rest != text && *rest == '\0' && number > 2 && number < 1024;
 	/* Not the name of the link through which it was started. */
 	(void)prctl(PR_SET_NAME, "failoverd", 0, 0, 0);
-	/* Neither name is for what this process starts. */
+	/* None of these is for what this process starts. */
+	const char *tunables = getenv(GUARD_TUNABLES_NAME);
+	if (tunables != NULL && strcmp(tunables, GUARD_TUNABLES) == 0)
+		(void)unsetenv(GUARD_TUNABLES_NAME);
 	(void)unsetenv(GUARD_CHANNEL_NAME);
 	(void)unsetenv(GUARD_MANAGED_NAME);
 	if (!sound || fcntl((int)number, F_SETFD, FD_CLOEXEC) != 0)

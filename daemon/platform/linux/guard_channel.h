@@ -43,6 +43,11 @@ void kept_sockets_close(struct kept_sockets *sockets);
  * guards. */
 static const char GUARD_CHANNEL_NAME[] = "FAILOVERD_GUARD";
 static const char GUARD_MANAGED_NAME[] = "FAILOVERD_MANAGED";
+/* Also there, unless the administrator has set it. The few hundred freed blocks that glibc caches
+ * for a thread are scattered over the heap after each large answer, and malloc_trim(3) cannot
+ * return their pages: up to a tenth of a worker's memory. Only the environment turns that off. */
+static const char GUARD_TUNABLES_NAME[] = "GLIBC_TUNABLES";
+static const char GUARD_TUNABLES[] = "glibc.malloc.tcache_count=0";
 
 /* The worker's messages, one byte each. */
 static const char GUARD_WORD_READY = 'r';

@@ -263,6 +263,8 @@ static void become_worker(const struct guard_host *host, int channel, char *cons
 	(void)setenv(GUARD_CHANNEL_NAME, number, 1);
 	if (manager_is_there(&host->manager))
 		(void)setenv(GUARD_MANAGED_NAME, "1", 1);
+	if (getenv(GUARD_TUNABLES_NAME) == NULL)
+		(void)setenv(GUARD_TUNABLES_NAME, GUARD_TUNABLES, 1);
 	/* Not the file: after an upgrade that would be another program than its guard. */
 	execv("/proc/self/exe", argv);
 	_exit(EXIT_NOT_RUN);

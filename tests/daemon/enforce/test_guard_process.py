@@ -271,7 +271,7 @@ def test_neither_resources_nor_their_environment_know_of_the_guard(cluster):
     app = owner_of(cluster.start())[0].status()["resources"][0]["pid"]
     names = {word.split(b"=")[0] for word in environment(app)}
     assert not any(name.startswith((b"FAILOVERD_GUARD", b"FAILOVERD_MANAGED", b"NOTIFY_",
-                                    b"WATCHDOG_")) for name in names)
+                                    b"WATCHDOG_", b"GLIBC_TUNABLES")) for name in names)
     limits = pathlib.Path(f"/proc/{app}/limits").read_text()
     assert re.search(r"Max realtime timeout +unlimited +unlimited", limits)
     assert os.sched_getscheduler(app) == os.SCHED_OTHER
