@@ -124,10 +124,26 @@ void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch)
 	}
 }
 
+/* The maintenance of a shared resource also holds for a role that arrives later. */
+static void join_maintenance(const struct runner *runner, struct local_role *role)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		const struct local_role *other = &runner->roles[r];
+		for (uint8_t i = 0; !other->is_implicit && i < other->group.count; i++) {
+			if (!role_is_maintained(other, i))
+				continue;
+			const uint8_t slot = role_slot_of(role, other->resources[i].config);
+			if (slot != GROUP_NO_SLOT && !role_is_maintained(role, slot))
+				role_maintain(role, slot, &other->maintenance[i]);
+		}
+	}
+}
+
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
 	assert(role < runner->role_count);
 	role_start(&runner->roles[role], epoch);
+	join_maintenance(runner, &runner->roles[role]);
 }
 
 /* Records and the guard's ledger know a resource by its name. */

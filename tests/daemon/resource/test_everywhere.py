@@ -321,6 +321,17 @@ def test_the_maintenance_of_a_shared_resource_is_reported_once(farm):
     assert sum("httpd is in maintenance" in risk for risk in farm.alpha.status()["risks"]) == 1
 
 
+def test_a_role_that_arrives_joins_the_maintenance_of_a_shared_resource(farm):
+    farm.write("[role api]\nnodes = beta, alpha\nresources = app\n" + ROLE).cluster.start()
+    until(lambda: farm.w1.ask("move", "api", "beta", "--wait").returncode == DONE, "api is there")
+    until(lambda: farm.w1.ask("move", "web", "alpha", "--wait").returncode == DONE, "web is there")
+    farm.must(farm.alpha, "maintenance", "app")
+    farm.must(farm.w1, "move", "api", "alpha", "--wait")
+    assert any("app is in maintenance" in risk for risk in farm.alpha.status()["risks"])
+    farm.must(farm.w1, "move", "web", "beta", "--wait")
+    assert "ends now" in farm.alpha.ask("maintenance", "app", "--end").stdout
+
+
 def test_restart_is_for_the_owner(farm):
     farm.write(kind="script").start().up()
     farm.must(farm.w1, "restart", "httpd")
