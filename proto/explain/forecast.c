@@ -427,8 +427,9 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 	}
 	for (uint8_t i = 0; i < s->setup->role_count; i++) {
 		const uint8_t r = s->order[i];
+		/* A retired role leaves, whether or not another node takes it. */
 		if (s->nodes[r] == node && s->setup->roles[r].with == 0)
-			is_empty &= move(f, r, target);
+			is_empty &= move(f, r, target) || s->setup->roles[r].retired;
 	}
 	close_step(f, 0, false);
 	s->paused = was_paused;
