@@ -424,6 +424,32 @@ def test_an_address_that_an_edit_is_taking_from_a_node_is_no_stray_there(scene):
     assert "which does not own" not in cluster.log("alpha")
 
 
+def test_a_role_whose_new_address_waits_for_another_node_is_not_up(scene):
+    address = {"type": "vip", "address": "10.77.0.100/24", "interface": "eth0"}
+    web = Role("web", nodes=["alpha", "beta"],
+               resources={"ip": address, "app": scene.process("app")})
+    mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, mail)
+    mail.resources = {"address": web.resources.pop("ip"), **mail.resources}
+    scene.reload("beta")
+    cluster.wait_for(lambda: any("mail is not up on beta: address is starting" in line
+                                 for line in cluster.status("beta").json["problems"]),
+                     "the status says so")
+    scene.reload("w1", "alpha")
+    cluster.wait_log("beta", "resource address: up")
+
+
+def test_a_role_that_an_edit_has_removed_does_not_hold_up_a_drain(scene):
+    web = Role("web", nodes=["alpha", "beta"], resources={"app": scene.process("app")})
+    old = Role("old", nodes=["alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, old)
+    scene.hold("mta")
+    cluster.roles.remove(old)
+    scene.reload("beta", "w1", "alpha")
+    cluster.must("alpha", "drain", "alpha", "--dry-run")
+    scene.let_go("mta")
+
+
 def test_a_resource_can_be_given_to_a_role_on_a_paused_node(scene):
     web = Role("web", nodes=["alpha", "beta"],
                resources={"app": scene.process("app"), "db": scene.process("db")})

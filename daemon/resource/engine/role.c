@@ -427,6 +427,7 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	/* Missing resources are restarted; the previous owner is no longer known. */
 	role->occasion = (struct occasion){"restart", ""};
 	role->service = SERVICE_ADOPTED;
+	role->interrupted_at = platform_now();
 	find_maintenance(role, MAINTENANCE_ROLE, epoch);
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		struct resource *resource = &role->resources[i];

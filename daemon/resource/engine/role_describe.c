@@ -128,8 +128,10 @@ void role_describe(const struct local_role *role, uint8_t slot, struct resource_
 	if (in->state == SLOT_STARTING && role->is_ignored[slot])
 		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
-	const bool is_outage = view->state == RESOURCE_STARTING && in->options.critical &&
-	                       role->service == SERVICE_INTERRUPTED;
+	/* A start may be refused or repeated many times. */
+	const bool is_outage =
+	    view->state == RESOURCE_STARTING && in->options.critical &&
+	    (role->service == SERVICE_INTERRUPTED || role->service == SERVICE_ADOPTED);
 	view->since = is_outage ? role->interrupted_at : in->since;
 	view->restarts = in->restarts;
 	if (in->restarts > 0)
