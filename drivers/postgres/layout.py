@@ -34,6 +34,7 @@ REQUIRED = {
 }
 #: Left over from a restore, they would end the recovery.
 TARGETS = ["recovery_target" + kind for kind in ("", "_lsn", "_name", "_time", "_xid")]
+SLOT_LIMIT_LEAST = 64 << 20
 FOLLOW_NOBODY = {"primary_conninfo": "", "primary_slot_name": ""}
 
 
@@ -98,6 +99,8 @@ def discover():
     if not found:
         homes = ["/var/lib/pgsql", *entries("/var/lib/pgsql")]
         found = [home + "/data/postgresql.conf" for home in homes if os.path.isdir(home + "/data")]
+    if len(found) > 1:   # one may have been created beside ours
+        found = [file for file in found if os.path.isdir(data_of(file) + ".failoverd")] or found
     if len(found) != 1:
         raise Failure(f"found {' and '.join(found) or 'no PostgreSQL cluster'}: "
                       "set param.data to the data directory")
@@ -169,6 +172,11 @@ class Layout:
     def settings(self):
         """As the files have them."""
         return {**read_settings(self.config), **read_settings(self.file("postgresql.auto.conf"))}
+
+    def slot_limit(self):
+        space = os.statvfs(self.file("pg_wal"))
+        half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
+        return param("slot_limit", f"{half >> 20}MB")
 
     def required(self):
         required = {**REQUIRED, "listen_addresses": param("listen", "*")}

@@ -4,7 +4,7 @@ import os
 import time
 
 import driver
-from driver import Failure, param
+from driver import Failure
 from postgres import layout, status, timelines
 from postgres.layout import ROLE
 from postgres.server import ANSWER, signal, until
@@ -19,18 +19,11 @@ PRIVATELY = ("SET synchronous_commit = local; SET log_statement = none; "
              "SET log_min_error_statement = panic; SET log_min_duration_statement = -1")
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
-SLOT_LIMIT_LEAST = 64 << 20
 CATCH_UP = 0.5  # seconds
 
 
 def new_tag():
     return os.urandom(4).hex()
-
-
-def slot_limit(server):
-    space = os.statvfs(server.file("pg_wal"))
-    half = max(space.f_bavail * space.f_frsize // 2, SLOT_LIMIT_LEAST)
-    return param("slot_limit", f"{half >> 20}MB")
 
 
 def keep_slots(server, tag):
@@ -99,7 +92,7 @@ def admit_replicas(server, verifier=None):
 
 
 def as_primary(server):
-    return {**layout.FOLLOW_NOBODY, "max_slot_wal_keep_size": slot_limit(server),
+    return {**layout.FOLLOW_NOBODY, "max_slot_wal_keep_size": server.slot_limit(),
             "synchronous_standby_names": status.standby_names(driver.wait_for())}
 
 

@@ -17,7 +17,8 @@ def prepare(server):
     server.remove_locks()
     server.keep_replica()
     server.store_password()
-    server.configure(AS_REPLICA)
+    # A wrong limit is to fail on a replica first, and must not outlast its parameter.
+    server.configure({**AS_REPLICA, "max_slot_wal_keep_size": server.slot_limit()})
 
 
 def is_running_replica(server):

@@ -137,6 +137,7 @@ def test_two_fresh_hosts_of_debian_need_no_parameters(host):
     assert alpha.sql("SELECT sum(sessions_abandoned) FROM pg_stat_database") == "0"
     alpha.sql("CREATE TABLE mine AS SELECT 7 AS n")
     alpha.lead()
+    alpha.shell(f"pg_createcluster {alpha.bin.parent.name} other -- --no-sync --wal-segsize=1")
     beta.join(alpha)
     assert beta.sql("TABLE mine") == "7"
     assert [(kept / "PG_VERSION").exists() for kept in beta.kept()] == [True]
@@ -342,6 +343,14 @@ def test_durable_survives_a_crash_and_shows_a_restored_backup(alpha, beta):
 
 
 @both_ends
+def test_a_wrong_slot_limit_fails_at_the_start_and_goes_with_its_parameter(alpha):
+    alpha.run("demote")
+    with pytest.raises(AssertionError, match="max_slot_wal_keep_size"):
+        alpha.run("start", PARAM_slot_limit="20 GiB")
+    alpha.run("start")
+    alpha.reaches("replica")
+
+
 def test_slots_keep_wal_across_a_restart_but_only_up_to_a_limit(alpha, beta):
     assert alpha.sql("SHOW max_slot_wal_keep_size") != "-1"
     alpha.run("wait-for")
