@@ -326,6 +326,13 @@ static void put_owners_last(struct push *push, const struct verification *verifi
 static enum exit_code switch_and_verify(struct push *push, const struct version *before,
                                         struct verification *verification)
 {
+	for (unsigned i = 0; push->is_new && i < push->count; i++) {
+		const struct target *target = &push->targets[i];
+
+		if (target->differs && target->state != TARGET_LEFT_OUT &&
+		    target_uses(&push->site, target, version_meaning(push->site.version)))
+			verification_note_ahead(verification, target->name);
+	}
 	put_owners_last(push, verification);
 	push->verification = verification;
 	const bool is_switched = switch_all(push) == EXIT_DONE;

@@ -36,8 +36,10 @@ struct node {
 	char name[NAME_BYTES];
 	double failures; /* more than these are new */
 	unsigned clears;
-	bool had_replica; /* running, before the change */
-	bool was_broken;  /* it lacked a resource before the change */
+	double incarnation; /* of its daemon, before the change */
+	bool keeps_copy;    /* the new version lists it for the role */
+	bool had_replica;   /* running, before the change */
+	bool was_broken;    /* it lacked a resource before the change */
 };
 
 struct watched {
@@ -253,6 +255,27 @@ static const cJSON *find_on_standby(const struct verification *verification, str
 	return NULL;
 }
 
+/* A restart in place is too quick to be seen as a state. Each daemon counts from 0. */
+static bool has_restarted_on_standby(const struct verification *verification, struct watched *role)
+{
+	if (!role->changes_instances || verification->is_restoring)
+		return false;
+	for (unsigned i = 0; i < role->node_count; i++) {
+		const struct node *node = &role->nodes[i];
+		const cJSON *status = status_of(verification, node->name), *worst;
+
+		if (node->was_broken || json_double(status, "incarnation") == node->incarnation ||
+		    json_equals(report_role(status, role->name), "owner", node->name) ||
+		    report_restarts(status, role->name, &worst) == 0)
+			continue;
+		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
+		              role->name, node->name, json_string(worst, "name", "?"),
+		              json_string(worst, "last_failure", "see the log there"));
+		return true;
+	}
+	return false;
+}
+
 static bool has_failed_on_standby(const struct verification *verification, struct watched *role)
 {
 	const cJSON *failed = find_on_standby(verification, role, "failed");
@@ -262,7 +285,7 @@ static bool has_failed_on_standby(const struct verification *verification, struc
 		              role->name, json_string(failed, "member", "?"),
 		              json_string(failed, "name", "?"),
 		              json_string(failed, "detail", "see the log there"));
-	return failed != NULL;
+	return failed != NULL || has_restarted_on_standby(verification, role);
 }
 
 static bool has_failed(const struct verification *verification, struct watched *role)
@@ -515,6 +538,22 @@ bool verification_goes_last(const struct verification *verification, const char 
 	return false;
 }
 
+void verification_note_ahead(struct verification *verification, const char *member)
+{
+	for (unsigned i = 0; i < verification->count; i++) {
+		struct watched *role = &verification->roles[i];
+
+		for (unsigned n = 0; n < role->node_count; n++) {
+			struct node *node = &role->nodes[n];
+
+			if (strcmp(node->name, member) != 0 || strcmp(role->owner, member) == 0)
+				continue;
+			node->had_replica = node->keeps_copy;
+			node->was_broken = false;
+		}
+	}
+}
+
 /* It need not follow: the primary may still have another port or password. */
 static enum outcome judge_replica(const struct verification *verification,
                                   const struct watched *role, const char *member, bool is_late)
@@ -598,6 +637,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 			continue;
 		const cJSON *status = status_of(verification, node->name);
 		node->failures = json_double(report, "failures");
+		node->incarnation = json_double(status, "incarnation");
 		node->had_replica =
 		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
 		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
@@ -664,8 +704,9 @@ static void find_restarts(struct watched *role, const struct loaded *loaded, uin
 	for (unsigned i = 0; i < role->node_count; i++) {
 		const uint8_t member = setup_member_of(setup, name_id(role->nodes[i].name));
 
-		role->nodes[i].had_replica &=
+		role->nodes[i].keeps_copy =
 		    memchr(setup->roles[is].nodes, member, setup->roles[is].node_count) != NULL;
+		role->nodes[i].had_replica &= role->nodes[i].keeps_copy;
 	}
 }
 

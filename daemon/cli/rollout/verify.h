@@ -22,6 +22,10 @@ void verification_close(struct verification *verification); /* accepts NULL */
  * on resources that run everywhere. */
 bool verification_goes_last(const struct verification *verification, const char *member);
 
+/* The member has the new version already, as after an interrupted push: what does not run there is
+ * not excused as having failed before. */
+void verification_note_ahead(struct verification *verification, const char *member);
+
 /* Waits until those that the new version has restarted on this member run again. Blocks for
  * the time-outs of their roles at most. False, after a message: one does not, and its role counts
  * as failed. */

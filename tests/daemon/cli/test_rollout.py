@@ -180,8 +180,9 @@ def with_proxy(hosts):
 
 
 @pytest.mark.parametrize("mistake", ["command.beta = /bin/false\n",
-                                     "environment.beta = A=1\nstart_timeout = 8s\n"],
-                         ids=["exits", "never answers"])
+                                     "environment.beta = A=1\nstart_timeout = 8s\n",
+                                     "command.beta = /bin/sleep 2\n"],
+                         ids=["exits", "never answers", "exits later"])
 def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(hosts, mistake):
     good = with_proxy(hosts)
     file_of(hosts.alpha).write_text(good)

@@ -483,6 +483,18 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
     assert push.stdout.index("beta: uses") < push.stdout.index("alpha: uses")
 
 
+def test_a_push_that_is_repeated_still_waits_for_the_replica(pair):
+    alpha, beta = pair.give_own_files().start().seed().cluster.nodes
+    pair.reload()
+    pair.fault(beta, "start", 'test "$FAILOVERD_PARAM_v" != bad || exec echo a typo')
+    beta.places["config"].write_text(pair.write("param.v = bad\n").cluster.config.read_text())
+    assert beta.command("reload", *beta.options()).returncode == DONE
+    until(lambda: pair.copy(beta).get("state") == "broken", "beta does not start")
+    push = pair.push(alpha)
+    assert "role web: the copy on beta is broken" in push.stderr, push
+    assert "demote" not in pair.verbs(alpha), push
+
+
 def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
     nodes, config = pair.start().seed().cluster.nodes, pair.cluster.config
     for node in nodes:
