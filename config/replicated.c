@@ -70,14 +70,28 @@ void replicated_command(const struct config_resource *resource, const char *verb
 /* The drivers that come with failoverd. */
 static const struct shipped {
 	const char *name, *user, *parameters;
+	const char
+	    *places[2]; /* the first of these parameters that is set says where the data is */
 } shipped[] = {
-    {"directory", "", "checksum, interval, path, port"},
-    {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout"},
-    {"postgresql", "postgres",
-     "bin, config, data, initdb, listen, log, options, port, slot_limit, superuser"},
-    {"redis", "redis", "config, directory, port, program"},
-    {"valkey", "valkey", "config, directory, port, program"},
+    {"directory", "", "checksum, interval, path, port", {"path", ""}},
+    {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout", {"disk", ""}},
+    {"postgresql",
+     "postgres",
+     "bin, config, data, initdb, listen, log, options, port, slot_limit, superuser",
+     {"data", "config"}},
+    {"redis", "redis", "config, directory, port, program", {"directory", "config"}},
+    {"valkey", "valkey", "config, directory, port, program", {"directory", "config"}},
 };
+
+const char *replicated_place(const struct config_resource *resource)
+{
+	const struct agent_options *all = &resource->parameters;
+	for (size_t i = 0; i < sizeof shipped / sizeof *shipped; i++)
+		if (has_driver(resource, shipped[i].name))
+			return option_find(all, shipped[i].places[0],
+			                   option_find(all, shipped[i].places[1], ""));
+	return "";
+}
 
 /* NULL: it has another driver, or names one by its path. */
 static const struct shipped *find_shipped(const struct config_resource *resource)

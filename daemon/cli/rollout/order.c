@@ -456,17 +456,41 @@ static bool takes_data_in_use(const struct config *before, const struct config *
 	return false;
 }
 
+/* The primary would restart without its data. And if the members went back, the data in the old
+ * place would lack what was written in the new one. */
+static bool moves_data_in_use(const struct config *before, const struct config *after, uint8_t r,
+                              const cJSON *role, char why[RELOAD_WHY_BYTES])
+{
+	const struct config_resource *data = &after->resources[replicated_of(after, r)];
+	const uint8_t old = setup_role_of(&before->setup, after->setup.roles[r].id);
+	const uint8_t had =
+	    old < before->setup.role_count ? replicated_of(before, old) : CONFIG_RESOURCES_MAX;
+
+	if (had == CONFIG_RESOURCES_MAX || !json_is(json_get(role, "replication"), "seeded") ||
+	    json_equals(role, "wanted", "stopped") ||
+	    strcmp(replicated_place(&before->resources[had]), replicated_place(data)) == 0)
+		return false;
+	(void)snprintf(why, RELOAD_WHY_BYTES,
+	               "the new file has another place for the data of %s: if that is intended, "
+	               "first `failoverd stop %s`, and move the data",
+	               data->name, after->setup.roles[r].name);
+	return true;
+}
+
 static bool loses_data(const struct config *before, const struct config *after, const cJSON *status,
                        char why[RELOAD_WHY_BYTES])
 {
 	const cJSON *roles = json_get(status, "roles");
 
-	for (uint8_t r = 0; r < after->setup.role_count; r++)
+	for (uint8_t r = 0; r < after->setup.role_count; r++) {
+		const cJSON *role = json_named(roles, after->setup.roles[r].name);
+
 		if (replicated_of(after, r) != CONFIG_RESOURCES_MAX &&
-		    (drops_current_copies(&after->setup, r,
-		                          json_named(roles, after->setup.roles[r].name), why) ||
-		     takes_data_in_use(before, after, r, roles, why)))
+		    (drops_current_copies(&after->setup, r, role, why) ||
+		     takes_data_in_use(before, after, r, roles, why) ||
+		     moves_data_in_use(before, after, r, role, why)))
 			return true;
+	}
 	return false;
 }
 
