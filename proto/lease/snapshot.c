@@ -156,6 +156,7 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	role->promised = kept->promised;
 	role->claim.epoch = kept->claim_epoch;
 	role->claim.won = kept->won;
+	role->replication.highest_durable = kept->highest_durable;
 	if (resumes)
 		resume_claim(m, role, kept, now);
 }
@@ -299,6 +300,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .endless = role->voter.endless,
 		    .promised = role->promised,
 		    .top = role->voter.seen,
+		    .highest_durable = role->replication.highest_durable,
 		    .claim = role->claim.state,
 		    .claim_epoch = role->claim.epoch,
 		    .won = role->claim.won,

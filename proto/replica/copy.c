@@ -4,7 +4,7 @@
  * that was emptied, replaced or restored from a backup is not the one that was put into the set.
  * The id of the data and the floor of the set show that. Such a copy follows nobody until it is out
  * of the set, so it cannot pass the floor while it still lacks acknowledged writes. A backup that
- * is newer than the floor goes unnoticed if the daemon was restarted too.
+ * is newer than the floor goes unnoticed if the host was rebooted too.
  */
 #include "proto/replica/copy.h"
 

@@ -56,6 +56,7 @@ struct kept_role {
 	struct instant until, renewed_at;
 	bool endless;
 	uint64_t top;
+	uint64_t highest_durable; /* of the local copy: a new file may point to older data */
 	/* as claimant */
 	enum claim_state claim;
 	uint64_t claim_epoch, won;

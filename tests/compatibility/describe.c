@@ -389,6 +389,7 @@ static struct kept_role sample_role(unsigned i)
 	                          .until = {8},
 	                          .renewed_at = {9},
 	                          .top = 10,
+	                          .highest_durable = 17,
 	                          .claim = CLAIM_RELEASING,
 	                          .claim_epoch = 11,
 	                          .won = 12,

@@ -379,6 +379,7 @@ static void print_kept_role(unsigned number, const struct kept_role *role)
 	                             {"renewed", (uint64_t)role->renewed_at.ns},
 	                             {"endless", role->endless},
 	                             {"top", role->top},
+	                             {"durable", role->highest_durable},
 	                             {0}});
 	print_fields("claim", number,
 	             (struct fact[]){{"claim", role->claim},

@@ -117,7 +117,7 @@ END_TEST
 START_TEST(a_copy_below_the_floor_follows_nobody_until_it_is_out_of_the_set)
 {
 	struct solo *s = replicated_new("AB");
-	s->role->replication.highest_durable = 0; /* the daemon was restarted */
+	s->role->replication.highest_durable = 0; /* the host was rebooted */
 	replicated_hear_primary(s, CLAIM_EPOCH);
 	hear_position(s, FLOOR - 1, 0);
 	ck_assert_uint_eq(solo_logged(s, DECISION_ROLLED_BACK), 1);
@@ -137,6 +137,18 @@ START_TEST(a_copy_below_what_it_had_on_disk_is_not_promoted)
 	ck_assert(!is_unfit(s));
 	hear_position(s, 799, 799);
 	ck_assert(is_unfit(s));
+	free(s);
+}
+END_TEST
+
+START_TEST(what_it_had_on_disk_outlasts_the_process)
+{
+	struct solo *s = replicated_new("AB");
+	hear_position(s, POSITION, 800);
+	member_durable(&s->m, &s->disk);
+	member_keep(&s->m, &s->kept);
+	solo_boot(s, &s->disk, &s->kept);
+	ck_assert_uint_eq(s->role->replication.highest_durable, 800);
 	free(s);
 }
 END_TEST
@@ -193,6 +205,7 @@ int main(void)
 	    a_rebuild_needs_the_permit_for_its_own_ticket,
 	    a_copy_below_the_floor_follows_nobody_until_it_is_out_of_the_set,
 	    a_copy_below_what_it_had_on_disk_is_not_promoted,
+	    what_it_had_on_disk_outlasts_the_process,
 	    a_set_from_before_a_force_makes_no_copy_current,
 	};
 	const struct suite suite = {

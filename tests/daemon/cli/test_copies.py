@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shlex
+import signal
 import subprocess
 
 import jsonschema
@@ -211,6 +212,34 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     pair.must(alpha, "stop", "web")
     assert re.findall(r"role web: (\w+) has its newest data", pair.reload()) == ["alpha"]
     pair.shows(w1, "shop is not seeded", "status")
+
+
+def test_a_role_is_stopped_before_its_data_gets_another_place(pair):
+    config, shipped = pair.cluster.config, pair.root / "redis"
+    shipped.symlink_to("driver")
+
+    def write(keys):
+        pair.write(keys)
+        config.write_text(config.read_text().replace(f"{pair.root}/driver", str(shipped)))
+    write("param.directory = /one\n")
+    alpha = pair.start().seed().alpha
+    write("param.directory = /one\nparam.config = /two\n")
+    reload_says(alpha, DONE, "--dry-run")
+    for keys in "param.directory = /two\n", "param.config = /two\n", "":
+        write(keys)
+        assert "first `failoverd stop web`" in reload_says(alpha, REFUSED)
+    pair.must(alpha, "stop", "web")
+    reload_says(alpha, DONE)
+
+
+def test_a_new_worker_knows_what_the_copy_had_on_disk(pair):
+    beta = pair.start().seed().beta
+    pair.says(beta, "s/position=0/position=700\\ndurable=700/")
+    until(lambda: pair.copy(beta).get("position") in (700, "700"), "beta has more")
+    os.kill(worker := beta.worker, signal.SIGSTOP)
+    pair.says(beta, "")
+    os.kill(worker, signal.SIGKILL)
+    until(lambda: "has less than it had" in beta.log, "the older data is recognized")
 
 
 def test_a_reload_says_that_min_copies_will_stop_the_writes(pair):
