@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "63b3cca35d10b7d1ddb89d15f4bad75df62cd8ee"
+COMMIT = "0ed823cd32c9ee71ba6a0a9c670073947f603a60"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 

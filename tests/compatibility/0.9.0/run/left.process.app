@@ -4,9 +4,9 @@ resource app
 role web
 epoch 2
 boot ;%83%c32%09CDa%b6`%f5%ed%15%a5%a9%fc
-pid 1606
-started 3995627
-group /sys/fs/cgroup/unified/failoverd.app.1366.24570bd0b3ac
+pid 9585
+started 5005047
+group /sys/fs/cgroup/unified/failoverd.app.9313.2d8548a30b5e
 family 0
 address 
 prefix 0
