@@ -24,7 +24,7 @@ struct dispatcher_hooks {
 	struct status_sources (*sources)(void *context);
 	/* Records a rehearsal and its longest outage. */
 	void (*rehearsed)(void *context, uint8_t role, struct span longest);
-	/* Soon replaces this process with the installed binary. Returns NULL, or why it does not. */
+	/* Soon replaces this process with the installed binary. NULL, or why it does not. */
 	const char *(*replace)(void *context);
 	/* As runner_maintain. */
 	void (*maintain)(void *context, uint8_t role, uint8_t scope,
