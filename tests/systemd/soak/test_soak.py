@@ -174,6 +174,10 @@ class Soak(Campaign):
                 self.ledger.sql(self.cluster.address(node), "CHECKPOINT")
                 self.ledger.wait_commit()
         self.settle()
+        # A worker returns its free memory ten seconds after such a question, and the next status
+        # takes 5 % again. So none may fall between the two.
+        for name in self.cluster.nodes:
+            self.must(name, "history", "--all")
         figures = usage.measure(self.cluster, self.daemons)
         for name, daemon in self.daemons.items():
             print(f"measured {name}:", "; ".join(

@@ -14,8 +14,9 @@ from nodes.machine import read
 
 GROWTH = 1.05
 #: Probes and the verbs of the driver come and go, and the answers to other members are kept for ten
-#: seconds. What counts is the least of so many looks.
-LOOKS, PAUSE = 40, 0.43
+#: seconds. What counts is the least of so many looks, but for a few: the watcher of a unit is
+#: missing for a moment every 30 seconds.
+LOOKS, PAUSE, OUTLIERS = 40, 0.43, 3
 DIRECTORIES = ("var/lib/failoverd", "run/failoverd", "etc/failoverd", "tmp", "var/tmp",
                "run/systemd/transient", "sys/fs/bpf")
 #: These grow by design, and no key sets their size. KiB of both files, by failoverd-status(5).
@@ -138,7 +139,7 @@ def _database(cluster, name, root):
 
 def measure(cluster, daemons):
     """{(member, what): Figure}"""
-    least = {}
+    seen = {}
     for _ in range(LOOKS):
         for name, daemon in daemons.items():
             root = root_of(cluster, name)
@@ -148,11 +149,11 @@ def measure(cluster, daemons):
             except FileNotFoundError:   # a temporary file
                 continue
             for what, figure in figures:
-                least[name, what] = min(least.get((name, what), figure), figure,
-                                        key=lambda figure: figure.value)
+                seen.setdefault((name, what), []).append(figure)
         cluster.pass_time(PAUSE)
-    assert {name for name, _ in least} == set(daemons)
-    return least
+    assert {name for name, _ in seen} == set(daemons)
+    return {key: sorted(figures, key=lambda figure: figure.value)[OUTLIERS]
+            for key, figures in seen.items()}
 
 
 def compare(first, last):
