@@ -5,12 +5,16 @@ Knows nothing of their settings, which are in contenders.py.
 """
 
 import contextlib
+import json
 import statistics
+import subprocess
+import time
 
 from contenders import ADDRESS, Failoverd, Keepalived, Pacemaker, Ucarp
+from faults import REPEATS
 from measure import Row
 
-from lab import SHORTEST_MS, Lab, Prober, boottime
+from lab import SHORTEST_MS, Lab, Prober, boottime, paths
 
 RUNS = 10
 PROBE_US = 200
@@ -52,11 +56,11 @@ PEERS = {
 class Comparison(Row):
     """How one of them met one fault: [(silence, how long two answered)] in milliseconds."""
 
-    def __init__(self, name, found):
+    def __init__(self, name, found, repeated):
         silences = [silence for silence, _ in found]
         super().__init__(name, statistics.median(silences), "ms", None, {
             "runs": len(found), "least_ms": min(silences), "worst_ms": max(silences),
-            "two_answered_ms": max(both for _, both in found)})
+            "two_answered_ms": max(both for _, both in found), "repeated": repeated})
 
     def as_text(self):
         found = self.details
@@ -124,22 +128,49 @@ def asking(client, switch):
         prober.program.stop()
 
 
+@contextlib.contextmanager
+def watching_stalls():
+    """Afterwards the list has (start, end) of each time in which a processor stood still."""
+    stalls = []
+    with subprocess.Popen([paths.tool("stalls")], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as tool:
+        yield stalls
+        for stall in map(json.loads, tool.communicate()[0].splitlines()):
+            end = stall["t"] - time.time() + boottime()
+            stalls.append((end - stall["ms"] / 1000, end))
+
+
 def meet(nodes, client, fault):
-    """(longest silence, how long two answered) in milliseconds."""
+    """(longest silence, how long two answered) in milliseconds, and whether the machine stalled
+    during the takeover. Other silences in a stall do not count."""
     nodes.wait_ready()
-    with asking(client, nodes.switch) as prober:
+    with asking(client, nodes.switch) as prober, watching_stalls() as stalls:
         owner = prober.owner
         other = "beta" if owner == "alpha" else "alpha"
         since = boottime()
         end = fault(nodes, owner, other, lambda: prober.wait_owner(other, TAKEOVER_S))
         pass_time(nodes.lab, AFTER_S)
         prober.wait_owner(timeout=TAKEOVER_S)   # a silence is told of when it is over
-        # One too short to be told of counts as the longest of those.
-        silence = max([o["ms"] for o in prober.outages(since)],
-                      default=SHORTEST_MS * PROBE_US / 1000)
+        outages = prober.outages(since)
         both = len(prober.program.events("dual")) * QUESTION_MS
     end()
-    return silence, both
+    stalled = [o for o in outages if any(o["start"] < to and at < o["end"] for at, to in stalls)]
+    takeover = next((o for o in outages if o["before"] != o["after"]), None)
+    # One too short to be told of counts as the longest of those.
+    silence = max([o["ms"] for o in outages if o is takeover or o not in stalled],
+                  default=SHORTEST_MS * PROBE_US / 1000)
+    return (silence, both), takeover in stalled
+
+
+def meet_often(nodes, client, fault, runs):
+    found, repeated = [], 0
+    while len(found) < runs:
+        figures, has_stalled = meet(nodes, client, fault)
+        if has_stalled and repeated < REPEATS * runs:
+            repeated += 1
+        else:
+            found.append(figures)
+    return found, repeated
 
 
 def measure_peer(name, options):
@@ -148,10 +179,10 @@ def measure_peer(name, options):
         nodes = make(lab)
         client = lab.host("client")
         nodes.switch.connect(client, CLIENT_INDEX)
-        found = {fault: [meet(nodes, client, begin) for _ in range(options.runs or RUNS)]
+        found = {fault: meet_often(nodes, client, begin, options.runs or RUNS)
                  for fault, begin in FAULTS.items()}
         nodes.verify()
-    return [Comparison(f"{title}: {fault}", runs) for fault, runs in found.items()]
+    return [Comparison(f"{title}: {fault}", *runs) for fault, runs in found.items()]
 
 
 PEER_MEASUREMENTS = {name: (lambda options, name=name: measure_peer(name, options))
