@@ -70,8 +70,8 @@ void replicated_command(const struct config_resource *resource, const char *verb
 /* The drivers that come with failoverd. */
 static const struct shipped {
 	const char *name, *user, *parameters;
-	const char
-	    *places[2]; /* the first of these parameters that is set says where the data is */
+	/* The first of these parameters that is set says where the data is. */
+	const char *places[2];
 } shipped[] = {
     {"directory", "", "checksum, interval, path, port", {"path", ""}},
     {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout", {"disk", ""}},

@@ -64,7 +64,7 @@ struct local_role {
 	struct hook *hook;   /* owned; NULL: it has none */
 	struct pending pending;
 	enum service service;
-	struct instant interrupted_at; /* or adopted; while `service` says so */
+	struct instant interrupted_at; /* while SERVICE_INTERRUPTED or SERVICE_ADOPTED */
 	struct occasion occasion;      /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_ignored[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
