@@ -107,10 +107,9 @@ static void close_all(struct client *client)
 	(void)uv_loop_close(&client->loop);
 }
 
-/* The guard or `cleanup`; 0: neither runs; -1: this user cannot tell. On Windows a check takes the
- * lock for a moment, which would refuse a guard that starts, so the lock of a process that has
- * ended is left alone. */
-static int64_t find_lock_holder(const char *run_dir)
+/* On Windows a check takes the lock for a moment, which would refuse a guard that starts, so the
+ * lock of a process that has ended is left alone. */
+int64_t client_lock_holder(const char *run_dir)
 {
 	char path[FILE_PATH_BYTES];
 	struct error error;
@@ -201,7 +200,7 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 		made->failed = uv_read_start((uv_stream_t *)&made->pipe, lend, on_read);
 	code = made->connected && made->failed == 0 ? greet(made, error) : explain(made, error);
 	const int64_t holder =
-	    code == CODE_NOT_FOUND && !made->connected ? find_lock_holder(run_dir) : 0;
+	    code == CODE_NOT_FOUND && !made->connected ? client_lock_holder(run_dir) : 0;
 	if (holder < 0)
 		(void)error_set(
 		    error, code,

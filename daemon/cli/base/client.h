@@ -53,6 +53,10 @@ enum exit_code client_command(const struct options *options, const char *action,
  * Unlike the digest in its facts, that one always covers private values. */
 uint64_t client_local_digest(const char *run_dir, struct span limit, uint64_t otherwise);
 
+/* The process id of the guard or of `cleanup`. 0: neither runs, or it is in another namespace of
+ * processes. -1: this user cannot tell. */
+int64_t client_lock_holder(const char *run_dir);
+
 /* The exit code and the message for a failure of the above. */
 enum exit_code client_failed(const char *caller, const struct error *error);
 /* Prints the message of a reply; EXIT_DONE if it says "ok". */

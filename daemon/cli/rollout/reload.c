@@ -14,9 +14,7 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/applied.h"
 #include "daemon/cli/rollout/plan.h"
-#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/process.h"
 
 enum { LOOK_EVERY_MS = 20 };
 
@@ -46,17 +44,6 @@ static struct worker ask_worker(const struct options *options, struct error *err
 	}
 	cJSON_Delete(answer);
 	return worker;
-}
-
-/* Its process id, which a reload does not change; -1: unknown. */
-static int64_t find_guard(const struct options *options)
-{
-	char path[FILE_PATH_BYTES];
-	struct error error;
-
-	return file_path(path, options->run_dir, "lock", &error) == CODE_OK
-	           ? platform_lock_holder(path)
-	           : -1;
 }
 
 /* The next command, or the reload of the next member, must find this one back in the cluster. */
@@ -90,7 +77,7 @@ static enum exit_code replace(const struct options *options)
 	struct error error;
 	cJSON *answer = NULL;
 	enum exit_code result;
-	int64_t guard = find_guard(options);
+	int64_t guard = client_lock_holder(options->run_dir); /* a reload keeps its process id */
 	double before = ask_worker(options, &error).pid;
 	enum code code = before == 0 ? error.code : ask(options, "reload-binary", &answer, &error);
 

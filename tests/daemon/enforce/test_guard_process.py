@@ -425,6 +425,14 @@ def test_reload_replaces_the_worker_and_keeps_the_guard(alpha):
     assert alpha.end() == DONE
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a namespace of processes")
+def test_reload_works_where_the_guard_is_not_among_the_processes(alpha):
+    """As on the host of a container, or in another container with the same run directory."""
+    subprocess.run(["unshare", "--pid", "--fork", BINARY, "reload",
+                    *alpha.options("config", "key", "run-dir")], check=True, timeout=2 * PATIENCE)
+    assert alpha.worker not in (0, alpha.first)
+
+
 def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):
     alpha.cluster.config.write_text(alpha.cluster.config.read_text() + "[nonsense]\n")
     result = reload(alpha)
