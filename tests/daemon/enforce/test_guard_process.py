@@ -478,8 +478,9 @@ def test_a_worker_that_dies_after_an_upgrade_is_the_program_of_its_guard(program
 def ends_in_order(cluster, owner, other):
     assert owner.process.wait(PATIENCE) == DONE
     owner.process = None
-    assert owner.log.count("shutting down:") == 1 and "guard:" not in owner.log.split(
-        "exiting to be replaced")[1]
+    assert owner.log.count("shutting down:") == 1
+    # A new program reports again that it lacks real-time priority.
+    assert not re.findall("guard: (?!a busy host).*", owner.log.split("exiting to be replaced")[1])
     cluster.owned(other.name)
     assert "released" in owner.log.split("shutting down:")[1]
 
@@ -519,20 +520,19 @@ os.execv("{BINARY}", ["failoverd", *sys.argv[1:]])
     assert "does not respond" not in command.communicate(timeout=2 * PATIENCE)[1]
 
 
-def test_sigterm_while_a_reload_waits_for_longer_leases_calls_it_off(cluster):
-    owner, other = owner_of(cluster.start())
+def test_sigterm_while_a_reload_waits_for_a_start_calls_it_off(cluster):
+    listens = cluster.path / "listens"
+    cluster.config.write_text(cluster.configuration.replace(
+        "/bin/sleep 1000", f"/bin/sleep 1000\nprobe = exec /usr/bin/test -e {listens}"))
+    cluster.start().w1.ready()
+    name = until(lambda: cluster.w1.status()["roles"][0]["owner"], "web has an owner")
+    owner, other = sorted(cluster.nodes, key=lambda node: node.name != name)
     cluster.all_ready()
-    voters = [member.worker for member in cluster.members if member is not owner]
-    for pid in voters:
-        os.kill(pid, signal.SIGSTOP)
-    try:
-        command = begin_reload(owner)
-        until(lambda: "exiting to be replaced" in owner.log, "the reload begins")
-        owner.process.send_signal(signal.SIGTERM)
-        until(lambda: "shutting down:" in owner.log, "the shutdown begins")
-    finally:
-        for pid in voters:
-            os.kill(pid, signal.SIGCONT)
+    command = begin_reload(owner)
+    until(lambda: "exiting to be replaced" in owner.log, "the reload begins")
+    owner.process.send_signal(signal.SIGTERM)
+    until(lambda: "shutting down:" in owner.log, "the shutdown begins")
+    listens.touch()
     ends_in_order(cluster, owner, other)
     assert '"replaced"' not in (owner.path / "state" / "journal.jsonl").read_text()
     assert "the daemon has exited" in command.communicate(timeout=2 * PATIENCE)[1]
