@@ -24,10 +24,10 @@ class Store:
         self.cluster = cluster = make(timing="lan")
         self.data = cluster.lab.directory / "data"
         self.data.mkdir()
-        resource = {"type": "replicated", "driver": paths.ROOT / "drivers" / self.driver,
-                    "max_lag": f"{MAX_LAG_S}s", "user": "root", **self.params()}
+        self.resource = {"type": "replicated", "driver": paths.ROOT / "drivers" / self.driver,
+                         "max_lag": f"{MAX_LAG_S}s", "user": "root", **self.params()}
         cluster.roles.append(Role(ROLE, others=("data", "ip")))
-        cluster.add_section("resource", "data", resource)
+        cluster.add_section("resource", "data", self.resource)
         cluster.add_section("resource", "ip", {"type": "vip", "address": f"{VIP}/24",
                                                "interface": "eth0"})
         for name in cluster.nodes:
@@ -282,4 +282,25 @@ def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
     backup.rename(store.disk("alpha"))
     store.power_on("alpha")
     assert store.wait_in_sync() == "beta"
+    assert store.items("alpha") == store.items("beta") == {0, 1}
+
+
+def test_the_data_of_a_stopped_role_moves_to_another_directory(make):
+    """As "Moving the data" in failoverd-replication(7) says."""
+    store = Directory(make).seed()
+    cluster, new = store.cluster, {}
+    cluster.must("alpha", "stop", ROLE)
+    assert store.put("alpha", 1)
+    for name in cluster.nodes:
+        (store.disk(name) / "new").mkdir()
+        new[name] = store.disk(name) / "new"
+    for entry in store.disk("alpha").iterdir():
+        if entry != new["alpha"]:
+            entry.rename(new["alpha"] / entry.name)
+    cluster.add_section("resource", "data", {**store.resource, "param.path": store.data / "new"})
+    for name in reversed(cluster.members):
+        cluster.must(name, "reload")
+    store.disk = new.get
+    cluster.must("alpha", "start", ROLE)
+    assert store.wait_in_sync() == "alpha"
     assert store.items("alpha") == store.items("beta") == {0, 1}
