@@ -166,9 +166,9 @@ class Daemon:
         self.is_expected_to_end = True
         if number == signal.SIGKILL:
             self.kill_both()
-        elif self.guard is not None:
+        elif (guard := self.guard) is not None:
             self.program.is_expected_to_end = True
-            self._send(number, self.guard)
+            self._send(number, guard)
         self.news.wait_for(lambda: not self.is_running(), timeout, f"{self.name} ends")
         return self.program.wait_end(timeout)
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from lab import Role, boottime
+from lab import LabError, Role, boottime
 
 VIP = "10.77.0.100/24"
 #: Each start leaves a line in a file: so one that nobody should have made shows.
@@ -331,9 +331,8 @@ def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, 
     daemon.stop_worker()
 
     def has_ended():
-        if daemon.guard is not None:
-            with contextlib.suppress(ProcessLookupError):
-                daemon.kill_guard(signal.SIGTERM)
+        with contextlib.suppress(LabError):     # the guard is gone
+            daemon.kill_guard(signal.SIGTERM)
         return not daemon.is_running()
     cluster.wait_for(has_ended, "the daemon ends")
     (tmp_path / "go").touch()

@@ -131,7 +131,9 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
     cluster.must("w1", "maintenance", "--cluster", "--end")
     cluster.wait_log("alpha", "not rebooting: no other node is ready for the role", timeout=30)
 
+    # The processes of a namespace end one by one, so guard or worker may see the other go.
     alpha.daemon.is_expected_to_end = True
+    alpha.daemon.deaths_caused = alpha.daemon.guard_deaths_caused = 1
     cluster.must("w1", "resume", "beta")
     cluster.wait_for(lambda: not alpha.host.is_on(), "alpha reboots", 30)
     cluster.power_off("alpha")
