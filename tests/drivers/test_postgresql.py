@@ -351,6 +351,7 @@ def test_a_wrong_slot_limit_fails_at_the_start_and_goes_with_its_parameter(alpha
     alpha.reaches("replica")
 
 
+@both_ends
 def test_slots_keep_wal_across_a_restart_but_only_up_to_a_limit(alpha, beta):
     assert alpha.sql("SHOW max_slot_wal_keep_size") != "-1"
     alpha.run("wait-for")
