@@ -276,6 +276,8 @@ enum code run_records_scan(const char *run_dir,
 		code = read_record(run_dir, entry.name, &leftover, error);
 		if (code == CODE_OK)
 			code = each(context, entry.name, &leftover, error);
+		else if (code == CODE_NOT_FOUND) /* the daemon has removed it since the listing */
+			code = CODE_OK;
 		else if (damaged != NULL && (code == CODE_DAMAGED || code == CODE_TOO_LARGE))
 			code = damaged(context, entry.name, resource_of(entry.name), error);
 	}

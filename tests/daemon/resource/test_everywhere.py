@@ -419,7 +419,8 @@ def test_a_reload_adds_changes_and_removes_it(farm, kind):
     assert all("resources everywhere: starts httpd" in plan for plan in farm.reload())
     farm.did(farm.alpha, "stop app", "start httpd", "start app", after=1)
     farm.up().write(kind=kind, httpd=EVERYWHERE + "environment = A=1\n")
-    assert all("resources everywhere: restarts httpd" in plan for plan in farm.reload())
+    for plan in farm.reload():
+        assert "resources everywhere: restarts httpd" in plan
     farm.did(farm.alpha, "stop app", "stop httpd", "start httpd", "start app", after=4)
     farm.did(farm.beta, "start httpd", "stop httpd", "start httpd")
     farm.write(alone, kind, httpd=None)

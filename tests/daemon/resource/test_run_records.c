@@ -273,6 +273,32 @@ START_TEST(other_files_of_the_directory_are_left_alone)
 }
 END_TEST
 
+static enum code collect_and_remove_both(void *context, const char *name,
+                                         const struct leftover *leftover, struct error *error)
+{
+	const struct found *found = context;
+	run_record_remove(found->directory, "script", leftover->resource);
+	run_record_remove(found->directory, "process", leftover->resource);
+	return collect(context, name, leftover, error);
+}
+
+/* As when a status command ends while `reload` reads the records. */
+START_TEST(a_record_that_is_removed_during_the_scan_is_left_out)
+{
+	char directory[64];
+	struct found found = {.directory = directory};
+	const struct leftover written = sample();
+	struct error error;
+	make_directory(directory);
+	write_sample(directory, "script", &written);
+	write_sample(directory, "process", &written);
+	const enum code code = run_records_read(directory, collect_and_remove_both, &found, &error);
+	ck_assert_msg(code == CODE_OK, "%s", error.text);
+	ck_assert_uint_eq(found.count, 1);
+	ck_assert_int_eq(rmdir(directory), 0);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -285,6 +311,7 @@ int main(void)
 	    a_record_with_a_changed_byte_is_refused_or_sound,
 	    a_record_that_cannot_be_used_as_it_is_is_refused,
 	    other_files_of_the_directory_are_left_alone,
+	    a_record_that_is_removed_during_the_scan_is_left_out,
 	};
 	return suite_run(&(struct suite){.name = "leftovers", .seconds = 30}, tests);
 }
