@@ -140,8 +140,9 @@ def test_the_guard_does_not_kill_the_stop_command_of_a_worker_that_hangs(guests)
                                 for unit in UNITS), "lease and release are over")
     assert guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split() == ["stop", "stop"]
     guests.type("alpha", "rm /run/hangs-*")
+    # The move has ended with the lease, so alpha may be first if its stop ends within the promise.
     for unit in UNITS:
-        guests.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
+        guests.wait_up(unit, seen_by="beta", timeout=PATIENCE)
     guests.wait_well()
 
 
