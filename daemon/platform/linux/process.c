@@ -187,12 +187,16 @@ static bool has_capability(unsigned number)
 	       (sets[number / 32].effective & 1U << number % 32) != 0;
 }
 
-enum code platform_hold_memory(struct error *error)
+static bool may_hold_memory(void)
 {
 	struct rlimit limit;
-	bool is_free = has_capability(CAP_IPC_LOCK) ||
-	               (getrlimit(RLIMIT_MEMLOCK, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY);
-	if (!is_free)
+	return has_capability(CAP_IPC_LOCK) ||
+	       (getrlimit(RLIMIT_MEMLOCK, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY);
+}
+
+enum code platform_hold_memory(struct error *error)
+{
+	if (!may_hold_memory())
 		return error_set(error, CODE_DENIED,
 		                 "its memory may be paged out (it needs CAP_IPC_LOCK or an "
 		                 "unlimited RLIMIT_MEMLOCK)");
@@ -320,6 +324,31 @@ void platform_pages_return(void *pages, size_t size)
 		(void)munmap(pages, size);
 }
 
+#ifdef __GLIBC__
+static bool are_new_pages_locked(void)
+{
+	void *page = platform_pages_take(1);
+	const bool is_locked = page != NULL && madvise(page, 1, MADV_DONTNEED) != 0;
+	platform_pages_return(page, 1);
+	return is_locked;
+}
+
+/* malloc_trim returns free pages below the last block with MADV_DONTNEED, which fails for locked
+ * pages: madvise(2). So the heap is unlocked meanwhile. Code and stacks stay locked. */
+static void trim_heap(void)
+{
+	const uintptr_t end = (uintptr_t)sbrk(0);
+	const uintptr_t start =
+	    are_new_pages_locked() && may_hold_memory() ? procfs_heap_start() : 0;
+	const bool unlocks = start != 0 && start < end;
+	if (unlocks)
+		(void)munlock((void *)start, end - start);
+	(void)malloc_trim(0);
+	if (unlocks)
+		(void)platform_hold_memory(NULL);
+}
+#endif
+
 /* By itself, glibc takes from the heap whatever is smaller than the largest block that was freed:
  * mallopt(3). */
 void platform_pages_for_tables(bool is_wanted)
@@ -328,7 +357,7 @@ void platform_pages_for_tables(bool is_wanted)
 	(void)mallopt(M_MMAP_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
 	(void)mallopt(M_TRIM_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
 	(void)mallopt(M_TOP_PAD, is_wanted ? 0 : HEAP_STEP_BYTES);
-	(void)malloc_trim(0);
+	trim_heap();
 #else
 	(void)is_wanted;
 #endif

@@ -62,6 +62,17 @@ bool procfs_look(int64_t pid, struct process *process)
 	return true;
 }
 
+uintptr_t procfs_heap_start(void)
+{
+	enum { NAME_FIELD = 2, START_BRK_FIELD = 47 }; /* proc(5) */
+	char text[STAT_BYTES];
+	const char *at =
+	    read_file(getpid(), "stat", text, sizeof text) > 0 ? strrchr(text, ')') : NULL;
+	for (int field = NAME_FIELD; at != NULL && field < START_BRK_FIELD; field++)
+		at = strchr(at + 1, ' ');
+	return at == NULL ? 0 : (uintptr_t)strtoull(at, NULL, 10);
+}
+
 void procfs_describe(uint32_t pid, char *text, size_t size)
 {
 	char name[WORD_BYTES];

@@ -19,6 +19,8 @@ struct process {
 
 /* False: no such process. */
 bool procfs_look(int64_t pid, struct process *process);
+/* The address at which the heap of this process begins; 0: unknown. */
+uintptr_t procfs_heap_start(void);
 /* Whether a process of this session lives. Zombies do not count: they hold nothing. */
 bool procfs_session_lives(int64_t session);
 /* Whether there is a session of this number whose every living process has `word` in its

@@ -336,6 +336,39 @@ START_TEST(a_secret_of_root_may_be_readable_for_the_group_of_the_daemon)
 }
 END_TEST
 
+/* A figure of /proc/self/status. */
+static long own_kib(const char *name)
+{
+	char line[256];
+	long kib = -1;
+	FILE *status = fopen("/proc/self/status", "re");
+	ck_assert_ptr_nonnull(status);
+	while (fgets(line, sizeof line, status) != NULL)
+		if (strncmp(line, name, strlen(name)) == 0)
+			kib = strtol(line + strlen(name), NULL, 10);
+	fclose(status);
+	return kib;
+}
+
+START_TEST(free_pages_below_a_block_are_returned_and_the_heap_stays_locked)
+{
+	enum { BLOCKS = 2000, BLOCK_BYTES = 4000, HALF_KIB = BLOCKS * BLOCK_BYTES / 2048 };
+	static void *blocks[BLOCKS];
+	const bool is_held = platform_hold_memory(NULL) == CODE_OK;
+	const char *const heap = sbrk(0);
+	for (size_t i = 0; i < BLOCKS; i++)
+		blocks[i] = memset(malloc(BLOCK_BYTES), 1, BLOCK_BYTES);
+	const long used = own_kib("RssAnon:"), locked = own_kib("VmLck:");
+	const bool is_in_heap = (const char *)sbrk(0) > heap; /* not with another allocator */
+	for (size_t i = 0; i < BLOCKS - 1; i++)
+		free(blocks[i]);
+	platform_pages_for_tables(false);
+	ck_assert(!is_in_heap || own_kib("RssAnon:") < used - HALF_KIB);
+	ck_assert(!is_held || own_kib("VmLck:") > locked - HALF_KIB);
+	free(blocks[BLOCKS - 1]);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -350,6 +383,7 @@ int main(void)
 	    what_is_kept_from_children_is_zero_in_them_and_stays_here,
 	    questions_about_this_host_have_an_answer,
 	    a_right_is_had_or_named_also_of_another_process,
+	    free_pages_below_a_block_are_returned_and_the_heap_stays_locked,
 	};
 	const struct suite suite = {
 	    .name = "platform",
