@@ -24,6 +24,9 @@ ROTATED = {"journal.jsonl": 2 * 4096, "recording": 2 * (32768 + 640)}
 SEGMENT_MIB = 16
 #: In the run directory: one of each for every role or resource, from when it is first needed.
 NOTES = ("maintenance.", "stopped.")
+#: The packet gate has one for each control group. The kernel frees a removed group late, and its
+#: file goes with a later change of the gate. Before a measurement a service starts three times.
+GROUP_LINK, GROUP_LINKS_MAX = "program-link-", 3 * len(SERVICES)
 
 
 class Figure(NamedTuple):
@@ -105,12 +108,14 @@ def _files(root):
     for directory in DIRECTORIES:
         files = [file for file in (root / directory).rglob("*")
                  if file.name.removesuffix(".old") not in ROTATED
-                 and not file.name.startswith(NOTES)]
+                 and not file.name.startswith((*NOTES, GROUP_LINK))]
         yield f"/{directory}: files", counted([file.relative_to(root) for file in files])
         yield f"/{directory}: KiB", Figure(kib(files))
     for note in NOTES:
         yield f"/run/failoverd/{note}*", Figure(len(list(root.glob(f"run/failoverd/{note}*"))),
                                                 len(SERVICES))
+    yield f"/sys/fs/bpf/{GROUP_LINK}*", Figure(
+        len(list(root.glob(f"sys/fs/bpf/failoverd/*/{GROUP_LINK}*"))), GROUP_LINKS_MAX)
     for name, limit in ROTATED.items():
         yield f"{name}: KiB", Figure(kib(root.glob(f"var/lib/failoverd/{name}*")), limit)
     # Their size is a matter of journald and logrotate.
