@@ -127,7 +127,9 @@ def test_failures_are_shown_with_their_time_and_the_command_that_clears_them(clu
         return [line for line in (cluster.w1.status() or {"problems": []})["problems"]
                 if line.startswith("web failed on alpha ")]
     line, = until(warned, "the witness says so")
-    assert re.fullmatch(r"web failed on alpha \d+ times?, last \d[^,;]* ago(, retry in \d+ s)?; "
+    # "eligible again" while beta has its turn with the role, "retry" once nobody owns it.
+    assert re.fullmatch(r"web failed on alpha \d+ times?, last \d[^,;]* ago"
+                        r"(, (retry|eligible again) in \d+ s)?; "
                         r"`failoverd clear web alpha` once the cause is fixed", line)
     good.touch()
     result = cluster.w1.ask("clear", "web")
