@@ -596,6 +596,23 @@ static void fill(struct reload_plan *made, const struct options *options,
 	cJSON_Delete(facts);
 }
 
+/* Why no new worker could follow this one; NULL: one can. */
+static const char *find_obstacle(const cJSON *status)
+{
+	const cJSON *self =
+	    json_named(json_get(status, "members"), json_string(status, "self", ""));
+
+	if (json_is(self, "leaving"))
+		return "this daemon is shutting down; the next one reads the file";
+	if (cJSON_IsFalse(json_get(json_get(status, "guard"), "watches")))
+		return "this daemon has no guard, so it cannot be replaced while it runs";
+	if (json_is(self, "disk_fails"))
+		return "this member cannot write its state, so a new daemon could not start; "
+		       "repair "
+		       "its disk first";
+	return NULL;
+}
+
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, struct error *error)
 {
@@ -616,12 +633,10 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 	plan->cuts_off = reload_cuts_off(options->run_dir, after, status, plan->why);
 	plan->is_too_early =
 	    !plan->cuts_off && reload_is_too_early(options->run_dir, after, status, plan->why);
-	plan->cannot_start = json_is(
-	    json_named(json_get(status, "members"), json_string(status, "self", "")), "disk_fails");
+	const char *obstacle = find_obstacle(status);
+	plan->cannot_start = obstacle != NULL;
 	if (plan->cannot_start)
-		(void)snprintf(plan->why, sizeof plan->why,
-		               "this member cannot write its state, so a new daemon could not "
-		               "start; repair its disk first");
+		(void)snprintf(plan->why, sizeof plan->why, "%s", obstacle);
 	if (after->setup.self != NO_MEMBER)
 		fill(plan, options, after, status);
 	cJSON_Delete(status);

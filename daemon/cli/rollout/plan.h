@@ -38,8 +38,8 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, s
 struct reload_plan {
 	bool is_current; /* the daemon has this configuration already */
 	bool is_too_early;
-	bool cannot_start; /* a new daemon could not write its state; --force does not help */
-	bool cuts_off;     /* see reload_cuts_off */
+	bool cannot_start;          /* no new worker could follow this one; --force does not help */
+	bool cuts_off;              /* see reload_cuts_off */
 	char why[RELOAD_WHY_BYTES]; /* of the three before */
 	struct buffer changes;      /* a line each, or "nothing changes" */
 };

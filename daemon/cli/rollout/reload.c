@@ -98,8 +98,9 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 	struct reload_plan plan;
 	struct error error;
 	enum exit_code result = EXIT_DONE;
+	const bool has_answered = reload_plan_make(&plan, options, after, &error) == CODE_OK;
 
-	if (reload_plan_make(&plan, options, after, &error) != CODE_OK && options->dry_run)
+	if (!has_answered && options->dry_run)
 		result = client_failed("reload", &error);
 	if (plan.cannot_start || plan.is_too_early || plan.cuts_off)
 		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.why,
@@ -107,8 +108,9 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		                                                  : " (--force overrides this)");
 	if (plan.cannot_start || ((plan.is_too_early || plan.cuts_off) && !options->force))
 		result = EXIT_REFUSED;
-	if (result == EXIT_DONE && plan.changes.text != NULL && !plan.changes.has_failed)
-		(void)fputs(plan.changes.text, stdout);
+	const bool is_known = plan.changes.text != NULL && !plan.changes.has_failed;
+	if (result == EXIT_DONE && (is_known || has_answered))
+		(void)fputs(is_known ? plan.changes.text : "cannot tell what changes\n", stdout);
 	(void)fflush(stdout);
 	if (result == EXIT_DONE && !options->dry_run)
 		result = replace(options);

@@ -403,6 +403,8 @@ def test_a_daemon_without_a_guard_is_degraded_on_every_member(cluster, manager):
         all_exit(DEGRADED)
         for member in cluster.members:
             assert "the daemon on alpha has no guard" in member.ask("status").stdout
+        result = reload(cluster.alpha, "--dry-run")
+        assert result.returncode == REFUSED and "has no guard" in result.stderr
     finally:
         cluster.alpha.start()
     all_exit(DONE)
@@ -411,8 +413,8 @@ def test_a_daemon_without_a_guard_is_degraded_on_every_member(cluster, manager):
 # --- another program
 
 
-def reload(member):
-    return member.command("reload", *member.options("config", "key", "run-dir"))
+def reload(member, *words):
+    return member.command("reload", *words, *member.options("config", "key", "run-dir"))
 
 
 def test_reload_replaces_the_worker_and_keeps_the_guard(alpha):
@@ -545,8 +547,8 @@ def test_a_reload_is_refused_during_a_shutdown(cluster):
     app = owner.status()["resources"][0]["pid"]
     owner.process.send_signal(signal.SIGTERM)
     until(lambda: "shutting down:" in owner.log, "the shutdown begins")
-    result = reload(owner)
-    assert result.returncode == REFUSED and "is shutting down" in result.stderr
+    for result in reload(owner, "--dry-run"), reload(owner):
+        assert result.returncode == REFUSED and "is shutting down" in result.stderr
     assert other.end() == DONE
     os.kill(app, signal.SIGKILL)
 
