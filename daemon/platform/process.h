@@ -89,7 +89,12 @@ enum code platform_lock(const char *path, struct error *error);
 /* Whether some process has the lock; changes nothing. CODE_EXISTS: yes. CODE_OK: no, or there is no
  * such file. CODE_DENIED, CODE_SYSTEM: unknown. */
 enum code platform_check_lock(const char *path, struct error *error);
-/* The process that has the lock, as it wrote itself: another number than 0. */
+
+enum {
+	LOCK_HOLDER_UNKNOWN = -1,
+	LOCK_HOLDER_HIDDEN = -2, /* it lives, in a PID namespace that this process cannot see */
+};
+/* The process that has the lock or had it last, or one of the above; never 0. */
 int64_t platform_lock_holder(const char *path);
 
 /* Memory for tables that are sized for the largest cluster and mostly empty. Only pages that are

@@ -117,7 +117,8 @@ int64_t client_lock_holder(const char *run_dir)
 	if (file_path(path, run_dir, "lock", &error) != CODE_OK)
 		return 0;
 	const int64_t pid = platform_lock_holder(path);
-	if (pid < 0 && platform_may_use(NULL, path, USE_READ, &error) == CODE_DENIED)
+	if (pid == LOCK_HOLDER_HIDDEN ||
+	    (pid < 0 && platform_may_use(NULL, path, USE_READ, &error) == CODE_DENIED))
 		return -1;
 	const bool lives = pid > 0 && uv_kill((int)pid, 0) != UV_ESRCH;
 	return lives && platform_check_lock(path, &error) == CODE_EXISTS ? pid : 0;

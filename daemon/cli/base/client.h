@@ -53,8 +53,8 @@ enum exit_code client_command(const struct options *options, const char *action,
  * Unlike the digest in its facts, that one always covers private values. */
 uint64_t client_local_digest(const char *run_dir, struct span limit, uint64_t otherwise);
 
-/* The process id of the guard or of `cleanup`. 0: neither runs, or it is in another namespace of
- * processes. -1: this user cannot tell. */
+/* The process id of the guard or of `cleanup`. 0: neither runs. -1: this user cannot tell, or it is
+ * in another PID namespace. */
 int64_t client_lock_holder(const char *run_dir);
 
 /* The exit code and the message for a failure of the above. */

@@ -56,6 +56,9 @@ static bool has_fixed_groups(int64_t pid)
 
 enum code platform_check_right(int64_t pid, enum right right, struct error *error)
 {
+	if (pid < 0)
+		return error_set(error, CODE_SYSTEM,
+		                 "the daemon's process is not visible from here");
 	if (pid == 0)
 		pid = starter_pid();
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3,

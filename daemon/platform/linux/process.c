@@ -27,7 +27,14 @@
 #include "daemon/platform/process.h"
 
 /* Locks belong to the open file description: the kernel drops one however its process ends, and it
- * can be tested without being taken. */
+ * can be tested without being taken. It does not say who has such a lock, so the holder also takes
+ * a traditional one on another byte: fcntl(2). */
+enum { LOCKED_BYTE, HOLDER_BYTE };
+
+static struct flock lock_of(off_t byte)
+{
+	return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = byte, .l_len = 1};
+}
 
 enum code platform_open_standard(struct error *error)
 {
@@ -97,22 +104,31 @@ uint64_t platform_own_user(void)
 	return geteuid();
 }
 
-/* The pid that the lock's holder wrote; 0: unreadable. */
+/* As platform_lock_holder. The number in the file is that in the holder's PID namespace; the kernel
+ * gives that in ours, or 0. */
 static long holder_of(int fd)
 {
+	struct flock lock = lock_of(HOLDER_BYTE);
 	char text[24] = "";
 	long pid = 0;
 
-	if (pread(fd, text, sizeof text - 1, 0) > 0 && sscanf(text, "%ld", &pid) != 1)
-		pid = 0;
+	if (fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_pid >= 0)
+		return lock.l_pid > 0 ? lock.l_pid : LOCK_HOLDER_HIDDEN;
+	if (pread(fd, text, sizeof text - 1, 0) <= 0 || sscanf(text, "%ld", &pid) != 1 || pid <= 0)
+		return LOCK_HOLDER_UNKNOWN;
 	return pid;
 }
 
 static enum code taken(int fd, const char *path, struct error *error)
 {
+	const long pid = holder_of(fd);
+
+	if (pid < 0)
+		return error_set(error, CODE_EXISTS,
+		                 "failoverd is already running (%s is locked%s)", path,
+		                 pid == LOCK_HOLDER_HIDDEN ? " in another PID namespace" : "");
 	return error_set(error, CODE_EXISTS,
-	                 "failoverd is already running (process %ld has locked %s)", holder_of(fd),
-	                 path);
+	                 "failoverd is already running (process %ld has locked %s)", pid, path);
 }
 
 static enum code failed(const char *path, const char *what, struct error *error)
@@ -123,20 +139,21 @@ static enum code failed(const char *path, const char *what, struct error *error)
 
 enum code platform_lock(const char *path, struct error *error)
 {
-	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	struct flock lock = lock_of(LOCKED_BYTE), holder = lock_of(HOLDER_BYTE);
 	char text[24];
 	int length = snprintf(text, sizeof text, "%ld\n", (long)getpid());
 	int opened = file_open_or_make(path, O_RDWR, 0600);
 
 	if (opened < 0)
 		return file_failure(error, path, "open", opened);
-	if (fcntl(opened, F_OFD_SETLK, &whole) != 0) {
+	if (fcntl(opened, F_OFD_SETLK, &lock) != 0) {
 		enum code code = errno == EAGAIN || errno == EACCES ? taken(opened, path, error)
 		                                                    : failed(path, "lock", error);
 		(void)close(opened);
 		return code;
 	}
 	/* The pid is informative; the lock holds without it. */
+	(void)fcntl(opened, F_SETLK, &holder);
 	if (ftruncate(opened, 0) != 0 || write(opened, text, (size_t)length) != length)
 		(void)lseek(opened, 0, SEEK_SET);
 	return CODE_OK; /* open until this process ends */
@@ -151,7 +168,7 @@ enum code platform_become(const char *program, const char *const argv[], struct 
 
 enum code platform_check_lock(const char *path, struct error *error)
 {
-	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	struct flock lock = lock_of(LOCKED_BYTE);
 	enum code code = CODE_OK;
 	int fd = file_open_to_read(path);
 
@@ -159,9 +176,9 @@ enum code platform_check_lock(const char *path, struct error *error)
 		return CODE_OK;
 	if (fd < 0)
 		return file_failure(error, path, "open", fd);
-	if (fcntl(fd, F_OFD_GETLK, &whole) != 0)
+	if (fcntl(fd, F_OFD_GETLK, &lock) != 0)
 		code = failed(path, "lock", error);
-	else if (whole.l_type != F_UNLCK)
+	else if (lock.l_type != F_UNLCK)
 		code = taken(fd, path, error);
 	(void)close(fd);
 	return code;
@@ -170,11 +187,11 @@ enum code platform_check_lock(const char *path, struct error *error)
 int64_t platform_lock_holder(const char *path)
 {
 	int fd = file_open_to_read(path);
-	long pid = fd < 0 ? 0 : holder_of(fd);
+	long pid = fd < 0 ? LOCK_HOLDER_UNKNOWN : holder_of(fd);
 
 	if (fd >= 0)
 		(void)close(fd);
-	return pid > 0 ? pid : -1;
+	return pid;
 }
 
 enum { COMPUTING_LIMIT_US = 1000000 };

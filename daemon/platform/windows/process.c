@@ -260,7 +260,7 @@ int64_t platform_lock_holder(const char *path)
 	const int64_t pid = file == INVALID_HANDLE_VALUE ? 0 : holder_of(file);
 	if (file != INVALID_HANDLE_VALUE)
 		CloseHandle(file);
-	return pid > 0 ? pid : -1;
+	return pid > 0 ? pid : LOCK_HOLDER_UNKNOWN;
 }
 
 /*

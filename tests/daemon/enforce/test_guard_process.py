@@ -435,6 +435,21 @@ def test_reload_works_where_the_guard_is_not_among_the_processes(alpha):
     assert alpha.worker not in (0, alpha.first)
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a namespace of processes")
+def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
+    def beside_a_stranger(command, *options):
+        script = f'echo {alpha.guard - 1} >/proc/sys/kernel/ns_last_pid; sleep 60 & exec "$@"'
+        done = subprocess.run(["unshare", "--pid", "--fork", "--mount-proc", "sh", "-c", script,
+                               "-", BINARY, command, *alpha.options(*options)],
+                              capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
+        return done.stdout + done.stderr
+    found = beside_a_stranger("check", "config", "key", "run-dir", "state-dir")
+    assert "is locked in another PID namespace" in found
+    assert re.search(r"^unknown +real-time: the daemon's process is not visible", found, re.M)
+    (alpha.path / "run" / "control.sock").unlink()
+    assert "or is starting a worker" in beside_a_stranger("status", "run-dir")
+
+
 def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):
     alpha.cluster.config.write_text(alpha.cluster.config.read_text() + "[nonsense]\n")
     result = reload(alpha)
