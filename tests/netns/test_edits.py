@@ -653,6 +653,35 @@ def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene)
                                   "alpha db end 1"]
 
 
+def test_a_follower_waits_for_a_leader_that_the_next_worker_finds_down(scene):
+    """The member remembers the leader as up, and asks for the start of the follower."""
+    cluster = scene.boot(
+        Role("store", resources={"data": scene.script("data")}),
+        Role("mail", resources={"mta": scene.process("mta")}),
+        Role("web", resources={"app": scene.process("app")}, after="mail", after_timeout="10m",
+             **{"with": "store"}))
+    for role in ("web", "mail"):
+        cluster.must("alpha", "stop", role)
+    cluster.must("alpha", "start", "web")
+    cluster.wait_for(lambda: cluster.log("alpha").count("web: acquired") == 2, "web is owned")
+    scene.seen += len(scene.events())
+    scene.hold("data", "slow")
+    alpha = cluster.members["alpha"]
+    alpha.daemon.stop_worker()
+    # As after a release by the guard.
+    (scene.place / "up-alpha-data-1").unlink()
+    (alpha.directory / "run" / "left.script.data").unlink()
+    alpha.daemon.kill_worker()
+    scene.wait("alpha data start 1")
+    cluster.must("alpha", "start", "mail")
+    cluster.wait_for(lambda: cluster.log("alpha").count("mail: up at") == 2, "mail is up")
+    scene.wait("alpha mta start 1")
+    scene.stays(1)
+    assert scene.events() == ["alpha data start 1", "alpha mta start 1"]
+    scene.let_go("data", "slow")
+    scene.wait("alpha app start 1")
+
+
 @pytest.mark.parametrize("edit", ["with", "never_with", "nodes of its leader"])
 def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
     first = ["beta", "alpha"] if edit == "with" else ["alpha", "beta"]
