@@ -45,6 +45,9 @@ test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds',
 # A member that had missed the first start was counted towards the healed majority.
 test('late', sim, args: ['--seed', '482438130'], suite: 'sim', timeout: 600)
 
+# A new worker asked for the start of a follower whose leader the guard had just killed.
+test('follower', sim, args: ['--seed', '800597831'], suite: 'sim', timeout: 600)
+
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 

@@ -52,6 +52,18 @@ static void shutdown_done(struct world *world, uint8_t h)
 	host->leaving = false;
 }
 
+/* The member remembers a leader as up that the guard has ended, and learns that later in the same
+ * adoption. The daemon holds the follower back: awaits_leader in daemon/resource/engine/role.h. A
+ * start whose leader the member knows to be down is still carried out, and is a violation. */
+static bool awaits_leader(const struct host *host, uint8_t role)
+{
+	for (uint8_t r = 0; host->is_adopting && r < host->setup.role_count; r++)
+		if ((host->setup.roles[role].with >> r & 1) != 0 &&
+		    host->member->roles[r].phase == PHASE_UP && host->stubs[r].state != STUB_UP)
+			return true;
+	return false;
+}
+
 /* What of a step is done, and when. */
 enum manner {
 	AT_ONCE,
@@ -69,7 +81,8 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 		if (manner == LATE &&
 		    !member_may_act(host->member, role, clock_show(&host->clock, world->now)))
 			return;
-		stub_start(world, h, role, effect->as.resources.epoch);
+		if (!awaits_leader(host, role))
+			stub_start(world, h, role, effect->as.resources.epoch);
 		break;
 	case EFFECT_RELEASE:
 		if (!effect->as.resources.forced)
