@@ -96,7 +96,7 @@ part_program() { run_suite --num-processes $((3 * processors)); }
 # simulate TAKEOVERS FIRST [PROFILE [OPTION]]: one simulation for each processor, each with seeds of
 # its own. Adds to `counted` and sets `code`.
 simulate() {
-	local n child out=$log${3:+.$3}${4:-}
+	local n child out=$log.$2${3:+.$3}${4:-}
 	local -a simulations=()
 	for ((n = 0; n < processors; n++)); do
 		build/tests/sim/sim ${3:+--profile "$3"} ${4:+"$4"} --first $(($2 + 1000000 * n)) \
@@ -141,11 +141,13 @@ part_sim() {
 		simulate 5000 "$seed" replicas
 		simulate 2000 "$seed" "" --sealed
 		;;
-	*)
+	*) # includes the seeds of ci, or a release could fail its own ci
 		simulate 100000 1
+		simulate 10000 "$seed"
 		simulate 50000 "$seed" changing
 		simulate 50000 "$seed" random-policy
 		simulate 200000 1 replicas
+		simulate 5000 "$seed" replicas
 		simulate 30000 "$seed" "" --sealed
 		simulate 10000 "$seed" changing --sealed
 		;;
