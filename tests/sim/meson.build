@@ -48,6 +48,9 @@ test('late', sim, args: ['--seed', '482438130'], suite: 'sim', timeout: 600)
 # A new worker asked for the start of a follower whose leader the guard had just killed.
 test('follower', sim, args: ['--seed', '800597831'], suite: 'sim', timeout: 600)
 
+# A link held back the pages of a second, and the receiver refused the last of them as too many.
+test('backlog', sim, args: ['--seed', '3936992176', '--sealed'], suite: 'sim', timeout: 600)
+
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 

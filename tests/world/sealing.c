@@ -9,8 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/base/rate_limit.h"
 #include "proto/wire/admission.h"
 #include "tests/world/world.h"
+
+/* The limit of too-many in failoverd-protocol(7). */
+enum { PAGES_PER_S = 2000, PAGES_AT_ONCE = 500 };
 
 struct sender {
 	struct statement statement;
@@ -23,6 +27,7 @@ struct endpoint {
 	struct session sessions[MEMBERS_MAX];
 	uint32_t life; /* of the process that has the rest */
 	struct sender original, clone;
+	struct instant sent_full_at; /* of the rate limit, as the pages leave */
 	struct admission admission;
 };
 
@@ -77,6 +82,7 @@ static struct endpoint *endpoint_of(struct world *world, uint8_t h)
 	end->life = world->hosts[h].life;
 	world->net.has_clone[h] = false;
 	memset(&end->original, 0, sizeof end->original);
+	end->sent_full_at = INSTANT_PAST;
 	memset(admission, 0, sizeof *admission);
 	admission->cluster = setup->cluster_id;
 	admission->pseudonym = envelope_pseudonym(&end->public, CLUSTER);
@@ -119,6 +125,10 @@ void sealing_add(struct world *world, uint8_t h, const struct heartbeat *page)
 {
 	struct endpoint *end = endpoint_of(world, h);
 	struct heartbeat *cloned = &world->sealing->cloned;
+	if (!rate_limit_take(&end->sent_full_at, clock_show(&world->hosts[h].clock, world->now),
+	                     span_us(1000000 / PAGES_PER_S), PAGES_AT_ONCE))
+		check_violation(world, "%s sends more pages than the others admit",
+		                story_host(world, h));
 	add(world, &end->original, &end->secret, page);
 	if (!world->net.has_clone[h])
 		return;
@@ -163,14 +173,15 @@ void sealing_clone(struct world *world, uint8_t h)
 	world->net.has_clone[h] = true;
 }
 
-/* Among honest members, the only reason is that something is not news. */
+/* Among honest members, something is not news, or the network has delayed many pages and delivers
+ * them at once. So the rate is checked where they leave, in sealing_add. */
 static bool is_refused(struct world *world, uint8_t h, enum refusal refusal)
 {
 	if (refusal == REFUSAL_NONE || refusal == REFUSAL_TWIN)
 		return false;
 	if (refusal == REFUSAL_REPLAY)
 		world->sealing->counts.replays++;
-	else
+	else if (refusal != REFUSAL_TOO_MANY)
 		check_violation(world, "%s refused a datagram: %s", story_host(world, h),
 		                refusal_word(refusal));
 	return true;
