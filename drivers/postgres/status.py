@@ -16,6 +16,8 @@ IS_STREAMING = "(pg_stat_get_wal_receiver()).status IS NOT DISTINCT FROM 'stream
 REPLAYED = "pg_last_wal_replay_lsn() - '0/0'"
 RECEIVED = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'"
 STUCK = 0.5  # seconds
+#: More than the caches of the catalog take, which the first connection after a start writes.
+INIT_FILE_BYTES = 1 << 20
 
 
 def standby_names(nodes):
@@ -119,12 +121,17 @@ def why_not_streaming(server, node, slot, position):
     return {"detail": f"it does not receive from {node} yet; see {server.log()}"}
 
 
+def lack_of_space(path, needed):
+    """The message if the file system of `path` has fewer bytes free, or None."""
+    space = os.statvfs(path)
+    return f"{path}: No space left on device" if space.f_bavail * space.f_frsize < needed else None
+
+
 def lack_of_room(server):
     """A receiver that cannot make its next segment says so only in the server's log."""
-    space = os.statvfs(server.file("pg_wal"))
     size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
-    is_full = space.f_bavail * space.f_frsize < int(size)
-    return {"detail": f"{server.file('pg_wal')}: No space left on device"} if is_full else {}
+    detail = lack_of_space(server.file("pg_wal"), int(size))
+    return {"detail": detail} if detail else {}
 
 
 def of_replica(server):
@@ -180,6 +187,11 @@ def of_running(server):
         if is_stuck(server):
             return {"state": "diverged", "detail": "it cannot open without WAL of a primary"}
         return {"state": "starting"}
+    except Failure as failure:
+        # PostgreSQL 15 says only "could not write init file".
+        if lack := lack_of_space(server.data, INIT_FILE_BYTES):
+            raise Failure(f"{lack}; {failure}") from None
+        raise
     return of_replica(server) if is_replica else of_primary(server)
 
 

@@ -539,6 +539,16 @@ def test_a_full_disk_costs_no_data(host, alpha):
 
 
 @only_debian
+def test_a_full_disk_is_named_when_the_server_does_not_name_it(alpha):
+    """After a crash, each connection fails on writing the cache of the catalog."""
+    alpha.shell(f"mount -o remount,size={shutil.disk_usage(alpha.path('')).used + (1 << 20)} "
+                f"/var/lib/postgresql; rm {alpha.data}/global/pg_internal.init; "
+                "! cat /dev/zero >>/var/lib/postgresql/ballast")
+    assert alpha.attempt("status") != 0
+    assert "could not write init file" in alpha.output and "No space left" in alpha.output
+
+
+@only_debian
 def test_another_major_version(host, alpha):
     beta = host("beta", "16" if alpha.bin.parent.name == "18" else "18")
     for verb in "create", "start":
