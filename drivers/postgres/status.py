@@ -121,16 +121,16 @@ def why_not_streaming(server, node, slot, position):
     return {"detail": f"it does not receive from {node} yet; see {server.log()}"}
 
 
-def lack_of_space(path, needed):
+def no_space_message(path, needed):
     """The message if the file system of `path` has fewer bytes free, or None."""
     space = os.statvfs(path)
     return f"{path}: No space left on device" if space.f_bavail * space.f_frsize < needed else None
 
 
-def lack_of_room(server):
+def wal_space_facts(server):
     """A receiver that cannot make its next segment says so only in the server's log."""
     size = server.sql.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))")
-    detail = lack_of_space(server.file("pg_wal"), int(size))
+    detail = no_space_message(server.file("pg_wal"), int(size))
     return {"detail": detail} if detail else {}
 
 
@@ -157,7 +157,7 @@ def of_replica(server):
         return {**facts, "follows": None, "detail": "its replay is paused"}
     if node and is_streaming != "t":
         return {**facts, **why_not_streaming(server, node, slot, int(position)),
-                **lack_of_room(server)}
+                **wal_space_facts(server)}
     return {**facts, "detail": blocked_settings(server)}
 
 
@@ -189,8 +189,8 @@ def of_running(server):
         return {"state": "starting"}
     except Failure as failure:
         # PostgreSQL 15 says only "could not write init file".
-        if lack := lack_of_space(server.data, INIT_FILE_BYTES):
-            raise Failure(f"{lack}; {failure}") from None
+        if cause := no_space_message(server.data, INIT_FILE_BYTES):
+            raise Failure(f"{cause}; {failure}") from None
         raise
     return of_replica(server) if is_replica else of_primary(server)
 
