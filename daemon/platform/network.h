@@ -66,7 +66,8 @@ enum code network_add(struct network *network, const struct network_address *add
                       uint32_t seconds, struct error *error);
 
 /* Has the system remove the address `seconds` from now, wherever it is on this host; changes
- * nothing else about it. CODE_NOT_FOUND: it is not there, and does not come by this. Other codes,
+ * nothing else about it. CODE_NOT_FOUND: it is not there, and is not added. One that is removed
+ * during the call may be put back: a kernel may have no request that only changes. Other codes,
  * and waits, as network_add. */
 enum code network_extend(struct network *network, const struct network_address *address,
                          uint32_t seconds, struct error *error);

@@ -241,13 +241,18 @@ START_TEST(an_address_that_was_removed_does_not_come_back)
 }
 END_TEST
 
-/* As the guard does. */
+/* As the guard does. The thread must not run during the removal: for a removal in the middle of an
+ * extension, see test_lifetime_race.c. */
 START_TEST(an_address_that_another_process_removed_does_not_come_back)
 {
 	struct lab lab = enter(texts[_i * 2]);
 	confirm(&lab, 0);
 	must_add(&lab);
+	address_lifetime_close(lab.lifetime);
 	ck_assert_int_eq(network_remove(lab.network, &lab.address, NULL), CODE_OK);
+	ck_assert_int_eq(address_lifetime_open(&lab.lifetime, true, NULL), CODE_OK);
+	ck_assert_int_eq(
+	    address_lifetime_adopt(lab.lifetime, lab.network, ROLE, &lab.address, NULL), CODE_OK);
 	for (int i = 0; i < 5; i++) {
 		struct instant until = instant_plus(platform_now(), span_ms(200));
 		confirm(&lab, 0);
