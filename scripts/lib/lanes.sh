@@ -10,11 +10,40 @@ repeated=()        # the parts that were called once more
 #: The line of CHANGELOG.md with the result of the set release.
 figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 
-# Whatever is running when we are told to stop, stops with us.
+# processes_of PART: the ids of what it has started. Meson, Check and the daemon make process groups
+# of their own, but all pass the environment on.
+processes_of() {
+	grep -lsxzF "TEST_PART=$$/$1" /proc/[0-9]*/environ | cut -d / -f 3
+}
+
+# await_exit SECONDS ID...: until none of these processes or groups is left, or for that long.
+await_exit() {
+	local end=$((SECONDS + $1))
+	shift
+	while [ $SECONDS -lt $end ] && kill -0 -- "$@" 2>/dev/null; do
+		sleep 0.1
+	done
+}
+
+# end_leftovers PART: an interrupted test, or one of a mutant, does not stop its daemons.
+end_leftovers() {
+	local signal
+	local -a left
+	for signal in TERM KILL; do
+		mapfile -t left < <(processes_of "$1")
+		[ ${#left[@]} -gt 0 ] || return 0
+		printf '%-15s left %d processes running; sending SIG%s\n' "$1" ${#left[@]} $signal
+		kill -s $signal "${left[@]}" 2>/dev/null
+		await_exit 5 "${left[@]}"
+	done
+}
+
+# An interrupt stops the parts that run. They get time to remove their machines.
 stop() {
-	local child
-	for child in ${pids[@]+"${pids[@]}"}; do
-		kill -TERM -- "-$child" 2>/dev/null && wait "$child" 2>/dev/null
+	local part
+	for part in "${!pids[@]}"; do
+		kill -TERM -- "-${pids[$part]}" 2>/dev/null && await_exit 30 "-${pids[$part]}"
+		end_leftovers "$part"
 	done
 	say "interrupted"
 	exit 130
@@ -28,6 +57,7 @@ launch() {
 	{
 		set +m
 		trap - INT TERM HUP
+		export TEST_PART=$$/$part
 		"part_$part"
 	} >"$logs/$part.report" 2>&1 </dev/null &
 	pids[$part]=$!
@@ -46,6 +76,7 @@ ended() {
 	local -a counts
 	unset "pids[$1]"
 	cat "$logs/$1.report"
+	end_leftovers "$1"
 	[ ! -s "$logs/$1.again" ] || return 0
 	if ! read -r -a counts 2>/dev/null <"$logs/$1.counts"; then
 		printf '%-15s did not come to its end\n' "$1"

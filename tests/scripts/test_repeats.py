@@ -177,3 +177,27 @@ def test_a_release_resumes_with_what_has_not_passed_with_the_same_sources(place)
         assert said.endswith("4 passed, 1 failed\n") and "bad ran" in said
         return "good ran" in said
     assert [resume(state) for state in ("a", "a", "b", "", "")] == [True, False, True, True, True]
+
+
+@pytest.mark.parametrize("ending", ["report 1 0 0", "kill -TERM $$; sleep 600"])
+def test_a_part_leaves_no_process_behind(place, ending):
+    """The first process has a session of its own; the second was not started by the part."""
+    script = f"""
+        logs={place} passed=0 failed=0 skipped=0
+        say() {{ echo "$@"; }}
+        . {ROOT}/scripts/lib/lanes.sh
+        . {ROOT}/scripts/lib/results.sh
+        part_leaky() {{
+            read -r pid < <(setsid sh -c 'echo $$; exec sleep 600')
+            echo $pid >leaked
+            {ending}
+        }}
+        lanes 1 leaky"""
+    with subprocess.Popen(["sleep", "600"], env={"TEST_PART": "1/leaky"}) as stranger:
+        done = subprocess.run(["bash", "-uc", script], cwd=place, capture_output=True, text=True)
+        is_spared = stranger.poll() is None
+        stranger.kill()
+    assert is_spared and "left 1 processes running" in done.stdout
+    state = subprocess.run(["ps", "-o", "state=", (place / "leaked").read_text().strip()],
+                           capture_output=True, text=True).stdout.strip()
+    assert state in ("", "Z")
