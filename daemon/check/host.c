@@ -221,9 +221,10 @@ void check_daemon(struct check *check)
 		check_warning(check, "daemon",
 		              "cannot tell whether it runs: %s; run this as root or administrator",
 		              check->lock.text);
+	else if (check->guard != 0)
+		check_ok(check, "daemon", "running: %s", check->lock.text);
 	else
-		check_ok(check, "daemon", "%s",
-		         check->guard != 0 ? check->lock.text : "not running");
+		check_ok(check, "daemon", "not running");
 	if (check->guard != 0 && sandbox_is_outdated())
 		check_restart(check);
 }

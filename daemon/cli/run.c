@@ -188,8 +188,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	if (code == CODE_OK)
 		code = file_path(path, options->run_dir, "lock", &error);
 	/* One guard for each run directory; the lock goes with this process. */
-	if (code == CODE_OK)
-		code = platform_lock(path, &error);
+	if (code == CODE_OK && (code = platform_lock(path, &error)) == CODE_EXISTS)
+		(void)error_wrap(&error, "failoverd is already running");
 	if (code == CODE_OK && !option_is_set(options, &clusters_option))
 		keep_configuration(options);
 	if (code == CODE_OK && option_is_set(options, &join_option))

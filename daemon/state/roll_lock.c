@@ -17,8 +17,7 @@ enum code roll_lock_take(const char *state_dir, struct error *error)
 	if (code == CODE_OK)
 		code = platform_lock(path, error);
 	if (code == CODE_EXISTS)
-		return error_set(error, code, "another roll is running on this host (process %lld)",
-		                 (long long)platform_lock_holder(path));
+		return error_wrap(error, "another roll is running on this host");
 	return code;
 }
 

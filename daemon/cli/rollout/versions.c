@@ -192,11 +192,9 @@ static enum code wait_for_lock(const char *lock, struct span patience, struct er
 
 	while ((code = platform_lock(lock, error)) == CODE_EXISTS && uv_hrtime() < end)
 		uv_sleep(ASK_AGAIN_MS);
-	return code == CODE_EXISTS
-	           ? error_set(error, code,
-	                       "another command is changing the configuration: process %lld",
-	                       (long long)platform_lock_holder(lock))
-	           : code;
+	if (code == CODE_EXISTS)
+		return error_wrap(error, "another command is changing the configuration");
+	return code;
 }
 
 enum code versions_open(struct versions *versions, const char *file, struct span patience,

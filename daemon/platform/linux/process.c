@@ -124,11 +124,9 @@ static enum code taken(int fd, const char *path, struct error *error)
 	const long pid = holder_of(fd);
 
 	if (pid < 0)
-		return error_set(error, CODE_EXISTS,
-		                 "failoverd is already running (%s is locked%s)", path,
+		return error_set(error, CODE_EXISTS, "%s is locked%s", path,
 		                 pid == LOCK_HOLDER_HIDDEN ? " in another PID namespace" : "");
-	return error_set(error, CODE_EXISTS,
-	                 "failoverd is already running (process %ld has locked %s)", pid, path);
+	return error_set(error, CODE_EXISTS, "process %ld has locked %s", pid, path);
 }
 
 static enum code failed(const char *path, const char *what, struct error *error)

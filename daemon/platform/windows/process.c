@@ -167,9 +167,7 @@ static long long holder_of(HANDLE file)
 
 static enum code taken(HANDLE file, const char *path, struct error *error)
 {
-	return error_set(error, CODE_EXISTS,
-	                 "failoverd is already running (process %lld has locked %s)",
-	                 holder_of(file), path);
+	return error_set(error, CODE_EXISTS, "process %lld has locked %s", holder_of(file), path);
 }
 
 enum code platform_lock(const char *path, struct error *error)

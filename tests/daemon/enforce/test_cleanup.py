@@ -29,7 +29,7 @@ def test_cleanup_is_refused_while_a_daemon_runs(cluster):
     pid = service(cluster.alpha)
     result = cleanup(cluster.alpha)
     assert result.returncode == REFUSED and not result.stdout
-    assert "cleanup: stop the daemon first: failoverd is already running" in result.stderr
+    assert "cleanup: stop the daemon first: process " in result.stderr
     assert runs(pid)
 
 

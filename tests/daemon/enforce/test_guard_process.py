@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Guard and worker as processes: who starts, ends and replaces whom."""
 import contextlib
+import fcntl
 import os
 import pathlib
 import re
@@ -212,7 +213,7 @@ def test_a_worker_whose_guard_dies_starts_another_which_replaces_it(alpha):
 def test_a_second_guard_is_refused_while_one_lives(alpha):
     result = alpha.command("run", *alpha.options())
     assert result.returncode == REFUSED
-    assert f"failoverd is already running (process {alpha.guard}" in result.stderr
+    assert f"failoverd is already running: process {alpha.guard} " in result.stderr
     assert alpha.worker == alpha.first
 
 
@@ -448,6 +449,17 @@ def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
     assert re.search(r"^unknown +real-time: the daemon's process is not visible", found, re.M)
     (alpha.path / "run" / "control.sock").unlink()
     assert "or is starting a worker" in beside_a_stranger("status", "run-dir")
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a namespace of processes")
+def test_a_command_of_another_namespace_is_not_given_a_number(alpha):
+    with open(f"{alpha.cluster.config}.lock", "w", encoding="utf-8") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        done = subprocess.run(["unshare", "--pid", "--fork", BINARY, "internal", "discard",
+                               "--timeout", "1s", *alpha.options("config", "run-dir")],
+                              capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
+    assert (f"changing the configuration: {lock.name} is locked in another PID namespace"
+            in done.stdout + done.stderr)
 
 
 def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):

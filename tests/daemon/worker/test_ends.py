@@ -18,7 +18,7 @@ def test_a_second_daemon_on_the_same_run_directory_is_refused(cluster):
     alpha = cluster.alpha.start().ready()
     result = alpha.command("run", *alpha.options())
     assert result.returncode == REFUSED
-    assert f"failoverd is already running (process {alpha.process.pid}" in result.stderr
+    assert f"failoverd is already running: process {alpha.process.pid} " in result.stderr
     assert alpha.status()["self"] == "alpha"
 
 
