@@ -103,6 +103,13 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
+/* The host that pushes ends a step after --timeout, and must hear before then who has the lock. */
+static enum code lock_files(const struct options *options, struct versions *versions,
+                            struct error *error)
+{
+	return versions_open(versions, options->config, span_divided(options->timeout, 2), error);
+}
+
 /* Locks the files. The step must finish even if the reader of its output goes away. */
 static enum code begin(const struct options *options, struct versions *versions,
                        struct version **version, struct error *error)
@@ -111,7 +118,7 @@ static enum code begin(const struct options *options, struct versions *versions,
 	*version = calloc(1, sizeof **version);
 	if (*version == NULL)
 		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
-	return versions_open(versions, options->config, options->timeout, error);
+	return lock_files(options, versions, error);
 }
 
 /* --- receive */
@@ -282,7 +289,7 @@ static enum exit_code run_config_discard(const struct options *options)
 	struct versions versions;
 	struct error error;
 
-	if (versions_open(&versions, options->config, options->timeout, &error) != CODE_OK)
+	if (lock_files(options, &versions, &error) != CODE_OK)
 		return fail(&error);
 	file_remove(versions.staged);
 	return EXIT_DONE;

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Whom the commands that reach other members trust: no other host, and no other user."""
 import contextlib
+import fcntl
+import os
 import shlex
 import socket
 import socketserver
@@ -70,6 +72,15 @@ def test_an_edit_is_undone_from_the_copy_of_this_host_or_not_at_all(hosts):
     assert "no copy of the configuration in use" in config(hosts, "rollback", expected=REFUSED)
     assert texts([hosts.alpha]) == {edited}
     assert "cannot go back" in config(hosts, "push")
+
+
+def test_a_push_names_the_command_that_keeps_a_member_busy(hosts):
+    edit(hosts)
+    with file_of(hosts.beta, ".lock").open("w") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        said = config(hosts, "push", "--timeout", "6s", expected=REFUSED)
+    assert f"another command is changing the configuration: process {os.getpid()} " in said
+    assert texts([hosts.beta, hosts.w1]) == {hosts.configuration}
 
 
 def test_a_host_keeps_what_it_reloads_and_needs_no_daemon_to_return_to_it(hosts):
