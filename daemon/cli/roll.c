@@ -749,7 +749,9 @@ static enum exit_code run_roll(const struct options *options)
 	struct roll roll = {.options = options};
 	struct error error;
 
-	if (!options->dry_run && roll_lock_take(options->state_dir, &error) != CODE_OK)
+	/* A dry run needs no lock, but is refused where the real one would be. */
+	if ((!options->dry_run || roll_lock_is_taken(options->state_dir)) &&
+	    roll_lock_take(options->state_dir, &error) != CODE_OK)
 		return fail(&error);
 	enum exit_code result = plan(&roll);
 

@@ -120,8 +120,9 @@ def test_another_command_starts_over(roll):
     roll.hold(True)
     roll.begin()
     roll.wait_for_command()
-    code, text = roll.finish()
-    assert code == 1 and "another roll is running on this host" in text
+    for roll.options in ["--dry-run"], []:
+        code, text = roll.finish()
+        assert code == 1 and "another roll is running on this host" in text, text
     roll.kill_in("beta", "command")
     roll.hold(False)
 
