@@ -223,6 +223,18 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 	return STALE_NOT;
 }
 
+/* It has missed two heartbeats of `p`, and no majority has renewed its lease since. If it can send
+ * but not receive, the voters would store a set that leaves out the one node that can take over.
+ * Waiting costs little: without answers it could not commit that set. */
+static bool may_be_deaf(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct peer *peer = &m->peers[p];
+	const struct instant silent =
+	    instant_plus(peer->heard_at, span_times(peer->timing.heartbeat, 2));
+	return instant_reached(now, silent) &&
+	       instant_before(m->roles[r].claim.confirmed_at, silent);
+}
+
 /* Before the promotion only what is of no use is left out: if the promotion fails, the others can
  * still take over. */
 static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
@@ -233,6 +245,8 @@ static enum stale_reason judge(struct step *step, uint8_t r, uint8_t p)
 		return STALE_REMOVED;
 	if (m->peers[p].leaving || (report != NULL && report->unfit == UNFIT_LEAVING))
 		return STALE_LEAVING;
+	if (may_be_deaf(m, r, p, step->now))
+		return STALE_NOT;
 	if (report == NULL)
 		return step_reached(step, peers_expected_until(m)) ? STALE_UNREACHABLE : STALE_NOT;
 	if (is_damaged(&report->copy, m->roles[r].record.in_sync.data))

@@ -25,7 +25,7 @@ from .status import wait_in_sync
 
 POWER = ("power_primary", "power_replica", "power_witness", "power_both")
 PARTITIONS = ("isolate_primary", "isolate_replica", "part_nodes", "part_all", "part_witness",
-              "one_way", "flap")
+              "deafen_primary", "one_way", "flap")
 FREEZES = ("freeze_primary", "freeze_replica", "freeze_briefly")
 MOVES = ("move", "power_during_move")
 SEQUENCES = ("replica_then_primary", "primary_then_successor", "power_during_rejoin",
@@ -177,6 +177,12 @@ class Campaign:
     def part_witness(self):
         self.part(self.either(), self.cluster.witness)
         self.writes_go_on()
+        self.cluster.heal()
+
+    def deafen_primary(self):
+        """It is still heard, and may lose its replica before it loses its lease."""
+        self.cluster.deafen(self.primary, self.replica, self.cluster.witness)
+        self.writes_go_on(self.replica)
         self.cluster.heal()
 
     def one_way(self):

@@ -90,4 +90,7 @@ REPLICAS = [
         "stops-without-dropping", IN_SYNC, "role->claim.state >= CLAIM_HOLDING",
         "role->claim.state == CLAIM_HOLDING", "an owner that stops still drops lost members",
         ("proto/in_sync",)),
+    Mutant(
+        "drops-while-deaf", IN_SYNC, "if (may_be_deaf(m, r, p, step->now))", "if (false)",
+        "an owner that hears nobody leaves its replicas in the set", ("proto/in_sync",)),
 ]

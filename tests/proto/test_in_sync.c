@@ -22,6 +22,13 @@ static void lose(struct solo *s, uint8_t peer)
 	replicated_step(s);
 }
 
+static void disconnect_all(struct solo *s)
+{
+	struct copy_status status = replicated_status(s);
+	status.connected = 0;
+	replicated_hear(s, status);
+}
+
 /* The primary has written on, and B has confirmed so much. */
 static void hear_of_b(struct solo *s, const char *waits_for, uint64_t position, uint64_t confirmed)
 {
@@ -91,6 +98,33 @@ START_TEST(a_member_is_awaited_until_the_set_without_it_is_committed)
 }
 END_TEST
 
+START_TEST(an_owner_that_hears_nobody_drops_nobody)
+{
+	struct solo *s = replicated_primary("AB");
+	solo_wait(s, 2 * HEARTBEAT_MS);
+	s->claim->confirmed_at = instant_minus(s->now, span_ms(1));
+	if (_i == 0)
+		disconnect_all(s);
+	else
+		lose(s, B);
+	ck_assert_uint_eq(replicated_set(s), letters("AB"));
+	s->claim->confirmed_at = s->now;
+	replicated_step(s);
+	ck_assert_uint_eq(replicated_set(s), letters("A"));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_member_that_is_still_heard_is_dropped_without_a_renewal)
+{
+	struct solo *s = replicated_primary("AB");
+	solo_wait(s, 2 * HEARTBEAT_MS - 1);
+	disconnect_all(s);
+	ck_assert_uint_eq(replicated_set(s), letters("A"));
+	free(s);
+}
+END_TEST
+
 START_TEST(below_min_copies_a_node_outside_the_set_is_awaited)
 {
 	struct solo *s = replicated_primary("A");
@@ -110,6 +144,7 @@ START_TEST(a_member_that_lags_or_is_not_awaited_is_dropped)
 	struct solo *s = replicated_primary("AB");
 	hear_of_b(s, "B", 2000, POSITION);
 	solo_wait(s, MAX_LAG_MS);
+	solo_hear(s, "BC");
 	hear_of_b(s, "B", 3000, 1999);
 	ck_assert_uint_eq(replicated_set(s), letters("AB"));
 	solo_wait(s, 1);
@@ -312,6 +347,7 @@ int main(void)
 	    an_owner_outside_the_set_never_promotes,
 	    a_disk_counts_only_while_its_vote_is_with_this_claim,
 	    a_member_is_awaited_until_the_set_without_it_is_committed,
+	    a_member_that_is_still_heard_is_dropped_without_a_renewal,
 	    below_min_copies_a_node_outside_the_set_is_awaited,
 	    a_member_that_lags_or_is_not_awaited_is_dropped,
 	    a_replica_is_added_when_it_has_caught_up_since_it_is_awaited,
@@ -325,8 +361,8 @@ int main(void)
 	    a_seed_names_the_copy_only_when_that_has_its_new_id,
 	    a_move_waits_for_its_target_to_be_in_the_set_and_for_a_checkpoint,
 	};
-	return suite_run(
-	    &(struct suite){.name = "in_sync",
-	                    .loops = {{a_replica_that_may_be_rebuilt_is_not_added, 2}}},
-	    tests);
+	return suite_run(&(struct suite){.name = "in_sync",
+	                                 .loops = {{a_replica_that_may_be_rebuilt_is_not_added, 2},
+	                                           {an_owner_that_hears_nobody_drops_nobody, 2}}},
+	                 tests);
 }

@@ -86,4 +86,4 @@ def test_postgresql_loses_no_acknowledged_commit(lab, image):
         f"[resource pg]\ntype = replicated\ndriver = postgresql\n{SLOW_COPY}{VIP}"))
     cluster.boot()
     seed(cluster, "db")
-    run(cluster, "db", 20)
+    run(cluster, "db", len(KINDS))
