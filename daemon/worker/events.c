@@ -82,6 +82,9 @@ void events_step(struct daemon *daemon, struct event event)
 		enforce(daemon);
 	standby_update(daemon->standby);
 	effects_apply(daemon);
+	/* Until the timer first fires, steps are late because this worker is starting. */
+	if (daemon->rang.ns != INSTANT_PAST.ns)
+		reannounce_late(&daemon->reannounce, event.now, daemon->effects.hints.late);
 	if (!is_closing(daemon))
 		reannounce_update(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
 	events_demand(daemon);
@@ -371,13 +374,11 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 static void wake_up(void *context)
 {
 	struct daemon *daemon = context;
-	const struct instant now = platform_now();
 	const struct event event = {.kind = EVENT_DEADLINE};
 
 	/* A release of many resources takes long, and must not look like a hang. */
 	self_fencing_turn(&daemon->self_fencing);
-	daemon->rang = now;
-	reannounce_late(&daemon->reannounce, now, instant_since(now, daemon->due));
+	daemon->rang = platform_now();
 	events_step(daemon, event);
 }
 
@@ -393,10 +394,10 @@ static void arm_deadline(uv_prepare_t *prepare)
 	if (daemon->states != NULL && !runner_has_pending(daemon->runner))
 		states_update(daemon->states, daemon->shutdown.stage != LEAVE_NOT);
 	self_fencing_turn(&daemon->self_fencing);
-	daemon->due = member_deadline(&daemon->member);
-	if (!instant_before(daemon->rang, daemon->due))
-		daemon->due = instant_plus(daemon->rang, span_ms(1));
-	wakeup_set(daemon->wakeup, daemon->due);
+	struct instant due = member_deadline(&daemon->member);
+	if (!instant_before(daemon->rang, due))
+		due = instant_plus(daemon->rang, span_ms(1));
+	wakeup_set(daemon->wakeup, due);
 	effects_wake_writers(daemon, false);
 }
 

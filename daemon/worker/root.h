@@ -126,8 +126,7 @@ struct daemon {
 		bool has_started; /* a role, meanwhile */
 		uv_timer_t timer;
 	} writers;           /* of log and journal: see effects.c */
-	struct instant due;  /* what wakeup is set for */
-	struct instant rang; /* when it last fired */
+	struct instant rang; /* when wakeup last fired */
 	struct reannounce reannounce;
 	struct guard_link guard_link;
 	struct run_directory run_directory;

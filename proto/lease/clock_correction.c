@@ -351,6 +351,7 @@ void clock_notice_gap(struct step *step)
 {
 	struct member *m = step->m;
 	struct span gap = instant_since(step->now, instant_later(m->now, m->wake));
+	step->out->hints.late = gap;
 	if (gap.ns <= m->timing.lease.ns / 2)
 		return;
 	step->out->hints.was_paused = true;

@@ -73,6 +73,8 @@ struct hints {
 	uint16_t silent;                  /* members that fell silent: expect their roles */
 	/* Neighbours may have missed this node's addresses: announce them again. */
 	bool was_paused, has_peer_returned;
+	/* Since both the deadline and the step before; not positive for a step in time. */
+	struct span late;
 };
 
 struct effects {

@@ -177,6 +177,19 @@ START_TEST(the_hints_of_the_last_step_are_not_repeated)
 }
 END_TEST
 
+/* A pause can begin between two events, and then the timer is not the first to notice. */
+START_TEST(the_first_step_after_a_pause_is_late_whatever_its_event)
+{
+	struct solo *s = running();
+	s->now = instant_plus(member_deadline(&s->m), span_ms(300));
+	happen(s, (struct event){.kind = EVENT_WATCHDOG});
+	ck_assert_int_eq(s->out.hints.late.ns, span_ms(300).ns);
+	happen(s, (struct event){.kind = EVENT_DEADLINE});
+	ck_assert_int_le(s->out.hints.late.ns, 0);
+	free(s);
+}
+END_TEST
+
 START_TEST(leaving_is_announced_at_once_and_answered_once)
 {
 	struct solo *s = releasing(0);
@@ -277,6 +290,7 @@ int main(void)
 	    a_late_report_of_an_older_write_takes_nothing_back,
 	    a_later_write_is_not_asked_for_again_while_the_first_takes_long,
 	    the_hints_of_the_last_step_are_not_repeated,
+	    the_first_step_after_a_pause_is_late_whatever_its_event,
 	    leaving_is_announced_at_once_and_answered_once,
 	    a_release_that_nobody_asked_for_delays_no_election,
 	    a_role_that_is_down_before_its_turn_is_not_released_again,

@@ -29,7 +29,7 @@ enum sense { SENSE_NOTHING, SENSE_PAUSE, SENSE_RETURN };
 
 struct reannounce {
 	struct reannounce_settings settings;
-	uint64_t pauses; /* turns of the loop that came late by half a heartbeat or more */
+	uint64_t pauses; /* steps that came late by half a heartbeat or more */
 	struct span last_pause, longest_pause;
 	struct instant paused_at;
 	struct instant logged_at; /* when a pause was last logged */
@@ -42,7 +42,7 @@ struct reannounce {
 
 void reannounce_init(struct reannounce *reannounce, const struct reannounce_settings *settings);
 
-/* A turn of the loop came late by so much. Logged, but not each time. */
+/* A step of the member came late by so much. Logged, but not each time. */
 void reannounce_late(struct reannounce *reannounce, struct instant now, struct span late);
 /* After each step of the member, when its effects have been applied. */
 void reannounce_update(struct reannounce *reannounce, const struct hints *hints,
