@@ -225,12 +225,13 @@ static enum stale_reason judge_replica(const struct member *m, uint8_t r, uint8_
 
 /* It has missed two heartbeats of `p`, and no majority has renewed its lease since. If it can send
  * but not receive, the voters would store a set that leaves out the one node that can take over.
- * Waiting costs little: without answers it could not commit that set. */
+ * Waiting costs little: without answers it could not commit that set. A new worker has heard nobody
+ * yet, and counts from its start. */
 static bool may_be_deaf(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct peer *peer = &m->peers[p];
-	const struct instant silent =
-	    instant_plus(peer->heard_at, span_times(peer->timing.heartbeat, 2));
+	const struct instant silent = instant_plus(instant_later(peer->heard_at, m->started_at),
+	                                           span_times(peer->timing.heartbeat, 2));
 	return instant_reached(now, silent) &&
 	       instant_before(m->roles[r].claim.confirmed_at, silent);
 }

@@ -93,4 +93,7 @@ REPLICAS = [
     Mutant(
         "drops-while-deaf", IN_SYNC, "if (may_be_deaf(m, r, p, step->now))", "if (false)",
         "an owner that hears nobody leaves its replicas in the set", ("proto/in_sync",)),
+    Mutant(
+        "new-worker-drops-while-deaf", IN_SYNC, "instant_later(peer->heard_at, m->started_at)",
+        "peer->heard_at", "so does its next worker", ("proto/in_sync",)),
 ]

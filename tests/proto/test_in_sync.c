@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "proto/policy/election.h"
+#include "proto/state/peers.h"
 #include "tests/proto/replicated.h"
 #include "tests/suite.h"
 
@@ -107,6 +108,22 @@ START_TEST(an_owner_that_hears_nobody_drops_nobody)
 		disconnect_all(s);
 	else
 		lose(s, B);
+	ck_assert_uint_eq(replicated_set(s), letters("AB"));
+	s->claim->confirmed_at = s->now;
+	replicated_step(s);
+	ck_assert_uint_eq(replicated_set(s), letters("A"));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_new_worker_that_hears_nobody_drops_nobody)
+{
+	struct solo *s = replicated_primary("AB");
+	s->m.started_at = s->now;
+	s->m.peers[B].heard_at = INSTANT_PAST;
+	solo_wait(s, LEASE_MS / 2);
+	ck_assert(!peers_are_expected(&s->m, s->now));
+	lose(s, B);
 	ck_assert_uint_eq(replicated_set(s), letters("AB"));
 	s->claim->confirmed_at = s->now;
 	replicated_step(s);
@@ -347,6 +364,7 @@ int main(void)
 	    an_owner_outside_the_set_never_promotes,
 	    a_disk_counts_only_while_its_vote_is_with_this_claim,
 	    a_member_is_awaited_until_the_set_without_it_is_committed,
+	    a_new_worker_that_hears_nobody_drops_nobody,
 	    a_member_that_is_still_heard_is_dropped_without_a_renewal,
 	    below_min_copies_a_node_outside_the_set_is_awaited,
 	    a_member_that_lags_or_is_not_awaited_is_dropped,
