@@ -16,9 +16,11 @@ enum code roll_lock_take(const char *state_dir, struct error *error)
 
 	if (code == CODE_OK)
 		code = platform_lock(path, error);
-	if (code == CODE_EXISTS)
-		return error_wrap(error, "another roll is running on this host");
-	return code;
+	if (code != CODE_EXISTS)
+		return code;
+	const struct error holder = *error;
+	return error_set(error, code, "another roll is running on this host: %s; try again later",
+	                 holder.text);
 }
 
 bool roll_lock_is_taken(const char *state_dir)

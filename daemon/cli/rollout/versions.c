@@ -192,9 +192,12 @@ static enum code wait_for_lock(const char *lock, struct span patience, struct er
 
 	while ((code = platform_lock(lock, error)) == CODE_EXISTS && uv_hrtime() < end)
 		uv_sleep(ASK_AGAIN_MS);
-	if (code == CODE_EXISTS)
-		return error_wrap(error, "another command is changing the configuration");
-	return code;
+	if (code != CODE_EXISTS)
+		return code;
+	const struct error holder = *error;
+	return error_set(error, code,
+	                 "another command is changing the configuration: %s; try again later",
+	                 holder.text);
 }
 
 enum code versions_open(struct versions *versions, const char *file, struct span patience,
