@@ -41,13 +41,15 @@ def test_a_process_that_dies_is_restarted_in_place_first(make, calm):
 def test_a_crash_loop_on_one_node_moves_the_role_to_a_node_where_it_runs(make, tmp_path):
     """Fault 42: a service does not run on one node."""
     bad = tmp_path / "bad-on-alpha"
-    bad.touch()
     app = process(f'test "$(uname -n)" = alpha -a -e {bad} && exit 1; exec sleep 1000')
-    cluster = make(roles=[Role("web", VIP, resources={"app": app})])
-    cluster.start_all()
+    cluster = make(roles=[Role("web", VIP, resources={"app": app})]).boot()
+    bad.touch()
+    running = cluster.status("alpha").process("app")
+    cluster.members["alpha"].host.run(["/bin/sh", "-c", f"kill -9 {running}"])
     cluster.wait_up("web", "beta")
     cluster.probe("web").wait_owner("beta")
-    assert cluster.log("alpha").count("app") > 3, "the log tells of each restart"
+    cluster.wait_for(lambda: all(f"restart {n}, 3 allowed" in cluster.log("alpha")
+                                 for n in (1, 2, 3)), "the log tells of each restart")
 
 
 def test_a_role_that_fails_everywhere_is_tried_until_it_runs(make, tmp_path):
