@@ -5,11 +5,13 @@
 
 # Parts that compute come first. Parts with real clocks begin when those have ended. A name with a
 # dash is a piece of the part before the dash. In ci the longest of each list are started first.
+# Sanitized daemons both compute and have real clocks, so ci runs nothing beside them.
+alone_ci=(sanitizers)
 computing_quick=(unit-pure golden tidy scenario sim)
 waiting_quick=(netns)
 computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contracts systemd-image
 	mutants sim search)
-waiting_ci=(systemd sanitizers windows netns chaos drivers powershell)
+waiting_ci=(windows systemd netns chaos drivers powershell)
 computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
 	sanitizers-pure windows-pure mutants-generated)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
@@ -91,7 +93,7 @@ part_scenario() { run_suite; }
 part_gate_silence() { run_suite; }
 # Most of these programs wait for something most of the time.
 part_unit() { run_suite --no-suite pure --num-processes $((3 * processors)); }
-part_program() { run_suite --num-processes $((3 * processors)); }
+part_program() { run_suite --num-processes $((2 * processors)); }
 
 # simulate TAKEOVERS FIRST [PROFILE [OPTION]]: one simulation for each processor, each with seeds of
 # its own. Adds to `counted` and sets `code`.
@@ -254,8 +256,9 @@ part_sanitizers-pure() {
 	sanitized "${suites[@]}"
 }
 
+# With more at a time, a reload of a sanitized daemon can take longer than its lease.
 part_sanitizers() {
-	sanitized --suite unit --suite program --no-suite pure --num-processes $((2 * processors))
+	sanitized --suite unit --suite program --no-suite pure --num-processes "$processors"
 }
 
 # --- Windows
