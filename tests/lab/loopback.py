@@ -133,6 +133,7 @@ class Cluster(base.Cluster):
         self.nodes = [self.alpha, self.beta]
         self.members = self.nodes + ([] if witness else [self.w1])
         super().__init__(self.members)
+        self._is_starting = False
         sections = "".join(member.section() for member in (*self.nodes, self.w1))
         self.config.write_text(f"""[cluster]
 name = {name}
@@ -152,17 +153,32 @@ command = /bin/sleep 1000
     def start(self):
         for member in self.members:
             member.start()
+        self._is_starting = True
         return self
 
+    def _all_vote(self):
+        """Whether each member that runs knows that none of them abstains."""
+        running = [member for member in self.members if member.process is not None]
+        names = {member.name for member in running}
+        return all((status := member.status()) and
+                   all(peer["state"] in ("self", "up") and not peer["abstaining"]
+                       for peer in status["members"] if peer["name"] in names)
+                   for member in running)
+
     def owned(self, by=None):
+        """After start(), also waits for the slowest member: two are enough to elect an owner, and a
+        move to the third is refused while it abstains."""
         def owner():
             role = (self.w1.status() or {"roles": [{}]})["roles"][0]
             return role.get("phase") == "up" and role["owner"] == (by or role["owner"])
         until(owner, f"web is up on {by or 'some node'}")
+        if self._is_starting:
+            until(self._all_vote, "no member abstains")
+            self._is_starting = False
         return self
 
     def all_ready(self):
-        """A node that started a moment after the owner may still abstain."""
+        """Waits until each node could take the first role."""
         until(lambda: all(node["ready"] for node in self.w1.status()["roles"][0]["nodes"]),
               "every node is ready")
         return self
