@@ -287,6 +287,8 @@ def test_no_copy_is_in_sync_without_a_quorum_or_after_a_forced_one(pair):
     pair.cut_power(alpha)
     pair.shows(beta, "alpha not known to be in sync; beta not known to be in sync", "status")
     assert beta.status()["roles"][0]["replication"]["outage"] is None
+    until(lambda: [member["state"] for member in beta.status()["members"]]
+          == ["silent", "self", "silent"], "beta hears nobody")
     pair.must(beta, "force-quorum", "--voters", "beta", "--reason", "fire", "--others-are-off")
     pair.shows(beta, "because quorum was forced; last known to be in sync: alpha, beta", "status")
     assert beta.status()["roles"][0]["replication"]["in_sync"] == 0
