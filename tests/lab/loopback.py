@@ -46,6 +46,16 @@ def runs(pid):
     return not has_ended(pid)
 
 
+@contextlib.contextmanager
+def background(words, **options):
+    """Like Popen, for a command that does not end by itself: a failed test would wait for it."""
+    with subprocess.Popen(words, text=True, **options) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
 class Member(base.Member):
     def __init__(self, cluster, name, address, kind="node"):
         self.cluster, self.address, self.path = cluster, address, cluster.path / name

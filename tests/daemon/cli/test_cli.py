@@ -9,6 +9,7 @@ import subprocess
 
 import pytest
 
+from lab.loopback import background
 from typed import BINARY, DONE, NOT_RUNNING, REFUSED, USAGE, failoverd
 
 
@@ -204,14 +205,13 @@ def test_a_new_command_says_that_the_daemon_is_older(listener, tmp_path):
 
 
 def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):
-    with subprocess.Popen([BINARY, "status", "--watch", "--json", "--run-dir", tmp_path],
-                          stderr=subprocess.PIPE, text=True) as watch:
+    with background([BINARY, "status", "--watch", "--json", "--run-dir", tmp_path],
+                    stderr=subprocess.PIPE) as watch:
         for reason in "full", "full", "full", "closed":
             with listener.accept()[0] as client:
                 client.sendall(f'{{"ok":false,"error":"{reason}"}}\n'.encode())
         assert [watch.stderr.readline() for _ in range(2)] == [
             "failoverd: status: full\n", "failoverd: status: closed\n"]
-        watch.terminate()
 
 
 # --- keygen

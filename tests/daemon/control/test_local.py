@@ -11,7 +11,7 @@ import subprocess
 
 import pytest
 
-from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, runs, until
+from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, background, runs, until
 
 
 # --- status
@@ -107,9 +107,8 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
 def test_watching_prints_one_document_a_line(cluster):
     cluster.start().owned()
     command = [BINARY, "status", "--json", "--watch", "--run-dir", cluster.alpha.path / "run"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as watch:
+    with background(command, stdout=subprocess.PIPE) as watch:
         documents = [json.loads(watch.stdout.readline()) for _ in range(2)]
-        watch.terminate()
     assert documents[0]["uptime_ms"] < documents[1]["uptime_ms"]
 
 
@@ -121,10 +120,9 @@ def test_the_overview_says_the_same_as_one_made_of_the_whole_document(cluster):
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "alpha is healthy")
     command = [BINARY, "status", "--watch", "--run-dir", cluster.alpha.path / "run"]
     lines = []
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as watch:
+    with background(command, stdout=subprocess.PIPE) as watch:
         while not lines or not lines[-1].startswith("web"):
             lines.append(watch.stdout.readline())
-        watch.terminate()
     without_ages = [re.sub(r"\d+ m?s +", "", text)
                     for text in ("".join(lines), cluster.alpha.ask("status").stdout)]
     assert without_ages[0] == without_ages[1]
@@ -332,7 +330,7 @@ def test_people_write_in_their_language_and_steer_no_terminal(cluster):
 def test_a_program_learns_at_once_that_its_node_is_not_the_owner_any_more(cluster):
     cluster.start().owned("alpha")
     words = [BINARY, "am-i", "web", "--watch", "--run-dir", cluster.alpha.path / "run"]
-    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as watcher:
+    with background(words, stdout=subprocess.PIPE) as watcher:
         assert watcher.stdout.readline() == "yes\n"
         assert cluster.w1.ask("move", "web", "beta").returncode == DONE
         assert watcher.stdout.readline().startswith("no: ")
