@@ -111,6 +111,8 @@ class Files:
         self.log_directory = settings.get("appenddirname", "appendonlydir")
         #: Up to Redis 6, the whole log.
         self.log_name = settings.get("appendfilename", "appendonly.aof")
+        #: Takes the writes during the first rewrite of the log. No start loads it.
+        self.pending_log = f"{self.log_directory}/temp-{self.log_name}.incr"
 
     def log(self):
         """The append-only files that a start would load, the base first."""

@@ -205,10 +205,28 @@ class Copy:
         link, end = self.launch(), time.monotonic() + 1
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
-    def settle(self, link, info):
+    def is_logging(self, link):
+        """Whether a write would go to a file that the next start loads.
+
+        A log that was just turned on, as it also is by a full resynchronization, counts only after
+        its first rewrite. INFO does not tell that one from later ones, but a temporary file does.
+        """
+        was_first = os.path.exists(self.files.pending_log)  # INFO may race with a rewrite
+        info = link.info()
+        if info["aof_rewrite_in_progress"] == "1":
+            return not was_first and not os.path.exists(self.files.pending_log)
+        if is_logged(info):
+            return True
+        if info["aof_last_bgrewrite_status"] != "ok" and info["rdb_bgsave_in_progress"] == "0":
+            link.call("CONFIG", "SET", "appendonly", "no")  # its own retries are minutes apart
+            raise Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+        return False
+
+    def settle(self, link):
         """Before the data first changes: turns to the persistence that is configured."""
-        if self.settings.appends and info["aof_enabled"] == "0":
+        if self.settings.appends:
             link.call("CONFIG", "SET", "appendonly", "yes")
+            wait(lambda: self.is_logging(link))
         if os.path.exists(TRANSIENT):
             if not self.settings.persists:
                 driver.remove(os.path.abspath(self.files.snapshot))
@@ -280,7 +298,7 @@ class Copy:
             if not primary.contains(history(link.info())):
                 follow_nobody(link, DIVERGED)
                 return
-        self.settle(link, info)
+            self.settle(link)
         self.receive(link, primary)
 
     def own_version(self):
@@ -330,7 +348,7 @@ class Copy:
         info = self.server.wait_info(link, is_loaded)
         if self.data_id(link) != data_id:
             raise Failure(f"the server does not have the data {data_id}: it is not promoted")
-        self.settle(link, info)
+        self.settle(link)
         period = self.settings.get("repl-ping-replica-period", 10)
         # The status that follows every verb does the rest.
         link.batch(("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser",

@@ -16,6 +16,8 @@ BUILD = Path(os.environ.get("FAILOVERD_BUILD", DRIVERS.parent / "build"))
 PROGRAMS = {"redis": shutil.which("redis-server"),
             "valkey": shutil.which("valkey-server", path=BUILD / "valkey/bin")}
 PERSISTENCE = {"snapshots": "", "log": "appendonly yes\nappendfsync always", "none": 'save ""'}
+#: Each key takes a second to save, as a large data set does.
+SLOW_SAVES = ("config", "set", "rdb-key-save-delay", "1000000")
 PORT = 16399
 
 
@@ -163,10 +165,64 @@ def test_a_log_that_was_just_turned_on_does_not_hide_the_snapshot(make):
     alpha.config.write_text(alpha.config.read_text() + PERSISTENCE["log"])
     alpha.run("start")
     alpha.run("promote")
-    until(lambda: "aof_rewrite_in_progress:0" in alpha.ask("info"))
     alpha.put("new")
     alpha.restart()
     assert alpha.keys() == {"old", "new"}
+
+
+@pytest.mark.parametrize("product", [pytest.param("redis", marks=pytest.mark.ci), "valkey"])
+@pytest.mark.parametrize("verb", ["promote", "follow"])
+def test_the_first_write_after_a_clean_stop_survives_a_crash(make, product, verb):
+    alpha, beta = pair(make, PERSISTENCE["log"], product)
+    node = alpha if verb == "promote" else beta
+    node.run("stop")
+    node.run("start")
+    assert node.ask(*SLOW_SAVES) == "OK"
+    node.run(verb, PRIMARY="alpha")
+    alpha.put("second")
+    until(lambda: "second" in node.keys())
+    node.restart()
+    assert node.keys() == {"first", "second"}
+
+
+@pytest.mark.parametrize("product", PROGRAMS)
+def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, product):
+    alpha, beta = pair(make, PERSISTENCE["log"] + "\nrepl-backlog-size 16kb", product)
+    beta.run("follow", PRIMARY="")
+    for _ in range(5):
+        alpha.ask("set", "large", "x" * 100_000)
+    assert beta.ask(*SLOW_SAVES) == "OK"
+    beta.run("follow", PRIMARY="alpha")
+    until(lambda: "large" in beta.keys())
+    assert "sync_partial_err:1" in alpha.ask("info", "stats").split()
+    alpha.crash()
+    beta.run("promote")
+    beta.put("second")
+    beta.restart()
+    assert beta.keys() == {"first", "large", "second"}
+
+
+def test_a_promotion_does_not_wait_for_an_ordinary_rewrite_of_the_log(make):
+    _, beta = pair(make, PERSISTENCE["log"])
+    beta.ask("config", "set", "rdb-key-save-delay", str(10**9))
+    beta.ask("bgrewriteaof")
+    assert beta.run("promote")["state"] == "primary"
+    assert "aof_rewrite_in_progress:1" in beta.ask("info").split()
+
+
+def test_a_server_that_cannot_begin_its_log_is_not_promoted(make):
+    alpha = make("alpha", PERSISTENCE["log"])
+    alpha.mount("size=1m,mode=777")
+    alpha.run("create")
+    alpha.run("start")
+    alpha.fill_disk()
+    alpha.refuses("promote", "is the disk full?")
+    assert alpha.status()["state"] == "replica"
+    (alpha.data / "filler").unlink()
+    alpha.run("promote")
+    alpha.put("first")
+    alpha.restart()
+    assert alpha.keys() == {"first"}
 
 
 def test_the_mark_outlasts_what_clients_do(make):
@@ -241,8 +297,6 @@ def test_an_old_primary_keeps_its_last_writes_aside(make, persistence):
 @pytest.mark.parametrize("end", ["stop", "crash"])
 def test_both_come_back_with_persistence(make, product, persistence, end):
     alpha, beta = pair(make, PERSISTENCE[persistence], product)
-    for node in (alpha, beta):
-        until(lambda n=node: "aof_rewrite_in_progress:0" in n.ask("info"))
     alpha.put("second")
     beta.catch_up(alpha)
     for node in (alpha, beta):
