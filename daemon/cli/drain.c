@@ -113,6 +113,7 @@ static void undo(const struct options *options, const cJSON *roles, int tried)
 	const cJSON *role;
 	bool is_paused;
 
+	client_await_worker(options); /* the cause may be a reload here */
 	if (look_up(options, node, &is_paused) == EXIT_DONE && !is_paused)
 		return;
 	(void)fputs("failoverd: drain: failed; undoing it\n", stderr);

@@ -421,6 +421,30 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
+/* Not by its lock, which the guard drops for a moment when a reload replaces its program. */
+static bool has_guard_exited(const char *run_dir)
+{
+	char path[FILE_PATH_BYTES];
+	struct error error;
+
+	if (file_path(path, run_dir, "lock", &error) != CODE_OK)
+		return true;
+	const int64_t pid = platform_lock_holder(path);
+	return pid > 0 && uv_kill((int)pid, 0) == UV_ESRCH;
+}
+
+void client_await_worker(const struct options *options)
+{
+	const struct instant until = instant_plus(platform_now(), options->timeout);
+	struct client *client = NULL;
+	struct error error;
+
+	while (client_open(&client, options->run_dir, options->timeout, &error) == CODE_NOT_FOUND &&
+	       !has_guard_exited(options->run_dir) && instant_before(platform_now(), until))
+		uv_sleep(ASK_AGAIN_MS);
+	client_close(client);
+}
+
 enum exit_code client_request(const struct options *options, const struct control_request *request)
 {
 	cJSON *answer = NULL;

@@ -44,6 +44,9 @@ enum exit_code client_fetch(const struct options *options, const struct control_
                             cJSON **answer);
 /* The same for the status. Waits until a daemon that has just started has heard the others. */
 enum exit_code client_status(const struct options *options, cJSON **status);
+/* Waits, silently and for at most options->timeout, while the guard lives but no worker answers,
+ * as in a reload. */
+void client_await_worker(const struct options *options);
 /* Sends a request that has one reply, prints that, and returns the exit code. */
 enum exit_code client_request(const struct options *options, const struct control_request *request);
 /* The same for a role or a node, with options->timeout. */

@@ -4,8 +4,11 @@ import os
 import pwd
 import re
 import signal
+import subprocess
 
-from lab.loopback import DONE, REFUSED, USER, until
+import pytest
+
+from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USER, background, until
 
 
 def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
@@ -29,6 +32,33 @@ def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
     assert result.returncode == DONE and "up on alpha" in result.stdout, result
     result = cluster.alpha.ask("am-i", "web")
     assert (result.returncode, result.stdout) == (DONE, "yes\n")
+
+
+@pytest.mark.parametrize("event", ["reload", "killed worker", "shutdown"])
+def test_a_drain_that_loses_its_worker_is_undone_if_another_comes(cluster, event):
+    w1, hold = cluster.w1, cluster.path / "hold"
+    cluster.config.write_text(cluster.configuration.replace("= app", "= app, slow") + f"""\
+[resource slow]
+type = script
+start = /bin/true
+stop = /bin/sh -c "while test -e {hold}; do sleep 0.05; done"
+{USER}""")
+    cluster.start().owned("alpha")
+    hold.touch()
+    with background([BINARY, "drain", "alpha", *w1.options("run-dir")],
+                    stdout=subprocess.PIPE, stderr=subprocess.PIPE) as drain:
+        try:
+            assert any("stopping on alpha" in line for line in drain.stdout)
+            {"reload": lambda: w1.command("reload", *w1.options()),
+             "killed worker": lambda: os.kill(w1.worker, signal.SIGKILL),
+             "shutdown": w1.end}[event]()
+        finally:
+            hold.unlink()
+        _, said = drain.communicate(timeout=PATIENCE)
+    assert drain.returncode != DONE
+    assert ("may still be paused" in said) == (event == "shutdown"), said
+    if event != "shutdown":
+        assert cluster.alpha.ask("am-i", "web").stdout == "yes\n", said
 
 
 def test_the_most_important_role_is_drained_first(cluster):
