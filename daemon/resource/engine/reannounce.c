@@ -17,7 +17,7 @@
 enum {
 	/* Lateness below this is the timer's own coarseness, however fast the heartbeats. */
 	PAUSE_LEAST_MS = 10,
-	/* Interval between log lines about pauses. */
+	/* Interval between log lines about pauses, unless one is twice as long as the last. */
 	LOG_EVERY_MS = 10000,
 	/* A flapping member must not cause a flood of announcements. */
 	ANNOUNCED_EVERY_MS = 5000,
@@ -45,7 +45,8 @@ static void log_pause(struct reannounce *reannounce, struct instant now, struct 
 {
 	char others[64] = "", promised[SPAN_TEXT_BYTES];
 
-	if (instant_since(now, reannounce->logged_at).ns < span_ms(LOG_EVERY_MS).ns) {
+	if (instant_since(now, reannounce->logged_at).ns < span_ms(LOG_EVERY_MS).ns &&
+	    late.ns / 2 < reannounce->logged.ns) {
 		reannounce->unlogged++;
 		return;
 	}
@@ -59,6 +60,7 @@ static void log_pause(struct reannounce *reannounce, struct instant now, struct 
 	          " ms (the lease is %s): the host was busy or paused%s",
 	          late.ns / 1000000, promised, others);
 	reannounce->logged_at = now;
+	reannounce->logged = late;
 	reannounce->unlogged = 0;
 }
 

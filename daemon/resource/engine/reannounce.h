@@ -33,6 +33,7 @@ struct reannounce {
 	struct span last_pause, longest_pause;
 	struct instant paused_at;
 	struct instant logged_at; /* when a pause was last logged */
+	struct span logged;       /* its length */
 	uint64_t unlogged;
 
 	enum sense owed[ROLES_MAX]; /* why the role has to be announced again */

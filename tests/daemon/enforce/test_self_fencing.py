@@ -4,6 +4,7 @@ are needed when nothing else helps."""
 import contextlib
 import os
 import pathlib
+import re
 import signal
 import time
 
@@ -115,3 +116,16 @@ def test_a_pause_is_counted_and_shown(cluster):
                    "it is noticed")
     assert pauses["count"] >= 1 and pauses["ago_ms"] is not None
     assert "this process was not scheduled for" in cluster.alpha.log
+
+
+def test_a_short_pause_does_not_keep_a_long_one_out_of_the_log(cluster):
+    def longest_logged_ms():
+        return max(map(int, re.findall(r"not scheduled for (\d+) ms \(the lease", w1.log)),
+                   default=0)
+
+    w1 = cluster.start().owned().w1
+    for seconds, least_ms in (0.15, 25), (1.3, 600):
+        os.kill(w1.worker, signal.SIGSTOP)
+        time.sleep(seconds) # the pause itself
+        os.kill(w1.worker, signal.SIGCONT)
+        until(lambda ms=least_ms: longest_logged_ms() >= ms, f"{seconds} s are logged")
