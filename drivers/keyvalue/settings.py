@@ -88,6 +88,11 @@ class Settings:
             if name == "rename-command" and values and values[0].lower() in NEEDED_COMMANDS:
                 raise Failure(f"the driver needs the command {values[0]}, which {self.name} "
                               "renames: deny it to clients with an ACL instead")
+        # The manifest of the log would quote such a name, and the driver would miss the files.
+        if not all(" " < each <= "~" and each not in "\"'\\"
+                   for each in self.get("appendfilename", "")):
+            raise Failure(f"change `appendfilename` in {self.name} to ASCII without spaces or "
+                          "quotes")
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
             raise Failure(f"replication needs a password: set `requirepass` in {self.name}")
 

@@ -443,6 +443,8 @@ def test_a_newer_server_follows_an_older_one_but_not_the_reverse(make):
     ("user default on nopass ~* +@all", "requirepass pw", "set `requirepass`"),
     ('rename-command CONFIG ""', "requirepass pw", "needs the command CONFIG"),
     ("cluster-enabled yes", "requirepass pw", "Redis Cluster"),
+    ('appendfilename "my log"', "requirepass pw", "change `appendfilename`"),
+    ("appendfilename journ\xe9e", "requirepass pw", "change `appendfilename`"),
     ("port 0", "requirepass pw", "cannot connect to port 0")])
 def test_settings_that_cannot_work_are_named_before_anything_runs(make, settings, password, reason):
     alpha = make("alpha", settings, password=password)
