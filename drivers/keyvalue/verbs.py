@@ -38,7 +38,7 @@ def is_loaded(info):
     return info["loading"] == "0"
 
 
-def is_logged(info):
+def has_no_rewrite(info):
     return info["aof_rewrite_in_progress"] == info["aof_rewrite_scheduled"] == "0"
 
 
@@ -205,6 +205,9 @@ class Copy:
         link, end = self.launch(), time.monotonic() + 1
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
+    def rewrite_failure(self):
+        return Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+
     def is_logging(self, link):
         """Whether a write would go to a file that the next start loads.
 
@@ -215,11 +218,11 @@ class Copy:
         info = link.info()
         if info["aof_rewrite_in_progress"] == "1":
             return not was_first and not os.path.exists(self.files.pending_log)
-        if is_logged(info):
+        if has_no_rewrite(info):
             return True
         if info["aof_last_bgrewrite_status"] != "ok" and info["rdb_bgsave_in_progress"] == "0":
             link.call("CONFIG", "SET", "appendonly", "no")  # its own retries are minutes apart
-            raise Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+            raise self.rewrite_failure()
         return False
 
     def settle(self, link):
@@ -247,7 +250,7 @@ class Copy:
         self.demote()
         if self.server.runs():
             link = self.server.connect()
-            info = self.server.wait_info(link, is_logged)
+            info = self.server.wait_info(link, has_no_rewrite)
             saves = is_loaded(info) and (saves or self.settings.appends)
             self.server.shut_down(link, *["SAVE"] * saves)
             if saves and info["aof_last_write_status"] == "ok":
@@ -268,10 +271,11 @@ class Copy:
             link.batch(*(("FUNCTION", "DELETE", name) for name in marks(link)),
                        ("FUNCTION", "LOAD", library(driver.variable("DATA_ID"))))
             if self.files.log():
-                self.server.wait_info(link, is_logged)
+                self.server.wait_info(link, has_no_rewrite)
                 link.call("BGREWRITEAOF")
-                if self.server.wait_info(link, is_logged)["aof_last_bgrewrite_status"] != "ok":
-                    raise Failure(f"cannot write to {self.settings.directory}: is the disk full?")
+                info = self.server.wait_info(link, has_no_rewrite)
+                if info["aof_last_bgrewrite_status"] != "ok":
+                    raise self.rewrite_failure()
             self.server.shut_down(link, "SAVE")
         finally:
             self.server.kill()
