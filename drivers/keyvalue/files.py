@@ -113,15 +113,47 @@ class Files:
         self.log_name = settings.get("appendfilename", "appendonly.aof")
         #: Takes the writes during the first rewrite of the log. No start loads it.
         self.pending_log = f"{self.log_directory}/temp-{self.log_name}.incr"
+        self.manifest = f"{self.log_directory}/{self.log_name}.manifest"
+        #: A copy of the manifest of an outdated log. It ceases to match when a rewrite succeeds.
+        self.outdated_manifest = f"{self.log_directory}/failoverd-outdated"
 
     def log(self):
         """The append-only files that a start would load, the base first."""
-        return [] if driver.read(TWINS) == self._stamp() else self._log()
+        if self._has_twins() or (self.is_outdated() and self._has_newer_snapshot()):
+            return []
+        return self._log()
+
+    def is_outdated(self):
+        """Whether the server has stopped writing to the log, and has not finished the next one.
+
+        A replica does so in a full resynchronization, and confirms writes meanwhile. Its old log
+        can be of any age, and has no position that would tell the daemon so.
+        """
+        manifest = driver.read(self.manifest)
+        return bool(self.settings.appends and manifest and (
+            os.path.exists(self.pending_log) or driver.read(self.outdated_manifest) == manifest
+        ) and not self._has_twins())
+
+    def note_outdated(self, has_failed=lambda: False):
+        """Records that, because the server removes the pending log if the rewrite fails.
+
+        `has_failed` asks the server whether it already has.
+        """
+        manifest = driver.read(self.manifest)  # first, as the rewrite may end at any time
+        if manifest and (os.path.exists(self.pending_log) or has_failed()) and not self._has_twins():
+            driver.write(self.outdated_manifest, manifest)
+
+    def _has_twins(self):
+        return driver.read(TWINS) == self._stamp()
+
+    def _has_newer_snapshot(self):
+        return os.path.exists(self.snapshot) and all(
+            os.path.getmtime(name) <= os.path.getmtime(self.snapshot) for name in self._log())
 
     def _log(self):
         if not self.settings.appends:
             return []
-        manifest = driver.read(f"{self.log_directory}/{self.log_name}.manifest")
+        manifest = driver.read(self.manifest)
         if manifest is None:
             return [self.log_name] if os.path.exists(self.log_name) else []
         entries = [dict(zip(words[::2], words[1::2]))

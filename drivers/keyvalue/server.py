@@ -106,6 +106,7 @@ class Server:
         import subprocess
         self.settings.check()
         os.makedirs(OWN, 0o700, exist_ok=True)
+        self.files.note_outdated()
         driver.remove(self.files.pending_log)  # left by a crash
         head = self.files.head()
         record = {"password": os.urandom(16).hex(), "id": head and head.id or "",

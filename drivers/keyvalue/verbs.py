@@ -19,6 +19,7 @@ STALLED_S = 2
 #: Ends the pause of writes if the driver is killed.
 PAUSE_MS = 60_000
 NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
+OUTDATED = "the server ended before it had saved a full resynchronization"
 
 
 def purpose(link):
@@ -40,6 +41,12 @@ def is_loaded(info):
 
 def has_no_rewrite(info):
     return info["aof_rewrite_in_progress"] == info["aof_rewrite_scheduled"] == "0"
+
+
+def cannot_begin_log(info):
+    """Only the first rewrite of a log stays scheduled after a failure."""
+    return (info["aof_rewrite_scheduled"] == "1" and info["aof_last_bgrewrite_status"] != "ok"
+            and info["rdb_bgsave_in_progress"] == "0")
 
 
 def follow_nobody(link, why=""):
@@ -106,13 +113,18 @@ class Copy:
         self.settings.check()
         driver.check_writable(self.settings.directory)
 
+    def stopped_status(self, head):
+        if head and self.files.is_outdated():  # without an id it is rebuilt, and never promoted
+            return {"state": "stopped", "detail": OUTDATED}
+        return {"state": "stopped" if head else "empty", "id": head and head.id,
+                "position": head and head.position,
+                "detail": None if self.settings.persists else NO_PERSISTENCE}
+
     def status(self):
         if self.server.runs():
             return self.running_status()
         head = self.files.head()
-        facts = {"state": "stopped" if head else "empty", "id": head and head.id,
-                 "position": head and head.position,
-                 "detail": None if self.settings.persists else NO_PERSISTENCE}
+        facts = self.stopped_status(head)
         try:
             self.check()
         except Failure as failure:
@@ -120,7 +132,7 @@ class Copy:
                 return {"state": "primary" if self.stranger_writes() else "empty",
                         "detail": f"the files in {self.settings.directory} have been removed"}
             # A server that somebody else runs is a copy only if its data has been marked.
-            is_primary = facts["id"] and self.stranger_writes()
+            is_primary = head and head.id and self.stranger_writes()
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
         return facts
 
@@ -144,11 +156,17 @@ class Copy:
             return {"state": "primary", **facts, **{
                 f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
         if self.server.record()["private"]:  # left by a verb that was killed
-            head = self.files.head()
-            return {"state": "stopped" if head else "empty", "id": head and head.id,
-                    "position": head and head.position}
+            return self.stopped_status(self.files.head())
+        if facts["id"] and driver.variable("SECRET"):
+            try:
+                self.note_outdated(link)
+            except OSError as error:
+                facts["detail"] = f"cannot write to {self.files.log_directory}: {error.strerror}"
         return {"state": "diverged" if user == DIVERGED else "replica", **facts,
                 "follows": self.follows(info, user)}
+
+    def note_outdated(self, link):
+        self.files.note_outdated(lambda: cannot_begin_log(link.info()))
 
     def durable(self):
         if self.settings.appends or not self.settings.persists:
@@ -156,7 +174,8 @@ class Copy:
         return (head := self.files.head()) and head.position
 
     def trouble(self, info):
-        if "err" in (info["rdb_last_bgsave_status"], info["aof_last_write_status"]):
+        if cannot_begin_log(info) or "err" in (info["rdb_last_bgsave_status"],
+                                               info["aof_last_write_status"]):
             return f"the server cannot save to {self.settings.directory}: is the disk full?"
         return None if self.settings.persists else NO_PERSISTENCE
 
@@ -202,6 +221,8 @@ class Copy:
             self.demote()
             return
         self.halt()
+        if self.files.is_outdated():
+            raise Failure(f"{OUTDATED}: the copy has to be rebuilt")
         link, end = self.launch(), time.monotonic() + 1
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
@@ -220,7 +241,8 @@ class Copy:
             return not was_first and not os.path.exists(self.files.pending_log)
         if has_no_rewrite(info):
             return True
-        if info["aof_last_bgrewrite_status"] != "ok" and info["rdb_bgsave_in_progress"] == "0":
+        if cannot_begin_log(info):
+            self.note_outdated(link)
             link.call("CONFIG", "SET", "appendonly", "no")  # its own retries are minutes apart
             raise self.rewrite_failure()
         return False
@@ -277,6 +299,8 @@ class Copy:
                 if info["aof_last_bgrewrite_status"] != "ok":
                     raise self.rewrite_failure()
             self.server.shut_down(link, "SAVE")
+            if self.files.is_outdated():
+                self.files.note_twins()  # the snapshot stands in for it
         finally:
             self.server.kill()
 

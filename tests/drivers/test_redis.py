@@ -18,6 +18,7 @@ PROGRAMS = {"redis": shutil.which("redis-server"),
 PERSISTENCE = {"snapshots": "", "log": "appendonly yes\nappendfsync always", "none": 'save ""'}
 #: Each key takes a second to save, as a large data set does.
 SLOW_SAVES = ("config", "set", "rdb-key-save-delay", "1000000")
+ENDLESS_SAVES = ("config", "set", "rdb-key-save-delay", str(10**9))
 PORT = 16399
 
 
@@ -56,6 +57,16 @@ class Server(Node):
         self.crash()
         self.run("start")
         return self.reaches("replica")
+
+    def fail_rewrites(self):
+        """Kills each child, until the server pauses its attempts: it does after the third."""
+        def fact(name):
+            return int(self.ask("info").partition(f"\n{name}:")[2].split()[0])
+        server = fact("process_id")
+        for count in (1, 2, 3):
+            [child] = until(lambda: set(self.processes()) - {server})
+            os.kill(child, signal.SIGKILL)
+            until(lambda: fact("aof_rewrites_consecutive_failures") == count)
 
     def aside(self):
         return sorted(self.data.glob("failoverd/aside/*"))
@@ -185,16 +196,22 @@ def test_the_first_write_after_a_clean_stop_survives_a_crash(make, product, verb
     assert node.keys() == {"first", "second"}
 
 
-@pytest.mark.parametrize("product", PROGRAMS)
-def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, product):
-    alpha, beta = pair(make, PERSISTENCE["log"] + "\nrepl-backlog-size 16kb", product)
+def resynchronized_pair(make, product, saves, settings=""):
+    alpha, beta = pair(make, f"{PERSISTENCE['log']}\nrepl-backlog-size 16kb\n{settings}", product)
     beta.run("follow", PRIMARY="")
     for _ in range(5):
         alpha.ask("set", "large", "x" * 100_000)
-    assert beta.ask(*SLOW_SAVES) == "OK"
+    assert beta.ask(*saves) == "OK"
+    alpha.ask("config", "set", "rdb-key-save-delay", "200000")  # so that `follow` ends first
     beta.run("follow", PRIMARY="alpha")
     until(lambda: "large" in beta.keys())
     assert "sync_partial_err:1" in alpha.ask("info", "stats").split()
+    return alpha, beta
+
+
+@pytest.mark.parametrize("product", PROGRAMS)
+def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, product):
+    alpha, beta = resynchronized_pair(make, product, SLOW_SAVES)
     alpha.crash()
     beta.run("promote")
     beta.put("second")
@@ -202,9 +219,56 @@ def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, p
     assert beta.keys() == {"first", "large", "second"}
 
 
+@pytest.mark.parametrize("product, load", [
+    pytest.param("redis", "disabled", marks=pytest.mark.ci), ("redis", "swapdb"),
+    ("valkey", "swapdb")])
+@pytest.mark.parametrize("rewrite", ["runs", "failed"])
+def test_a_log_from_before_a_full_resynchronization_is_no_copy(make, product, load, rewrite):
+    alpha, beta = resynchronized_pair(make, product, ENDLESS_SAVES, f"repl-diskless-load {load}")
+    if rewrite == "failed":
+        beta.fail_rewrites()
+        assert "cannot save" in beta.status()["detail"]
+    beta.crash()
+    facts = beta.status()
+    assert facts["state"] == "stopped" and "id" not in facts
+    beta.refuses("start", "resynchronization")
+    assert beta.status() == facts
+    beta.join(alpha)
+    assert beta.restart()["id"] == ID and beta.keys() == {"first", "large"}
+
+
+def test_a_resynchronized_copy_counts_as_soon_as_its_log_is_rewritten(make):
+    _, beta = resynchronized_pair(make, "redis", SLOW_SAVES)
+    beta.status()
+    until(lambda: "aof_rewrite_in_progress:0" in beta.ask("info").split())
+    assert beta.restart()["id"] == ID and beta.keys() == {"first", "large"}
+
+
+@pytest.mark.parametrize("load, keys", [("disabled", {"first", "large"}), ("swapdb", {"first"})])
+def test_accepting_the_loss_of_a_resynchronization_keeps_the_newest_file(make, load, keys):
+    _, beta = resynchronized_pair(make, "redis", ENDLESS_SAVES, f"repl-diskless-load {load}")
+    beta.crash()
+    for verb in ("create", "create", "start", "promote"):
+        assert beta.run(verb, DATA_ID=OTHER_ID)["id"] == OTHER_ID
+    beta.put("second")
+    assert beta.restart()["id"] == OTHER_ID and beta.keys() == keys | {"second"}
+
+
+def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
+    alpha = make("alpha", PERSISTENCE["log"])
+    alpha.seed()
+    alpha.put("first")
+    for verb in ("stop", "start"):
+        alpha.run(verb)
+    alpha.ask(*ENDLESS_SAVES)
+    alpha.ask("config", "set", "appendonly", "yes")
+    alpha.status()
+    assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
+
+
 def test_a_promotion_does_not_wait_for_an_ordinary_rewrite_of_the_log(make):
     _, beta = pair(make, PERSISTENCE["log"])
-    beta.ask("config", "set", "rdb-key-save-delay", str(10**9))
+    beta.ask(*ENDLESS_SAVES)
     beta.ask("bgrewriteaof")
     assert beta.run("promote")["state"] == "primary"
     assert "aof_rewrite_in_progress:1" in beta.ask("info").split()

@@ -271,6 +271,30 @@ def test_a_replica_that_is_promoted_by_hand_is_demoted_and_kept_aside(make):
     assert store.has_aside("beta", 0)
 
 
+def test_a_replica_that_crashes_before_it_has_saved_a_resynchronization_is_not_promoted(make):
+    store = Redis(make).seed()
+    cluster = store.cluster
+    store.ask("beta", "127.0.0.1", "config", "set", "rdb-key-save-delay", str(10**9))
+    # A write beyond these limits ends the connection, and does not stay in the backlog.
+    store.ask("alpha", "127.0.0.1", "config", "set", "repl-backlog-size", "16kb",
+              "client-output-buffer-limit", "replica 32kb 0 0")
+    store.ask("alpha", "127.0.0.1", "eval",
+              "for i = 1, 9 do redis.call('set', 'large', string.rep('x', 99999)) end", "0")
+    assert store.put("alpha", 1)
+    store.wait_copied("beta", 1)
+    assert "aof_rewrite_in_progress:1" in store.ask("beta", "127.0.0.1", "info").split()
+    store.wait_in_sync()
+    for name in cluster.nodes:
+        cluster.power_off(name)
+    store.power_on("beta")
+    cluster.wait_for(lambda: (status := cluster.status("beta")) and status.may_vote, "beta votes",
+                     PATIENCE)
+    assert cluster.holds_for(2 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
+    store.power_on("alpha")
+    assert store.wait_in_sync() == "alpha"
+    assert store.items("alpha") == store.items("beta") == {0, 1}
+
+
 def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
     store = Directory(make).seed()
     cluster, backup = store.cluster, store.cluster.lab.directory / "backup"
