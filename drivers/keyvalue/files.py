@@ -161,6 +161,15 @@ class Files:
         return [f"{self.log_directory}/{entry.get('file')}" for kind in "bi" for entry in entries
                 if entry.get("type") == kind]
 
+    def ignored_log(self):
+        """A log from earlier settings, in place of which a start would load a snapshot or nothing.
+        """
+        if self._log():
+            return None
+        import glob
+        return next((path.removesuffix(".manifest") for path in sorted(glob.glob("*/*.manifest"))
+                     if "/temp-" not in path), None)
+
     def head(self):
         """Of the data that a start would load; None if there is none."""
         first, *rest = self.log() or [self.snapshot]

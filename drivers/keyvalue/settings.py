@@ -91,8 +91,8 @@ class Settings:
         # The manifest of the log would quote such a name, and the driver would miss the files.
         if not all(" " < each <= "~" and each not in "\"'\\"
                    for each in self.get("appendfilename", "")):
-            raise Failure(f"change `appendfilename` in {self.name} to ASCII without spaces or "
-                          "quotes")
+            raise Failure(f"change `appendfilename` in {self.name} to printable ASCII without "
+                          "spaces, quotes or backslashes, as failoverd-replication(7) describes")
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
             raise Failure(f"replication needs a password: set `requirepass` in {self.name}")
 

@@ -111,6 +111,9 @@ class Copy:
         if self.stranger():
             raise Failure(self.advice())
         self.settings.check()
+        if log := self.files.ignored_log():
+            raise Failure(f"the server would ignore {log}: restore the append settings of "
+                          f"{self.settings.name}, or see failoverd-replication(7)")
         driver.check_writable(self.settings.directory)
 
     def stopped_status(self, head):

@@ -266,6 +266,29 @@ def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
     assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
 
 
+@pytest.mark.parametrize("change", [pytest.param("appendfilename new.aof", marks=pytest.mark.ci),
+                                    "appenddirname new", "appendonly no"])
+def test_a_log_that_the_settings_no_longer_name_is_not_ignored(make, change):
+    alpha = make("alpha", PERSISTENCE["log"])
+    alpha.seed()
+    alpha.put("first")
+    former = alpha.config.read_text()
+    alpha.config.write_text(former + change)
+    alpha.crash()
+    assert alpha.status()["state"] == "broken"
+    for verb in ("start", "create"):
+        alpha.refuses(verb, "would ignore appendonlydir/appendonly.aof")
+    # The steps of the manual.
+    alpha.config.write_text(former)
+    for verb in ("start", "stop"):
+        alpha.run(verb)
+    (alpha.data / "appendonlydir").rename(alpha.top / "former")
+    alpha.config.write_text(former + change)
+    for verb in ("start", "promote"):
+        alpha.run(verb)
+    assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
+
+
 def test_a_promotion_does_not_wait_for_an_ordinary_rewrite_of_the_log(make):
     _, beta = pair(make, PERSISTENCE["log"])
     beta.ask(*ENDLESS_SAVES)
