@@ -237,7 +237,7 @@ def test_a_stale_copy_starts_only_by_command_and_the_newer_data_is_kept(store):
     store.power_on("beta")
     store.wait_copy("beta", "stale", "beta")
     cluster.wait_for(lambda: cluster.status("beta").may_vote, "beta votes", PATIENCE)
-    cluster.holds_for(2 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
+    assert cluster.holds_for(2 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
     assert not store.put_as_client(2)
     cluster.must("beta", "move", ROLE, "beta", "--accept-data-loss", "--wait")
     store.power_on("alpha")
