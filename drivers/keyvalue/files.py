@@ -140,7 +140,9 @@ class Files:
         `has_failed` asks the server whether it already has.
         """
         manifest = driver.read(self.manifest)  # first, as the rewrite may end at any time
-        if manifest and (os.path.exists(self.pending_log) or has_failed()) and not self._has_twins():
+        if not manifest or self._has_twins():
+            return
+        if os.path.exists(self.pending_log) or has_failed():
             driver.write(self.outdated_manifest, manifest)
 
     def _has_twins(self):
