@@ -15,6 +15,8 @@ TRANSIENT = f"{OWN}/transient"
 #: Says that the snapshot has the same data as the append-only file. Then it is loaded instead,
 #: because only a snapshot knows its place in the replication.
 TWINS = f"{OWN}/twins"
+#: Says that the data may have changed since the snapshot, which is not its configured persistence.
+DIRTY = f"{OWN}/dirty"
 LIBRARY = "failoverd_"
 SHEBANG = f"#!lua name={LIBRARY}"
 MAX_STRING, KEPT_ASIDE = 16 << 20, 3
@@ -124,29 +126,36 @@ class Files:
         return self._log()
 
     def is_outdated(self):
-        """Whether the server has stopped writing to the log, and has not finished the next one.
+        """Whether the server has taken writes without keeping these files up to date.
 
-        A replica does so in a full resynchronization, and confirms writes meanwhile. Its old log
-        can be of any age, and has no position that would tell the daemon so.
+        They can be of any age, and no durable position tells the daemon so. A replica, for one,
+        leaves its log in a full resynchronization, and confirms writes before it has the next.
         """
+        if not self._log():
+            return os.path.exists(DIRTY) and os.path.exists(self.snapshot)
         manifest = driver.read(self.manifest)
-        return bool(self.settings.appends and manifest and (
+        return bool(manifest and (
             os.path.exists(self.pending_log) or driver.read(self.outdated_manifest) == manifest
         ) and not self._has_twins())
 
-    def note_outdated(self, has_failed=lambda: False):
+    def note_outdated(self, is_log_off=lambda: False):
         """Records that, because the server removes the pending log if the rewrite fails.
 
-        `has_failed` asks the server whether it already has.
+        `is_log_off` asks the server whether it writes to no log at all.
         """
         manifest = driver.read(self.manifest)  # first, as the rewrite may end at any time
         if not manifest or self._has_twins():
             return
-        if os.path.exists(self.pending_log) or has_failed():
+        if os.path.exists(self.pending_log) or is_log_off():
             driver.write(self.outdated_manifest, manifest)
 
     def _has_twins(self):
         return driver.read(TWINS) == self._stamp()
+
+    def snapshot_version(self):
+        """Changes with each save, even within a tick of the clock."""
+        facts = os.path.exists(self.snapshot) and os.stat(self.snapshot)
+        return facts and (facts.st_ino, facts.st_mtime_ns)
 
     def _has_newer_snapshot(self):
         return os.path.exists(self.snapshot) and all(
@@ -191,6 +200,12 @@ class Files:
     def note_twins(self):
         if self._log():
             driver.write(TWINS, self._stamp())
+
+    def note_dirty(self):
+        if self.settings.appends or not self.settings.persists:
+            driver.write(DIRTY, "")
+        else:
+            driver.remove(DIRTY)
 
     def set_aside(self, data_id):
         """Leaves no data. What a start would load goes last."""

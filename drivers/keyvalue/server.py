@@ -11,7 +11,7 @@ import time
 import driver
 from driver import Failure
 
-from .files import OWN
+from .files import DIRTY, OWN
 from .resp import Connection
 
 RECORD, OUTPUT, SOCKET, ACL_FILE = (f"{OWN}/{name}" for name in ("run", "log", "socket", "acl"))
@@ -154,7 +154,9 @@ class Server:
             raise self.ended(self.record()["private"]) from None
 
     def shut_down(self, link, *how):
+        """Returns whether a SAVE took effect: a server that is killed answers just the same."""
         link.socket.settimeout(None)
+        before = self.files.snapshot_version()
         try:
             link.call("SHUTDOWN", *how)
         except ConnectionError:
@@ -162,6 +164,10 @@ class Server:
         except Failure:
             raise Failure(f"the server cannot save its data in {self.settings.directory}, and "
                           "keeps it in memory: is the disk full?") from None
+        has_saved = "SAVE" in how and self.files.snapshot_version() != before
+        if has_saved:
+            driver.remove(DIRTY)
+        return has_saved
 
     def kill(self):
         if self.runs():

@@ -7,7 +7,7 @@ import driver
 from driver import Failure
 
 from . import peers
-from .files import LIBRARY, TRANSIENT, TWINS, Files, library
+from .files import DIRTY, LIBRARY, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
@@ -19,7 +19,7 @@ STALLED_S = 2
 #: Ends the pause of writes if the driver is killed.
 PAUSE_MS = 60_000
 NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
-OUTDATED = "the server ended before it had saved a full resynchronization"
+OUTDATED = "its files are outdated: the server ended with data that it had not saved"
 
 
 def purpose(link):
@@ -155,21 +155,27 @@ class Copy:
             self.offer(link, info, user[len(PROMOTED):])
         facts = {"id": self.data_id(link), "position": history(info)[1],
                  "durable": self.durable(), "detail": self.trouble(info)}
-        if is_primary:
-            return {"state": "primary", **facts, **{
-                f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
-        if self.server.record()["private"]:  # left by a verb that was killed
-            return self.stopped_status(self.files.head())
         if facts["id"] and driver.variable("SECRET"):
             try:
                 self.note_outdated(link)
             except OSError as error:
                 facts["detail"] = f"cannot write to {self.files.log_directory}: {error.strerror}"
+        if is_primary:
+            return {"state": "primary", **facts, **{
+                f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
+        if self.server.record()["private"]:  # left by a verb that was killed
+            return self.stopped_status(self.files.head())
         return {"state": "diverged" if user == DIVERGED else "replica", **facts,
                 "follows": self.follows(info, user)}
 
+    def was_log_turned_off(self, info):
+        """By a client. The driver itself leaves it off only until the data first changes."""
+        return (self.settings.appends and info["aof_enabled"] == "0" and os.path.exists(DIRTY)
+                and not self.server.record()["private"])
+
     def note_outdated(self, link):
-        self.files.note_outdated(lambda: cannot_begin_log(link.info()))
+        self.files.note_outdated(
+            lambda: cannot_begin_log(info := link.info()) or self.was_log_turned_off(info))
 
     def durable(self):
         if self.settings.appends or not self.settings.persists:
@@ -180,6 +186,8 @@ class Copy:
         if cannot_begin_log(info) or "err" in (info["rdb_last_bgsave_status"],
                                                info["aof_last_write_status"]):
             return f"the server cannot save to {self.settings.directory}: is the disk full?"
+        if self.was_log_turned_off(info):
+            return "the append-only file is off: run `CONFIG SET appendonly yes`"
         return None if self.settings.persists else NO_PERSISTENCE
 
     def follows(self, info, ticket):
@@ -215,18 +223,19 @@ class Copy:
 
     # --- Starting and stopping
 
-    def launch(self, is_private=False):
+    def launch_private(self):
         self.check()
-        return self.server.launch(is_private)
+        return self.server.launch(is_private=True)
 
     def start(self):
         if self.server.runs() and not self.server.record()["private"]:
             self.demote()
             return
         self.halt()
+        self.check()
         if self.files.is_outdated():
-            raise Failure(f"{OUTDATED}: the copy has to be rebuilt")
-        link, end = self.launch(), time.monotonic() + 1
+            raise Failure(f"{OUTDATED}; the copy has to be rebuilt")
+        link, end = self.server.launch(), time.monotonic() + 1
         self.server.wait_info(link, lambda info: is_loaded(info) or time.monotonic() > end)
 
     def rewrite_failure(self):
@@ -259,6 +268,7 @@ class Copy:
             if not self.settings.persists:
                 driver.remove(os.path.abspath(self.files.snapshot))
             driver.remove(TRANSIENT)
+        self.files.note_dirty()
 
     def note_transient(self):
         if not self.settings.persists and not os.path.exists(self.files.snapshot):
@@ -277,8 +287,8 @@ class Copy:
             link = self.server.connect()
             info = self.server.wait_info(link, has_no_rewrite)
             saves = is_loaded(info) and (saves or self.settings.appends)
-            self.server.shut_down(link, *["SAVE"] * saves)
-            if saves and info["aof_last_write_status"] == "ok":
+            has_saved = self.server.shut_down(link, *["SAVE"] * saves)
+            if has_saved and info["aof_last_write_status"] == "ok":
                 self.files.note_twins()
 
     def create(self):
@@ -286,7 +296,7 @@ class Copy:
             self.note_transient()
         self.halt(saves=True)
         driver.remove(TWINS)  # the mark has to get into both
-        link = self.launch(is_private=True)
+        link = self.launch_private()
         try:
             self.note_transient()
             info = self.server.wait_info(link, is_loaded)
@@ -346,7 +356,7 @@ class Copy:
             self.halt(saves=True)
             self.check()
             self.files.set_aside(driver.variable("DATA_ID"))
-            link = self.launch(is_private=True)
+            link = self.launch_private()
             try:
                 self.note_transient()
                 self.receive(link, primary)

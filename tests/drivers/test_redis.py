@@ -68,6 +68,12 @@ class Server(Node):
             os.kill(child, signal.SIGKILL)
             until(lambda: fact("aof_rewrites_consecutive_failures") == count)
 
+    def check_outdated(self):
+        facts = self.status()
+        assert facts["state"] == "stopped" and "id" not in facts
+        self.refuses("start", "outdated")
+        assert self.status() == facts
+
     def aside(self):
         return sorted(self.data.glob("failoverd/aside/*"))
 
@@ -229,10 +235,7 @@ def test_a_log_from_before_a_full_resynchronization_is_no_copy(make, product, lo
         beta.fail_rewrites()
         assert "cannot save" in beta.status()["detail"]
     beta.crash()
-    facts = beta.status()
-    assert facts["state"] == "stopped" and "id" not in facts
-    beta.refuses("start", "resynchronization")
-    assert beta.status() == facts
+    beta.check_outdated()
     beta.join(alpha)
     assert beta.restart()["id"] == ID and beta.keys() == {"first", "large"}
 
@@ -252,6 +255,52 @@ def test_accepting_the_loss_of_a_resynchronization_keeps_the_newest_file(make, l
         assert beta.run(verb, DATA_ID=OTHER_ID)["id"] == OTHER_ID
     beta.put("second")
     assert beta.restart()["id"] == OTHER_ID and beta.keys() == keys | {"second"}
+
+
+@pytest.mark.parametrize("product", PROGRAMS)
+def test_a_log_that_a_client_turned_off_is_no_copy(make, product):
+    for node in pair(make, PERSISTENCE["log"], product):
+        node.ask("config", "set", "appendonly", "no")
+        assert "CONFIG SET appendonly yes" in node.status()["detail"]
+        node.crash()
+        node.check_outdated()
+
+
+def test_a_snapshot_does_not_stand_in_for_a_log_that_was_removed(make):
+    alpha, beta = pair(make, PERSISTENCE["log"])
+    beta.crash()
+    shutil.rmtree(beta.data / "appendonlydir")
+    beta.check_outdated()
+    beta.join(alpha)
+    assert beta.restart()["id"] == ID
+
+
+def test_a_snapshot_from_before_persistence_was_turned_off_is_loaded_only_once(make):
+    alpha = make("alpha")
+    alpha.seed()
+    alpha.put("first")
+    alpha.run("stop")
+    alpha.config.write_text(alpha.config.read_text() + PERSISTENCE["none"])
+    for verb in ("start", "promote", "stop"):
+        alpha.run(verb)
+    alpha.check_outdated()
+    alpha.seed()
+    assert alpha.keys() == {"first"}
+
+
+def test_a_server_that_is_killed_while_it_stops_comes_back_from_its_log(make):
+    alpha = make("alpha", PERSISTENCE["log"])
+    alpha.seed()
+    alpha.put("first")
+    until(lambda: len(alpha.processes()) == 1)
+    [server] = alpha.processes()
+    alpha.ask(*ENDLESS_SAVES)
+    with open(os.devnull, "wb") as output:
+        stop = alpha.spawn("stop", output)
+        until((alpha.data / f"temp-{server}.rdb").exists)
+        os.kill(server, signal.SIGKILL)
+        stop.wait()
+    assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
 
 
 def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
