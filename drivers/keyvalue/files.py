@@ -12,7 +12,7 @@ import driver
 OWN = "failoverd"
 #: Says that the snapshot only carries the data to the next start, as persistence is off.
 TRANSIENT = f"{OWN}/transient"
-#: Says that the snapshot has the same data as the append-only file. Then it is loaded instead,
+#: Says that the snapshot is at least as new as the append-only file. Then it is loaded instead,
 #: because only a snapshot knows its place in the replication.
 TWINS = f"{OWN}/twins"
 #: Says that the data may have changed since the snapshot, which is not its configured persistence.
@@ -139,7 +139,7 @@ class Files:
         ) and not self._has_twins())
 
     def note_outdated(self, is_log_off=lambda: False):
-        """Records that, because the server removes the pending log if the rewrite fails.
+        """Records it if the log is outdated: the pending log is gone once its rewrite fails.
 
         `is_log_off` asks the server whether it writes to no log at all.
         """
