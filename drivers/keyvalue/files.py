@@ -172,14 +172,20 @@ class Files:
         return [f"{self.log_directory}/{entry.get('file')}" for kind in "bi" for entry in entries
                 if entry.get("type") == kind]
 
-    def ignored_log(self):
-        """A log from earlier settings, in place of which a start would load a snapshot or nothing.
+    def ignored_log(self, former):
+        """The manifest of a log from earlier settings, which a start would not load.
+
+        `former` is the manifest that the settings named at the last start. If that is unknown, any
+        log may be the current one.
         """
+        if former:
+            is_named = self.settings.appends and former == self.manifest
+            return former if os.path.exists(former) and not is_named else None
         if self._log():
             return None
         import glob
-        return next((path.removesuffix(".manifest") for path in sorted(glob.glob("*/*.manifest"))
-                     if "/temp-" not in path), None)
+        return min((path for path in glob.glob("*/*.manifest") if "/temp-" not in path),
+                   default=None)
 
     def head(self):
         """Of the data that a start would load; None if there is none."""

@@ -59,10 +59,12 @@ class Server:
         return False
 
     def record(self):
-        return dict(line.split("=", 1) for line in driver.read(RECORD).splitlines())
+        """Of the last start; empty before the first. A power failure may cut its last line."""
+        return dict(line.partition("=")[::2] for line in driver.read(RECORD, "").splitlines())
 
     def connect(self, timeout=ANSWER_S):
-        record = self.record()
+        if not (record := self.record()):
+            raise Failure("the server does not run")
         try:
             link = Connection(record["socket"], timeout)
             link.call("AUTH", ADMIN, record["password"])
@@ -111,7 +113,7 @@ class Server:
         head = self.files.head()
         record = {"password": os.urandom(16).hex(), "id": head and head.id or "",
                   "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
-                  "private": "yes" * is_private}
+                  "private": "yes" * is_private, "manifest": self.files.manifest}
         lines = [("include", self.settings.path), *self._overrides(is_private),
                  ("unixsocket", record["socket"]), *self._users(record["password"])]
         # Not in a file: CONFIG REWRITE would make the present role permanent.
@@ -168,6 +170,11 @@ class Server:
         if has_saved:
             driver.remove(DIRTY)
         return has_saved
+
+    def save_and_end(self, link):
+        """For a private server, whose work is lost without the snapshot."""
+        if not self.shut_down(link, "SAVE"):
+            raise self.ended(is_private=True, how="has ended without saving")
 
     def kill(self):
         if self.runs():

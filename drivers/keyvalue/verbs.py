@@ -111,7 +111,7 @@ class Copy:
         if self.stranger():
             raise Failure(self.advice())
         self.settings.check()
-        if log := self.files.ignored_log():
+        if log := self.files.ignored_log(self.server.record().get("manifest")):
             raise Failure(f"the server would ignore {log}: restore the append settings of "
                           f"{self.settings.name}, or see failoverd-replication(7)")
         driver.check_writable(self.settings.directory)
@@ -311,7 +311,7 @@ class Copy:
                 info = self.server.wait_info(link, has_no_rewrite)
                 if info["aof_last_bgrewrite_status"] != "ok":
                     raise self.rewrite_failure()
-            self.server.shut_down(link, "SAVE")
+            self.server.save_and_end(link)
             if self.files.is_outdated():
                 self.files.note_twins()  # the snapshot stands in for it
         finally:
@@ -362,7 +362,7 @@ class Copy:
                 self.receive(link, primary)
                 self.wait_copy(link)
                 follow_nobody(link)
-                self.server.shut_down(link, "SAVE")
+                self.server.save_and_end(link)
             finally:
                 self.server.kill()
 

@@ -68,6 +68,15 @@ class Server(Node):
             os.kill(child, signal.SIGKILL)
             until(lambda: fact("aof_rewrites_consecutive_failures") == count)
 
+    def kill_in_save(self, verb, **variables):
+        """Kills the server while it writes a snapshot for `verb`. Returns the exit status."""
+        with open(os.devnull, "wb") as output:
+            process = self.spawn(verb, output, **variables)
+            [server] = until(lambda: [pid for pid in self.processes()
+                                      if (self.data / f"temp-{pid}.rdb").exists()])
+            os.kill(server, signal.SIGKILL)
+            return process.wait()
+
     def check_outdated(self):
         facts = self.status()
         assert facts["state"] == "stopped" and "id" not in facts
@@ -293,14 +302,38 @@ def test_a_server_that_is_killed_while_it_stops_comes_back_from_its_log(make):
     alpha.seed()
     alpha.put("first")
     until(lambda: len(alpha.processes()) == 1)
-    [server] = alpha.processes()
     alpha.ask(*ENDLESS_SAVES)
-    with open(os.devnull, "wb") as output:
-        stop = alpha.spawn("stop", output)
-        until((alpha.data / f"temp-{server}.rdb").exists)
-        os.kill(server, signal.SIGKILL)
-        stop.wait()
+    alpha.kill_in_save("stop")
     assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
+
+
+def test_a_copy_stays_outdated_if_its_server_is_killed_while_it_is_seeded_again(make):
+    _, beta = resynchronized_pair(make, "redis", ENDLESS_SAVES)
+    beta.crash()
+    beta.config.write_text(beta.config.read_text() + " ".join(ENDLESS_SAVES[2:]))
+    status = beta.kill_in_save("create", DATA_ID=OTHER_ID)
+    beta.check_outdated()
+    assert status != 0
+
+
+def test_a_backup_of_the_log_does_not_hinder_a_rebuild(make):
+    alpha, beta = pair(make, PERSISTENCE["log"])
+    backup = shutil.copytree(beta.data / "appendonlydir", beta.data / "backup")
+    give(backup, beta.user)
+    alpha.put("second")
+    beta.join(alpha)
+    assert beta.restart()["id"] == ID and beta.keys() == {"first", "second"}
+    assert list(backup.glob("*.manifest"))
+
+
+def test_a_log_that_the_settings_do_not_name_is_not_ignored_by_the_seed(make):
+    alpha = make("alpha")
+    alpha.run_by_hand()
+    alpha.put("first")
+    alpha.ask("config", "set", "appendonly", "yes")
+    until((alpha.data / "appendonlydir/appendonly.aof.manifest").exists)
+    alpha.crash()
+    alpha.refuses("create", "would ignore appendonlydir/appendonly.aof")
 
 
 def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
