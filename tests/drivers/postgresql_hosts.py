@@ -10,7 +10,7 @@ import signal
 import subprocess
 from pathlib import Path
 
-from verbs import Copy, until
+from verbs import BARE, Copy, until
 
 BUILD = Path(os.environ.get("FAILOVERD_BUILD", Path(__file__).resolve().parents[2] / "build"))
 DEBIAN = "debian"
@@ -35,14 +35,16 @@ def nodes(*names):
 
 class Namespace:
     def __init__(self):
+        # It has to outlive an interrupt, as close() finds the servers through it.
         self.holder = subprocess.Popen(["unshare", "-n", "-m", "sh", "-c", "echo; read x"],
-                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                       process_group=0)
         self.holder.stdout.readline()
         self.enter = ["nsenter", "-n", "-m", "-t", str(self.holder.pid)]
 
     def shell(self, script, user=()):
         done = subprocess.run([*self.enter, *user, "sh", "-ec", script], capture_output=True,
-                              text=True, check=False, env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"})
+                              text=True, check=False, env=BARE)
         assert done.returncode == 0, f"{script}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
 

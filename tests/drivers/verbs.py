@@ -9,6 +9,8 @@ from pathlib import Path
 
 DRIVERS = Path(__file__).resolve().parents[2] / "drivers"
 PATIENCE = 60
+#: With TEST_PART, scripts/test finds the servers that an interrupted test has left.
+BARE = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TEST_PART": os.environ.get("TEST_PART", "")}
 
 
 def until(condition, what="the condition"):
@@ -42,7 +44,7 @@ class Copy:
         environment = {f"FAILOVERD_{name}": str(value)
                        for name, value in {**self.variables, **variables}.items()}
         return subprocess.Popen([*self.command, verb], cwd="/", umask=0o077,
-                                env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", **environment},
+                                env={**BARE, **environment},
                                 stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                                 process_group=0, **as_user(self.user))
 
