@@ -18,8 +18,8 @@ SEEDS = range(FIRST, FIRST + int(os.environ.get("FAILOVERD_CHAOS_SEEDS", "4")))
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_one_copy_runs_and_stops_in_order_whatever_happens(make, tmp_path, seed):
-    driver = Driver(make, Plan(seed), tmp_path)
+def test_one_copy_runs_and_stops_in_order_whatever_happens(place, make, seed):
+    driver = Driver(make, Plan(seed), place)
     found = driver.run()
     if found:
         print(driver.story())

@@ -9,8 +9,8 @@ from test_chaos import SEEDS
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_every_forecast_of_every_member_comes_true(make, tmp_path, seed):
-    trials = Trials(make, Plan(seed), tmp_path)
+def test_every_forecast_of_every_member_comes_true(place, make, seed):
+    trials = Trials(make, Plan(seed), place)
     found = trials.run()
     print("\n".join([*trials.diary, f"{trials.compared} forecasts were compared"]))
     if found:

@@ -15,8 +15,8 @@ OUTAGE = outages.Outage(10, 12.2, {("db", "alpha"): 2, ("db", "beta"): 1})
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_why_tells_what_was_planted_and_measured(make, tmp_path, seed):
-    tester = outages.Tester(make, outages.Plan(seed), tmp_path)
+def test_why_tells_what_was_planted_and_measured(place, make, seed):
+    tester = outages.Tester(make, outages.Plan(seed), place)
     found = tester.run()
     if found:
         print(tester.story())

@@ -43,8 +43,8 @@ PLANTED = {
 
 
 @pytest.fixture(name="driver")
-def make_driver(make, tmp_path):
-    driver = Driver(make, PLAN, tmp_path)
+def make_driver(place, make):
+    driver = Driver(make, PLAN, place)
     assert driver.run() == []
     return driver
 
@@ -97,12 +97,12 @@ BELIED = {
 
 
 @pytest.mark.parametrize("words", BELIED)
-def test_a_forecast_that_does_not_come_true_is_found(make, monkeypatch, tmp_path, words):
+def test_a_forecast_that_does_not_come_true_is_found(place, make, monkeypatch, words):
     monkeypatch.setattr(forecasts, "FINAL", forecasts.STEADY)
     nodes = ["alpha", "beta", "gamma"]
     trials = forecasts.Trials(make, types.SimpleNamespace(
         nodes=nodes, members=nodes, capacities={}, small_disk="gamma", has_store=False,
-        roles=[lab.Role("web", "10.77.0.100/24")]), tmp_path)
+        roles=[lab.Role("web", "10.77.0.100/24")]), place)
     trials.cluster.wait_up("web", "alpha")
     trials.wait_voting()
     trial, belie = BELIED[words]

@@ -236,6 +236,14 @@ class Host:
 PREFIX = "failoverd-lab-"
 #: A file system without a disk.
 MEMORY = "/dev/shm"
+#: In bytes. Each member has its own copy of the program, and several labs run at once.
+MEMORY_NEEDED = 1 << 30
+
+
+def is_memory_usable():
+    """In a container it is often small, and mounted noexec."""
+    return (os.access(MEMORY, os.W_OK) and not os.statvfs(MEMORY).f_flag & os.ST_NOEXEC
+            and shutil.disk_usage(MEMORY).free >= MEMORY_NEEDED)
 
 
 def remove_leftovers():
@@ -252,7 +260,7 @@ class Lab:
 
     def __init__(self, is_in_memory=False):
         """With `is_in_memory` what a host has below /run is where it is on a real one, and its disk
-        is as fast: for what is measured."""
+        is as fast. Otherwise all hosts of all labs wait for one disk, also for files in /run."""
         remove_leftovers()
         self.news = News()
         self.hosts = []
@@ -260,7 +268,7 @@ class Lab:
         self._closers = []
         self.directory = Path(tempfile.mkdtemp(
             prefix=f"{PREFIX}{os.getpid()}-",
-            dir=MEMORY if is_in_memory and os.access(MEMORY, os.W_OK) else None))
+            dir=MEMORY if is_in_memory and is_memory_usable() else None))
 
     def host(self, name):
         self.hosts.append(Host(name, self.news))

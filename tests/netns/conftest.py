@@ -18,6 +18,8 @@ from lab import (Cluster, Lab, boottime, claims, enter_user_namespace,  # noqa: 
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500
+#: The directories whose tests run servers that store data, and so get a real disk.
+ON_DISK = ("stores", "heavy")
 OPEN_CLUSTERS = []
 
 
@@ -41,11 +43,12 @@ def pytest_collection_modifyitems(items):
 class Maker:
     """Makes clusters that live as long as the fixture that asked."""
 
-    def __init__(self):
+    def __init__(self, request):
         self._labs = []
+        self._is_in_memory = request.path.parent.name not in ON_DISK
 
     def __call__(self, **wishes):
-        self._labs.append(Lab())
+        self._labs.append(Lab(self._is_in_memory))
         cluster = Cluster(self._labs[-1], **wishes)
         OPEN_CLUSTERS.append(cluster)
         return cluster
@@ -59,16 +62,16 @@ class Maker:
 
 
 @pytest.fixture
-def make():
-    maker = Maker()
+def make(request):
+    maker = Maker(request)
     yield maker
     maker.close()
 
 
 @pytest.fixture(scope="module")
-def make_shared():
+def make_shared(request):
     """For tests that leave the cluster as they found it."""
-    maker = Maker()
+    maker = Maker(request)
     yield maker
     maker.close()
 
