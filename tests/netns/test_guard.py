@@ -228,6 +228,7 @@ def test_a_script_is_stopped_in_time_although_the_worker_hangs(make, tmp_path):
     assert (tmp_path / "alpha").exists()
     daemon.deaths_caused += 1
     daemon.stop_worker()
+    cluster.isolate("alpha")    # or its next worker may win the election
     cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
     assert not (tmp_path / "alpha").exists()
 
