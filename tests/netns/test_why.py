@@ -331,7 +331,8 @@ def wait_for_datagram(cluster, names):
 
 
 def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
-    """A vote that was on its way waits in the socket, and then looks late."""
+    """A vote that was on its way waits in the socket, and looks late if alpha reads it before its
+    timer. That order cannot be forced, so test_history.py checks it on a captured journal."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
@@ -349,8 +350,9 @@ def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
     cluster.wait_all_agree()
 
     text = story(cluster, "web")
-    assert "alpha was frozen" in text and re.search(r"last votes: .*\(took \d{4} ms\)", text)
+    assert "alpha was frozen" in text, text
     assert abs(length(text) - before) <= 0.1, f"{before} s, not:\n{text}"
+    capture(cluster, "freeze", "web")
 
 
 @pytest.mark.parametrize("is_up_between", [True, False], ids=["afterwards", "meanwhile"])

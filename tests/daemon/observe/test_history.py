@@ -4,8 +4,8 @@
 stories/faults has, for each fault, what the nodes of a namespace test wrote about it. The journals
 in stories itself are long ones of an earlier version, which must stay readable.
 
-After a change of `why`, run `PYTHONPATH=tests test_history.py --update` and read the diff. After
-a change of what the daemon writes, first capture the faults again:
+After a change of `why`, run `PYTHONPATH=tests:tests/daemon test_history.py --update` and read the
+diff. After a change of what the daemon writes, first capture the faults again:
 
     FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/netns/test_{why,fencing}.py
 """
@@ -35,6 +35,7 @@ FAULTS = {
     "move": "was moved",
     "drain": "was drained",
     "daemon-crash": "was killed or crashed",
+    "freeze": "was frozen",
     "watchdog": "was reset by its watchdog",
     "fencing": "was fenced",
     "timing-too-short": "the timing is too short",
@@ -87,6 +88,13 @@ def test_the_story_of_each_fault(fault, tmp_path):
     story = story_of(fault, tmp_path)
     assert story == (STORIES / "faults" / f"{fault}.txt").read_text()
     assert re.search(rf"^\w+ went from .*{FAULTS[fault]}", story, re.M)
+
+
+def test_a_vote_that_waited_for_a_frozen_owner_does_not_shorten_the_outage(tmp_path):
+    story = story_of("freeze", tmp_path).partition("beta# ")[0]
+    assert re.search(r"last votes: .*\(took \d{4} ms\)", story), "no late vote: capture it again"
+    down, frozen = re.search(r"\+(\d+) ms  alpha  .* not scheduled for (\d+) ms", story).groups()
+    assert int(down) >= int(frozen), story
 
 
 # --- real daemons
