@@ -57,13 +57,17 @@ class Daemon:
 
     def processes(self):
         """(guard, worker), each None when there is none."""
-        own = [pid for pid in self.host.pids() if self._is_ours(pid)]
+        own = sorted(self._own())
         marked = {pid for pid in own if WORKER_MARK in b"\0" + read(f"/proc/{pid}/environ")}
         # A child that has not become another program yet looks like its parent.
         workers = [pid for pid in own if pid in marked and parent_of(pid) not in marked]
         others = [pid for pid in own if pid not in marked]
         guards = [pid for pid in others if parent_of(pid) not in others]
         return next(iter(guards), None), next(iter(workers), None)
+
+    def _own(self):
+        """Guards, workers and their children that have not become another program; oldest first."""
+        return sorted(filter(self._is_ours, self.host.pids()), key=start_of)
 
     def _is_ours(self, pid):
         words = read(f"/proc/{pid}/cmdline").split(b"\0")
@@ -128,12 +132,14 @@ class Daemon:
         """At once: neither can do anything about the other's end."""
         self.is_expected_to_end = self.program.is_expected_to_end = True
         self.deaths_caused += 1
-        killed = self.all()
         moment = self.stop_both()
+        killed = set()
 
         def is_over():
-            self._send(signal.SIGKILL, *self.all())
-            return not self.all() and all(map(has_ended, killed))
+            left = self._own()
+            killed.update(left)
+            self._send(signal.SIGKILL, *left)
+            return all(map(has_ended, killed)) and not self._own()
         self.news.wait_for(is_over, 10, f"{self.name}: guard and worker are gone")
         return moment
 
@@ -144,11 +150,17 @@ class Daemon:
         return self._send(signal.SIGCONT, self.worker)
 
     def stop_both(self):
-        """The guard first: it would notice the worker's end, but the worker could not help it."""
-        return self._send(signal.SIGSTOP, *self.all())
+        """The guard first: it would notice the worker's end, but the worker could not help it.
+        Either may have started the other's successor since the last look."""
+        stopped = self.all()
+        moment = self._send(signal.SIGSTOP, *stopped)
+        while missed := [pid for pid in self._own() if pid not in stopped]:
+            self._send(signal.SIGSTOP, *missed)
+            stopped += missed
+        return moment
 
     def cont_both(self):
-        return self._send(signal.SIGCONT, *reversed(self.all()))
+        return self._send(signal.SIGCONT, *reversed(self._own()))
 
     def _send(self, number, *pids):
         moment = boottime()

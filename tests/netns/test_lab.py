@@ -5,6 +5,7 @@ import os
 import re
 import signal
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -34,6 +35,18 @@ def test_a_guard_and_a_worker_that_end_by_themselves_are_noticed(make):
         os.kill(getattr(cluster.members["w1"].daemon, kind), signal.SIGABRT)
         cluster.wait_for(lambda: any(f"a {kind} of w1 ended by itself" in v
                                      for v in cluster.violations()), "the end is noticed")
+
+
+def test_a_worker_that_starts_while_the_daemon_is_being_stopped_is_stopped_too(make, monkeypatch):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    daemon = cluster.members["w1"].daemon
+    guard, worker = daemon.wait_both()
+    outdated, pids = [[guard]], daemon.host.pids
+    monkeypatch.setattr(daemon.host, "pids", lambda: outdated.pop() if outdated else pids())
+    daemon.stop_both()
+    monkeypatch.undo()
+    cluster.wait_for(lambda: ") T " in Path(f"/proc/{worker}/stat").read_text(), "it is stopped")
+    daemon.cont_both()
 
 
 def test_a_silence_is_measured(make):
