@@ -217,6 +217,11 @@ void network_news_read(struct network *network,
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error);
 
+/* Makes this host's connected sockets notice that the address has become local. Call it repeatedly:
+ * the local route of an IPv6 address may appear only some time after network_add, and a socket that
+ * sends before that caches the route to the previous owner again. */
+void network_flush_route_cache(struct network *network, const struct address *address);
+
 /* For `check`. CODE_UNSUPPORTED: neighbours may miss a move of the address; `error` says why. */
 enum code network_can_announce(struct network *network, const struct network_address *address,
                                struct error *error);

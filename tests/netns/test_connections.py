@@ -4,6 +4,7 @@
 import os
 import re
 import signal
+import sys
 from pathlib import Path
 
 import pytest
@@ -17,6 +18,16 @@ LEARNING_S = 1.5
 DROP_INVALID = """table inet wall {
 chain in { type filter hook input priority 0; ct state invalid drop; }
 }
+"""
+#: Leaves every processor to real-time threads, such as the daemon's, for half a second.
+STARVE = """import os, time
+end = time.monotonic() + 0.5
+for processor in os.sched_getaffinity(0):
+    if os.fork() == 0:
+        os.sched_setaffinity(0, {processor})
+        while time.monotonic() < end:
+            os.sched_yield()
+        break
 """
 
 
@@ -200,6 +211,17 @@ def test_a_client_on_the_next_owner_is_tickled(make):
     cluster.power_off("alpha")
     all_told(*clients)
     assert VIP6 not in beta.plumb(["ip", "-6", "route"])
+
+
+@pytest.mark.alone
+def test_a_client_on_the_next_owner_is_tickled_although_the_local_route_comes_late(make):
+    """Linux inserts that of an IPv6 address from a work queue, here after the first tickle."""
+    cluster = boot(make, tickle=True)
+    beta = host_of(cluster, "beta")
+    clients = known(cluster, hold(beta, VIP6))
+    cluster.isolate("alpha")
+    beta.plumb(["chrt", "--rr", "1", sys.executable, "-c", STARVE])
+    all_told(*clients)
 
 
 def test_a_link_local_address_is_tickled(make):

@@ -387,10 +387,6 @@ enum code network_add(struct network *network, const struct network_address *add
 		return failure(address, "add", reason, error);
 	if (form.address.family == AF_INET)
 		return fit_in(network, address, index, seconds, is_new, error);
-	/* Linux does that after duplicate address detection, which is skipped. Clients on this host
-	 * would go on sending to the previous owner. */
-	if (is_new)
-		netlink_renew_routes_to(network, &address->address);
 	return CODE_OK;
 }
 

@@ -435,10 +435,14 @@ int netlink_set_route(struct network *network, const struct network_address *add
 	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
 }
 
-/* Sockets look their route up again when the table has changed on the way to their peer. A "throw"
+/* Linux does it itself for IPv4, and after duplicate address detection, which is skipped.
+ *
+ * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
  * route is such a change and affects nothing; should this process die, it expires. */
-void netlink_renew_routes_to(struct network *network, const struct address *address)
+void network_flush_route_cache(struct network *network, const struct address *address)
 {
+	if (address->family != AF_INET6)
+		return;
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = RTM_NEWROUTE;

@@ -109,9 +109,6 @@ struct netlink_neighbour {
 bool netlink_next_hop(struct network *network, const struct address *from,
                       struct netlink_neighbour *hop);
 
-/* Makes this host's connected sockets notice that an IPv6 address has become local. */
-void netlink_renew_routes_to(struct network *network, const struct address *address);
-
 /* Whether an address is one of the host's own; see network_has_own. */
 bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags);
 

@@ -262,6 +262,12 @@ static enum code announce_v6(const struct network *network, const struct network
 	                      address->interface);
 }
 
+/* Windows is not known to need it. */
+void network_flush_route_cache(struct network *network, const struct address *address)
+{
+	(void)network, (void)address;
+}
+
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error)
 {

@@ -63,6 +63,9 @@ void vip_send_announcement(void *context)
 		log_write(site->log, LEVEL_WARNING, "resource %s: %s", vip->resource->config->name,
 		          error.text);
 	vip->is_losing = is_lost;
+	/* For clients on this host. Not after the burst: routing daemons see each flush. */
+	if (vip->pause <= BURST_PAUSES)
+		network_flush_route_cache(site->network, &vip->address.address);
 	vip_watch_conflicts(vip); /* where that was not possible so far */
 	if (vip->is_doubted && vip->pause > 0)
 		doubt_answers(vip);
