@@ -19,9 +19,12 @@ def volume(number):
 
 
 def array(number):
+    """Without AUTO -all, any event for its disk makes udev assemble it."""
     return f"""modprobe raid1; disk {number}
+mkdir -p /etc/mdadm; echo AUTO -all >/etc/mdadm/mdadm.conf
 mdadm -C /dev/md{number} -R -l 1 -n 2 -u {ARRAY}{number} /dev/loop{number} missing
-mkfs.ext4 -q /dev/md{number}; mdadm -S /dev/md{number}
+mkfs.ext4 -q /dev/md{number}; udevadm settle; mdadm -S /dev/md{number}
+udevadm trigger --settle /dev/loop{number}
 echo ARRAY /dev/md{number} UUID={ARRAY}{number} >/mnt/md{number}
 """
 
