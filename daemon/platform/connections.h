@@ -46,7 +46,8 @@ enum { SEGMENT_BYTES = 20 }; /* a TCP header without options */
 
 struct segment_socket;
 
-/* A raw socket that sends TCP segments from an address of this host. Waits as network_add. */
+/* A raw socket that sends TCP segments from an address of this host. Waits as network_add, and up
+ * to 50 ms until a new address can receive the answers. */
 enum code segment_socket_open(struct segment_socket **socket, const struct network_address *from,
                               struct error *error);
 /* The system adds the IP header. False: it was not sent. Does not block. */

@@ -30,6 +30,8 @@ enum {
 	PASSES_MAX = 4,
 	RESOLVING_MS = 10, /* for all neighbours of an address; one that is gone takes that long */
 	RESOLVING_POLL_NS = 100000,
+	LOCAL_ROUTE_MS = 50, /* short, because the same threads write the state */
+	LOCAL_ROUTE_POLL_NS = 500000,
 	SEND_BUFFER_BYTES = 16 << 20, /* segments wait here while their neighbour is resolved */
 };
 
@@ -382,6 +384,17 @@ static bool prepare(const struct segment_socket *socket, const struct address *f
 	return bind(socket->fd, (struct sockaddr *)&storage, length) == 0;
 }
 
+/* Linux inserts the local route of a new IPv6 address from a work queue. Until then it drops the
+ * answer to a neighbour solicitation, and that client hears nothing until the next, a second
+ * later. */
+static void await_local_route(struct network *network, const struct address *address,
+                              unsigned index)
+{
+	const struct instant end = instant_plus(platform_now(), span_ms(LOCAL_ROUTE_MS));
+	while (!netlink_is_local(network, address, index) && instant_before(platform_now(), end))
+		nanosleep(&(struct timespec){.tv_nsec = LOCAL_ROUTE_POLL_NS}, NULL);
+}
+
 enum code segment_socket_open(struct segment_socket **made, const struct network_address *from,
                               struct error *error)
 {
@@ -392,15 +405,18 @@ enum code segment_socket_open(struct segment_socket **made, const struct network
 	if (from->address.family == AF_INET6 &&
 	    network_open_unsubscribed(&network, NULL) == CODE_OK)
 		opened->index = netlink_place(network, from);
-	network_close(network);
 	opened->fd =
 	    socket(from->address.family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
 	if (opened->fd >= 0 && prepare(opened, &from->address)) {
+		if (network != NULL)
+			await_local_route(network, &from->address, opened->index);
+		network_close(network);
 		*made = opened;
 		return CODE_OK;
 	}
 	(void)error_set(error, CODE_SYSTEM, "cannot open a raw socket: %s%s", strerror(errno),
 	                errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
+	network_close(network);
 	segment_socket_close(opened);
 	return CODE_SYSTEM;
 }

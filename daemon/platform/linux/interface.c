@@ -379,6 +379,12 @@ int netlink_link_to(struct network *network, const struct address *to, unsigned 
 	return reason;
 }
 
+bool netlink_is_local(struct network *network, const struct address *address, unsigned index)
+{
+	struct route route;
+	return ask_route(network, NULL, address, index, &route) == 0 && route.index == 0;
+}
+
 bool netlink_next_hop(struct network *network, const struct address *from,
                       struct netlink_neighbour *hop)
 {

@@ -104,6 +104,9 @@ struct netlink_neighbour {
 	unsigned index; /* of its interface */
 };
 
+/* Whether packets to the address stay on this host; `index` may be 0. */
+bool netlink_is_local(struct network *network, const struct address *address, unsigned index);
+
 /* Replaces a destination, whose index may be 0, by the neighbour that gets its packets. False:
  * there is none. */
 bool netlink_next_hop(struct network *network, const struct address *from,

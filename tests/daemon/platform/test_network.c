@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/platform/connections.h"
 #include "tests/daemon/fixtures/address_fixture.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/daemon/fixtures/net_fixture.h"
@@ -54,6 +55,25 @@ START_TEST(adding_and_removing_twice_is_as_good_as_once)
 		ck_assert(address.address.family == AF_INET || is_usable(&address));
 		ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
 		ck_assert(!address_is_present(network, &address));
+		ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
+	}
+	network_close(network);
+}
+END_TEST
+
+/* Right after about one addition in six, the route to the address still leads to the link. */
+START_TEST(a_new_ipv6_address_is_local_before_segments_are_sent_from_it)
+{
+	struct network *network = open_lab();
+	const struct network_address address = address_on_left("fd00:9::100/64");
+	for (int i = 0; i < 200; i++) {
+		struct segment_socket *socket = NULL;
+		unsigned link = 0;
+		ck_assert_int_eq(network_add(network, &address, NETWORK_FOR_EVER, NULL), CODE_OK);
+		ck_assert_int_eq(segment_socket_open(&socket, &address, NULL), CODE_OK);
+		(void)network_route(network, NULL, &address.address, &link, NULL);
+		ck_assert_uint_eq(link, 0);
+		segment_socket_close(socket);
 		ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
 	}
 	network_close(network);
@@ -452,6 +472,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    adding_and_removing_twice_is_as_good_as_once,
+	    a_new_ipv6_address_is_local_before_segments_are_sent_from_it,
 	    an_address_is_removed_whatever_its_prefix,
 	    removing_one_address_leaves_its_neighbours,
 	    an_interface_that_does_not_exist_is_named,
