@@ -395,7 +395,16 @@ static const char SAVED[] = "connections";
 static void save(const struct tickler *tickler)
 {
 	struct buffer document = {0};
-	add_sections(tickler, ~roles_here(tickler), &document);
+	const uint64_t here = roles_here(tickler);
+	add_sections(tickler, ~here, &document);
+	/* The next worker begins unfinished rounds again when it has adopted the role. */
+	for (size_t i = 0; i < tickler->count; i++) {
+		const struct tickled *at = &tickler->addresses[i];
+		const struct connection_section section =
+		    section_of(&at->config->address, &at->targets);
+		if ((here >> at->role & 1) != 0 && section.count > 0)
+			connection_section_add(&document, &section);
+	}
 	if (document.length > 0 && !document.has_failed)
 		(void)run_file_replace(tickler->settings.run_dir, SAVED, document.text,
 		                       document.length, NULL);

@@ -45,7 +45,7 @@ struct tickler_settings {
  * NULL, and none blocks. */
 enum code tickler_open(struct tickler **tickler, const struct tickler_settings *settings,
                        struct error *error);
-/* Leaves the lists of other owners in the run directory, for the next worker. */
+/* Leaves the lists of other and previous owners in the run directory, for the next worker. */
 void tickler_close(struct tickler *tickler);
 
 /* The role is up here: tickles the connections of its previous owner. */

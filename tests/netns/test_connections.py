@@ -255,6 +255,18 @@ def test_a_standby_that_is_reloaded_after_the_loss_still_tickles(make):
     all_told(*clients)
 
 
+def test_a_reload_right_after_the_takeover_does_not_end_the_tickles(make):
+    cluster = boot(make, tickle=True, timing="lan")
+    clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))
+    cluster.client.plumb(["nft", "-f", "-"],
+                         DROP_INVALID.replace("ct state invalid", f"tcp sport {TCP_PORT}"))
+    cluster.power_off("alpha")
+    cluster.wait_log("beta", "tickled 1 of 1")
+    cluster.must("beta", "reload")
+    cluster.client.plumb(["nft", "flush", "ruleset"])
+    all_told(*clients)
+
+
 def test_a_standby_that_was_restarted_and_a_third_node_tickle_too(make):
     cluster = boot(make, tickle=True, nodes=3, witnesses=2)
     first = hold(cluster.client, VIP)
