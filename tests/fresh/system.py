@@ -22,13 +22,15 @@ ENDED = re.compile(r"^ended with (\d+)\.", re.M)
 
 #: A chroot would not do: the kernel refuses user namespaces in it. A container would take
 #: capabilities from root. The shell stays as the first process, to reap orphans. /dev/shm is not
-#: shared: a lab removes the directories there whose processes it does not see.
+#: shared: a lab removes the directories there whose processes it does not see. Nor is /sys/fs/bpf:
+#: the package gives a directory there to its user.
 ENTER = """set -e
 mount --bind "$1" "$1"
 mount -o remount,bind,suid,exec "$1"
 cd "$1"
 mount -t proc proc proc
 mount --rbind /sys sys
+[ ! -d sys/fs/bpf ] || mount -t bpf -o mode=700 bpf sys/fs/bpf
 mount --rbind /dev dev
 mount -t tmpfs tmpfs dev/shm
 mount -t tmpfs -o mode=755 tmpfs run
