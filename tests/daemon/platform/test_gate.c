@@ -258,7 +258,9 @@ START_TEST(three_capabilities_are_enough_and_none_is_refused)
 	pid_t pid = fork();
 	if (pid == 0) {
 		struct error error = {.text = "capset"};
-		if (!keep_capabilities(1U << CAP_NET_ADMIN,
+		/* An installed daemon owns the directory of the gates; root does not. */
+		const uint32_t for_files = gate_fixture_is_installed() ? 1U << CAP_DAC_OVERRIDE : 0;
+		if (!keep_capabilities(1U << CAP_NET_ADMIN | for_files,
 		                       1U << (CAP_BPF - 32) | 1U << (CAP_PERFMON - 32)) ||
 		    gate_probe(&error) != CODE_OK)
 			_exit(puts(error.text) < 0 || fflush(stdout) == 0);
