@@ -376,6 +376,9 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
             page.until("document.body.innerText.includes('copy on beta: stale since')")
             assert "next: beta" not in page.value("document.body.innerText")
             assert page.complaints == []
+        # A copy is shown as stale before a majority is known to have stored that.
+        until(lambda: web.samples()['failoverd_role_writes_wait{role="web"}'] == "0",
+              "writes go on without it")
         samples = web.samples()
         assert samples[f"failoverd_copy_in_sync{beta}"] == "0"
         assert f"failoverd_copy_lag_seconds{beta}" not in samples
