@@ -213,6 +213,15 @@ def test_a_client_on_the_next_owner_is_tickled(make):
     assert VIP6 not in beta.plumb(["ip", "-6", "route"])
 
 
+def test_a_client_on_the_next_owner_is_tickled_beside_a_route_with_the_highest_metric(make):
+    cluster = boot(make, tickle=True)
+    beta = host_of(cluster, "beta")
+    beta.plumb(["ip", "route", "add", VIP6, "dev", "eth0", "metric", str(2 ** 32 - 1)])
+    clients = known(cluster, hold(beta, VIP6))
+    cluster.power_off("alpha")
+    all_told(*clients)
+
+
 @pytest.mark.alone
 def test_a_client_on_the_next_owner_is_tickled_although_the_local_route_comes_late(make):
     """Linux inserts that of an IPv6 address from a work queue, here after the first tickle."""

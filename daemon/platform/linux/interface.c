@@ -444,20 +444,22 @@ int netlink_set_route(struct network *network, const struct network_address *add
 /* Linux does it itself for IPv4, and after duplicate address detection, which is skipped.
  *
  * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
- * route is such a change and affects nothing; should this process die, it expires. */
+ * route is such a change and affects nothing; should this process die, it expires. The kernel
+ * deletes the first route that matches, so a protocol number of its own sets it apart. */
 void network_flush_route_cache(struct network *network, const struct address *address)
 {
+	enum { OWN_PROTOCOL = 250 }; /* the kernel has assigned no RTPROT_ name to it */
 	if (address->family != AF_INET6)
 		return;
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = RTM_NEWROUTE;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_APPEND;
 	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
 	body->rtm_family = AF_INET6;
 	body->rtm_dst_len = ADDRESS_BYTES * 8;
 	body->rtm_table = RT_TABLE_MAIN;
-	body->rtm_protocol = RTPROT_STATIC;
+	body->rtm_protocol = OWN_PROTOCOL;
 	body->rtm_type = RTN_THROW;
 	mnl_attr_put(message, RTA_DST, ADDRESS_BYTES, address->bytes);
 	mnl_attr_put_u32(message, RTA_PRIORITY, BEHIND_ALL_OTHERS);

@@ -80,6 +80,25 @@ START_TEST(a_new_ipv6_address_is_local_before_segments_are_sent_from_it)
 }
 END_TEST
 
+/* The worst case: the same destination and metric as the route that is added and deleted. */
+START_TEST(flushing_cached_routes_leaves_the_routes_of_others)
+{
+	static const char *const additions[] = {
+	    "route add fd00:9::100 dev left0 metric 4294967295 proto static",
+	    "route add throw fd00:9::100 metric 4294967295 proto static",
+	};
+	struct network *network = open_lab();
+	const struct network_address address = address_on_left("fd00:9::100/64");
+	for (size_t i = 0; i < sizeof additions / sizeof additions[0]; i++) {
+		net_fixture_ip(additions[i]);
+		network_flush_route_cache(network, &address.address);
+		net_fixture_ip("route delete fd00:9::100 proto static");
+		ck_assert(!net_fixture_ip_says("-6 route show", "fd00:9::100"));
+	}
+	network_close(network);
+}
+END_TEST
+
 START_TEST(an_address_is_removed_whatever_its_prefix)
 {
 	struct network *network = open_lab();
@@ -473,6 +492,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    adding_and_removing_twice_is_as_good_as_once,
 	    a_new_ipv6_address_is_local_before_segments_are_sent_from_it,
+	    flushing_cached_routes_leaves_the_routes_of_others,
 	    an_address_is_removed_whatever_its_prefix,
 	    removing_one_address_leaves_its_neighbours,
 	    an_interface_that_does_not_exist_is_named,
