@@ -365,13 +365,17 @@ class Cluster(Faults, base.Cluster):
                              f"{self.owner(role) or 'nobody'} has it", timeout)
 
     def wait_all_agree(self, timeout=WAIT):
-        """Until every running member sees every other one and the same owners."""
+        """Until every running member sees every other one and the same owners, at the same epochs:
+        a member that has missed a release and a new acquisition still names the right owner."""
+        def owners(status):
+            return [status.owner(r.name) and (status.owner(r.name), status.epoch(r.name))
+                    for r in self.roles]
+
         def agree():
             running = self.running()
             seen = [self.status(name) for name in running]
             return None not in seen and all(
-                s.has_quorum and set(running) <= s.heard()
-                and all(s.owner(r.name) == seen[0].owner(r.name) for r in self.roles)
+                s.has_quorum and set(running) <= s.heard() and owners(s) == owners(seen[0])
                 for s in seen)
         self.wait_for(agree, "all members agree", timeout)
 
