@@ -81,8 +81,12 @@ def equip(host, directory):
     script = "mount -t tmpfs tmpfs /mnt; mount -t tmpfs tmpfs /run; mkdir /run/lock\n"
     for place in PLACES:
         layers = f"/mnt/.layers/{place}"
-        script += (f"mkdir -p {layers}/upper {layers}/work\n"
-                   f"mount -t overlay overlay -o lowerdir={directory}/{place}:/{place},"
+        lower = f"{directory}/{place}:/{place}"
+        script += f"mkdir -p {layers}/upper {layers}/work\n"
+        if directory.is_relative_to(f"/{place}"):   # Linux refuses a layer within another
+            script += f"cp -a {directory}/{place}/. {layers}/upper\n"
+            lower = f"/{place}"
+        script += (f"mount -t overlay overlay -o lowerdir={lower},"
                    f"upperdir={layers}/upper,workdir={layers}/work /{place}\n")
     code, text = host.run(["sh", "-ec", script])
     if code != 0:
