@@ -10,6 +10,8 @@ import time
 
 import pytest
 
+from ports import free_port
+
 from . import base, paths, stalls
 from .daemon import has_ended, read
 from .status import Status
@@ -22,12 +24,6 @@ PATIENCE = 20.0 # s; only a failing test waits that long
 #: Between two looks, of what a look takes: it starts a program, which must not cost more than the
 #: daemons that it asks.
 REST = 4
-
-
-def free_port(kind=socket.SOCK_DGRAM):
-    with socket.socket(socket.AF_INET, kind) as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def until(true, what):

@@ -9,7 +9,6 @@ import json
 import os
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import time
@@ -253,7 +252,7 @@ def main(actor, *command):
     version = what_only_windows_heeds()
     a_directory_that_others_can_change_is_left_alone()
     missing_parents_are_created()
-    dashboard = f"127.0.0.1:{free_port(socket.SOCK_STREAM)}"
+    dashboard = f"127.0.0.1:{free_port()}"
     before = read_path()
     path = before + ";C:\\tools" * 300
     write_path(path)

@@ -20,6 +20,10 @@ import sys
 import time
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
+from ports import free_port  # noqa: E402
+
 REFUSED, NOT_RUNNING = 1, 4
 OTHER_USER = 1
 SERVICE_SPECIFIC_ERROR = 1066
@@ -33,12 +37,6 @@ digest_key = 00112233445566778899aabbccddeeff
 address = 127.0.0.1
 key = {key}
 """
-
-
-def free_port(kind=socket.SOCK_DGRAM):
-    with socket.socket(socket.AF_INET, kind) as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def run(program, *words, expected=0):
@@ -98,7 +96,7 @@ def look_at_pages(*programs):
     place.mkdir(exist_ok=True)
     for program in programs:
         shutil.copy(program, place)
-    port = free_port(socket.SOCK_STREAM)
+    port = free_port()
     web = subprocess.Popen(["wine", place / "failoverd.exe", "web", "--listen",
                             f"127.0.0.1:{port}"], stdin=subprocess.DEVNULL)
     try:

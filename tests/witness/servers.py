@@ -6,11 +6,14 @@ import http.client
 import http.server
 import pathlib
 import shutil
-import socket
 import subprocess
 import sys
 import threading
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+
+from ports import free_port  # noqa: E402
 
 HERE = pathlib.Path(__file__).parent
 LOGIN, SECRET = "AKIDEXAMPLE", "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"
@@ -19,12 +22,6 @@ READY_S = 60
 
 def has_etcd():
     return shutil.which("etcd") is not None
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 @contextlib.contextmanager

@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from lab.loopback import USER, until
+from lab.loopback import USER, free_port, until
 from typed import DONE, REFUSED, USAGE, Host, failoverd
 
 
@@ -29,12 +29,6 @@ def listening(family=socket.AF_INET, address="127.0.0.1"):
         server.bind((address, 0))
         server.listen()
         yield server.getsockname()[1]
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def probe(*words):

@@ -40,7 +40,7 @@ class Web:
     """One process beside one member."""
 
     def __init__(self, member, *options):
-        self.member, self.port = member, free_port(socket.SOCK_STREAM)
+        self.member, self.port = member, free_port()
         self.process = subprocess.Popen(
             [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run",
              *options], stderr=subprocess.PIPE, text=True)
