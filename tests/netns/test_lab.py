@@ -84,7 +84,8 @@ def test_lost_queries_are_counted_and_late_ones_are_not(make):
 @pytest.mark.ci
 def test_the_demo_installs_every_module_that_it_imports():
     """The tests install more, so nothing else would notice."""
-    files = [*paths.ROOT.glob("tests/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]
+    files = [file for directory in ("tests", "tests/lab", "scripts/lib")
+             for file in (paths.ROOT / directory).glob("*.py")]
     imported = {name for file in files for name in
                 re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)}
     own = {"lab", "nodes", "windows",
