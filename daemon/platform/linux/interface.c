@@ -441,20 +441,15 @@ int netlink_set_route(struct network *network, const struct network_address *add
 	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
 }
 
-/* Linux does it itself for IPv4, and after duplicate address detection, which is skipped.
- *
- * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
- * route is such a change and affects nothing; should this process die, it expires. The kernel
- * deletes the first route that matches, so a protocol number of its own sets it apart. */
-void network_flush_route_cache(struct network *network, const struct address *address)
+/* Writes the request and returns its length. The kernel deletes the first route that matches, so a
+ * protocol number of its own sets this one apart. */
+static size_t put_throw_route(void *buffer, uint16_t type, uint16_t flags,
+                              const struct address *address)
 {
 	enum { OWN_PROTOCOL = 250 }; /* the kernel has assigned no RTPROT_ name to it */
-	if (address->family != AF_INET6)
-		return;
-	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-	message->nlmsg_type = RTM_NEWROUTE;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_APPEND;
+	message->nlmsg_type = type;
+	message->nlmsg_flags = NLM_F_REQUEST | flags;
 	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
 	body->rtm_family = AF_INET6;
 	body->rtm_dst_len = ADDRESS_BYTES * 8;
@@ -463,9 +458,22 @@ void network_flush_route_cache(struct network *network, const struct address *ad
 	body->rtm_type = RTN_THROW;
 	mnl_attr_put(message, RTA_DST, ADDRESS_BYTES, address->bytes);
 	mnl_attr_put_u32(message, RTA_PRIORITY, BEHIND_ALL_OTHERS);
-	mnl_attr_put_u32(message, RTA_EXPIRES, 1);
-	(void)netlink_ask(network, message, NULL, NULL);
-	message->nlmsg_type = RTM_DELROUTE;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
-	(void)netlink_ask(network, message, NULL, NULL);
+	return message->nlmsg_len;
+}
+
+/* Linux does it itself for IPv4, and after duplicate address detection, which is skipped.
+ *
+ * Sockets look their route up again when the table has changed on the way to their peer. A "throw"
+ * route is such a change, and harmless while the address is local. Left behind, it would make the
+ * next owner unreachable, and it cannot expire (findings/ipv6-throw-route-ignores-expires.sh). So
+ * one datagram adds and deletes it: the kernel handles both within the system call, even if this
+ * process is stopped or killed. The next netlink_ask discards any error reply. */
+void network_flush_route_cache(struct network *network, const struct address *address)
+{
+	if (address->family != AF_INET6)
+		return;
+	char buffer[2 * REQUEST_BYTES] __attribute__((aligned(8)));
+	size_t length = put_throw_route(buffer, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_APPEND, address);
+	length += put_throw_route(buffer + length, RTM_DELROUTE, 0, address);
+	(void)mnl_socket_sendto(network->requests, buffer, length);
 }

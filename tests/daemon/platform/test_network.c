@@ -16,6 +16,7 @@
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/rival_fixture.h"
+#include "tests/daemon/fixtures/stepper.h"
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 5000, SILENCE_MS = 100 };
@@ -96,6 +97,37 @@ START_TEST(flushing_cached_routes_leaves_the_routes_of_others)
 		ck_assert(!net_fixture_ip_says("-6 route show", "fd00:9::100"));
 	}
 	network_close(network);
+}
+END_TEST
+
+struct flush {
+	struct network *network;
+	struct address address;
+};
+
+static void flush_routes(void *context)
+{
+	struct flush *flush = context;
+	network_flush_route_cache(flush->network, &flush->address);
+}
+
+static void expect_route(void *context)
+{
+	const struct flush *flush = context;
+	struct sockaddr_in6 peer = {.sin6_family = AF_INET6, .sin6_port = htons(9)};
+	memcpy(&peer.sin6_addr, flush->address.bytes, sizeof peer.sin6_addr);
+	const int fd = socket(AF_INET6, SOCK_DGRAM, 0);
+	ck_assert_int_eq(connect(fd, (struct sockaddr *)&peer, sizeof peer), 0);
+	close(fd);
+}
+
+/* The address is not local here, as after the guard has removed it for a worker that is stopped. */
+START_TEST(an_address_stays_reachable_wherever_a_flush_is_interrupted)
+{
+	struct flush flush = {open_lab(), address_on_left("fd00:9::100/64").address};
+	net_fixture_ip("address add fd00:9::1/64 dev left0 nodad");
+	ck_assert_uint_gt(stepper_run(flush_routes, expect_route, &flush), 0);
+	network_close(flush.network);
 }
 END_TEST
 
@@ -493,6 +525,7 @@ int main(void)
 	    adding_and_removing_twice_is_as_good_as_once,
 	    a_new_ipv6_address_is_local_before_segments_are_sent_from_it,
 	    flushing_cached_routes_leaves_the_routes_of_others,
+	    an_address_stays_reachable_wherever_a_flush_is_interrupted,
 	    an_address_is_removed_whatever_its_prefix,
 	    removing_one_address_leaves_its_neighbours,
 	    an_interface_that_does_not_exist_is_named,
