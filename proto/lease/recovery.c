@@ -104,11 +104,12 @@ static bool cluster_exists(const struct member *m, struct instant now)
 	return !generation_is_first(m->membership.next.id) || m->file_voters_differ;
 }
 
-/* This member is about to learn of a cluster with other voters. */
-static bool hears_of_cluster(const struct member *m, struct instant now)
+/* A cluster with other voters, which this member has yet to follow. However long ago it was heard,
+ * it may still run behind a partition. */
+static bool has_heard_of_cluster(const struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (peer_is_heard(m, p, now) && !peer_same_voters(m, p) &&
+		if (instant_before(INSTANT_PAST, m->peers[p].heard_at) && !peer_same_voters(m, p) &&
 		    m->peers[p].state_id != STATE_ID_UNKNOWN)
 			return true;
 	return m->membership.stored.is_joining || membership_is_storing(m);
@@ -158,7 +159,7 @@ void recovery_update(struct step *step)
 		return;
 	if (cluster_exists(m, step->now))
 		draw_state_id(step);
-	else if (!hears_of_cluster(m, step->now) && may_form_cluster(m, step->now))
+	else if (!has_heard_of_cluster(m) && may_form_cluster(m, step->now))
 		store_state_id(step, STATE_ID_INITIAL);
 }
 

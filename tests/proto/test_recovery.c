@@ -164,6 +164,22 @@ START_TEST(no_cluster_is_formed_beside_one_that_this_member_is_about_to_learn_of
 }
 END_TEST
 
+/* As over a link that works one way only: no page was fresh, so none was followed. */
+START_TEST(no_cluster_is_formed_beside_one_that_has_fallen_silent)
+{
+	struct solo *s = after_abstention();
+	solo_hear(s, "E");
+	s->m.peers[E].voters++;
+	s->m.peers[E].state_id = STATE_ID_INITIAL;
+	s->now = instant_plus(s->now, span_times(s->m.timing.lease, 10));
+	hear_new(s, "BCD");
+	ck_assert(!forms_cluster(s));
+	hear_new(s, "E"); /* its state was removed, too */
+	ck_assert(forms_cluster(s));
+	free(s);
+}
+END_TEST
+
 START_TEST(a_majority_forms_a_cluster_when_all_of_it_has_waited_for_the_rest)
 {
 	const struct row {
@@ -233,6 +249,7 @@ int main(void)
 	    a_member_knows_when_it_formed_the_cluster_until_it_distrusts_its_state,
 	    only_a_voter_with_state_proves_that_the_cluster_exists,
 	    no_cluster_is_formed_beside_one_that_this_member_is_about_to_learn_of,
+	    no_cluster_is_formed_beside_one_that_has_fallen_silent,
 	    a_majority_forms_a_cluster_when_all_of_it_has_waited_for_the_rest,
 	    a_silent_voter_that_had_state_is_no_founder,
 	    founders_do_not_wait_for_a_passive_witness,
