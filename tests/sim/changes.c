@@ -26,6 +26,8 @@ void changes_draw(struct run *run, struct plan *plan)
 		run->gap *= 4;
 }
 
+/* No file is edited before that. A host that has never heard the cluster could become a majority of
+ * its file, and failoverd-safety(7) requires --join for such a host. */
 static bool is_formed(struct world *world)
 {
 	bool *is_formed = &world->check.voters.is_formed;
@@ -125,7 +127,7 @@ static void hit_a_ballot(struct run *run)
 		chaos_isolate(run, h);
 	if (how == 2)
 		chaos_power(run, h);
-	if (how == 3)
+	if (how == 3 && is_formed(world))
 		edit(run);
 	if (how == 4 && run->profile->faults[FAULT_DISK_LOST] > 0 && check_may_lose(world, h)) {
 		chaos_power(run, h);
