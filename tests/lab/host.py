@@ -6,6 +6,7 @@ takes everything inside the machine with it. Knows nothing of clusters or of the
 machines.
 """
 
+import contextlib
 import json
 import os
 import select
@@ -130,7 +131,9 @@ class Program:
         """Ends it by the signal and returns its exit code."""
         self.is_expected_to_end = True
         if self.is_running():
-            self.kill(number)
+            # is_running() looks at its parent, which reaps it a moment before it exits itself.
+            with contextlib.suppress(ProcessLookupError):
+                self.kill(number)
         return self.wait_end(timeout)
 
     def events(self, *kinds):

@@ -49,6 +49,15 @@ def test_a_worker_that_starts_while_the_daemon_is_being_stopped_is_stopped_too(m
     daemon.cont_both()
 
 
+def test_a_program_that_ends_while_it_is_being_stopped_gives_its_exit_code(make, monkeypatch):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    program = cluster.members["w1"].host.start("sleeper", ["sleep", "infinity"])
+    program.stop(signal.SIGKILL)
+    outdated = [True]
+    monkeypatch.setattr(program, "is_running", lambda: outdated and outdated.pop())
+    assert program.stop() == 128 + signal.SIGKILL
+
+
 def test_a_silence_is_measured(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     prober = cluster.probe("web")
