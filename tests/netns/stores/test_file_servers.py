@@ -12,6 +12,7 @@ import pytest
 
 import guests
 from lab import Role, boottime
+from lab.manual import Manual
 from lab.shares import FORGOT, SERVER_INDEX, VIP, Directory, add_witness, expect_silence
 
 #: For an emulated machine to boot, or for its client to try the server again.
@@ -56,7 +57,7 @@ class Nfs:
 
 
 class Smb:
-    """With Samba's defaults, so the clients get leases and may cache."""
+    """With Samba's defaults, and the cookbook's options for another login and user."""
 
     READY = "waiting for connections"
 
@@ -68,7 +69,9 @@ class Smb:
                     f"smbpasswd -c {conf} -s -a root"])
         self.command = ["smbd", "--foreground", "--no-process-group", "--debug-stdout",
                         "--debuglevel=2", "-s", conf]
-        self.mount = (f"-t cifs -o username=root,password={PASSWORD},uid=0,forceuid "
+        recipe = Manual("failoverd-cookbook.7").block("mount -t cifs")
+        options = re.search(r"uid=failoverd-store,(\S+)", recipe)[1]
+        self.mount = (f"-t cifs -o username=root,password={PASSWORD},uid=0,{options} "
                       "//{server}/witness")
 
 
@@ -107,14 +110,16 @@ class Site:
         self.signal_server(signal.SIGKILL)
         self.server.stop(signal.SIGKILL)
 
-    def boot(self):
+    def boot_node(self, name, commands=""):
         self.server.wait_line(self.kind.READY, WAIT_S)
         path = self.store.path
         mount = f"mkdir -p {path}\nmount {self.kind.mount.format(server=self.address)} {path}"
-        self.nodes = {
-            "alpha": guests.boot(self.cluster, "alpha",
-                                 f"{mount}\nfailoverd witness init share $files"),
-            "beta": guests.boot(self.cluster, "beta", mount)}
+        self.nodes[name] = guests.boot(self.cluster, name, f"{mount}\n{commands}")
+        return self.nodes[name]
+
+    def boot(self):
+        self.boot_node("alpha", "failoverd witness init share $files")
+        self.boot_node("beta")
         self.nodes["alpha"].wait_line("one succeeds, in 20 of 20 trials", WAIT_S)
         self.wait_both("share votes")
         self.wait_both("may vote")
@@ -186,6 +191,14 @@ def suffer(site, fault):
     site.wait_owner()
     print(f"{fault}: owned again after {boottime() - back:.1f} s")
     site.cluster.wait_for(site.do_both_read, "both nodes read the share again", WAIT_S)
+
+
+def test_a_value_on_smb_can_be_read_before_its_temporary_name_is_removed(make, tmp_path):
+    """As by the loser of a race in `witness init`. With SMB leases, Linux 6.1 gets EINVAL."""
+    site = Site(make, tmp_path / "share", Smb)
+    node = site.boot_node("alpha", f"cd {site.store.path}; echo vote >new; ln new value\n"
+                          'echo "value has: $(cat value 3<new 2>&1)"; cd /')
+    assert node.wait_line("value has:", WAIT_S).strip() == "value has: vote"
 
 
 def test_a_node_without_power_is_replaced_with_the_vote_of_the_server(site):
