@@ -56,7 +56,9 @@ packages_of() {
 		"${packages_test[@]}") ;;
 	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
 	drivers) list=("${packages_drivers[@]}") ;;
-	netns) list=("${packages_test[@]}" "${packages_async[@]}") ;;
+	netns | mutants)
+		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
+		;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;
 	esac

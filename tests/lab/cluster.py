@@ -102,6 +102,11 @@ class Member(base.Member):
 
 
 class Cluster(Faults, base.Cluster):
+    @staticmethod
+    def why_impossible():
+        """What this kind of cluster needs beyond machines, if this host lacks it."""
+        return None
+
     def __init__(self, lab, nodes=2, witnesses=1, networks=1, timing="fast", roles=(),
                  settings=None, sections=None, program=paths.FAILOVERD):
         self.lab, self.timing, self.roles = lab, timing, list(roles)

@@ -47,9 +47,11 @@ class Maker:
         self._labs = []
         self._is_in_memory = request.path.parent.name not in ON_DISK
 
-    def __call__(self, **wishes):
+    def __call__(self, kind=Cluster, **wishes):
+        if reason := kind.why_impossible():
+            pytest.skip(reason)
         self._labs.append(Lab(self._is_in_memory))
-        cluster = Cluster(self._labs[-1], **wishes)
+        cluster = kind(self._labs[-1], **wishes)
         OPEN_CLUSTERS.append(cluster)
         return cluster
 

@@ -24,7 +24,7 @@ class Store:
         self.cluster = cluster = make(timing="lan")
         self.data = cluster.lab.directory / "data"
         self.data.mkdir()
-        self.resource = {"type": "replicated", "driver": paths.ROOT / "drivers" / self.driver,
+        self.resource = {"type": "replicated", "driver": paths.DRIVERS / self.driver,
                          "max_lag": f"{MAX_LAG_S}s", "user": "root", **self.params()}
         cluster.roles.append(Role(ROLE, others=("data", "ip")))
         cluster.add_section("resource", "data", self.resource)

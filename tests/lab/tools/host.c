@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One machine of the test network: a process that holds a network, mount, process and host name
+ * One machine of the test network: a process that holds a network, mount, process, IPC and UTS
  * namespace, and the way for other programs into them. Knows nothing of clusters. The machine lives
  * exactly as long as the standard input of its holder stays open, so that nothing is left behind
  * however the test ends; killing the holder kills every process of the machine at once, as pulling
@@ -68,7 +68,7 @@ static int wait_for(pid_t child)
 
 static int hold(const char *name)
 {
-	if (unshare(CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS) != 0)
+	if (unshare(CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWUTS | CLONE_NEWIPC) != 0)
 		return complain("make namespaces", EXIT_NO_NAMESPACE);
 	pid_t init = fork();
 	if (init < 0)
@@ -111,7 +111,8 @@ static int enter(const char *pid, char **command)
 		return complain("keep the standard output", EXIT_NO_NAMESPACE);
 	/* Paths to /proc go first, the mount namespace last: it changes what they mean. */
 	if (!join(pid, "net", CLONE_NEWNET) || !join(pid, "uts", CLONE_NEWUTS) ||
-	    !join(pid, "pid", CLONE_NEWPID) || !join(pid, "mnt", CLONE_NEWNS))
+	    !join(pid, "ipc", CLONE_NEWIPC) || !join(pid, "pid", CLONE_NEWPID) ||
+	    !join(pid, "mnt", CLONE_NEWNS))
 		return complain("join the machine", EXIT_NO_NAMESPACE);
 	int gate[2];
 	if (pipe2(gate, O_CLOEXEC) != 0)

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Real daemons with a real PostgreSQL lose no acknowledged commit. tests/systemd has the long
+campaigns under the shipped unit."""
+import pytest
+
+from lab.campaign import Campaign
+from lab.postgresql import ADDRESS, ROLE, PostgresCluster
+
+
+@pytest.mark.ci
+def test_no_acknowledged_commit_is_lost_in_a_short_campaign(make):
+    cluster = make(PostgresCluster).boot().seed()
+    cluster.commit(100)
+    cluster.begin_writing()
+    kinds = ("move", "power_primary", "isolate_primary", "replica_then_primary")
+    Campaign(cluster, cluster.ledger, ROLE, ADDRESS).run(1, len(kinds), kinds)
+    assert [cluster.count(name) for name in cluster.nodes] == [100, 100]
