@@ -128,17 +128,18 @@ enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct er
 }
 
 /* Writes and syncs; the file is open. */
-static int write_all(int fd, const uint8_t *bytes, size_t length)
+static int write_all(int fd, size_t offset, const uint8_t *bytes, size_t length)
 {
 	while (length > 0) {
 		uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)bytes, (unsigned)length);
 		uv_fs_t request;
-		int written = uv_fs_write(NULL, &request, fd, &buffer, 1, -1, NULL);
+		int written = uv_fs_write(NULL, &request, fd, &buffer, 1, (int64_t)offset, NULL);
 
 		uv_fs_req_cleanup(&request);
 		if (written < 0)
 			return written;
 		bytes += written;
+		offset += (size_t)written;
 		length -= (size_t)written;
 	}
 	return sync_file(fd);
@@ -153,12 +154,25 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 	if (fd < 0)
 		return file_failure(error, path, "create", fd);
 	file_keep_owner(fd, path);
-	failed = write_all(fd, bytes, length);
+	failed = write_all(fd, 0, bytes, length);
 	file_close(fd);
 	if (failed == 0)
 		return CODE_OK;
 	file_remove(path);
 	return file_failure(error, path, "write", failed);
+}
+
+enum code file_overwrite(const char *path, size_t offset, const uint8_t *bytes, size_t length,
+                         struct error *error)
+{
+	const int fd = file_keep_regular(platform_file_open(path, O_WRONLY));
+
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
+	const int failed = write_all(fd, offset, bytes, length);
+
+	file_close(fd);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "write", failed);
 }
 
 /* Links the current file to path.old, so that `path` itself is never missing. If that fails (the
@@ -253,16 +267,6 @@ static enum code create_fresh(const char *path, char fresh[FILE_PATH_BYTES + 4],
 	(void)snprintf(fresh, FILE_PATH_BYTES + 4, "%s.new", path);
 	file_remove(fresh);
 	return file_create(fresh, 0600, bytes, length, error);
-}
-
-enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
-                           struct error *error)
-{
-	char fresh[FILE_PATH_BYTES + 4];
-	const enum code code = create_fresh(path, fresh, bytes, length, error);
-
-	file_remove(fresh);
-	return code;
 }
 
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error)

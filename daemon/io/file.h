@@ -13,8 +13,8 @@
 #include "proto/base/error.h"
 
 enum {
-	/* Disk space that journal and recordings leave free for the state file, without which this
-	 * member cannot vote. Many times what that file and its neighbours need. */
+	/* Disk space that journal and recordings leave free for the other files of the state
+	 * directory, and for the state file on a file system that copies on write. */
 	FILE_RESERVE_BYTES = 1024 * 1024,
 };
 
@@ -46,9 +46,11 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 /* Replaces path by way of path.new. A whole file of that name exists at every moment, and on return
  * the new one survives a power cut. The previous one is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
-/* Writes and syncs like file_replace, but then removes what it wrote and leaves `path` alone. */
-enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
-                           struct error *error);
+
+/* Writes into an existing file of the run or state directory at `offset`, and syncs it. A power cut
+ * during the call may leave any bytes in the blocks that it touches. */
+enum code file_overwrite(const char *path, size_t offset, const uint8_t *bytes, size_t length,
+                         struct error *error);
 
 /* As file_open_or_make, for appending. */
 int file_open_to_append(const char *path, int mode);

@@ -43,6 +43,12 @@ int platform_file_open(const char *path, int flags);
 int platform_file_check(int file);
 /* Identifies the file itself, as opposed to its name; follows no link. 0: missing or unknown. */
 uint64_t platform_file_number(const char *path);
+/* What tells a file from a copy of it, and survives reboots, renames and changes of its owner. */
+struct file_identity {
+	uint64_t number, birth_ns;
+};
+/* Follows no link. A field is 0 if the file is missing or its file system does not keep the value. */
+struct file_identity platform_file_identity(const char *path);
 /* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
 int platform_file_rename(const char *from, const char *to);
 int platform_file_link(const char *from, const char *to);

@@ -109,18 +109,18 @@ static enum code damaged(struct error *error, const char *how)
 
 /* The head and the checksum; *body is set to the body. */
 static enum code open_body(const uint8_t *bytes, size_t length, struct state_owner *owner,
-                           struct reader *body, struct error *error)
+                           uint64_t *version, struct reader *body, struct error *error)
 {
 	struct reader head = {bytes, length, false};
 	uint8_t sum[STATE_FILE_SUM_BYTES];
-	uint64_t version, body_length;
+	uint64_t body_length;
 
 	if (length < STATE_FILE_HEAD_BYTES + STATE_FILE_SUM_BYTES)
 		return damaged(error, "it is too short");
 	if (memcmp(bytes, magic, sizeof magic) != 0)
 		return damaged(error, "it does not start like a state file");
 	(void)reader_part(&head, sizeof magic);
-	version = reader_take(&head, 2);
+	*version = reader_take(&head, 2);
 	body_length = reader_take(&head, 2);
 	owner->cluster = reader_take(&head, 8);
 	owner->member = reader_take(&head, 8);
@@ -128,10 +128,10 @@ static enum code open_body(const uint8_t *bytes, size_t length, struct state_own
 	(void)crypto_generichash(sum, sizeof sum, bytes, length - sizeof sum, NULL, 0);
 	if (sodium_memcmp(sum, bytes + length - sizeof sum, sizeof sum) != 0)
 		return damaged(error, "its checksum does not match");
-	if (version != STATE_FILE_VERSION)
+	if (*version < STATE_FILE_OLDEST_VERSION || *version > STATE_FILE_VERSION)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "written by another failoverd (version %u, this one knows %u)",
-		                 (unsigned)version, (unsigned)STATE_FILE_VERSION);
+		                 (unsigned)*version, (unsigned)STATE_FILE_VERSION);
 	if (body_length != length - STATE_FILE_HEAD_BYTES - STATE_FILE_SUM_BYTES)
 		return damaged(error, "its length does not match");
 	*body = (struct reader){head.bytes, (size_t)body_length, false};
@@ -238,9 +238,9 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	struct durable found;
 	struct state_owner whose;
 	struct reader body;
-	uint64_t promise, flags;
+	uint64_t version, promise, flags;
 	bool good;
-	enum code code = open_body(bytes, length, &whose, &body, error);
+	enum code code = open_body(bytes, length, &whose, &version, &body, error);
 
 	if (code != CODE_OK)
 		return code;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The format of the state file. The decoder accepts truncated, corrupt and forged input.
+ * The encoding of a state. In version 1 it was the whole state file; since version 2 it is stored
+ * in slots (slot_file.h). The decoder accepts truncated, corrupt and forged input.
  *
  * All integers are big-endian:
  *   0  8  "failover"
@@ -29,7 +30,8 @@
 #include "proto/state/snapshot_state.h"
 
 enum {
-	STATE_FILE_VERSION = 1,
+	STATE_FILE_VERSION = 2,
+	STATE_FILE_OLDEST_VERSION = 1,
 	STATE_FILE_SUCCESSION_BYTES = 62 + FORCE_REASON_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
@@ -47,7 +49,7 @@ struct state_owner {
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
                          uint8_t bytes[STATE_FILE_BYTES]);
 
-/* CODE_DAMAGED: cut, flipped or no such file at all. CODE_UNSUPPORTED: of another version.
+/* CODE_DAMAGED: cut, flipped or no such file at all. CODE_UNSUPPORTED: of a later version.
  * Outputs are untouched unless CODE_OK. */
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
                             struct durable *durable, struct error *error);

@@ -15,6 +15,10 @@
 
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
+#include "daemon/platform/firmware.h"
+#include "daemon/state/slot_file.h"
+
+static_assert((size_t)STATE_FILE_BYTES <= SLOT_STATE_BYTES, "the largest state fits into a slot");
 
 /* Interval of retries on a full or failing disk. */
 enum { RETRY_MS = 1000 };
@@ -22,14 +26,13 @@ enum { RETRY_MS = 1000 };
 /* A watched disk is checked at the same interval, normally without a write. */
 enum {
 	TRIAL_EVERY = 60, /* every nth check writes: only that reveals quotas and I/O errors */
-	ROOM_BYTES = 1024 * 1024,
-	ROOM_FILES = 16,
 	HANGS_S = 10,
 };
 
 struct store {
 	char directory[FILE_PATH_BYTES], path[FILE_PATH_BYTES];
 	struct state_owner owner;
+	uint64_t vm_generation;
 	struct store_hooks hooks; /* context borrowed */
 	uv_loop_t *loop;          /* borrowed */
 	uv_timer_t timer;
@@ -58,8 +61,28 @@ struct store {
 	void *closed_context; /* borrowed */
 };
 
+/* What a file holds beside the state. */
+struct copy {
+	struct provenance provenance; /* all unknown in version 1 */
+	bool has_damaged_slot;
+};
+
+static enum code decode_copy(const uint8_t *bytes, size_t length, struct state_owner *owner,
+                             struct durable *durable, struct copy *copy, struct error *error)
+{
+	const struct slot_choice found = slot_file_choose(bytes, length);
+
+	*copy = (struct copy){found.slot.provenance, found.intact > 0 && found.intact < SLOT_COUNT};
+	if (found.intact > 0)
+		return state_file_decode(found.slot.state, found.slot.length, owner, durable,
+		                         error);
+	if (length == SLOT_FILE_BYTES)
+		return error_set(error, CODE_DAMAGED, "damaged: neither of its slots is intact");
+	return state_file_decode(bytes, length, owner, durable, error);
+}
+
 static enum code read_copy(const char *path, const struct state_owner *owner,
-                           struct durable *durable, struct error *error)
+                           struct durable *durable, struct copy *copy, struct error *error)
 {
 	/* The file of a later version may be longer, and must not pass for a damaged one. */
 	enum { ANY_VERSION_BYTES = STATE_FILE_HEAD_BYTES + UINT16_MAX + STATE_FILE_SUM_BYTES };
@@ -72,7 +95,7 @@ static enum code read_copy(const char *path, const struct state_owner *owner,
 	enum code code = file_read_own(path, bytes, ANY_VERSION_BYTES, &length, error);
 	const bool is_read = code == CODE_OK;
 	if (is_read)
-		code = state_file_decode(bytes, length, &found, durable, error);
+		code = decode_copy(bytes, length, &found, durable, copy, error);
 	free(bytes);
 	if (code == CODE_TOO_LARGE)
 		return error_set(error, CODE_DAMAGED, "%s: damaged: it is too long", path);
@@ -104,11 +127,30 @@ static void make_floor(struct durable *durable)
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);
 }
 
+/* Decides whether a state that could be read is the one that this member wrote last. */
+static enum store_origin judge_copy(const char *path, const struct copy *copy,
+                                    const struct provenance *present, struct durable *durable,
+                                    struct error *text)
+{
+	const char *sign = provenance_mismatch(&copy->provenance, present);
+
+	if (sign != NULL) {
+		(void)error_set(text, CODE_INVALID, "%s: restored from a backup or copied: %s",
+		                path, sign);
+		make_floor(durable);
+		return STORE_SALVAGED;
+	}
+	if (copy->has_damaged_slot)
+		(void)error_set(text, CODE_DAMAGED, "%s: one of its two slots is damaged", path);
+	return STORE_FOUND;
+}
+
 enum code store_load(const char *directory, const struct state_owner *owner,
                      struct durable *durable, enum store_origin *origin, struct error *text,
                      struct error *error)
 {
 	char path[FILE_PATH_BYTES], old[FILE_PATH_BYTES];
+	struct copy copy = {0};
 	enum code newest, before;
 	enum code code = file_path(path, directory, "state", error);
 
@@ -117,18 +159,21 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 		code = file_path(old, directory, "state.old", error);
 	if (code != CODE_OK)
 		return code;
-	newest = read_copy(path, owner, durable, error);
+	/* This comes first, or a daemon that writes meanwhile would seem to be ahead of its file. */
+	const struct provenance present = provenance_read(path, platform_vm_generation());
+
+	newest = read_copy(path, owner, durable, &copy, error);
 	if (newest == CODE_OK) {
-		*origin = STORE_FOUND;
+		*origin = judge_copy(path, &copy, &present, durable, text);
 		return CODE_OK;
 	}
 	if (!is_loss(newest))
 		return newest;
 	*text = *error;
-	before = read_copy(old, owner, durable, error);
+	before = read_copy(old, owner, durable, &copy, error);
 	if (before != CODE_OK && !is_loss(before))
 		return before;
-	if (newest == CODE_NOT_FOUND && before == CODE_NOT_FOUND) {
+	if (newest == CODE_NOT_FOUND && before == CODE_NOT_FOUND && present.serial == 0) {
 		*text = (struct error){0};
 		*origin = STORE_NONE;
 		return CODE_OK;
@@ -143,7 +188,7 @@ void store_set_aside(const char *directory)
 {
 	char path[FILE_PATH_BYTES];
 
-	if (file_path(path, directory, "state", NULL) == CODE_OK)
+	if (file_has_room(directory) && file_path(path, directory, "state", NULL) == CODE_OK)
 		(void)file_set_aside(path, ".damaged", NULL);
 }
 
@@ -163,6 +208,7 @@ enum code store_open(struct store **store, uv_loop_t *loop, const char *director
 	}
 	(void)snprintf(made->directory, sizeof made->directory, "%s", directory);
 	made->owner = *owner;
+	made->vm_generation = platform_vm_generation();
 	made->hooks = *hooks;
 	made->loop = loop;
 	made->work.data = made;
@@ -187,7 +233,8 @@ static void add_time(struct store_times *times, struct span took)
 static enum code write_timed(struct store *store, struct error *error)
 {
 	const uint64_t began_ns = uv_hrtime();
-	const enum code code = file_replace(store->path, store->bytes, store->length, error);
+	const enum code code =
+	    slot_file_write(store->path, store->bytes, store->length, store->vm_generation, error);
 
 	store->took = since(began_ns);
 	return code;
@@ -205,41 +252,28 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 	return code;
 }
 
-static bool looks_writable(const char *directory)
+/* A full disk matters only if its file system copies on write, which a trial reveals. */
+static bool looks_writable(const struct store *store)
 {
 	uv_fs_t request;
-	bool is_ok = uv_fs_access(NULL, &request, directory, W_OK, NULL) == 0;
+	const bool is_ok = uv_fs_access(NULL, &request, store->path, W_OK, NULL) == 0;
 
 	uv_fs_req_cleanup(&request);
-	if (uv_fs_statfs(NULL, &request, directory, NULL) == 0) {
-		const uv_statfs_t *facts = request.ptr;
-
-		is_ok = is_ok && facts->f_bavail * facts->f_bsize >= ROOM_BYTES &&
-		        (facts->f_files == 0 || facts->f_ffree >= ROOM_FILES);
-	}
-	uv_fs_req_cleanup(&request);
-	return is_ok;
+	return is_ok && file_has_room(store->directory);
 }
 
-static bool is_missing(const char *path)
-{
-	uv_fs_t request;
-	const int result = uv_fs_lstat(NULL, &request, path, NULL);
-
-	uv_fs_req_cleanup(&request);
-	return result == UV_ENOENT;
-}
-
-/* A file that was deleted is written again while this process still knows what it held. */
+/* A file that was deleted, damaged or restored is written again while this process still knows what
+ * it held. */
 static void write_in_thread(uv_work_t *work)
 {
 	struct store *store = work->data;
 
 	store->failed.code = CODE_OK;
-	if (!store->is_check || (store->length > 0 && is_missing(store->path)))
+	if (!store->is_check ||
+	    (store->length > 0 && !slot_file_holds(store->path, store->bytes, store->length)))
 		(void)write_timed(store, &store->failed);
-	else if (store->is_trial || !looks_writable(store->directory))
-		(void)file_try_replace(store->path, store->bytes, store->length, &store->failed);
+	else if (store->is_trial || !looks_writable(store))
+		(void)slot_file_try(store->path, &store->failed);
 }
 
 static void free_store(uv_handle_t *handle)
@@ -374,16 +408,20 @@ enum code state_load(const struct state_source *source, struct durable *durable,
 	if (code != CODE_OK)
 		return code;
 	*remembered = origin == STORE_FOUND || origin == STORE_SALVAGED;
-	if (why.code == CODE_DAMAGED)
+	if (why.code == CODE_DAMAGED && origin != STORE_FOUND)
 		store_set_aside(source->directory);
 	switch (origin) {
 	case STORE_FOUND:
+		if (why.code != CODE_OK)
+			log_write(source->log, LEVEL_WARNING,
+			          "%sstate: %s; the other one is intact, so nothing is lost",
+			          source->head, why.text);
 		log_write(source->log, LEVEL_DEBUG, "%sstate: read, incarnation %" PRIu32,
 		          source->head, durable->incarnation);
 		break;
 	case STORE_SALVAGED:
 		log_write(source->log, LEVEL_ERROR,
-		          "%sstate: %s; the previous copy serves only as a lower bound: this "
+		          "%sstate: %s; the older state serves only as a lower bound: this "
 		          "member votes again when it has recovered its state from the others",
 		          source->head, why.text);
 		break;

@@ -4,9 +4,9 @@
  * changes. At most one write is under way; a newer state replaces one that is waiting. A failed
  * write is retried until it succeeds, and nothing that depends on it happens before.
  *
- * It shares file_replace with the writer of other small files (io/writer.h), but none of its rules.
- * The store allocates nothing for a write, tests the disk between writes, drops a waiting state
- * when it is closed, and reports when its last write has ended.
+ * Unlike the writer of other small files (io/writer.h), the store writes in place (slot_file.h),
+ * tests the disk between writes, drops a waiting state when it is closed, and reports when its last
+ * write has ended.
  */
 #pragma once
 
@@ -21,7 +21,7 @@
 
 enum store_origin {
 	STORE_FOUND,    /* *durable is what was written last */
-	STORE_SALVAGED, /* the file is damaged or missing; *durable is derived from state.old */
+	STORE_SALVAGED, /* *durable is derived from an older state */
 	STORE_LOST,     /* there was state, but none is usable; start as new */
 	STORE_NONE,     /* there never was any */
 };
@@ -29,7 +29,8 @@ enum store_origin {
 /*
  * Reads DIR/state and changes nothing. `text`, which may be empty, says what was wrong with it.
  *
- * If the file is damaged, the previous copy must not be taken for it: this member may have voted
+ * An older state is one that was restored (provenance.h), or the state.old that version 1 has left
+ * beside a damaged file. It must not be believed, because this member may have voted
  * and promised since. That copy is only a lower bound. Its incarnation and reserved epochs, raised
  * by what one write can add, keep this member from reusing numbers. Its records and voters are no
  * worse than none. And without its state id the member has to be admitted again, like one
@@ -43,8 +44,8 @@ enum code store_load(const char *directory, const struct state_owner *owner,
                      struct durable *durable, enum store_origin *origin, struct error *text,
                      struct error *error);
 
-/* Renames DIR/state to DIR/state.damaged, so that the next write does not rotate it over a good
- * state.old. */
+/* Renames DIR/state to DIR/state.damaged for inspection, unless the disk is so full that the next
+ * write needs its space. */
 void store_set_aside(const char *directory);
 
 /* Called from the loop. */
@@ -66,7 +67,7 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 /* Copies *durable and returns at once. `written` follows, with this write_seq or a later one. */
 void store_write(struct store *store, const struct durable *durable, uint64_t write_seq);
 /* After a first write: from now on `trouble` is also called within a second or so when the disk
- * is full, read-only or hangs, and within a minute when writes would fail for another reason. */
+ * refuses writes or hangs, and within a minute when writes would fail for another reason. */
 void store_watch(struct store *store);
 /* How long successful writes took, with their syncs. */
 struct store_times {

@@ -197,8 +197,6 @@ static void store_in_trouble(void *context, const struct error *error)
 		          error->text);
 	else
 		log_write(daemon->log, LEVEL_INFO, "state: writable again");
-	if (error == NULL)
-		journal_retry(daemon->journal);
 	events_writes(daemon);
 }
 

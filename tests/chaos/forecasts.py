@@ -71,7 +71,7 @@ class Plan:
     def _condition(self):
         one, other = self._random.sample(self.members, 2)
         return self._pick(((), (), ("cut", one, other), ("one-way", one, other),
-                           ("full", self.small_disk), ("pause", self._pick(self.nodes)),
+                           ("failing disk", self.small_disk), ("pause", self._pick(self.nodes)),
                            ("off", one), *[("read-only store", one)] * 3 * self.has_store))
 
     def _edit(self, leaders):
@@ -87,9 +87,9 @@ class Plan:
         condition = self._condition()
         leaders = [role for role in self.roles if "with" not in role.settings]
         # A reload goes by the status of one member, and does not say when it cannot tell.
-        # A member with a full disk refuses it.
+        # A member with a failing disk refuses it.
         if (not set(condition) & {*PARTIAL, "read-only store"} and self._chance(0.15)
-                and "full" not in condition):
+                and "failing disk" not in condition):
             return Round(condition, ("reload", *self._edit(leaders)))
         return Round(condition, self._trial(self._pick(leaders)))
 
@@ -305,8 +305,8 @@ class Trials:
         if what in PARTIAL:
             for direction in ("in", "out") if what == "cut" else ("in",):
                 self.cluster.switch.lose(one, direction, [other], 100)
-        elif what == "full":
-            self.cluster.fill_disk(one)
+        elif what == "failing disk":
+            self.cluster.break_disk(one)
         elif what == "pause":
             self.cluster.must(one, "drain", "--keep-roles", one)
         elif what == "off":
@@ -327,8 +327,8 @@ class Trials:
 
     def _heal(self, condition):
         cluster = self.cluster
-        if condition[:1] == ("full",) and condition[1] in cluster.running():
-            cluster.empty_disk(condition[1])
+        if condition[:1] == ("failing disk",) and condition[1] in cluster.running():
+            cluster.mend_disk(condition[1])
         if condition[:1] == ("read-only store",) and condition[1] in cluster.running():
             cluster.inside(condition[1], ["umount", "--lazy", self._directory / "store"])
         for name in set(self.plan.members) - set(cluster.running()):

@@ -16,6 +16,7 @@
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/entry.h"
 #include "daemon/state/keys.h"
+#include "daemon/state/slot_file.h"
 #include "daemon/state/state_file.h"
 #include "daemon/tools/replay/player.h"
 #include "daemon/tools/web/metrics.h"
@@ -173,13 +174,18 @@ static bool describe_state(struct work *work)
 {
 	struct state_owner owner;
 	struct durable durable;
-	if (!read_file(work, work->operands[0]) ||
-	    state_file_decode(work->bytes, work->length, &owner, &durable, &work->error) != CODE_OK)
+	if (!read_file(work, work->operands[0]))
+		return false;
+	const struct slot_choice found = slot_file_choose(work->bytes, work->length);
+	const struct slot slot = found.intact > 0
+	                             ? found.slot
+	                             : (struct slot){.state = work->bytes, .length = work->length};
+	if (state_file_decode(slot.state, slot.length, &owner, &durable, &work->error) != CODE_OK)
 		return false;
 	print_fields("owner", 0,
 	             (struct fact[]){{"cluster", owner.cluster}, {"member", owner.member}, {0}});
 	print_durable(&durable);
-	print_if_same("it", work->bytes, work->length, work->again,
+	print_if_same("it", slot.state, slot.length, work->again,
 	              state_file_encode(&owner, &durable, work->again));
 	return true;
 }

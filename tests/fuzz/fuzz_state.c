@@ -9,7 +9,21 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "daemon/state/slot.h"
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
+
+static void fuzz_slot(const uint8_t *bytes, size_t length)
+{
+	uint8_t again[SLOT_BYTES];
+	struct slot slot;
+
+	if (!slot_decode(bytes, length, &slot))
+		return;
+	const size_t used = slot_encode(&slot, again);
+
+	assert(used <= length && memcmp(bytes, again, used) == 0);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
@@ -24,10 +38,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 	if (length >= STATE_FILE_SUM_BYTES)
 		(void)crypto_generichash(file + length - STATE_FILE_SUM_BYTES, STATE_FILE_SUM_BYTES,
 		                         file, length - STATE_FILE_SUM_BYTES, NULL, 0);
+	fuzz_slot(bytes, length);
+	fuzz_slot(file, length);
 	if (state_file_decode(file, length, &owner, &durable, &error) != CODE_OK) {
 		assert(error.text[0] != '\0');
 		return 0;
 	}
+	if (file[9] != STATE_FILE_VERSION) /* an older version is converted */
+		return 0;
 	assert(state_file_encode(&owner, &durable, again) == length);
 	assert(memcmp(file, again, length) == 0);
 	return 0;

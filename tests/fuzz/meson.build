@@ -58,6 +58,7 @@ if get_option('fuzzers')
       '../../daemon/io/run_file.c',
       '../../daemon/base/keyvalue.c',
       '../../daemon/standby/connection_list.c',
+      '../../daemon/state/slot.c',
       '../../daemon/state/state_file.c',
       '../../daemon/witness/cell.c',
       '../../daemon/witness/etcd_answer.c',

@@ -37,8 +37,16 @@ class Faults:
     def empty_disk(self, name):
         self.inside(name, ["rm", self.members[name].directory / "state" / "filler"])
 
+    def break_disk(self, name):
+        """Writes to the state file fail from now on, which a full disk does not bring about."""
+        file = self.members[name].directory / "state" / "state"
+        self.inside(name, ["mount", "-o", "bind,ro", file, file])
+
+    def mend_disk(self, name):
+        self.inside(name, ["umount", "--lazy", self.members[name].directory / "state" / "state"])
+
     def set_disk(self, name, mode):
-        """`ro` or `rw`."""
+        """`ro`, `rw` or another option of tmpfs."""
         place = self.members[name].directory / "state"
         self.inside(name, ["mount", "-o", f"remount,{mode}", place])
 

@@ -15,6 +15,20 @@ LAYERS = [
         "epochs that a lost state may have reserved are not used again",
         killers=("daemon/store",)),
     Mutant(
+        "one-slot-written", "daemon/state/slot_file.c", "i <= SLOT_COUNT; i++)", "i <= 1; i++)",
+        "each slot of the state file holds all that was acknowledged", killers=("daemon/store",)),
+    Mutant(
+        "intact-slot-written-first", "daemon/state/slot_file.c", "before.index", "1",
+        "the only intact slot is overwritten last", killers=("daemon/store",)),
+    Mutant(
+        "copied-state-is-trusted", "daemon/state/provenance.c",
+        "is_another_file(noted->state_file, present->state_file)", "false",
+        "a state that was restored into a new file counts as lost", killers=("daemon/store",)),
+    Mutant(
+        "overwritten-state-is-trusted", "daemon/state/provenance.c",
+        "present->serial > noted->serial", "false",
+        "a state that was restored over the file counts as lost", killers=("daemon/store",)),
+    Mutant(
         "state-of-another-member", "daemon/state/store.c",
         "if (found.cluster != owner->cluster || found.member != owner->member)",
         "if (found.cluster != owner->cluster)",

@@ -324,12 +324,12 @@ def test_two_voters_roll_if_their_roles_are_held(make, tmp_path):
 
 
 @pytest.mark.parametrize("is_known", [True, False], ids=["known", "not yet known"])
-def test_a_node_with_a_full_disk_refuses_a_pause_and_stays_a_standby(make, tmp_path, is_known):
+def test_a_node_with_a_failing_disk_refuses_a_pause_and_stays_a_standby(make, tmp_path, is_known):
     cluster = make(timing="lan", roles=[role("web", A, B)])
     cluster.give_disk(B)
     cluster.boot()
     wait_shown(cluster, 0)
-    cluster.fill_disk(B)
+    cluster.break_disk(B)
     if is_known:
         wait_shown(cluster, DEGRADED, "beta cannot write its state", [A])
         assert_refused(cluster, "drain", B, naming="beta cannot write its state")
@@ -422,8 +422,8 @@ def test_a_reload_is_refused_while_the_state_cannot_be_written(make):
     cluster.give_disk(A)
     cluster.boot()
     worker = cluster.members[A].daemon.worker
-    cluster.fill_disk(A)
-    wait_shown(cluster, DEGRADED, "no space left", [A])
+    cluster.break_disk(A)
+    wait_shown(cluster, DEGRADED, "read-only", [A])
 
     for more in ("--dry-run", "--force"):
         code, _, err = cluster.command(A, "reload", more)

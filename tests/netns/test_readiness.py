@@ -102,37 +102,37 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     lose_as_forecast(cluster, "alpha", None, cluster.nodes)
 
 
-def with_full_standby(make):
+def with_failing_standby(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)])
     cluster.give_disk("beta")
     cluster.boot()
     wait_shown(cluster, 0)
-    cluster.fill_disk("beta")
+    cluster.break_disk("beta")
     wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
     return cluster
 
 
-def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
-    cluster = with_full_standby(make)
-    wait_shown(cluster, DEGRADED, "no space left", ["beta"])
+def test_a_failing_disk_of_a_standby_is_shown_before_anything_is_written(make):
+    cluster = with_failing_standby(make)
+    wait_shown(cluster, DEGRADED, "read-only", ["beta"])
     code, out, err = cluster.command("alpha", "move", "web", "beta")
     assert code == 1 and "disk" in out + err and cluster.owner("web") == "alpha", out + err
-    cluster.empty_disk("beta")
+    cluster.mend_disk("beta")
     wait_shown(cluster, 0)
 
 
-def test_a_standby_with_a_full_disk_takes_over_while_it_has_nothing_to_write(make):
-    cluster = with_full_standby(make)
+def test_a_standby_with_a_failing_disk_takes_over_while_it_has_nothing_to_write(make):
+    cluster = with_failing_standby(make)
     lose_as_forecast(cluster, "alpha", "beta")
 
 
 @pytest.mark.parametrize("nodes, heir", [(2, None), (3, "gamma")])
-def test_a_standby_whose_full_disk_has_missed_a_command_does_not_take_over(make, nodes, heir):
+def test_a_standby_whose_failing_disk_has_missed_a_command_does_not_take_over(make, nodes, heir):
     cluster = make(nodes=nodes, witnesses=1 if heir is None else 2, timing="lan",
                    roles=[Role("web", VIP)])
     cluster.give_disk("beta")
     cluster.boot()
-    cluster.fill_disk("beta")
+    cluster.break_disk("beta")
     cluster.must("alpha", "stop", "web")
     cluster.must("alpha", "start", "web")
     cluster.wait_up_on_best("web", "alpha")

@@ -2,10 +2,12 @@
 """The disk is full, read-only, damaged, old or lost: said clearly, and no wrong vote is given."""
 
 import shutil
+import subprocess
 
 import pytest
 
 from lab import Role
+from lab.state_file import damage_slots
 
 VIP = "10.77.0.100/24"
 
@@ -16,9 +18,9 @@ def cluster_with_disk(make, name, **wishes):
     return cluster.boot()
 
 
-def full(cluster, name):
-    cluster.fill_disk(name)
-    return lambda: cluster.empty_disk(name)
+def failing(cluster, name):
+    cluster.break_disk(name)
+    return lambda: cluster.mend_disk(name)
 
 
 def read_only(cluster, name):
@@ -26,9 +28,9 @@ def read_only(cluster, name):
     return lambda: cluster.set_disk(name, "rw")
 
 
-@pytest.mark.parametrize("break_disk, reason", [(full, "no space left"), (read_only, "read-only")])
+@pytest.mark.parametrize("break_disk, reason", [(failing, "read-only"), (read_only, "read-only")])
 def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break_disk, reason):
-    """Fault 25: the disk of the owner is full or read-only."""
+    """Fault 25: the disk of the owner fails or is read-only."""
     cluster = cluster_with_disk(make, "alpha")
     with calm(cluster, seconds=4 * cluster.promise):
         mend = break_disk(cluster, "alpha")
@@ -46,10 +48,10 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
     assert reason not in cluster.command("alpha", "status")[1]
 
 
-@pytest.mark.parametrize("break_disk", [full, read_only])
+@pytest.mark.parametrize("break_disk", [failing, read_only])
 @pytest.mark.ci
 def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_disk):
-    """Fault 25: the disk of a voter is full or read-only when it starts."""
+    """Fault 25: the disk of a voter fails or is read-only when it starts."""
     cluster = cluster_with_disk(make, "w1")
     cluster.end_daemon("w1")
     mend = break_disk(cluster, "w1")
@@ -67,11 +69,7 @@ def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_dis
 
 
 def ruin(directory):
-    for file in (directory / "state", directory / "state.old"):
-        if file.exists():
-            data = bytearray(file.read_bytes())
-            data[len(data) // 2] ^= 1
-            file.write_bytes(data)
+    damage_slots(directory / "state", 0, 1)
 
 
 def lose(directory):
@@ -123,3 +121,56 @@ def test_an_old_copy_of_the_state_gives_no_vote_twice(make):
     cluster.power_off(owner)
     taker = cluster.wait_up("web", after=owner)
     assert cluster.status(taker).epoch("web") > epoch, "an epoch is never used twice"
+
+
+@pytest.mark.parametrize("restore", ["rm -r state; cp -a backup state", "cp -a backup/. state",
+                                     "cat backup/state >state/state"],
+                         ids=["new directory", "over the directory", "over the file"])
+def test_a_restored_witness_does_not_help_to_forget_a_stop(make, restore):
+    """Fault 24: a backup is restored, and no running member knows of anything newer."""
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    directory = cluster.members["w1"].directory
+    cluster.power_off("beta")
+    cluster.power_off("w1")
+    subprocess.run(["cp", "-a", "state", "backup"], cwd=directory, check=True)
+    cluster.power_on("w1")
+    cluster.wait_for(lambda: (seen := cluster.status("w1")) and not seen.is_abstaining, "w1 votes")
+    cluster.wait_up("web", "alpha")
+    cluster.must("alpha", "stop", "web")
+    cluster.power_off("alpha")
+    cluster.power_off("w1")
+    subprocess.run(["sh", "-ec", restore], cwd=directory, check=True)
+
+    cluster.power_on("w1")
+    cluster.power_on("beta")
+
+    cluster.wait_for(lambda: (seen := cluster.status("beta")) and not seen.is_abstaining,
+                     "beta votes")
+    assert cluster.holds_for(4 * cluster.promise, lambda: not cluster.watch.standing("10.77.0.100"))
+    cluster.wait_log("w1", "restored from a backup")
+
+
+@pytest.mark.ci
+def test_members_start_and_take_commands_on_full_disks(make):
+    """Fault 25: no member has a free block or a free inode."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    for name in cluster.members:
+        cluster.give_disk(name)
+    cluster.boot()
+    for name, member in cluster.members.items():
+        cluster.end_daemon(name)
+        cluster.fill_disk(name)
+        cluster.set_disk(name, "nr_inodes=32")
+        cluster.inside(name, ["sh", "-c", f"cd {member.directory}/state && ! touch $(seq 32)"])
+    for name in cluster.members:
+        cluster.start(name)
+    owner = cluster.wait_up("web")
+    cluster.wait_all_agree()
+
+    cluster.must(owner, "reload")
+    cluster.must(owner, "drain", owner)
+    heir = cluster.wait_up("web", after=owner)
+    cluster.must(heir, "stop", "web")
+
+    assert [cluster.status(name).json["state_error"] for name in cluster.members] == [None] * 3
+    assert "the journal cannot be written" in cluster.command(owner, "status")[1]

@@ -382,7 +382,7 @@ def test_a_takeover_by_a_node_with_a_full_disk_is_told(make):
     cluster.give_disk("beta", 4096)
     cluster.boot()
     cluster.fill_disk("beta")
-    cluster.wait_log("beta", "no space left")
+    cluster.wait_log("beta", "the disk is nearly full")
     since = boottime()
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta", seen_by="beta")

@@ -22,6 +22,7 @@
 
 /* About ten takeovers. */
 enum { KEPT_MAX = JOURNAL_WAITING_MAX / 2 };
+enum { RETRY_MS = 1000 };
 
 struct list {
 	unsigned count;
@@ -41,6 +42,7 @@ struct journal {
 	bool is_deferred;
 	bool is_ended;  /* the last entry was added */
 	bool is_closed; /* freed when the thread is done */
+	uv_timer_t retry;
 
 	uv_work_t work;
 	bool is_writing;      /* the thread owns the fields below */
@@ -145,6 +147,11 @@ static void free_journal(struct journal *journal)
 	free(journal);
 }
 
+static void on_closed(uv_handle_t *handle)
+{
+	free_journal(handle->data);
+}
+
 static void add(struct journal *journal, const struct journal_entry *entry)
 {
 	struct journal_entry *added = &journal->waiting->entries[journal->waiting->count++];
@@ -187,14 +194,23 @@ static void keep_unwritten(struct journal *journal)
 
 static void flush(struct journal *journal);
 
+static void retry(uv_timer_t *timer)
+{
+	struct journal *journal = timer->data;
+	journal->kept = 0;
+	flush(journal);
+}
+
 static void on_written(uv_work_t *work, int status)
 {
 	struct journal *journal = work->data;
 	const bool has_failed = journal->error.code != CODE_OK;
 	(void)status; /* it is never cancelled */
 	journal->is_writing = false;
-	if (has_failed)
+	if (has_failed) {
 		keep_unwritten(journal);
+		(void)uv_timer_start(&journal->retry, retry, RETRY_MS, 0);
+	}
 	if (has_failed && !journal->is_failing)
 		log_write(journal->settings.log, LEVEL_WARNING,
 		          "journal: %s; events are missing from `failoverd history` until it can "
@@ -216,7 +232,7 @@ static void flush(struct journal *journal)
 		return;
 	if (journal->waiting->count == journal->kept) {
 		if (journal->is_closed)
-			free_journal(journal);
+			uv_close((uv_handle_t *)&journal->retry, on_closed);
 		return;
 	}
 	journal->writing = journal->waiting;
@@ -246,6 +262,9 @@ enum code journal_open(struct journal **journal, const struct journal_settings *
 		free_journal(made);
 		return code;
 	}
+	(void)uv_timer_init(settings->loop, &made->retry);
+	uv_unref((uv_handle_t *)&made->retry);
+	made->retry.data = made;
 	(void)journal_read_last(settings->state_dir, &made->before, &made->is_torn);
 	made->sequence = made->before.sequence;
 	*journal = made;
@@ -283,12 +302,9 @@ static struct journal_entry *copy_unwritten(const struct journal *journal, size_
 	return entries;
 }
 
-void journal_retry(struct journal *journal)
+bool journal_is_failing(const struct journal *journal)
 {
-	if (journal == NULL || journal->is_closed)
-		return;
-	journal->kept = 0;
-	flush(journal);
+	return journal != NULL && journal->is_failing;
 }
 
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation)

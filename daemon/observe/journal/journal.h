@@ -41,8 +41,8 @@ const struct journal_entry *journal_previous(const struct journal *journal);
 /* The entry `back` before the latest one of this daemon; NULL: there is none, or it is no longer in
  * memory. Accepts NULL. */
 const struct journal_entry *journal_recent(const struct journal *journal, unsigned back);
-/* Retries a failed write without waiting for the next entry. Accepts NULL. */
-void journal_retry(struct journal *journal);
+/* Whether the last write has failed. It is retried every second. */
+bool journal_is_failing(const struct journal *journal);
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation);
 /* Copies *entry and sets its number, times, member and incarnation. `user`: as
  * platform_access_user has it; its name is looked up before it is written. Does not block. Accepts

@@ -262,6 +262,9 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 	json_refused(cJSON_AddObjectToObject(json, "strangers"),
 	             from->admission->refused_strangers);
 	add_store(json, health_faults(health), from);
+	if (journal_is_failing(from->journal))
+		json_sentence(warnings, "the journal cannot be written: check the free space in %s",
+		              from->state_dir);
 	json_number(json, "log_lines_lost", log_dropped(from->log));
 	add_guard(json, from);
 	add_pauses(json, from, now);

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <linux/openat2.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -15,6 +16,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 #include <uv.h>
 
@@ -221,6 +223,33 @@ uint64_t platform_file_number(const char *path)
 {
 	struct stat facts;
 	return lstat(path, &facts) == 0 ? facts.st_ino : 0;
+}
+
+/* FAT, FUSE, overlays and network file systems may number their files anew at each mount. */
+static bool keeps_inode_numbers(const char *path)
+{
+	static const uint32_t types[] = {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC,
+	                                 F2FS_SUPER_MAGIC, TMPFS_MAGIC};
+	struct statfs facts;
+	if (statfs(path, &facts) != 0)
+		return false;
+	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+		if ((uint32_t)facts.f_type == types[i])
+			return true;
+	return false;
+}
+
+/* libuv is no help here: without statx(2) it reports the change time as the birth time. */
+struct file_identity platform_file_identity(const char *path)
+{
+	struct file_identity identity = {
+	    .number = keeps_inode_numbers(path) ? platform_file_number(path) : 0};
+	struct statx facts;
+	if (statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &facts) == 0 &&
+	    (facts.stx_mask & STATX_BTIME) != 0)
+		identity.birth_ns =
+		    (uint64_t)facts.stx_btime.tv_sec * 1000000000 + facts.stx_btime.tv_nsec;
+	return identity;
 }
 
 int platform_file_rename(const char *from, const char *to)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The strings of SMBIOS, from sysfs.
+ * The strings of SMBIOS and the generation id of a virtual machine, from sysfs.
  */
 #include "daemon/platform/firmware.h"
 
@@ -21,4 +21,18 @@ void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES]
 	text[strcspn(text, "\n")] = '\0';
 	if (file != NULL)
 		(void)fclose(file);
+}
+
+/* The kernel's own driver does not show the id. QEMU also offers it as a firmware file. */
+uint64_t platform_vm_generation(void)
+{
+	enum { ID_OFFSET = 40 };
+	uint64_t id[2];
+	FILE *file = fopen("/sys/firmware/qemu_fw_cfg/by_name/etc/vmgenid_guid/raw", "re");
+	if (file == NULL)
+		return 0;
+	if (fseek(file, ID_OFFSET, SEEK_SET) != 0 || fread(id, sizeof id, 1, file) != 1)
+		id[0] = id[1] = 0;
+	(void)fclose(file);
+	return id[0] ^ id[1];
 }

@@ -160,6 +160,13 @@ uint64_t platform_file_number(const char *path)
 	return status == 0 ? number : 0;
 }
 
+/* Any program can set a creation time, and backup programs do. NTFS does not need it: a file's
+ * number includes how often its record has been reused. */
+struct file_identity platform_file_identity(const char *path)
+{
+	return (struct file_identity){.number = platform_file_number(path)};
+}
+
 /* After a failure: true if the call is worth repeating now. Leaves the last error as it is. */
 static bool wait_for_others(int *tries)
 {

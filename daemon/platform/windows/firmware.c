@@ -57,3 +57,19 @@ void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES]
 	               got > 0 && got <= size ? find(table, got, places[field]) : "");
 	free(table);
 }
+
+uint64_t platform_vm_generation(void)
+{
+	enum { READ_COUNTER = 0x32c004 }; /* IOCTL_VMGENCOUNTER_READ, which mingw-w64 lacks */
+	uint64_t id[2] = {0};
+	DWORD got = 0;
+	HANDLE device =
+	    CreateFileW(L"\\\\.\\VmGenerationCounter", GENERIC_READ | GENERIC_WRITE,
+	                FILE_SHARE_READ | FILE_SHARE_WRITE, NULL, OPEN_EXISTING, 0, NULL);
+	if (device == INVALID_HANDLE_VALUE)
+		return 0;
+	const BOOL is_read =
+	    DeviceIoControl(device, READ_COUNTER, NULL, 0, id, sizeof id, &got, NULL);
+	CloseHandle(device);
+	return is_read && got == sizeof id ? id[0] ^ id[1] : 0;
+}

@@ -6,13 +6,16 @@
 #include "daemon/state/store.h"
 
 #include <check.h>
+#include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "daemon/io/file.h"
+#include "daemon/state/slot_file.h"
 #include "tests/daemon/fixtures/durable.h"
 #include "tests/suite.h"
 
@@ -68,22 +71,26 @@ static void path_of(const struct bench *bench, const char *name, char out[64])
 	(void)snprintf(out, 64, "%s/%s", bench->directory, name);
 }
 
+/* Runs a shell command in the state directory, with $B as a place for a backup. */
+static void shell(const struct bench *bench, const char *command)
+{
+	char line[512];
+
+	(void)snprintf(line, sizeof line, "set -e; cd %s; B=$PWD-backup; %s", bench->directory,
+	               command);
+	ck_assert_msg(system(line) == 0, "%s", command);
+}
+
 static void close_bench(struct bench *bench)
 {
-	static const char *const names[] = {"state", "state.old", "state.new", "state.damaged"};
-	char path[64];
-
 	store_close(bench->store, do_nothing, NULL);
 	ck_assert_int_eq(uv_run(&bench->loop, UV_RUN_DEFAULT), 0);
 	ck_assert_int_eq(uv_loop_close(&bench->loop), 0);
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		path_of(bench, names[i], path);
-		(void)remove(path);
-	}
+	shell(bench, "rm -rf $B; rm -f state state.damaged serial.*");
 	ck_assert_int_eq(rmdir(bench->directory), 0);
 }
 
-/* Writes two copies, of incarnations 1 and 2. */
+/* Writes two states, of incarnations 1 and 2. */
 static void write_two(struct bench *bench)
 {
 	struct durable first = durable_sample(1), second = durable_sample(2);
@@ -128,60 +135,85 @@ START_TEST(a_directory_without_state_is_a_first_start)
 }
 END_TEST
 
-START_TEST(the_newest_copy_is_found_and_the_one_before_is_kept)
+static void write_state(struct bench *bench, uint32_t incarnation)
 {
-	struct bench bench;
-	struct durable durable, expected = durable_sample(2);
-	enum store_origin origin = STORE_LOST;
-	char path[64];
+	const struct durable durable = durable_sample(incarnation);
 
-	open_bench(&bench);
-	write_two(&bench);
-	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
-	ck_assert_int_eq(origin, STORE_FOUND);
-	durable_assert_same(&durable, &expected);
-	path_of(&bench, "state.old", path);
-	ck_assert_int_eq(access(path, R_OK), 0);
-	path_of(&bench, "state.new", path);
-	ck_assert_int_ne(access(path, F_OK), 0);
-	close_bench(&bench);
+	ck_assert_int_eq(store_write_now(bench->store, &durable, NULL), CODE_OK);
 }
-END_TEST
 
-/* Fault 24: the newest state is damaged. */
-START_TEST(a_damaged_newest_copy_leaves_only_a_lower_bound)
+static struct durable expect_origin(struct bench *bench, enum store_origin expected)
 {
-	struct bench bench;
-	struct durable durable, old = durable_sample(1);
-	enum store_origin origin = STORE_LOST;
+	struct durable durable = {0};
+	enum store_origin origin = STORE_NONE;
 
-	open_bench(&bench);
-	write_two(&bench);
-	flip_byte(&bench, "state", 40);
-	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
-	ck_assert_int_eq(origin, STORE_SALVAGED);
+	ck_assert_int_eq(load(bench, &durable, &origin), CODE_OK);
+	ck_assert_int_eq(origin, expected);
+	return durable;
+}
+
+static void expect_state(struct bench *bench, uint32_t incarnation)
+{
+	const struct durable found = expect_origin(bench, STORE_FOUND);
+	const struct durable expected = durable_sample(incarnation);
+
+	durable_assert_same(&found, &expected);
+}
+
+static void expect_lower_bound(struct bench *bench, uint32_t incarnation)
+{
+	const struct durable durable = expect_origin(bench, STORE_SALVAGED);
+	const struct durable old = durable_sample(incarnation);
+
 	ck_assert(durable.state_id != STATE_ID_INITIAL && durable.state_id != STATE_ID_UNKNOWN);
 	ck_assert_uint_gt(durable.incarnation, old.incarnation);
 	ck_assert_uint_ge(durable.reserved_epoch, old.reserved_epoch + EPOCH_BLOCK);
 	ck_assert_int_eq(durable.roles[0].record.wanted, WANTED_STOPPED);
+}
+
+/* Fault 24: a slot is damaged after its write was acknowledged. */
+START_TEST(damage_to_either_slot_loses_nothing)
+{
+	struct bench bench;
+
+	open_bench(&bench);
+	write_two(&bench);
+	for (uint32_t i = 3; i < 7; i++) {
+		write_state(&bench, i);
+		flip_byte(&bench, "state", (long)(i % SLOT_COUNT) * SLOT_BYTES + 90);
+		expect_state(&bench, i);
+	}
 	close_bench(&bench);
 }
 END_TEST
 
-START_TEST(a_missing_newest_copy_leaves_only_a_lower_bound)
+/* A limit on the size of files cuts a write short at that offset, as a power cut would. */
+static void tear_write(struct bench *bench, uint32_t incarnation, rlim_t offset)
+{
+	const struct durable durable = durable_sample(incarnation);
+	struct rlimit before;
+
+	(void)signal(SIGXFSZ, SIG_IGN);
+	(void)getrlimit(RLIMIT_FSIZE, &before);
+	(void)setrlimit(RLIMIT_FSIZE, &(struct rlimit){offset, before.rlim_max});
+	const enum code code = store_write_now(bench->store, &durable, NULL);
+
+	(void)setrlimit(RLIMIT_FSIZE, &before);
+	ck_assert_int_ne(code, CODE_OK);
+}
+
+START_TEST(torn_writes_in_a_row_leave_a_whole_state)
 {
 	struct bench bench;
-	struct durable durable;
-	enum store_origin origin = STORE_LOST;
-	char path[64];
 
 	open_bench(&bench);
 	write_two(&bench);
-	path_of(&bench, "state", path);
-	ck_assert_int_eq(remove(path), 0);
-	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
-	ck_assert_int_eq(origin, STORE_SALVAGED);
-	ck_assert(durable.state_id != STATE_ID_INITIAL && durable.state_id != STATE_ID_UNKNOWN);
+	tear_write(&bench, 3, 90);
+	expect_state(&bench, 2);
+	tear_write(&bench, 4, SLOT_BYTES + 90);
+	expect_state(&bench, 4);
+	tear_write(&bench, 5, 90);
+	expect_state(&bench, 4);
 	close_bench(&bench);
 }
 END_TEST
@@ -190,36 +222,117 @@ END_TEST
 START_TEST(two_damaged_copies_are_lost_state)
 {
 	struct bench bench;
-	struct durable durable;
-	enum store_origin origin = STORE_NONE;
 
 	open_bench(&bench);
 	write_two(&bench);
-	flip_byte(&bench, "state", 40);
-	flip_byte(&bench, "state.old", 40);
-	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
-	ck_assert_int_eq(origin, STORE_LOST);
+	flip_byte(&bench, "state", 90);
+	flip_byte(&bench, "state", SLOT_BYTES + 90);
+	(void)expect_origin(&bench, STORE_LOST);
+	store_set_aside(bench.directory);
+	shell(&bench, "test -f state.damaged; test ! -e state");
+	(void)expect_origin(&bench, STORE_LOST);
 	close_bench(&bench);
 }
 END_TEST
 
-START_TEST(a_damaged_file_set_aside_does_not_push_out_the_good_old_one)
+/* Writes state and state.old as version 1 did. */
+static void write_two_without_slots(const struct bench *bench)
+{
+	uint8_t bytes[STATE_FILE_BYTES];
+	char path[64];
+
+	path_of(bench, "state", path);
+	for (uint32_t i = 1; i <= 2; i++) {
+		const struct durable durable = durable_sample(i);
+		const size_t length = state_file_encode(&owner, &durable, bytes);
+
+		ck_assert_int_eq(file_replace(path, bytes, length, NULL), CODE_OK);
+	}
+}
+
+START_TEST(a_file_without_slots_is_believed_until_it_is_converted)
 {
 	struct bench bench;
-	struct durable durable, third = durable_sample(3);
-	enum store_origin origin = STORE_NONE;
-	char path[64];
+
+	open_bench(&bench);
+	write_two_without_slots(&bench);
+	tear_write(&bench, 3, SLOT_BYTES);
+	expect_state(&bench, 2);
+	shell(&bench, "cp state $B");
+	write_state(&bench, 3);
+	expect_state(&bench, 3);
+	shell(&bench, "test ! -e state.old; cp $B state");
+	expect_lower_bound(&bench, 2);
+	close_bench(&bench);
+}
+END_TEST
+
+/* Fault 24: the newest state of version 1 is damaged or missing. */
+START_TEST(a_damaged_newest_copy_leaves_only_a_lower_bound)
+{
+	struct bench bench;
+
+	open_bench(&bench);
+	write_two_without_slots(&bench);
+	flip_byte(&bench, "state", 40);
+	expect_lower_bound(&bench, 1);
+	shell(&bench, "rm state");
+	expect_lower_bound(&bench, 1);
+	write_state(&bench, 3);
+	expect_state(&bench, 3);
+	close_bench(&bench);
+}
+END_TEST
+
+START_TEST(a_restored_state_is_only_a_lower_bound)
+{
+	static const char *const restores[] = {
+	    "rm *; mv $B/* .",
+	    "rm *; mv $B/state .",
+	    "tar -C $B -c . | tar -x",
+	    "cp $B/state state",
+	    "cp -a $B/. .",
+	    "cp -a $B/. .; rm serial.2", /* as rsync --inplace --delete */
+	};
+
+	for (size_t i = 0; i < sizeof restores / sizeof *restores; i++) {
+		struct bench bench;
+
+		open_bench(&bench);
+		write_state(&bench, 1);
+		shell(&bench, "cp -a . $B");
+		write_state(&bench, 2);
+		shell(&bench, restores[i]);
+		expect_lower_bound(&bench, 1);
+		write_state(&bench, 3);
+		expect_state(&bench, 3);
+		shell(&bench, "test $(ls | wc -l) = 2");
+		close_bench(&bench);
+	}
+}
+END_TEST
+
+START_TEST(what_leaves_the_state_current_is_not_taken_for_a_restore)
+{
+	static const char *const commands[] = {
+	    "chown -R $(id -u) .; chmod -R g+r .",
+	    "touch -d 2001-01-01 . *",
+	    "touch -d 2037-01-01 . *",
+	    "cp -al . $B; rm -r $B",
+	    "mv $PWD $B; mkdir $PWD; mv $B/* $PWD",
+	    "mv serial.* serial.1", /* a power cut has undone its renames */
+	    "rm serial.*",
+	    "touch serial.99.bak serial.-1",
+	};
+	struct bench bench;
 
 	open_bench(&bench);
 	write_two(&bench);
-	flip_byte(&bench, "state", 40);
-	store_set_aside(bench.directory);
-	path_of(&bench, "state.damaged", path);
-	ck_assert_int_eq(access(path, R_OK), 0);
-	ck_assert_int_eq(store_write_now(bench.store, &third, NULL), CODE_OK);
-	flip_byte(&bench, "state", 40);
-	ck_assert_int_eq(load(&bench, &durable, &origin), CODE_OK);
-	ck_assert_int_eq(origin, STORE_SALVAGED);
+	for (uint32_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+		shell(&bench, commands[i]);
+		expect_state(&bench, 2 + i);
+		write_state(&bench, 3 + i);
+	}
 	close_bench(&bench);
 }
 END_TEST
@@ -245,7 +358,7 @@ END_TEST
 /* After a downgrade. If it passed for damaged, it would be replaced. */
 START_TEST(the_state_of_a_later_version_is_refused_even_if_it_is_longer)
 {
-	uint8_t bytes[2 * STATE_FILE_BYTES] = "failover\0\2";
+	uint8_t bytes[2 * STATE_FILE_BYTES] = "failover\1\0";
 	const size_t end = sizeof bytes - STATE_FILE_SUM_BYTES;
 	struct bench bench;
 	struct durable durable;
@@ -282,7 +395,7 @@ START_TEST(many_writes_at_once_become_few_and_the_last_one_wins)
 }
 END_TEST
 
-/* Fault 25: the disk is full. */
+/* Fault 25: the disk refuses writes. */
 START_TEST(a_failed_write_is_reported_once_and_tried_again_until_it_succeeds)
 {
 	struct bench bench;
@@ -373,11 +486,13 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_directory_without_state_is_a_first_start,
-	    the_newest_copy_is_found_and_the_one_before_is_kept,
-	    a_damaged_newest_copy_leaves_only_a_lower_bound,
-	    a_missing_newest_copy_leaves_only_a_lower_bound,
+	    damage_to_either_slot_loses_nothing,
+	    torn_writes_in_a_row_leave_a_whole_state,
 	    two_damaged_copies_are_lost_state,
-	    a_damaged_file_set_aside_does_not_push_out_the_good_old_one,
+	    a_file_without_slots_is_believed_until_it_is_converted,
+	    a_damaged_newest_copy_leaves_only_a_lower_bound,
+	    a_restored_state_is_only_a_lower_bound,
+	    what_leaves_the_state_current_is_not_taken_for_a_restore,
 	    the_state_of_another_member_or_cluster_is_refused,
 	    the_state_of_a_later_version_is_refused_even_if_it_is_longer,
 	    many_writes_at_once_become_few_and_the_last_one_wins,

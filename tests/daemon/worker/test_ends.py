@@ -12,6 +12,7 @@ import pytest
 
 from lab.daemon import starter_of
 from lab.loopback import BINARY, DONE, REFUSED, runs, until
+from lab.state_file import damage_slots
 
 
 def test_a_second_daemon_on_the_same_run_directory_is_refused(cluster):
@@ -103,9 +104,7 @@ def damage_cut(path):
 
 
 def damage_flip(path):
-    data = bytearray(path.read_bytes())
-    data[40] ^= 1
-    path.write_bytes(data)
+    damage_slots(path, 0, 1)
 
 
 def damage_empty(path):
@@ -120,26 +119,23 @@ def damage_remove(path):
 def test_damaged_state_is_told_and_learned_again(cluster, damage):
     """Fault 24: the state is damaged."""
     cluster.start().owned("alpha")
-    first = cluster.alpha.status()
     cluster.alpha.end()
     damage(cluster.alpha.state)
     cluster.alpha.start().ready()
-    assert "serves only as a lower bound" in cluster.alpha.log
-    status = until(lambda: not cluster.alpha.status()["relearning"] and cluster.alpha.status(),
-                   "alpha has learned again")
-    assert status["incarnation"] > first["incarnation"]
-    assert (cluster.alpha.state.parent / "state.damaged").exists() == (damage != damage_remove)
-
-
-def test_state_damaged_in_both_copies_starts_as_new(cluster):
-    cluster.start().owned("alpha")
-    cluster.alpha.end()
-    damage_flip(cluster.alpha.state)
-    damage_flip(cluster.alpha.state.with_name("state.old"))
-    cluster.alpha.start().ready()
     assert "it cannot be used" in cluster.alpha.log
     until(lambda: not cluster.alpha.status()["relearning"], "alpha has learned again")
+    assert (cluster.alpha.state.parent / "state.damaged").exists() == (damage != damage_remove)
     until(lambda: cluster.beta.status()["members"][0]["state"] == "up", "alpha is no replay")
+
+
+@pytest.mark.parametrize("slot", [0, 1])
+def test_one_damaged_slot_costs_no_vote(cluster, slot):
+    cluster.start().owned("alpha")
+    cluster.alpha.end()
+    damage_slots(cluster.alpha.state, slot)
+    cluster.alpha.start().ready()
+    assert not cluster.alpha.status()["relearning"]
+    until(lambda: "one of its two slots is damaged" in cluster.alpha.log, "it is logged")
 
 
 def test_the_state_of_another_member_is_refused(cluster):

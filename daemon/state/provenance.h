@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Recognizes a state that was restored from a backup. Each write notes facts of the host that a
+ * restore cannot bring back, and each start compares them with the present ones.
+ *
+ * A restore that makes a new file changes the identity of the state file. A restore that writes
+ * over the existing file does not. For that case an empty *serial file*, "serial.N", has the number
+ * of the last write in its name. Such a restore either leaves a serial file that is ahead of the
+ * state, or deletes it and makes the old one anew, with another identity. A restore of a whole
+ * virtual machine changes only its generation id.
+ *
+ * A false alarm on all members would stop the cluster. So modification and change times, owners and
+ * device numbers are not used, no time is compared with a clock, and a fact that is unknown on
+ * either side proves nothing.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "daemon/platform/files.h"
+
+/* A value of 0 is unknown. */
+struct provenance {
+	uint64_t serial;
+	struct file_identity state_file, serial_file;
+	uint64_t vm_generation;
+};
+
+/* Returns the present facts of the state file at `path`, with `vm_generation` as given. Blocks. */
+struct provenance provenance_read(const char *path, uint64_t vm_generation);
+
+/* Returns a static sentence that says what shows a restore, or NULL if nothing does. */
+const char *provenance_mismatch(const struct provenance *noted, const struct provenance *present);
+
+/* Leaves one serial file beside `path`, with this number. The state of that number must be on disk.
+ * Blocks. Failures are ignored: a serial file that is missing or behind raises no alarm. */
+void provenance_set_serial(const char *path, uint64_t serial);

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The state file on disk: two slots (slot.h) and a block for trial writes. The file gets all its
+ * space when it is made. After that it is overwritten in place, which needs neither free space nor
+ * a rename.
+ *
+ * Every state goes into both slots, and the first is synced before the second is touched. So a
+ * power cut tears at most one slot. A write counts only when both are synced, so every intact slot
+ * holds all that this member has acknowledged. If the slots took turns instead, a reader could not
+ * tell a torn write from later damage to the newest slot, and would believe an outdated state.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "daemon/state/slot.h"
+#include "proto/base/error.h"
+
+enum {
+	SLOT_COUNT = 2,
+	SLOT_FILE_TRIAL_BYTES = 4096,
+	SLOT_FILE_BYTES = SLOT_COUNT * SLOT_BYTES + SLOT_FILE_TRIAL_BYTES,
+};
+
+struct slot_choice {
+	unsigned intact;  /* how many slots are; if none is, the other fields are zero */
+	unsigned index;   /* of the newest intact slot */
+	struct slot slot; /* that slot; it points into the bytes of the file */
+};
+
+/* Finds the newest intact slot in the bytes of a file. */
+struct slot_choice slot_file_choose(const uint8_t *bytes, size_t length);
+
+/* The following functions block, and fail with the codes of file_failure. */
+
+/* Stores an encoded state, which survives a power cut when this returns CODE_OK. A file that is
+ * missing or has another size is made anew, and only that needs free space. */
+enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
+                          uint64_t vm_generation, struct error *error);
+
+/* Writes and syncs the block for trials, to learn whether the disk takes writes. */
+enum code slot_file_try(const char *path, struct error *error);
+
+/* Whether the file is intact, has this state, and would not be taken for a restored one. */
+bool slot_file_holds(const char *path, const uint8_t *state, size_t length);
