@@ -311,6 +311,14 @@ void check_witness(struct check *check)
 {
 	const uint8_t witness = setup_passive(&check->config->setup);
 
-	if (witness != NO_MEMBER)
-		check_store(check, witness);
+	if (witness == NO_MEMBER)
+		return;
+	const struct config_member *member = &check->config->members[witness];
+	struct error error;
+
+	/* The store is used first, because that makes an automounter mount it. */
+	check_store(check, witness);
+	if (member->type == WITNESS_DIRECTORY &&
+	    platform_share_check_mount(member->store.path, &error) != CODE_OK)
+		check_warning(check, "witness mount", "%s", error.text);
 }

@@ -16,6 +16,11 @@ enum code platform_share_enter(const char *path, struct error *error);
 /* Returns to a local directory, so that nothing stays open on the share. */
 void platform_share_leave(void);
 
+/* Reads the options of the mount that has the absolute `path`, without contacting a file server.
+ * Returns CODE_INVALID, with the remedy in `error`, if they make a witness unreliable, and CODE_OK
+ * if they are suitable or unknown. */
+enum code platform_share_check_mount(const char *path, struct error *error);
+
 /* Whether a file server may know this process by another account than the daemon's service. */
 bool platform_share_is_personal(void);
 /* Runs the command of this process again in a temporary service with the account of the daemon's,

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/witness.h"
 #include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
 #include "daemon/witness/helper.h"
@@ -24,6 +25,7 @@ struct rival {
 
 struct trial {
 	uv_loop_t loop;
+	const struct config_member *witness; /* borrowed */
 	struct timer *limit;
 	struct rival rivals[RIVALS];
 	unsigned count, waiting;
@@ -57,8 +59,14 @@ static void on_limit(void *context)
 {
 	struct trial *trial = context;
 
-	trial->code =
-	    error_set(trial->error, CODE_TIMEOUT, "no answer within %d s", LIMIT_MS / 1000);
+	trial->code = error_set(
+	    trial->error, CODE_TIMEOUT,
+	    "%s: no answer within %d s: make sure that its server runs and that this host "
+	    "can reach it%s",
+	    witness_place(&trial->witness->store), LIMIT_MS / 1000,
+	    trial->witness->type == WITNESS_DIRECTORY
+		? ", and mount the share again if it still hangs"
+		: "");
 }
 
 /* Asks all, and waits for all. */
@@ -81,6 +89,7 @@ static enum code open_trial(struct trial *trial, const struct config *config, ui
                             uint32_t number, struct error *error)
 {
 	trial->error = error;
+	trial->witness = &config->members[witness];
 	if (uv_loop_init(&trial->loop) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->limit = timer_open(&trial->loop, on_limit, trial);

@@ -227,6 +227,16 @@ static bool leave_to_service(const struct config_store *store, enum exit_code *r
 	return false;
 }
 
+static enum exit_code check_mount(const struct config_member *member)
+{
+	struct error error;
+
+	if (member->type == WITNESS_DIRECTORY &&
+	    platform_share_check_mount(member->store.path, &error) != CODE_OK)
+		return fail(error.text);
+	return EXIT_DONE;
+}
+
 static enum exit_code prepare(const struct options *options, struct plan *plan)
 {
 	struct config *config = &plan->config;
@@ -239,7 +249,10 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	if (result != EXIT_DONE || leave_to_service(&member->store, &result))
 		return result;
 	memcpy(configured, member->store.id, sizeof configured);
-	if (trial_identify(config, 0, &is_new, &error) != CODE_OK)
+	/* The store is used first, because that makes an automounter mount it. */
+	const enum code code = trial_identify(config, 0, &is_new, &error);
+	result = check_mount(member);
+	if (code != CODE_OK)
 		return explain(member, &error);
 	if (configured[0] != '\0' && strcmp(member->store.id, configured) != 0)
 		result = fail("the store has a different identity from the configuration: another "

@@ -93,6 +93,13 @@ void platform_share_leave(void)
 }
 
 /* The group SERVICE covers a daemon with another account, and its children. */
+/* A UNC path has no mount options. */
+enum code platform_share_check_mount(const char *path, struct error *error)
+{
+	(void)path, (void)error;
+	return CODE_OK;
+}
+
 bool platform_share_is_personal(void)
 {
 	SID service = {SID_REVISION, 1, {SECURITY_NT_AUTHORITY}, {SECURITY_SERVICE_RID}};
