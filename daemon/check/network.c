@@ -11,6 +11,7 @@
 #include "config/text.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
+#include "daemon/platform/address_check.h"
 #include "daemon/platform/connections.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/network.h"
@@ -246,6 +247,18 @@ static void check_arp(struct check *check, struct network *network,
 	    resource->interface, why);
 }
 
+static void check_interference(struct check *check, struct network *network,
+                               const struct config_resource *resource)
+{
+	struct error error;
+
+	if (address_check_routes(network, &resource->address, &error) == CODE_EXISTS)
+		check_warning(check, check_name(resource->name, "route").text, "%s", error.text);
+	if (address_check_redirects(&resource->address, &error) != CODE_OK)
+		(error.code == CODE_EXISTS ? check_warning : check_unknown)(
+		    check, check_name(resource->name, "redirect").text, "%s", error.text);
+}
+
 /* Lists the interfaces that have an address: "eth0, eth1". */
 static void list_interfaces(char out[LIST_BYTES])
 {
@@ -324,6 +337,7 @@ void check_vip(struct check *check, const struct config_resource *resource)
 	check_tracked(check, network, resource, link.index);
 	check_subinterface(check, network, resource);
 	check_arp(check, network, resource);
+	check_interference(check, network, resource);
 	check_leftover(check, network, resource);
 	network_close(network);
 }

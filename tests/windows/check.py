@@ -25,7 +25,11 @@ address = 10.0.0.13
 key = +DPRJynjG0Zk82voakUwGHzO8VF8C1F0Jb8jYYo4rZw=
 [role app]
 nodes = alpha, beta
-resources = shell, lost
+resources = shell, lost, six
+[resource six]
+type = vip
+address = fd00::100/64
+interface = Ethernet
 [resource shell]
 type = process
 command = 'C:\\windows\\system32\\cmd.exe'
@@ -35,6 +39,7 @@ command = C:/no/such.exe
 """
 WANTED = ["ok.ini is alpha of cluster ledger (3 members, 1 role)",
           "ok       shell command: C:\\windows\\system32\\cmd.exe",
+          "Windows cannot reset TCP connections over IPv6",
           "MISSING  lost command: C:/no/such.exe"]
 
 

@@ -294,8 +294,6 @@ struct route {
 	uint32_t seconds;
 };
 
-static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
-
 static int take_route_attribute(const struct nlattr *attribute, void *context)
 {
 	struct route *route = context;
@@ -446,7 +444,6 @@ int netlink_set_route(struct network *network, const struct network_address *add
 static size_t put_throw_route(void *buffer, uint16_t type, uint16_t flags,
                               const struct address *address)
 {
-	enum { OWN_PROTOCOL = 250 }; /* the kernel has assigned no RTPROT_ name to it */
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = type;
 	message->nlmsg_flags = NLM_F_REQUEST | flags;

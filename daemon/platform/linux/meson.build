@@ -3,6 +3,7 @@
 platform_sources = files(
   '../common.c',
   'address.c',
+  'address_check.c',
   'announce.c',
   'cgroup.c',
   'child.c',

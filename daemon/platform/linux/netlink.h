@@ -12,6 +12,12 @@
 
 enum { NETLINK_BUFFER_BYTES = 32768 };
 
+/* The protocol of the route that network_flush_route_cache adds and deletes. The kernel has
+ * assigned no RTPROT_ name to it. */
+enum { OWN_PROTOCOL = 250 };
+/* The metric of the daemon's routes. */
+static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
+
 /*
  * The packet socket of an address family, for announcements and rivals. Not one for each address:
  * they are slow to close, one after the other (guard_channel.h).

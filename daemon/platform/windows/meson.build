@@ -4,6 +4,7 @@ platform_sources = files(
   '../common.c',
   '../gate_absent.c',
   'address.c',
+  'address_check.c',
   'announce.c',
   'canary.c',
   'child.c',
