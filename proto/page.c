@@ -149,6 +149,15 @@ static uint32_t relearned_ms(const struct member *m, struct instant now)
 	return ms < UINT32_MAX - 1 ? (uint32_t)ms : UINT32_MAX - 1;
 }
 
+/* The other members ignore the claims of a witness, so it reports a leftover as a stray. */
+static bool has_stray(const struct member *m)
+{
+	bool has = m->stray;
+	for (uint8_t r = 0; !m->setup->members[m->setup->self].is_node && r < m->role_count; r++)
+		has = has || m->roles[r].claim.may_run;
+	return has;
+}
+
 static void fill_sender(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	page->minor = WIRE_MINOR;
@@ -167,7 +176,7 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->relearned_ms = relearned_ms(m, now);
 	page->abstaining = m->abstaining;
 	page->leaving = m->left;
-	page->stray = m->stray;
+	page->stray = has_stray(m);
 	page->unsure_epoch = m->epoch_jump;
 	page->readiness = m->peers[m->setup->self].readiness;
 	page->has_clock = true;

@@ -73,7 +73,9 @@ uint8_t call_node(const struct call *call)
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (strcmp(setup->members[i].name, name) != 0)
 			continue;
-		if (setup->members[i].is_node)
+		/* A witness can have a leftover from its time as a node. */
+		if (setup->members[i].is_node ||
+		    (!setup->members[i].is_passive && strcmp(call->request->action, "clear") == 0))
 			return i;
 		call_refuse(call, "%s is a witness, which only votes", name);
 		return NO_MEMBER;

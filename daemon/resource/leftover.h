@@ -18,6 +18,9 @@ struct cleanup_options {
 	/* Not 0: other nodes are about to start the roles. As in a forced release, all scripts are
 	 * stopped at once, and a stop that fails is repeated for this long. Not with `adopted`. */
 	struct span force_for;
+	/* Unless NULL, a leftover whose role finds no room in the configuration is no failure. The
+	 * last such one is described here, with its remedy. Needs `adopted`. */
+	struct error *unadopted;
 	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
 	void *context;
 };

@@ -163,7 +163,7 @@ static void look(uv_timer_t *timer)
 	struct strays *strays = timer->data;
 	const struct config *config = config_of(strays);
 	struct instant now = platform_now(), next = instant_plus(now, span_ms(LOOK_EVERY_MS));
-	bool is_any = false;
+	bool is_any = strays->settings.unadopted != NULL;
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		if (strays->of[i].roles != 0 && type_is_address(&config->resources[i]))
 			look_for(strays, i);

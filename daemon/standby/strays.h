@@ -42,6 +42,8 @@ struct strays_settings {
 	const struct leases *leases;
 	struct log *log;
 	uv_loop_t *loop;
+	/* Describes a leftover of a role that the configuration lacks. Borrowed; NULL: none. */
+	const char *unadopted;
 	struct strays_hooks hooks;
 };
 

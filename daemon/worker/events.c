@@ -251,6 +251,7 @@ enum code events_open_strays(struct daemon *daemon, struct error *error)
 	    .leases = &daemon->leases,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
+	    .unadopted = daemon->unadopted.code != CODE_OK ? daemon->unadopted.text : NULL,
 	    .hooks = {.context = daemon,
 	              .is_silent = is_silent,
 	              .is_outgoing = is_outgoing,

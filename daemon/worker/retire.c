@@ -122,12 +122,11 @@ static enum code copy_path(char path[FILE_PATH_BYTES], const char *run_dir, uint
 /* Without resources, order or hook: all that it has running is stopped as recorded. */
 static bool add_by_name(const struct retire_settings *settings, struct work *work, uint64_t role)
 {
-	const struct setup *setup = &settings->config->setup;
 	struct setup *before = &work->config.setup;
 	struct cleanup_remains remains;
 	cleanup_find_remains(settings->run_dir, &remains);
 	memset(&work->config, 0, sizeof work->config);
-	for (uint8_t i = 0; setup->members[setup->self].is_node && i < remains.count; i++) {
+	for (uint8_t i = 0; i < remains.count; i++) {
 		if (remains.roles[i].role != role)
 			continue;
 		before->role_count = 1;

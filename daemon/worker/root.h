@@ -161,6 +161,7 @@ struct daemon {
 	struct control *readers;           /* owned; NULL: this host has no group for them */
 	struct dispatcher dispatcher;
 	struct cleanup_remains remains; /* found at the start, of roles without a kept claim */
+	struct error unadopted; /* a leftover whose role has no room here; CODE_OK: there is none */
 	struct retire retire;
 	cJSON *file; /* owned: facts_config of the file; NULL: `config` has no retired roles */
 };

@@ -153,6 +153,7 @@ static struct cleanup_options cleaning_of(struct daemon *daemon, const uint64_t 
 	    .run_dir = daemon->run_dir,
 	    .memory = daemon->self_fencing.memory,
 	    .adopted = adopted,
+	    .unadopted = adopted != NULL ? &daemon->unadopted : NULL,
 	    .report = log_line,
 	    .context = daemon,
 	};
@@ -165,6 +166,7 @@ static enum code clean_once(struct daemon *daemon, const struct kept *kept, stru
 
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		adopted[r] = adopted_epoch(daemon, kept, r);
+	daemon->unadopted.code = CODE_OK;
 	return cleanup_run(&cleaning, error);
 }
 
@@ -172,12 +174,17 @@ static enum code clean_once(struct daemon *daemon, const struct kept *kept, stru
  * adopted instead, so its role is reported as one that may still run. */
 static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
-	if (clean_once(daemon, kept, error) == CODE_OK)
-		return CODE_OK;
-	find_remains(daemon, kept);
-	retire_load(&daemon->retire, kept);
-	if (clean_once(daemon, kept, error) != CODE_OK)
-		return error_wrap(error, "releasing what an earlier daemon left running");
+	/* A pass may record a leftover as unknown, and the next may give it to another role. */
+	enum { PASSES = 3 };
+
+	for (unsigned pass = 1; clean_once(daemon, kept, error) != CODE_OK; pass++) {
+		if (pass == PASSES)
+			return error_wrap(error, "releasing what an earlier daemon left running");
+		find_remains(daemon, kept);
+		retire_load(&daemon->retire, kept);
+	}
+	if (daemon->unadopted.code != CODE_OK)
+		log_write(daemon->log, LEVEL_ERROR, "%s", daemon->unadopted.text);
 	return CODE_OK;
 }
 

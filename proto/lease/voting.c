@@ -50,6 +50,20 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 	                                         .detail = (uint8_t)reason});
 }
 
+/* A witness has a claim only to a role of which an earlier daemon left something on its host. The
+ * other members believe no claim of a witness, so they do not wait for it to end. The witness must
+ * therefore not complete the majority that starts a second copy. It still renews for an owner. */
+static bool has_leftover_of(const struct member *m, uint8_t r, const struct identities *what)
+{
+	if (m->setup->members[m->setup->self].is_node)
+		return false;
+	for (uint8_t o = 0; o < m->setup->role_count; o++)
+		if (m->roles[o].claim.state != CLAIM_NONE &&
+		    (o == r || identities_meet(&m->roles[o].claim.covers, what)))
+			return true;
+	return false;
+}
+
 static void consider(struct step *step, uint8_t r, const struct bid *bid,
                      const struct identities *what)
 {
@@ -60,6 +74,10 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	/* Or this process could not free what the one before it promised to itself. */
 	if ((is_closed || terms.relearning) && bid->claimant == step->m->self_id)
 		voter_inherit(&role->voter, bid->claimant, bid->by);
+	if (bid->claim == CLAIM_SEEKING && has_leftover_of(step->m, r, what)) {
+		voter_raise_seen(&role->voter, bid->epoch);
+		return;
+	}
 	if (is_closed) {
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;

@@ -77,6 +77,13 @@ HOST = [
         killers=("daemon/test_guard_process.py::"
                  "test_a_stopped_worker_that_a_guard_left_is_killed_by_the_next",)),
     Mutant(
+        "witness-ignores-leftover", "proto/lease/voting.c",
+        "bid->claim == CLAIM_SEEKING && has_leftover_of(",
+        "bid->claim == CLAIM_NONE && has_leftover_of(",
+        "a witness helps to start no role of which it has a leftover",
+        killers=("netns/test_remains.py::"
+                 "test_a_witness_with_a_leftover_votes_for_every_other_role",)),
+    Mutant(
         "nothing-cleaned-up", "daemon/worker/worker.c",
         "\tcode = clean_up(daemon, kept, error);\n", "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",

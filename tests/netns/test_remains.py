@@ -195,3 +195,56 @@ def test_an_address_without_a_record_is_removed_before_the_node_joins(make):
     before = cluster.log("alpha").partition("joined as incarnation")[0]
     assert "an earlier daemon left 10.77.0.100 on interface eth0: removed" in before
     assert "10.77.0.100" not in alpha.run(["ip", "address"])[1]
+
+
+def test_a_witness_with_a_leftover_votes_for_every_other_role(scene):
+    cluster = scene.boot(Role("web", resources={"data": scene.process("data")}),
+                         Role("mail", resources={"mta": scene.process("mta")}))
+    cluster.end_daemon("w1", signal.SIGTERM)
+    (cluster.members["w1"].directory / "run" / "left.process.data").write_text("what")
+    cluster.start("w1")
+    wait_problem(cluster, "web may still run on w1", "w1")
+    wait_problem(cluster, "w1 runs a resource of a role that it does not own", "alpha", "beta")
+    cluster.power_off("alpha")
+    scene.wait("beta mta start 1")
+    scene.stays()
+    assert "beta data start 1" not in scene.events()
+    cluster.must("beta", "clear", "web", "w1")
+    scene.wait("beta data start 1")
+
+
+def boot_without_room(scene, *roles):
+    others = [Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta"])
+              for i in range(64 - len(roles))]
+    cluster = scene.cluster = scene.make(timing="lan", roles=[*roles, *others])
+    cluster.start_all()
+    cluster.wait_admitted()
+    cluster.wait_up(roles[0].name, "alpha")
+    return cluster, cluster.members["alpha"].directory / "run"
+
+
+def test_a_node_without_room_for_a_leftover_runs_and_reports_it(scene):
+    cluster, run = boot_without_room(
+        scene, Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")}))
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    (run / "left.process.old").write_text("what")
+    cluster.start("alpha")
+    wait_problem(cluster, r"resource old may still run: (?s:.*)left\.unknown\.old", "alpha")
+    wait_problem(cluster, "alpha runs a resource of a role that it does not own", "w1")
+    cluster.wait_up("mail", "alpha")
+    (run / "left.unknown.old").unlink()
+    cluster.must("alpha", "reload")
+    wait_no_problem(cluster)
+
+
+def test_a_node_without_room_starts_no_leftover_again_under_a_new_role(scene):
+    web = Role("web", nodes=["alpha"], resources={"data": unstoppable(scene, "data")})
+    cluster, _ = boot_without_room(scene, web)
+    (scene.place / "stuck").touch()
+    cluster.members["alpha"].daemon.kill_both()
+    web.name = "shop"
+    scene.reload("beta", "w1")
+    cluster.start("alpha")
+    wait_problem(cluster, "shop may still run on alpha", "alpha", "w1")
+    scene.stays()
+    assert scene.events() == ["alpha data start 1"]

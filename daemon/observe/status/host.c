@@ -270,6 +270,8 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 	add_pauses(json, from, now);
 	warn_of_conflicts(warnings, from, now);
 	warn_of_use(warnings, from);
+	if (from->strays->settings.unadopted != NULL)
+		json_sentence(health->problems, "%s", from->strays->settings.unadopted);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
 	warn_of_notices(health, from);

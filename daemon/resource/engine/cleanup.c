@@ -277,6 +277,31 @@ static enum code give_up(struct cleaning *cleaning, const char *name, const char
 	                      cleaning->doubt.text, error);
 }
 
+static bool is_configured(const struct config *config, const char *role)
+{
+	return setup_role_of(&config->setup, name_id(role)) < config->setup.role_count;
+}
+
+/* An unknown leftover that no role has adopted. If the configuration has its resource under another
+ * role, that role has to adopt it, or it would start a second copy. Otherwise the member may run: it
+ * has no room for the leftover's role, so its heartbeats neither vote for it nor free a promise. */
+static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
+                                 const struct leftover *leftover, struct error *error)
+{
+	const enum code code = error_set(
+	    error, CODE_DAMAGED, "resource %s may still run: stop it by hand, then delete %s/%s",
+	    leftover->resource, cleaning->site.run_dir, name);
+	const char *role = role_of(cleaning->config, leftover->resource);
+	if (cleaning->asked->unadopted == NULL || is_configured(cleaning->config, leftover->role))
+		return code;
+	if (is_configured(cleaning->config, role) && !everywhere_is_role(leftover->role)) {
+		error_set(error, code, "role %s is no longer in the configuration", leftover->role);
+		return give_up(cleaning, name, leftover->resource, role, error);
+	}
+	error_set(cleaning->asked->unadopted, code, "%s and run `failoverd reload`", error->text);
+	return CODE_OK;
+}
+
 static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
                               struct error *error)
 {
@@ -293,9 +318,7 @@ static enum code clean_record(void *context, const char *name, const struct left
 	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
-		return error_set(error, CODE_DAMAGED,
-		                 "resource %s may still run: stop it by hand, then delete %s/%s",
-		                 leftover->resource, cleaning->site.run_dir, name);
+		return leave_unadopted(cleaning, name, leftover, error);
 	if (is_of_this_boot(cleaning, leftover) && part->end_all != NULL &&
 	    cleaning->scripts != NULL && cleaning->script_count < CONFIG_RESOURCES_MAX) {
 		cleaning->scripts[cleaning->script_count++] = *leftover;
