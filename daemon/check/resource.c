@@ -382,7 +382,7 @@ static void check_dns(struct check *check, const struct config_resource *config)
 	(void)dns_servers_read(config->server, &name.servers, NULL); /* the file was valid */
 	for (unsigned i = 0; i < name.servers.count; i++)
 		needs_programs |= dns_needs_programs(&name, &name.servers.at[i]);
-	/* Active Directory leaves no choice, so this does not become a lasting warning in `status`. */
+	/* Active Directory leaves no choice, so `status` does not repeat this warning. */
 	if (config->keytab[0] != '\0' && !check->is_periodic)
 		check_warning(check, check_name(config->name, "queries").text,
 		              "keytab signs only updates, so a forged answer to a query can hide a "
