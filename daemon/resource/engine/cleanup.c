@@ -283,8 +283,8 @@ static bool is_configured(const struct config *config, const char *role)
 }
 
 /* An unknown leftover that no role has adopted. If the configuration has its resource under another
- * role, that role has to adopt it, or it would start a second copy. Otherwise the member may run: it
- * has no room for the leftover's role, so its heartbeats neither vote for it nor free a promise. */
+ * role, that role has to adopt it, or it would start a second copy. Otherwise the member may run.
+ * It has no room for the leftover's role, so it neither votes for that nor frees a promise. */
 static enum code leave_unadopted(struct cleaning *cleaning, const char *name,
                                  const struct leftover *leftover, struct error *error)
 {
