@@ -36,7 +36,7 @@ def derived_secret(purpose):
     """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
     import hmac
     if not variable("SECRET"):
-        raise Failure("the nodes have no secret in common: set digest_key, see failoverd.ini(5)")
+        raise Failure("FAILOVERD_SECRET is empty: see failoverd-driver(7)")
     return hmac.digest(os.fsencode(variable("SECRET")), purpose.encode(), "sha256").hex()
 
 

@@ -32,6 +32,15 @@ def replicas(info):
             if entry["state"] == "online" and node_at(entry["ip"])}
 
 
+def foreign_sessions(link):
+    """The ids of the clients that have logged in with a secret, but not from a node's address."""
+    clients = [dict(field.partition("=")[::2] for field in line.split())
+               for line in link.call("CLIENT", "LIST").splitlines()]
+    return [client["id"] for client in clients
+            if (client["user"] == PEER or client["user"].startswith(TICKET))
+            and not node_at(client["addr"].rpartition(":")[0].strip("[]"))]
+
+
 def reach(settings, node, timeout):
     """An address of the node, and a connection to its server."""
     reason = "it is not a node of the role"

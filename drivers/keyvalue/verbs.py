@@ -53,6 +53,17 @@ def follow_nobody(link, why=""):
     link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", why))
 
 
+def renew_secret(link):
+    """Puts a changed secret in force, and ends the sessions of hosts that are no nodes of the role.
+    `masterauth` is set last, on a primary too, because it shows that the rest is done."""
+    if link.call("CONFIG", "GET", "masterauth")[1] == peer_password():
+        return
+    link.call("ACL", "SETUSER", *peer_user())
+    for session in peers.foreign_sessions(link):
+        link.call("CLIENT", "KILL", "ID", session)
+    link.call("CONFIG", "SET", "masterauth", peer_password())
+
+
 class Copy:
     def __init__(self, product):
         self.settings = Settings(product)
@@ -156,6 +167,7 @@ class Copy:
         facts = {"id": self.data_id(link), "position": history(info)[1],
                  "durable": self.durable(), "detail": self.trouble(info)}
         if facts["id"] and driver.variable("SECRET"):
+            renew_secret(link)
             try:
                 self.note_outdated(link)
             except OSError as error:

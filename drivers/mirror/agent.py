@@ -42,8 +42,10 @@ async def end(*tasks):
 
 
 def adopt(variables):
-    """Takes over those of a verb, unless that only looks: see `status` in failoverd-driver(7)."""
+    """Takes over the variables of a verb. One that runs without the daemon, and so without the
+    secret, passes only its reason."""
     if not variables.get("FAILOVERD_SECRET"):
+        os.environ["FAILOVERD_REASON"] = variables.get("FAILOVERD_REASON", "")
         return
     for name in [name for name in os.environ if name.startswith("FAILOVERD_")]:
         del os.environ[name]

@@ -76,6 +76,15 @@ def keep_hba(server):
         server.signal(signal.SIGHUP)
 
 
+def end_foreign_sessions(server):
+    """A node that was removed from the role would otherwise receive WAL until it disconnects."""
+    known = {address.partition("%")[0] for own in driver.nodes().values() for address in own}
+    for pid, address in server.sql.query(
+            f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"):
+        if address not in known:
+            server.sql.query(f"SELECT pg_terminate_backend({pid})")
+
+
 def admit_replicas(server, verifier=None):
     """All that a replica needs of a primary, and that keeps the next start safe."""
     driver.write(server.file(layout.SIGNAL), "")
@@ -85,6 +94,8 @@ def admit_replicas(server, verifier=None):
     keep_slots(server, tags[timeline])
     timelines.write_tags(server, {n: tags.get(n) or new_tag() for n in timelines.ancestry(server)})
     keep_hba(server)
+    if not server.has_password():
+        end_foreign_sessions(server)
     server.store_password()
     for path in (server.file(layout.BY_HAND), server.file(layout.DIVERGED),
                  server.beside(layout.PROMOTING)):

@@ -68,6 +68,17 @@ def renew_access(server):
     return None
 
 
+def renew_access_of_replica(server):
+    """A replica serves its data too. The password that it accepts arrives with the WAL."""
+    if not is_managed(server) or server.has_password():
+        return
+    from postgres import primary
+    if primary.HBA_BEGIN in driver.read(server.sql.value("SHOW hba_file"), ""):
+        primary.keep_hba(server)
+    primary.end_foreign_sessions(server)
+    server.store_password()
+
+
 def awaited(server, names):
     """The nodes for which commits are known to wait, and what is wrong. While commits may wait for
     others, the list is this node: that is never what the daemon wants, so it runs `wait-for`."""
@@ -145,8 +156,7 @@ def of_replica(server):
             current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
     node = followed(conninfo)
     facts = {"state": "replica", "position": position, "durable": replayed, "follows": node}
-    if is_managed(server):
-        server.store_password()
+    renew_access_of_replica(server)
     if server.has(layout.BY_HAND):
         return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
     if reason := driver.read(server.file(layout.DIVERGED)):
