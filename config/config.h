@@ -145,7 +145,8 @@ enum { DRIVER_NODES_BYTES = 1152, DRIVER_SECRET_BYTES = 33 };
 /* The variables that describe the cluster to a driver; see failoverd-driver(7). */
 struct driver_peers {
 	char nodes[DRIVER_NODES_BYTES];
-	char secret[DRIVER_SECRET_BYTES]; /* "": there is no digest_key */
+	/* Empty in a configuration. Whoever runs the driver sets it in a copy of the resource. */
+	char secret[DRIVER_SECRET_BYTES];
 };
 
 struct config_resource {

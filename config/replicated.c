@@ -4,7 +4,6 @@
  */
 #include "config/replicated.h"
 
-#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -136,20 +135,6 @@ static void list_nodes(const struct config *config, const struct setup_role *rol
 	}
 }
 
-/* With its name, so that the user of one resource cannot copy the data of another. */
-static void derive_secret(const struct config *config, struct config_resource *resource)
-{
-	char subject[NAME_BYTES + sizeof DRIVER_SECRET_VARIABLE];
-	uint8_t hash[(sizeof resource->peers.secret - 1) / 2];
-	if (config->digest_key[0] == '\0')
-		return;
-	(void)snprintf(subject, sizeof subject, DRIVER_SECRET_VARIABLE " %s", resource->name);
-	(void)crypto_generichash(hash, sizeof hash, (const uint8_t *)subject, strlen(subject),
-	                         (const uint8_t *)config->digest_key, CONFIG_DIGEST_KEY_BYTES - 1);
-	(void)sodium_bin2hex(resource->peers.secret, sizeof resource->peers.secret, hash,
-	                     sizeof hash);
-}
-
 void replicated_complete(struct config *config)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
@@ -162,7 +147,6 @@ void replicated_complete(struct config *config)
 		role->min_copies = (uint8_t)resource->min_copies;
 		role->max_lag = resource->max_lag;
 		list_nodes(config, role, &resource->peers);
-		derive_secret(config, resource);
 	}
 }
 
@@ -220,23 +204,6 @@ static bool lag_cannot_be_measured(const struct subject *on, struct evidence *ev
 	span_text(least, text);
 	evidence_add(evidence, 'x', text);
 	return resource_of(on)->max_lag.ns <= least.ns;
-}
-
-bool replicated_has_secret_file(const struct config_resource *resource)
-{
-	static const char name[] = DRIVER_SECRET_VARIABLE "=";
-	const struct command *files = &resource->secret_files;
-	for (uint8_t i = 0; i < files->word_count; i++)
-		if (strncmp(command_word(files, i), name, strlen(name)) == 0)
-			return true;
-	return false;
-}
-
-static bool has_no_secret(const struct subject *on, struct evidence *evidence)
-{
-	(void)evidence;
-	return !replicated_has_secret_file(resource_of(on)) &&
-	       on->draft->config->digest_key[0] == '\0';
 }
 
 /* --- rules about the role `a` and its resource `b` */
@@ -345,12 +312,6 @@ const struct rule replicated_rules[] = {
      .keys = {{SECTION_RESOURCE, "max_lag"}, {SECTION_RESOURCE, "status_interval"}},
      .sentence = "{a}: max_lag must be more than twice status_interval, or every replica would "
                  "seem to lag; expected more than {x}"},
-    {RULE_ERROR, has_no_secret, .a = IN_RESOURCE,
-     .keys = {{SECTION_RESOURCE, "type"},
-              {SECTION_RESOURCE, "secret_files"},
-              {SECTION_CLUSTER, "digest_key"}},
-     .sentence = "{a} needs a password for its replication; set digest_key in [cluster] to what "
-                 "`openssl rand -hex 16` prints, or " DRIVER_SECRET_VARIABLE " in secret_files"},
     {RULE_ERROR, is_in_several_roles, .a = IN_RESOURCE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "type"}},
      .sentence = "{a} is in the roles {x}, but its primary is on the owner of one; let the "

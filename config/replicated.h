@@ -17,8 +17,6 @@ bool replicated_counts_bytes(const struct config *config, uint8_t role);
 /* The parameter's value that says where its data is, borrowed; "": none does, or the driver is not
  * one of ours. */
 const char *replicated_place(const struct config_resource *resource);
-/* Whether its password comes from secret_files, and not from digest_key. */
-bool replicated_has_secret_file(const struct config_resource *resource);
 /* The driver of `resource` with that verb. A run record is enough to define the resource. */
 void replicated_command(const struct config_resource *resource, const char *verb,
                         struct command *command);

@@ -114,6 +114,7 @@ optional_sources = files(
   'replica/copy.c',
   'replica/driver.c',
   'replica/environment.c',
+  'replica/secret.c',
   'replica/status.c',
   'run/foreground.c',
   'witness/cell.c',

@@ -67,6 +67,7 @@ proto_sources = files(
   'replica/in_sync.c',
   'replica/order.c',
   'replica/progress.c',
+  'replica/secret.c',
   'state/disarm.c',
   'state/listed.c',
   'state/margin.c',

@@ -10,7 +10,6 @@
 #include <uv.h>
 
 #include "config/print.h"
-#include "config/replicated.h"
 #include "config/resource_type.h"
 #include "config/text.h"
 #include "daemon/check/checks.h"
@@ -368,26 +367,8 @@ void check_own_files(struct check *check)
 	}
 }
 
-/* The password of the replication gives read access to all of the data. */
-static void check_derived_passwords(struct check *check)
-{
-	const char *path = check->options->config;
-
-	for (uint8_t i = 0; i < check->config->resource_count; i++) {
-		const struct config_resource *resource = &check->config->resources[i];
-
-		if (resource->type == RESOURCE_REPLICATED &&
-		    !replicated_has_secret_file(resource) && !file_is_private(path))
-			check_warning(check, "digest_key",
-			              "every user can read %s, and derive the password of %s from "
-			              "it: see Private configurations in failoverd-security(7)",
-			              path, resource->name);
-	}
-}
-
 void check_digest_key(struct check *check)
 {
-	check_derived_passwords(check);
 	if (check->config->setup.member_count > 1 && config_lacks_digest_key(check->config))
 		check_unknown(
 		    check, "digest_key",

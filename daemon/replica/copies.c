@@ -56,8 +56,8 @@ static enum code open_driver(struct copies *copies, struct copy *copy,
                              const struct config_resource *config, const char *role,
                              struct error *error)
 {
-	copy->driver =
-	    driver_open(&(struct driver_options){&copies->site, config, role, copy_ended, copy});
+	copy->driver = driver_open(&(struct driver_options){&copies->site, config, role,
+	                                                    copy->secret.text, copy_ended, copy});
 	return copy->driver != NULL ? CODE_OK : error_set(error, CODE_SYSTEM, "out of memory");
 }
 
@@ -74,6 +74,8 @@ static enum code add_configured(struct copies *copies, uint8_t r, struct error *
 		return error->code;
 	copy->role = r;
 	copy->needs_status = true;
+	if (copy_secret_open(&copy->secret, &copies->settings, copy->name, r, error) != CODE_OK)
+		return error->code;
 	return open_driver(copies, copy, &config->resources[index], role->name, error);
 }
 
@@ -97,8 +99,10 @@ static enum code add_outgoing(struct copies *copies, struct copy *copy,
 	log_write(copies->site.log, LEVEL_INFO, "resource %s: %s: stopping its copy", copy->name,
 	          copy->driver != NULL ? "its configuration has changed"
 	                               : "it is no longer configured for this node");
-	if (copy->driver == NULL)
+	if (copy->driver == NULL) {
 		find_successor(copies, copy, record->role);
+		copy_secret_read(&copy->secret, &copies->settings, copy->name);
+	}
 	copy->next = copy->driver;
 	copy->driver = NULL;
 	copy->is_outgoing = true;
@@ -172,6 +176,7 @@ void copies_close(struct copies *copies)
 		driver_close(copies->all[i]->driver);
 		driver_close(copies->all[i]->next);
 		timer_close(copies->all[i]->timer);
+		copy_secret_close(&copies->all[i]->secret);
 		free(copies->all[i]);
 	}
 	free(copies);
@@ -181,6 +186,12 @@ void copies_update(struct copies *copies)
 {
 	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
 		copy_check(copies->all[i]);
+}
+
+void copies_receive(struct copies *copies, const struct message *message)
+{
+	for (unsigned i = 0; copies != NULL && i < copies->count; i++)
+		copy_receive(copies->all[i], message);
 }
 
 bool copies_leave(struct copies *copies)
@@ -203,10 +214,13 @@ const char *copies_text(const struct copies *copies, uint8_t role)
 {
 	for (unsigned i = 0; copies != NULL && i < copies->count; i++) {
 		const struct copy *copy = copies->all[i];
-		if (copy->role == role)
-			return copy->progress[0] != '\0'  ? copy->progress
-			       : copy->trouble[0] != '\0' ? copy->trouble
-			                                  : copy->detail;
+		if (copy->role != role)
+			continue;
+		if (copy_lacks_secret(copy, &copy->seen))
+			return "it waits for the replication secret from the primary's daemon";
+		return copy->progress[0] != '\0'  ? copy->progress
+		       : copy->trouble[0] != '\0' ? copy->trouble
+		                                  : copy->detail;
 	}
 	return "";
 }

@@ -6,9 +6,11 @@
  */
 #pragma once
 
+#include "daemon/io/net.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/resource.h"
 #include "proto/state/copy_state.h"
+#include "proto/wire/admission.h"
 
 struct copies;
 struct copy;
@@ -30,7 +32,9 @@ struct copies_settings {
 	const struct member *member;
 	uv_loop_t *loop;
 	struct log *log;
-	const char *run_dir;
+	const char *run_dir, *state_dir;
+	struct net *net;
+	const struct admission *admission;
 	const struct resource_ops *replicated; /* their kind, which is above this folder */
 	struct copies_hooks hooks;
 };
@@ -43,6 +47,8 @@ enum code copies_open(struct copies **copies, const struct copies_settings *sett
 void copies_close(struct copies *copies);
 /* After each step of the member. Whatever follows from it is done from the loop. */
 void copies_update(struct copies *copies);
+/* Handles a request or a reply for a replication secret, and ignores other messages. */
+void copies_receive(struct copies *copies, const struct message *message);
 /* The daemon shuts down, and its roles are down: stops them all. False when that is over. */
 bool copies_leave(struct copies *copies);
 /* A redacted line for people about the role's copy here, or "": the progress of a rebuild, why a

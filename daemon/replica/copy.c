@@ -26,7 +26,7 @@ enum {
 	LASTING_MS = 10000,
 	/* However short the release, `demote` gets this long: a killed server may lose data. */
 	HURRY_LEAST_MS = 1000,
-	MESSAGE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
+	SENTENCE_BYTES = DETAIL_BYTES + 3 * NAME_BYTES + 64,
 };
 
 static struct copy_order read_order(const struct copy *copy)
@@ -59,7 +59,7 @@ static void wake(struct copy *copy)
 static void journal(const struct copy *copy, enum resource_change_kind kind, const char *text)
 {
 	const struct copies_hooks *hooks = &copy->settings->hooks;
-	char line[MESSAGE_BYTES + NAME_BYTES + 16];
+	char line[SENTENCE_BYTES + NAME_BYTES + 16];
 	(void)snprintf(line, sizeof line, "resource %s: %s", copy->name, text);
 	if (kind != CHANGE_KEPT) /* the log has the driver's own words */
 		log_write(copy->settings->log, kind == CHANGE_REBUILT ? LEVEL_INFO : LEVEL_WARNING,
@@ -77,7 +77,7 @@ static void announce(const struct copy *copy)
 {
 	const struct setup *setup = &copy->settings->config->setup;
 	const struct copy_status *status = &copy->status;
-	char text[MESSAGE_BYTES];
+	char text[SENTENCE_BYTES];
 	if (copy->throttles[copy->verb].times > 0) /* it is only repeated */
 		return;
 	if (copy->verb == VERB_DEMOTE && copy->goal != GOAL_DEMOTE) {
@@ -111,6 +111,12 @@ static void note_trouble(struct copy *copy, enum copy_verb verb, const char *rea
 
 /* --- what to run, and when */
 
+bool copy_lacks_secret(const struct copy *copy, const struct copy_order *order)
+{
+	return (order->verb == VERB_FOLLOW || order->verb == VERB_REBUILD) &&
+	       order->primary != NO_MEMBER && !copy->secret.exchange.is_confirmed;
+}
+
 static enum copy_verb choose(const struct copy *copy, const struct copy_order *order)
 {
 	const struct copies_hooks *hooks = &copy->settings->hooks;
@@ -126,7 +132,7 @@ static enum copy_verb choose(const struct copy *copy, const struct copy_order *o
 	if (order->verb == VERB_START &&
 	    (copy->goal == GOAL_PRIMARY || hooks->is_maintained(hooks->context, copy->role)))
 		return VERB_STATUS;
-	return order->verb;
+	return copy_lacks_secret(copy, order) ? VERB_STATUS : order->verb;
 }
 
 static struct instant status_due(const struct copy *copy, const struct copy_order *order)
@@ -293,6 +299,7 @@ void copy_turn(void *context)
 	if (!asks_the_same(&order, &copy->seen) || (order.is_urgent && !copy->seen.is_urgent))
 		copy->stirred_at = now;
 	copy->seen = order;
+	copy_secret_update(&copy->secret, &order);
 	const enum copy_verb verb = choose(copy, &order);
 	const struct instant due =
 	    verb == VERB_STATUS ? INSTANT_NEVER : verb_due(copy, verb, &order);
@@ -314,8 +321,18 @@ void copy_turn(void *context)
 void copy_check(struct copy *copy)
 {
 	const struct copy_order order = read_order(copy);
+	copy_secret_update(&copy->secret, &order);
 	if (copy->driver != NULL && is_news(copy, &order))
 		wake(copy);
+}
+
+void copy_receive(struct copy *copy, const struct message *message)
+{
+	if (!copy_secret_receive(&copy->secret, message))
+		return;
+	/* An early `status` tells the driver of the secret. */
+	copy->stirred_at = platform_now();
+	wake(copy);
 }
 
 /* --- results */
@@ -343,15 +360,15 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
 }
 
-static void describe(const struct copy *copy, char text[MESSAGE_BYTES])
+static void describe(const struct copy *copy, char text[SENTENCE_BYTES])
 {
-	(void)snprintf(text, MESSAGE_BYTES, "its copy is %s%s%s", copy_word(copy->status.state),
+	(void)snprintf(text, SENTENCE_BYTES, "its copy is %s%s%s", copy_word(copy->status.state),
 	               copy->detail[0] != '\0' ? ": " : "", copy->detail);
 }
 
 static void judge(struct copy *copy, enum copy_verb verb)
 {
-	char text[MESSAGE_BYTES];
+	char text[SENTENCE_BYTES];
 	if (has_no_effect(copy, verb, copy->unreported.has_failed)) {
 		if (copy->status.state == COPY_UNRESPONSIVE)
 			memcpy(text, copy->trouble, sizeof copy->trouble);
@@ -374,7 +391,7 @@ static void judge(struct copy *copy, enum copy_verb verb)
 
 static void tell_client(struct copy *copy, enum copy_verb verb)
 {
-	char why[MESSAGE_BYTES];
+	char why[SENTENCE_BYTES];
 	if (copy->goal != GOAL_PRIMARY && (copy->goal != GOAL_DEMOTE || !copy->has_demoted))
 		return;
 	describe(copy, why);

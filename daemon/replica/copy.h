@@ -7,6 +7,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/replica/copies.h"
 #include "daemon/replica/driver.h"
+#include "daemon/replica/secret.h"
 
 /* The last run of a verb. */
 struct attempt {
@@ -27,6 +28,7 @@ struct copy {
 	struct copy *former, *successor;
 	bool is_outgoing; /* `driver` is only to stop the copy; the member hears nothing of it */
 	bool is_recorded; /* see driver_record */
+	struct copy_secret secret;
 
 	const struct copy_client *client; /* NULL with GOAL_NONE */
 	enum copy_goal goal;
@@ -61,3 +63,8 @@ void copy_turn(void *copy);
 void copy_ended(void *copy, const struct driver_result *result);
 /* As copies_update. */
 void copy_check(struct copy *copy);
+/* As copies_receive. */
+void copy_receive(struct copy *copy, const struct message *message);
+/* Whether the order is to connect to a primary, although no primary has confirmed the secret yet.
+ * Later primaries are not waited for: they nearly always have the same secret. */
+bool copy_lacks_secret(const struct copy *copy, const struct copy_order *order);

@@ -239,6 +239,12 @@ static void add_variables(void *context, struct task_environment *environment)
 	                     &driver->order);
 }
 
+/* The driver keeps a copy, so that a verb's output is redacted with the secret that it got. */
+static void read_secret(struct driver *driver)
+{
+	memcpy(driver->config.peers.secret, driver->options.secret, DRIVER_SECRET_BYTES);
+}
+
 static void begin(struct driver *driver)
 {
 	const struct task_events events = events_of(driver->slot);
@@ -252,6 +258,7 @@ static void begin(struct driver *driver)
 	                                     .add_variables = add_variables,
 	                                     .context = driver,
 	                                     .is_quiet = driver->verb == VERB_STATUS};
+	read_secret(driver);
 	replicated_command(&driver->config, options.event, &command);
 	status_reader_begin(&driver->reader, &driver->options.site->config->setup);
 	driver->result.status.asked_at = platform_now();
@@ -378,6 +385,7 @@ struct driver *driver_open(const struct driver_options *options)
 		return NULL;
 	driver->options = *options;
 	driver->config = *options->config;
+	read_secret(driver);
 	(void)snprintf(driver->role, sizeof driver->role, "%s", options->role);
 	driver->resource = (struct resource){.config = &driver->config,
 	                                     .site = options->site,

@@ -23,6 +23,7 @@ struct driver_options {
 	const struct resource_site *site;     /* borrowed until driver_close */
 	const struct config_resource *config; /* copied, as is the role's name */
 	const char *role;
+	const char *secret; /* DRIVER_SECRET_BYTES, borrowed; it is read again for each verb */
 	/* From the loop. Nothing of the verb runs any more, unless it cannot be killed. */
 	void (*ended)(void *context, const struct driver_result *result);
 	void *context;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What comes from an order is a row in privsep/permit.c; the rest is part of the permit.
+ * The secret, and what comes from an order, are rows in privsep/permit.c; the rest is part of the
+ * permit.
  */
 #include "daemon/replica/environment.h"
 

@@ -142,6 +142,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	if (admission_open(&daemon->admission, bytes, length, arrival, &message) != REFUSAL_NONE)
 		return;
 	remote_receive(&daemon->remote, &message);
+	copies_receive(daemon->copies, &message);
 	while (admission_has_page(&message)) {
 		const enum refusal refusal =
 		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),
@@ -733,6 +734,9 @@ enum code events_open_copies(struct daemon *daemon, struct error *error)
 	    .loop = &daemon->loop,
 	    .log = daemon->log,
 	    .run_dir = daemon->run_dir,
+	    .state_dir = daemon->state_dir,
+	    .net = daemon->net,
+	    .admission = &daemon->admission,
 	    .replicated = &replicated_ops,
 	    .hooks = {daemon, copy_heard, is_copy_maintained, changed},
 	};

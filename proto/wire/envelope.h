@@ -25,8 +25,15 @@ enum {
 	MESSAGE_BYTES = DATAGRAM_BYTES - ENVELOPE_HEAD_BYTES - AUTH_TAG_BYTES,
 };
 
-/* The first byte of a message; see statement.h and query.h. */
-enum message_kind { MESSAGE_PAGE = 1, MESSAGE_RENEWAL, MESSAGE_QUERY, MESSAGE_REPLY };
+/* The first byte of a message; see statement.h, query.h and replica/secret.h. */
+enum message_kind {
+	MESSAGE_PAGE = 1,
+	MESSAGE_RENEWAL,
+	MESSAGE_QUERY,
+	MESSAGE_REPLY,
+	MESSAGE_SECRET_REQUEST,
+	MESSAGE_SECRET_REPLY,
+};
 
 struct pseudonyms {
 	uint64_t cluster;

@@ -142,7 +142,8 @@ daemon_tests = {
 # Each FOLDER/test_NAME.py runs failoverd itself, without privileges, on loopback.
 program_tests = {
   'enforce': ['cleanup', 'guard_process', 'owner', 'self_fencing'],
-  'resource': ['dns', 'everywhere', 'in_maintenance', 'probe', 'replicated', 'restart'],
+  'resource': ['dns', 'everywhere', 'in_maintenance', 'probe', 'replicated', 'restart',
+    'secret_exchange'],
   'privsep': ['separation'],
   'standby': ['strays'],
   'witness': ['clusters'],

@@ -19,6 +19,7 @@ from table_privsep import PRIVSEP
 from table_proofs import PROOFS
 from table_questions import QUESTIONS
 from table_replicas import REPLICAS
+from table_secret import SECRET
 from table_stores import STORES
 from table_votes import VOTES
 from table_wire import WIRE
@@ -456,5 +457,5 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",)),
 ]
-MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS
+MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS + SECRET
 MUTANTS += GATES + GENERATIONS + POLICY + PRIVSEP + PROOFS + QUESTIONS + STORES + VOTES + WIRE

@@ -79,6 +79,7 @@ proto_tests = [
   'rejoin',
   'renewal',
   'replay_window',
+  'replication_secret',
   'report_sections',
   'restart',
   'retire',

@@ -389,17 +389,6 @@ def test_a_primary_fails_after_status_fall_runs_without_a_status(pair, fault, re
     assert f"resource db: {reason}; role web fails on this node" in pair.alpha.log
 
 
-def test_check_warns_if_any_user_can_derive_the_password(pair):
-    def is_warned(mode):
-        pair.cluster.config.chmod(mode)
-        return "the password of db" in pair.alpha.command("check", *pair.alpha.options()).stdout
-    assert is_warned(0o644) and not is_warned(0o640)
-    (pair.root / "secret").touch(0o600)
-    (pair.root / "secret").write_text("word\n")
-    pair.write(f"secret_files = FAILOVERD_SECRET={pair.root}/secret\n")
-    assert not is_warned(0o644)
-
-
 def test_a_missing_driver_is_reported_by_check_and_by_the_status(pair):
     def check():
         return pair.alpha.command("check", *pair.alpha.options()).stdout
@@ -619,5 +608,7 @@ def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
         shown = [archive.extractfile(one).read() for one in archive if one.isfile()]
     for member in pair.cluster.members:
         shown += [member.log.encode(), json.dumps(member.status()).encode()]
-        shown += [one.read_bytes() for one in (member.path / "state").rglob("*") if one.is_file()]
-    assert not any(secret.encode() in text for text in shown)
+        shown += [one.read_bytes() for one in (member.path / "state").rglob("*")
+                  if one.is_file() and (member is pair.w1 or not one.name.startswith("secret.db"))]
+    shown += [(node.path / "run" / "left.copy.db").read_bytes() for node in pair.cluster.nodes]
+    assert not any(secret.encode() in text or bytes.fromhex(secret) in text for text in shown)

@@ -23,7 +23,7 @@ if host_machine.system() == 'linux'
   # The daemon itself, but for what it says.
   lab_tools += executable('thief', 'thief.c', '../../../daemon/main.c', dependencies: daemon,
     include_directories: root, link_args: ['-Wl,--wrap=member_step',
-      '-Wl,--wrap=member_next_page',
+      '-Wl,--wrap=member_next_page', '-Wl,--wrap=copies_receive',
       '-Wl,--wrap=statement_add', '-Wl,--wrap=net_open',
       '-Wl,--wrap=net_send', '-Wl,--wrap=net_close'])
   lab_tools += executable('distant', 'distant.c', '../../../daemon/main.c', dependencies: daemon,

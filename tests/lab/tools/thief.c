@@ -5,15 +5,21 @@
  * environment names the lie; with THIEF_RATE it sends so many further pages a second, or questions
  * for the largest document with the lie `asks`, which is none. The lie `notes` is in its log only.
  * With `signature` it seals but cannot sign, like a thief of the receiver's key.
+ * With `secrets` it requests the replication secret of the first role, and offers one of its own.
  */
 #include <assert.h>
+#include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "daemon/io/net.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "daemon/replica/copies.h"
+#include "proto/base/bytes.h"
 #include "proto/member.h"
+#include "proto/replica/secret.h"
 #include "proto/wire/query.h"
 #include "proto/wire/statement.h"
 
@@ -109,6 +115,7 @@ static const struct lie {
     {"claims", claim_all},          {"roles", invent_roles},        {"seeks", seek_anew},
     {"sender", be_another},         {"values", say_the_impossible}, {"none", say_the_truth},
     {"asks", say_the_truth},        {"notes", say_the_truth},       {"signature", say_the_truth},
+    {"secrets", say_the_truth},
 };
 
 void __real_member_step(struct member *m, const struct event *event, struct effects *out);
@@ -129,6 +136,8 @@ void __wrap_net_send(struct net *net, const struct statement *statement,
                      const struct admission *admission);
 void __real_net_close(struct net *net, void (*closed)(void *context), void *context);
 void __wrap_net_close(struct net *net, void (*closed)(void *context), void *context);
+void __real_copies_receive(struct copies *copies, const struct message *message);
+void __wrap_copies_receive(struct copies *copies, const struct message *message);
 
 void __wrap_member_step(struct member *m, const struct event *event, struct effects *out)
 {
@@ -207,6 +216,40 @@ static void ask_everybody(void)
 	}
 }
 
+/* The nonce and the secret that it offers are all zero. */
+static void send_to_everybody(enum message_kind kind)
+{
+	const struct setup *setup = thief.member->setup;
+	uint8_t message[1 + 8 + SECRET_NONCE_BYTES + sizeof(struct replication_secret)] = {0};
+	uint8_t datagram[DATAGRAM_BYTES];
+	struct writer writer = {message, sizeof message, 0};
+
+	writer_put(&writer, kind, 1);
+	writer_put(&writer, setup->roles[0].id, 8);
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (i != setup->self)
+			net_send_one(thief.net, i, 0, datagram,
+			             envelope_seal(&thief.admission->peers[i].session.to[0],
+			                           message, sizeof message, datagram));
+}
+
+static void request_and_offer_secrets(void)
+{
+	send_to_everybody(MESSAGE_SECRET_REQUEST);
+	send_to_everybody(MESSAGE_SECRET_REPLY);
+}
+
+/* Reports a reply to its own request, but not the offer of another thief. */
+void __wrap_copies_receive(struct copies *copies, const struct message *message)
+{
+	const uint8_t *nonce = message->bytes + 1 + 8;
+	if (message->bytes[0] == MESSAGE_SECRET_REPLY &&
+	    sodium_is_zero(nonce, SECRET_NONCE_BYTES) &&
+	    !sodium_is_zero(nonce + SECRET_NONCE_BYTES, REPLICATION_SECRET_BYTES))
+		(void)fputs("thief: got a secret\n", stderr);
+	__real_copies_receive(copies, message);
+}
+
 /* A little each time: the others of the test run on the same processors. */
 static void on_tick(uv_timer_t *tick)
 {
@@ -221,6 +264,8 @@ static void on_tick(uv_timer_t *tick)
 	for (due = due < TICK_PAGES_MOST ? due : TICK_PAGES_MOST; due > 0; due--)
 		if (strcmp(getenv("THIEF_LIE"), "asks") == 0)
 			ask_everybody();
+		else if (strcmp(getenv("THIEF_LIE"), "secrets") == 0)
+			request_and_offer_secrets();
 		else
 			send_one_more();
 }
