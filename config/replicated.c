@@ -76,10 +76,16 @@ static const struct shipped {
     {"drbd", "root", "disk, filesystem, minor, network, port, rate, timeout", {"disk", ""}},
     {"postgresql",
      "postgres",
-     "bin, config, data, initdb, listen, log, options, port, slot_limit, superuser",
+     "bin, ca, config, data, initdb, listen, log, options, port, slot_limit, superuser, tls",
      {"data", "config"}},
-    {"redis", "redis", "config, directory, port, program", {"directory", "config"}},
-    {"valkey", "valkey", "config, directory, port, program", {"directory", "config"}},
+    {"redis",
+     "redis",
+     "ca, config, directory, port, program, tls, tls_port",
+     {"directory", "config"}},
+    {"valkey",
+     "valkey",
+     "ca, config, directory, port, program, tls, tls_port",
+     {"directory", "config"}},
 };
 
 const char *replicated_place(const struct config_resource *resource)

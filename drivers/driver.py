@@ -8,6 +8,8 @@ much as the interpreter.
 import os
 import sys
 
+TLS_IS_OFF = "replicas do not authenticate the primary: remove param.tls"
+
 
 class Failure(Exception):
     """Why a verb cannot be done, and what to do about it."""
@@ -20,6 +22,11 @@ def variable(name):
 
 def param(name, default=None):
     return variable("PARAM_" + name) or variable("PARAM_" + name.upper()) or default
+
+
+def wants_tls():
+    """Only the exact word turns TLS off, so that a mistake leaves it on."""
+    return param("tls") != "no" or bool(param("ca"))
 
 
 def nodes():

@@ -5,6 +5,7 @@ import os
 import driver
 from driver import Failure
 
+from . import tls
 from .resp import Connection
 from .server import PEER, peer_password
 
@@ -43,15 +44,15 @@ def foreign_sessions(link):
 
 def reach(settings, node, timeout):
     """An address of the node, and a connection to its server."""
-    reason = "it is not a node of the role"
+    reason, port = "it is not a node of the role", settings.replication_port()
     for address in driver.nodes().get(node, []):
         try:
-            link = Connection((address, settings.port), timeout, settings.tls_context())
+            link = Connection((address, port), timeout, tls.context(settings))
             link.call("AUTH", PEER, peer_password())
             return address, link
         except (OSError, Failure) as error:
             reason = error
-    raise Failure(f"cannot log in to the server on {node}, port {settings.port}: {reason}")
+    raise Failure(f"cannot log in to the server on {node}, port {port}: {reason}")
 
 
 def version(info):

@@ -11,6 +11,7 @@ import time
 import driver
 from driver import Failure
 
+from . import tls
 from .files import DIRTY, OWN
 from .resp import Connection
 
@@ -93,11 +94,14 @@ class Server:
             yield "appendonly", "no"  # or it would ignore the snapshot, and start empty
         if not settings.persists:
             yield "rdb-del-sync-files", "yes"  # or a restart would load the first copy again
+        yield from tls.server_settings(settings)
         if is_private:
             yield from (("port", 0), ("maxmemory", 0), ("logfile", ""))
             yield from [("tls-port", 0)] if settings.get("tls-port") else []
             return
         yield settings.port_name, settings.port
+        if settings.tls == tls.DERIVED:
+            yield "tls-port", settings.replication_port()
         if unbound := settings.unbound():
             yield "bind", *settings.bind, *("-" + address for address in unbound)
             yield "protected-mode", "yes"
@@ -145,6 +149,8 @@ class Server:
             file.seek(max(0, os.path.getsize(log) - 2000))
             lines = file.read().decode(errors="replace").splitlines()
         lines = [line.partition(" # ")[2] for line in lines[-3:] if " # " in line] or lines[-2:]
+        if self.settings.tls == tls.DERIVED and "tls" in " ".join(lines).lower():
+            lines.append("a server that is built without TLS needs `param.tls = no`")
         return Failure(f"{self.settings.program} {how}: {'; '.join(lines)} "
                        f"(see {os.path.abspath(log)})")
 

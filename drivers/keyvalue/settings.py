@@ -5,7 +5,11 @@ import os
 import driver
 from driver import Failure
 
+from . import tls
+
 MAX_INCLUDE_DEPTH = 8
+#: The default distance of param.tls_port from the port for clients, as for a cluster's bus.
+TLS_PORT_OFFSET = 10000
 NEEDED_COMMANDS = {"acl", "auth", "bgrewriteaof", "client", "config", "function", "info", "psync",
                    "replconf", "replicaof", "shutdown"}
 
@@ -54,8 +58,8 @@ class Settings:
         self.directory = driver.param("directory", self.get("dir", "."))
         if not os.path.isabs(self.directory):
             raise Failure(f"{self.name} has no absolute `dir`: set it there, or param.directory")
-        self.tls = self.get("tls-replication") == "yes"
-        self.port_name = "tls-port" if self.tls else "port"
+        self.tls = tls.mode(self)
+        self.port_name = "tls-port" if self.tls == tls.CONFIGURED else "port"
         port = driver.param("port", self.get(self.port_name, "6379"))
         if not port.isdecimal() or not 0 < int(port) < 65536:
             raise Failure(f"replicas cannot connect to port {port}: set `{self.port_name}` in "
@@ -67,6 +71,14 @@ class Settings:
 
     def get(self, name, default=None):
         return (self.last.get(name) or [default])[0]
+
+    def replication_port(self):
+        if self.tls != tls.DERIVED:
+            return self.port
+        port = driver.param("tls_port", str(self.port + TLS_PORT_OFFSET))
+        if not port.isdecimal() or not 0 < int(port) < 65536 or int(port) == self.port:
+            raise Failure(f"replicas cannot connect to port {port}: set param.tls_port")
+        return int(port)
 
     def unbound(self):
         """The addresses of this node at which the server would not listen."""
@@ -82,6 +94,8 @@ class Settings:
 
     def check(self):
         """Raises what keeps a server with these settings from being a copy."""
+        self.replication_port()
+        tls.check(self)
         if self.get("cluster-enabled") == "yes":
             raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.name}")
         for name, values in self.lines:
@@ -95,16 +109,3 @@ class Settings:
                           "spaces, quotes or backslashes, as failoverd-replication(7) describes")
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
             raise Failure(f"replication needs a password: set `requirepass` in {self.name}")
-
-    def tls_context(self):
-        """As the server's own connections to a primary: the issuer counts, the name does not."""
-        if not self.tls:
-            return None
-        import ssl
-        context = ssl.create_default_context(cafile=self.get("tls-ca-cert-file"),
-                                             capath=self.get("tls-ca-cert-dir"))
-        context.check_hostname = False
-        prefix = "tls-client" if self.get("tls-client-cert-file") else "tls"
-        context.load_cert_chain(self.get(f"{prefix}-cert-file"), self.get(f"{prefix}-key-file"),
-                                self.get(f"{prefix}-key-file-pass", ""))
-        return context

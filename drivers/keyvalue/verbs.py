@@ -6,7 +6,7 @@ import time
 import driver
 from driver import Failure
 
-from . import peers
+from . import peers, tls
 from .files import DIRTY, LIBRARY, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
@@ -81,14 +81,17 @@ class Copy:
         except Refusal:  # it is loading, or serves no stale data
             return self.server.record()["id"] or None
 
-    def stranger(self):
-        """A connection to a server on our port that the driver has not started."""
+    def stranger(self, as_peer=False):
+        """A connection to a server on our port that the driver has not started. With `as_peer` it
+        is made as to another node, so that the server is authenticated."""
+        port = self.settings.replication_port() if as_peer else self.settings.port
+        uses_tls = as_peer or self.settings.tls == tls.CONFIGURED
         for address in [*(word.lstrip("-") for word in self.settings.bind),
                         *self.settings.unbound()]:
             address = {"*": "127.0.0.1", "::*": "::1"}.get(address, address)
             try:
-                return Connection((address, self.settings.port), 2, self.settings.tls_context())
-            except OSError:
+                return Connection((address, port), 2, uses_tls and tls.context(self.settings))
+            except (OSError, Failure):
                 continue
         return None
 
@@ -100,7 +103,8 @@ class Copy:
     def has_orphan(self):
         """Whether the stranger is the driver's own server, whose files somebody has removed."""
         try:
-            return (link := self.stranger()) and link.call("AUTH", PEER, peer_password())
+            return (self.stranger() and (link := self.stranger(as_peer=True))
+                    and link.call("AUTH", PEER, peer_password()))
         except (OSError, Failure):
             return False
 
@@ -172,6 +176,10 @@ class Copy:
                 self.note_outdated(link)
             except OSError as error:
                 facts["detail"] = f"cannot write to {self.files.log_directory}: {error.strerror}"
+            try:
+                tls.renew(link)
+            except (OSError, Refusal) as error:
+                facts["detail"] = f"cannot put the new secret in force: {error}"
         if is_primary:
             return {"state": "primary", **facts, **{
                 f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
@@ -200,7 +208,7 @@ class Copy:
             return f"the server cannot save to {self.settings.directory}: is the disk full?"
         if self.was_log_turned_off(info):
             return "the append-only file is off: run `CONFIG SET appendonly yes`"
-        return None if self.settings.persists else NO_PERSISTENCE
+        return tls.warning(self.settings) or (None if self.settings.persists else NO_PERSISTENCE)
 
     def follows(self, info, ticket):
         """A ticket ends with the promotion for which it was made."""
@@ -332,9 +340,10 @@ class Copy:
     # --- Replicas
 
     def receive(self, link, primary):
+        tls.renew(link)
         link.batch(("ACL", "SETUSER", *peer_user()),
                    ("CONFIG", "SET", "masteruser", primary.ticket, "masterauth", peer_password()),
-                   ("REPLICAOF", primary.address, self.settings.port))
+                   ("REPLICAOF", primary.address, self.settings.replication_port()))
 
     def follow(self):
         link, node = self.server.connect(), driver.variable("PRIMARY")

@@ -233,6 +233,10 @@ class Agent:
         """A connection that stunnel has authenticated: from an agent, or from its rsync."""
         with connection, contextlib.suppress(Failure, OSError, ValueError):
             connection.settimeout(replica.ANSWER_S)
+            if not await asyncio.to_thread(programs.is_from_node, connection):
+                await asyncio.to_thread(connection.recv, 4096)  # unread data would cause a reset
+                connection.send(b"refused its role has no node with this address\n")
+                return
             is_rsync = await asyncio.to_thread(connection.recv, 1, socket.MSG_PEEK) == b"@"
             self.check_place()
             if term := self.term:

@@ -7,6 +7,7 @@ import os
 import shutil
 import signal
 import socket
+from ipaddress import ip_address
 from subprocess import DEVNULL, PIPE
 
 import driver
@@ -17,6 +18,7 @@ from .mark import OWN, PEERS, TEMPORARY
 DEFAULT_PORT = "7873"
 SETTINGS = f"{OWN}/rsyncd.conf"
 STALLED_S = 60
+PROXY_BYTES = 256
 #: No signal comes for a parent that has died before setpriv asked for one.
 UNLESS_ORPHANED = 'test "$PPID" = "$0" && exec "$@"'
 VANISHED = 24  # rsync's exit code: the next pass sees what became of these files
@@ -66,11 +68,27 @@ TIMEOUTclose = 0
     return [stunnel(), "-fd", str(text)], [secrets, text]
 
 
-def client_settings(node):
+def paths_to(node):
+    """For each network, the address of this node and that of the other."""
     if node not in driver.nodes():
         raise Failure(f"{node} is not a node of the role")
-    return "client = yes\nfailover = prio\n" + "".join(
-        f"connect = {address}:{port()}\n" for address in driver.nodes()[node])
+    return list(zip(driver.nodes()[driver.variable("NODE")], driver.nodes()[node]))
+
+
+def client_settings(path):
+    """The source is set because the kernel may prefer an address that the primary refuses."""
+    return f"client = yes\nlocal = {path[0]}\nconnect = {path[1]}:{port()}\n"
+
+
+def is_from_node(connection):
+    """Reads the line of the PROXY protocol with which our own stunnel begins a connection, and
+    nothing more. Returns whether the client has the address of a node of the role. It blocks."""
+    line = b""
+    while not line.endswith(b"\n") and len(line) < PROXY_BYTES and (byte := connection.recv(1)):
+        line += byte
+    _, _, source, *_ = line.decode("ascii").split()
+    return any(ip_address(source.partition("%")[0]) == ip_address(address.partition("%")[0])
+               for own in driver.nodes().values() for address in own)
 
 
 def can_bind(address, number):
@@ -95,7 +113,7 @@ def own_addresses(number=0):
 def server_settings():
     return "foreground = quiet\n" + "".join(
         f"[{index}]\naccept = {address}:{port()}\nconnect = /proc/self/cwd/{PEERS}\n"
-        for index, address in enumerate(own_addresses()))
+        "protocol = proxy\n" for index, address in enumerate(own_addresses()))
 
 
 @contextlib.asynccontextmanager
@@ -122,11 +140,11 @@ async def listen():
 
 
 @contextlib.asynccontextmanager
-async def connected(node):
-    """A reader and a writer for the agent on that node."""
+async def connected(path):
+    """A reader and a writer for the agent at the end of that path."""
     with contextlib.ExitStack() as stack:
         ours, theirs = map(stack.enter_context, socket.socketpair())
-        async with running(*tunnel(stack, client_settings(node)), stdin=theirs, stdout=theirs):
+        async with running(*tunnel(stack, client_settings(path)), stdin=theirs, stdout=theirs):
             theirs.close()
             reader, writer = await asyncio.open_unix_connection(sock=ours)
             with contextlib.closing(writer):
@@ -187,15 +205,16 @@ def sync_all(directories):
             driver.sync(path)
 
 
-async def fetch_files(node, term, replaced, suffix="", is_thorough=False):
+async def fetch_files(source, replaced, suffix="", is_thorough=False):
     """One pass, which is on disk afterwards. Returns whether it changed anything.
 
     What it replaces or deletes goes to the directory `replaced`.
     """
+    node, term = source.node, source.term
     await asyncio.to_thread(shutil.rmtree, TEMPORARY, ignore_errors=True)
     os.makedirs(TEMPORARY, exist_ok=True)
     with contextlib.ExitStack() as stack:
-        command, descriptors = tunnel(stack, client_settings(node))
+        command, descriptors = tunnel(stack, client_settings(source.path))
         shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
         options = pass_options(replaced, suffix, is_thorough)
         async with running([find("rsync"), shell, *options, f"{node}::{term}/", "."], descriptors,

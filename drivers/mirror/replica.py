@@ -22,6 +22,10 @@ ANSWER_S, KEPT_ASIDE = 10, 10
 REPLACED = f"{TEMPORARY}/replaced"
 
 
+class NoAnswer(Failure):
+    """The other node may still answer on another network."""
+
+
 def interval():
     text = driver.param("interval", "1")
     if not text.replace(".", "", 1).isdecimal() or not 0.1 <= float(text) <= 3600:
@@ -39,22 +43,22 @@ async def expect(reader, word, count, timeout):
     if first == "refused":
         raise Failure(" ".join(rest))
     if first != word or len(rest) != count:
-        raise Failure(f"no answer on port {programs.port()}, or the secrets differ")
+        raise NoAnswer(f"no answer on port {programs.port()}, or the secrets differ")
     return rest
 
 
 class Source:
     """The primary, as a replica sees it."""
 
-    def __init__(self, node, reader, writer):
-        self.node, self.reader, self.writer = node, reader, writer
+    def __init__(self, node, path, reader, writer):
+        self.node, self.path, self.reader, self.writer = node, path, reader, writer
         self.term, self.former, self.end = NONE, NONE, 0
 
     async def expect(self, word, count, timeout):
         try:
             return await expect(self.reader, word, count, timeout)
         except Failure as failure:
-            raise Failure(f"nothing is copied from {self.node}: {failure}") from None
+            raise type(failure)(f"nothing is copied from {self.node}: {failure}") from None
 
     def contains(self, mark):
         is_former = mark.term == self.former != NONE and mark.position <= self.end
@@ -70,17 +74,26 @@ class Source:
 
 @contextlib.asynccontextmanager
 async def source_at(node, data_id):
-    async with programs.connected(node) as (reader, writer):
-        source = Source(node, reader, writer)
-        writer.write(f"hello {driver.variable('NODE')} {data_id}\n".encode())
-        source.term, source.former, end = await source.expect("primary", 3, ANSWER_S)
-        source.end = int(end)
-        yield source
+    """Tries the networks in turn, until the primary answers on one."""
+    paths = programs.paths_to(node)
+    for path in paths:
+        async with programs.connected(path) as (reader, writer):
+            source = Source(node, path, reader, writer)
+            writer.write(f"hello {driver.variable('NODE')} {data_id}\n".encode())
+            try:
+                source.term, source.former, end = await source.expect("primary", 3, ANSWER_S)
+            except NoAnswer:
+                if path == paths[-1]:
+                    raise
+                continue
+            source.end = int(end)
+            yield source
+            return
 
 
 async def fetch(source):
     """An ordinary pass. Returns whether it changed anything."""
-    has_changed = await programs.fetch_files(source.node, source.term, REPLACED)
+    has_changed = await programs.fetch_files(source, REPLACED)
     # That all files have gone at once is more likely an accident than a wish.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False))
@@ -104,7 +117,7 @@ async def rebuild(node, data_id, former, stop):
         os.makedirs(place, exist_ok=True)
         position = await source.next_pass()
         # After a power cut, the size and the time of a file do not vouch for its contents.
-        await programs.fetch_files(node, source.term, place, suffix if partial.position else "",
+        await programs.fetch_files(source, place, suffix if partial.position else "",
                                    is_thorough=True)
         if os.listdir(place):
             driver.say(f"what the copy has replaced is kept in {place}")

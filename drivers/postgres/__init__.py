@@ -3,6 +3,7 @@
 
     layout     where the files are, and the settings
     client     connections, through libpq
+    tls        how a replica authenticates the primary
     server     its processes
     timelines  whether one copy can follow another
     status, replica, primary, copying: the verbs

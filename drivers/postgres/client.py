@@ -25,10 +25,10 @@ CONNECTION_BAD, CONNECTION_STARTED = 1, 2
 POLLING_FAILED, POLLING_READING, POLLING_WRITING, POLLING_OK = range(4)
 ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
 CANNOT_CONNECT_NOW = "57P03"
-#: Whatever the defaults of the database are.
+#: Whatever the defaults of the database are. Connections to other nodes add those of tls.py.
 SESSION = {
     "dbname": "postgres", "application_name": "failoverd driver", "client_encoding": "SQL_ASCII",
-    "sslmode": "disable", "gssencmode": "disable",
+    "gssencmode": "disable",
     "options": r"-c search_path=pg_catalog -c standard_conforming_strings=on -c jit=off "
                r"-c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error "
                r"-c default_transaction_read_only=off "
@@ -52,6 +52,11 @@ def load():
         function = getattr(library, "PQ" + name)
         function.restype, function.argtypes = result, arguments
     return library
+
+
+def version():
+    """The major version of libpq."""
+    return load().PQlibVersion() // 10000
 
 
 def strings(words):

@@ -7,7 +7,7 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import layout
+from postgres import layout, tls
 
 # Values of the state in pg_control.
 SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
@@ -199,6 +199,7 @@ class Server(layout.Layout):
 
     def launch(self, has_started, more=()):
         """Starts the server, and waits until `has_started` or it has ended."""
+        tls.provide(self)
         try:
             self.spawn(has_started, more)
         except Failure:

@@ -4,8 +4,8 @@ import os
 
 import driver
 from driver import Failure
-from postgres import layout
-from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, until
+from postgres import layout, tls
+from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
 #: The startup process has found no more WAL, and waits before it looks again.
 IS_IDLE = """EXISTS (SELECT FROM pg_stat_get_activity(NULL)
@@ -187,6 +187,18 @@ def is_stuck(server):
     return not until(is_open_or_busy, STUCK)
 
 
+def renew_tls(server):
+    """Follows a change of `ssl` by the administrator. Returns a warning, or None."""
+    if not is_managed(server):
+        return None
+    try:
+        if tls.may_need_change(server) and tls.provide(server):
+            server.signal(signal.SIGHUP)
+    except (Failure, OSError) as error:
+        return f"replicas may be unable to connect: {error}"
+    return None if driver.wants_tls() else driver.TLS_IS_OFF
+
+
 def of_running(server):
     from postgres.client import NotOpen
     try:
@@ -202,7 +214,9 @@ def of_running(server):
         if cause := no_space_message(server.data, INIT_FILE_BYTES):
             raise Failure(f"{cause}; {failure}") from None
         raise
-    return of_replica(server) if is_replica else of_primary(server)
+    facts = of_replica(server) if is_replica else of_primary(server)
+    warning = renew_tls(server)
+    return {**facts, "detail": facts.get("detail") or warning}
 
 
 def status(server):

@@ -9,7 +9,7 @@ import os
 
 import driver
 from driver import Failure
-from postgres import client, layout
+from postgres import client, layout, tls
 from postgres.server import until
 
 SLOT_PREFIX = "failoverd_"
@@ -93,6 +93,11 @@ def drop_slots(sql, but=()):
         raise Failure("a replica keeps using a slot of an earlier primary")
 
 
+def quoted(value):
+    """As a value in a connection string."""
+    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'"
+
+
 class Primary:
     """What the server on another node says of itself, asked as the role for replication."""
 
@@ -129,7 +134,8 @@ class Primary:
             try:
                 return client.Connection(f"PostgreSQL on {self.node}", seconds, REACH,
                                          host=address, port=self.port, user=layout.ROLE,
-                                         password=driver.variable("SECRET"))
+                                         password=driver.variable("SECRET"),
+                                         **tls.client_options(client.version()))
             except client.Unreachable as failure:
                 last = failure
         raise last
@@ -142,9 +148,12 @@ class Primary:
                 for text in self.sql.row("SELECT " + ", ".join(calls))]
 
     def conninfo(self):
-        passfile = self.server.beside(layout.PASSWORD).replace("\\", "\\\\").replace("'", "\\'")
+        """For the WAL receiver, pg_basebackup and pg_rewind."""
+        options = {"passfile": self.server.beside(layout.PASSWORD),
+                   **tls.client_options(int(self.version))}
         return (f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
-                f"passfile='{passfile}' connect_timeout={LOGIN} gssencmode=disable")
+                f"connect_timeout={LOGIN} gssencmode=disable "
+                + " ".join(f"{name}={quoted(value)}" for name, value in options.items()))
 
     def receiver_settings(self):
         return {"primary_slot_name": self.slot,

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from loopback import give
 from postgresql_hosts import BUILD, DEBIAN, programs_of
-from verbs import DRIVERS, as_user
+from verbs import DRIVERS, ROOT, as_user
 
 
 @pytest.fixture(name="top")
@@ -38,7 +38,7 @@ def passes(top, user, driver, parameters, write, read):
 
 def test_a_directory(top):
     assert " directory /tmp/trial path=%d\n" in (
-        DRIVERS.parent / "man/failoverd-driver.7").read_text()
+        ROOT / "man/failoverd-driver.7").read_text()
     assert "passes as an asynchronous driver" in passes(
         top, "nobody", "directory", ["path=%d"],
         'echo x >"$FAILOVERD_PARAM_path/$2"', 'ls "$FAILOVERD_PARAM_path"')
@@ -65,9 +65,10 @@ def test_postgresql(top):
 
 @pytest.mark.ci
 def test_the_configuration_knows_the_parameters_that_each_driver_reads():
-    refusals = DRIVERS.parent / "tests/config/golden/193-replicated-parameters-refused.expect"
+    refusals = ROOT / "tests/config/golden/193-replicated-parameters-refused.expect"
     known = re.findall(r"expected one of (.*)", refusals.read_text())
     sources = "postgres/*.py", "drbd", "keyvalue/*.py", "mirror/*.py"
     for names, pattern in zip(known, sources, strict=True):
         text = "".join(file.read_text() for file in DRIVERS.glob(pattern))
+        text = text.replace("wants_tls(", 'param("tls"')
         assert set(names.split(", ")) == set(re.findall(r'(?:param|number)\("(\w+)"', text))

@@ -40,6 +40,15 @@ class Directory(Node):
         else:
             super().catch_up(primary)
 
+    def seed(self):
+        """stunnel begins to listen a moment after the agent has started it."""
+        super().seed()
+        until(self.listens, "stunnel listens")
+
+    def listens(self):
+        with socket.socket() as trial:
+            return trial.connect_ex((self.address, PORT)) == 0
+
     def complains(self, reason):
         until(lambda: reason in self.status().get("detail", ""), reason)
 
@@ -266,7 +275,7 @@ def test_a_program_that_is_just_starting_does_not_outlive_the_agent(make):
                     f'exec {shutil.which("setpriv")} "$@"\n')
     late.chmod(0o755)
     alpha.command[:0] = ["env", f"PATH={alpha.top}:/usr/bin:/bin"]
-    alpha.seed()
+    Node.seed(alpha)
     until(gate.exists, "stunnel is about to start")
     assert alpha.run("stop")["state"] == "stopped"
     gate.unlink()
@@ -284,6 +293,7 @@ def test_only_the_secret_opens_the_port_and_it_can_be_changed(make):
     beta.catch_up(alpha)
 
 
+@pytest.mark.ci
 def test_a_certificate_is_no_substitute_for_the_secret(make):
     alpha, beta = make("alpha"), make("beta")
     key = alpha.top / "key"

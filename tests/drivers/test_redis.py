@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 from loopback import ID, OTHER_ID, Node, give, making
-from verbs import DRIVERS, as_user, until
+from verbs import ROOT, as_user, until
 
-BUILD = Path(os.environ.get("FAILOVERD_BUILD", DRIVERS.parent / "build"))
+BUILD = Path(os.environ.get("FAILOVERD_BUILD", ROOT / "build"))
 PROGRAMS = {"redis": shutil.which("redis-server"),
             "valkey": shutil.which("valkey-server", path=BUILD / "valkey/bin")}
 PERSISTENCE = {"snapshots": "", "log": "appendonly yes\nappendfsync always", "none": 'save ""'}
@@ -47,9 +47,9 @@ class Server(Node):
         for key in keys:
             assert self.ask("set", key, "value") == "OK"
 
-    def run_by_hand(self):
+    def run_by_hand(self, *options):
         subprocess.run([self.variables["PARAM_program"], self.config, "--bind", self.local,
-                        self.address, "--pidfile", self.top / "pid"], check=True,
+                        self.address, "--pidfile", self.top / "pid", *options], check=True,
                        stdout=subprocess.DEVNULL, **as_user(self.user))
         until(lambda: self.ask("ping") == "PONG")
 
@@ -408,7 +408,9 @@ def test_a_primary_that_restarts_empty_does_not_empty_its_replica(make):
     alpha.crash()
     facts = alpha.status()
     assert facts["state"] == "empty" and "persistence is off" in facts["detail"]
-    alpha.run_by_hand()
+    alpha.run_by_hand("--tls-port", str(PORT + 10000), *(
+        word for name in ("cert", "key", "ca-cert")
+        for word in (f"--tls-{name}-file", *alpha.data.glob("failoverd/*.pem"))))
     alpha.wait_refusals()
     beta.refuses("follow", "cannot log in", PRIMARY="alpha")
     beta.refuses("rebuild", "cannot log in", PRIMARY="alpha")
@@ -637,7 +639,7 @@ def test_users_of_an_acl_file_stay_and_strangers_stay_out(make):
     alpha.put("first")
     assert alpha.ask("acl", "load") == "OK"
     alpha.status()
-    beta.refuses("rebuild", "WRONGPASS", PRIMARY="alpha", SECRET="another")
+    beta.refuses("rebuild", "certificate verify failed", PRIMARY="alpha", SECRET="another")
     beta.join(alpha)
     assert beta.ask("get", "first", login=("--user", "app", "--pass", "x")) == "value"
     alpha.local = alpha.address

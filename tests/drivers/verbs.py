@@ -7,7 +7,8 @@ import tempfile
 import time
 from pathlib import Path
 
-DRIVERS = Path(__file__).resolve().parents[2] / "drivers"
+ROOT = Path(__file__).resolve().parents[2]
+DRIVERS = Path(os.environ.get("FAILOVERD_DRIVERS", ROOT / "drivers"))
 PATIENCE = 60
 #: With TEST_PART, scripts/test finds the servers that an interrupted test has left.
 BARE = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TEST_PART": os.environ.get("TEST_PART", "")}

@@ -252,7 +252,7 @@ def test_a_replica_that_receives_nothing_leaves_the_set_and_returns(store):
     host.plumb(["nft", "-f", "-"], """table inet stall {
         chain input {
             type filter hook input priority 0
-            iifname "eth0" tcp sport { 6379, 7873 } drop
+            iifname "eth0" tcp sport { 16379, 7873 } drop
         }\n}""")
     assert store.put("alpha", 1)
     store.cluster.wait_log("alpha", "the copy on beta is stale", timeout=PATIENCE)

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes self-signed X.509 certificates (RFC 5280) for servers that have none.
+
+The cryptography is that of the libcrypto which Python itself uses. The program openssl may be
+missing, and dates a certificate by the clock, so that a node with an earlier clock would refuse it.
+"""
+import _hashlib
+import binascii
+import ctypes
+from ctypes import byref, c_char_p, c_long, c_size_t, c_void_p
+
+from driver import Failure
+
+#: Tags of DER.
+INTEGER, BIT_STRING, OCTET_STRING, OID, UTF8_STRING = 0x02, 0x03, 0x04, 0x06, 0x0C
+UTC_TIME, GENERALIZED_TIME, SEQUENCE, SET, VERSION, EXTENSIONS = 0x17, 0x18, 0x30, 0x31, 0xA0, 0xA3
+#: The contents of object identifiers.
+COMMON_NAME, BASIC_CONSTRAINTS, ED25519 = "550403", "551d13", "2b6570"
+EC_PUBLIC_KEY, P_256, ECDSA_WITH_SHA256 = "2a8648ce3d0201", "2a8648ce3d030107", "2a8648ce3d040302"
+#: More than a public key or a signature of either algorithm takes.
+BUFFER_BYTES = 512
+
+
+def der(tag, *parts):
+    content = b"".join(parts)
+    length = len(content).to_bytes(1 if len(content) < 256 else 2, "big")
+    return bytes([tag] if len(content) < 128 else [tag, 128 + len(length)]) + length + content
+
+
+def oid(content):
+    return der(OID, bytes.fromhex(content))
+
+
+def pem(label, data):
+    lines = b"".join(binascii.b2a_base64(data[at:at + 48]) for at in range(0, len(data), 48))
+    return f"-----BEGIN {label}-----\n{lines.decode()}-----END {label}-----\n"
+
+
+class Key:
+    """A private key in libcrypto. Its memory is left to the end of the verb."""
+
+    def __init__(self, algorithm, private):
+        self.library = ctypes.CDLL(getattr(_hashlib, "__file__", None))
+        self.pkcs8 = der(SEQUENCE, der(INTEGER, b"\0"), algorithm, der(OCTET_STRING, private))
+        self.handle = self._new("d2i_AutoPrivateKey", None, byref(c_char_p(self.pkcs8)),
+                                c_long(len(self.pkcs8)))
+
+    def _call(self, name, *arguments, returns=ctypes.c_int):
+        function = self.library[name]
+        function.restype = returns
+        if (result := function(*arguments) or 0) <= 0:
+            raise Failure(f"cannot make a certificate: {name} of libcrypto has failed")
+        return result
+
+    def _new(self, name, *arguments):
+        return c_void_p(self._call(name, *arguments, returns=c_void_p))
+
+    def public(self):
+        buffer = ctypes.create_string_buffer(BUFFER_BYTES)
+        length = self._call("i2d_PUBKEY", self.handle, byref(ctypes.cast(buffer, c_void_p)))
+        return buffer[:length]
+
+    def sign(self, message, digest):
+        buffer, length = ctypes.create_string_buffer(BUFFER_BYTES), c_size_t(BUFFER_BYTES)
+        context = self._new("EVP_MD_CTX_new")
+        self._call("EVP_DigestSignInit", context, None, digest and self._new(digest), None,
+                   self.handle)
+        self._call("EVP_DigestSign", context, buffer, byref(length), message,
+                   c_size_t(len(message)))
+        return buffer[:length.value]
+
+
+def self_signed(key, algorithm, digest):
+    """The key and a certificate that is valid at any time, as the text of one PEM file."""
+    name = der(SEQUENCE, der(SET, der(SEQUENCE, oid(COMMON_NAME), der(UTF8_STRING, b"failoverd"))))
+    validity = der(SEQUENCE, der(UTC_TIME, b"700101000000Z"),
+                   der(GENERALIZED_TIME, b"99991231235959Z"))
+    no_authority = der(SEQUENCE, oid(BASIC_CONSTRAINTS), der(OCTET_STRING, der(SEQUENCE)))
+    body = der(SEQUENCE, der(VERSION, der(INTEGER, b"\2")), der(INTEGER, b"\1"), algorithm, name,
+               validity, name, key.public(), der(EXTENSIONS, der(SEQUENCE, no_authority)))
+    signed = der(SEQUENCE, body, algorithm, der(BIT_STRING, b"\0", key.sign(body, digest)))
+    return pem("CERTIFICATE", signed) + pem("PRIVATE KEY", key.pkcs8)
+
+
+def ed25519(private):
+    """A PEM file for this key of 32 bytes. The same key always gives the same certificate."""
+    algorithm = der(SEQUENCE, oid(ED25519))
+    return self_signed(Key(algorithm, der(OCTET_STRING, private)), algorithm, None)
+
+
+def ecdsa(private):
+    """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
+    key = Key(der(SEQUENCE, oid(EC_PUBLIC_KEY), oid(P_256)),
+              der(SEQUENCE, der(INTEGER, b"\1"), der(OCTET_STRING, private)))
+    return self_signed(key, der(SEQUENCE, oid(ECDSA_WITH_SHA256)), "EVP_sha256")

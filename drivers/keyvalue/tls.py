@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How a replica authenticates the primary.
+
+The protocol of Redis has no means for that: a replica sends its password to whatever answers, also
+when it reconnects by itself, and loads what it gets. Only TLS prevents it. Unless the administrator
+has set up TLS, all nodes derive one key and certificate from the secret, trust no other, and
+replicate on a port of their own.
+"""
+import os
+
+import driver
+from driver import Failure
+
+from .files import OWN
+
+#: Where the certificates for the replication come from.
+DERIVED, CONFIGURED, NONE = "derived", "configured", "none"
+PREFIX = "tls-"
+FILE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
+
+
+def mode(settings):
+    if settings.get("tls-replication") == "yes" or driver.param("ca"):
+        return CONFIGURED
+    # A server has only one certificate, so the driver cannot add its own to that for clients.
+    return DERIVED if driver.wants_tls() and settings.get("tls-port", "0") == "0" else NONE
+
+
+def authority(settings):
+    """The file and the directory of the authorities for the administrator's certificates."""
+    if driver.param("ca"):
+        return driver.param("ca"), None
+    return settings.get("tls-ca-cert-file"), settings.get("tls-ca-cert-dir")
+
+
+def check(settings):
+    if settings.tls == CONFIGURED and not (any(authority(settings))
+                                           and settings.get("tls-cert-file")):
+        raise Failure(f"TLS needs `tls-cert-file` in {settings.name}, and `tls-ca-cert-file` or "
+                      "param.ca")
+
+
+def warning(settings):
+    if settings.tls != NONE:
+        return None
+    if not driver.wants_tls():
+        return driver.TLS_IS_OFF
+    return "replicas do not authenticate the primary: set `tls-replication yes`"
+
+
+def derived_pem():
+    import certificate
+    return certificate.ed25519(bytes.fromhex(driver.derived_secret("redis key")))
+
+
+def derived_path():
+    """The name changes with the secret, so the server's settings show which one is in force."""
+    return f"{OWN}/{PREFIX}{driver.derived_secret('redis key file')[:16]}.pem"
+
+
+def store_derived():
+    """Replaces the file of any earlier secret. Returns the settings that name the new one."""
+    path = derived_path()
+    driver.write(path, derived_pem())
+    for name in os.listdir(OWN):
+        if name.startswith(PREFIX) and name != os.path.basename(path):
+            driver.remove(f"{OWN}/{name}")
+    return [(name, path) for name in FILE_SETTINGS]
+
+
+def server_settings(settings):
+    """The settings with which a server is started, except for its ports."""
+    required = [("tls-replication", "yes"), ("tls-ca-cert-dir", "")]
+    if settings.tls == DERIVED:
+        return [*required, *store_derived(), ("tls-client-cert-file", ""),
+                ("tls-client-key-file", ""), ("tls-auth-clients", "yes"),
+                ("tls-protocols", "TLSv1.3")]
+    return [*required, ("tls-ca-cert-file", driver.param("ca"))] if driver.param("ca") else []
+
+
+def renew(link):
+    """Gives a running server the certificate of a new secret. Its connections stay."""
+    for path in link.call("CONFIG", "GET", "tls-cert-file")[1:]:
+        if path.startswith(f"{OWN}/{PREFIX}") and path != derived_path():
+            link.call("CONFIG", "SET", *(word for pair in store_derived() for word in pair))
+
+
+def context(settings):
+    """For the driver's own connections to the port of the replication; None without TLS. As in
+    the server's connections to a primary, the issuer counts and the name does not."""
+    if settings.tls == NONE:
+        return None
+    import ssl
+    made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    made.check_hostname = False
+    if settings.tls == DERIVED:
+        with open(os.memfd_create("key"), "wb", buffering=0) as file:
+            file.write(derived_pem().encode())
+            made.load_verify_locations(f"/proc/self/fd/{file.fileno()}")
+            made.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
+        return made
+    prefix = "tls-client" if settings.get("tls-client-cert-file") else "tls"
+    check(settings)
+    made.load_verify_locations(*authority(settings))
+    made.load_cert_chain(settings.get(f"{prefix}-cert-file"), settings.get(f"{prefix}-key-file"),
+                         settings.get(f"{prefix}-key-file-pass", ""))
+    return made
