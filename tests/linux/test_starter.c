@@ -8,6 +8,7 @@
 #include <grp.h>
 #include <linux/bpf.h>
 #include <linux/capability.h>
+#include <sched.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -23,6 +24,7 @@
 
 #include "config/command.h"
 #include "daemon/enforce/validate.h"
+#include "daemon/platform/linux/cgroup.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/starter_link.h"
 #include "daemon/platform/starter.h"
@@ -170,6 +172,20 @@ START_TEST(only_the_name_of_a_user_is_believed)
 }
 END_TEST
 
+START_TEST(no_command_keeps_capabilities_at_the_workers_wish)
+{
+	config.resources[0].user[0] = '\0';
+	struct child_options options = {.command = &config.resources[0].start,
+	                                .environment = (const char *const[]){ENVIRONMENT, NULL},
+	                                .directory = "",
+	                                .name = "test"};
+	confine();
+	ck_assert_str_eq(output_of(&options), "65534\n");
+	options.keeps_rights = true;
+	ck_assert_str_eq(output_of(&options), REFUSED);
+}
+END_TEST
+
 START_TEST(output_goes_to_no_file_of_the_workers_choice)
 {
 	const struct command command = command_of(START);
@@ -308,6 +324,26 @@ START_TEST(the_kernel_gives_it_nothing_more)
 }
 END_TEST
 
+/* CLONE_THREAD without CLONE_SIGHAND is invalid, so a call that passes the filter makes nothing.
+ * The flags are given twice, because s390 expects them in the second argument. */
+static long try_clone(long flags)
+{
+	return syscall(SYS_clone, flags | CLONE_THREAD, flags | CLONE_THREAD, 0L, 0L, 0L);
+}
+
+START_TEST(it_can_create_or_enter_no_namespace)
+{
+	const long kinds[] = {CLONE_NEWNS,   CLONE_NEWCGROUP, CLONE_NEWUTS, CLONE_NEWIPC,
+	                      CLONE_NEWUSER, CLONE_NEWPID,    CLONE_NEWNET};
+	confine();
+	ck_assert(try_clone(0) < 0 && errno == EINVAL);
+	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+		ck_assert_msg(is_filtered(try_clone(kinds[i])), "flag %#lx", kinds[i]);
+	ck_assert(is_filtered(syscall(SYS_clone3, NULL, 0)));
+	ck_assert(is_filtered(setns(-1, 0)));
+}
+END_TEST
+
 START_TEST(only_configured_units_may_be_killed)
 {
 	const struct child_id ours = {.group = "app.service"}, other = {.group = "ssh.service"};
@@ -317,6 +353,61 @@ START_TEST(only_configured_units_may_be_killed)
 	ck_assert(validate_by_permits(permits, LEDGER_SCRIPT, &ours));
 	ck_assert(!validate_by_permits(permits, LEDGER_SCRIPT, &other));
 	permits_close(permits);
+}
+END_TEST
+
+static bool can_make_units(char *why, size_t size)
+{
+	char top[CHILD_PATH_BYTES];
+	(void)snprintf(why, size, "no version 2 control groups can be made here");
+	return cgroup_top(top) && access(top, W_OK) == 0;
+}
+
+/* Makes the control group as a service manager would. Returns the only process in it. */
+static pid_t start_unit(int top, const char *unit)
+{
+	char list[CHILD_PATH_BYTES];
+	const pid_t pid = fork();
+	if (pid == 0)
+		_exit(pause());
+	(void)snprintf(list, sizeof list, "%s/cgroup.procs", unit);
+	ck_assert(pid > 0 && mkdirat(top, unit, 0755) == 0);
+	const int file = openat(top, list, O_WRONLY);
+	ck_assert(dprintf(file, "%d", (int)pid) > 0 && close(file) == 0);
+	return pid;
+}
+
+/* The worker is a child here, because only root can remove the unit afterwards. */
+static void strike_as_worker(const char *unit, const char *configured)
+{
+	int status;
+	const pid_t worker = fork();
+	if (worker == 0) {
+		setup();
+		(void)snprintf(config.resources[0].unit, sizeof config.resources[0].unit, "%s",
+		               configured);
+		confine();
+		(void)starter_strike(unit, (struct service_mark){0});
+		remove_place();
+		_exit(0);
+	}
+	ck_assert(waitpid(worker, &status, 0) == worker && status == 0);
+}
+
+START_TEST(the_starter_kills_a_unit_only_if_it_is_configured)
+{
+	const bool is_configured = _i == 1;
+	char path[CHILD_PATH_BYTES], unit[48];
+	int status;
+	(void)snprintf(unit, sizeof unit, "failoverd-test-%d.service", (int)getpid());
+	ck_assert(cgroup_top(path));
+	const int top = open(path, O_RDONLY | O_DIRECTORY);
+	const pid_t process = start_unit(top, unit);
+	strike_as_worker(unit, is_configured ? unit : "app.service");
+	/* The status of a process shows the first signal that was fatal to it. */
+	ck_assert(kill(process, SIGUSR1) == 0 && waitpid(process, &status, 0) == process);
+	ck_assert_int_eq(unlinkat(top, unit, AT_REMOVEDIR), 0);
+	ck_assert_int_eq(WTERMSIG(status), is_configured ? SIGKILL : SIGUSR1);
 }
 END_TEST
 
@@ -331,6 +422,8 @@ int main(void)
 	    no_other_process_is_signalled,
 	    only_configured_units_may_be_killed,
 	    the_kernel_gives_it_nothing_more,
+	    it_can_create_or_enter_no_namespace,
+	    no_command_keeps_capabilities_at_the_workers_wish,
 	};
 	const struct suite suite = {
 	    .name = "starter",
@@ -341,5 +434,12 @@ int main(void)
 	    .loops = {{a_command_runs_only_as_it_is_configured, sizeof requests / sizeof *requests},
 	              {the_helper_of_a_store_serves_only_the_configured_place, 2}},
 	};
-	return suite_run(&suite, tests);
+	const struct suite units = {
+	    .name = "starter_units",
+	    .seconds = 30,
+	    .is_possible = can_make_units,
+	    .loops = {{the_starter_kills_a_unit_only_if_it_is_configured, 2}},
+	};
+	const int status = suite_run(&suite, tests);
+	return status != 0 ? status : suite_run(&units, NULL);
 }

@@ -97,6 +97,11 @@ LAYERS = [
         "script->not_installed && says", "says",
         "what was up is not down because its program is gone", killers=("daemon/ocf",)),
     Mutant(
+        "hung-worker-keeps-scripts", "daemon/enforce/lease_expiry.c",
+        "has_script(memory, atomic_load(&role->id))", "false",
+        "the guard replaces a hung worker when a stop command is due",
+        ("netns/test_guard.py::test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due",)),
+    Mutant(
         "late-probe-goes-on", "daemon/resource/probe/run.c",
         "\tif (is_late)\n\t\ttask_kill(run->task);\n", "",
         "a probe that takes too long is killed", killers=("daemon/probing",)),

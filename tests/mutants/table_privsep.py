@@ -52,6 +52,18 @@ PRIVSEP = [
         "{SYS_kill, 1, ~0U, 0}", "{SYS_kill, 1, 0, 0}",
         "the filter checks arguments", STARTER),
     Mutant(
+        "permit-for-any-rights", "daemon/privsep/permit.c",
+        "options->keeps_rights}", "false}",
+        "the worker does not choose which command keeps the daemon's capabilities", STARTER),
+    Mutant(
+        "starter-kills-any-unit", "daemon/platform/linux/starter.c",
+        "!permits_have_unit(starter->settings->permits, id->group)", "false",
+        "the starter kills only units of the configuration", STARTER),
+    Mutant(
+        "worker-makes-namespaces", "daemon/platform/linux/confine.c",
+        "{SYS_clone, 0, NAMESPACES, 0}", "{SYS_clone, 0, 0, 0}",
+        "the worker can create no namespace", STARTER),
+    Mutant(
         "store-at-any-place", "daemon/witness/helper.c", " || !is_configured(&place)", "",
         "the worker does not choose what the account of a store reads", STARTER),
 ]

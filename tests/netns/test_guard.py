@@ -233,6 +233,20 @@ def test_a_script_is_stopped_in_time_although_the_worker_hangs(make, tmp_path):
     assert not (tmp_path / "alpha").exists()
 
 
+@pytest.mark.ci
+def test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due(make, tmp_path):
+    """Any hung worker is replaced after ten seconds, which is too late for the stop command."""
+    cluster = make(timing="lan", roles=[role_with_script(tmp_path)]).boot()
+    daemon = cluster.members["alpha"].daemon
+    assert (tmp_path / "alpha").exists()
+    daemon.deaths_caused += 1
+    daemon.stop_worker()
+    cluster.isolate("alpha")
+    cluster.wait_for(lambda: not (tmp_path / "alpha").exists(), "the script is stopped",
+                     cluster.lease + 5)
+    assert daemon.said("stop commands are due")
+
+
 def break_worker(cluster):
     alpha = cluster.members["alpha"]
     (alpha.directory / "node.key").write_text("broken")
