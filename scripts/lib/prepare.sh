@@ -25,7 +25,7 @@ packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
 	samba python3-fusepy)
 packages_async=(redis-server rsync stunnel4)
-packages_drivers=(postgresql "${packages_async[@]}" acl attr openssl)
+packages_drivers=(postgresql "${packages_async[@]}" acl attr openssl strace)
 conda_object_stores=(minio-server=2025.01.20 seaweedfs=4.18)
 conda_postgresql=(16.14 17.10 18.6)
 conda_valkey=(valkey-server=9.1.0)

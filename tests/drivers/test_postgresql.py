@@ -149,7 +149,7 @@ def test_two_fresh_hosts_of_debian_need_no_parameters(host):
             assert SECRET not in each.shell(f"cat /proc/{each.postmaster()}/{part}")
 
 
-@both_ends
+@every_version
 def test_a_commit_waits_for_all_and_continues_when_one_is_dropped(host, alpha, beta):
     gamma = host("Gamma-3")
     for each in alpha, beta, gamma:

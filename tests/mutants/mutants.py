@@ -5,6 +5,7 @@ one of the tests named for it notices. Changes nothing in the tree: the broken f
 beside it and linked into those tests in place of the one in the libraries of the build directory.
 Of that, only those tests are built. A text that is not found exactly once is an error: the rule has
 moved, move the mutant too. The rules themselves, and what notices them, stand in table.py.
+A rule of drivers/ is broken in a copy of that directory, and only tests marked `ci` may notice.
 """
 
 import argparse
@@ -14,6 +15,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -89,6 +91,17 @@ class Build:
                               stdout=subprocess.DEVNULL, check=False)
         if made.returncode != 0:
             fail(f"{self.directory} does not build")
+
+    def copy_drivers(self, mutant: Mutant, place: pathlib.Path) -> pathlib.Path:
+        """The users as which the drivers run can read the copy."""
+        copy = shutil.copytree(self.root / "drivers", place / "drivers",
+                               ignore=shutil.ignore_patterns("__pycache__"))
+        text = mutated(self.root, mutant)
+        compile(text, mutant.file, "exec")  # any test would notice a syntax error
+        (place / mutant.file).write_text(text)
+        for directory in (self.work, place):
+            directory.chmod(0o755)
+        return copy
 
     def compile(self, mutant: Mutant, place: pathlib.Path) -> pathlib.Path:
         source = source_of(self.root, mutant.file)
@@ -176,12 +189,16 @@ class Bench:
         return f"{layer}/test_{name}.c: {failed[1] if failed else 'ended early'}"
 
     def pytest(self, where: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
-        """tests/WHERE, with the program itself."""
-        binary = self.program(where, changed, place)
+        """tests/WHERE, with the program itself or with the drivers."""
+        if where.startswith("drivers/"):
+            options = ["-m", "ci"]
+            tested = {"FAILOVERD_DRIVERS": str(changed or self.build.root / "drivers")}
+        else:
+            options, tested = [], {"FAILOVERD": self.program(where, changed, place)}
         test = str(find_test(self.build.root, where)) + "".join(where.partition("::")[1:])
         with self.heavy:
             ran = run(["/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-x",
-                       test], FAILOVERD=binary, FAILOVERD_BUILD=str(self.build.directory),
+                       *options, test], **tested, FAILOVERD_BUILD=str(self.build.directory),
                       PYTHONDONTWRITEBYTECODE="1")
         if ran.returncode == 0:
             return ""
@@ -203,7 +220,8 @@ class Bench:
         began = time.monotonic()
         with tempfile.TemporaryDirectory(prefix=mutant.name + "-", dir=self.build.work) as made:
             place = pathlib.Path(made)
-            changed = self.build.compile(mutant, place)
+            is_driver = mutant.file.startswith("drivers/")
+            changed = (self.build.copy_drivers if is_driver else self.build.compile)(mutant, place)
             for killer in mutant.killers:
                 found, takeovers, seeds = self.ask(killer, changed, place)
                 if found:

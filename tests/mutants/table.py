@@ -4,6 +4,7 @@ notice.
 """
 
 from mutant import Mutant
+from table_drivers import DRIVERS
 from table_files import FILES
 from table_gates import GATES
 from table_generations import GENERATIONS
@@ -458,4 +459,5 @@ MUTANTS = [
         killers=("scenario/with",)),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR + REPLICAS + SECRET
+MUTANTS += DRIVERS
 MUTANTS += GATES + GENERATIONS + POLICY + PRIVSEP + PROOFS + QUESTIONS + STORES + VOTES + WIRE

@@ -15,12 +15,13 @@ from table import MUTANTS  # noqa: E402
 
 
 def violations(text):
-    for path in re.findall(r"`((?:proto|config|daemon|tests|man)/[\w/.-]*)`", text):
+    for path in re.findall(r"`((?:proto|config|daemon|drivers|tests|man)/[\w/.-]*)`", text):
         if not (ROOT / path).exists():
             yield f"{path} does not exist"
     searches = (ROOT / "tests" / "model" / "searches.py").read_text()
     files = {mutant.name: mutant.file for mutant in MUTANTS}
-    rules = re.findall(r"^\| .* \| `([\w/]+\.c)` \| (?:`(\w+)` )?\| `([\w-]+)` \|$", text, re.M)
+    rules = re.findall(r"^\| .* \| `([\w/]+\.(?:c|py))` \| (?:`(\w+)` )?\| `([\w-]+)` \|$",
+                       text, re.M)
     if not rules:
         yield "no table of rules"
     for file, switch, mutant in rules:

@@ -148,6 +148,15 @@ def test_power_cut_loses_what_was_not_synced(blank):
     assert alpha.must("cat /synced /unsynced").split() == ["new", "old"]
 
 
+def test_wrong_secret_is_refused(blank):
+    alpha, beta = blank
+    alpha.run("create")
+    lead(alpha)
+    assert beta.attempt("rebuild", PRIMARY="alpha", SECRET="wrong") != 0
+    assert beta.run("status")["state"] == "empty"
+    assert "replica.beta" not in alpha.run("status")
+
+
 def test_planned_move_keeps_both_copies_in_sync(pair):
     alpha, beta = pair
     alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")

@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the driver for DRBD hands to drbdadm, which is a stand-in here. tests/vm has real DRBD."""
+import os
+import re
+
+import golden
+import pytest
+from verbs import BARE, Copy
+
+pytestmark = [pytest.mark.ci, pytest.mark.skipif(os.getuid() != 0, reason="only root can mount")]
+
+
+@pytest.fixture(name="started")
+def make_starter(tmp_path):
+    """A function that runs `start`, and returns the configuration with which the disk is used."""
+    for name, script in (("drbdadm", f'cp "$2" {tmp_path}/"$3"'), ("drbdsetup", ""),
+                         ("modprobe", "")):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "disk").write_bytes(bytes(1 << 20))
+    host = f"""mount -t tmpfs none /run; echo host >/proc/sys/kernel/hostname
+        PATH={tmp_path}:{BARE['PATH']} exec "$0" "$@" """
+    copy = Copy("drbd", prefix=["unshare", "--mount", "--uts", "sh", "-ec", host], NODE="alpha",
+                NODES="alpha=10.0.0.1 beta=10.0.0.2", RESOURCE="data", SECRET="secret",
+                PARAM_disk=tmp_path / "disk")
+
+    def started(**variables):
+        copy.run("start", **variables)
+        return (tmp_path / "attach").read_text().replace(str(tmp_path), "/dev")
+    return started
+
+
+def test_the_settings_are_those_of_the_golden_file(started):
+    golden.check("drbd", {"resource": started()})
+
+
+def test_drbd_is_told_to_acknowledge_only_what_both_disks_have(started):
+    assert re.findall(r"protocol (\w+);", started()) == ["C"]
+
+
+def test_only_nodes_with_the_same_secret_can_answer_each_others_challenge(started):
+    def key(**variables):
+        return re.search(r'cram-hmac-alg sha256; shared-secret "(\w{48})"', started(**variables))[1]
+    assert key() == key(NODE="beta") != key(NODE="beta", SECRET="wrong")

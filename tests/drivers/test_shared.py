@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What all drivers share: durable files, derived secrets and certificates."""
+import re
+import subprocess
+import sys
+
+import pytest
+from verbs import BARE, DRIVERS
+
+pytestmark = pytest.mark.ci
+
+
+def run(code, *prefix, **variables):
+    return subprocess.check_output([*prefix, sys.executable, "-BS", "-c", "import driver\n" + code],
+                                   env={**BARE, "PYTHONPATH": DRIVERS, **variables}, text=True)
+
+
+def test_a_file_is_on_disk_before_its_name_and_the_name_before_the_driver_goes_on(tmp_path):
+    run(f"driver.write('{tmp_path}/file', 'text'); driver.remove('{tmp_path}/file')",
+        "strace", "-yo", tmp_path / "trace", "-e", "trace=/^(write|fsync|rename|unlink)")
+    calls = re.findall(rf"^(write|fsync|rename|unlink).*?{re.escape(str(tmp_path))}([/\w.]*)",
+                       (tmp_path / "trace").read_text(), re.MULTILINE)
+    assert calls == [("write", "/file.new"), ("fsync", "/file.new"), ("rename", "/file.new"),
+                     ("fsync", ""), ("unlink", "/file"), ("fsync", "")]
+
+
+def test_a_derived_secret_depends_on_the_secret_and_on_its_purpose():
+    code = "print(driver.derived_secret('a'), driver.derived_secret('b'))"
+    first, again, other = (run(code, FAILOVERD_SECRET=word).split() for word in ("x", "x", "y"))
+    assert first == again and len({*first, *other}) == 4
+
+
+@pytest.mark.parametrize("algorithm", ["ed25519", "ecdsa"])
+def test_a_certificate_is_valid_whatever_the_clock_says(tmp_path, algorithm):
+    file = tmp_path / "pem"
+    file.write_text(run(f"import certificate; print(certificate.{algorithm}(bytes(range(32))))"))
+    for seconds in 1, 2**31 - 1:
+        subprocess.run(["openssl", "verify", "-check_ss_sig", "-attime", str(seconds), "-CAfile",
+                        file, file], check=True)
