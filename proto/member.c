@@ -43,6 +43,7 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/voters/force.h"
+#include "proto/voters/founding.h"
 #include "proto/voters/membership.h"
 #include "proto/voters/two_node.h"
 #include "proto/witness/passive.h"
@@ -113,7 +114,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	init_roles(m, setup, now);
 	init_peers(m, setup->member_count);
 	snapshot_take_durable(m, durable);
-	membership_begin(m, durable);
+	membership_begin(m, durable, kept);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
 	snapshot_begin(m, kept, now);
 	if (kept != NULL)
@@ -142,7 +143,7 @@ static void persisted(struct step *step, uint64_t write_seq)
 			step_log(step,
 			         (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
 	}
-	membership_persisted(step, first);
+	membership_persisted(step);
 }
 
 static void leave_update(struct step *step)
@@ -214,6 +215,7 @@ static void update(struct step *step)
 	epochs_update(step);
 	pace_update(step);
 	recovery_update(step);
+	founding_update(step);
 	membership_update(step);
 	command_update(step);
 	disarm_update(step);

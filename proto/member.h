@@ -100,6 +100,8 @@ const char *verb_word(enum copy_verb verb);
 
 /* What was heard from each member, for admission. */
 const struct replay_window *member_heard(const struct member *m);
+/* Returns the cluster that this member belongs to or is just joining, or CLUSTER_ID_NONE. */
+uint64_t member_cluster_id(const struct member *m);
 
 /* What people want to know; all values as of `now`. */
 

@@ -76,6 +76,7 @@ proto_sources = files(
   'state/voter_set.c',
   'voters/acceptor.c',
   'voters/force.c',
+  'voters/founding.c',
   'voters/handover.c',
   'voters/membership.c',
   'voters/paxos.c',

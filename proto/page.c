@@ -141,14 +141,6 @@ static bool fill_role(const struct member *m, uint8_t r, struct instant now,
 	return report->is_candidate || report->top != 0 || report->record.epoch != 0;
 }
 
-static uint32_t relearned_ms(const struct member *m, struct instant now)
-{
-	if (m->relearned_at.ns == INSTANT_NEVER.ns)
-		return UINT32_MAX;
-	int64_t ms = instant_since(now, m->relearned_at).ns / 1000000 + 1;
-	return ms < UINT32_MAX - 1 ? (uint32_t)ms : UINT32_MAX - 1;
-}
-
 /* The other members ignore the claims of a witness, so it reports a leftover as a stray. */
 static bool has_stray(const struct member *m)
 {
@@ -162,6 +154,7 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 {
 	page->minor = WIRE_MINOR;
 	page->cluster = m->setup->cluster_id;
+	page->cluster_id = m->membership.stored.cluster_id;
 	page->sender = m->self_id;
 	page->stamp = (struct stamp){m->incarnation, m->seq};
 	page->timing = declared_timing(m, now);
@@ -173,7 +166,6 @@ static void fill_sender(const struct member *m, struct instant now, struct heart
 	page->pause_counter = m->pause_counter;
 	page->relearning = m->relearning;
 	page->state_id = m->state_id;
-	page->relearned_ms = relearned_ms(m, now);
 	page->abstaining = m->abstaining;
 	page->leaving = m->left;
 	page->stray = has_stray(m);

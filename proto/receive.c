@@ -178,26 +178,6 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 	peer->config_differs = config_differs;
 }
 
-/*
- * Two that were without memory at the same time: either the cluster starts for the first time, or a
- * majority lost its disks, which nothing can mend. Only a fresh page counts, so that a recording of
- * the first start proves nothing, and the clocks' drift is counted against it. The drift grows, so
- * what was seen once is kept while this member waits (handover.c), until the peer restarts. That
- * allows no more than to have acted on it at once.
- */
-static void note_memory(struct step *step, struct peer *peer, const struct heartbeat *page)
-{
-	if (!instant_before(step->now, peer->fresh_until))
-		return;
-	struct span ago =
-	    span_ms((int64_t)page->relearned_ms * (1000 + DRIFT_PER_MILLE) / 1000 + 1);
-	bool overlapped = page->relearned_ms != UINT32_MAX &&
-	                  !instant_before(instant_minus(step->now, ago), step->m->started_at);
-	const bool is_kept = peer->new_with_us && step->m->relearning;
-	peer->new_with_us = page->state_id == STATE_ID_UNKNOWN ||
-	                    (page->state_id == STATE_ID_INITIAL && (overlapped || is_kept));
-}
-
 static void hear_sender(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
 	struct member *m = step->m;
@@ -206,6 +186,7 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 		step_log_limited(step,
 		                 (struct decision){.kind = DECISION_PEER_LEAVING, .peer = sender});
 	peer->timing = page->timing;
+	peer->cluster_id = page->cluster_id;
 	peer->voters = page->voters;
 	peer->config = page->config;
 	/* A first page without it leaves open which list the sender has. */
@@ -215,7 +196,6 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	peer->pause_counter = page->pause_counter;
 	peer->relearning = page->relearning;
 	peer->state_id = page->state_id;
-	note_memory(step, peer, page);
 	peer->abstaining = page->abstaining;
 	peer->leaving = page->leaving;
 	peer->stray = page->stray;
@@ -246,7 +226,8 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	struct member *m = step->m;
 	assert(sender < m->setup->member_count && sender != m->setup->self);
 	struct peer *peer = &m->peers[sender];
-	if (!replay_window_is_news(&m->heard[sender], page->stamp))
+	if (cluster_ids_conflict(member_cluster_id(m), page->cluster_id) ||
+	    !replay_window_is_news(&m->heard[sender], page->stamp))
 		return;
 	replay_window_add(&m->heard[sender], page->stamp);
 	bool newest = stamp_newer(page->stamp, peer->heard);
@@ -259,10 +240,8 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
 		membership_hear(step, sender, page);
-		if (page->stamp.incarnation != peer->heard.incarnation) {
+		if (page->stamp.incarnation != peer->heard.incarnation)
 			peer->highest_reported = 0;
-			peer->new_with_us = false;
-		}
 		peer->heard = page->stamp;
 		peer->heard_at = step->now;
 		peer->fresh_until = fresh_until;
@@ -276,6 +255,10 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 			fence_hear(step, sender, page, echoed);
 	}
 	membership_hear_section(step, sender, page, fresh_until);
+	/* A member that has joined no cluster yet may hear two, and must not carry the epochs and
+	 * commands of one into the other. */
+	if (!membership_has_cluster(m) && page->cluster_id != CLUSTER_ID_NONE)
+		return;
 	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
 		hear_requests(step, sender, page, fresh_until);
 	bool is_taken_whole = true;

@@ -132,7 +132,9 @@ const struct subcommand command_force_quorum = {
                 CLIENT_OPTIONS},
     .run = run_force_quorum,
     .summary = "declare the voters when most of them are lost",
-    .details = "Run it on one of the new voters, on one side only. Prints what is and is not "
-	       "guaranteed afterwards, asks for confirmation, and waits until the new voters "
-	       "count. Every member logs who did it, when and why.",
+    .details =
+	"Run it on one of the new voters, on one side only. Prints what is and is not "
+	"guaranteed afterwards, asks for confirmation, and waits until the new voters "
+	"count. Every member logs who did it, when and why. It also founds a new cluster without "
+	"all of its members, and restarts one whose members were all restored from backups.",
 };

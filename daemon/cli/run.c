@@ -28,7 +28,7 @@ static const struct cli_option clusters_option = {
     .value = "DIR",
     .help = "be a witness of each cluster that has a file there"};
 static const struct cli_option join_option = {
-    .name = "--join", .help = "do not vote until the other voters are heard"};
+    .name = "--join", .help = "treat the stored state as lost, as after a restore"};
 
 enum { WORDS = 12 };
 

@@ -227,7 +227,7 @@ static const char *const risks[FORCE_RISKS] = {
     [RISK_MAJORITY] = "the others may be a majority, or hold a role without one",
     [RISK_UNSETTLED] = "the others may be a majority of the voters before the last change",
     [RISK_PENDING] = "knows of a change of the voters after which the others may be a majority",
-    [RISK_FORGOTTEN] = "has lost its state, or is joining",
+    [RISK_FORGOTTEN] = "has no state, or has lost it",
 };
 
 static void describe_member(const struct setup *setup, uint8_t who, const char *text,

@@ -34,7 +34,6 @@ static void put_succession(struct writer *out, const struct succession *successi
 	put_generation(out, succession->id);
 	writer_put(out,
 	           (succession->is_unsettled ? FLAG_UNSETTLED : 0U) |
-	               (succession->is_joining ? FLAG_JOINING : 0U) |
 	               (succession->is_contested ? FLAG_CONTESTED : 0U) |
 	               (forcing->others_are_off ? FLAG_OTHERS_OFF : 0U),
 	           1);
@@ -79,6 +78,7 @@ static void put_body(struct writer *out, const struct durable *durable)
 	writer_put(out, durable->state_id, 4);
 	put_succession(out,
 	               succession_is_blank(&durable->succession) ? &blank : &durable->succession);
+	writer_put(out, durable->succession.cluster_id, 8);
 }
 
 size_t state_file_encode(const struct state_owner *owner, const struct durable *durable,
@@ -203,7 +203,17 @@ static void get_generation(struct reader *body, struct generation_id *id)
 	id->number = (uint32_t)reader_take(body, 4);
 }
 
-static bool get_succession(struct reader *body, struct durable *durable)
+/* Version 1 has no cluster id. Its member belongs to a cluster unless nothing at all shows that. */
+static uint64_t get_cluster_id(struct reader *body, uint64_t version, const struct durable *durable)
+{
+	if (version > 1)
+		return reader_take(body, 8);
+	const bool is_new = durable->state_id == STATE_ID_UNKNOWN && durable->role_count == 0 &&
+	                    succession_is_blank(&durable->succession);
+	return is_new ? CLUSTER_ID_NONE : CLUSTER_ID_LEGACY;
+}
+
+static bool get_succession(struct reader *body, uint64_t version, struct durable *durable)
 {
 	struct succession *succession = &durable->succession;
 	struct forcing *forcing = &succession->forcing;
@@ -220,16 +230,20 @@ static bool get_succession(struct reader *body, struct durable *durable)
 	get_generation(body, &forcing->basis);
 	for (size_t i = 0; i < sizeof forcing->reason; i++)
 		forcing->reason[i] = (char)reader_take(body, 1);
-	if (flags > SUCCESSION_FLAGS || kind >= CHANGE_KINDS)
+	if (flags > SUCCESSION_FLAGS || (version > 1 && (flags & FLAG_JOINING) != 0) ||
+	    kind >= CHANGE_KINDS)
 		return false;
 	succession->is_unsettled = (flags & FLAG_UNSETTLED) != 0;
-	succession->is_joining = (flags & FLAG_JOINING) != 0;
 	succession->is_contested = (flags & FLAG_CONTESTED) != 0;
 	forcing->others_are_off = (flags & FLAG_OTHERS_OFF) != 0;
 	succession->change.kind = (enum change_kind)kind;
-	if (succession_is_blank(succession))
-		return memcmp(succession, &blank, sizeof blank) == 0;
-	return succession_is_sound(succession, &durable->voters);
+	if (succession_is_blank(succession) && memcmp(succession, &blank, sizeof blank) != 0)
+		return false;
+	succession->cluster_id = get_cluster_id(body, version, durable);
+	/* A member that was started with `run --join` counts as having lost its state. */
+	if ((flags & FLAG_JOINING) != 0)
+		durable->state_id = STATE_ID_UNKNOWN;
+	return succession_is_blank(succession) || succession_is_sound(succession, &durable->voters);
 }
 
 enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_owner *owner,
@@ -253,7 +267,7 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	good = get_voters(&body, &found.voters) && get_roles(&body, &found);
 	found.witness_version = reader_take(&body, 8);
 	found.state_id = (uint32_t)reader_take(&body, 4);
-	good = good && get_succession(&body, &found) && found.incarnation != 0 &&
+	good = good && get_succession(&body, version, &found) && found.incarnation != 0 &&
 	       promise <= INT64_MAX / 4 && (flags & ~(uint64_t)FLAG_PAUSED) == 0 &&
 	       !body.truncated && body.left == 0;
 	if (!good)

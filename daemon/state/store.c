@@ -117,11 +117,7 @@ static bool is_loss(enum code code)
 
 static void make_floor(struct durable *durable)
 {
-	/* It proves that this is no first start, but an only voter has nobody to admit it. */
-	if (durable->state_id == STATE_ID_UNKNOWN || durable->voters.count == 1)
-		durable->state_id = STATE_ID_UNKNOWN;
-	else
-		durable->state_id = 1 + randombytes_uniform(STATE_ID_UNKNOWN - 1);
+	durable->state_id = STATE_ID_UNKNOWN;
 	/* The lost write may have gone this far. */
 	durable->incarnation++;
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);

@@ -143,6 +143,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 		return;
 	remote_receive(&daemon->remote, &message);
 	copies_receive(daemon->copies, &message);
+	daemon->admission.cluster_id = member_cluster_id(&daemon->member);
 	while (admission_has_page(&message)) {
 		const enum refusal refusal =
 		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),

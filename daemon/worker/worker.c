@@ -247,12 +247,12 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 		code = clean_up(daemon, kept, error);
 	if (code != CODE_OK)
 		return code;
+	if (joins)
+		daemon->durable.state_id = STATE_ID_UNKNOWN;
 	randombytes_buf(&seed, sizeof seed);
 	member_init(&daemon->member, setup, remembered ? &daemon->durable : NULL, kept, seed,
 	            platform_now());
 	release_remains(daemon);
-	if (joins)
-		member_join(&daemon->member);
 	leases_read(&daemon->leases, &daemon->member, setup->role_count);
 	(void)member_durable(&daemon->member, &daemon->durable);
 	if (store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)

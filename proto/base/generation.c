@@ -37,12 +37,17 @@ static void put_id(struct writer *writer, struct generation_id id)
 	writer_put(writer, id.number, 4);
 }
 
+static bool is_legacy_first(const struct succession *succession)
+{
+	return succession->cluster_id == CLUSTER_ID_LEGACY && generation_is_first(succession->id);
+}
+
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters)
 {
 	static const char word[] = "generation";
-	uint8_t bytes[sizeof word + 8 + 4 * MEMBERS_MAX + 12 + 8 + 1 + 12];
+	uint8_t bytes[sizeof word + 8 + 4 * MEMBERS_MAX + 12 + 8 + 1 + 12 + 8];
 	struct writer writer = {bytes, sizeof bytes, sizeof word};
-	if (generation_is_first(succession->id))
+	if (is_legacy_first(succession))
 		return voters_digest(voters);
 	memcpy(bytes, word, sizeof word);
 	writer_put(&writer, voters_digest(voters), 8);
@@ -52,23 +57,25 @@ uint64_t generation_digest(const struct succession *succession, const struct vot
 	writer_put(&writer, succession->forcing.maker, 8);
 	writer_put(&writer, succession->forcing.others_are_off, 1);
 	put_id(&writer, succession->forcing.basis);
+	if (succession->cluster_id != CLUSTER_ID_LEGACY)
+		writer_put(&writer, succession->cluster_id, 8);
 	return hash_id(bytes, writer.used);
 }
 
 bool succession_is_blank(const struct succession *succession)
 {
 	return generation_is_first(succession->id) && !succession->is_unsettled &&
-	       !succession->is_joining && succession->promised == 0;
+	       succession->promised == 0;
 }
 
-static bool is_set(const struct voters *voters, bool is_first)
+static bool is_set(const struct voters *voters, bool are_initial)
 {
 	if (voters->count == 0 || voters->count > MEMBERS_MAX)
 		return false;
 	for (uint8_t i = 0; i < voters->count; i++)
 		if (voters->ids[i] <= (i == 0 ? 0 : voters->ids[i - 1]) ||
 		    voters->state_ids[i] == STATE_ID_UNKNOWN ||
-		    (is_first && voters->state_ids[i] != STATE_ID_INITIAL))
+		    (are_initial && voters->state_ids[i] != STATE_ID_INITIAL))
 			return false;
 	return true;
 }
@@ -77,7 +84,9 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 {
 	const struct forcing *forcing = &succession->forcing;
 	struct voters next = *voters;
-	if (!is_set(voters, generation_is_first(succession->id)) ||
+	if (succession->cluster_id == CLUSTER_ID_NONE && !succession_is_blank(succession))
+		return false;
+	if (!is_set(voters, is_legacy_first(succession)) ||
 	    succession->accepted > succession->promised ||
 	    memchr(forcing->reason, 0, sizeof forcing->reason) == NULL)
 		return false;

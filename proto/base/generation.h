@@ -13,9 +13,20 @@
 /* Who forced a generation and why, with the terminating zero. */
 enum { FORCE_REASON_BYTES = 80 };
 
-/* The members that formed a cluster have the first. A member without state has the second until it
- * knows whether it is one of them. All others are random. */
+/* State ids are random, except for two. A passive witness has STATE_ID_INITIAL, and so have the
+ * first voters of a cluster that 0.9.0 founded. A member whose state is lost has STATE_ID_UNKNOWN
+ * until it has stored a new id. */
 static const uint32_t STATE_ID_INITIAL = 0, STATE_ID_UNKNOWN = UINT32_MAX;
+
+/* Cluster ids are random, except for two. A cluster that 0.9.0 founded has CLUSTER_ID_LEGACY. A
+ * member that has neither founded nor joined a cluster has CLUSTER_ID_NONE. */
+static const uint64_t CLUSTER_ID_LEGACY = 0, CLUSTER_ID_NONE = UINT64_MAX;
+
+/* Whether the two ids name two different clusters. */
+static inline bool cluster_ids_conflict(uint64_t a, uint64_t b)
+{
+	return a != b && a != CLUSTER_ID_NONE && b != CLUSTER_ID_NONE;
+}
 
 /* Compared in this order. A cluster begins at all zero, with the voters of its file. */
 struct generation_id {
@@ -46,13 +57,13 @@ struct change {
 	uint32_t state_id; /* of a member that is added; else 0 */
 };
 
-/* What a member has on disk about its voters, beside their set. All zero: they never changed. */
+/* What a member has on disk about its voters, beside their set. */
 struct succession {
+	uint64_t cluster_id; /* see founding.c */
 	struct generation_id id;
 	struct forcing forcing;
 	bool is_unsettled; /* earlier generations may still matter; see handover.c */
 	bool is_contested; /* forced, and this voter knows that the others may have a majority */
-	bool is_joining;   /* it has no vote until it has found the others */
 	/* Ballots in the choice of the successor; 0: none. */
 	uint64_t promised, accepted;
 	struct change change; /* what was accepted */
@@ -79,9 +90,9 @@ bool generation_is_first(struct generation_id id);
 bool generation_same_force(struct generation_id a, struct generation_id b);
 /* Every claim that begins in the generation has a higher epoch. Below 2^53, so exact in JSON. */
 uint64_t generation_epoch(struct generation_id id);
-/* Names a generation with its voters on every page; voters_digest for the first. */
+/* Returns the number by which every page names a generation, with its cluster and voters. */
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters);
-/* Whether there is anything to store beside the set of voters. */
+/* Whether the voters have never changed, nor begun to. */
 bool succession_is_blank(const struct succession *succession);
 /* Whether a member can have stored or said this. */
 bool succession_is_sound(const struct succession *succession, const struct voters *voters);

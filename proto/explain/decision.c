@@ -444,7 +444,7 @@ static const struct sentence {
 	"no usable state is stored here: does not vote until a new cluster is formed, or the "
 	"others have admitted it again"},
     [DECISION_FORMED] = {"cluster-formed", LEVEL_INFO, .text =
-	"formed a new cluster: no voter that is heard had a state"},
+	"formed a new cluster: every member was heard, and none had a state"},
     [DECISION_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
 	"may vote: every promise given before the start has expired"},
     [DECISION_PEER_HEARD] = {"member-back", LEVEL_INFO, .text =
@@ -606,9 +606,6 @@ static const struct sentence {
     [DECISION_FORCE_CONTESTED] = {"force-contested", LEVEL_ERROR, .text =
 	"the forced quorum of {peer} waits for all members: they may have a majority that it does"
 	" not know of; or switch them off and force it again"},
-    [DECISION_JOINING] = {"joining", LEVEL_WARNING, .text =
-	"joining: no vote until the running cluster is heard"},
-    [DECISION_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
     [DECISION_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
 	"fencing {peer} in {span}: if it is only cut off, its turn may come first"},
     [DECISION_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =

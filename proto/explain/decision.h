@@ -102,8 +102,6 @@ enum decision_kind {
 	DECISION_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
 	DECISION_FORCE_OPEN,
 	DECISION_FORCE_CONTESTED, /* peer: where it was typed */
-	DECISION_JOINING,
-	DECISION_JOIN_OVER,
 	/* peer: the partner; see two_node.c */
 	DECISION_FENCE_DELAYED, /* span: for so long */
 	DECISION_FENCE_BARRED,

@@ -6,6 +6,7 @@
 
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
+#include "proto/voters/founding.h"
 #include "proto/voters/handover.h"
 #include "proto/voters/membership.h"
 #include "proto/voters/paxos.h"
@@ -122,7 +123,9 @@ static void view_change(const struct member *m, struct instant now, struct membe
 static uint16_t awaited_by(const struct member *m, const struct membership_view *view,
                            struct instant now)
 {
-	if (view->succession->is_joining || view->hindrance == HINDRANCE_INCOMPLETE)
+	if (view->hindrance == HINDRANCE_JOINING)
+		return founding_awaited(m, now);
+	if (view->hindrance == HINDRANCE_INCOMPLETE)
 		return membership_absent(m, now);
 	if (!view->succession->is_unsettled || m->membership.is_informed)
 		return 0;
@@ -145,11 +148,15 @@ void member_view_membership(const struct member *m, struct instant now,
 	    .needed = quorum_of(m->voters.count),
 	    .who = NO_MEMBER,
 	    .probation = proposal_probation(m->setup),
+	    .has_foreign_store = m->passive.is_foreign,
 	    .pair = two_node_state_of(m, now),
 	};
 	view->is_contested = view->is_closed && handover_is_contested(m);
 	view_members(m, now, view);
-	view_change(m, now, view);
+	if (membership_has_cluster(m))
+		view_change(m, now, view);
+	else
+		view->hindrance = HINDRANCE_JOINING;
 	view->awaited = awaited_by(m, view, now);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (set_has(view->awaited, p) && !peer_is_fresh(m, p, now) &&

@@ -11,14 +11,10 @@
 #include "proto/base/generation.h"
 #include "proto/member.h"
 
-/* Right after member_init: this member has no vote, also after restarts, until it hears a voter of
- * its generation that is not joining, or every member. */
-void member_join(struct member *m);
-
 /* Why the voters are not those of the file, and no change is under way; the first that applies. */
 enum hindrance {
 	HINDRANCE_NONE,
-	HINDRANCE_JOINING,    /* this member is */
+	HINDRANCE_JOINING,    /* this member belongs to no cluster yet */
 	HINDRANCE_NO_QUORUM,  /* members alone are no majority of the voters */
 	HINDRANCE_UNSETTLED,  /* the last change is too recent, or the forced one is not open */
 	HINDRANCE_FILES,      /* the file of `who` names other voters */
@@ -49,16 +45,17 @@ struct membership_view {
 	uint16_t present;     /* voters that count now, this member included */
 	uint8_t spare;        /* so many more of them may be lost */
 	bool is_closed;       /* forced, and this voter of it has not opened it */
-	uint16_t awaited;     /* the members that a force, a join or a hindrance waits for */
+	uint16_t awaited;     /* the members that a force or a hindrance waits for */
 	struct change change; /* wanted or under way */
 	uint8_t accepted, needed;
 	enum hindrance hindrance;
-	uint8_t who;           /* NO_MEMBER: no particular member */
-	uint16_t unheard;      /* those of `awaited` that are not reachable */
-	struct span probation; /* as from proposal_probation */
-	uint16_t apart;        /* members that have long been heard in another generation */
-	uint16_t left_behind;  /* said to be off for the last force, and not heard since */
-	bool is_contested;     /* the forced voters need every member; see force.c */
+	uint8_t who;            /* NO_MEMBER: no particular member */
+	uint16_t unheard;       /* those of `awaited` that are not reachable */
+	struct span probation;  /* as from proposal_probation */
+	uint16_t apart;         /* members that have long been heard in another generation */
+	uint16_t left_behind;   /* said to be off for the last force, and not heard since */
+	bool is_contested;      /* the forced voters need every member; see force.c */
+	bool has_foreign_store; /* the passive witness holds votes that are not of this cluster */
 	enum pair_state pair;
 };
 
@@ -86,7 +83,7 @@ enum force_risk {
 	RISK_MAJORITY,  /* the others may be a majority of the voters, or hold without one */
 	RISK_UNSETTLED, /* or of the generation before */
 	RISK_PENDING,   /* or of the next, which `who` has accepted or is in */
-	RISK_FORGOTTEN, /* `who` lost its state, or is joining */
+	RISK_FORGOTTEN, /* `who` lost its state */
 };
 enum { FORCE_RISKS = RISK_FORGOTTEN + 1 };
 

@@ -5,13 +5,14 @@
  * member draws a new one. Until the others have removed the old voter it gives no vote; then they
  * add it like any new member (proposal.c). As in etcd, where a wiped member has to be replaced.
  *
- * The exception is the first start: a majority that has no state at the same time forms a cluster,
- * with STATE_ID_INITIAL. A member names an id only when it is on disk, so others may rely on it.
+ * A state that is damaged, or was restored from a backup, counts as lost in the same way. What is
+ * left of it serves as a lower bound for epochs and records, and names the cluster.
+ *
+ * A member names a state id only when that is on its disk, so others may rely on it.
  */
 #include "proto/lease/recovery.h"
 
 #include "proto/lease/peer_limits.h"
-#include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 
@@ -19,16 +20,11 @@
  * machine. */
 enum { OUTBID_MS = 60000 };
 
-static void store_state_id(struct step *step, uint32_t state_id)
-{
-	step->m->next_state_id = state_id;
-	step->m->state_id_write_seq = step_persist(step);
-}
-
 static void draw_state_id(struct step *step)
 {
-	store_state_id(step,
-	               1 + (uint32_t)step_jitter(step, (struct span){STATE_ID_UNKNOWN - 1}).ns);
+	const struct span drawn = step_jitter(step, (struct span){STATE_ID_UNKNOWN - 1});
+	step->m->next_state_id = 1 + (uint32_t)drawn.ns;
+	step->m->state_id_write_seq = step_persist(step);
 }
 
 void recovery_need_state_id(struct step *step)
@@ -39,7 +35,7 @@ void recovery_need_state_id(struct step *step)
 
 void recovery_refresh(struct member *m)
 {
-	m->relearning = m->state_id == STATE_ID_UNKNOWN ||
+	m->relearning = m->state_id == STATE_ID_UNKNOWN || !membership_has_cluster(m) ||
 	                voters_have_other_state(&m->voters, m->self_id, m->state_id);
 }
 
@@ -53,7 +49,6 @@ static void distrust_state(struct step *step)
 	if (m->persisted != 0 && !m->relearning) /* otherwise logged when this member joins */
 		step_log(step, (struct decision){.kind = DECISION_STATE_LOST, .peer = NO_MEMBER});
 	m->state_id = STATE_ID_UNKNOWN;
-	m->relearned_at = INSTANT_NEVER;
 	draw_state_id(step);
 	recovery_refresh(m);
 	m->abstaining = true;
@@ -91,52 +86,6 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 	distrust_state(step);
 }
 
-/* --- the first start */
-
-/* Some voter had its state before this member lost its own or was first started; or this member has
- * its voters from others. */
-static bool cluster_exists(const struct member *m, struct instant now)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
-		    voters_include(m, p) && !m->peers[p].new_with_us)
-			return true;
-	return !generation_is_first(m->membership.next.id) || m->file_voters_differ;
-}
-
-/* A cluster with other voters, which this member has yet to follow. However long ago it was heard,
- * it may still run behind a partition. */
-static bool has_heard_of_cluster(const struct member *m)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (instant_before(INSTANT_PAST, m->peers[p].heard_at) && !peer_same_voters(m, p) &&
-		    m->peers[p].state_id != STATE_ID_UNKNOWN)
-			return true;
-	return m->membership.stored.is_joining || membership_is_storing(m);
-}
-
-/*
- * New members that are a majority of their file must not form a cluster beside one that runs. So
- * they listen for the rest while they abstain anyway. They end that wait together: one that went
- * ahead alone would be taken for a cluster by the others after a restart, and be no majority.
- */
-static bool may_form_cluster(const struct member *m, struct instant now)
-{
-	uint16_t heard = member_bit(m->setup->self), done = m->abstaining ? 0 : heard;
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer *peer = &m->peers[p];
-		const bool is_new = peer->new_with_us && peer->is_learned && peer_same_voters(m, p);
-		if (is_new || m->setup->members[p].is_passive)
-			heard |= member_bit(p);
-		if (is_new && peer_is_fresh(m, p, now) && !peer->abstaining &&
-		    !instant_before(peer->heard_at, m->abstain_until))
-			done |= member_bit(p);
-	}
-	const bool has_listened = m->voters.count > 1 || m->setup->member_count == 1;
-	return (has_listened && voters_among(m, heard, &m->voters) == m->voters.count) ||
-	       voters_among(m, done, &m->voters) >= quorum_of(m->voters.count);
-}
-
 static void use_state_id(struct step *step)
 {
 	struct member *m = step->m;
@@ -144,10 +93,6 @@ static void use_state_id(struct step *step)
 	recovery_refresh(m);
 	abstention_update(step); /* it may be a voter of a forced generation now */
 	step_changed(step);
-	if (m->state_id != STATE_ID_INITIAL)
-		return;
-	m->relearned_at = step->now;
-	step_log(step, (struct decision){.kind = DECISION_FORMED, .peer = NO_MEMBER});
 }
 
 void recovery_update(struct step *step)
@@ -155,12 +100,7 @@ void recovery_update(struct step *step)
 	struct member *m = step->m;
 	if (m->state_id != m->next_state_id && m->persisted >= m->state_id_write_seq)
 		use_state_id(step);
-	if (m->next_state_id != STATE_ID_UNKNOWN)
-		return;
-	if (cluster_exists(m, step->now))
-		draw_state_id(step);
-	else if (!has_heard_of_cluster(m) && may_form_cluster(m, step->now))
-		store_state_id(step, STATE_ID_INITIAL);
+	recovery_need_state_id(step);
 }
 
 void abstention_update(struct step *step)

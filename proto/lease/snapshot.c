@@ -228,7 +228,6 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	const struct span promise = timing_promise(m->timing);
 	m->granted = m->timing;
 	m->reconfirm_since = m->outbid_at = INSTANT_PAST;
-	m->relearned_at = INSTANT_NEVER;
 	/* What this member may have promised before it lost its memory is over by then. */
 	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
 	m->abstain_until = instant_plus(now, m->longest_promise);
@@ -236,6 +235,9 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	m->has_kept = kept != NULL;
 	if (kept != NULL)
 		snapshot_take_kept(m, kept, now);
+	/* The disk may be an image from before the founding, whose state id has voted since. */
+	if (kept == NULL && !membership_has_cluster(m))
+		m->state_id = m->next_state_id = STATE_ID_UNKNOWN;
 	m->abstaining = instant_before(now, m->abstain_until);
 	for (uint8_t r = 0; r < m->role_count; r++)
 		m->roles[r].stored_vote = record_vote_of(m, &m->roles[r]);
@@ -275,6 +277,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 void member_keep(const struct member *m, struct kept *out)
 {
 	out->incarnation = m->incarnation;
+	out->cluster_id = m->membership.stored.cluster_id;
 	out->state_id = m->next_state_id;
 	out->is_current = m->pair.is_current;
 	out->contact_until = m->pair.contact_until;

@@ -94,11 +94,25 @@ static bool is_sound(const struct witness_votes *votes, uint8_t i)
 	       (vote->holder == 0 || (vote->granted > 0 && vote->by.incarnation > 0));
 }
 
+/* The votes that 0.9.0 wrote have no cluster id, so a bit of the count says whether one follows. */
+static void pack_count_and_cluster(struct codec *codec, struct witness_votes *votes)
+{
+	const uint64_t has_cluster_id = 1 << 8;
+	uint64_t word =
+	    votes->count | (votes->cluster_id != CLUSTER_ID_LEGACY ? has_cluster_id : 0);
+
+	varint_u64(codec, &word);
+	codec->has_failed |= (word & ~has_cluster_id) > ROLES_MAX;
+	votes->count = (word & ~has_cluster_id) > ROLES_MAX ? 0 : (uint8_t)word;
+	if ((word & has_cluster_id) != 0)
+		varint_u64(codec, &votes->cluster_id);
+}
+
 void witness_votes_pack(struct codec *codec, struct witness_votes *votes)
 {
 	witness_mark_pack(codec, &votes->mark);
 	varint_u64(codec, &votes->voters);
-	votes->count = (uint8_t)pack_bounded(codec, votes->count, ROLES_MAX);
+	pack_count_and_cluster(codec, votes);
 	for (uint8_t i = 0; i < votes->count; i++)
 		pack_vote(codec, &votes->votes[i]);
 	if (!codec->is_reading || codec->has_failed)

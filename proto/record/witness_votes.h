@@ -40,6 +40,7 @@ struct witness_vote {
 struct witness_votes {
 	struct witness_mark mark;
 	uint64_t voters; /* names the last force of its fellow voters; 0: none has used it yet */
+	uint64_t cluster_id; /* of the members that have used it; meaningless if none has */
 	uint8_t count;
 	struct witness_vote votes[ROLES_MAX];
 };

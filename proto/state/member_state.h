@@ -33,7 +33,7 @@ struct membership_peer {
 	struct instant parted_at;
 	/* Its last section, while it sends one; stamp 0: none has arrived. */
 	struct stamp stamp;
-	bool is_unsettled, is_contested, is_joining;
+	bool is_unsettled, is_contested;
 	uint64_t promised, accepted;
 	struct change change;
 	struct stance stance;
@@ -88,6 +88,8 @@ struct passive {
 	 * read yet. */
 	struct instant older_since;
 	struct witness_mark older;
+	bool is_foreign;  /* the store holds votes of another cluster, or unreadable ones */
+	bool is_marking;  /* the request writes the cluster id into unused votes */
 	bool is_logged;   /* what is_known was when people last read of it */
 	uint64_t missing; /* roles of which they say nothing that can be meant, as a set ... */
 	struct instant missing_since[ROLES_MAX]; /* ... since then */
@@ -318,8 +320,7 @@ struct member {
 	/* See recovery.c. */
 	uint32_t state_id, next_state_id; /* what the pages say, and what is being written ... */
 	uint64_t state_id_write_seq;      /* ... by this snapshot */
-	bool relearning;                  /* it has no state id, or is a voter with another one */
-	struct instant relearned_at; /* it formed the cluster; INSTANT_NEVER: not in this process */
+	bool relearning;                  /* it lacks a cluster, or the state that it voted with */
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;

@@ -101,10 +101,9 @@ struct peer {
 	 * whether a whole heartbeat of each was heard; see epochs.c. */
 	struct page_set fresh, sure, late;
 	bool is_learned, vouches, vouches_late;
-	bool new_with_us; /* it was without memory while this member was */
 	bool voters_differ, config_differs;
 	struct timing timing;
-	uint64_t voters, config;
+	uint64_t cluster_id, voters, config;
 	uint64_t roles_id; /* as it last said */
 	bool paused, relearning, abstaining, leaving, stray;
 	uint32_t state_id;

@@ -37,7 +37,7 @@ struct durable {
 	struct span longest_promise; /* that this member may ever have given */
 	bool paused;
 	uint32_t pause_counter;
-	uint32_t state_id; /* see recovery.c */
+	uint32_t state_id; /* STATE_ID_UNKNOWN marks this state as lost; see recovery.c */
 	struct voters voters;
 	struct succession succession;
 	/* The highest version of its votes that was read of a passive witness, but for mere
@@ -87,6 +87,7 @@ struct disarm {
 };
 
 struct kept {
+	uint64_t cluster_id; /* the state file may have been deleted */
 	uint32_t incarnation;
 	uint32_t state_id;            /* the disk may not have it yet */
 	bool is_current;              /* see two_node.c */

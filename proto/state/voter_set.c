@@ -25,8 +25,13 @@ uint8_t voters_among(const struct member *m, uint16_t members, const struct vote
 bool membership_is_closed(const struct member *m)
 {
 	const struct succession *own = &m->membership.stored;
-	return own->is_joining || (own->is_unsettled && own->id.number == 0 &&
-	                           voters_include(m, m->setup->self) && !m->relearning);
+	return own->is_unsettled && own->id.number == 0 && voters_include(m, m->setup->self) &&
+	       !m->relearning;
+}
+
+bool membership_has_cluster(const struct member *m)
+{
+	return m->membership.stored.cluster_id != CLUSTER_ID_NONE;
 }
 
 bool membership_is_storing(const struct member *m)

@@ -8,9 +8,11 @@
 bool voters_include(const struct member *m, uint8_t member);
 /* How many of these members are among the voters. */
 uint8_t voters_among(const struct member *m, uint16_t members, const struct voters *voters);
-/* It neither grants nor renews a vote: it is joining, or a voter of a forced generation that it has
+/* It neither grants nor renews a vote: it is a voter of a forced generation that it has
  * not opened. */
 bool membership_is_closed(const struct member *m);
+/* Whether this member has founded or joined a cluster, and has stored that. */
+bool membership_has_cluster(const struct member *m);
 /* The peer is in this generation, and its section has arrived if it sends one. */
 bool membership_knows(const struct member *m, uint8_t peer);
 bool membership_is_storing(const struct member *m);

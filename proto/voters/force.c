@@ -12,8 +12,8 @@
  * halves block each other.
  *
  * Anywhere else it is safe only while all other members are off, voters or not, for one may have
- * got a vote in a generation that the named never heard of. They return as joining: without a vote
- * until they hear a voter that is not. What only they knew of commands is lost.
+ * got a vote in a generation that the named never heard of. They return with `run --join`, which
+ * marks their state as lost (recovery.c). What only they knew of commands is lost.
  *
  * They may also know of an earlier force. Only the wall clock can order two acts that share no
  * member, so a force is numbered by it, in seconds. The later one then wins, and has the higher
@@ -27,6 +27,7 @@
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"
+#include "proto/voters/founding.h"
 #include "proto/voters/membership.h"
 #include "proto/witness/passive.h"
 
@@ -79,7 +80,7 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
 	const struct succession *own = &m->membership.next;
 	const struct membership_peer *said = &m->membership.peers[p];
 	const bool is_self = p == m->setup->self;
-	if (is_self ? m->relearning || own->is_joining : m->peers[p].relearning || said->is_joining)
+	if (peer_is_relearning(m, p))
 		return RISK_FORGOTTEN;
 	if (!peer_same_voters(m, p) ||
 	    !blocks_successor(m, named, is_self ? own->change : said->change))
@@ -215,12 +216,11 @@ void force_requested(struct step *step, const struct event *event)
 	recovery_need_state_id(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step, event->as.force.wall_ms);
-	m->membership.next.is_joining = false;
 	/* The operator's word replaces the agent's, and the roles here stay up. */
 	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m))
 		membership_continue_alone(step, id, &forcing);
 	else
-		membership_enter(step, id, &forcing, &voters);
+		membership_enter(step, founding_cluster_id(step), id, &forcing, &voters);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -264,29 +264,9 @@ void force_entered(struct step *step, bool is_forced)
 		step_log(step, (struct decision){.kind = DECISION_FORCE_CONTESTED, .peer = maker});
 }
 
-/* --- joining */
-
-/* All that were off are joining, and all that were named have left for the forced generation. So
- * this member is not behind it where a voter is that is not joining, nor where all members are. */
-static bool has_joined(const struct member *m, struct instant now)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && peer_is_fresh(m, p, now) && membership_knows(m, p) &&
-		    voters_include(m, p) && !m->peers[p].relearning &&
-		    !m->membership.peers[p].is_joining)
-			return true;
-	return membership_absent(m, now) == 0;
-}
-
+/* A restart brings stored votes back, so this is repeated until the generation has settled. */
 void force_update(struct step *step)
 {
-	struct member *m = step->m;
-	if (m->membership.stored.is_unsettled)
-		take_others_for_off(m,
-		                    step->now); /* again, for a restart brings stored votes back */
-	if (!m->membership.stored.is_joining || membership_is_storing(m) ||
-	    !has_joined(m, step->now))
-		return;
-	m->membership.next.is_joining = false;
-	membership_store(step);
+	if (step->m->membership.stored.is_unsettled)
+		take_others_for_off(step->m, step->now);
 }

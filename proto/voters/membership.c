@@ -34,22 +34,29 @@ static void name_voters(struct member *m)
 	m->file_voters_differ = m->membership.stance.file != voters_digest(&m->voters);
 }
 
-void membership_begin(struct member *m, const struct durable *durable)
+/* Until a member has learned the voters of its cluster, those of its file stand in for them. These
+ * have STATE_ID_INITIAL, which no member draws, so they give this member no vote. */
+void membership_begin(struct member *m, const struct durable *durable, const struct kept *kept)
 {
+	struct succession *stored = &m->membership.stored;
+	stored->cluster_id = CLUSTER_ID_NONE;
 	if (durable != NULL)
-		m->membership.stored = m->membership.next = durable->succession;
-	if (m->voters.count == 0 ||
-	    (m->state_id == STATE_ID_UNKNOWN && generation_is_first(m->membership.stored.id) &&
-	     m->membership.stored.accepted == 0))
+		*stored = durable->succession;
+	const bool was_replaced = kept != NULL && kept->cluster_id != CLUSTER_ID_NONE &&
+	                          kept->cluster_id != stored->cluster_id;
+	if (was_replaced)
+		*stored = (struct succession){.cluster_id = kept->cluster_id};
+	if (was_replaced || m->voters.count == 0 || !membership_has_cluster(m))
 		m->voters = setup_voters(m->setup);
+	m->membership.next = *stored;
 	m->membership.next_voters = m->voters;
 	m->membership.ballot_until = INSTANT_PAST;
 	name_voters(m);
 }
 
-void member_join(struct member *m)
+uint64_t member_cluster_id(const struct member *m)
 {
-	m->membership.stored.is_joining = m->membership.next.is_joining = true;
+	return m->membership.next.cluster_id;
 }
 
 /* --- which members are present */
@@ -66,17 +73,17 @@ static bool is_closed(const struct member *m, uint8_t p)
 	const struct membership_peer *said = &m->membership.peers[p];
 	if (p == m->setup->self)
 		return membership_is_closed(m);
-	return said->is_joining || (said->is_unsettled && m->membership.stored.id.number == 0 &&
-	                            peer_same_voters(m, p) && voters_include(m, p));
+	return said->is_unsettled && m->membership.stored.id.number == 0 &&
+	       peer_same_voters(m, p) && voters_include(m, p);
 }
 
 bool membership_is_reached(const struct member *m, uint8_t member, struct instant now)
 {
-	if (is_closed(m, member))
+	if (is_closed(m, member) || peer_is_relearning(m, member))
 		return false;
 	return peer_counts(m, member, now) ||
 	       (membership_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
-	        voters_include(m, member) && !peer_is_relearning(m, member));
+	        voters_include(m, member));
 }
 
 static bool is_present(const struct member *m, uint8_t p, struct instant now)
@@ -145,18 +152,31 @@ bool membership_is_quorum(const struct member *m, uint16_t members, struct insta
 
 /* --- hearing and saying */
 
+static bool have_drawn_ids(const struct voters *voters)
+{
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (voters->state_ids[i] != STATE_ID_INITIAL)
+			return true;
+	return false;
+}
+
 /*
  * A member is only ever in a generation that was decided or forced, so one word is enough to follow
- * it there, over any distance. The order is total, so voter sets that hear each other merge. Only
- * members that formed a cluster know its first voters; the others have them from a file.
+ * it there, over any distance. The order is total, so voter sets of one cluster that hear each other
+ * merge. In the first generation, the voters that the founder stored replace those from a file. In a
+ * cluster that 0.9.0 founded the two look alike, so only its first voters are believed.
  */
 static bool is_later(const struct member *m, const struct heartbeat *page)
 {
 	const struct generation_id its = page->generation.succession.id,
 				   own = m->membership.stored.id;
 	const uint8_t count = page->generation.voters.count;
+	if (page->cluster_id == CLUSTER_ID_NONE || !membership_has_cluster(m))
+		return page->cluster_id != CLUSTER_ID_NONE;
 	if (generation_newer(its, own) || generation_newer(own, its))
 		return generation_newer(its, own);
+	if (generation_is_first(own) && page->cluster_id != CLUSTER_ID_LEGACY)
+		return have_drawn_ids(&page->generation.voters) && !have_drawn_ids(&m->voters);
 	if (generation_is_first(own) &&
 	    (page->state_id != STATE_ID_INITIAL || m->next_state_id != STATE_ID_INITIAL))
 		return page->state_id == STATE_ID_INITIAL && page->voters != m->voters_id;
@@ -165,7 +185,8 @@ static bool is_later(const struct member *m, const struct heartbeat *page)
 
 static void follow(struct step *step, const struct generation_report *report)
 {
-	membership_enter(step, report->succession.id, &report->succession.forcing, &report->voters);
+	membership_enter(step, report->succession.cluster_id, report->succession.id,
+	                 &report->succession.forcing, &report->voters);
 	step->m->membership.next.is_contested = force_is_contested(step->m, report);
 }
 
@@ -231,7 +252,6 @@ void membership_hear_section(struct step *step, uint8_t sender, const struct hea
 	said->stamp = page->stamp;
 	said->is_unsettled = its->is_unsettled;
 	said->is_contested = its->is_contested;
-	said->is_joining = its->is_joining;
 	said->promised = its->promised;
 	said->accepted = its->accepted;
 	said->change = its->change;
@@ -271,14 +291,14 @@ static void give_way(struct step *step, bool is_forced)
 		claim_give_way(step, r, is_forced);
 }
 
-void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
-                      const struct voters *voters)
+void membership_enter(struct step *step, uint64_t cluster_id, struct generation_id id,
+                      const struct forcing *forcing, const struct voters *voters)
 {
 	struct membership *membership = &step->m->membership;
-	membership->next = (struct succession){.id = id,
+	membership->next = (struct succession){.cluster_id = cluster_id,
+	                                       .id = id,
 	                                       .forcing = *forcing,
-	                                       .is_unsettled = !generation_is_first(id),
-	                                       .is_joining = membership->next.is_joining};
+	                                       .is_unsettled = !generation_is_first(id)};
 	membership->next_voters = *voters;
 	membership_store(step);
 	if (!generation_same_force(id, membership->stored.id) ||
@@ -290,7 +310,8 @@ void membership_continue_alone(struct step *step, struct generation_id id,
                                const struct forcing *forcing)
 {
 	struct member *m = step->m;
-	m->membership.next = (struct succession){.id = id, .forcing = *forcing};
+	m->membership.next =
+	    (struct succession){.cluster_id = member_cluster_id(m), .id = id, .forcing = *forcing};
 	m->membership.next_voters = (struct voters){1, {m->self_id}, {m->state_id}};
 	membership_store(step);
 }
@@ -333,16 +354,17 @@ static void entered(struct step *step, struct generation_id before)
 	/* Only a node of a pair enters one that is open at once; see two_node.c. */
 	give_way(step, is_forced && membership->stored.is_unsettled);
 	force_entered(step, is_forced);
-	if (!is_forced || membership->stored.id.number > 0)
+	if (generation_is_first(membership->stored.id) && !m->relearning &&
+	    voters_include(m, m->setup->self))
+		step_log(step, (struct decision){.kind = DECISION_FORMED, .peer = NO_MEMBER});
+	else if (!is_forced || membership->stored.id.number > 0)
 		note_entered(step, change);
 }
 
-void membership_persisted(struct step *step, bool is_first)
+void membership_persisted(struct step *step)
 {
 	struct member *m = step->m;
 	struct membership *membership = &m->membership;
-	if (is_first && membership->stored.is_joining)
-		step_log(step, (struct decision){.kind = DECISION_JOINING, .peer = NO_MEMBER});
 	if (!membership_is_storing(m) || m->persisted < membership->next_write_seq)
 		return;
 	const struct succession before = membership->stored;
@@ -354,8 +376,6 @@ void membership_persisted(struct step *step, bool is_first)
 	else if (before.is_unsettled && !membership->stored.is_unsettled && before.id.number == 0 &&
 	         voters_include(m, m->setup->self))
 		step_log(step, (struct decision){.kind = DECISION_FORCE_OPEN, .peer = NO_MEMBER});
-	if (before.is_joining && !membership->stored.is_joining)
-		step_log(step, (struct decision){.kind = DECISION_JOIN_OVER, .peer = NO_MEMBER});
 }
 
 /* --- each step */
@@ -363,7 +383,7 @@ void membership_persisted(struct step *step, bool is_first)
 static bool has_own_news(const struct member *m)
 {
 	const struct succession *own = &m->membership.stored;
-	return own->is_unsettled || own->is_joining || (own->accepted != 0 && !m->relearning);
+	return own->is_unsettled || (own->accepted != 0 && !m->relearning);
 }
 
 /* Whether a peer has to learn of this generation, or which voters this member's file names. */

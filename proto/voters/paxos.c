@@ -65,7 +65,7 @@ static void enter(struct step *step, struct change change)
 	if (id.number >= UINT32_MAX - 2 || !change_apply(change, &voters))
 		return;
 	id.number += voters.count == 1 ? 2 : 1;
-	membership_enter(step, id, &m->membership.stored.forcing, &voters);
+	membership_enter(step, member_cluster_id(m), id, &m->membership.stored.forcing, &voters);
 }
 
 /* The acceptors that desire the same as this member. */

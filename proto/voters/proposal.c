@@ -181,7 +181,7 @@ static void look_around(struct scene *scene)
 {
 	const struct member *m = scene->m;
 	const struct succession *own = &m->membership.stored;
-	if (own->is_joining)
+	if (!membership_has_cluster(m))
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
 	if (!membership_is_closed(m) && !membership_is_quorum(m, scene->present, scene->now))
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);

@@ -137,7 +137,8 @@ enum refusal admission_open(struct admission *admission, const uint8_t *datagram
 		return mismatch(admission, arrival, REFUSAL_BAD_TAG);
 	if (arrival.source != sender)
 		return refuse(admission, sender, REFUSAL_SOURCE);
-	admission->mismatches[sender].reason = REFUSAL_NONE;
+	if (admission->mismatches[sender].reason != REFUSAL_CLUSTER_ID) /* only a page shows that */
+		admission->mismatches[sender].reason = REFUSAL_NONE;
 	message->arrival = arrival;
 	message->id = head.id | 1; /* no empty place among the recent ones has it */
 	message->twin = (struct stamp){0};
@@ -187,6 +188,9 @@ static enum refusal check_page(struct admission *admission, struct message *mess
 	if (!statement_read(&message->reader, held, body) ||
 	    !wire_peek(body->bytes, body->length, &stamp))
 		return malformed(error, "a page is cut short");
+	/* The stamps of another cluster cannot be compared with those in the replay window. */
+	if (cluster_ids_conflict(admission->cluster_id, wire_peek_cluster_id(body->bytes)))
+		return REFUSAL_CLUSTER_ID;
 	if (!replay_window_is_news(heard, stamp))
 		return REFUSAL_REPLAY;
 	if (!rate_limit_take(&peer->pages_full_at, message->arrival.at,
@@ -261,8 +265,10 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
 	const enum refusal reason = check_page(admission, message, &heard[sender], page, error);
 	if (reason != REFUSAL_NONE) {
 		message->reader.end = 0;
-		return refuse(admission, sender, reason);
+		return reason == REFUSAL_CLUSTER_ID ? mismatch(admission, message->arrival, reason)
+		                                    : refuse(admission, sender, reason);
 	}
+	admission->mismatches[sender].reason = REFUSAL_NONE;
 	if (stamp_newer(page->stamp, heard[sender].newest))
 		follow(&admission->peers[sender], message, page->timing.heartbeat);
 	remember(admission, message, page->stamp);
@@ -284,6 +290,7 @@ const char *refusal_word(enum refusal refusal)
 	    [REFUSAL_TOO_MANY] = "too-many",
 	    [REFUSAL_BAD_SIGNATURE] = "bad-signature",
 	    [REFUSAL_MALFORMED] = "malformed",
+	    [REFUSAL_CLUSTER_ID] = "cluster-id",
 	};
 	return words[refusal];
 }
@@ -305,6 +312,7 @@ const char *refusal_advice(enum refusal refusal)
 	    [REFUSAL_BAD_SIGNATURE] =
 		"sealed, but not signed by the sender: the key of this member may be stolen",
 	    [REFUSAL_MALFORMED] = "authentic, but not valid",
+	    [REFUSAL_CLUSTER_ID] = "the sender belongs to another cluster of the same name",
 	};
 	return texts[refusal];
 }

@@ -28,9 +28,10 @@ enum refusal {
 	REFUSAL_REPLAY,   /* not newer than what was heard */
 	REFUSAL_TOO_MANY, /* over the member's limit of pages or queries */
 	REFUSAL_BAD_SIGNATURE,
-	REFUSAL_MALFORMED, /* from the member, but not understood */
+	REFUSAL_MALFORMED,  /* from the member, but not understood */
+	REFUSAL_CLUSTER_ID, /* from the member, which belongs to a cluster with another id */
 };
-enum { REFUSALS = REFUSAL_MALFORMED + 1 };
+enum { REFUSALS = REFUSAL_CLUSTER_ID + 1 };
 
 /* The last admitted datagrams of a peer, to distinguish a twin from a replay. */
 struct admission_recent {
@@ -58,6 +59,8 @@ struct admission_mismatch {
 /* Large, but a small cluster touches little of it. */
 struct admission {
 	uint64_t cluster, pseudonym;
+	uint64_t
+	    cluster_id; /* the caller sets this to member_cluster_id before it asks for pages */
 	uint8_t member_count;
 	uint64_t refused_strangers[REFUSALS];
 	struct admission_mismatch mismatches[MEMBERS_MAX];

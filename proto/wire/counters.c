@@ -74,6 +74,8 @@ void wire_put_counters(struct writer *writer, const struct heartbeat *page)
 
 	if (writer->bytes == NULL) {
 		writer->used += WIRE_COUNTERS_BYTES;
+		if (page->disarm.counter == 0 && page->disarm.left_ms == 0)
+			writer->used -= WIRE_DISARM_COUNTER_BYTES;
 		for (uint8_t i = 0; i < page->echo_count; i++)
 			writer->used += WIRE_ECHO_COUNTERS_BYTES +
 			                (size_t)page->echoes[i].path_count * WIRE_PATH_BYTES;
@@ -82,7 +84,6 @@ void wire_put_counters(struct writer *writer, const struct heartbeat *page)
 	pack_seq(&codec, page->stamp.seq);
 	pack_fixed(&codec, page->has_clock ? (uint64_t)page->clock.ns / 1000 : NO_CLOCK,
 	           CLOCK_BYTES);
-	pack_number(&codec, (uint32_t)(page->relearned_ms + 1), 32);
 	pack_number(&codec, page->disarm.left_ms, 32);
 	for (uint8_t i = 0; i < page->echo_count; i++)
 		pack_echo(&codec, page->echoes[i]);
@@ -99,7 +100,6 @@ enum code wire_get_counters(struct reader *reader, struct heartbeat *page, struc
 	if (page->has_clock && us > (uint64_t)CLOCK_MAX_NS / 1000)
 		return error_set(error, CODE_INVALID, "counters: a clock that no host reaches");
 	page->clock.ns = page->has_clock ? (int64_t)us * 1000 : 0;
-	page->relearned_ms = (uint32_t)pack_number(&codec, 0, 32) - 1;
 	page->disarm.left_ms = (uint32_t)pack_number(&codec, 0, 32);
 	for (uint8_t i = 0; i < page->echo_count; i++)
 		page->echoes[i] = pack_echo(&codec, page->echoes[i]);

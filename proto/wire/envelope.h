@@ -20,7 +20,7 @@
 
 enum {
 	WIRE_MAGIC = 0x464f5644, /* "FOVD" */
-	WIRE_MAJOR = 1,          /* must match */
+	WIRE_MAJOR = 2,          /* must match */
 	ENVELOPE_HEAD_BYTES = 33,
 	MESSAGE_BYTES = DATAGRAM_BYTES - ENVELOPE_HEAD_BYTES - AUTH_TAG_BYTES,
 };

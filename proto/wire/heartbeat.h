@@ -196,8 +196,10 @@ struct role_report {
 };
 
 struct heartbeat {
-	uint8_t minor; /* version of the datagrams that the sender speaks */
-	uint64_t cluster;
+	uint8_t minor;    /* version of the datagrams that the sender speaks */
+	uint64_t cluster; /* the hash of its name */
+	uint64_t
+	    cluster_id; /* drawn at its founding; CLUSTER_ID_NONE: the sender has joined none */
 	uint64_t sender;
 	struct stamp stamp;
 	struct timing timing; /* declared: what the sender's claims count on */
@@ -210,8 +212,6 @@ struct heartbeat {
 	uint32_t pause_counter; /* how often the sender was paused or resumed */
 	bool relearning;        /* it has no state, or not the one that it is a voter with */
 	uint32_t state_id;
-	/* Since it formed the cluster, rounded up; UINT32_MAX: not in this incarnation. */
-	uint32_t relearned_ms;
 	bool abstaining; /* grants nothing new until the longest promise it may have made ends */
 	bool leaving;    /* shutting down: do not expect more */
 	bool stray;      /* its host runs a resource of a role to which it has no claim */

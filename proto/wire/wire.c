@@ -257,12 +257,7 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 
 /* The sender's generation, and the choice of the next one. */
 
-enum {
-	BIT_UNSETTLED = 1 << 0,
-	BIT_JOINING = 1 << 1,
-	BIT_OTHERS_OFF = 1 << 2,
-	BIT_CONTESTED = 1 << 3
-};
+enum { BIT_UNSETTLED = 1 << 0, BIT_OTHERS_OFF = 1 << 2, BIT_CONTESTED = 1 << 3 };
 
 static void put_id(struct writer *writer, struct generation_id id)
 {
@@ -305,7 +300,6 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	put_id(writer, succession->id);
 	writer_put(writer,
 	           (succession->is_unsettled ? BIT_UNSETTLED : 0u) |
-	               (succession->is_joining ? BIT_JOINING : 0u) |
 	               (succession->is_contested ? BIT_CONTESTED : 0u) |
 	               (forcing->others_are_off ? BIT_OTHERS_OFF : 0u),
 	           1);
@@ -333,10 +327,10 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	struct succession *succession = &report->succession;
 	struct forcing *forcing = &succession->forcing;
 
+	succession->cluster_id = heartbeat->cluster_id;
 	succession->id = get_id(reader);
 	const uint64_t bits = reader_take(reader, 1);
 	succession->is_unsettled = (bits & BIT_UNSETTLED) != 0;
-	succession->is_joining = (bits & BIT_JOINING) != 0;
 	succession->is_contested = (bits & BIT_CONTESTED) != 0;
 	forcing->others_are_off = (bits & BIT_OTHERS_OFF) != 0;
 	const uint8_t count = (uint8_t)reader_take(reader, 1);
@@ -365,6 +359,7 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 enum {
 	LENGTH_AT = 6, /* of the statement's length in the head */
 	STAMP_AT = 24,
+	CLUSTER_ID_AT = 32,
 
 	FIXED_BYTES = WIRE_HEAD_BYTES + 4 * WIRE_SECTION_BYTES + WIRE_TIMING_BYTES +
 	              WIRE_MEMBERSHIP_BYTES + WIRE_COUNTERS_BYTES + 1 +
@@ -374,7 +369,8 @@ enum {
 	PATHS_BYTES = (MEMBERS_MAX - 1) * PATHS_MAX * WIRE_PATH_BYTES,
 	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
 	/* For roles, on a later page that names the list of roles and has no paths; see page.c. */
-	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES - 2 * WIRE_SECTION_BYTES - 8,
+	ROOM_BYTES = WIRE_BODY_BYTES - FIXED_BYTES + PATHS_BYTES + WIRE_DISARM_COUNTER_BYTES -
+	             2 * WIRE_SECTION_BYTES - 8,
 	/* Two roles with so many identities fit there. A page has only one role if that and the
 	 * next have more, and a role is in two such pairs at most. So is one with replicated data,
 	 * which may not fit beside any other. */
@@ -521,6 +517,11 @@ bool wire_peek(const uint8_t *body, size_t length, struct stamp *stamp)
 	return !statement.truncated && !rest.truncated;
 }
 
+uint64_t wire_peek_cluster_id(const uint8_t *body)
+{
+	return reader_take(&(struct reader){body + CLUSTER_ID_AT, 8, false}, 8);
+}
+
 /* The magic distinguishes a statement from whatever else the same key signs. */
 static void put_head(struct writer *writer, const struct heartbeat *heartbeat)
 {
@@ -531,6 +532,7 @@ static void put_head(struct writer *writer, const struct heartbeat *heartbeat)
 	writer_put(writer, heartbeat->cluster, 8);
 	writer_put(writer, heartbeat->sender, 8);
 	put_upper_stamp(writer, heartbeat->stamp);
+	writer_put(writer, heartbeat->cluster_id, 8);
 	assert(heartbeat->echo_count <= MEMBERS_MAX);
 	writer_put(writer, heartbeat->echo_count, 1);
 	for (uint8_t i = 0; i < heartbeat->echo_count; i++) {
@@ -614,6 +616,7 @@ static enum code get_head(struct reader *reader, struct heartbeat *heartbeat, st
 	heartbeat->cluster = reader_take(reader, 8);
 	heartbeat->sender = reader_take(reader, 8);
 	heartbeat->stamp = get_upper_stamp(reader);
+	heartbeat->cluster_id = reader_take(reader, 8);
 	heartbeat->echo_count = (uint8_t)reader_take(reader, 1);
 	if (heartbeat->echo_count > MEMBERS_MAX)
 		return error_set(error, CODE_INVALID, "echoes: %u of them, at most %d",

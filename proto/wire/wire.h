@@ -23,9 +23,10 @@ enum {
 	/* Of the 48 bits of a sequence number, these are among the counters. */
 	WIRE_SEQ_LOW_BITS = 16,
 
-	WIRE_HEAD_BYTES = 32,
+	WIRE_HEAD_BYTES = 40,
 	WIRE_SECTION_BYTES = 3,
-	WIRE_COUNTERS_BYTES = 19,
+	WIRE_COUNTERS_BYTES = 14,
+	WIRE_DISARM_COUNTER_BYTES = 4, /* of those; only a page with that section needs them */
 	WIRE_ECHO_COUNTERS_BYTES = 7,
 	/* The largest body of each section, without its own head. */
 	WIRE_TIMING_BYTES = 16,
@@ -47,6 +48,8 @@ enum {
 size_t wire_statement_bytes(const uint8_t *body, size_t length);
 /* Reads only the stamp of a body. False: it is cut short. */
 bool wire_peek(const uint8_t *body, size_t length, struct stamp *stamp);
+/* Reads only the cluster id of a body that wire_peek has accepted. */
+uint64_t wire_peek_cluster_id(const uint8_t *body);
 
 /* Writes a body of at most WIRE_BODY_BYTES. On CODE_TOO_LARGE *length is untouched, and the caller
  * must put fewer roles on the page. Counts must be within their limits. Meaningless fields are

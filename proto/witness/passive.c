@@ -42,6 +42,7 @@
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/state/voter_set.h"
 #include "proto/wire/sent.h"
 
 /* Reads and renewals in a lease while its vote is needed. */
@@ -387,6 +388,14 @@ static void note_votes(struct step *step, uint8_t w)
 	                                 .peer = w});
 }
 
+/* The store may not be needed for months. Its next read becomes a write of the cluster id, so that
+ * new hosts find it in use (founding.c). If the write fails, a plain read comes in between. */
+static bool needs_cluster_id(const struct member *m)
+{
+	return m->passive.is_known && m->passive.votes.voters == 0 && !m->relearning &&
+	       !m->passive.is_marking && m->membership.stored.cluster_id != CLUSTER_ID_LEGACY;
+}
+
 void passive_update(struct step *step)
 {
 	struct member *m = step->m;
@@ -404,8 +413,10 @@ void passive_update(struct step *step)
 			writes |= UINT64_C(1) << r;
 	if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)
 		writes = 0;
-	if (writes != 0 || step_reached(step, next_read(step, w)))
+	if (writes != 0 || step_reached(step, next_read(step, w))) {
+		m->passive.is_marking = needs_cluster_id(m);
 		ask(step, writes);
+	}
 }
 
 /* --- its answer, read as the newest page of a peer */
@@ -664,8 +675,12 @@ void passive_hear(struct step *step, const struct event *event)
 		return;
 	m->peers[w].heard_at = step->now;
 	m->peers[w].voters = m->voters_id;
-	if (answer != WITNESS_VOTES || votes->mark.version < passive->highest ||
-	    is_too_far(passive, votes->mark.version))
+	const bool is_used = answer == WITNESS_VOTES && votes->voters != 0;
+	m->peers[w].cluster_id = is_used ? votes->cluster_id : CLUSTER_ID_NONE;
+	passive->is_foreign = is_used ? votes->cluster_id != m->membership.stored.cluster_id
+	                              : answer == WITNESS_UNREADABLE && !membership_has_cluster(m);
+	if (answer != WITNESS_VOTES || passive->is_foreign ||
+	    votes->mark.version < passive->highest || is_too_far(passive, votes->mark.version))
 		hear_older(step, answer == WITNESS_NONE ? &none : &votes->mark);
 	else
 		hear_newest(step, w, votes);
@@ -747,6 +762,7 @@ static void write_votes(const struct member *m, struct witness_request *out)
 	if (!starts_over)
 		out->votes = passive->votes;
 	out->votes.voters = force_mark(m);
+	out->votes.cluster_id = m->membership.stored.cluster_id;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if ((passive->writes >> r & 1) == 0)
 			continue;
@@ -772,6 +788,6 @@ static void write_votes(const struct member *m, struct witness_request *out)
 void member_witness_request(const struct member *m, struct witness_request *out)
 {
 	*out = (struct witness_request){.id = m->passive.requests};
-	if (m->passive.writes != 0)
+	if (m->passive.writes != 0 || m->passive.is_marking)
 		write_votes(m, out);
 }

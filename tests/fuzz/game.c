@@ -111,9 +111,9 @@ void game_speak(struct game *g, uint8_t sender, struct heartbeat *page)
 	    .stamp = *stamp,
 	    .timing = g->setup.timing,
 	    .longest_promise = timing_promise(g->setup.timing),
+	    .cluster_id = g->member->membership.stored.cluster_id,
 	    .voters = g->member->voters_id,
 	    .config = g->setup.config_digest,
-	    .relearned_ms = UINT32_MAX,
 	    .has_requests = true,
 	    .has_clock = true,
 	    .clock = {g->now.ns / 1000 * 1000},
@@ -161,7 +161,7 @@ static void lie_of_itself(struct game *g, struct heartbeat *page)
 	page->stray = (bits & 16) != 0;
 	page->voters += (bits & 32) != 0;
 	page->config += (bits & 64) != 0;
-	page->relearned_ms = (bits & 128) != 0 ? (uint32_t)game_take(g, 4) : page->relearned_ms;
+	page->cluster_id = (bits & 128) != 0 ? game_take(g, 1) - 1 : page->cluster_id;
 }
 
 static void lie_of_counters(struct game *g, struct heartbeat *page)
@@ -321,7 +321,7 @@ static void lie_of_generations(struct game *g, struct heartbeat *page)
 	}
 	its->is_unsettled = (bits & 16) != 0 && !generation_is_first(its->id);
 	its->is_contested = its->is_unsettled && (bits & 64) != 0;
-	its->is_joining = (bits & 32) != 0;
+	its->cluster_id = page->cluster_id;
 	its->promised = take_ballot(g);
 	its->change = take_change(g, &said.voters);
 	its->accepted = its->change.kind == CHANGE_NONE ? 0 : its->promised;

@@ -4,6 +4,7 @@
 from mutant import Mutant
 
 HANDOVER, PAXOS = ("proto/handover",), ("proto/paxos",)
+FOUNDING = ("proto/founding",)
 MEMBERSHIP, FORCE = ("proto/membership",), ("proto/force",)
 
 GENERATIONS = [
@@ -141,12 +142,26 @@ GENERATIONS = [
     Mutant(
         "quorum-under-lost-lease", "proto/voters/membership.c", " || m->peers[p].abstaining))",
         "))", "and when no lease rests on a lost vote", killers=MEMBERSHIP),
+    # --- founding
     Mutant(
-        "only-voter-again", "proto/lease/recovery.c", " || m->file_voters_differ", "",
-        "voters that were learned from others form no cluster", killers=HANDOVER),
+        "majority-founds", "proto/voters/founding.c", "if (!is_ready(m, p, now))",
+        "if (peer_is_fresh(m, p, now) && !is_ready(m, p, now))",
+        "founding needs every member", killers=FOUNDING),
     Mutant(
-        "second-cluster", "proto/lease/recovery.c", "done = m->abstaining ? 0 : heard",
-        "done = UINT16_MAX", "new members first listen for a cluster that runs", killers=HANDOVER),
+        "used-store-founds", "proto/voters/founding.c", "!m->passive.is_foreign &&", "",
+        "and a passive witness that no cluster has used", killers=FOUNDING),
+    Mutant(
+        "clusters-merge", "proto/receive.c",
+        "cluster_ids_conflict(member_cluster_id(m), page->cluster_id) ||", "",
+        "a member ignores every other cluster", killers=FOUNDING),
+    Mutant(
+        "learns-before-joining", "proto/receive.c",
+        "!membership_has_cluster(m) && page->cluster_id != CLUSTER_ID_NONE", "false",
+        "a new member learns nothing from a cluster that it has not joined", killers=FOUNDING),
+    Mutant(
+        "image-is-a-founder", "proto/lease/snapshot.c",
+        "kept == NULL && !membership_has_cluster(m)", "false",
+        "a disk image from before the founding is no first voter", killers=FOUNDING),
     # --- the forced quorum
     Mutant(
         "opens-without-all", "proto/voters/handover.c", "== m->voters.count",
@@ -169,12 +184,6 @@ GENERATIONS = [
         "forces-counted", "proto/voters/force.c", "is_set ? seconds",
         "is_set && used > 0 ? seconds", "a force outranks an earlier one that it does not know",
         killers=("scenario/force-twice",)),
-    Mutant(
-        "joining-ends-joining", "proto/voters/force.c", "!m->membership.peers[p].is_joining",
-        "true", "joining members do not take each other for the forced side", killers=FORCE),
-    Mutant(
-        "joining-for-ever", "proto/voters/force.c", "membership_absent(m, now) == 0", "false",
-        "joining ends when all members are there", killers=("scenario/join-everywhere",)),
     Mutant(
         "opens-at-once", "proto/voters/handover.c", "!step_reached(step, membership->settles_at)",
         "(membership->stored.id.number > 0 && !step_reached(step, membership->settles_at))",
@@ -204,22 +213,9 @@ GENERATIONS = [
         "} else if (voters_include(m, p)) {", "every other member is off, voter or not",
         killers=FORCE),
     Mutant(
-        "joining-votes", "proto/state/voter_set.c", "return own->is_joining ||", "return",
-        "the others come back without a vote", killers=FORCE),
-    Mutant(
         "hold-ignored", "proto/voters/force.c", " || may_be_held(m)", "",
         "nobody blocks an owner that holds without a majority", killers=FORCE),
     # --- voters that never change
-    Mutant(
-        "begins-alone", "proto/lease/recovery.c", "&& !peer->abstaining &&", "&&",
-        "a new majority ends its wait together", killers=HANDOVER),
-    Mutant(
-        "begins-with-the-dead", "proto/lease/recovery.c",
-        "!instant_before(peer->heard_at, m->abstain_until)", "true",
-        "a new majority is still there when its wait ends", killers=HANDOVER),
-    Mutant(
-        "first-start-forgotten", "proto/receive.c", "peer->new_with_us && step->m->relearning",
-        "false", "a peer stays new for as long as this member waits", killers=HANDOVER),
     Mutant(
         "section-not-counted", "proto/page.c", "m->page_count++;",
         "m->page_count = m->first_page ? 1 : (uint8_t)(m->page_count + 1);",

@@ -6,7 +6,7 @@ from mutant import Mutant
 LAYERS = [
     Mutant(
         "older-state-is-trusted", "daemon/state/store.c",
-        "1 + randombytes_uniform(STATE_ID_UNKNOWN - 1)", "STATE_ID_INITIAL",
+        "\tdurable->state_id = STATE_ID_UNKNOWN;\n", "",
         "a member whose newest state is lost learns from the others before it votes",
         killers=("daemon/store",)),
     Mutant(

@@ -8,8 +8,7 @@ import pytest
 from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
-TOLD = {"quorum-forced", "forced-quorum-open", "force-contested", "joining", "join-over",
-        "voters-changed"}
+TOLD = {"quorum-forced", "forced-quorum-open", "force-contested", "voters-changed"}
 
 
 def story(cluster, name):
@@ -78,9 +77,7 @@ In any case, commands that the new voters do not know of are lost.
                for first, second in (("alpha", "beta"), ("beta", "alpha"))]
     cluster.wait_for(lambda: story(cluster, "gamma") in stories, lambda: story(cluster, "gamma"))
     for name in ("alpha", "beta"):
-        told = story(cluster, name)
-        assert told[:2] == ["joining: no vote until the running cluster is heard", forced]
-        assert "no longer joining" in told
+        assert story(cluster, name)[0] == forced
     assert re.search(r"^generation 2, forced: alpha, beta, gamma\nlast forced on gamma by user \d+ "
                      r"at \S+: fire$", cluster.command("alpha", "quorum")[1], re.M)
 

@@ -81,7 +81,7 @@ static size_t behind_number(const struct body *body, size_t at)
 
 static size_t behind_counters(const struct body *body)
 {
-	size_t at = behind_number(body, behind_number(body, body_counters(body) + 9));
+	size_t at = behind_number(body, body_counters(body) + 9);
 	for (size_t echo = 1; echo <= body->bytes[WIRE_HEAD_BYTES]; echo++) {
 		const size_t paths = body->bytes[WIRE_HEAD_BYTES + echo * ECHO_BYTES];
 		const bool has_paths = (body->bytes[at + 2] & 1) != 0;

@@ -54,7 +54,9 @@ void cluster_boot(struct cluster *c, uint8_t i, const struct durable *durable,
 	memset(&c->members[i], 0, sizeof c->members[i]);
 	/* Each host begins to count its pages elsewhere. */
 	const uint64_t seed = (i + UINT64_C(1)) << 60 | (100u + i);
-	member_init(&c->members[i], &c->setups[i], durable, kept, seed, clock_of(c, i));
+	/* The low bits differ from boot to boot, so that no state id is drawn twice. */
+	const uint64_t salt = (uint64_t)c->now.ns / 1000000 % 65521 << 8;
+	member_init(&c->members[i], &c->setups[i], durable, kept, seed ^ salt, clock_of(c, i));
 	struct durable snapshot;
 	uint64_t write_seq = member_durable(&c->members[i], &snapshot);
 	if (!c->disk_full[i])

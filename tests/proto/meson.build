@@ -29,6 +29,7 @@ proto_tests = [
   'fence_status',
   'force',
   'force_rules',
+  'founding',
   'freshness',
   'gated',
   'generation',

@@ -260,7 +260,7 @@ static void add_state(struct heartbeat *page, struct random *random)
 {
 	page->relearning = random_upto(random, 1) == 0;
 	page->state_id = (uint32_t)random_bits(random);
-	page->relearned_ms = page->relearning ? UINT32_MAX : (uint32_t)random_bits(random);
+	page->cluster_id = random_bits(random);
 }
 
 static void add_readiness(struct heartbeat *page, struct random *random)
@@ -379,7 +379,7 @@ static bool generation_equal(const struct generation_report *a, const struct gen
 	const struct succession *s = &a->succession, *t = &b->succession;
 	return generation_digest(s, &a->voters) == generation_digest(t, &b->voters) &&
 	       strcmp(s->forcing.reason, t->forcing.reason) == 0 &&
-	       s->is_unsettled == t->is_unsettled && s->is_joining == t->is_joining &&
+	       s->is_unsettled == t->is_unsettled && s->cluster_id == t->cluster_id &&
 	       s->promised == t->promised && s->accepted == t->accepted &&
 	       change_equal(s->change, t->change) && a->stance.file == b->stance.file &&
 	       change_equal(a->stance.desired, b->stance.desired) &&
@@ -408,7 +408,7 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->timing.release.ns == b->timing.release.ns && a->voters == b->voters &&
 	       a->config == b->config && a->roles_id == b->roles_id && a->paused == b->paused &&
 	       a->relearning == b->relearning && a->longest_promise.ns == b->longest_promise.ns &&
-	       a->relearned_ms == b->relearned_ms && a->state_id == b->state_id &&
+	       a->cluster_id == b->cluster_id && a->state_id == b->state_id &&
 	       a->pause_counter == b->pause_counter && a->abstaining == b->abstaining &&
 	       a->leaving == b->leaving && a->stray == b->stray &&
 	       a->unsure_epoch == b->unsure_epoch &&

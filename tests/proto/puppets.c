@@ -123,7 +123,6 @@ static struct heartbeat page_of(struct puppets *p, uint8_t i)
 	    .state_id =
 		puppet->relearning && puppet->state_id == 0 ? STATE_ID_UNKNOWN : puppet->state_id,
 	    .abstaining = puppet->abstaining,
-	    .relearned_ms = UINT32_MAX,
 	    .echo_count = p->page.stamp.incarnation != 0,
 	    .echoes = {{.member = p->member.self_id,
 	                .path_count = 1,

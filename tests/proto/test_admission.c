@@ -461,7 +461,7 @@ START_TEST(the_same_stamp_with_other_content_is_no_twin)
 {
 	beat(&b, 1);
 	b.page.stamp.seq--;
-	b.page.relearned_ms++;
+	b.page.disarm.left_ms++;
 	ck_assert_int_eq(offer_on(1, next(1)), REFUSAL_REPLAY);
 }
 END_TEST

@@ -12,7 +12,7 @@
 #include "tests/suite.h"
 
 /* Offsets among the counters, while each number is one byte. */
-enum { RELEARNED_AT = 9, DISARMED_AT = 10, AGE_AT = 13, LONG_AGO = 0xffffff };
+enum { DISARMED_AT = 9, AGE_AT = 12, LONG_AGO = 0xffffff };
 
 static struct heartbeat page_with(struct echo echo)
 {
@@ -35,18 +35,17 @@ static struct body intact(const struct heartbeat *page)
 START_TEST(counters_are_laid_out_as_the_manual_says)
 {
 	static const uint8_t golden[] = {
-	    1,    2,                            /* seq */
-	    0,    0, 0,    0, 0x0f, 0x42, 0x40, /* clock */
-	    0x80, 1, 9,                         /* formed, disarmed */
-	    3,    4, 0xc9, 1,                   /* echo */
-	    6,    0, 1,    2, 50,               /* path */
+	    1, 2,                            /* seq */
+	    0, 0, 0,    0, 0x0f, 0x42, 0x40, /* clock */
+	    9,                               /* disarmed */
+	    3, 4, 0xc9, 1,                   /* echo */
+	    6, 0, 1,    2, 50,               /* path */
 	};
 	struct heartbeat page =
 	    page_with((struct echo){.age_us = 100, .path_count = 1, .paths = {{6, 0x102, 50}}});
 	page.stamp.seq = 0xffffffff0102;
 	page.has_clock = true;
 	page.clock.ns = 1000000000;
-	page.relearned_ms = 127;
 	page.disarm = (struct disarm_report){.counter = 1, .by = 2, .left_ms = 9};
 	const struct body body = intact(&page);
 
@@ -110,7 +109,6 @@ START_TEST(the_largest_counters_fill_the_room_that_is_kept_for_them)
 {
 	struct heartbeat page = page_plain();
 
-	page.relearned_ms = UINT32_MAX - 1;
 	page.disarm.left_ms = UINT32_MAX;
 	for (; page.echo_count < MEMBERS_MAX; page.echo_count++)
 		page.echoes[page.echo_count] =
@@ -123,7 +121,7 @@ END_TEST
 
 START_TEST(a_number_beyond_its_width_is_refused)
 {
-	static const size_t places[] = {RELEARNED_AT, DISARMED_AT, AGE_AT};
+	static const size_t places[] = {DISARMED_AT, AGE_AT};
 	static const uint8_t ones[] = {0xff, 0xff, 0xff, 0xff};
 	const struct heartbeat page = page_with((struct echo){0});
 

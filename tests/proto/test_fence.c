@@ -259,13 +259,13 @@ static void hear_off(struct cluster *c, uint8_t from, uint8_t to, int64_t ago_ms
 	struct member *teller = &c->members[from], *m = &c->members[to];
 	memset(&page, 0, sizeof page);
 	page.cluster = m->setup->cluster_id;
+	page.cluster_id = member_cluster_id(m);
 	page.sender = teller->self_id;
 	page.stamp = (struct stamp){teller->incarnation, ++teller->seq};
 	page.timing = teller->timing;
 	page.longest_promise = teller->longest_promise;
 	page.voters = voters;
 	page.config = m->setup->config_digest;
-	page.relearned_ms = UINT32_MAX;
 	page.echo_count = 1;
 	page.echoes[0] = (struct echo){.member = m->self_id, .stamp = {m->incarnation, m->seq}};
 	page.fenced_count = 1;

@@ -145,7 +145,7 @@ START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
 	struct puppets *p = maker(SET_ALL, SET_B);
 	struct membership_view view;
 	p->of[C].is_silent = false;
-	p->of[C].said.succession.is_joining = true;
+	p->of[C].said.voters.count--; /* so it is heard, but makes no quorum */
 	puppets_beat(p, A_MOMENT);
 	ck_assert(force(p, SET_ABC, true));
 	puppets_enter(p, SET_B, p->disk.succession, SET_ABC);
@@ -244,25 +244,6 @@ START_TEST(an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it)
 }
 END_TEST
 
-START_TEST(a_joining_member_has_no_vote_until_it_has_found_the_forced_side)
-{
-	struct puppets *p = puppets_new(C, SET_ABC, SET_ABC);
-	puppets_silence(p, SET_ALL & ~SET_B, true);
-	p->of[B].said.succession.is_joining = true;
-	puppets_boot(p, true);
-	member_join(&p->member);
-	puppets_beat(p, A_MOMENT);
-	puppets_boot(p, true);
-	puppets_beat(p, 2 * A_PROMISE);
-	ck_assert(!grants(p, B));
-	p->of[A].is_silent = false;
-	puppets_enter(p, SET_A, succession_forced(A, true), SET_A);
-	puppets_beat(p, A_PROMISE + A_MOMENT);
-	ck_assert(p->disk.succession.id.force == 1 && !p->disk.succession.is_joining);
-	free(p);
-}
-END_TEST
-
 START_TEST(it_is_not_safe_where_an_owner_may_hold_without_a_majority)
 {
 	struct puppets *p = maker(SET_AB, 0);
@@ -331,7 +312,6 @@ int main(void)
 	    an_owner_that_restarts_while_it_gives_up_frees_its_own_vote,
 	    the_word_that_the_others_are_off_ends_promises_without_an_end,
 	    an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it,
-	    a_joining_member_has_no_vote_until_it_has_found_the_forced_side,
 	    it_is_not_safe_where_an_owner_may_hold_without_a_majority,
 	    an_owner_that_renews_at_the_passive_witness_is_not_off,
 	    one_voter_with_its_state_replaces_all_others,

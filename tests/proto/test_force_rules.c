@@ -74,20 +74,19 @@ START_TEST(a_risk_names_the_voter_that_has_forgotten_or_may_have_gone_ahead)
 	const struct {
 		enum force_risk risk;
 		uint8_t who;
-		bool relearns, joins, peer_joins, peer_is_elsewhere;
+		bool relearns, peer_relearns, peer_is_elsewhere;
 		struct change accepted;
 	} rows[] = {
-	    {.risk = RISK_NONE, .who = NO_MEMBER},   {RISK_NONE, NO_MEMBER, .accepted = drop},
-	    {RISK_PENDING, A, .accepted = add},      {RISK_PENDING, E, .peer_is_elsewhere = true},
-	    {RISK_FORGOTTEN, A, .relearns = true},   {RISK_FORGOTTEN, A, .joins = true},
-	    {RISK_FORGOTTEN, E, .peer_joins = true},
+	    {.risk = RISK_NONE, .who = NO_MEMBER}, {RISK_NONE, NO_MEMBER, .accepted = drop},
+	    {RISK_PENDING, A, .accepted = add},    {RISK_PENDING, E, .peer_is_elsewhere = true},
+	    {RISK_FORGOTTEN, A, .relearns = true}, {RISK_FORGOTTEN, E, .peer_relearns = true},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
-		struct succession own = {.is_joining = rows[i].joins, .change = rows[i].accepted};
+		struct succession own = {.change = rows[i].accepted};
 		own.promised = own.accepted = own.change.kind == CHANGE_NONE ? 0 : 16;
 		struct solo *s = in_generation(own, "ABCE", "E");
 		s->m.relearning = rows[i].relearns;
-		s->m.membership.peers[E].is_joining = rows[i].peer_joins;
+		s->m.peers[E].relearning = rows[i].peer_relearns;
 		s->m.peers[E].voters += rows[i].peer_is_elsewhere;
 		const struct force_plan plan = plan_of(s, SET_AE);
 		ck_assert_msg(plan.risk == rows[i].risk && plan.who == rows[i].who, "row %u", i);
@@ -274,22 +273,6 @@ START_TEST(until_it_opens_a_forced_voter_takes_the_silent_others_for_off)
 	END_TEST
 }
 
-START_TEST(joining_ends_with_one_voter_that_is_known_to_be_in_order)
-{
-	enum { NONE, ELSEWHERE, SECTION_DUE, RELEARNING, JOINING, FLAWS };
-	for (int flaw = NONE; flaw < FLAWS; flaw++) {
-		struct solo *s = in_generation((struct succession){.is_joining = true}, "ABC", "B");
-		s->m.peers[B].voters += flaw == ELSEWHERE;
-		s->m.peers[B].relearning = flaw == RELEARNING;
-		s->m.membership.peers[B].has_section = flaw == SECTION_DUE;
-		s->m.membership.peers[B].is_joining = flaw == JOINING;
-		force_update(solo_step(s));
-		ck_assert_msg(s->m.membership.next.is_joining == (flaw != NONE), "flaw %d", flaw);
-		free(s);
-	}
-	END_TEST
-}
-
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -307,7 +290,6 @@ int main(void)
 	    a_named_voter_contests_a_new_force_that_rests_on_an_older_generation,
 	    a_voter_logs_that_it_contests,
 	    until_it_opens_a_forced_voter_takes_the_silent_others_for_off,
-	    joining_ends_with_one_voter_that_is_known_to_be_in_order,
 	};
 	return suite_run(&(struct suite){.name = "force_rules"}, tests);
 }

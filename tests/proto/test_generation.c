@@ -22,7 +22,8 @@ static struct heartbeat largest(void)
 	for (; report->voters.count < MEMBERS_MAX; report->voters.count++)
 		report->voters.ids[report->voters.count] = 10u + report->voters.count;
 	report->succession = (struct succession){
-	    {1, 2, 3}, {10, true, {4, 5, 6}, ""}, true, true, true, 8, 7, {CHANGE_REMOVE, 11, 0}};
+	    CLUSTER_ID_LEGACY,     {1, 2, 3}, {10, true, {4, 5, 6}, ""}, true, true, 8, 7,
+	    {CHANGE_REMOVE, 11, 0}};
 	memset(report->succession.forcing.reason, 'x', FORCE_REASON_BYTES - 1);
 	report->stance = (struct stance){9, {CHANGE_REMOVE, 12, 0}, 13, {CHANGE_REMOVE, 13, 0}};
 	page.voters = generation_digest(&report->succession, &report->voters);
@@ -89,10 +90,10 @@ static void expect_no_section(struct cluster *c, struct heartbeat *page)
 	ck_assert(!page->has_generation && page->generation.voters.count == 0);
 }
 
-/* In a first start, a takeover, and a return. */
+/* That holds in a takeover and a return, once the cluster is founded. */
 START_TEST(a_cluster_whose_voters_never_change_sends_not_a_byte_more)
 {
-	struct cluster *c = cluster_new(false);
+	struct cluster *c = cluster_settled(false);
 	struct durable disk;
 	c->lie = expect_no_section;
 	c->liar = 1;

@@ -231,19 +231,6 @@ START_TEST(new_members_begin_no_cluster_beside_one_that_runs)
 }
 END_TEST
 
-START_TEST(new_members_listen_for_the_others_while_they_abstain)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	puppets_silence(p, SET_A | SET_D | SET_W, true);
-	p->of[B].relearning = true;
-	puppets_beat(p, A_PROMISE - A_MOMENT);
-	ck_assert(p->page.relearning);
-	puppets_beat(p, 2 * A_MOMENT);
-	ck_assert(!p->page.relearning);
-	free(p);
-}
-END_TEST
-
 /* A was away since C was the only voter. */
 START_TEST(without_memory_it_is_not_the_only_voter_again)
 {
@@ -289,14 +276,7 @@ static void expect_owner(struct cluster *c)
 	cluster_free(c);
 }
 
-/* Clocks may drift by more in this abstention than it takes to hear each other. */
-START_TEST(a_majority_begins_a_cluster_however_late_the_last_of_it_starts)
-{
-	expect_owner(second_starts_late(span_ms(60000)));
-}
-END_TEST
-
-START_TEST(a_majority_begins_a_cluster_although_one_restarts_meanwhile)
+START_TEST(the_cluster_is_founded_with_its_last_member_although_one_restarts_meanwhile)
 {
 	for (uint8_t i = A; i <= B; i++) {
 		struct cluster *c = second_starts_late(span_ms(2000));
@@ -306,40 +286,11 @@ START_TEST(a_majority_begins_a_cluster_although_one_restarts_meanwhile)
 		cluster_kill(c, i);
 		cluster_run(c, span_ms(3000));
 		cluster_boot(c, i, &disk, NULL);
+		cluster_run(c, span_ms(10000));
+		ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+		cluster_boot(c, C, NULL, NULL);
 		expect_owner(c);
 	}
-}
-END_TEST
-
-/* B has heard all voters, and does not wait. */
-START_TEST(a_majority_begins_a_cluster_although_only_one_has_heard_the_rest)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	puppets_silence(p, SET_A | SET_D | SET_W, true);
-	p->of[B].relearning = true;
-	puppets_beat(p, A_MOMENT);
-	p->of[B].relearning = false;
-	puppets_beat(p, A_PROMISE + A_MOMENT);
-	ck_assert(!p->page.relearning);
-	free(p);
-}
-END_TEST
-
-START_TEST(a_first_start_excuses_no_later_loss_of_memory)
-{
-	struct puppets *p = without_memory(SET_ABC, SET_ABC);
-	puppets_silence(p, SET_A | SET_D | SET_W, true);
-	p->of[B].relearning = true;
-	puppets_beat(p, A_PROMISE + A_MOMENT);
-	p->of[B].relearning = false;
-	puppets_beat(p, A_MOMENT);
-	ck_assert(!p->page.relearning);
-	p->of[B].echoes_ahead = 5;
-	puppets_beat(p, 1);
-	p->of[B].echoes_ahead = 0;
-	puppets_beat(p, 3 * A_PROMISE);
-	ck_assert(p->page.relearning);
-	free(p);
 }
 END_TEST
 
@@ -359,13 +310,9 @@ int main(void)
 	    a_vote_of_another_generation_does_not_count_even_among_the_same_voters,
 	    after_a_reboot_only_a_settled_member_vouches_for_epochs,
 	    new_members_begin_no_cluster_beside_one_that_runs,
-	    new_members_listen_for_the_others_while_they_abstain,
 	    without_memory_it_is_not_the_only_voter_again,
 	    an_owner_does_not_wait_for_the_disks_of_its_voters,
-	    a_majority_begins_a_cluster_however_late_the_last_of_it_starts,
-	    a_majority_begins_a_cluster_although_one_restarts_meanwhile,
-	    a_majority_begins_a_cluster_although_only_one_has_heard_the_rest,
-	    a_first_start_excuses_no_later_loss_of_memory,
+	    the_cluster_is_founded_with_its_last_member_although_one_restarts_meanwhile,
 	};
 	return suite_run(&(struct suite){.name = "handover"}, tests);
 }

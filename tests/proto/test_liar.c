@@ -354,7 +354,7 @@ START_TEST(no_page_changes_the_configuration_or_the_voters)
 	const struct voters voters = setup_voters(&before);
 	member_durable(alpha, &disk);
 	ck_assert_uint_eq(voters_digest(&disk.voters), voters_digest(&voters));
-	ck_assert_uint_eq(alpha->voters_id, voters_digest(&voters));
+	ck_assert_uint_eq(alpha->voters_id, c->members[BETA].voters_id);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	cluster_free(c);
 }

@@ -353,7 +353,7 @@ START_TEST(other_voters_do_not_count)
 	c->setups[THIRD].members[3] = c->setups[THIRD].members[2];
 	memcpy(c->setups[THIRD].members[3].name, "w2", 3);
 	c->setups[THIRD].members[3].id = name_id("w2");
-	disk.voters = setup_voters(&c->setups[THIRD]);
+	ck_assert(change_apply((struct change){CHANGE_ADD, name_id("w2"), 7}, &disk.voters));
 	cluster_boot(c, THIRD, &disk, NULL);
 	power_off(c, BETA);
 	cluster_run(c, span_ms(20000));

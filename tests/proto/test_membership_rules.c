@@ -69,12 +69,13 @@ static void hear_section(struct solo *s, enum section section)
 static void finish_write(struct solo *s)
 {
 	s->m.persisted = s->m.write_seq;
-	membership_persisted(solo_step(s), false);
+	membership_persisted(solo_step(s));
 }
 
 static void enter(struct solo *s, struct succession succession)
 {
-	membership_enter(solo_step(s), succession.id, &succession.forcing, &four);
+	membership_enter(solo_step(s), CLUSTER_ID_LEGACY, succession.id, &succession.forcing,
+	                 &four);
 	finish_write(s);
 }
 
@@ -87,7 +88,8 @@ START_TEST(the_file_names_the_voters_only_until_the_member_has_taken_part)
 		uint8_t count;
 	} rows[] = {
 	    {first, {0}, STATE_ID_INITIAL, SOLO_MEMBERS},
-	    {first, four, STATE_ID_UNKNOWN, SOLO_MEMBERS},
+	    {{.cluster_id = CLUSTER_ID_NONE}, four, STATE_ID_UNKNOWN, SOLO_MEMBERS},
+	    {first, four, STATE_ID_UNKNOWN, 4},
 	    {first, four, STATE_ID_INITIAL, 4},
 	    {second, four, STATE_ID_UNKNOWN, 4},
 	    {accepted, {1, {MEMBER_ID + A}, {0}}, STATE_ID_UNKNOWN, 1},
@@ -104,14 +106,14 @@ START_TEST(the_file_names_the_voters_only_until_the_member_has_taken_part)
 	free(s);
 }
 
-START_TEST(a_member_is_not_present_itself_while_it_relearns_or_joins)
+START_TEST(a_member_is_not_present_itself_while_it_relearns_or_is_closed)
 {
 	struct solo *s = in_generation(first, "ABC", "BC");
 	s->m.relearning = true;
 	ck_assert(!is_present(s, A) && membership_has_quorum(&s->m, s->now));
 	s->m.relearning = false;
 	ck_assert(is_present(s, A));
-	member_join(&s->m);
+	s->m.membership.stored = (struct succession){.id.force = 1, .is_unsettled = true};
 	ck_assert(!is_present(s, A) && !membership_has_quorum(&s->m, s->now));
 	free(s);
 }
@@ -206,14 +208,14 @@ START_TEST(a_late_section_counts_unless_a_newer_page_has_outdated_it)
 		struct solo *s = in_generation(second, "ABC", "B");
 		struct heartbeat late =
 		    page_of(s, flaw == OTHER_GENERATION ? first : second, s->m.voters);
-		late.generation.succession.is_joining = true;
+		late.generation.succession.promised = 16;
 		late.state_id = flaw == OTHER_STATE ? STATE_ID_UNKNOWN : STATE_ID_INITIAL;
 		hear_section(s, flaw == SENDS_NONE ? NO_SECTION : ON_ANOTHER_PAGE);
 		if (flaw == NEWER_SECTION)
 			hear_section(s, SETTLED);
 		membership_hear_section(solo_step(s), B, &late, solo_after(s, LEASE_MS));
-		ck_assert_msg(s->m.membership.peers[B].is_joining == (flaw == NONE), "flaw %d",
-		              flaw);
+		ck_assert_msg((s->m.membership.peers[B].promised == 16) == (flaw == NONE),
+		              "flaw %d", flaw);
 		free(s);
 	}
 	END_TEST
@@ -283,7 +285,8 @@ START_TEST(leases_end_in_a_generation_that_does_not_descend_from_this_one)
 		for (unsigned r = 0; r < SOLO_ROLES; r++)
 			s->m.roles[r].claim =
 			    (struct claim){.state = CLAIM_HOLDING, .lease_end = end};
-		membership_enter(solo_step(s), rows[i].next.id, &rows[i].next.forcing, &four);
+		membership_enter(solo_step(s), CLUSTER_ID_LEGACY, rows[i].next.id,
+		                 &rows[i].next.forcing, &four);
 		for (unsigned r = 0; r < SOLO_ROLES; r++)
 			ck_assert_int_eq(s->m.roles[r].claim.lease_end.ns,
 			                 rows[i].ends ? s->now.ns : end.ns);
@@ -370,7 +373,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_file_names_the_voters_only_until_the_member_has_taken_part,
-	    a_member_is_not_present_itself_while_it_relearns_or_joins,
+	    a_member_is_not_present_itself_while_it_relearns_or_is_closed,
 	    a_peer_that_abstains_is_present_only_when_its_section_has_arrived,
 	    a_voter_that_has_gone_ahead_is_absent_but_reached_while_it_is_fresh,
 	    the_members_are_complete_only_if_every_voter_is_accounted_for,

@@ -72,18 +72,6 @@ START_TEST(a_page_says_who_sends_it)
 }
 END_TEST
 
-START_TEST(the_time_since_the_cluster_was_formed_is_rounded_up_and_never_means_never)
-{
-	struct solo *s = solo_new();
-	ck_assert_uint_eq(first_page(s).relearned_ms, UINT32_MAX);
-	s->m.relearned_at = instant_minus(s->now, span_us(2500));
-	ck_assert_uint_eq(first_page(s).relearned_ms, 3);
-	solo_wait(s, UINT32_MAX);
-	ck_assert_uint_eq(first_page(s).relearned_ms, UINT32_MAX - 1);
-	free(s);
-}
-END_TEST
-
 START_TEST(the_age_of_an_echo_does_not_wrap)
 {
 	static const struct row {
@@ -410,8 +398,11 @@ START_TEST(the_next_role_gets_all_the_room_that_the_copies_have_left)
 	struct solo *s = owning(2, 6);
 	size_t most = 0;
 	replicate(s, 0);
-	for (unsigned size = 0; size < SIZES; size++) {
-		const struct heartbeat page = later_page(s, size);
+	for (unsigned size = 0; size < 16 * SIZES; size++) {
+		s->m.roles[1].penalty = size & 1;
+		s->m.roles[1].stored.epoch = size & 2;
+		s->m.roles[1].claim.covers.count = (uint8_t)(6 - size / 4 % 4);
+		const struct heartbeat page = later_page(s, size / 16);
 		if (!has_copies(&page.roles[0]) && wire_bytes(&page) > most)
 			most = wire_bytes(&page);
 	}
@@ -454,7 +445,6 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_page_says_who_sends_it,
-	    the_time_since_the_cluster_was_formed_is_rounded_up_and_never_means_never,
 	    the_age_of_an_echo_does_not_wrap,
 	    an_echo_has_the_common_paths_except_beside_a_generation,
 	    a_path_is_echoed_with_what_it_brought_of_the_present_incarnation,

@@ -180,12 +180,15 @@ static void set_fit(struct cluster *c, uint8_t member, bool fit)
 /* gamma may run the role, but has no vote, and is not heard by the others. */
 static void add_gamma(struct cluster *c)
 {
+	cluster_run(c, span_ms(1500)); /* the founding would wait for gamma */
 	for (uint8_t i = ALPHA; i <= BETA; i++) {
+		struct durable disk;
+		(void)member_durable(&c->members[i], &disk);
 		struct setup *setup = &c->setups[i];
 		setup->members[setup->member_count++] = (struct setup_member){
 		    .name = "gamma", .id = name_id("gamma"), .is_node = true, .path_count = 1};
 		setup->roles[0].nodes[setup->roles[0].node_count++] = GAMMA;
-		cluster_boot(c, i, NULL, NULL);
+		cluster_boot(c, i, &disk, NULL);
 	}
 }
 
@@ -341,7 +344,8 @@ START_TEST(the_last_node_goes_on_with_the_witness)
 	cluster_kill(c, ALPHA);
 	cluster_kill(c, BETA);
 	c->setups[ALPHA].members[BETA].votes = false;
-	disk.voters = setup_voters(&c->setups[ALPHA]);
+	ck_assert(change_apply((struct change){CHANGE_REMOVE, c->members[BETA].self_id, 0},
+	                       &disk.voters));
 	cluster_boot(c, ALPHA, &disk, NULL);
 	cluster_run(c, span_ms(10000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);

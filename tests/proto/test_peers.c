@@ -105,13 +105,13 @@ static void hear_none(struct cluster *c, uint64_t seq, uint64_t heard)
 	struct member *m = &c->members[THIRD];
 	memset(&page, 0, sizeof page);
 	page.cluster = m->setup->cluster_id;
+	page.cluster_id = member_cluster_id(m);
 	page.sender = alpha->self_id;
 	page.stamp = (struct stamp){alpha->incarnation, seq};
 	page.timing = alpha->timing;
 	page.longest_promise = alpha->longest_promise;
 	page.voters = m->voters_id;
 	page.config = m->setup->config_digest;
-	page.relearned_ms = UINT32_MAX;
 	page.echo_count = 1;
 	page.echoes[0] = (struct echo){.member = m->self_id, .stamp = {m->incarnation, heard}};
 	page.role_count = 1;

@@ -82,13 +82,13 @@ END_TEST
 
 START_TEST(a_vote_is_given_back_after_a_steady_minute)
 {
-	enum { NONE, TOO_SOON, ONE_WAY, JOINING, FLAWS };
+	enum { NONE, TOO_SOON, ONE_WAY, RELEARNING, FLAWS };
 	for (int flaw = NONE; flaw < FLAWS; flaw++) {
 		struct solo *s = running("ABC", "ABCD", "BCD");
 		s->setup.drop_voter_after = span_ms(10 * MINUTE_MS);
 		s->m.peers[D].link_since = solo_after(s, (flaw == TOO_SOON) - MINUTE_MS);
 		s->m.peers[D].link = flaw == ONE_WAY ? PEER_ONE_WAY : PEER_UP;
-		s->m.membership.peers[D].is_joining = flaw == JOINING;
+		s->m.peers[D].relearning = flaw == RELEARNING;
 		ck_assert_msg(flaw == NONE ? desires(s, CHANGE_ADD, D)
 		                           : desires_nothing(s, HINDRANCE_ABSENT, D),
 		              "flaw %d", flaw);
@@ -149,7 +149,7 @@ START_TEST(a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quor
 	ck_assert(desires_nothing(s, HINDRANCE_NO_QUORUM, NO_MEMBER));
 	s->m.membership.stored = (struct succession){.id.force = 1, .is_unsettled = true};
 	ck_assert(desires_nothing(s, HINDRANCE_UNSETTLED, NO_MEMBER));
-	member_join(&s->m);
+	s->m.membership.stored = (struct succession){.cluster_id = CLUSTER_ID_NONE};
 	ck_assert(desires_nothing(s, HINDRANCE_JOINING, NO_MEMBER));
 	free(s);
 }

@@ -27,7 +27,6 @@ static struct heartbeat page_of(struct solo *s, uint64_t seq, struct role_report
 	    .timing = s->setup.timing,
 	    .voters = s->m.voters_id,
 	    .config = s->setup.config_digest,
-	    .relearned_ms = UINT32_MAX,
 	    .echo_count = 1,
 	    .echoes = {{.member = s->m.self_id, .stamp = {s->m.incarnation, s->m.seq}}},
 	    .has_requests = true,
@@ -228,59 +227,6 @@ START_TEST(a_member_without_memory_learns_only_from_pages_that_it_took_whole)
 }
 END_TEST
 
-START_TEST(a_peer_is_new_with_this_member_if_it_formed_the_cluster_since_its_start)
-{
-	static const struct row {
-		int64_t running_ms;
-		uint32_t relearned_ms, state_id;
-		bool is_fresh, is_new;
-	} rows[] = {
-	    {1011, 1000, 0, true, true},
-	    {1010, 1000, 0, true, false},
-	    {1011, 1000, 0, false, false},
-	    {1011, 1000, 77, true, false},
-	    {INT64_C(1) << 33, UINT32_MAX, 0, true, false},
-	};
-	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
-		const struct row *row = &rows[i];
-		struct solo *s = solo_new();
-		solo_wait(s, row->running_ms);
-		struct heartbeat page = plain_page(s);
-		page.relearned_ms = row->relearned_ms;
-		page.state_id = row->state_id;
-		page.echo_count = row->is_fresh;
-		receive(s, &page);
-		ck_assert_msg(s->m.peers[B].new_with_us == row->is_new, "row %u", i);
-		free(s);
-	}
-}
-END_TEST
-
-START_TEST(a_peer_stays_new_while_this_member_waits_and_until_it_restarts)
-{
-	static const struct row {
-		bool waits, restarts, is_new;
-	} rows[] = {
-	    {true, false, true},
-	    {false, false, false},
-	    {true, true, false},
-	};
-	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
-		const struct row *row = &rows[i];
-		struct solo *s = solo_new();
-		struct heartbeat page = plain_page(s);
-		page.state_id = STATE_ID_UNKNOWN;
-		receive(s, &page);
-		s->m.relearning = row->waits;
-		page.state_id = STATE_ID_INITIAL;
-		page.stamp.incarnation += row->restarts;
-		receive(s, &page);
-		ck_assert_msg(s->m.peers[B].new_with_us == row->is_new, "row %u", i);
-		free(s);
-	}
-}
-END_TEST
-
 START_TEST(an_epoch_beyond_belief_is_forgotten_with_the_incarnation)
 {
 	struct solo *s = solo_new();
@@ -450,8 +396,6 @@ int main(void)
 	    only_a_candidate_gives_a_vote_back,
 	    a_handover_keeps_the_epochs_of_a_role_that_only_others_have,
 	    a_member_without_memory_learns_only_from_pages_that_it_took_whole,
-	    a_peer_is_new_with_this_member_if_it_formed_the_cluster_since_its_start,
-	    a_peer_stays_new_while_this_member_waits_and_until_it_restarts,
 	    an_epoch_beyond_belief_is_forgotten_with_the_incarnation,
 	    that_a_peer_leaves_is_logged_once,
 	    any_page_names_the_list_of_roles_and_only_a_first_one_withdraws_it,

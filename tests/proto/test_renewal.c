@@ -32,7 +32,6 @@ static struct heartbeat page_of(const struct solo *s, uint8_t peer)
 	    .timing = s->setup.timing,
 	    .voters = s->m.voters_id,
 	    .config = s->setup.config_digest,
-	    .relearned_ms = UINT32_MAX,
 	    .echo_count = 1,
 	    .echoes = {{.member = s->m.self_id, .stamp = {s->m.incarnation, s->m.seq}}},
 	};

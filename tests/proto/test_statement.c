@@ -101,7 +101,6 @@ START_TEST(counters_reports_and_renewed_votes_are_not_signed_again)
 
 	page.stamp.seq = 0xffff;
 	page.clock.ns = 123456000;
-	page.relearned_ms = 70000;
 	page.disarm.left_ms = 1;
 	page.echoes[0] = (struct echo){7, {5, 950}, 90000, 1, {{1, 2, 3}}};
 	page.roles[0].by.seq = page.roles[1].by.seq = 949;

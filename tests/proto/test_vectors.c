@@ -77,7 +77,6 @@ START_TEST(a_page_and_its_renewal_have_the_bytes_of_the_manual)
 	    .timing = {span_ms(200), span_ms(2000), span_ms(500)},
 	    .voters = 3,
 	    .config = 4,
-	    .relearned_ms = UINT32_MAX,
 	    .has_clock = true,
 	    .clock = {span_ms(1000).ns},
 	    .echo_count = 1,

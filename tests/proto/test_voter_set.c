@@ -35,10 +35,10 @@ START_TEST(only_a_working_voter_whose_file_has_all_voters_continues_alone)
 {
 	const struct row {
 		const char *voters;
-		bool leaving, relearning, is_joining, may;
+		bool leaving, relearning, is_closed, may;
 	} rows[] = {
-	    {"AB", .may = true},        {"AB", .leaving = true}, {"AB", .relearning = true},
-	    {"AB", .is_joining = true}, {"B", .may = false},     {"AC", .may = false},
+	    {"AB", .may = true},       {"AB", .leaving = true}, {"AB", .relearning = true},
+	    {"AB", .is_closed = true}, {"B", .may = false},     {"AC", .may = false},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct row *row = &rows[i];
@@ -46,7 +46,7 @@ START_TEST(only_a_working_voter_whose_file_has_all_voters_continues_alone)
 		solo_set_voters(s, row->voters);
 		s->m.leaving = row->leaving;
 		s->m.relearning = row->relearning;
-		s->m.membership.stored.is_joining = row->is_joining;
+		s->m.membership.stored.is_unsettled = row->is_closed;
 		ck_assert_msg(two_node_can_be_current(&s->m) == row->may, "row %u", i);
 		ck_assert_msg(two_node_may_continue(&s->m) == row->may, "row %u", i);
 		free(s);

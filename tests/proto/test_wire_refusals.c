@@ -195,7 +195,7 @@ START_TEST(another_magic_or_major_version_is_refused)
 	body_refused(&body, "head: not a page");
 	body = body_of(&page);
 	body.bytes[4] = WIRE_MAJOR + 1;
-	body_refused(&body, "head: major version 2");
+	body_refused(&body, "head: major version 3");
 }
 END_TEST
 

@@ -54,7 +54,7 @@ void cluster_begin(struct world *world, const struct cluster *cluster)
 {
 	const struct plan plan = plan_of(cluster);
 	world_reset(world, &plan);
-	world->check.voters.is_formed = true;
+	world->check.voters.may_change = true;
 	for (uint8_t h = 0; h < plan.member_count; h++) {
 		struct stub *stub = &world->hosts[h].stubs[0];
 		stub->start_time = 10 * MS;

@@ -54,7 +54,7 @@ static void add_disk(struct fingerprint *print, const struct world *world,
 	add(print, its->forcing.others_are_off);
 	add(print, its->is_unsettled);
 	add(print, its->is_contested);
-	add(print, its->is_joining);
+	add(print, its->cluster_id);
 	add(print, its->change.member);
 	add(print, disk->paused);
 	add(print, disk->state_id == STATE_ID_UNKNOWN);

@@ -26,20 +26,6 @@ void changes_draw(struct run *run, struct plan *plan)
 		run->gap *= 4;
 }
 
-/* No file is edited before that. A host that has never heard the cluster could become a majority of
- * its file, and failoverd-safety(7) requires --join for such a host. */
-static bool is_formed(struct world *world)
-{
-	bool *is_formed = &world->check.voters.is_formed;
-	for (uint8_t h = 0; h < world->plan.member_count && !*is_formed; h++) {
-		const struct disk *disk = &world->hosts[h].disk;
-		if (!world->plan.members[h].is_passive &&
-		    (!disk->has || !voters_have_admitted(world, h) || world->check.lost[h]))
-			return false;
-	}
-	return *is_formed = true;
-}
-
 /* With a node, and with a majority among those that have a process. */
 static uint16_t draw_votes(struct run *run)
 {
@@ -127,9 +113,9 @@ static void hit_a_ballot(struct run *run)
 		chaos_isolate(run, h);
 	if (how == 2)
 		chaos_power(run, h);
-	if (how == 3 && is_formed(world))
+	if (how == 3)
 		edit(run);
-	if (how == 4 && run->profile->faults[FAULT_DISK_LOST] > 0 && check_may_lose(world, h)) {
+	if (how == 4 && run->profile->faults[FAULT_DISK_LOST] > 0 && check_allow_loss(world, h)) {
 		chaos_power(run, h);
 		disk_lose(world, h, false);
 	}
@@ -143,8 +129,6 @@ bool changes_fault(struct run *run)
 		hit_a_ballot(run);
 		return true;
 	}
-	if (!is_formed(world))
-		return false;
 	if (rng_chance(&run->rng, run->changes->force_permille))
 		changes_force(run);
 	if (!rng_chance(&run->rng, run->changes->edit_permille))
@@ -245,12 +229,30 @@ static bool rescue(struct run *run)
 		all |= member_bit(h);
 		member_view_membership(host->member, clock_show(&host->clock, world->now), &view);
 		const bool is_advised = view.hindrance == HINDRANCE_FORGOTTEN ||
+		                        view.has_foreign_store ||
 		                        has_lost_witness_too(host->member, host->member->now);
 		if (is_advised && world->plan.members[h].is_node && host->setup.members[h].votes)
 			maker = h;
 	}
 	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
 	       voters_force(world, maker, all, false);
+}
+
+/* Two clusters never merge, so the operator empties the states of all but one, as `status` says. */
+static bool drop_other_clusters(struct run *run)
+{
+	struct world *world = run->world;
+	const uint64_t wanted = voters_newest(world)->succession.cluster_id;
+	bool has_dropped = false;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		if (!cluster_ids_conflict(wanted, disk_cluster_id(&world->hosts[h].disk)))
+			continue;
+		host_crash(world, h, true, false);
+		disk_lose(world, h, false);
+		host_boot(world, h);
+		has_dropped = true;
+	}
+	return has_dropped;
 }
 
 static void roll_out(struct run *run, uint16_t votes)
@@ -266,15 +268,21 @@ static void roll_out(struct run *run, uint16_t votes)
 	}
 }
 
+static uint16_t planned_votes(const struct plan *plan)
+{
+	uint16_t votes = 0;
+	for (uint8_t h = 0; h < plan->member_count; h++)
+		if (plan->members[h].votes)
+			votes |= member_bit(h);
+	return votes;
+}
+
 bool changes_heal(struct run *run)
 {
 	struct world *world = run->world;
-	bool is_edited = false;
-	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		is_edited |= world->hosts[h].voters.votes != 0;
-	if (!is_formed(world) && !is_edited)
-		return run_heal(run);
-	const uint16_t votes = world->plan.is_pair ? 3 : draw_votes(run);
+	const uint16_t votes = world->plan.is_pair || run->changes == NULL
+	                           ? planned_votes(&world->plan)
+	                           : draw_votes(run);
 	story_tell(world, NO_MEMBER, "(all heal, and give the vote to the hosts 0x%x)", votes);
 	changes_let_return(run, run->forcing.is_typed);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
@@ -284,7 +292,7 @@ bool changes_heal(struct run *run)
 	if (world->plan.is_pair && !pair_let_agents_end(run))
 		return false;
 	while (!arrive(run) && !world->check.violated)
-		if (!rescue(run))
+		if (!drop_other_clusters(run) && !rescue(run))
 			check_violation(world,
 			                "the voters are not those of the file after healing");
 	if (world->check.violated)

@@ -51,6 +51,8 @@ void changes_force(struct run *run)
 		return;
 	const uint16_t named = draw_named(run, h);
 	const struct force_plan plan = voters_plan_force(world, h, named);
+	if (plan.verdict == FORCE_SAFE && !shows_last_force(world, h))
+		assumption_count(world, ASSUMPTION_FORCE);
 	if (plan.verdict == FORCE_SAFE && shows_last_force(world, h)) {
 		story_tell(world, h, "(force-quorum with the hosts 0x%x)", named);
 		(void)voters_force(world, h, named, false);

@@ -4,6 +4,7 @@
  */
 #include "tests/sim/chaos.h"
 
+#include "tests/sim/careless.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/replicas.h"
 
@@ -354,7 +355,7 @@ void run_fault(struct world *world, void *context)
 		return;
 	int64_t next = rng_tail(&run->rng, run->is_hunted ? run->lease / 6 : run->gap) + 1;
 	if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)) &&
-	    (!run->has_copies || !replicas_fault(run)))
+	    (!run->has_copies || !replicas_fault(run)) && !careless_fault(run))
 		faults[draw_fault(run)](run);
 	if (run->plot.is_on)
 		next = plot_go_on(run);

@@ -106,11 +106,11 @@ void chaos_version(struct run *run)
 	story_tell(world, h, "(has version %s)", host->version);
 }
 
-/* At most a minority of the voters at a time: more is beyond what any majority can bear. */
+/* These faults hit a minority of the voters at a time. The operator in careless.c hits more. */
 static bool take_down(struct run *run, uint8_t h)
 {
 	struct world *world = run->world;
-	if (!check_may_lose(world, h))
+	if (!check_allow_loss(world, h))
 		return false;
 	if (world->hosts[h].powered)
 		host_crash(world, h, true, false);
@@ -156,9 +156,10 @@ static void put_all_back(struct run *run)
 		chaos_power(run, h);
 		(void)disk_put_back(world, h);
 	}
+	world->check.is_forgotten = false; /* the planted fault has no excuse */
 }
 
-/* What the manual asks for: it began twice since the copy was made. */
+/* The peers notice this restore, so no check is excused. careless.c makes all other restores. */
 void chaos_disk_put_back(struct run *run)
 {
 	struct world *world = run->world;

@@ -47,36 +47,15 @@ static int64_t settle_bound(const struct world *world)
 	return ROUNDS * round + 4 * world->check.grace;
 }
 
-/* Where a link was never there, or a member counts with other voters, a member of a new cluster may
- * not have learned yet that it is new. Anywhere else who relearns has lost what it knew: its disk,
- * or its trust in it, which the member may know before the disk says so. */
+/* The member may know that it has lost its state before its disk says so. */
 static bool has_not_learned(const struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
-	bool is_up = host->state != HOST_OFF;
-	bool is_new = !world->plan.formed && (!is_up || host->member->incarnation == 1);
-	bool is_hindered = world->plan.network.severed_count > 0;
-	for (uint8_t i = 0; i < world->plan.member_count; i++)
-		is_hindered = is_hindered || world->plan.members[i].has_other_file;
-	return (is_hindered || !is_new) &&
-	       (!host->disk.has || host->disk.now.state_id == STATE_ID_UNKNOWN ||
-	        (is_up && host->member->relearning));
-}
-
-/* The others formed the cluster without it, and have not admitted it yet. It has drawn a state id
- * of its own, or will after its next boot, so it is not the voter that they count with. */
-static bool missed_formation(const struct world *world, uint8_t h)
-{
-	const struct host *host = &world->hosts[h];
-	const uint32_t state_id = host->disk.has ? host->disk.now.state_id : STATE_ID_UNKNOWN;
-	if (state_id != STATE_ID_UNKNOWN)
-		return voters_have_other_state(&voters_newest(world)->voters,
-		                               world->setup.members[h].id, state_id);
-	for (uint8_t i = 0; host->state == HOST_OFF && i < world->plan.member_count; i++)
-		if (world->hosts[i].disk.has &&
-		    world->hosts[i].disk.now.state_id == STATE_ID_INITIAL)
-			return true;
-	return false;
+	const uint32_t state_id = host->disk.now.state_id;
+	return disk_cluster_id(&host->disk) == CLUSTER_ID_NONE || state_id == STATE_ID_UNKNOWN ||
+	       voters_have_other_state(&voters_newest(world)->voters, world->setup.members[h].id,
+	                               state_id) ||
+	       (host_is_up(host) && host->member->relearning);
 }
 
 /* Somebody remembers a later incarnation of it: an old copy of its disk was put back, and it loses
@@ -109,8 +88,8 @@ static bool counts_for_core(const struct world *world, uint8_t h)
 	if (world->plan.members[h].is_passive)
 		return world->plan.members[h].votes && store_is_whole(world);
 	return world->plan.members[h].votes && !world->check.lost[h] &&
-	       !has_not_learned(world, h) && !missed_formation(world, h) &&
-	       !has_old_copy(world, h) && !world->plan.members[h].has_other_file;
+	       !has_not_learned(world, h) && !has_old_copy(world, h) &&
+	       !world->plan.members[h].has_other_file;
 }
 
 /* Random members until those with a vote and a memory are a majority; then perhaps some more. */
@@ -252,6 +231,8 @@ static bool agreed_wanted(const struct run *run, uint8_t role, enum wanted *want
 		*wanted = its;
 		first = false;
 	}
+	if (world->check.is_forgotten || world->check.is_rolled_back)
+		return true; /* check_start and check_decision count a forgotten command */
 	if (world->check.known[role] == KNOWN_STARTED)
 		return *wanted == WANTED_STARTED;
 	return world->check.known[role] == KNOWN_NOT || *wanted == WANTED_STOPPED;
@@ -569,8 +550,10 @@ static bool lose_an_owner(struct run *run)
 bool run_heal(struct run *run)
 {
 	run->healed_at = run->world->now;
-	if (!choose_core(run))
-		return true; /* too many lost their memory: then nothing is promised */
+	if (!choose_core(run)) {
+		assumption_count(run->world, ASSUMPTION_STATES_SURVIVE);
+		return true;
+	}
 	if (run->has_copies)
 		return replicas_heal(run);
 	story_tell(run->world, NO_MEMBER, "(a majority heals)");

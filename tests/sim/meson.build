@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random worlds with random faults. `sim --help` lists what it can do; scripts/test runs it longer.
 simulation_lib = static_library('simulation',
+  'careless.c',
   'changes.c',
   'changes_force.c',
   'changes_profiles.c',

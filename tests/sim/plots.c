@@ -217,7 +217,7 @@ static void lose_one(struct run *run)
 {
 	struct world *world = run->world;
 	uint8_t h = one_of(run, run->plot.voters);
-	if (!check_may_lose(world, h))
+	if (!check_allow_loss(world, h))
 		return;
 	host_crash(world, h, true, false);
 	disk_lose(world, h, false);

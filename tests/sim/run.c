@@ -4,11 +4,22 @@
  */
 #include "tests/sim/run.h"
 
+#include "tests/sim/careless.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/random_policy.h"
 
 /* So many mean gaps of faults make one run. */
 enum { RUN_FAULTS = 60 };
+
+/* Otherwise a majority may not be enough, because founding needs every host. */
+static bool all_have_joined(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (!world->plan.formed && !world->plan.members[h].is_passive &&
+		    disk_cluster_id(&world->hosts[h].disk) == CLUSTER_ID_NONE)
+			return false;
+	return true;
+}
 
 bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct profile *profile,
               bool wire)
@@ -19,6 +30,8 @@ bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct 
 	plan.wire = wire;
 	random_policy_set(run->has_random_policy);
 	world_reset(world, &plan);
+	world->check.voters.may_change = run->changes != NULL;
+	careless_begin(run);
 	world->fault = run_fault;
 	world->fault_context = run;
 	int64_t first = 3 * run->lease;
@@ -28,5 +41,6 @@ bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct 
 	run->is_over = true;
 	if (run->has_random_policy)
 		return true; /* it promises no owner */
-	return run->changes != NULL ? changes_heal(run) : run_heal(run);
+	return world->check.voters.may_change || !all_have_joined(world) ? changes_heal(run)
+	                                                                 : run_heal(run);
 }

@@ -154,6 +154,10 @@ struct run {
 	int64_t fault_at, spared_until;
 	struct operator_force forcing;
 	unsigned rescues;
+	/* See careless.h. */
+	bool is_careless;
+	unsigned careless_acts;
+	struct rng operator_rng;
 };
 
 /* Draws a world for `seed`; profile NULL: draws one too. */

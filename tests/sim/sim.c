@@ -29,6 +29,7 @@ struct options {
 struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
+	uint64_t careless_acts, assumed[ASSUMPTIONS];
 	uint64_t rebuilds, excused;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
@@ -119,6 +120,9 @@ static void add(struct total *total, const struct run *run)
 	total->generations += world->check.voters.count;
 	total->forced += world->check.voters.forced;
 	total->rescued += run->rescues > 0;
+	total->careless_acts += run->careless_acts;
+	for (unsigned i = 0; i < ASSUMPTIONS; i++)
+		total->assumed[i] += world->check.assumed[i];
 	total->events += world->steps;
 	total->pages += world->net.delivered;
 	total->virtual_ns += world->now;
@@ -189,6 +193,15 @@ static void report_timed(const struct total *total)
 	       timed[DELAY_SCRIPT]);
 }
 
+static void report_assumptions(const struct total *total)
+{
+	printf("sim: %" PRIu64 " careless acts; withheld or excused by an assumption:\n",
+	       total->careless_acts);
+	for (unsigned i = 0; i < ASSUMPTIONS; i++)
+		printf("sim: %9" PRIu64 "  %s\n", total->assumed[i],
+		       assumption_text((enum assumption)i));
+}
+
 static void report(const struct total *total, bool violated, struct timespec since)
 {
 	struct timespec now;
@@ -210,6 +223,7 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: %" PRIu64 " generations, %" PRIu64 " forced; %" PRIu64
 		       " seeds needed an operator after healing\n",
 		       total->generations, total->forced, total->rescued);
+	report_assumptions(total);
 	if (total->rebuilds == 0)
 		report_timed(total);
 	else

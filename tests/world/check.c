@@ -114,7 +114,7 @@ static void check_epoch(struct world *world, uint8_t h, uint8_t role, uint64_t e
 {
 	struct check *check = &world->check;
 	bool goes_on = epoch == check->last_epoch[role] && h == check->last_owner[role];
-	if (epoch <= check->last_epoch[role] && !goes_on)
+	if (epoch <= check->last_epoch[role] && !goes_on && !check_may_forget(world))
 		check_violation(world,
 		                "epoch of %s does not grow: %s starts at %" PRIu64 ", %s was at "
 		                "%" PRIu64,
@@ -123,6 +123,19 @@ static void check_epoch(struct world *world, uint8_t h, uint8_t role, uint64_t e
 		                check->last_epoch[role]);
 	check->last_epoch[role] = epoch;
 	check->last_owner[role] = h;
+}
+
+/* A role starts while it is up elsewhere. Unless an assumption excuses that, the run ends. */
+static void count_overlap(struct world *world, uint8_t h, uint8_t role)
+{
+	const struct voters_check *voters = &world->check.voters;
+	for (uint8_t other = 0; other < world->plan.member_count; other++) {
+		const bool is_forced =
+		    voters->is_outdated[h][role] || voters->is_outdated[other][role];
+		if (other != h && world->hosts[other].stubs[role].state != STUB_DOWN)
+			assumption_count(world,
+			                 is_forced ? ASSUMPTION_FORCE : ASSUMPTION_OWNER_STOPS);
+	}
 }
 
 void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
@@ -142,11 +155,12 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 	check_constraints(world, h, role);
 	if (world->plan.roles[role].copies > 0)
 		check_data_start(world, h);
+	count_overlap(world, h, role);
 	if (is_outdated(world, h, role))
 		return;
 	check_alone(world, h, role);
 	check_epoch(world, h, role, epoch);
-	if (check->known[role] == KNOWN_STOPPED)
+	if (check->known[role] == KNOWN_STOPPED && !check_may_forget(world))
 		check_violation(world, "%s starts on %s after an acknowledged stop", name, where);
 	if (check->known_paused[h])
 		check_violation(world, "%s starts on %s after an acknowledged pause of it", name,
@@ -171,7 +185,7 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 	if (role >= world->plan.role_count)
 		return;
 	if (decision->kind == DECISION_RELEASING && decision->detail == RELEASE_STOP &&
-	    check->known[role] == KNOWN_STARTED)
+	    check->known[role] == KNOWN_STARTED && !check_may_forget(world))
 		check_violation(world, "%s is stopped on %s after an acknowledged start",
 		                story_role(world, role), story_host(world, h));
 	if (decision->kind == DECISION_SEEKING) {
@@ -184,7 +198,7 @@ void check_decision(struct world *world, uint8_t h, const struct decision *decis
 	const bool is_again = decision->total == 1 && decision->epoch == check->taken_epoch[role] &&
 	                      (check->taken_by[role] == h || check->taken_unkept[role]) &&
 	                      check->last_epoch[role] < decision->epoch;
-	if (decision->epoch <= check->taken_epoch[role] && !is_again)
+	if (decision->epoch <= check->taken_epoch[role] && !is_again && !check_may_forget(world))
 		check_violation(world,
 		                "epoch of %s does not grow: %s takes %" PRIu64 ", %s took %" PRIu64,
 		                story_role(world, role), story_host(world, h), decision->epoch,
@@ -329,8 +343,32 @@ void check_left(struct world *world, uint8_t h)
 
 void check_disk_lost(struct world *world, uint8_t h)
 {
+	world->check.is_forgotten |= !check_may_lose(world, h);
 	world->check.lost[h] = world->check.has_lost = true;
 	world->check.known_paused[h] = false; /* a pause stands on its own node's disk alone */
+}
+
+void check_restored_unnoticed(struct world *world, uint8_t h)
+{
+	world->check.is_rolled_back = true;
+	world->check.put_back[h] = false;
+}
+
+bool check_may_forget(struct world *world)
+{
+	if (world->check.is_rolled_back)
+		assumption_count(world, ASSUMPTION_RESTORE_NOTICED);
+	else if (world->check.is_forgotten)
+		assumption_count(world, ASSUMPTION_STATES_SURVIVE);
+	return world->check.is_rolled_back || world->check.is_forgotten;
+}
+
+bool check_allow_loss(struct world *world, uint8_t h)
+{
+	const bool is_allowed = check_may_lose(world, h);
+	if (!is_allowed)
+		assumption_count(world, ASSUMPTION_STATES_SURVIVE);
+	return is_allowed;
 }
 
 void check_written(struct world *world, uint8_t h)
@@ -343,7 +381,7 @@ void check_written(struct world *world, uint8_t h)
 
 bool check_may_lose(const struct world *world, uint8_t h)
 {
-	if (world->check.voters.is_formed)
+	if (world->check.voters.may_change)
 		return voters_may_lose(world, h);
 	if (!world->plan.members[h].votes)
 		return true;

@@ -28,6 +28,7 @@
 #include "proto/state/effect.h"
 
 #include "tests/world/agenda.h"
+#include "tests/world/assumptions.h"
 #include "tests/world/check_data.h"
 #include "tests/world/plan.h"
 #include "tests/world/voters.h"
@@ -70,6 +71,8 @@ struct check {
 	bool put_back[MEMBERS_MAX];        /* an old copy of it was, and it has not noticed */
 	uint32_t put_back_id[MEMBERS_MAX]; /* the state id of that copy */
 	bool has_lost;                     /* some disk was, at some time */
+	bool is_forgotten;   /* more states were lost at once than a majority can bear */
+	bool is_rolled_back; /* a state was restored, and nothing may have noticed */
 	struct voters_check voters;
 	struct data_check data;
 	uint64_t next_handle;
@@ -78,6 +81,7 @@ struct check {
 	int64_t grace; /* a command nobody waits for any more may take effect this long */
 	uint64_t starts;
 	uint64_t acknowledged;
+	uint64_t assumed[ASSUMPTIONS];
 };
 
 void check_reset(struct world *world);
@@ -112,3 +116,10 @@ void check_overdue(struct world *world);
 
 /* Voters that may lose their disk now, all together staying a minority. */
 bool check_may_lose(const struct world *world, uint8_t host);
+/* The same, for a fault that is withheld and counted otherwise. */
+bool check_allow_loss(struct world *world, uint8_t host);
+/* The state of the host was restored, and the host gives no sign of that. */
+void check_restored_unnoticed(struct world *world, uint8_t host);
+/* Call this when an epoch, a command or a generation was forgotten. Returns true, and counts the
+ * excuse, if the operator has destroyed the states that knew of it. */
+bool check_may_forget(struct world *world);

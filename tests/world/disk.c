@@ -81,14 +81,10 @@ static void call_off(struct disk *disk)
 
 /* What daemon/state/store.c makes of the previous copy: a floor for numbers, and nothing to
  * vote on. */
-static void salvage(struct world *world, struct disk *disk)
+static void salvage(struct disk *disk)
 {
 	disk->now = disk->old;
-	const bool is_unknown =
-	    disk->now.state_id == STATE_ID_UNKNOWN || disk->now.voters.count == 1;
-	disk->now.state_id = is_unknown
-	                         ? STATE_ID_UNKNOWN
-	                         : 1 + (uint32_t)rng_below(&world->rng, STATE_ID_UNKNOWN - 1);
+	disk->now.state_id = STATE_ID_UNKNOWN;
 	disk->now.incarnation++;
 	disk->now.reserved_epoch += EPOCH_BLOCK;
 }
@@ -103,10 +99,21 @@ void disk_lose(struct world *world, uint8_t h, bool damaged)
 	                     : "lost");
 	disk->has = salvaged;
 	if (salvaged)
-		salvage(world, disk);
+		salvage(disk);
 	if (!salvaged)
 		disk->has_old = false;
 	call_off(disk);
+	check_disk_lost(world, h);
+}
+
+uint64_t disk_cluster_id(const struct disk *disk)
+{
+	return disk->has ? disk->now.succession.cluster_id : CLUSTER_ID_NONE;
+}
+
+void disk_distrust(struct world *world, uint8_t h)
+{
+	world->hosts[h].disk.now.state_id = STATE_ID_UNKNOWN;
 	check_disk_lost(world, h);
 }
 
@@ -127,6 +134,7 @@ bool disk_put_back(struct world *world, uint8_t h)
 	world->check.put_back[h] = true;
 	world->check.put_back_id[h] = disk->copy.state_id;
 	disk->now = disk->old = disk->copy;
+	disk->has = true;
 	call_off(disk);
 	return true;
 }

@@ -43,6 +43,10 @@ bool disk_written(struct disk *disk, uint32_t serial);
 void disk_crash(struct world *world, uint8_t host, bool power, bool damage);
 /* The newest copy is damaged; or all is gone. */
 void disk_lose(struct world *world, uint8_t host, bool damaged);
+/* Returns CLUSTER_ID_NONE for an empty disk, too. */
+uint64_t disk_cluster_id(const struct disk *disk);
+/* The daemon takes its state for lost: it has noticed a restore, or is started with --join. */
+void disk_distrust(struct world *world, uint8_t host);
 /* Makes a copy; puts the one that was made back, while no daemon runs: false when there is none. */
 void disk_copy(struct world *world, uint8_t host);
 bool disk_put_back(struct world *world, uint8_t host);

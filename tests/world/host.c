@@ -310,13 +310,13 @@ static void begin(struct world *world, uint8_t h)
 	layers_attend(world, h);
 	file_follow(world, h);
 	voters_read(world, h);
+	voters_begin(world, h);
 	bool had_kept = host->layers.has_kept;
 	host->layers.has_kept = false;
 	memset(host->member, 0, sizeof *host->member);
 	member_init(host->member, &host->setup, host->disk.has ? &host->disk.now : NULL,
 	            had_kept ? &host->layers.kept : NULL, rng_next(&world->rng),
 	            clock_show(&host->clock, world->now));
-	voters_begin(world, h);
 	driver_begin(world, h);
 	if (world->plan.older)
 		host->member->roles_id = 1u + h; /* unlike any other, so no report is brief */

@@ -3,6 +3,7 @@
 world_lib = static_library('world',
   'agenda.c',
   'agent.c',
+  'assumptions.c',
   'check.c',
   'check_command.c',
   'check_constraints.c',

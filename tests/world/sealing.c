@@ -181,7 +181,7 @@ static bool is_refused(struct world *world, uint8_t h, enum refusal refusal)
 		return false;
 	if (refusal == REFUSAL_REPLAY)
 		world->sealing->counts.replays++;
-	else if (refusal != REFUSAL_TOO_MANY)
+	else if (refusal != REFUSAL_TOO_MANY && refusal != REFUSAL_CLUSTER_ID)
 		check_violation(world, "%s refused a datagram: %s", story_host(world, h),
 		                refusal_word(refusal));
 	return true;
@@ -195,6 +195,7 @@ static void hear_page(struct world *world, uint8_t h, struct message *message,
 	const uint8_t index = message->reader.next;
 	const uint8_t sender = message->arrival.source, path = message->arrival.path;
 	const struct stamp stamp = {sent->first.incarnation, sent->first.seq + index};
+	endpoint_of(world, h)->admission.cluster_id = member_cluster_id(world->hosts[h].member);
 	const enum refusal refusal =
 	    admission_next_page(&endpoint_of(world, h)->admission, message,
 	                        member_heard(world->hosts[h].member), page, NULL);

@@ -23,6 +23,7 @@ static void show_chain(const struct member *m, struct instant now, char line[SHO
 	struct membership_view view;
 	char text[64];
 	member_view_membership(m, now, &view);
+	append(line, view.hindrance == HINDRANCE_JOINING ? ", in no cluster" : "");
 	if (succession_is_blank(view.succession))
 		return;
 	snprintf(text, sizeof text, ", generation %" PRIu32 ".%" PRIu32 " of",
@@ -33,7 +34,6 @@ static void show_chain(const struct member *m, struct instant now, char line[SHO
 		append(line, voters_contain(view.voters, m->setup->members[p].id) ? text : "");
 	}
 	append(line, !view.succession->is_unsettled ? "" : view.is_closed ? ", not open" : ", new");
-	append(line, view.succession->is_joining ? ", joining" : "");
 	append(line, view.succession->accepted != 0   ? ", accepted"
 	             : view.succession->promised != 0 ? ", promised"
 	                                              : "");

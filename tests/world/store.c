@@ -152,7 +152,9 @@ bool store_put_back(struct world *world)
 	struct store *store = &world->store;
 	const uint8_t w = setup_passive(&world->setup);
 	const uint64_t known = known_to_all(world);
-	if (w == NO_MEMBER || known == 0 || !check_may_lose(world, w))
+	if (w != NO_MEMBER && known == 0)
+		assumption_count(world, ASSUMPTION_RESTORE_NOTICED);
+	if (w == NO_MEMBER || known == 0 || !check_allow_loss(world, w))
 		return false;
 	uint64_t kept = store->count < STORE_HISTORY ? store->count : STORE_HISTORY;
 	const struct witness_votes *old = NULL;

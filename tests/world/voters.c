@@ -37,14 +37,16 @@ static void forget_commands(struct world *world)
 void voters_begin(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];
-	/* As the manual asks: it would begin a cluster of its own. */
-	const bool is_alone = world->check.voters.is_formed &&
-	                      host->member->state_id == STATE_ID_UNKNOWN &&
-	                      setup_voters(&host->setup).count == 1;
-	if (host->voters.joins || is_alone)
-		member_join(host->member);
-	else if (set_has(world->check.voters.must_join, h))
+	const bool must_join = (world->check.voters.must_join & member_bit(h)) != 0;
+	const bool is_forgotten = world->check.is_forgotten;
+	if (host->voters.joins)
+		disk_distrust(world, h);
+	/* The states that a force has left behind no longer count, so their loss excuses nothing. */
+	if (host->voters.joins && must_join)
+		world->check.is_forgotten = is_forgotten;
+	else if (must_join)
 		world->check.voters.is_split = world->check.voters.was_split = true;
+	host->voters.joins = false;
 	world->check.voters.must_join &= (uint16_t)~member_bit(h);
 	if (world->check.voters.is_split)
 		forget_commands(world);
@@ -78,7 +80,7 @@ bool voters_have_admitted(const struct world *world, uint8_t h)
 {
 	const struct durable *own = &world->hosts[h].disk.now;
 	const uint64_t id = world->setup.members[h].id;
-	return own->state_id != STATE_ID_UNKNOWN &&
+	return own->state_id != STATE_ID_UNKNOWN && own->succession.cluster_id != CLUSTER_ID_NONE &&
 	       !generation_newer(voters_newest(world)->succession.id, own->succession.id) &&
 	       !voters_have_other_state(&own->voters, id, own->state_id) &&
 	       (voters_contain(&own->voters, id) || !world->hosts[h].setup.members[h].votes);
@@ -93,11 +95,13 @@ static bool are_equal(const struct voters *a, const struct voters *b)
 static void compare(struct world *world, const struct voters_seen *a, const struct voters_seen *b)
 {
 	const enum change_kind kind = change_between(&a->voters, &b->voters).kind;
-	if (a->id.force != b->id.force || a->id.tag != b->id.tag)
+	if (a->cluster_id != b->cluster_id || a->id.force != b->id.force || a->id.tag != b->id.tag)
 		return;
-	if (a->id.number == b->id.number && !are_equal(&a->voters, &b->voters))
+	if (a->id.number == b->id.number && !are_equal(&a->voters, &b->voters) &&
+	    !check_may_forget(world))
 		check_violation(world, "two sets of voters for generation %" PRIu32, a->id.number);
-	if (a->id.number + 1 == b->id.number && kind == CHANGE_NONE && b->voters.count > 1)
+	if (a->id.number + 1 == b->id.number && kind == CHANGE_NONE && b->voters.count > 1 &&
+	    !check_may_forget(world))
 		check_violation(world, "generation %" PRIu32 " changes several voters",
 		                b->id.number);
 }
@@ -109,13 +113,12 @@ static bool is_only_voter(const struct voters *voters, uint64_t id)
 
 /* Unless an operator has forced one of them since, and answers for the other. The file before a
  * damaged one may be from a time when the node was alone, but it has another state id now; and
- * a backup of that time has to join. */
+ * so has a backup of that time. */
 static void check_pair(struct world *world)
 {
 	for (uint8_t h = 0; h < 2; h++) {
 		const struct disk *disk = &world->hosts[h].disk;
-		if (!disk->has || disk->now.succession.is_joining ||
-		    disk->now.voters.state_ids[0] != disk->now.state_id ||
+		if (!disk->has || disk->now.voters.state_ids[0] != disk->now.state_id ||
 		    !is_only_voter(&disk->now.voters, world->setup.members[h].id))
 			return;
 	}
@@ -129,9 +132,9 @@ void voters_written(struct world *world, uint8_t h)
 	struct voters_check *check = &world->check.voters;
 	struct host *host = &world->hosts[h];
 	const struct durable *disk = &host->disk.now;
-	const struct voters_seen entered = {disk->succession.id, disk->voters};
+	const struct voters_seen entered = {disk->succession.cluster_id, disk->succession.id,
+	                                    disk->voters};
 	bool is_known = false;
-	host->voters.joins = host->voters.joins && !disk->succession.is_joining;
 	if (!succession_is_sound(&disk->succession, &disk->voters))
 		check_violation(world, "%s stores a generation that cannot be",
 		                story_host(world, h));
@@ -141,12 +144,14 @@ void voters_written(struct world *world, uint8_t h)
 	if (world->plan.is_pair)
 		check_pair(world);
 	if (generation_is_first(entered.id) &&
-	    (!check->is_formed || disk->state_id != STATE_ID_INITIAL))
+	    (!check->may_change || !voters_contain(&disk->voters, world->setup.members[h].id) ||
+	     voters_have_other_state(&disk->voters, world->setup.members[h].id, disk->state_id)))
 		return;
 	for (unsigned i = 0; i < check->count && i < VOTERS_SEEN_MAX; i++) {
 		const struct voters_seen *seen = &check->seen[i];
 		compare(world, seen, &entered);
-		is_known |= !generation_newer(seen->id, entered.id) &&
+		is_known |= seen->cluster_id == entered.cluster_id &&
+		            !generation_newer(seen->id, entered.id) &&
 		            !generation_newer(entered.id, seen->id);
 	}
 	if (!is_known)

@@ -19,14 +19,15 @@ enum { VOTERS_SEEN_MAX = 256 };
 /* What the next process of a host finds. */
 struct voters_file {
 	uint16_t votes; /* 0: as before */
-	bool joins;     /* it is started with --join, until it has stored that */
+	bool joins;     /* it is started with --join */
 	bool is_held;   /* the operator keeps the host switched off */
 };
 
 struct voters_check {
-	bool is_formed; /* each host has had a state that knows the first voters */
-	unsigned count; /* of generations; the oldest is overwritten */
+	bool may_change; /* the voters need not be those of the plan */
+	unsigned count;  /* of generations; the oldest is overwritten */
 	struct voters_seen {
+		uint64_t cluster_id;
 		struct generation_id id;
 		struct voters voters;
 	} seen[VOTERS_SEEN_MAX];
@@ -41,7 +42,7 @@ struct voters_check {
 
 /* A process that runs ends, and the next begins after so long. */
 void voters_reload(struct world *world, uint8_t host, int64_t after);
-/* A process begins: before its member does, and right after. */
+/* A process begins: both are called before its member does. */
 void voters_read(struct world *world, uint8_t host);
 void voters_begin(struct world *world, uint8_t host);
 /* A snapshot was written. */

@@ -280,7 +280,13 @@ static void warn_of_member(const struct status_health *health, const char *name,
 	    {view->paused, health->causes, " is paused"},
 	};
 
-	if (is_refused)
+	if (is_refused && mismatch == REFUSAL_CLUSTER_ID)
+		json_sentence(health->problems,
+		              "%s belongs to another cluster of this name, so roles may run twice: "
+		              "stop the members of the unwanted cluster, and empty their state "
+		              "directories",
+		              name);
+	else if (is_refused)
 		json_sentence(health->causes,
 		              "%s is unreachable, and its datagrams are refused (%s)", name,
 		              refusal_advice(mismatch));

@@ -110,11 +110,11 @@ static void add_self(cJSON *json, const struct status_health *health,
 	add_timing(json, &from->config->setup.timing, view.margin);
 	add_disarmed(json, health, &from->config->setup, &view);
 	judge_quorum(health, &from->config->setup, &view);
-	if (view.relearning)
+	if (view.relearning && member_cluster_id(from->member) != CLUSTER_ID_NONE)
 		json_sentence(
 		    health->warnings,
-		    "this member has no state, as at a first start: it votes once the others "
-		    "have formed a cluster with it, or admitted it");
+		    "this member has no state, or one that was restored or damaged: it votes "
+		    "once the others have admitted it");
 	status_voters(json, health, from->member, now);
 }
 

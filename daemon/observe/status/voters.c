@@ -16,7 +16,7 @@ static const struct {
 	const char *word, *text;
 } hindrances[HINDRANCES] = {
     [HINDRANCE_NONE] = {"", ""},
-    [HINDRANCE_JOINING] = {"joining", "this member is joining"},
+    [HINDRANCE_JOINING] = {"joining", "this member has no state and belongs to no cluster yet"},
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the reachable members are not a majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
     [HINDRANCE_FILES] = {"files-differ", "has a configuration with different voters"},
@@ -119,6 +119,23 @@ static void describe_wait(const struct setup *setup, const struct membership_vie
 		buffer_add(out, "; if that is in vain, see `failoverd help force-quorum`");
 }
 
+static void describe_founding(const struct setup *setup, const struct membership_view *view,
+                              struct buffer *out)
+{
+	buffer_add(out, "%s: waiting for ", hindrances[HINDRANCE_JOINING].text);
+	names_list(setup, view->awaited != 0 ? view->awaited : member_bit(setup->self), out);
+	buffer_add(out, "; start or reload every member with this configuration, or see `failoverd "
+	                "help force-quorum`");
+}
+
+static void add_cluster_id(cJSON *to, uint64_t id)
+{
+	char text[sizeof "0123456789abcdef"];
+
+	(void)snprintf(text, sizeof text, "%016" PRIx64, id);
+	json_text(to, "cluster_id", text, id != CLUSTER_ID_NONE);
+}
+
 /* Adds nothing while no change is pending. */
 static void describe_state(const struct setup *setup, const struct membership_view *view,
                            struct buffer *out)
@@ -127,8 +144,8 @@ static void describe_state(const struct setup *setup, const struct membership_vi
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	else if (view->is_closed)
 		describe_wait(setup, view, "the forced voters do not count yet", out);
-	else if (view->succession->is_joining)
-		describe_wait(setup, view, "this member is joining, and has no vote", out);
+	else if (view->hindrance == HINDRANCE_JOINING)
+		describe_founding(setup, view, out);
 	else if (is_under_way(view))
 		describe_change(setup, view, out);
 	else if (view->hindrance == HINDRANCE_INCOMPLETE)
@@ -174,7 +191,7 @@ static void advise(cJSON *warnings, const struct member *member, const struct me
 	member_view(member, now, &self);
 	if (view->pair != PAIR_NONE && view->pair != PAIR_READY)
 		return;
-	if (self.quorum || self.relearning || view->is_closed || view->succession->is_joining)
+	if (self.quorum || self.relearning || view->is_closed)
 		return;
 	if (view->pair == PAIR_READY && self.disarmed_for.ns > 0)
 		json_sentence(warnings, "to have the other node fenced, %s",
@@ -197,12 +214,13 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	struct membership_view view;
 
 	member_view_membership(member, now, &view);
+	add_cluster_id(json, view.succession->cluster_id);
 	json_number(json, "number", view.succession->id.number);
 	json_number(json, "forced", view.succession->id.force);
 	add_name(json, "forced_on", setup, view.succession->forcing.maker);
 	json_text(json, "forced_note", view.succession->forcing.reason, true);
 	json_bool(json, "open", !view.is_closed);
-	json_bool(json, "joining", view.succession->is_joining);
+	json_bool(json, "joining", member->relearning);
 	json_bool(json, "contested", view.is_contested);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
@@ -225,6 +243,11 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 	report_members(health->risks, setup, view.left_behind,
 	               "not heard since quorum was forced; roles may run twice unless started with "
 	               "`run --join`");
+	if (view.has_foreign_store)
+		report_members(
+		    health->problems, setup, member_bit(setup_passive(setup)),
+		    "its store holds the votes of a cluster that this member does not belong "
+		    "to; check whether hosts of that cluster still run");
 	advise(health->warnings, member, &view, now);
 }
 

@@ -225,6 +225,8 @@ static void hear_page(struct cluster *cluster, struct message *message)
 	struct incarnation *incarnation = cluster->incarnation;
 	struct heartbeat *page = &cluster->site->page;
 	struct event event = {.kind = EVENT_HEARTBEAT};
+
+	incarnation->admission.cluster_id = member_cluster_id(&incarnation->member);
 	const enum refusal refusal = admission_next_page(
 	    &incarnation->admission, message, member_heard(&incarnation->member), page, NULL);
 
@@ -380,19 +382,19 @@ static void end_incarnation(struct incarnation *incarnation)
 
 /* The incarnation neither receives nor sends before its first state is on disk. */
 static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
-                              const struct durable *durable, const struct kept *kept)
+                              struct durable *durable, const struct kept *kept)
 {
 	const struct instant now = platform_now();
 	char directory[FILE_PATH_BYTES];
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof seed);
-	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
 	cluster->is_asked_to_join =
 	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK &&
 	    join_flag_is_set(directory);
-	if (cluster->is_asked_to_join)
-		member_join(&incarnation->member);
+	if (cluster->is_asked_to_join && durable != NULL)
+		durable->state_id = STATE_ID_UNKNOWN;
+	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;

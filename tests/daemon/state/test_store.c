@@ -165,7 +165,8 @@ static void expect_lower_bound(struct bench *bench, uint32_t incarnation)
 	const struct durable durable = expect_origin(bench, STORE_SALVAGED);
 	const struct durable old = durable_sample(incarnation);
 
-	ck_assert(durable.state_id != STATE_ID_INITIAL && durable.state_id != STATE_ID_UNKNOWN);
+	ck_assert_uint_eq(durable.state_id, STATE_ID_UNKNOWN);
+	ck_assert_uint_eq(durable.succession.cluster_id, old.succession.cluster_id);
 	ck_assert_uint_gt(durable.incarnation, old.incarnation);
 	ck_assert_uint_ge(durable.reserved_epoch, old.reserved_epoch + EPOCH_BLOCK);
 	ck_assert_int_eq(durable.roles[0].record.wanted, WANTED_STOPPED);

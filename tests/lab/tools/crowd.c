@@ -54,7 +54,10 @@ struct node {
 };
 
 struct group {
-	uint64_t id, config, voters, role, witness;
+	uint64_t id, config, role, witness;
+	struct generation_report generation; /* without a cluster until the witness is heard */
+	uint64_t voters;                     /* its digest */
+	bool has_witness;                    /* which is in that generation */
 	uint32_t definition;
 	struct identities identities;
 	struct node nodes[NODES];
@@ -151,13 +154,14 @@ static void make_group(struct group *group, unsigned number, const char *key, un
 		die(findings.items[0].text);
 	const struct setup *setup = &config.setup;
 	const struct voters voters = setup_voters(setup);
-	*group = (struct group){.id = setup->cluster_id,
-	                        .config = setup->config_digest,
-	                        .voters = voters_digest(&voters),
-	                        .role = setup->roles[0].id,
-	                        .witness = setup->members[NODES].id,
-	                        .definition = setup->roles[0].definition,
-	                        .identities = setup->roles[0].identities};
+	*group = (struct group){
+	    .id = setup->cluster_id,
+	    .config = setup->config_digest,
+	    .generation = {.voters = voters, .succession.cluster_id = CLUSTER_ID_NONE},
+	    .role = setup->roles[0].id,
+	    .witness = setup->members[NODES].id,
+	    .definition = setup->roles[0].definition,
+	    .identities = setup->roles[0].identities};
 	for (unsigned i = 0; i < NODES; i++) {
 		struct secret_key secret;
 		struct public_key public;
@@ -215,9 +219,11 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	page.stamp = (struct stamp){crowd->incarnation, ++node->seq};
 	page.timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(500)};
 	page.longest_promise = timing_promise(page.timing);
+	page.cluster_id = group->generation.succession.cluster_id;
 	page.voters = group->voters;
+	page.has_generation = page.cluster_id != CLUSTER_ID_NONE && !group->has_witness;
+	page.generation = page.has_generation ? group->generation : (struct generation_report){0};
 	page.config = group->config;
-	page.relearned_ms = 0; /* a new cluster, or a new witness would wait to be admitted */
 	page.has_requests = true;
 	if (node->heard.incarnation != 0)
 		fill_echo(&page.echoes[page.echo_count++], group->witness, node->heard,
@@ -282,6 +288,20 @@ static bool confirm(struct confirmation *known, const struct statement_reader *r
 	return true;
 }
 
+/* The nodes found their cluster with the state id that the witness reports. */
+static void found_cluster(struct group *group, const struct heartbeat *page)
+{
+	struct generation_report *first = &group->generation;
+	if (first->succession.cluster_id == CLUSTER_ID_NONE && page->state_id != STATE_ID_UNKNOWN) {
+		first->succession.cluster_id = group->id;
+		for (uint8_t i = 0; i < first->voters.count; i++)
+			if (first->voters.ids[i] == group->witness)
+				first->voters.state_ids[i] = page->state_id;
+		group->voters = generation_digest(&first->succession, &first->voters);
+	}
+	group->has_witness = page->voters == group->voters;
+}
+
 static void hear(struct crowd *crowd, struct group *group, unsigned number, const uint8_t *message,
                  size_t length)
 {
@@ -306,9 +326,11 @@ static void hear(struct crowd *crowd, struct group *group, unsigned number, cons
 		held->length = wire_statement_bytes(body.bytes, body.length);
 		memcpy(held->bytes, body.bytes, held->length);
 		/* Both nodes get the same page. */
-		if (number == group->owner &&
-		    wire_decode(body.bytes, body.length, &page, NULL) == CODE_OK &&
-		    page.role_count > 0)
+		if (number != group->owner ||
+		    wire_decode(body.bytes, body.length, &page, NULL) != CODE_OK)
+			continue;
+		found_cluster(group, &page);
+		if (page.role_count > 0)
 			follow_vote(crowd, group, &page.roles[0]);
 	}
 }
