@@ -100,6 +100,7 @@ proto_sources = files(
   'wire/statement.c',
   'wire/wire.c',
   'witness/passive.c',
+  'witness/rebuild.c',
 )
 proto_sources += custom_target('schema', input: 'record/schema.py', output: 'schema_tables.c',
   depfile: 'schema_tables.d',

@@ -34,6 +34,7 @@
 #include "proto/voters/membership.h"
 #include "proto/wire/path.h"
 #include "proto/witness/passive.h"
+#include "proto/witness/rebuild.h"
 
 static bool is_same_grant(const struct peer_role_report *before, const struct role_report *report)
 {
@@ -116,8 +117,9 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		return true;
 	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
-	/* Its epochs must be handed on, even if only others have the role; see handover.c. */
-	if (m->membership.stored.is_unsettled && report->top != 0)
+	/* Its epochs must be handed on, even if only others have the role; see handover.c and
+	 * rebuild.c. */
+	if ((m->membership.stored.is_unsettled || rebuild_is_pending(m)) && report->top != 0)
 		(void)role_table_place(step, sender,
 		                       &(struct role_report){.role = report->role,
 		                                             .is_candidate = report->is_candidate,

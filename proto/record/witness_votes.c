@@ -76,6 +76,20 @@ bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark 
 	return a->version == b->version && a->writer == b->writer && stamp_equal(a->by, b->by);
 }
 
+const struct witness_vote *witness_votes_find(const struct witness_votes *votes, uint64_t role)
+{
+	for (uint8_t i = 0; i < votes->count; i++)
+		if (votes->votes[i].role == role)
+			return &votes->votes[i];
+	return NULL;
+}
+
+bool witness_votes_are_complete(const struct witness_votes *votes)
+{
+	return (votes->mark.version < WITNESS_VERSION_LEAP || votes->is_rebuilt) &&
+	       votes->count < ROLES_MAX;
+}
+
 static bool is_span(struct span span)
 {
 	return span.ns >= 0 && span.ns <= LEASE_MAX_NS;
@@ -94,16 +108,19 @@ static bool is_sound(const struct witness_votes *votes, uint8_t i)
 	       (vote->holder == 0 || (vote->granted > 0 && vote->by.incarnation > 0));
 }
 
-/* The votes that 0.9.0 wrote have no cluster id, so a bit of the count says whether one follows. */
+/* The votes that 0.9.0 wrote have no cluster id, so a bit of the count says whether one follows.
+ * Another bit holds is_rebuilt. */
 static void pack_count_and_cluster(struct codec *codec, struct witness_votes *votes)
 {
-	const uint64_t has_cluster_id = 1 << 8;
-	uint64_t word =
-	    votes->count | (votes->cluster_id != CLUSTER_ID_LEGACY ? has_cluster_id : 0);
+	const uint64_t is_rebuilt = 1 << 7, has_cluster_id = 1 << 8;
+	uint64_t word = votes->count | (votes->is_rebuilt ? is_rebuilt : 0) |
+	                (votes->cluster_id != CLUSTER_ID_LEGACY ? has_cluster_id : 0);
 
 	varint_u64(codec, &word);
-	codec->has_failed |= (word & ~has_cluster_id) > ROLES_MAX;
-	votes->count = (word & ~has_cluster_id) > ROLES_MAX ? 0 : (uint8_t)word;
+	const uint64_t count = word & ~(is_rebuilt | has_cluster_id);
+	codec->has_failed |= count > ROLES_MAX;
+	votes->count = count > ROLES_MAX ? 0 : (uint8_t)count;
+	votes->is_rebuilt = (word & is_rebuilt) != 0;
 	if ((word & has_cluster_id) != 0)
 		varint_u64(codec, &votes->cluster_id);
 }

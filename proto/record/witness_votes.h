@@ -42,8 +42,18 @@ struct witness_votes {
 	uint64_t voters; /* names the last force of its fellow voters; 0: none has used it yet */
 	uint64_t cluster_id; /* of the members that have used it; meaningless if none has */
 	uint8_t count;
+	bool is_rebuilt; /* since the last reset, the members have entered every role they know */
 	struct witness_vote votes[ROLES_MAX];
 };
+
+/* A witness that is reset continues this many versions later. No member missed that many while it
+ * was cut off, so each takes the new votes for the newest. */
+static const uint64_t WITNESS_VERSION_LEAP = UINT64_C(1) << 32;
+
+/* The entry of the role with this id, borrowed from `votes`; NULL: there is none. */
+const struct witness_vote *witness_votes_find(const struct witness_votes *votes, uint64_t role);
+/* Whether no entry can have been lost, either in a reset or to make room in a full record. */
+bool witness_votes_are_complete(const struct witness_votes *votes);
 
 /* What a member asks the passive witness for. */
 struct witness_request {

@@ -97,7 +97,8 @@ struct passive {
 	bool is_asked;                           /* the last of them is under way */
 	bool is_silent;                          /* the last that ended had no answer */
 	struct instant asked_at;
-	uint64_t writes; /* roles whose votes the request writes, as a set; 0: it reads */
+	uint64_t writes; /* roles whose votes the request writes, as a set */
+	bool completes;  /* it declares the record complete */
 	uint64_t needed; /* roles whose lease here rests on its vote */
 };
 

@@ -22,7 +22,7 @@
  * witness has no vote. But a majority of the members knows what the witness forgot. So an owner
  * whose lease rests on members alone resets it, once nothing there has changed for as long as any
  * promise of the witness can last. For a role without an owner, a member that hears a majority of
- * members does so. A new role gets its first vote in the same way, but from its owner at once.
+ * members does so. rebuild.c explains when a role without an entry has a free vote.
  * There is no proof for a store that forgets the last writes, which only their writer knows.
  *
  * It is asked last: its vote is written only while members alone do not support a claim for long
@@ -44,6 +44,7 @@
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"
 #include "proto/wire/sent.h"
+#include "proto/witness/rebuild.h"
 
 /* Reads and renewals in a lease while its vote is needed. */
 enum { TIMES_PER_LEASE = 3 };
@@ -196,37 +197,6 @@ static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
 	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
 }
 
-/* A node may have the role up until it is fenced. Its voters know that, and the witness may have
- * been one of them. */
-static bool is_endless(const struct member *m, uint8_t w, uint8_t r, struct instant now)
-{
-	const struct voter *own = &m->roles[r].voter;
-	bool is_found = own->endless && !voter_is_free(own, now);
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer_role_report *heard = &m->peers[p].roles[r];
-		is_found |= p != w && heard->known && heard->report.endless &&
-		            instant_before(now, heard->vote_free_at);
-	}
-	return is_found;
-}
-
-/* Every majority that granted an epoch, or stored a command, has a member among those that are
- * heard here, and each has said what it knows of the role. Of two voters none decides alone. */
-static bool knows_of_members(const struct member *m, uint8_t w, uint8_t r, struct instant now)
-{
-	uint8_t count = 0, needed = m->voters.count == 2 ? 1 : quorum_of(m->voters.count);
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer *peer = &m->peers[p];
-		bool is_self = p == m->setup->self;
-		if (p != w && peer_counts(m, p, now) &&
-		    (is_self ? !m->relearning && m->epoch_jump == 0
-		             : !peer->relearning && peer->unsure_epoch == 0 && peer->vouches))
-			count++;
-	}
-	return count >= needed && !is_endless(m, w, r, now) &&
-	       !record_newer(&m->roles[r].record, &m->roles[r].stored);
-}
-
 /* Whether this member knows what the witness forgot. */
 static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct instant since)
 {
@@ -234,7 +204,7 @@ static bool may_start_over(struct step *step, uint8_t w, uint8_t r, struct insta
 	if (!step_reached(step, instant_plus(since, span_ms(WITNESS_PROMISE_MS))))
 		return false;
 	if (claim->state == CLAIM_NONE)
-		return knows_of_members(step->m, w, r, step->now);
+		return rebuild_knows_role(step->m, w, r, step->now);
 	return claim->state == CLAIM_HOLDING && !claim->is_held &&
 	       instant_before(step->now, lease_without(step, r, w));
 }
@@ -293,6 +263,9 @@ static uint8_t place(const struct setup *setup, const struct witness_votes *vote
 static bool is_due(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct passive *passive = &step->m->passive;
+	/* An endless vote for a role's old name would keep its resources from every other node. */
+	if (!member_is_candidate(step->m, r))
+		return peer_counts(step->m, w, step->now) && is_left_over(step, w, r);
 	if (!passive->is_known)
 		return may_start_over(step, w, r, passive->older_since);
 	if (!peer_same_voters(step->m, w))
@@ -408,12 +381,13 @@ void passive_update(struct step *step)
 		note_needed(step, w, r);
 	if (m->persisted < m->incarnation_write_seq || is_waiting(step))
 		return;
-	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (member_is_candidate(m, r) && is_due(step, w, r) && has_page(step, r))
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (is_due(step, w, r) && has_page(step, r))
 			writes |= UINT64_C(1) << r;
 	if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)
 		writes = 0;
-	if (writes != 0 || step_reached(step, next_read(step, w))) {
+	m->passive.completes = writes == 0 && rebuild_can_complete(m, w, step->now, &writes);
+	if (writes != 0 || m->passive.completes || step_reached(step, next_read(step, w))) {
 		m->passive.is_marking = needs_cluster_id(m);
 		ask(step, writes);
 	}
@@ -421,16 +395,8 @@ void passive_update(struct step *step)
 
 /* --- its answer, read as the newest page of a peer */
 
-/* Some hundred new starts of the witness: see VERSION_LEAP. */
+/* Some hundred new starts of the witness: see WITNESS_VERSION_LEAP. */
 static const uint64_t VERSIONS_MAX = UINT64_C(1) << 40;
-
-static const struct witness_vote *find(const struct witness_votes *votes, uint64_t role)
-{
-	for (uint8_t i = 0; i < votes->count; i++)
-		if (votes->votes[i].role == role)
-			return &votes->votes[i];
-	return NULL;
-}
 
 /* A renewal changes nothing that has to be remembered. */
 static bool is_renewal(const struct witness_vote *before, const struct witness_vote *vote)
@@ -446,7 +412,7 @@ static bool is_renewal(const struct witness_vote *before, const struct witness_v
 static bool only_renews(const struct witness_votes *before, const struct witness_votes *votes)
 {
 	for (uint8_t i = 0; i < votes->count; i++)
-		if (!is_renewal(find(before, votes->votes[i].role), &votes->votes[i]))
+		if (!is_renewal(witness_votes_find(before, votes->votes[i].role), &votes->votes[i]))
 			return false;
 	return before->count == votes->count;
 }
@@ -554,7 +520,11 @@ static void hear_votes(struct step *step, uint8_t w)
 	struct member *m = step->m;
 	place_claimed(step, w);
 	for (uint8_t r = 0; r < m->role_count; r++) {
-		const struct witness_vote *vote = find(&m->passive.votes, m->roles[r].id);
+		const struct witness_vote unused = {.role = m->roles[r].id};
+		const struct witness_vote *vote =
+		    witness_votes_find(&m->passive.votes, unused.role);
+		if (vote == NULL && witness_votes_are_complete(&m->passive.votes))
+			vote = &unused;
 		bool is_there = vote != NULL && is_plausible(step, w, vote);
 		set_missing(step, r, !is_there);
 		if (is_there)
@@ -691,10 +661,6 @@ void passive_hear(struct step *step, const struct event *event)
 
 /* --- the votes that a request writes */
 
-/* A witness that is reset continues this many versions later. No member missed that many while it
- * was cut off, so each takes the new votes for the newest. */
-static const uint64_t VERSION_LEAP = UINT64_C(1) << 32;
-
 static uint64_t higher(uint64_t a, uint64_t b)
 {
 	return a > b ? a : b;
@@ -763,7 +729,8 @@ static void write_votes(const struct member *m, struct witness_request *out)
 		out->votes = passive->votes;
 	out->votes.voters = force_mark(m);
 	out->votes.cluster_id = m->membership.stored.cluster_id;
-	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+	out->votes.is_rebuilt |= passive->completes;
+	for (uint8_t r = 0; r < m->role_count; r++) {
 		if ((passive->writes >> r & 1) == 0)
 			continue;
 		const uint8_t at = place(m->setup, &out->votes, m->roles[r].id);
@@ -772,14 +739,14 @@ static void write_votes(const struct member *m, struct witness_request *out)
 		if (at == out->votes.count)
 			out->votes.count++;
 		struct witness_vote *vote = &out->votes.votes[at];
-		if (passive_is_missing(m, r))
+		if (passive_is_missing(m, r) || vote->role != m->roles[r].id)
 			*vote = (struct witness_vote){0};
 		*vote = m->roles[r].claim.state == CLAIM_NONE ? free_vote(m, r, vote)
 		                                              : own_vote(m, r, vote);
 	}
 	out->votes.mark = (struct witness_mark){
-	    .version =
-		starts_over ? passive->highest + VERSION_LEAP : passive->votes.mark.version + 1,
+	    .version = starts_over ? passive->highest + WITNESS_VERSION_LEAP
+	                           : passive->votes.mark.version + 1,
 	    .writer = m->self_id,
 	    .by = {m->incarnation, passive->requests},
 	};
@@ -788,6 +755,6 @@ static void write_votes(const struct member *m, struct witness_request *out)
 void member_witness_request(const struct member *m, struct witness_request *out)
 {
 	*out = (struct witness_request){.id = m->passive.requests};
-	if (m->passive.writes != 0 || m->passive.is_marking)
+	if (m->passive.writes != 0 || m->passive.is_marking || m->passive.completes)
 		write_votes(m, out);
 }

@@ -83,7 +83,7 @@ PASSIVE = [
         "its vote counts only for those that know the same force",
         killers=("proto/passive",)),
     Mutant(
-        "witness-forgets-endless", "proto/witness/passive.c", " && !is_endless(m, w, r, now) &&",
+        "witness-forgets-endless", "proto/witness/rebuild.c", " && !is_endless(m, w, r, now) &&",
         " &&",
         "a witness that forgot is not started anew for a role whose owner has to be switched off",
         killers=("proto/passive_harm",)),
@@ -101,7 +101,16 @@ PASSIVE = [
         "witness-missing-vote-counts", "proto/witness/passive.c",
         "\tif (passive_is_missing(step->m, r))\n", "\tif (false)\n",
         "a role that the witness knows nothing of has no vote there",
-        killers=("proto/passive_harm",)),
+        killers=("proto/passive_write",)),
+    Mutant(
+        "witness-lost-entry-is-free", "proto/record/witness_votes.c",
+        "votes->mark.version < WITNESS_VERSION_LEAP || votes->is_rebuilt", "true",
+        "a role without an entry has a free vote only if no entry was lost",
+        killers=("proto/passive_rebuild",)),
+    Mutant(
+        "witness-rebuilt-alone", "proto/witness/rebuild.c", "!hears_majority(m, w, now)", "false",
+        "only a majority of the members knows which entries were lost",
+        killers=("proto/passive_rebuild",)),
     Mutant(
         "witness-paused-owner", "proto/witness/passive.c", "\tend_superseded(step, w);\n", "",
         "an owner whose clock stood still gives up when another has its vote",
@@ -181,7 +190,7 @@ PASSIVE = [
         killers=("proto/passive_wait",)),
     Mutant(
         "witness-anew-without-leap", "proto/witness/passive.c",
-        "passive->highest + VERSION_LEAP",
+        "passive->highest + WITNESS_VERSION_LEAP",
         "passive->highest + 1",
         "a witness is started anew above all versions that others have read",
         killers=("proto/passive_wait",)),

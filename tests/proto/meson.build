@@ -60,6 +60,7 @@ proto_tests = [
   'passive_copy',
   'passive_harm',
   'passive_read',
+  'passive_rebuild',
   'passive_wait',
   'passive_write',
   'path',

@@ -123,10 +123,12 @@ END_TEST
 START_TEST(a_role_that_appears_without_a_holder_is_free_at_once)
 {
 	struct solo *s = witnessed_new();
-	witnessed_answer(s, &(struct witness_votes){.mark.version = 1});
+	struct witness_votes votes = witnessed_votes(s, NO_MEMBER, 0);
+	witnessed_answer(s, &(struct witness_votes){.mark.version = WITNESS_VERSION_LEAP});
 	ck_assert(passive_is_missing(&s->m, ROLE));
 	ck_assert(!is_free_in(s, WITNESS_PROMISE_MS));
-	read_vote(s, NO_MEMBER, false);
+	votes.mark.version = WITNESS_VERSION_LEAP + 1;
+	witnessed_answer(s, &votes);
 	ck_assert(!passive_is_missing(&s->m, ROLE));
 	ck_assert(is_free_in(s, 0));
 	free(s);
@@ -230,6 +232,7 @@ START_TEST(a_witness_that_lacks_a_role_vouches_after_a_minute)
 {
 	struct solo *s = witnessed_new();
 	struct witness_votes votes = witnessed_votes(s, NO_MEMBER, 0);
+	votes.mark.version = WITNESS_VERSION_LEAP;
 	votes.votes[_i].role = ROLE_ID + SOLO_ROLES;
 	witnessed_answer(s, &votes);
 	solo_wait(s, WITNESS_PROMISE_MS - 1);

@@ -33,6 +33,7 @@ static struct solo *missing_for(int64_t ms, bool is_named)
 {
 	struct solo *s = witnessed_new();
 	struct witness_votes votes = witnessed_votes(s, NO_MEMBER, EPOCH_MAX);
+	votes.mark.version = WITNESS_VERSION_LEAP;
 	if (!is_named)
 		votes.votes[ROLE] = (struct witness_vote){.role = OTHER_ROLE_ID};
 	witnessed_answer(s, &votes);

@@ -160,14 +160,13 @@ static bool all_have_arrived(const struct world *world)
 	return true;
 }
 
-/* A node writes new votes only for its own roles. The others are missing from then on. */
-static bool only_some_roles(const struct world *world)
+/* Then the record of a passive witness is not rebuilt at once, and a role waits a second time. */
+static bool files_differ(const struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		for (uint8_t r = 0; world->plan.members[h].is_node && r < world->setup.role_count;
-		     r++)
-			if (!setup_role_lists(&world->setup.roles[r], h))
-				return true;
+		if (!world->plan.members[h].is_passive &&
+		    world->hosts[h].setup.config_digest != world->hosts[0].setup.config_digest)
+			return true;
 	return false;
 }
 
@@ -177,7 +176,7 @@ static int64_t wait_for_store(const struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (world->plan.members[h].is_passive && world->check.has_lost)
-			return (only_some_roles(world) ? 2 : 1) * span_ms(WITNESS_PROMISE_MS).ns;
+			return (files_differ(world) ? 2 : 1) * span_ms(WITNESS_PROMISE_MS).ns;
 	return 0;
 }
 

@@ -190,5 +190,8 @@ bool store_is_whole(const struct world *world)
 		if (known > votes->mark.version)
 			return false;
 	}
-	return roles == (UINT64_C(1) << world->setup.role_count) - 1;
+	/* Only a store that has lost its votes may lack those of a role, until it is rebuilt. */
+	if (votes->mark.version != 0 && votes->mark.version < WITNESS_VERSION_LEAP)
+		return true;
+	return votes->is_rebuilt || roles == (UINT64_C(1) << world->setup.role_count) - 1;
 }

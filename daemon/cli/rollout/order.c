@@ -494,6 +494,32 @@ static bool loses_data(const struct config *before, const struct config *after, 
 	return false;
 }
 
+/* A renamed role would stop under its old name, and get no majority under the new one. */
+static bool outgrows_witness(const struct setup *before, const struct setup *after,
+                             const cJSON *status, char why[RELOAD_WHY_BYTES])
+{
+	const uint8_t w = setup_passive(before);
+	unsigned added = 0;
+
+	if (w == NO_MEMBER || !is_heard(status, before->members[w].name) ||
+	    !is_vote_at_stake(status, &before->members[w]))
+		return false;
+	const cJSON *witness = json_named(json_get(status, "members"), before->members[w].name);
+	const double room = json_double(json_get(witness, "witness"), "room_for_roles");
+
+	for (uint8_t r = 0; r < after->role_count; r++) {
+		added += setup_role_of(before, after->roles[r].id) == before->role_count;
+		if (added <= room)
+			continue;
+		(void)snprintf(why, RELOAD_WHY_BYTES,
+		               "the new role %s would get no owner: it needs the vote of %s, whose "
+		               "record was rewritten or is full; bring another voter back first",
+		               after->roles[r].name, before->members[w].name);
+		return true;
+	}
+	return false;
+}
+
 static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
@@ -513,6 +539,7 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		    cut_off_is(before, after, i, why))
 			return true;
 	return skips_fencing(&after->setup, status, why) ||
+	       outgrows_witness(&before->setup, &after->setup, status, why) ||
 	       forgets_stray(before, after, status, why) || loses_identity(before, after, why) ||
 	       loses_data(before, after, status, why);
 }

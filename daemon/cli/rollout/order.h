@@ -25,7 +25,7 @@ bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *st
                       char why[RELOAD_WHY_BYTES]);
 
 /* Whether the reload would cut off a member that is heard now, or this one; change a name or vote
- * that cannot change while the cluster runs; skip a fencing; or lose track of a stray or of a
- * renamed resource. If so, `why` says which, and what to do. */
+ * that cannot change while the cluster runs; skip a fencing; add a role that gets no majority; or
+ * lose track of a stray or of a renamed resource. If so, `why` says which, and what to do. */
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES]);

@@ -14,6 +14,7 @@
 #include "daemon/witness/passive.h"
 #include "proto/policy/readiness.h"
 #include "proto/state/voter_set.h"
+#include "proto/witness/passive.h"
 
 /* --- fencing */
 
@@ -97,6 +98,28 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	                               : "");
 }
 
+/* The witness counts as reachable, but gives no vote for a role whose entry it may have lost. */
+static void warn_of_lost_entries(cJSON *causes, const struct member *member, const char *witness)
+{
+	const struct setup *setup = member->setup;
+
+	for (uint8_t r = 0; member->passive.is_known && r < setup->role_count; r++)
+		if (passive_is_missing(member, r) && !setup->roles[r].forgotten)
+			json_sentence(
+			    causes,
+			    "%s has no vote for %s, because its record was rewritten or is "
+			    "full: it votes after at most a minute with a majority of "
+			    "members; without them it takes `failoverd force-quorum`",
+			    witness, setup->roles[r].name);
+}
+
+static unsigned room_for_new_roles(const struct passive *passive)
+{
+	if (!passive->is_known || !witness_votes_are_complete(&passive->votes))
+		return 0;
+	return ROLES_MAX - (unsigned)passive->votes.count;
+}
+
 static void add_witness(cJSON *member, cJSON *causes, const struct status_sources *from,
                         uint8_t index, struct instant now)
 {
@@ -120,9 +143,11 @@ static void add_witness(cJSON *member, cJSON *causes, const struct status_source
 	json_ms_if(json, "took_99_ms", view.took_99, view.has_answered);
 	add_roles(json, from);
 	add_holders(json, from, index);
+	json_number(json, "room_for_roles", room_for_new_roles(&from->member->passive));
 	if (!voters_include(from->member, index)) /* then it is not read */
 		return;
 	status_witness_no_vote(causes, from, now);
+	warn_of_lost_entries(causes, from->member, name);
 	if (view.why[0] != '\0')
 		json_sentence(causes, "%s is %s: %s", name, witness_health_word(view.health),
 		              view.why);

@@ -342,11 +342,20 @@ static void advise_on_stale_vote(cJSON *warnings, const struct member *member, c
 	              member->setup->members[stale.voter].name, role, holder, remedy);
 }
 
+/* Whether the obstacle keeps a node that is ready, and reaches a majority, from getting its
+ * votes. */
+static bool is_about_votes(enum obstacle obstacle)
+{
+	return obstacle == OBSTACLE_SHARED || obstacle == OBSTACLE_VOTES ||
+	       obstacle == OBSTACLE_PROMISED || obstacle == OBSTACLE_ABSTAINING;
+}
+
 /* What ends the wait of a role that has a quorum and no owner. */
 static void advise(cJSON *warnings, const struct status_sources *from, const char *name,
                    const struct role_view *view)
 {
 	const struct setup_member *members = from->config->setup.members;
+	const struct claim *claim = &from->member->roles[view->setup_role].claim;
 	const struct stale_vote stale =
 	    member_stale_vote(from->member, view->setup_role, from->member->now);
 
@@ -358,6 +367,17 @@ static void advise(cJSON *warnings, const struct status_sources *from, const cha
 		              members[drained_node(view)].name);
 	else if (stale.voter != NO_MEMBER)
 		advise_on_stale_vote(warnings, from->member, name, stale);
+	else if (is_about_votes(view->obstacle))
+		json_sentence(warnings, "%s does not acquire %s: %s",
+		              members[from->config->setup.self].name, name,
+		              obstacle_text(view->obstacle));
+	else if (view->obstacle == OBSTACLE_NONE && claim->epoch > claim->won &&
+	         claim->state <= CLAIM_SEEKING)
+		json_sentence(warnings,
+		              "%s has requested votes for %s, and has no majority yet; if that "
+		              "lasts, a voter has promised its resources under another name, or "
+		              "its log gives another reason",
+		              members[from->config->setup.self].name, name);
 }
 
 /* --- what one more failure would do */
