@@ -11,6 +11,7 @@
 #include "proto/explain/silent_paths.h"
 #include "proto/fence/fence.h"
 #include "proto/fence/power_status.h"
+#include "proto/fence/relay.h"
 #include "proto/lease/claim.h"
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
@@ -171,7 +172,7 @@ static void heartbeat_update(struct step *step)
 	m->changed = false;
 	m->pages_due = true;
 	m->first_page = true;
-	m->fenced_page = fence_has_news(m, step->now);
+	m->fenced_page = fence_has_news(m, step->now) || relay_has_news(m, step->now);
 	m->membership.page_due = m->membership.speaks;
 	m->heartbeat_at = step->now;
 	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));

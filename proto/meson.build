@@ -20,6 +20,7 @@ proto_sources = files(
   'explain/voters_view.c',
   'fence/fence.c',
   'fence/power_status.c',
+  'fence/relay.c',
   'lease/claim.c',
   'lease/clock_correction.c',
   'lease/epochs.c',

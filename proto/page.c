@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "proto/fence/fence.h"
+#include "proto/fence/relay.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
@@ -261,6 +262,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	} else if (m->fenced_page) {
 		/* Before the claims that build on it. */
 		fence_fill_page(m, now, page);
+		relay_fill_page(m, now, page);
 		m->fenced_page = false;
 	} else {
 		if (m->first_page) {

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "proto/fence/fence.h"
+#include "proto/fence/relay.h"
 #include "proto/lease/claim.h"
 #include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
@@ -141,6 +142,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .report = *report,
 	    .stamp = page->stamp,
 	    .at = step->now,
+	    .made_after = echoed,
 	    .fresh_until = fresh_until,
 	    .same_since = since,
 	    .promise = gated_promise(page->timing, report),
@@ -270,6 +272,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		if (is_taken_whole || (!m->relearning && !m->membership.stored.is_unsettled))
 			epochs_hear(step, sender, page, echoed);
 		disarm_hear(step, page);
+		relay_hear(step, sender, page, echoed);
 	}
 }
 

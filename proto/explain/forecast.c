@@ -95,7 +95,7 @@ static bool may_race_for_witness(const struct forecast *f, uint8_t r)
 }
 
 /* An owner that lives on without a majority, which another node has, releases the role at its own
- * time. A voter that misses that keeps its vote, in the case of a fenced role permanently. */
+ * time. A voter that misses that keeps its vote until the promise ends. */
 static void find_lost_voter(const struct forecast *f, uint8_t r, uint16_t down,
                             struct forecast_role *out)
 {

@@ -360,8 +360,7 @@ enum { DOUBT_S = 60 };
 
 /* --- believing */
 
-/* Only a node that could take the role itself is believed. */
-static bool may_report(const struct member *m, uint8_t r, uint8_t reporter)
+bool fence_may_report(const struct member *m, uint8_t r, uint8_t reporter)
 {
 	if (r < m->setup->role_count)
 		return member_is_listed(m, r, reporter);
@@ -403,7 +402,7 @@ void fence_learn(struct step *step, const struct fence_news *news)
 {
 	struct member *m = step->m;
 	for (uint8_t r = 0; r < m->role_count; r++) {
-		if (!may_report(m, r, news->reporter))
+		if (!fence_may_report(m, r, news->reporter))
 			continue;
 		if (!can_be_off(m, r, news->member))
 			continue;
@@ -427,6 +426,19 @@ void fence_learn(struct step *step, const struct fence_news *news)
 
 /* --- reporting */
 
+uint32_t fence_ago_ms(struct instant now, struct instant then)
+{
+	int64_t ago_ms = instant_since(now, then).ns / 1000000 + 1;
+	return ago_ms < UINT32_MAX ? (uint32_t)ago_ms : UINT32_MAX;
+}
+
+struct instant fence_earliest(struct instant echoed_at, uint32_t ago_ms)
+{
+	struct span ago =
+	    span_ms((int64_t)ago_ms * (1000 + DRIFT_PER_MILLE) / (1000 - DRIFT_PER_MILLE) + 1);
+	return instant_minus(echoed_at, ago);
+}
+
 static bool is_reported(const struct fencing *fencing, struct instant now)
 {
 	return instant_before(now, fencing->reported_until);
@@ -446,11 +458,10 @@ void fence_fill_page(const struct member *m, struct instant now, struct heartbea
 		const struct fencing *fencing = &m->peers[p].fencing;
 		if (!is_reported(fencing, now))
 			continue;
-		int64_t ago_ms = instant_since(now, fencing->asked_at).ns / 1000000 + 1;
 		page->fenced[page->fenced_count++] = (struct fenced){
 		    .member = m->setup->members[p].id,
 		    .incarnation = fencing->incarnation,
-		    .ago_ms = ago_ms < UINT32_MAX ? (uint32_t)ago_ms : UINT32_MAX,
+		    .ago_ms = fence_ago_ms(now, fencing->asked_at),
 		};
 	}
 }
@@ -510,14 +521,11 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
 		return;
 	for (uint8_t i = 0; i < page->fenced_count; i++) {
 		const struct fenced *fenced = &page->fenced[i];
-		struct span ago = span_ms((int64_t)fenced->ago_ms * (1000 + DRIFT_PER_MILLE) /
-		                              (1000 - DRIFT_PER_MILLE) +
-		                          1);
 		struct fence_news news = {
 		    .member = member_index(m, fenced->member),
 		    .reporter = sender,
 		    .incarnation = fenced->incarnation,
-		    .off_after = instant_minus(echoed_at, ago),
+		    .off_after = fence_earliest(echoed_at, fenced->ago_ms),
 		};
 		if (news.member == NO_MEMBER)
 			continue;

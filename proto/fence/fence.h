@@ -35,3 +35,11 @@ void fence_fill_page(const struct member *m, struct instant now, struct heartbea
  * is void. */
 bool fence_covers(const struct member *m, const struct role_report *report, struct instant since,
                   struct instant now);
+
+/* Whether reports of that member count for the role: it must be able to take the role itself. */
+bool fence_may_report(const struct member *m, uint8_t role, uint8_t reporter);
+/* The age that a report gives for the moment `then`, in milliseconds, rounded up. */
+uint32_t fence_ago_ms(struct instant now, struct instant then);
+/* The earliest local time that such an age can mean, on a page that echoes what this member sent at
+ * `echoed_at`. */
+struct instant fence_earliest(struct instant echoed_at, uint32_t ago_ms);

@@ -8,11 +8,11 @@
  *
  * All of that trusts the first one's host to bring everything down when its lease ends. Where an
  * operator does not trust it so far (`fence = before-takeover`), the promise does not expire: time
- * proves nothing about a silent host. It ends when the claimant itself says `none`; when it lives
- * on in a new incarnation, which adopts what it finds, with a claim, or brings it down, before it
- * says its first word; or when it was off after this vote was last renewed. Two majorities still
- * share a voter, so no node becomes the owner before one of the three is true of the previous
- * owner.
+ * proves nothing about a silent host. It ends when the claimant says `none` (relay.c passes that
+ * on); when it lives on in a new incarnation, which adopts what it finds, with a claim, or brings
+ * it down, before it says its first word; or when it was off after this vote was last renewed. Two
+ * majorities still share a voter, so no node becomes the owner before one of the three is true of
+ * the previous owner.
  */
 #include "proto/lease/voter.h"
 

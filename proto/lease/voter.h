@@ -88,8 +88,8 @@ void voter_raise_seen(struct voter *voter, uint64_t epoch);
 
 /* A vote that an earlier process of this member gave to itself now belongs to the page `by`. */
 void voter_inherit(struct voter *voter, uint64_t self, struct stamp by);
-/* An operator, or the other node of two, vouches that `claimant` is off: the promise ends by
- * time. */
+/* An operator, or the other node of two, vouches that `claimant` is off, or a node has heard
+ * it release the role: the promise ends by time. */
 void voter_expect_off(struct voter *voter, uint64_t claimant);
 /* The clock has gained `by`, so the promise ends that much later. */
 void voter_prolong(struct voter *voter, struct span by);

@@ -20,6 +20,7 @@ struct peer_role_report {
 	struct role_report report;
 	struct stamp stamp; /* of the page that said it */
 	struct instant at;
+	struct instant made_after;   /* this member sent then what the page echoes */
 	struct instant fresh_until;  /* INSTANT_PAST: the page was not fresh */
 	struct instant same_since;   /* its grant is by this page of this holder since then */
 	struct span promise;         /* what a grant to its claim binds for */

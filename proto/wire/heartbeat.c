@@ -238,6 +238,16 @@ static enum code check_fenced(const struct heartbeat *heartbeat, uint8_t index, 
 	return CODE_OK;
 }
 
+static enum code check_released(const struct heartbeat *heartbeat, uint8_t index,
+                                struct error *error)
+{
+	const struct released *released = &heartbeat->released[index];
+
+	if (released->member == 0 || released->role == 0)
+		return error_set(error, CODE_INVALID, "released %u: no member or no role", index);
+	return CODE_OK;
+}
+
 /* Every list of a page: how long it may be and what each entry must satisfy. */
 static const struct list {
 	const char *name;
@@ -250,6 +260,7 @@ static const struct list {
     {"answers", ANSWERS_MAX, offsetof(struct heartbeat, answer_count), check_answer},
     {"roles", PAGE_ROLES_MAX, offsetof(struct heartbeat, role_count), check_role},
     {"fenced", MEMBERS_MAX, offsetof(struct heartbeat, fenced_count), check_fenced},
+    {"released", RELEASED_MAX, offsetof(struct heartbeat, released_count), check_released},
 };
 
 static enum code check_list(const struct heartbeat *heartbeat, const struct list *list,

@@ -245,6 +245,8 @@ struct heartbeat {
 
 	uint8_t fenced_count;
 	struct fenced fenced[MEMBERS_MAX];
+	uint8_t released_count;
+	struct released released[RELEASED_MAX];
 
 	/* A selection: a page says nothing about the other resources. */
 	uint8_t resource_count;

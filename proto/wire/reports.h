@@ -48,6 +48,13 @@ struct fenced {
 	uint32_t ago_ms;
 };
 
+/* A member that had no claim to the role at some moment in the last `ago_ms`; see relay.c. */
+struct released {
+	uint64_t member, role;
+	uint32_t ago_ms;
+};
+enum { RELEASED_MAX = 8 };
+
 /* How often a node has dropped out of the cluster and returned; see quarantine.c. */
 struct dropout_report {
 	uint64_t member;  /* 0: there is no report */

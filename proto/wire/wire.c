@@ -235,6 +235,33 @@ static enum code get_fenced(struct reader *reader, struct heartbeat *heartbeat, 
 	return CODE_OK;
 }
 
+static void put_released(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->released_count, 1);
+	for (uint8_t i = 0; i < heartbeat->released_count; i++) {
+		writer_put(writer, heartbeat->released[i].member, 8);
+		writer_put(writer, heartbeat->released[i].role, 8);
+		writer_put(writer, heartbeat->released[i].ago_ms, 4);
+	}
+}
+
+static enum code get_released(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error)
+{
+	const uint8_t count = (uint8_t)reader_take(reader, 1);
+
+	if (count > RELEASED_MAX)
+		return error_set(error, CODE_INVALID, "%u of them, at most %d", count,
+		                 RELEASED_MAX);
+	for (uint8_t i = 0; i < count; i++) {
+		heartbeat->released[i].member = reader_take(reader, 8);
+		heartbeat->released[i].role = reader_take(reader, 8);
+		heartbeat->released[i].ago_ms = (uint32_t)reader_take(reader, 4);
+	}
+	heartbeat->released_count = count;
+	return CODE_OK;
+}
+
 static void put_dropouts(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	writer_put(writer, heartbeat->dropouts.member, 8);
@@ -418,6 +445,11 @@ static bool has_fenced(const struct heartbeat *heartbeat)
 	return heartbeat->fenced_count > 0;
 }
 
+static bool has_released(const struct heartbeat *heartbeat)
+{
+	return heartbeat->released_count > 0;
+}
+
 static bool has_identities(const struct heartbeat *heartbeat)
 {
 	for (uint8_t i = 0; i < heartbeat->role_count; i++)
@@ -475,6 +507,7 @@ static const struct section {
     {4, STATEMENT, false, "requests", has_requests, put_requests, get_requests},
     {5, STATEMENT, false, "roles", NULL, wire_put_roles, wire_get_roles},
     {6, STATEMENT, false, "fenced", has_fenced, put_fenced, get_fenced},
+    {7, STATEMENT, false, "released", has_released, put_released, get_released},
     {8, STATEMENT, false, "identities", has_identities, wire_put_identities, wire_get_identities},
     {10, STATEMENT, false, "disarm", has_disarm, wire_put_disarm, wire_get_disarm},
     {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},

@@ -597,6 +597,12 @@ void passive_hear_none(struct step *step, uint8_t r, const struct heartbeat *pag
 	struct peer_role_report *heard = &step->m->peers[w].roles[r];
 	if (heard->report.holder == page->sender && stamp_continues(page->stamp, heard->report.by))
 		heard->vote_free_at = instant_earlier(heard->vote_free_at, step->now);
+	/* The holder has restarted, and may not reach the store to give an endless vote back. */
+	const uint8_t holder = member_index(step->m, page->sender);
+	if (heard->report.holder == page->sender &&
+	    instant_before(heard->same_since, step->m->peers[holder].roles[r].made_after))
+		heard->vote_free_at = instant_earlier(
+		    heard->vote_free_at, instant_plus(heard->same_since, heard->promise));
 }
 
 /* Whatever it wrote was there when it was off, and is void since. */

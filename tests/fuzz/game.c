@@ -267,6 +267,9 @@ static void lie_of_fencing(struct game *g, struct heartbeat *page)
 		return;
 	page->fenced[page->fenced_count++] =
 	    (struct fenced){take_member(g), take_stamp(g).incarnation, (uint32_t)game_take(g, 4)};
+	if (page->released_count < RELEASED_MAX)
+		page->released[page->released_count++] =
+		    (struct released){take_member(g), take_role(g), (uint32_t)game_take(g, 4)};
 }
 
 static void disarm(struct game *g, struct heartbeat *page)

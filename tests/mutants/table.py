@@ -363,12 +363,13 @@ MUTANTS = [
         killers=("proto/peers",)),
     Mutant(
         "off-of-any-age", "proto/fence/fence.c",
-        ".off_after = instant_minus(echoed_at, ago),", ".off_after = step->now,",
+        ".off_after = fence_earliest(echoed_at, fenced->ago_ms),",
+        ".off_after = step->now,",
         "an off frees only what was promised before it",
         killers=("proto/fence",)),
     Mutant(
         "off-told-by-anybody", "proto/fence/fence.c",
-        "if (!may_report(m, r, news->reporter))", "if (r >= m->role_count)",
+        "if (!fence_may_report(m, r, news->reporter))", "if (r >= m->role_count)",
         "only who could take the role says that its owner was off",
         killers=("proto/fence",)),
     Mutant(

@@ -5,6 +5,11 @@ from mutant import Mutant
 
 PROOFS = [
     Mutant(
+        "any-release-relayed", "proto/fence/relay.c",
+        "fence_earliest(echoed_at, report->ago_ms)", "echoed_at",
+        "a release that is passed on ends only a vote from before it",
+        killers=("proto/relay",)),
+    Mutant(
         "status-untested", "proto/fence/power_status.c",
         "return is_trusted(peer) && instant_before(",
         "return instant_before(",

@@ -176,14 +176,14 @@ def test_an_owner_that_was_not_fenced_leaves_the_file_only_by_force(plugs):
     cluster.wait_up("web")
 
 
-def test_advice_on_a_vote_that_is_stuck_keeps_the_quorum(plugs):
-    cluster = plugs(nodes=5, witnesses=0).cluster
+def test_a_release_is_passed_on_to_a_voter_that_does_not_hear_the_old_owner(plugs):
+    lab = plugs(nodes=5, witnesses=0)
+    cluster = lab.cluster
     for name in cluster.nodes[3:]:
         cluster.power_off(name)
     cluster.switch.lose("alpha", "out", ["gamma"], 100)
-    cluster.wait_for(lambda: any(text.endswith("reconnect the two, or bring another voter back")
-                                 for text in cluster.status("beta").json["warnings"]),
-                     lambda: cluster.command("beta", "status")[1])
+    cluster.wait_up("web", "beta", seen_by="beta")
+    assert not lab.is_asked("alpha")
 
 
 def test_who_is_heard_again_is_not_switched_off(plugs):

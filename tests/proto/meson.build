@@ -79,6 +79,7 @@ proto_tests = [
   'record',
   'recovery',
   'rejoin',
+  'relay',
   'renewal',
   'replay_window',
   'replication_secret',

@@ -272,6 +272,24 @@ static void add_readiness(struct heartbeat *page, struct random *random)
 	                              (bits & 4) != 0,       (bits & 8) != 0, (bits & 16) != 0};
 }
 
+static struct heartbeat with_fencing(struct random *random, struct heartbeat page, uint64_t fenced)
+{
+	struct heartbeat made = page;
+
+	for (; fenced > 0; fenced--, made = page) {
+		made.fenced[made.fenced_count++] = (struct fenced){
+		    some_id(random), some_stamp(random).incarnation, (uint32_t)random_bits(random)};
+		keep_if_valid(&page, &made);
+	}
+	for (uint8_t i = 0; i < page.fenced_count && i < RELEASED_MAX; i++, made = page) {
+		const struct fenced *like = &page.fenced[i];
+		made.released[made.released_count++] =
+		    (struct released){like->member, like->incarnation, like->ago_ms};
+		keep_if_valid(&page, &made);
+	}
+	return page;
+}
+
 struct heartbeat page_random(struct random *random)
 {
 	struct heartbeat page = page_plain();
@@ -321,11 +339,7 @@ struct heartbeat page_random(struct random *random)
 		made.roles[made.role_count++] = some_role(random);
 		keep_if_valid(&page, &made);
 	}
-	for (; fenced > 0; fenced--, made = page) {
-		made.fenced[made.fenced_count++] = (struct fenced){
-		    some_id(random), some_stamp(random).incarnation, (uint32_t)random_bits(random)};
-		keep_if_valid(&page, &made);
-	}
+	made = page = with_fencing(random, page, fenced);
 	for (uint64_t left = random_upto(random, RESOURCES_PER_PAGE); left > 0;
 	     left--, made = page) {
 		made.resources[made.resource_count++] = some_resource(random);
@@ -458,6 +472,11 @@ bool page_equal(const struct heartbeat *a, const struct heartbeat *b)
 		equal = a->fenced[i].member == b->fenced[i].member &&
 		        a->fenced[i].incarnation == b->fenced[i].incarnation &&
 		        a->fenced[i].ago_ms == b->fenced[i].ago_ms;
+	equal = equal && a->released_count == b->released_count;
+	for (uint8_t i = 0; equal && i < a->released_count; i++)
+		equal = a->released[i].member == b->released[i].member &&
+		        a->released[i].role == b->released[i].role &&
+		        a->released[i].ago_ms == b->released[i].ago_ms;
 	for (uint8_t i = 0; equal && i < a->resource_count; i++)
 		equal = resource_equal(&a->resources[i], &b->resources[i]);
 	for (uint8_t i = 0; equal && i < a->match_count; i++)

@@ -41,9 +41,6 @@ static const char *lacks_owner(const struct world *world, uint8_t h)
 		return NULL;
 	member_view(host->member, now, &self);
 	member_view_role(host->member, 0, now, &role);
-	const struct stale_vote stale = member_stale_vote(host->member, 0, now);
-	if (stale.voter != NO_MEMBER && world->net.links[stale.holder][stale.voter][0].cut)
-		return NULL;
 	return !self.quorum || is_reason(world, h, role.obstacle) ? NULL
 	                                                          : obstacle_text(role.obstacle);
 }

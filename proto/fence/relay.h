@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Passes the release of a fenced role on to voters that do not hear its former owner.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* Whether relay_fill_page has anything to report. */
+bool relay_has_news(const struct member *m, struct instant now);
+/* Adds as many reports as fit. The others follow once the voters have acted on these. */
+void relay_fill_page(const struct member *m, struct instant now, struct heartbeat *page);
+/* Takes the reports of a fresh page, which echoes what this member sent at `echoed_at`. */
+void relay_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
+                struct instant echoed_at);
