@@ -87,6 +87,14 @@ static void fill_requests(const struct member *m, struct heartbeat *page)
 		page->answers[page->answer_count++] = m->owed[i].answer;
 }
 
+/* A page has room for all requests, but in a large cluster not for all their notes. */
+static void drop_notes(struct heartbeat *page)
+{
+	for (struct request *r = page->requests; r < page->requests + page->request_count; r++)
+		if (r->note[0] != '\0' && wire_bytes(page) + WIRE_SECTION_BYTES > WIRE_BODY_BYTES)
+			memset(r->note, 0, sizeof r->note);
+}
+
 /* Until a later owner is known, and for a promise at least, so that all learn of the hand-over. Not
  * for ever: such a report is not brief, and a drained node would need several pages. */
 static bool names_successor(const struct member *m, const struct role *role, struct instant now)
@@ -268,6 +276,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 		if (m->first_page) {
 			fill_requests(m, page);
 			disarm_fill_page(m, now, page);
+			drop_notes(page);
 			quarantine_fill_page(m, now, page);
 		}
 		fill_roles(m, now, page);

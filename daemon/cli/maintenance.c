@@ -142,8 +142,8 @@ const struct subcommand command_maintenance = {
     .options = {&cluster_option, &for_option, &option_reason, &end_option, CLIENT_OPTIONS},
     .run = run_maintenance,
     .summary = "suspend failover of a role, a resource or the whole cluster",
-    .details = "For a role or a resource, run it on the role's owner. Failures are ignored until "
-	       "the end, and dealt with then.\nWith --cluster, run it on any member, for instance "
+    .details = "Run it on any member. Failures of a role or a resource are ignored until "
+	       "the end, and dealt with then.\nUse --cluster, for instance, "
 	       "before work on the network. Roles stay with their owners, "
 	       "or return to them. At the end, roles without an owner are acquired at once.",
 };

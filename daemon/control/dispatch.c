@@ -21,6 +21,7 @@
 #include "daemon/platform/platform.h"
 #include "proto/explain/view.h"
 #include "proto/member.h"
+#include "proto/policy/maintenance.h"
 #include "proto/state/event.h"
 
 /* --- restart and clear; a verdict has no text, so causes come from the owner's resource reports */
@@ -239,6 +240,12 @@ static void submit(struct dispatcher *dispatcher, struct control_client *client,
 	event.as.request.target = about->target;
 	if (request_is_restart(about->kind) && about->resource != NULL)
 		event.as.request.resource = name_id(about->resource);
+	if (about->kind == REQUEST_MAINTAIN) {
+		event.as.request.resource = maintenance_target((struct maintenance_order){
+		    .resource = about->resource != NULL ? (uint32_t)name_id(about->resource) : 0,
+		    .duration_ms = (uint32_t)(about->duration.ns / span_ms(1).ns)});
+		event.as.request.note = about->note;
+	}
 	event.as.request.handle = dispatcher->last_handle;
 	event.as.request.limit = about->limit;
 	dispatcher->settings.hooks.step(dispatcher->settings.hooks.context, &event);
@@ -312,6 +319,22 @@ static void submit_restart(struct dispatcher *dispatcher, const struct call *cal
 		control_refuse(call->client, error.text);
 }
 
+/* The limit of this request is the length of the maintenance. An owner that is heard answers well
+ * within two leases. */
+static void submit_maintenance(struct dispatcher *dispatcher, const struct call *call)
+{
+	struct answer_about about = {
+	    .kind = REQUEST_MAINTAIN,
+	    .target = NO_MEMBER,
+	    .limit = span_plus(span_times(call->setup->timing.lease, 2), span_ms(1000)),
+	    .duration = call->request->ends ? span_ms(0) : call->request->limit};
+
+	(void)snprintf(about.note, sizeof about.note, "%s", call->request->reason);
+	about.role = handle_maintenance(call, &about.resource);
+	if (about.role != ROLES_MAX)
+		submit(dispatcher, call->client, &about);
+}
+
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer)
 {
 	for (unsigned i = 0; i < PENDING_COMMANDS_MAX; i++) {
@@ -372,7 +395,7 @@ static const struct route {
     {.name = "plan-force", .handle = handle_plan_force},
     {.name = "force-quorum", .needs = NEEDS_ADMIN, .handle = handle_force_quorum},
     {.name = "reload-binary", .needs = NEEDS_ADMIN, .handle = handle_reload},
-    {.name = "maintenance", .needs = NEEDS_ADMIN | NEEDS_ROLE, .handle = handle_maintenance},
+    {.name = "maintenance", .needs = NEEDS_ADMIN | NEEDS_ROLE, .keep = submit_maintenance},
     {.name = "rehearsed", .needs = NEEDS_ADMIN | NEEDS_ROLE, .handle = handle_rehearsed},
     {.name = "disarm", .needs = NEEDS_ADMIN, .handle = handle_disarm},
     {.name = "arm", .needs = NEEDS_ADMIN, .handle = handle_disarm},

@@ -26,6 +26,7 @@
 #include "proto/explain/view.h"
 #include "proto/explain/voters_view.h"
 #include "proto/member.h"
+#include "proto/policy/maintenance.h"
 #include "proto/policy/readiness.h"
 #include "proto/state/event.h"
 
@@ -576,7 +577,9 @@ struct maintenance_survey {
 	bool is_here;        /* it is up on this node */
 	bool was_on;         /* it was in maintenance */
 	const char *remains; /* its role, or a resource of it, that is in maintenance; or NULL */
-	char elsewhere[ERROR_TEXT_BYTES / 2]; /* where it is, if not here */
+	uint16_t owners;     /* the other nodes that own one of these roles */
+	uint8_t role;        /* a role that one of them owns */
+	const char *why_not; /* why it is up nowhere */
 };
 
 static bool is_in_maintenance(const struct call *call, uint8_t role, uint8_t scope)
@@ -615,21 +618,14 @@ static void maintain_here(const struct call *call, uint8_t r, struct scopes scop
 			found->remains = config->resources[config->roles[r].resources[i]].name;
 }
 
-static void describe_location(const struct call *call, const struct role_view *view, char *out,
-                              size_t size)
+static const char *why_not_up(const struct call *call, const struct role_view *view)
 {
-	const struct setup *setup = call->setup;
 	struct member_view self;
 
 	member_view(call->daemon->member, platform_now(), &self);
-	if (view->owner == setup->self)
-		(void)snprintf(out, size, "its resources have not been started yet");
-	else if (view->owner != NO_MEMBER)
-		(void)snprintf(out, size, "ask its owner, %s", setup->members[view->owner].name);
-	else
-		(void)snprintf(out, size, "%s",
-		               self.quorum ? "it has no owner"
-		                           : "its owner is unknown: no quorum here");
+	if (view->owner != NO_MEMBER)
+		return "its resources have not been started yet";
+	return self.quorum ? "it has no owner" : "its owner is unknown: no quorum here";
 }
 
 static void reply_maintenance(const struct call *call, const struct maintenance_survey *found)
@@ -657,7 +653,8 @@ static void reply_maintenance(const struct call *call, const struct maintenance_
 		control_done(call->client, text);
 }
 
-void handle_maintenance(const struct call *call)
+/* Applies the request to the roles that are up here. It does not use the client. */
+static struct maintenance_survey maintain_all(const struct call *call)
 {
 	const char *name = call->request->role;
 	struct maintenance_survey found = {0};
@@ -670,18 +667,66 @@ void handle_maintenance(const struct call *call)
 			continue;
 		member_view_role(call->daemon->member, r, platform_now(), &view);
 		/* Until its resources start, the runner has no epoch for the maintenance. */
-		if (view.owner == call->setup->self && view.owner_phase != PHASE_DOWN)
+		if (view.owner == call->setup->self && view.owner_phase != PHASE_DOWN) {
 			maintain_here(call, r, scopes, &found);
-		else if (!found.is_known || view.owner != NO_MEMBER)
-			describe_location(call, &view, found.elsewhere, sizeof found.elsewhere);
+		} else if (view.owner != call->setup->self && view.owner != NO_MEMBER) {
+			found.owners |= member_bit(view.owner);
+			found.role = r;
+		} else {
+			found.why_not = why_not_up(call, &view);
+		}
 		found.is_known = true;
 	}
+	return found;
+}
+
+/* `id` is as in struct maintenance_order. NULL: there is no such resource. */
+static const char *resource_named(const struct config *config, uint32_t id)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if ((uint32_t)name_id(config->resources[i].name) == id)
+			return config->resources[i].name;
+	return NULL;
+}
+
+uint8_t handle_maintenance(const struct call *call, const char **resource)
+{
+	const char *name = call->request->role;
+	const struct maintenance_survey found = maintain_all(call);
+	const bool is_role = setup_role_of(call->setup, name_id(name)) < call->setup->role_count;
+
+	*resource = is_role ? NULL : resource_named(call->daemon->config, (uint32_t)name_id(name));
 	if (found.is_here)
 		reply_maintenance(call, &found);
-	else if (found.is_known)
-		call_refuse(call, "%s is not up on this node: %s", name, found.elsewhere);
-	else
+	else if (!found.is_known)
 		call_refuse(call, "unknown role or resource %s", name);
+	else if (found.owners == 0)
+		call_refuse(call, "%s is not up: %s", name, found.why_not);
+	else if ((found.owners & (found.owners - 1)) != 0)
+		call_refuse(call, "%s runs on several nodes; run this on the node that you mean",
+		            name);
+	else
+		return found.role;
+	return ROLES_MAX;
+}
+
+void maintenance_for_peer(const struct dispatcher_settings *daemon, const struct request *request)
+{
+	const struct setup *setup = &daemon->config->setup;
+	const struct maintenance_order order = maintenance_order_of(request->target);
+	char reason[REQUEST_NOTE_BYTES];
+	const struct control_request typed = {
+	    .role = order.resource == 0 ? setup->roles[setup_role_of(setup, request->role)].name
+	                                : resource_named(daemon->config, order.resource),
+	    .limit = span_ms(order.duration_ms),
+	    .ends = order.duration_ms == 0,
+	    .reason = reason};
+
+	memcpy(reason, request->note, sizeof reason);
+	plain_make(reason);
+	if (typed.role != NULL)
+		(void)maintain_all(
+		    &(struct call){.daemon = daemon, .setup = setup, .request = &typed});
 }
 
 void handle_disarm(const struct call *call)

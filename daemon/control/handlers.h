@@ -62,7 +62,12 @@ void handle_check(const struct call *call);
 void handle_digest(const struct call *call);
 void handle_reload(const struct call *call);
 void handle_rehearsed(const struct call *call);
-void handle_maintenance(const struct call *call);
+/* Returns ROLES_MAX if it has replied. Otherwise the caller has to pass the request on to the owner
+ * of the returned role. *resource is then a name in the configuration, or NULL for the whole
+ * role. */
+uint8_t handle_maintenance(const struct call *call, const char **resource);
+/* Carries out the REQUEST_MAINTAIN of another member, as if it had been typed here. */
+void maintenance_for_peer(const struct dispatcher_settings *daemon, const struct request *request);
 void handle_disarm(const struct call *call);
 
 /*

@@ -11,7 +11,7 @@
 
 struct words {
 	const char *role, *name, *other, *target, *why, *copies;
-	char limit[SPAN_TEXT_BYTES];
+	char limit[SPAN_TEXT_BYTES], duration[SPAN_TEXT_BYTES];
 };
 
 static const char *const accepted[REQUEST_KINDS] = {
@@ -49,10 +49,11 @@ static const char restart_timeout[] =
     "no result for {name} within {limit}; it may still be under way: see `failoverd status {role}`";
 
 static const char *const timed_out[REQUEST_KINDS] = {
-    [REQUEST_MOVE] = role_timeout,       [REQUEST_STOP] = role_timeout,
-    [REQUEST_START] = role_timeout,      [REQUEST_PAUSE] = node_timeout,
-    [REQUEST_RESUME] = node_timeout,     [REQUEST_CLEAR] = node_timeout,
-    [REQUEST_RESTART] = restart_timeout, [REQUEST_RELOAD] = restart_timeout,
+    [REQUEST_MOVE] = role_timeout,        [REQUEST_STOP] = role_timeout,
+    [REQUEST_START] = role_timeout,       [REQUEST_PAUSE] = node_timeout,
+    [REQUEST_RESUME] = node_timeout,      [REQUEST_CLEAR] = node_timeout,
+    [REQUEST_RESTART] = restart_timeout,  [REQUEST_RELOAD] = restart_timeout,
+    [REQUEST_MAINTAIN] = restart_timeout,
 };
 
 /* The same for every command; NULL: see the tables above. */
@@ -158,6 +159,30 @@ static const char *template_of_copies(const struct answer *answer, const struct 
 	return NULL;
 }
 
+/* The detail of the answer says how much of the role was in maintenance before. NULL: the sentence
+ * is the same as for a restart. */
+static const char *template_of_maintenance(const struct answer *answer,
+                                           const struct answer_about *about)
+{
+	if (answer->verdict == VERDICT_MISMATCH)
+		return "{target} has a different configuration, which may lack {name}; run this "
+		       "there";
+	if (answer->verdict != VERDICT_ACCEPTED)
+		return NULL;
+	if (about->duration.ns > 0)
+		return "failures of {name} are ignored for {duration}";
+	if (answer->detail == MAINTAINED_NOTHING)
+		return "{name} is not in maintenance";
+	if (about->resource == NULL && answer->detail == MAINTAINED_RESOURCES)
+		return "{name} has no maintenance of its own; `failoverd status {role}` shows that "
+		       "of its resources";
+	if (about->resource != NULL && answer->detail == MAINTAINED_ROLE)
+		return "{name} has no maintenance of its own now; `failoverd status {role}` shows "
+		       "whether that of {role} lasts";
+	return about->resource == NULL ? "the maintenance of {name} ends now"
+	                               : "{name} is not in maintenance now";
+}
+
 static const char *template_of(enum verdict verdict, const struct answer_about *about)
 {
 	const enum request_kind kind = about->kind;
@@ -168,7 +193,7 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 		       "other voters; if they are lost, see `failoverd help force-quorum`";
 	if (kind == REQUEST_RELOAD && not_reloaded[verdict] != NULL)
 		return not_reloaded[verdict];
-	if (request_is_restart(kind) && not_restarted[verdict] != NULL)
+	if (request_is_for_resources(kind) && not_restarted[verdict] != NULL)
 		return not_restarted[verdict];
 	if (request_is_seed(kind) && not_seeded[verdict] != NULL)
 		return not_seeded[verdict];
@@ -198,9 +223,10 @@ static const char *word_at(const char *at, const struct words *words, size_t *le
 		const char *place;
 		const char *word;
 	} places[] = {
-	    {"{role}", words->role},     {"{other}", words->other}, {"{target}", words->target},
-	    {"{why}", words->why},       {"{limit}", words->limit}, {"{name}", words->name},
-	    {"{copies}", words->copies},
+	    {"{role}", words->role},     {"{other}", words->other},
+	    {"{target}", words->target}, {"{why}", words->why},
+	    {"{limit}", words->limit},   {"{name}", words->name},
+	    {"{copies}", words->copies}, {"{duration}", words->duration},
 	};
 
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
@@ -243,7 +269,9 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	    .why = unfit_sentences[why],
 	    .copies = about->outage != NULL ? about->outage : about->behind,
 	};
-	const char *template = template_of_copies(answer, about);
+	const char *template = about->kind == REQUEST_MAINTAIN
+	                           ? template_of_maintenance(answer, about)
+	                           : template_of_copies(answer, about);
 
 	if (about->removed[0] != '\0')
 		words.role = about->removed;
@@ -263,5 +291,6 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 		target = about->target;
 	words.target = target == NO_MEMBER ? "another node" : setup->members[target].name;
 	span_text(about->limit, words.limit);
+	span_text(about->duration, words.duration);
 	expand(template != NULL ? template : template_of(answer->verdict, about), &words, out);
 }

@@ -19,9 +19,11 @@ struct answer_about {
 	uint8_t target;           /* index of a member; NO_MEMBER: none was named */
 	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */
 	struct span limit;
-	struct constraint constraint; /* what is known to keep the role from the target */
-	bool lacks_quorum;            /* this member does */
-	bool is_unowned;              /* the role has no owner */
+	struct span duration;          /* of a maintenance; 0: it ends */
+	char note[REQUEST_NOTE_BYTES]; /* the reason for a maintenance */
+	struct constraint constraint;  /* what is known to keep the role from the target */
+	bool lacks_quorum;             /* this member does */
+	bool is_unowned;               /* the role has no owner */
 	const char *lack; /* what the target lacks, as far as is known here; NULL: not known */
 	/* The resource to restart or reload, or one that a clear retries; borrowed from the
 	 * configuration. NULL: the role as a whole. */

@@ -67,6 +67,11 @@ static void apply_restart(struct daemon *daemon, const struct effect *effect)
 	               effect->as.restart.reloads);
 }
 
+static void apply_maintain(struct daemon *daemon, const struct effect *effect)
+{
+	maintenance_for_peer(&daemon->dispatcher.settings, effect->as.maintain);
+}
+
 static void apply_answer(struct daemon *daemon, const struct effect *effect)
 {
 	dispatcher_answer(&daemon->dispatcher, effect->as.answer.handle, &effect->as.answer.answer);
@@ -258,6 +263,7 @@ static const struct applier {
     [EFFECT_DECISION] = {0, apply_decision}, [EFFECT_LEFT] = {1, apply_left},
     [EFFECT_FENCE] = {1, apply_fence},       [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
     [EFFECT_STATUS] = {1, apply_status},     [EFFECT_CLEAR] = {1, apply_clear},
+    [EFFECT_MAINTAIN] = {0, apply_maintain},
 };
 
 static void apply_turn(struct daemon *daemon, unsigned turn)
@@ -373,12 +379,14 @@ static bool is_about_to_change(const struct daemon *daemon)
 	       (daemon->has_more_pages || runner_has_pending(daemon->runner));
 }
 
-/* Whether resources start or stop; their log lines belong after those of the decision. */
+/* Whether resources start or stop; their log lines belong after those of the decision. Likewise, a
+ * maintenance has to be in force before its answer is sent. */
 static bool has_action(const struct effects *effects)
 {
 	for (uint16_t i = 0; i < effects->count; i++)
 		if (effects->items[i].kind == EFFECT_START ||
-		    effects->items[i].kind == EFFECT_RELEASE)
+		    effects->items[i].kind == EFFECT_RELEASE ||
+		    effects->items[i].kind == EFFECT_MAINTAIN)
 			return true;
 	return false;
 }

@@ -10,6 +10,7 @@
 
 #include "proto/lease/record.h"
 #include "proto/policy/election.h"
+#include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/request.h"
@@ -273,6 +274,42 @@ static void restart(struct step *step, uint8_t r, const struct asked *asked)
 		give_verdict(step, asked, verdict, 0, step->m->self_id);
 }
 
+/* The shell of an owner sends no request for its own roles, so in that case the role has moved. */
+static enum verdict judge_maintenance(const struct member *m, uint8_t r, uint8_t requester,
+                                      const struct request *request)
+{
+	const struct role *role = &m->roles[r];
+	if (requester == m->setup->self ||
+	    request->follows != restart_follows(role->claim.epoch, m->incarnation))
+		return VERDICT_SUPERSEDED;
+	if (role->claim.state != CLAIM_HOLDING || role->phase == PHASE_DOWN)
+		return VERDICT_NOT_UP;
+	/* The file here may lack the resource. */
+	if (maintenance_order_of(request->target).resource != 0 &&
+	    m->peers[requester].config_differs)
+		return VERDICT_MISMATCH;
+	return VERDICT_ACCEPTED;
+}
+
+/* The answer says how much of the role was in maintenance before. A request comes again if its
+ * answer has expired, and must not undo a later command then. */
+static void maintain(struct step *step, uint8_t r, const struct asked *asked)
+{
+	struct member *m = step->m;
+	const uint8_t requester = member_index(m, asked->requester);
+	const enum verdict verdict = judge_maintenance(m, r, requester, asked->request);
+	if (verdict == VERDICT_ACCEPTED &&
+	    m->peers[requester].maintained_for != asked->request->id) {
+		/* The requester repeats it, so it can wait for a step with fewer effects. */
+		if (step->out->count >= EFFECTS_MAX - ACTS_MAX)
+			return;
+		m->peers[requester].maintained_for = asked->request->id;
+		step_maintain(step, asked->request);
+	}
+	give_verdict(step, asked, verdict, (uint8_t)m->roles[r].claim.policy.maintained,
+	             m->self_id);
+}
+
 static void carry_out_as_owner(struct step *step, const struct asked *asked)
 {
 	const struct member *m = step->m;
@@ -286,6 +323,8 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 		return;
 	if (request_is_restart(asked->request->kind))
 		restart(step, r, asked);
+	else if (asked->request->kind == REQUEST_MAINTAIN)
+		maintain(step, r, asked);
 	else if (role->claim.is_held) /* no majority could store it, or vote for another owner */
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)
@@ -432,6 +471,7 @@ static void command_carry_out(struct step *step, const struct asked *asked)
 	case REQUEST_START:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
 		carry_out_as_owner(step, asked);

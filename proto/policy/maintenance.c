@@ -22,6 +22,16 @@ static const enum maintained blocked_by[RELEASE_REASONS] = {
     [RELEASE_CONSTRAINT] = MAINTAINED_RESOURCES, [RELEASE_PENALTY] = MAINTAINED_RESOURCES,
 };
 
+uint64_t maintenance_target(struct maintenance_order order)
+{
+	return (uint64_t)order.duration_ms << 32 | order.resource;
+}
+
+struct maintenance_order maintenance_order_of(uint64_t target)
+{
+	return (struct maintenance_order){(uint32_t)target, (uint32_t)(target >> 32)};
+}
+
 void maintenance_hear(struct step *step, const struct event *event)
 {
 	struct claim *claim = &step->m->roles[event->as.maintenance.role].claim;

@@ -9,6 +9,16 @@
 
 #include "proto/state/step.h"
 
+/* What REQUEST_MAINTAIN asks for. */
+struct maintenance_order {
+	uint32_t resource;    /* the lower half of its name_id; 0: the whole role */
+	uint32_t duration_ms; /* 0: the maintenance ends */
+};
+
+/* These convert an order to request.target, and back. */
+uint64_t maintenance_target(struct maintenance_order order);
+struct maintenance_order maintenance_order_of(uint64_t target);
+
 /* EVENT_MAINTENANCE; ignored unless this member holds the role at that epoch. */
 void maintenance_hear(struct step *step, const struct event *event);
 void maintenance_fill_report(const struct claim *claim, struct instant now,

@@ -8,7 +8,9 @@
 #include "proto/policy/request.h"
 
 #include <assert.h>
+#include <stddef.h>
 
+#include "proto/base/bytes.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -129,6 +131,7 @@ static uint64_t follows(const struct step *step, const struct request *request)
 		return owner_epoch(step, roles_find(m, request->role), &incarnation);
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_MAINTAIN:
 		epoch = owner_epoch(step, roles_find(m, request->role), &incarnation);
 		return epoch == 0 ? 0 : restart_follows(epoch, incarnation);
 	case REQUEST_STOP:
@@ -181,7 +184,7 @@ static void form(struct step *step, uint8_t i)
 	own->is_held_back = false;
 	step_changed(step);
 	const bool needs_owner =
-	    own->request.kind == REQUEST_MOVE || request_is_restart(own->request.kind);
+	    own->request.kind == REQUEST_MOVE || request_is_for_resources(own->request.kind);
 	if (!needs_owner || own->request.follows != 0)
 		return;
 	const struct role *role = &m->roles[roles_find(m, own->request.role)];
@@ -219,8 +222,12 @@ void request_submit(struct step *step, const struct event *event)
 	    .handle = event->as.request.handle,
 	    .expires = instant_plus(step->now, event->as.request.limit),
 	};
-	if (request_is_restart(event->as.request.kind))
+	if (request_is_for_resources(event->as.request.kind))
 		m->requests[m->request_count - 1].request.target = event->as.request.resource;
+	const char *note =
+	    event->as.request.kind == REQUEST_MAINTAIN ? event->as.request.note : NULL;
+	for (size_t i = 0; note != NULL && i < REQUEST_NOTE_BYTES - 1 && note[i] != '\0'; i++)
+		m->requests[m->request_count - 1].request.note[i] = byte_of_text((uint8_t)note[i]);
 	if (!looks_around(step))
 		form(step, m->request_count - 1);
 }
@@ -314,7 +321,7 @@ static void forget_answers(struct step *step)
 /* A restart may take long, but is not waited for once the daemon that had it is gone. */
 static bool is_orphaned(const struct step *step, const struct own_request *own)
 {
-	return request_is_restart(own->request.kind) && !own->is_held_back &&
+	return request_is_for_resources(own->request.kind) && !own->is_held_back &&
 	       own->request.follows != follows(step, &own->request);
 }
 

@@ -26,8 +26,9 @@ enum effect_kind {
 	/* Ask whether a member is off, and switch nothing; answer STATUS, unless an EFFECT_FENCE
 	 * against that member comes first. */
 	EFFECT_STATUS,
-	EFFECT_CLEAR,   /* an operator has cleared the failures of role here; no answer */
-	EFFECT_RESTART, /* restart or reload resources of role in place; answer RESTARTED */
+	EFFECT_CLEAR,    /* an operator has cleared the failures of role here; no answer */
+	EFFECT_RESTART,  /* restart or reload resources of role in place; answer RESTARTED */
+	EFFECT_MAINTAIN, /* begin or end a maintenance that another member asks for; no answer */
 };
 
 struct effect {
@@ -62,6 +63,7 @@ struct effect {
 			uint64_t resource; /* its name_id; 0: the whole role */
 			bool reloads;
 		} restart;
+		const struct request *maintain; /* borrowed until the next step */
 	} as;
 };
 

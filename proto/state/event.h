@@ -104,7 +104,8 @@ struct event {
 			enum request_kind kind;
 			uint8_t role;      /* index in setup.roles; ignored for pause and resume */
 			uint8_t target;    /* index of a member; NO_MEMBER for move: choose */
-			uint64_t resource; /* restart, reload: its name_id; 0: the whole role */
+			uint64_t resource; /* restart, reload, maintenance: as request.target */
+			const char *note; /* of a maintenance; borrowed for the step; may be NULL */
 			uint64_t
 			    handle; /* the shell's own name for it, returned by EFFECT_ANSWER */
 			/* VERDICT_TIMEOUT after this long without an answer. 0 withdraws the

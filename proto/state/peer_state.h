@@ -124,6 +124,7 @@ struct peer {
 	struct instant requests_fresh_until; /* of the page that said them */
 	uint8_t request_count;
 	struct request requests[REQUESTS_MAX];
+	uint64_t maintained_for; /* id of its last request for a maintenance that was carried out */
 	struct path paths[PATHS_MAX];
 	uint8_t silent_paths; /* bits, as last said; see silent_paths.c */
 	uint8_t

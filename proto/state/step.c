@@ -123,6 +123,11 @@ void step_restart(struct step *step, uint8_t role, const struct request *request
 	effect->as.restart.reloads = request->kind == REQUEST_RELOAD;
 }
 
+void step_maintain(struct step *step, const struct request *request)
+{
+	add(step, EFFECT_MAINTAIN)->as.maintain = request;
+}
+
 void step_clear(struct step *step, uint8_t role)
 {
 	add(step, EFFECT_CLEAR)->as.resources.role = role;

@@ -45,6 +45,7 @@ void step_log_limited(struct step *step, struct decision decision);
 void step_start(struct step *step, uint8_t role);
 void step_release(struct step *step, uint8_t role);
 void step_restart(struct step *step, uint8_t role, const struct request *request);
+void step_maintain(struct step *step, const struct request *request);
 void step_clear(struct step *step, uint8_t role);
 void step_answer(struct step *step, uint64_t handle, struct answer answer);
 void step_left(struct step *step);

@@ -79,6 +79,7 @@ static const struct {
     [REQUEST_CLEAR] = {.role = true, .target = true},
     [REQUEST_RESTART] = {.role = true},
     [REQUEST_RELOAD] = {.role = true},
+    [REQUEST_MAINTAIN] = {.role = true},
     [REQUEST_SEED] = {.role = true, .target = true},
     [REQUEST_RESEED] = {.role = true, .target = true},
 };
@@ -375,11 +376,17 @@ const char *wanted_word(enum wanted wanted)
 const char *request_word(enum request_kind kind)
 {
 	static const char *const words[REQUEST_KINDS] = {
-	    [REQUEST_MOVE] = "move",       [REQUEST_STOP] = "stop",
-	    [REQUEST_START] = "start",     [REQUEST_PAUSE] = "pause",
-	    [REQUEST_RESUME] = "resume",   [REQUEST_CLEAR] = "clear",
-	    [REQUEST_RESTART] = "restart", [REQUEST_RELOAD] = "reload",
-	    [REQUEST_SEED] = "seed",       [REQUEST_RESEED] = "accept-data-loss",
+	    [REQUEST_MOVE] = "move",
+	    [REQUEST_STOP] = "stop",
+	    [REQUEST_START] = "start",
+	    [REQUEST_PAUSE] = "pause",
+	    [REQUEST_RESUME] = "resume",
+	    [REQUEST_CLEAR] = "clear",
+	    [REQUEST_RESTART] = "restart",
+	    [REQUEST_RELOAD] = "reload",
+	    [REQUEST_SEED] = "seed",
+	    [REQUEST_RESEED] = "accept-data-loss",
+	    [REQUEST_MAINTAIN] = "maintenance",
 	};
 	return words[kind];
 }

@@ -72,11 +72,13 @@ enum request_kind {
 	REQUEST_RESUME,
 	REQUEST_CLEAR,
 	REQUEST_RESTART,
-	REQUEST_RELOAD, /* of one resource: it rereads its own files */
-	REQUEST_SEED,   /* the copy of the target becomes the first of the role's data */
-	REQUEST_RESEED, /* the same in place of an in-sync set: writes may be lost */
+	REQUEST_RELOAD,   /* of one resource: it rereads its own files */
+	REQUEST_SEED,     /* the copy of the target becomes the first of the role's data */
+	REQUEST_RESEED,   /* the same in place of an in-sync set: writes may be lost */
+	REQUEST_MAINTAIN, /* begins or ends the maintenance of a role or one of its resources */
 };
-enum { REQUEST_KINDS = REQUEST_RESEED + 1 };
+enum { REQUEST_KINDS = REQUEST_MAINTAIN + 1 };
+enum { REQUEST_NOTE_BYTES = 128 };
 
 static inline bool request_is_seed(enum request_kind kind)
 {
@@ -89,19 +91,26 @@ static inline bool request_is_restart(enum request_kind kind)
 	return kind == REQUEST_RESTART || kind == REQUEST_RELOAD;
 }
 
+/* Whether it is meant for the resources on the present owner, and for no later owner or daemon. */
+static inline bool request_is_for_resources(enum request_kind kind)
+{
+	return request_is_restart(kind) || kind == REQUEST_MAINTAIN;
+}
+
 /* A command typed at the sender, repeated in its heartbeats until it is answered. */
 struct request {
 	uint64_t id; /* unique for its sender, even across restarts; 0: none */
 	enum request_kind kind;
 	uint64_t role; /* 0 for pause and resume */
 	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
-	 * resource; 0: the whole role. */
+	 * resource; 0: the whole role. For a maintenance see maintenance_target. */
 	uint64_t target;
 	/* The state that the command was given in, so that it is not applied twice or after a later
 	 * change: for move the owner's epoch, for stop and start the role's record.counter, for
 	 * pause and resume the node's pause_counter, for restart and reload see restart_follows,
 	 * for seed and reseed the version of the in-sync set. 0 for clear, which is idempotent. */
 	uint64_t follows;
+	char note[REQUEST_NOTE_BYTES]; /* the reason for a maintenance; see byte_of_text */
 };
 
 enum verdict {

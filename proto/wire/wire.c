@@ -133,23 +133,32 @@ static enum code get_membership(struct reader *reader, struct heartbeat *heartbe
 
 /* Requests. */
 
+enum { BIT_NOTE = 1 << 7 }; /* in the byte of the kind */
+
 static void put_request(struct writer *writer, const struct request *request)
 {
+	const bool has_note = request->note[0] != '\0';
+
 	writer_put(writer, request->id, 8);
-	writer_put(writer, request->kind, 1);
+	writer_put(writer, request->kind | (has_note ? BIT_NOTE : 0u), 1);
 	writer_put(writer, request->role, 8);
 	writer_put(writer, request->target, 8);
 	writer_put(writer, request->follows, 8);
+	if (has_note)
+		wire_put_text(writer, request->note, sizeof request->note);
 }
 
 static struct request get_request(struct reader *reader)
 {
-	struct request request;
+	struct request request = {0};
 	request.id = reader_take(reader, 8);
-	request.kind = (enum request_kind)reader_take(reader, 1);
+	const uint64_t kind = reader_take(reader, 1);
+	request.kind = (enum request_kind)(kind & ~(uint64_t)BIT_NOTE);
 	request.role = reader_take(reader, 8);
 	request.target = reader_take(reader, 8);
 	request.follows = reader_take(reader, 8);
+	if ((kind & BIT_NOTE) != 0)
+		wire_get_text(reader, request.note, sizeof request.note);
 	return request;
 }
 

@@ -127,6 +127,7 @@ static void obey(struct game *g)
 			g->has_left = true;
 			break;
 		case EFFECT_RESTART:
+		case EFFECT_MAINTAIN:
 		case EFFECT_ANSWER:
 		case EFFECT_CLEAR:
 		case EFFECT_DECISION:

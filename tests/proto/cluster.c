@@ -211,6 +211,9 @@ static void apply(struct cluster *c, uint8_t i, const struct effect *effect)
 		c->status = (struct status_asked){c->status.count + 1, i, effect->as.status.member,
 		                                  effect->as.status.number};
 		break;
+	case EFFECT_MAINTAIN:
+		c->maintenances++;
+		break;
 	case EFFECT_RESTART:
 		c->restarts++;
 		break;

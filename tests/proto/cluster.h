@@ -56,6 +56,7 @@ struct cluster {
 	struct cluster_store store;
 	bool up[CLUSTER_MEMBERS];
 	unsigned starts[CLUSTER_MEMBERS];
+	unsigned maintenances; /* begun or ended for another member */
 	unsigned restarts;     /* asked for on any member; RESTARTED comes from the test */
 	struct cluster_cause { /* of the last start or release */
 		const char *word;

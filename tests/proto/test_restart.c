@@ -113,6 +113,39 @@ START_TEST(the_next_worker_of_the_owner_does_not_repeat_it)
 }
 END_TEST
 
+START_TEST(a_maintenance_is_carried_out_once_although_its_answer_is_lost)
+{
+	struct cluster *c = cluster_settled(false);
+
+	c->deaf[THIRD] = true;
+	cluster_request(c, THIRD, REQUEST_MAINTAIN, NO_MEMBER);
+	ck_assert_uint_eq(c->maintenances, 1);
+	c->members[ALPHA].owed_count = 0;
+	c->deaf[THIRD] = false;
+	cluster_run(c, span_ms(1000));
+	ck_assert_uint_eq(c->answers, 1);
+	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);
+	ck_assert_uint_eq(c->maintenances, 1);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(the_maintenance_of_a_resource_is_refused_if_the_owner_has_another_file)
+{
+	struct cluster *c = cluster_settled(false);
+	const struct event event = {
+	    .kind = EVENT_REQUEST,
+	    .as.request = {.kind = REQUEST_MAINTAIN, .resource = 7, .limit = span_ms(5000)}};
+
+	c->setups[THIRD].config_digest++;
+	cluster_step(c, THIRD, event);
+	cluster_run(c, span_ms(1000));
+	ck_assert_int_eq(c->last_answer.verdict, VERDICT_MISMATCH);
+	ck_assert_uint_eq(c->maintenances, 0);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -122,6 +155,8 @@ int main(void)
 	    the_wait_ends_with_the_owner_and_its_successor_restarts_nothing,
 	    the_next_worker_of_the_owner_does_not_repeat_it,
 	    the_answer_waits_for_the_resources_and_is_their_result,
+	    a_maintenance_is_carried_out_once_although_its_answer_is_lost,
+	    the_maintenance_of_a_resource_is_refused_if_the_owner_has_another_file,
 	};
 	return suite_run(&(struct suite){.name = "restart"}, tests);
 }

@@ -56,8 +56,10 @@ END_TEST
 START_TEST(a_retired_role_that_nobody_else_can_take_ends_within_a_lease)
 {
 	struct cluster *c = settled();
-	struct event pause = {.kind = EVENT_REQUEST,
-	                      .as.request = {REQUEST_PAUSE, 0, BETA, 0, 1, span_ms(9000)}};
+	struct event pause = {
+	    .kind = EVENT_REQUEST,
+	    .as.request = {
+		.kind = REQUEST_PAUSE, .target = BETA, .handle = 1, .limit = span_ms(9000)}};
 	cluster_step(c, BETA, pause);
 	pause.as.request.target = THIRD;
 	cluster_step(c, THIRD, pause);

@@ -181,7 +181,8 @@ static void look_at_event(struct scenario *scenario, uint8_t self, const struct 
 
 	if (event->kind == EVENT_HEARTBEAT) {
 		hear(scenario, event->as.heartbeat.page, event->as.heartbeat.sender, self);
-	} else if (event->kind == EVENT_REQUEST && !request_is_restart(event->as.request.kind)) {
+	} else if (event->kind == EVENT_REQUEST &&
+	           !request_is_for_resources(event->as.request.kind)) {
 		add_request(scenario, name.text, event);
 	} else if (event->kind == EVENT_LEAVE && !seen->has_left) {
 		seen->has_left = true;

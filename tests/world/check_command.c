@@ -27,6 +27,7 @@ static enum request_kind opposite(enum request_kind kind)
 	case REQUEST_CLEAR:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
 		break;
@@ -111,6 +112,7 @@ static void acknowledged(struct check *check, const struct check_request *entry)
 	case REQUEST_CLEAR:
 	case REQUEST_RESTART:
 	case REQUEST_RELOAD:
+	case REQUEST_MAINTAIN:
 	case REQUEST_SEED:
 	case REQUEST_RESEED:
 		break;

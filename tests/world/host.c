@@ -102,6 +102,7 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 		agent_ask(world, h, effect);
 		break;
 	case EFFECT_RESTART: /* no world asks for one */
+	case EFFECT_MAINTAIN:
 	case EFFECT_CLEAR:
 	case EFFECT_DECISION:
 	case EFFECT_LEFT:

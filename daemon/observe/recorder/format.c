@@ -190,11 +190,22 @@ static void pack_persisted(struct codec *codec, struct entry_history *history, s
 	varint_u64(codec, &entry->event.as.write_seq);
 }
 
+static void pack_reason(struct codec *codec, struct entry_history *history, const char **reason)
+{
+	if (!codec->is_reading) {
+		memset(history->reason, 0, sizeof history->reason);
+		memcpy(history->reason, *reason, strnlen(*reason, sizeof history->reason - 1));
+	}
+	varint_bytes(codec, history->reason, sizeof history->reason);
+	history->reason[sizeof history->reason - 1] = '\0';
+	if (codec->is_reading)
+		*reason = history->reason;
+}
+
 static void pack_request(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
 	uint8_t kind = (uint8_t)entry->event.as.request.kind;
 
-	(void)history;
 	pack_index(codec, &kind, REQUEST_KINDS);
 	entry->event.as.request.kind = kind;
 	pack_role(codec, &entry->event.as.request.role);
@@ -204,8 +215,13 @@ static void pack_request(struct codec *codec, struct entry_history *history, str
 		codec->has_failed = true;
 	varint_u64(codec, &entry->event.as.request.handle);
 	varint_i64(codec, &entry->event.as.request.limit.ns);
-	if (request_is_restart(entry->event.as.request.kind))
+	if (request_is_for_resources(entry->event.as.request.kind))
 		varint_u64(codec, &entry->event.as.request.resource);
+	if (kind != REQUEST_MAINTAIN)
+		return;
+	if (!codec->is_reading && entry->event.as.request.note == NULL)
+		entry->event.as.request.note = "";
+	pack_reason(codec, history, &entry->event.as.request.note);
 }
 
 static void pack_fenced(struct codec *codec, struct entry_history *history, struct entry *entry)
@@ -230,18 +246,6 @@ static void pack_status(struct codec *codec, struct entry_history *history, stru
 	entry->event.as.status.number = (uint32_t)number;
 	pack_index(codec, &power, POWERS);
 	entry->event.as.status.power = power;
-}
-
-static void pack_reason(struct codec *codec, struct entry_history *history, const char **reason)
-{
-	if (!codec->is_reading) {
-		memset(history->reason, 0, sizeof history->reason);
-		memcpy(history->reason, *reason, strnlen(*reason, sizeof history->reason - 1));
-	}
-	varint_bytes(codec, history->reason, sizeof history->reason);
-	history->reason[sizeof history->reason - 1] = '\0';
-	if (codec->is_reading)
-		*reason = history->reason;
 }
 
 static void pack_force(struct codec *codec, struct entry_history *history, struct entry *entry)
@@ -564,6 +568,8 @@ static uint64_t mix_effect(uint64_t digest, const struct effect *effect)
 		return mix(digest, effect->as.fence.incarnation);
 	case EFFECT_STATUS:
 		return mix(mix(digest, effect->as.status.member), effect->as.status.number);
+	case EFFECT_MAINTAIN:
+		return mix(mix(digest, effect->as.maintain->role), effect->as.maintain->target);
 	case EFFECT_RESTART:
 		digest = mix(mix(digest, effect->as.restart.role), effect->as.restart.reloads);
 		return mix(digest, effect->as.restart.resource);

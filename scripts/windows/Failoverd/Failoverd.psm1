@@ -616,7 +616,7 @@ function Restart-FailoverdResource {
 function Suspend-FailoverdResource {
     <#
     .SYNOPSIS
-    Begins a maintenance, in which failures of a resource are ignored. Run it on the owner.
+    Begins a maintenance, in which failures of a resource are ignored.
     .EXAMPLE
     Suspend-FailoverdResource app -Minutes 10 -Reason 'new certificate'
     #>
@@ -642,7 +642,7 @@ function Suspend-FailoverdResource {
 function Resume-FailoverdResource {
     <#
     .SYNOPSIS
-    Ends the maintenance of a resource. Run it on the owner.
+    Ends the maintenance of a resource.
     .EXAMPLE
     Get-FailoverdResource | Where-Object MaintenanceMode | Resume-FailoverdResource
     #>

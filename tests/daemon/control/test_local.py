@@ -192,8 +192,6 @@ def test_a_paused_node_is_refused_as_target_until_it_is_resumed(cluster):
 
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
-    result = cluster.beta.ask("maintenance", "web")
-    assert result.returncode == REFUSED and "ask its owner, alpha" in result.stderr
     result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--reason", "new disks")
     assert (result.returncode, result.stdout) == (
         DONE, "failures of web are ignored for 1h\n")
@@ -203,10 +201,25 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     assert any("für Müller?" in w for w in cluster.alpha.status()["risks"])
     assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
     until(lambda: cluster.alpha.status()["roles"][0]["maintenance_ms"] is None, "it is over")
-    assert "ask its owner, alpha" in cluster.beta.ask("maintenance", "app").stderr
     assert "unknown role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
     assert cluster.alpha.ask("maintenance", "app").returncode == DONE
     assert [w.split()[0] for w in cluster.alpha.status()["risks"] if "in maint" in w] == ["app"]
+
+
+def test_any_member_begins_and_ends_a_maintenance(cluster):
+    def risks():
+        return [text for text in cluster.alpha.status()["risks"] if "in maint" in text]
+
+    cluster.start().owned("alpha")
+    for member in (cluster.beta, cluster.w1):
+        until(lambda: member.status()["roles"][0]["phase"] == "up", "all know the owner")
+    for name in ("web", "app"):
+        result = cluster.w1.ask("maintenance", name, "--for", "1h", "--reason", "für Müller")
+        assert (result.returncode, result.stdout) == (
+            DONE, f"failures of {name} are ignored for 1h\n"), result
+        assert [text.split()[0] for text in risks() if "für Müller" in text] == [name]
+        assert cluster.beta.ask("maintenance", name, "--end").returncode == DONE
+        until(lambda: not risks(), "it is over")
 
 
 def test_what_would_happen_if_members_failed(cluster):
