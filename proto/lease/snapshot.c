@@ -130,6 +130,19 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	role_set_owner(role, m->self_id, claim->epoch);
 }
 
+/* A reload does not lift failover_limit, but a shorter window in the new file shortens the wait. */
+static void take_failovers(struct member *m, uint8_t r, const struct kept_role *kept,
+                           struct instant now)
+{
+	struct role *role = &m->roles[r];
+	if (r >= m->setup->role_count || m->setup->roles[r].failovers == 0)
+		return;
+	role->failovers_full_at = instant_earlier(
+	    kept->failovers_full_at, instant_plus(now, m->setup->roles[r].failover_window));
+	role->lost_epoch = kept->lost_epoch;
+	role_set_owner(role, kept->lost_owner, kept->lost_epoch);
+}
+
 static void take_kept_role(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct role *role = slot_of(m, kept->role);
@@ -157,6 +170,7 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	role->claim.epoch = kept->claim_epoch;
 	role->claim.won = kept->won;
 	role->replication.highest_durable = kept->highest_durable;
+	take_failovers(m, r, kept, now);
 	if (resumes)
 		resume_claim(m, role, kept, now);
 }
@@ -293,6 +307,7 @@ void member_keep(const struct member *m, struct kept *out)
 	out->role_count = m->role_count;
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct role *role = &m->roles[r];
+		const bool is_lost = role->lost_epoch == role->noted_owner_epoch;
 		out->roles[r] = (struct kept_role){
 		    .role = role->id,
 		    .holder = role->voter.holder,
@@ -304,6 +319,9 @@ void member_keep(const struct member *m, struct kept *out)
 		    .promised = role->promised,
 		    .top = role->voter.seen,
 		    .highest_durable = role->replication.highest_durable,
+		    .failovers_full_at = role->failovers_full_at,
+		    .lost_owner = is_lost ? role->last_owner : 0,
+		    .lost_epoch = is_lost ? role->lost_epoch : 0,
 		    .claim = role->claim.state,
 		    .claim_epoch = role->claim.epoch,
 		    .won = role->claim.won,

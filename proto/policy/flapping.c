@@ -7,7 +7,7 @@
  * What counts is the loss of an owner: it is silent, or it released the role because that could not
  * run there. Whatever an operator or a daemon does in order is neither counted nor delayed, and the
  * last owner may always try again. Each node counts for itself, by what it hears, and begins
- * with none. Safety does not depend on it.
+ * with none after a reboot. Safety does not depend on it.
  */
 #include "proto/policy/flapping.h"
 

@@ -57,6 +57,9 @@ struct kept_role {
 	bool endless;
 	uint64_t top;
 	uint64_t highest_durable; /* of the local copy: a new file may point to older data */
+	/* for failover_limit; see flapping.c */
+	struct instant failovers_full_at;
+	uint64_t lost_owner, lost_epoch; /* the last owner, if it was lost; else 0 */
 	/* as claimant */
 	enum claim_state claim;
 	uint64_t claim_epoch, won;

@@ -146,6 +146,30 @@ START_TEST(the_maintenance_of_a_resource_is_refused_if_the_owner_has_another_fil
 }
 END_TEST
 
+START_TEST(a_new_daemon_still_waits_for_the_failover_limit)
+{
+	struct cluster *c = cluster_settled(true);
+	struct durable disk;
+	struct kept kept = {0};
+
+	c->setups[THIRD].roles[0].failovers = 1;
+	c->setups[THIRD].roles[0].failover_window = span_ms(60000);
+	for (uint8_t owner = ALPHA; owner <= BETA; owner++) {
+		ck_assert_uint_eq(cluster_owner(c), owner);
+		cluster_step(c, owner, (struct event){.kind = EVENT_FITNESS});
+		cluster_run(c, span_ms(5000));
+	}
+	(void)member_durable(&c->members[THIRD], &disk);
+	member_keep(&c->members[THIRD], &kept);
+	cluster_boot(c, THIRD, &disk, &kept);
+	cluster_run(c, span_ms(40000));
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	cluster_run(c, span_ms(20000));
+	ck_assert_uint_eq(cluster_owner(c), THIRD);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -157,6 +181,7 @@ int main(void)
 	    the_answer_waits_for_the_resources_and_is_their_result,
 	    a_maintenance_is_carried_out_once_although_its_answer_is_lost,
 	    the_maintenance_of_a_resource_is_refused_if_the_owner_has_another_file,
+	    a_new_daemon_still_waits_for_the_failover_limit,
 	};
 	return suite_run(&(struct suite){.name = "restart"}, tests);
 }
