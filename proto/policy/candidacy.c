@@ -96,12 +96,24 @@ static bool was_last_owner(const struct role *role)
 	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
 }
 
+/* Whether the role has never had an owner, and this node was the last to run its resources under
+ * another name. An owner's own vote still says which resources it was for. */
+static bool was_renamed_here(const struct member *m, uint8_t r)
+{
+	for (uint8_t o = 0; m->roles[r].record.epoch == 0 && o < m->role_count; o++)
+		if (was_last_owner(&m->roles[o]) &&
+		    identities_meet(&m->roles[o].promised, &m->setup->roles[r].identities))
+			return true;
+	return false;
+}
+
 /* While failover is suspended, only the last owner acquires a role, or a successor that it
  * named. */
 static bool disarm_holds_back(const struct step *step, uint8_t r)
 {
 	return disarm_is_on(step->m, step->now) && !was_last_owner(&step->m->roles[r]) &&
-	       !fitness_is_successor(step, r) && !owns_its_leader(step->m, r);
+	       !fitness_is_successor(step, r) && !owns_its_leader(step->m, r) &&
+	       !was_renamed_here(step->m, r);
 }
 
 /* Someone wants an owner: to run the role, or to write down what an operator decided. */

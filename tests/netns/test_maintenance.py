@@ -97,3 +97,15 @@ def test_what_is_still_down_after_a_failed_restart_is_restarted_in_place(scene):
     cluster.must("alpha", "maintenance", "web", "--end")
     scene.wait("alpha data start 1", "alpha app start 1")
     all_are_healthy(cluster)
+
+
+@pytest.mark.parametrize("order", [("alpha", "beta", "w1"), ("w1", "beta", "alpha")], ids="-".join)
+def test_a_role_that_is_renamed_in_cluster_maintenance_stays_on_its_node(make, order):
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")])
+    cluster.boot()
+    cluster.must("alpha", "maintenance", "--cluster")
+    cluster.roles[0].name = "shop"
+    cluster.write_configuration()
+    for name in order:
+        cluster.must(name, "reload")
+    cluster.wait_up("shop", "alpha")
