@@ -10,6 +10,7 @@
 #include "daemon/base/json.h"
 #include "daemon/observe/status/status.h"
 #include "proto/explain/voters_view.h"
+#include "proto/state/peers.h"
 
 /* The text follows the name of the member that it is about, if there is one. */
 static const struct {
@@ -205,6 +206,24 @@ static void advise(cJSON *warnings, const struct member *member, const struct me
 		              "lost, see `failoverd help force-quorum`");
 }
 
+/* Until the other members have heard of a force, only the disks of the forced voters record it. */
+static void warn_of_force(cJSON *warnings, const struct member *member,
+                          const struct membership_view *view)
+{
+	const struct setup *setup = member->setup;
+	uint16_t unaware = 0;
+
+	if (view->succession->id.force == 0 || view->succession->id.number != 0 || setup->is_pair)
+		return;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (!setup->members[i].is_passive && !peer_same_voters(member, i) &&
+		    !voters_contain(view->voters, setup->members[i].id))
+			unaware |= member_bit(i);
+	report_members(warnings, setup, unaware,
+	               "may not know of the forced quorum; if all forced voters lose their disks "
+	               "first, epochs fall and the commands since then are lost");
+}
+
 void status_voters(cJSON *to, const struct status_health *health, const struct member *member,
                    struct instant now)
 {
@@ -249,6 +268,7 @@ void status_voters(cJSON *to, const struct status_health *health, const struct m
 		    "its store holds the votes of a cluster that this member does not belong "
 		    "to; check whether hosts of that cluster still run");
 	advise(health->warnings, member, &view, now);
+	warn_of_force(health->warnings, member, &view);
 }
 
 void names_list(const struct setup *setup, uint16_t members, struct buffer *out)
