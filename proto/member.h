@@ -33,6 +33,13 @@
 void member_init(struct member *m, const struct setup *setup, const struct durable *durable,
                  const struct kept *kept, uint64_t seed, struct instant now);
 
+/* Lets a restarted member renew its leases before it has written anything. A caller must call this
+ * at every start or never, before the first step and with the arguments of member_init. Returns a
+ * write_seq for an immediate EVENT_PERSISTED, or 0 if the member has to wait for its disk. The first
+ * snapshot must be written in either case. */
+uint64_t member_use_reserve(struct member *m, const struct durable *durable,
+                            const struct kept *kept);
+
 /* Between member_init and the first step: something of the role may run here from `epoch`, although
  * no claim was kept. It is released like a role whose lease has just ended. The setup must list
  * this member for it. */

@@ -109,6 +109,15 @@ static bool has_waited_enough(const struct guard_link *link)
 	           span_times(link->settings.heartbeat, REPLACE_HEARTBEATS).ns;
 }
 
+static bool must_wait(const struct guard_link *link)
+{
+	const struct guard_link_hooks *hooks = &link->settings.hooks;
+
+	if (!hooks->prolong(hooks->context) && !has_waited_enough(link))
+		return true;
+	return hooks->can_exit != NULL && !hooks->can_exit(hooks->context);
+}
+
 static void stay(struct guard_link *link)
 {
 	link->is_replacing = false;
@@ -127,8 +136,7 @@ static void replace(uv_timer_t *timer)
 		stay(link);
 		return;
 	}
-	if (!link->settings.hooks.prolong(link->settings.hooks.context) &&
-	    !has_waited_enough(link)) {
+	if (must_wait(link)) {
 		link->looks++;
 		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
 		return;

@@ -27,6 +27,10 @@ struct guard_link_hooks {
 	/* This process is about to be replaced: extend the leases to cover that. False: they do not
 	 * yet; the call is repeated for a limited time. */
 	bool (*prolong)(void *context);
+	/* Whether this process could exit at once; NULL: it always can. A process cannot exit while
+	 * one of its threads waits for a disk, and nobody would renew its leases meanwhile. So the
+	 * call is repeated without a limit. */
+	bool (*can_exit)(void *context);
 	/* The replacement is called off. */
 	void (*stay)(void *context);
 	/* The guard will start the installed binary: exit now. */

@@ -246,8 +246,9 @@ static void give_directory(const char *path)
 
 enum code file_make_directory(const char *path, int mode, struct error *error)
 {
-	int failed = platform_directory_make(path, mode);
 	uv_stat_t facts;
+	/* On a frozen file system, mkdir(2) waits even if the directory exists. */
+	int failed = file_stat(path, &facts) == 0 ? UV_EEXIST : platform_directory_make(path, mode);
 
 	if (failed != 0 && failed != UV_EEXIST)
 		return file_failure(error, path, "make the directory", failed);

@@ -51,6 +51,9 @@ struct store {
 
 	uint64_t queued_ns; /* of `work`, by uv_hrtime */
 	struct store_times times;
+	/* When the last write or trial ended, and how long it took with its time in the queue. */
+	uint64_t answered_ns;
+	struct span latency;
 
 	bool waiting; /* `next` is to be written */
 	struct durable next;
@@ -324,6 +327,10 @@ static void work_done(uv_work_t *work, int status)
 		uv_close((uv_handle_t *)&store->timer, free_store);
 		return;
 	}
+	if (store->is_trial) {
+		store->answered_ns = uv_hrtime();
+		store->latency = since(store->queued_ns);
+	}
 	store->must_retry = !store->is_check && !is_written;
 	if (is_written)
 		add_time(&store->times, store->took);
@@ -365,6 +372,19 @@ void store_watch(struct store *store)
 {
 	store->is_watched = true;
 	start_timer(store);
+}
+
+bool store_probe(struct store *store, struct span limit)
+{
+	enum { RECENT_MS = 100 };
+
+	if (store->busy)
+		return false;
+	if (since(store->answered_ns).ns < span_ms(RECENT_MS).ns && store->latency.ns <= limit.ns)
+		return true;
+	store->checks = TRIAL_EVERY - 1;
+	begin_work(store);
+	return false;
 }
 
 struct store_times store_times(const struct store *store)

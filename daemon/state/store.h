@@ -69,6 +69,9 @@ void store_write(struct store *store, const struct durable *durable, uint64_t wr
 /* After a first write: from now on `trouble` is also called within a second or so when the disk
  * refuses writes or hangs, and within a minute when writes would fail for another reason. */
 void store_watch(struct store *store);
+/* Whether the disk has just answered a write within `limit`. If not, this starts a trial write, and
+ * the caller asks again some milliseconds later. Does not block. */
+bool store_probe(struct store *store, struct span limit);
 /* How long successful writes took, with their syncs. */
 struct store_times {
 	struct span last, slowest;

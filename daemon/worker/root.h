@@ -137,6 +137,7 @@ struct daemon {
 	struct strays strays;
 	struct resource_news resource_news;
 	struct net *net;                 /* owned */
+	uint64_t reserved_write;         /* the result of member_use_reserve */
 	struct store *store;             /* owned */
 	struct passive_witness *witness; /* owned; NULL: there is no passive one */
 	struct recorder *recorder;       /* owned; NULL: nothing is recorded */

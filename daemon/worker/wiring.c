@@ -207,6 +207,14 @@ static bool prolong(void *context)
 	return member_may_be_replaced(&daemon->member, platform_now());
 }
 
+/* The last entry of the journal is written after the last renewal. */
+static bool can_exit(void *context)
+{
+	struct daemon *daemon = context;
+
+	return store_probe(daemon->store, span_divided(daemon->member.timing.lease, 2));
+}
+
 static void stay(void *context)
 {
 	struct daemon *daemon = context;
@@ -237,6 +245,7 @@ static enum code open_guard_link(struct daemon *daemon, struct error *error)
 	              .orphaned = events_writes,
 	              .no_guard = no_guard_came,
 	              .prolong = prolong,
+	              .can_exit = can_exit,
 	              .stay = stay,
 	              .replaced = end_for_next_program},
 	};

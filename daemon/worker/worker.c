@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Startup, recovery and exit of the worker. Before the first heartbeat, the new incarnation is on
- * disk, and everything that an earlier one left running is adopted or stopped.
+ * Startup, recovery and exit of the worker. Before the first heartbeat, the new incarnation is
+ * stored or reserved on disk, and everything that an earlier one left running is adopted or stopped.
  */
 #include "daemon/worker/worker.h"
 
@@ -227,7 +227,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	return code;
 }
 
-/* Initializes the member and writes its new incarnation to disk. */
+/* Initializes the member and writes its new incarnation to disk unless that is reserved. */
 static enum code open_member(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -254,8 +254,11 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	            platform_now());
 	release_remains(daemon);
 	leases_read(&daemon->leases, &daemon->member, setup->role_count);
+	daemon->reserved_write =
+	    member_use_reserve(&daemon->member, remembered ? &daemon->durable : NULL, kept);
 	(void)member_durable(&daemon->member, &daemon->durable);
-	if (store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
+	if (daemon->reserved_write == 0 &&
+	    store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
 		return error_wrap(error, "this member cannot store its promises");
 	store_watch(daemon->store);
 	if (joins)
@@ -379,13 +382,24 @@ static void hand_over(struct daemon *daemon)
 	uv_stop(&daemon->loop);
 }
 
+static void begin_heartbeats(struct daemon *daemon)
+{
+	struct event event = {.kind = EVENT_PERSISTED};
+
+	event.as.write_seq = member_durable(&daemon->member, &daemon->durable);
+	if (daemon->reserved_write != 0) {
+		store_write(daemon->store, &daemon->durable, event.as.write_seq);
+		event.as.write_seq = daemon->reserved_write;
+	}
+	events_step(daemon, event);
+}
+
 bool daemon_run(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
 	struct shared_memory *memory = daemon->self_fencing.memory;
 	const bool hands_over =
 	    memory != NULL && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER;
-	struct event event = {.kind = EVENT_PERSISTED};
 	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
 
 	span_text(setup->timing.lease, lease);
@@ -398,8 +412,7 @@ bool daemon_run(struct daemon *daemon)
 	journal_begin(daemon->journal, &daemon->config, hands_over);
 	events_resume_maintenance(daemon);
 	events_gates(daemon);
-	event.as.write_seq = member_durable(&daemon->member, &daemon->durable);
-	events_step(daemon, event);
+	begin_heartbeats(daemon);
 	guard_link_ready(&daemon->guard_link);
 	if (hands_over)
 		hand_over(daemon);

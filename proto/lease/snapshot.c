@@ -263,6 +263,27 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
 	m->incarnation_write_seq = m->reserved_write_seq = m->longest_write_seq = 1;
 }
 
+/*
+ * Each stored incarnation reserves the next one. Only the direct successor on the same boot may use
+ * that before it is written, and a start without memory skips it, so no number is used twice.
+ *
+ * The successor acts on the state that it has read as if its own write had ended. That is sound only
+ * if its predecessor had no write pending: otherwise the file may show what was never synced, or
+ * lack a vote that the memory has.
+ */
+uint64_t member_use_reserve(struct member *m, const struct durable *durable,
+                            const struct kept *kept)
+{
+	assert(m->persisted == 0);
+	if (durable != NULL && kept == NULL)
+		m->incarnation++;
+	if (durable == NULL || kept == NULL || kept->stored_incarnation != durable->incarnation ||
+	    m->relearning || m->write_seq != m->incarnation_write_seq)
+		return 0;
+	m->reserved_write_seq = m->longest_write_seq = ++m->write_seq;
+	return m->incarnation_write_seq;
+}
+
 uint64_t member_durable(const struct member *m, struct durable *out)
 {
 	*out = (struct durable){
@@ -293,6 +314,7 @@ void member_keep(const struct member *m, struct kept *out)
 	out->incarnation = m->incarnation;
 	out->cluster_id = m->membership.stored.cluster_id;
 	out->state_id = m->next_state_id;
+	out->stored_incarnation = m->persisted == m->write_seq ? m->incarnation : 0;
 	out->is_current = m->pair.is_current;
 	out->contact_until = m->pair.contact_until;
 	out->abstain_until = m->abstain_until;

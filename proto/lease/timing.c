@@ -74,8 +74,8 @@ void member_prolong(struct member *m, struct span lease)
 bool member_may_be_replaced(const struct member *m, struct instant now)
 {
 	struct instant enough = instant_plus(now, span_divided(m->timing.lease, 2));
-	/* From now on nothing is renewed until that write has ended, and the first one of the next
-	 * process, too. */
+	/* From now on nothing is renewed until that write has ended. The next process would also
+	 * have to wait for its own first write: see member_use_reserve. */
 	const bool is_writing = m->persisted < m->write_seq;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		const struct role *role = &m->roles[r];

@@ -93,6 +93,7 @@ struct kept {
 	uint64_t cluster_id; /* the state file may have been deleted */
 	uint32_t incarnation;
 	uint32_t state_id;            /* the disk may not have it yet */
+	uint32_t stored_incarnation;  /* `incarnation` if no write was pending; otherwise 0 */
 	bool is_current;              /* see two_node.c */
 	struct instant contact_until; /* likewise */
 	struct instant abstain_until;

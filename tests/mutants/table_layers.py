@@ -15,6 +15,15 @@ LAYERS = [
         "epochs that a lost state may have reserved are not used again",
         killers=("daemon/store",)),
     Mutant(
+        "reboot-reuses-incarnation", "proto/lease/snapshot.c",
+        "if (durable != NULL && kept == NULL)", "if (false)",
+        "a start without memory skips the reserved incarnation", killers=("proto/snapshot",)),
+    Mutant(
+        "reserve-despite-pending-write", "proto/lease/snapshot.c",
+        "m->persisted == m->write_seq ? m->incarnation : 0", "m->incarnation",
+        "a new worker relies only on a state that is known to be synced",
+        killers=("proto/snapshot",)),
+    Mutant(
         "one-slot-written", "daemon/state/slot_file.c", "i <= SLOT_COUNT; i++)", "i <= 1; i++)",
         "each slot of the state file holds all that was acknowledged", killers=("daemon/store",)),
     Mutant(

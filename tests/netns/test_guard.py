@@ -213,7 +213,7 @@ def test_a_script_is_stopped_although_no_worker_can_start(make, tmp_path, lacks)
     alpha = cluster.boot().members["alpha"]
     assert (tmp_path / "alpha").exists()
     if lacks == "disk":
-        cluster.break_disk("alpha")
+        cluster.inside("alpha", ["mount", "--bind", "/dev/null", alpha.directory / "state/state"])
     else:
         (alpha.directory / ("node.key" if lacks == "key" else "failoverd.ini")).write_text("broken")
     alpha.daemon.deaths_caused = math.inf

@@ -8,6 +8,7 @@ import pytest
 
 from lab import Role
 from lab.state_file import damage_slots
+from lab.wants import why_not
 
 VIP = "10.77.0.100/24"
 
@@ -174,3 +175,35 @@ def test_members_start_and_take_commands_on_full_disks(make):
 
     assert [cluster.status(name).json["state_error"] for name in cluster.members] == [None] * 3
     assert "the journal cannot be written" in cluster.command(owner, "status")[1]
+
+
+def cluster_with_stalling_disk(make, name):
+    if (reason := why_not("disk")) is not None:
+        pytest.skip(reason)
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_stalling_disk(name)
+    return cluster.boot()
+
+
+def test_a_reload_on_a_frozen_file_system_keeps_the_role(make):
+    cluster = cluster_with_stalling_disk(make, "alpha")
+    before = cluster.status("alpha")
+    with cluster.want("disk", "alpha"):
+        code, _, err = cluster.command("alpha", "reload", "--timeout", "9s")
+        assert cluster.probe("web").changes() == ["alpha"]
+        assert code != 0 and "when its disk answers" in err, err
+    cluster.wait_for(lambda: (now := cluster.status("alpha"))
+                     and now.json["pid"] != before.json["pid"], "the reload follows the thaw")
+    assert cluster.status("alpha").epoch("web") == before.epoch("web")
+
+
+def test_a_new_worker_renews_before_it_writes(make):
+    cluster = cluster_with_stalling_disk(make, "alpha")
+    daemon, before = cluster.members["alpha"].daemon, cluster.status("alpha")
+    daemon.stop_worker()    # or a write that it begins on the frozen disk would keep it alive
+    with cluster.want("disk", "alpha"):
+        daemon.kill_worker()
+        cluster.pass_time(2 * cluster.promise)
+        assert cluster.probe("web").changes() == ["alpha"]
+        now = cluster.status("alpha")
+    assert now.json["pid"] != before.json["pid"] and now.epoch("web") == before.epoch("web")

@@ -51,6 +51,55 @@ START_TEST(a_vote_that_was_promised_stays_promised)
 }
 END_TEST
 
+/* Starts alpha on a disk that finishes no write. Returns whether it may speak nevertheless. */
+static bool start_on_reserve(struct cluster *c, const struct durable *disk, bool has_memory)
+{
+	struct kept memory;
+	const struct kept *kept = has_memory ? &memory : NULL;
+	member_keep(&c->members[ALPHA], &memory);
+	c->disk_full[ALPHA] = true;
+	cluster_boot(c, ALPHA, disk, kept);
+	const uint64_t write_seq = member_use_reserve(&c->members[ALPHA], disk, kept);
+	if (write_seq != 0)
+		cluster_step(c, ALPHA,
+		             (struct event){.kind = EVENT_PERSISTED, .as.write_seq = write_seq});
+	return write_seq != 0;
+}
+
+START_TEST(a_restarted_owner_renews_under_a_number_that_a_reboot_skips)
+{
+	struct cluster *c = cluster_settled(false);
+	const struct member *alpha = &c->members[ALPHA];
+	struct durable disk;
+	member_durable(alpha, &disk);
+	ck_assert(start_on_reserve(c, &disk, true));
+	cluster_run(c, span_ms(20000));
+	ck_assert(instant_before(c->now, member_lease_end(alpha, 0)));
+	ck_assert_uint_eq(alpha->reserved_on_disk, disk.reserved_epoch);
+	const uint32_t used = alpha->incarnation;
+	ck_assert(!start_on_reserve(c, &disk, true));
+	ck_assert(!start_on_reserve(c, &disk, false));
+	ck_assert_uint_gt(alpha->incarnation, used);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_state_that_may_be_unsynced_or_is_lost_reserves_nothing)
+{
+	for (int is_lost = 0; is_lost <= 1; is_lost++) {
+		struct cluster *c = cluster_settled(false);
+		struct durable disk;
+		c->disk_full[ALPHA] = true;
+		if (!is_lost)
+			cluster_request(c, ALPHA, REQUEST_STOP, NO_MEMBER);
+		member_durable(&c->members[ALPHA], &disk);
+		disk.state_id ^= (uint32_t)is_lost;
+		ck_assert(!start_on_reserve(c, &disk, true));
+		cluster_free(c);
+	}
+}
+END_TEST
+
 START_TEST(an_abstention_goes_on)
 {
 	struct cluster *c = cluster_settled(false);
@@ -397,6 +446,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_page_from_before_the_restart_is_no_news,
 	    a_vote_that_was_promised_stays_promised,
+	    a_restarted_owner_renews_under_a_number_that_a_reboot_skips,
+	    a_state_that_may_be_unsynced_or_is_lost_reserves_nothing,
 	    an_abstention_goes_on,
 	    a_disk_that_was_found_too_old_is_not_trusted_after_a_restart,
 	    a_claim_that_only_sought_is_gone,

@@ -60,6 +60,13 @@ static enum exit_code wait_for_another(const struct options *options, double bef
 			(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
 			return EXIT_DONE;
 		}
+		if (now.pid == before && is_late) {
+			(void)fputs(
+			    "failoverd: reload: not finished: the daemon keeps its roles, and "
+			    "switches when its disk answers and no role starts or stops\n",
+			    stderr);
+			return EXIT_NOT_RUNNING;
+		}
 		if (now.pid == 0 && guard > 0 && uv_kill((int)guard, 0) == UV_ESRCH) {
 			(void)fputs("failoverd: reload: the daemon has exited; see its log\n",
 			            stderr);

@@ -380,7 +380,7 @@ static void end_incarnation(struct incarnation *incarnation)
 	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
-/* The incarnation neither receives nor sends before its first state is on disk. */
+/* The incarnation neither receives nor sends before it is stored or reserved on disk. */
 static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
                               struct durable *durable, const struct kept *kept)
 {
@@ -395,11 +395,15 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 	if (cluster->is_asked_to_join && durable != NULL)
 		durable->state_id = STATE_ID_UNKNOWN;
 	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
+	const uint64_t reserved_write = member_use_reserve(&incarnation->member, durable, kept);
+
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;
 	agenda_set(&cluster->site->agenda, &cluster->deadline, INSTANT_NEVER);
 	cluster_write_state(cluster);
+	if (reserved_write != 0)
+		written(cluster, cluster->earlier_writes + reserved_write);
 }
 
 static enum code load_state(const struct cluster *cluster, const struct incarnation *incarnation,
@@ -584,7 +588,7 @@ static bool is_as_before(const struct cluster *cluster, const struct config *con
 	       cluster->incarnation->setup.config_digest == config->setup.config_digest;
 }
 
-/* After a change this witness is silent until its state is on disk. */
+/* After a change this witness may be silent until its state is on disk. */
 static enum code may_change(const struct cluster *cluster, const struct config *config,
                             struct error *error)
 {
