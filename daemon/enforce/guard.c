@@ -26,6 +26,9 @@ enum {
 	DEATHS_WINDOW_S = 60,
 	PAUSE_FIRST_S = 5,
 	PAUSE_LIMIT_S = 60,
+	/* The back-off after a daemon that could not start. */
+	RETRY_FIRST_MS = 100,
+	RETRY_LIMIT_MS = 10000,
 	CHECK_EVERY_MS = 1000,
 	PERMIT_WAIT_MS = 250,
 	LACKING_BYTES = 400,
@@ -115,6 +118,25 @@ static void start_at_once(struct guard *guard)
 {
 	guard->start_at = platform_now();
 	start_worker(guard);
+}
+
+/* A service manager must replace a dead guard at once, and cannot tell that from a daemon that fails
+ * to start. So the back-off is here. It never delays a worker that has something to adopt. */
+static void start_first_worker(struct guard *guard)
+{
+	const uint32_t failures = atomic_load(&guard->memory->failed_starts);
+	const struct instant now = platform_now();
+	const struct instant failed_at = {atomic_load(&guard->memory->start_failed_at)};
+	if (failures == 0 || guard->has_worked || failed_at.ns < 0 || failed_at.ns > now.ns) {
+		start_at_once(guard);
+		return;
+	}
+	const struct span delay =
+	    backoff(span_ms(RETRY_FIRST_MS), span_ms(RETRY_LIMIT_MS), failures - 1);
+	guard->start_at = instant_plus(failed_at, delay);
+	if (instant_before(now, guard->start_at))
+		guard_log(LEVEL_INFO, "guard: the last start has failed: waiting %" PRId64 " ms",
+		          instant_since(guard->start_at, now).ns / 1000000);
 }
 
 /* The guard runs no commands, and only a command stops a script. True: a worker was started for
@@ -238,6 +260,10 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	/* On Windows a process that is killed has an exit status, too. */
 	const bool has_left_scripts = !guard->is_hurried && ledger_has_scripts(guard->memory);
 	if (end->exited && !has_left_scripts && (guard->is_asked_to_end || !guard->has_worked)) {
+		if (!guard->is_asked_to_end) {
+			atomic_fetch_add(&guard->memory->failed_starts, 1);
+			atomic_store(&guard->memory->start_failed_at, platform_now().ns);
+		}
 		*status = end->status;
 		return true;
 	}
@@ -316,6 +342,7 @@ static void notify_manager(struct guard *guard, struct instant now)
 static void worker_is_ready(struct guard *guard)
 {
 	guard->is_ready = true;
+	atomic_store(&guard->memory->failed_starts, 0);
 	if (!guard->manager_knows && !guard->is_asked_to_end)
 		guard_host_notify_manager(guard->host, MANAGER_READY);
 	if (guard->owes_end)
@@ -519,7 +546,7 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	                            ? permit_addresses(&guard, settings->run_dir)
 	                            : NULL;
 	if (code == CODE_OK)
-		start_at_once(&guard);
+		start_first_worker(&guard);
 	while (code == CODE_OK && !turn(&guard, status))
 		;
 	/* No process will be left to enforce the lease ends. */

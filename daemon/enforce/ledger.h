@@ -94,9 +94,11 @@ struct shared_memory {
 	_Atomic int64_t worker_turned_at; /* ns of the lease clock: its loop last ran */
 	_Atomic uint32_t worker_starts;   /* since the guard began to watch over this memory */
 	_Atomic int64_t guard_pid;
-	_Atomic bool escalates;         /* the host is rebooted when a release does not succeed */
-	_Atomic uint8_t worker_task;    /* enum worker_task */
-	_Atomic int64_t guard_looks_at; /* ns of the lease clock: the guard may sleep until then */
+	_Atomic bool escalates;          /* the host is rebooted when a release does not succeed */
+	_Atomic uint8_t worker_task;     /* enum worker_task */
+	_Atomic int64_t guard_looks_at;  /* ns of the lease clock: the guard may sleep until then */
+	_Atomic uint32_t failed_starts;  /* guards in a row whose first worker has refused to run */
+	_Atomic int64_t start_failed_at; /* ns of the lease clock, of the last of those */
 	struct memory_slot slots[2];
 	struct ledger_role roles[ROLES_MAX];
 	struct ledger_entry entries[LEDGER_ENTRIES];

@@ -111,6 +111,17 @@ def test_a_first_worker_that_refuses_ends_the_guard_with_its_status(cluster):
     assert result.returncode == REFUSED and "restarting it" not in result.stderr
 
 
+def test_starts_that_fail_are_delayed_more_and_more_until_one_succeeds(cluster):
+    alpha = cluster.alpha
+    (alpha.path / "state").write_text("no directory")
+    began = time.monotonic()
+    for _ in range(6):
+        assert alpha.command("run", *alpha.options()).returncode == REFUSED
+    assert time.monotonic() - began >= 0.1 + 0.2 + 0.4 + 0.8 + 1.6
+    (alpha.path / "state").unlink()
+    alpha.start().ready()
+
+
 # --- a worker that hangs
 
 
