@@ -43,7 +43,7 @@ const char *check_disk_warning(const cJSON *member)
 	const cJSON *room = json_get(disk, "free_mib");
 
 	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
-		return "the state disk is almost full: a member that cannot write withholds votes";
+		return "the state disk is almost full: journal and recording will have gaps";
 	if (json_double(disk, "sync_ms") > SYNC_WARNS_MS)
 		return "the state disk is slow: commands and some votes wait for it";
 	return NULL;

@@ -12,6 +12,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
@@ -326,6 +327,32 @@ static enum exit_code await_others(const struct move *move)
 	return result;
 }
 
+/* A move waits for the disks of its target and, with fencing or replicated data, of the voters. */
+static void name_slow_disks(const struct options *options)
+{
+	enum { ANSWER_MS = 500, SLOW_MS = 200 };
+	const struct gather_question question = {"move", "facts", NULL, span_ms(ANSWER_MS)};
+	cJSON *found = NULL;
+	const cJSON *member;
+	struct error error;
+
+	if (gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK)
+		return;
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const double ms =
+		    json_double(json_get(json_get(member, "document"), "disk"), "sync_ms");
+
+		if (ms >= SLOW_MS)
+			(void)fprintf(
+			    stderr,
+			    "failoverd: move: the disk of %s is slow: a write of its state has "
+			    "taken %.1f s\n",
+			    json_string(member, "name", "?"), ms / 1000);
+	}
+	cJSON_Delete(found);
+}
+
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
 {
 	const struct control_request watch = {.action = "follow", .role = order->role};
@@ -346,6 +373,8 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	else
 		result = watch_move(client, &move);
 	client_close(client);
+	if (result == EXIT_REFUSED && move.accepted)
+		name_slow_disks(options);
 	if (result == EXIT_DONE)
 		result = await_others(&move);
 	else if (move.taken && !move.is_step)

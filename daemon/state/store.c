@@ -392,7 +392,7 @@ struct store_times store_times(const struct store *store)
 	struct store_times times = store->times;
 	const struct span pending = since(store->queued_ns);
 
-	if (store->busy && !store->is_check && pending.ns > times.last.ns)
+	if (store->busy && (!store->is_check || store->waiting) && pending.ns > times.last.ns)
 		add_time(&times, pending);
 	return times;
 }

@@ -8,6 +8,7 @@
 
 #include <stddef.h>
 
+#include "proto/policy/readiness.h"
 #include "proto/replica/copy.h"
 #include "proto/replica/in_sync.h"
 #include "proto/state/peers.h"
@@ -257,6 +258,15 @@ struct copies_outlook copies_without(const struct copies_view *view, uint16_t do
 			outlook.receiving++;
 	}
 	return outlook;
+}
+
+uint16_t copies_blocking_disks(const struct member *m, const struct copies_view *view,
+                               uint16_t down)
+{
+	if (view->is_async || view->primary == NO_MEMBER || set_has(down, view->primary) ||
+	    (down & view->in_sync) == 0)
+		return 0;
+	return readiness_blocking_disks(m, view->primary, down);
 }
 
 /* --- words */

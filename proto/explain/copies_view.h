@@ -88,6 +88,10 @@ struct copies_outlook {
 	uint8_t receiving; /* those, and the others that follow the primary */
 };
 struct copies_outlook copies_without(const struct copies_view *view, uint16_t down);
+/* The members whose failing disks would make writes wait if the replicas in `down` failed, because
+ * the in-sync set could not shrink. */
+uint16_t copies_blocking_disks(const struct member *m, const struct copies_view *view,
+                               uint16_t down);
 
 /* For JSON; "" for FAULT_NONE. */
 const char *condition_word(enum copy_condition condition);

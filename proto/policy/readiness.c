@@ -168,14 +168,36 @@ static bool is_unheard(const struct member *m, uint8_t node, uint16_t down, stru
 	                               (!peer_is_heard(m, node, now) || m->peers[node].leaving));
 }
 
-/* The voters that would have to store their vote for `node`, and cannot; see record.c. */
-static uint16_t cannot_store(const struct member *m, uint8_t r, uint8_t node)
+static uint16_t failing_disks(const struct member *m)
 {
-	uint16_t voters = 0;
-	for (uint8_t p = 0; m->setup->roles[r].fences && p < m->setup->member_count; p++)
-		if (p != node && m->peers[p].readiness.disk_fails)
-			voters |= member_bit(p);
-	return voters;
+	uint16_t members = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].readiness.disk_fails)
+			members |= member_bit(p);
+	return members;
+}
+
+/* The other voters store their vote for a fenced role (record.c). A copy is promoted only when a
+ * majority has stored an in-sync set of the new epoch (in_sync.c). */
+static enum readiness judge_election(const struct member *m, uint8_t r, uint8_t node, uint16_t down)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint16_t failing = failing_disks(m) & (uint16_t)~member_bit(node);
+	const enum readiness votes = judge_votes(m, node, readiness_votes(m, node, down), down);
+	if (votes != READY || (!role->fences && role->copies == 0))
+		return votes;
+	return readiness_votes(m, node, down | failing) >= quorum_of(m->voters.count)
+	           ? READY
+	           : READINESS_VOTER_DISK;
+}
+
+uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down)
+{
+	const uint16_t failing = failing_disks(m) & (uint16_t)~down;
+	if (set_has(failing, owner))
+		return member_bit(owner);
+	return readiness_votes(m, owner, down | failing) >= quorum_of(m->voters.count) ? 0
+	                                                                               : failing;
 }
 
 enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node, uint8_t owner,
@@ -188,11 +210,11 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 	                           : peer->abstaining || peer->relearning)
 		return READINESS_MUTE;
 	const enum readiness said = reported_readiness(m, r, node, now);
-	const enum readiness votes =
-	    judge_votes(m, node, readiness_votes(m, node, down | cannot_store(m, r, node)), down);
+	const enum readiness votes = judge_election(m, r, node, down);
 	const bool goes_alone = votes != READY && down != 0 && peer->readiness.may_go_alone;
 	const bool is_move = down == 0 && owner != NO_MEMBER && owner != node;
-	if (said == READINESS_DISK || (peer->readiness.disk_fails && (is_move || goes_alone)))
+	const bool must_write = is_move || goes_alone || m->setup->roles[r].copies > 0;
+	if (said == READINESS_DISK || (peer->readiness.disk_fails && must_write))
 		return READINESS_DISK;
 	if (votes != READY && !goes_alone)
 		return votes;
@@ -267,6 +289,8 @@ static const struct {
     [READINESS_LIMIT] = {"failover-limit", "failover_limit is reached"},
     [READINESS_QUORUM] = {"no-quorum", "it cannot get a majority of the remaining voters"},
     [READINESS_WITNESS] = {"witness-not-writable", "it cannot write to the witness"},
+    [READINESS_VOTER_DISK] = {"voter-disk-not-writable",
+                              "it needs a voter that cannot write its state"},
     [READINESS_MUTE] = {"may-not-vote-yet", "it has just started and may not vote yet"},
     [READINESS_UNHEARD] = {"unreachable", "it is unreachable"},
 };

@@ -21,6 +21,8 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t role, uint8_
 /* Whether `owner` would keep its lease. */
 enum readiness readiness_to_keep(const struct member *m, uint8_t role, uint8_t owner, uint16_t down,
                                  struct instant now);
+/* The members whose failing disks would keep `owner` from committing a new in-sync set then. */
+uint16_t readiness_blocking_disks(const struct member *m, uint8_t owner, uint16_t down);
 /* How many votes `node` could get then, its own included. */
 uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down);
 /* UNFIT_DISK or UNFIT_QUORUM if `node` cannot acquire the role whatever the others do; otherwise

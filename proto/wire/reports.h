@@ -18,8 +18,9 @@ enum readiness {
 	READINESS_LIMIT,   /* failover_limit */
 	READINESS_QUORUM,  /* it would not get the votes of a majority */
 	READINESS_WITNESS, /* it would, if it could write to the passive witness */
-	READINESS_MUTE,    /* it abstains, or is recovering its state */
-	READINESS_UNHEARD, /* it is down, or no recent heartbeat of it is known here */
+	READINESS_VOTER_DISK, /* it would, if all voters could store its vote or its in-sync set */
+	READINESS_MUTE,       /* it abstains, or is recovering its state */
+	READINESS_UNHEARD,    /* it is down, or no recent heartbeat of it is known here */
 };
 enum { READINESS_REASONS = READINESS_UNHEARD + 1 };
 

@@ -207,3 +207,13 @@ def test_a_new_worker_renews_before_it_writes(make):
         assert cluster.probe("web").changes() == ["alpha"]
         now = cluster.status("alpha")
     assert now.json["pid"] != before.json["pid"] and now.epoch("web") == before.epoch("web")
+
+
+def test_a_move_that_fails_for_a_slow_disk_names_it(make):
+    cluster = cluster_with_stalling_disk(make, "beta")
+    with cluster.want("disk", "beta"):
+        cluster.must("alpha", "stop", "web")    # beta has to store these before it may own the role
+        cluster.must("alpha", "start", "web")
+        cluster.wait_up("web", "alpha")
+        code, out, err = cluster.command("w1", "move", "--wait", "web", "beta")
+    assert code == 1 and "the disk of beta is slow" in err, out + err

@@ -278,6 +278,13 @@ const char *status_copy_word(const struct status_sources *from, uint8_t role, ui
 
 /* --- forecasts */
 
+static void append_disks(const struct dataset *s, uint16_t disks, char out[COPIES_TEXT_BYTES])
+{
+	text_append(out, COPIES_TEXT_BYTES,
+	            "writes wait for the disk of %s to store the in-sync set",
+	            s->setup->members[__builtin_ctz(disks)].name);
+}
+
 static void write_prospect(const struct dataset *s, const struct forecast *forecast,
                            bool loses_primary, char out[COPIES_TEXT_BYTES])
 {
@@ -311,10 +318,15 @@ void status_copies_forecast(cJSON *to, const struct status_sources *from,
 		return;
 	const struct copies_outlook left = copies_without(&s.view, forecast->down);
 	const bool runs = forecast->down != 0 && role->next != NO_MEMBER && !role->is_uncertain;
-	const bool waits = runs && !s.view.is_async && left.receiving < s.role->min_copies;
+	const uint16_t disks =
+	    runs ? copies_blocking_disks(from->member, &s.view, forecast->down) : 0;
+	const bool waits =
+	    disks != 0 || (runs && !s.view.is_async && left.receiving < s.role->min_copies);
 	const bool loses_primary = set_has(forecast->down, role->owner);
 
-	if (waits)
+	if (disks != 0)
+		append_disks(&s, disks, text);
+	else if (waits)
 		text_append(text, sizeof text, "writes wait for %u copies (min_copies)",
 		            s.role->min_copies);
 	else if (runs)
@@ -378,6 +390,19 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 		              text);
 }
 
+static void warn_of_disks(cJSON *outages, const struct dataset *s, uint8_t replica)
+{
+	const uint16_t disks =
+	    copies_blocking_disks(s->from->member, &s->view, member_bit(replica));
+	char text[COPIES_TEXT_BYTES] = "";
+
+	if (disks == 0)
+		return;
+	append_disks(s, disks, text);
+	json_sentence(outages, "%s: without %s, %s", s->role->name, s->setup->members[replica].name,
+	              text);
+}
+
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,
                          const struct role_view *role, struct instant now)
 {
@@ -386,8 +411,10 @@ void status_judge_copies(const struct status_health *health, const struct status
 	if (!look_at(&s, from, role->setup_role, now))
 		return;
 	warn_of_waiting(health->problems, &s);
-	for (uint8_t i = 0; i < s.view.count; i++)
+	for (uint8_t i = 0; i < s.view.count; i++) {
 		warn_of_copy(health, &s, &s.view.copies[i]);
+		warn_of_disks(health->outages, &s, s.view.copies[i].member);
+	}
 	if (s.view.data != 0 && role->wanted == WANTED_STARTED && copies_lack_current(&s.view))
 		json_sentence(health->warnings,
 		              "%s: as a last resort, `failoverd move %s NODE --accept-data-loss` "

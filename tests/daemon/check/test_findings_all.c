@@ -86,7 +86,7 @@ START_TEST(a_slow_or_full_disk_is_named)
 	      "");
 	finds(DISK "{\"sync_ms\":1100}}", DISK "{\"free_mib\":15}}", "",
 	      "beta the state disk is slow: commands and some vo|"
-	      "gamma the state disk is almost full: a member that|");
+	      "gamma the state disk is almost full: journal and r|");
 }
 END_TEST
 

@@ -397,3 +397,20 @@ def test_a_roll_waits_for_the_copy_of_each_node(pair):
         finally:
             gate.touch()
             roll.kill()
+
+
+@pytest.mark.parametrize("failing, lost, says", [
+    ("w1", "beta", "writes wait for the disk of w1"),
+    ("alpha", "beta", "writes wait for the disk of alpha"),
+    ("w1", "alpha", "needs a voter that cannot write its state"),
+    ("beta", "alpha", "beta: it cannot write its state")])
+def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, lost, says):
+    pair = Pair(cluster).start().seed()
+    state = getattr(pair, failing).state.parent
+    state.rename(cluster.path / "away")
+    for member in cluster.members:
+        until(lambda m=member: says in " ".join(m.ask("status").stdout.split()), f"status: {says}")
+        forecast = member.ask("what-if", lost)
+        assert forecast.returncode != DONE and says in forecast.stdout, forecast
+    (cluster.path / "away").rename(state)
+    until(lambda: pair.alpha.ask("what-if", lost).returncode == DONE, "the disk works again")
