@@ -150,7 +150,7 @@ program_tests = {
   'observe': ['history', 'long_history', 'notify', 'private'],
   'check': ['check', 'check_html', 'check_ocf'],
   'control': ['local', 'local_users', 'placing', 'watch'],
-  'worker': ['ends', 'life'],
+  'worker': ['durability', 'ends', 'life'],
   'tools': ['bundle', 'check_driver', 'replay', 'screens_agree', 'web'],
   'cli': ['cli', 'complete', 'copies', 'init', 'rollout', 'screen', 'status'],
 }

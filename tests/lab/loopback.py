@@ -73,11 +73,11 @@ class Member(base.Member):
     def ask(self, *words):
         return self.command(*words, *self.options("run-dir"))
 
-    def start(self):
+    def start(self, *wrapper):
         with open(self.path / "log", "a", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                [paths.FAILOVERD, "run", *self.options(), "--log-level", "debug"], stderr=log,
-                stdout=log, start_new_session=True)
+                [*wrapper, paths.FAILOVERD, "run", *self.options(), "--log-level", "debug"],
+                stderr=log, stdout=log, start_new_session=True)
         return self
 
     def ready(self):

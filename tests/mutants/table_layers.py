@@ -3,7 +3,20 @@
 
 from mutant import Mutant
 
+TRACED = ("daemon/test_durability.py::test_a_vote_is_written_and_synced_before_it_counts",)
+
 LAYERS = [
+    Mutant(
+        "state-not-synced", "daemon/io/file.c", "return sync_file(fd);",
+        "return fd < 0 ? sync_file(fd) : 0;",
+        "a state counts only when its file is synced", killers=TRACED),
+    Mutant(
+        "directory-not-synced", "daemon/platform/linux/files.c",
+        "uv_fs_fsync(NULL, &request, fd, NULL)", "0",
+        "a new state file counts only when its directory is synced", killers=TRACED),
+    Mutant(
+        "vote-before-sync", "proto/page.c", " && role->vote_write_seq == 0", "",
+        "a vote that does not expire is sent only when it is on disk", killers=TRACED),
     Mutant(
         "older-state-is-trusted", "daemon/state/store.c",
         "\tdurable->state_id = STATE_ID_UNKNOWN;\n", "",
