@@ -324,6 +324,7 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	chaos_draw_fencing(run, plan);
 	chaos_draw_gates(run, plan);
 	/* Where it takes no further number of the seed. */
+	plan->uses_reserve = run->profile->uses_reserve;
 	plan->older = plan->role_count >= MANY_ROLES && plan->seed % 2 == 0;
 	plan->keeps_step = plan->seed % 5 == 0;
 	run->gap = run->lease / 10 * rng_between(rng, 2, 20);

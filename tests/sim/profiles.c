@@ -50,6 +50,7 @@ const struct profile run_profiles[] = {
     {
 	.name = "memory",
 	.weight = 12,
+	.uses_reserve = true,
 	.faults = {[FAULT_POWER] = 6,
                    [FAULT_KILL] = 6,
                    [FAULT_DIES_IN_STEP] = 6,
@@ -265,6 +266,7 @@ const struct profile run_profiles[] = {
 	.name = "slow-disks",
 	.weight = 4,
 	.is_slow_to_write = true,
+	.uses_reserve = true,
 	.faults = {[FAULT_STOP] = 8,
                    [FAULT_START] = 8,
                    [FAULT_PAUSE] = 2,

@@ -74,6 +74,7 @@ struct profile {
 	bool has_constraints;      /* between several roles */
 	bool has_passive;          /* one voter is a store */
 	bool is_late;              /* pages may take very long */
+	bool uses_reserve;         /* see struct plan */
 	bool is_slow_to_write;     /* a write may take longer than a lease */
 	bool keeps;                /* memory always survives the process */
 	bool has_scripts;          /* only `stop` ends a role, later than others wait for */

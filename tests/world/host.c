@@ -319,12 +319,21 @@ static void begin(struct world *world, uint8_t h)
 	            had_kept ? &host->layers.kept : NULL, rng_next(&world->rng),
 	            clock_show(&host->clock, world->now));
 	driver_begin(world, h);
+	const uint64_t reserved_write =
+	    !world->plan.uses_reserve
+		? 0
+		: member_use_reserve(host->member, host->disk.has ? &host->disk.now : NULL,
+	                             had_kept ? &host->layers.kept : NULL);
 	if (world->plan.older)
 		host->member->roles_id = 1u + h; /* unlike any other, so no report is brief */
 	if (had_kept)
 		check_adoption(world, h);
 	host->is_adopting = true;
-	host_step(world, h, &(struct event){.kind = EVENT_DEADLINE});
+	if (reserved_write != 0)
+		disk_write(world, h);
+	host_step(world, h,
+	          &(struct event){.kind = reserved_write != 0 ? EVENT_PERSISTED : EVENT_DEADLINE,
+	                          .as.write_seq = reserved_write});
 	for (uint8_t r = 0; had_kept && r < host->setup.role_count && host->state == HOST_RUNNING;
 	     r++)
 		adopt_one(world, h, r);

@@ -78,7 +78,8 @@ struct plan {
 	struct plan_network network;
 	bool formed; /* the disks know the voter set of their file from earlier; else all is new */
 	bool wire;   /* pages go through the byte layout */
-	bool older;  /* members report roles in full, so many roles take several pages */
+	bool uses_reserve; /* hosts call member_use_reserve, as the daemon does */
+	bool older;        /* members report roles in full, so many roles take several pages */
 	/* The layers of tests/world/layers.h. */
 	bool guard;    /* a second process releases at lease end whatever the daemon does */
 	bool restarts; /* and starts the daemon again when it died, after up to `restart_max` */
