@@ -466,7 +466,7 @@ enum code join_flag_set(const char *directory, struct error *error)
 	if (code == CODE_OK)
 		code = file_path(path, directory, JOIN, error);
 	if (code == CODE_OK)
-		code = file_create(path, 0600, (const uint8_t *)"\n", 1, error);
+		code = file_create(path, 0600, NULL, 0, error); /* it needs no free block */
 	return code == CODE_EXISTS ? CODE_OK : code;
 }
 
