@@ -35,7 +35,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 
 /* Lets a restarted member renew its leases before it has written anything. A caller must call this
  * at every start or never, before the first step and with the arguments of member_init. Returns a
- * write_seq for an immediate EVENT_PERSISTED, or 0 if the member has to wait for its disk. The first
+ * write_seq for an immediate EVENT_PERSISTED, or 0 if the member must wait for its disk. The first
  * snapshot must be written in either case. */
 uint64_t member_use_reserve(struct member *m, const struct durable *durable,
                             const struct kept *kept);

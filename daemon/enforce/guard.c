@@ -120,8 +120,8 @@ static void start_at_once(struct guard *guard)
 	start_worker(guard);
 }
 
-/* A service manager must replace a dead guard at once, and cannot tell that from a daemon that fails
- * to start. So the back-off is here. It never delays a worker that has something to adopt. */
+/* A service manager must replace a dead guard at once, and cannot tell that from a failed start.
+ * So the back-off is here. It never delays a worker that has something to adopt. */
 static void start_first_worker(struct guard *guard)
 {
 	const uint32_t failures = atomic_load(&guard->memory->failed_starts);

@@ -47,7 +47,7 @@ uint64_t platform_file_number(const char *path);
 struct file_identity {
 	uint64_t number, birth_ns;
 };
-/* Follows no link. A field is 0 if the file is missing or its file system does not keep the value. */
+/* Follows no link. A field is 0 if the file is missing or its file system lacks the value. */
 struct file_identity platform_file_identity(const char *path);
 /* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
 int platform_file_rename(const char *from, const char *to);

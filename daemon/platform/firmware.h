@@ -18,6 +18,6 @@ enum { FIRMWARE_TEXT_BYTES = 80 };
 /* "" if the machine does not say. Needs no privilege, and may block briefly. */
 void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES]);
 
-/* The generation id of this virtual machine, folded into 64 bits. The hypervisor changes it when the
- * machine is restored or cloned. Returns 0 if this process cannot read one. May block briefly. */
+/* The generation id of this virtual machine, folded into 64 bits. The hypervisor changes it at a
+ * restore or for a clone. Returns 0 if this process cannot read one. May block briefly. */
 uint64_t platform_vm_generation(void);

@@ -158,7 +158,7 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 		code = file_path(old, directory, "state.old", error);
 	if (code != CODE_OK)
 		return code;
-	/* This comes first, or a daemon that writes meanwhile would seem to be ahead of its file. */
+	/* This comes first, or a daemon that writes meanwhile would seem ahead of its file. */
 	const struct provenance present = provenance_read(path, platform_vm_generation());
 
 	newest = read_copy(path, owner, durable, &copy, error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Startup, recovery and exit of the worker. Before the first heartbeat, the new incarnation is
- * stored or reserved on disk, and everything that an earlier one left running is adopted or stopped.
+ * stored or reserved on disk, and all that an earlier one left running is adopted or stopped.
  */
 #include "daemon/worker/worker.h"
 

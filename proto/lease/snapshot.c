@@ -267,7 +267,7 @@ void snapshot_begin(struct member *m, const struct kept *kept, struct instant no
  * Each stored incarnation reserves the next one. Only the direct successor on the same boot may use
  * that before it is written, and a start without memory skips it, so no number is used twice.
  *
- * The successor acts on the state that it has read as if its own write had ended. That is sound only
+ * The successor acts on the state that it read as if its own write had ended. That is sound only
  * if its predecessor had no write pending: otherwise the file may show what was never synced, or
  * lack a vote that the memory has.
  */

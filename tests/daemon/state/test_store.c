@@ -8,10 +8,12 @@
 #include <check.h>
 #include <signal.h>
 #include <sodium.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "daemon/io/file.h"
@@ -74,11 +76,16 @@ static void path_of(const struct bench *bench, const char *name, char out[64])
 /* Runs a shell command in the state directory, with $B as a place for a backup. */
 static void shell(const struct bench *bench, const char *command)
 {
-	char line[512];
+	char line[512], sh[] = "sh", option[] = "-c";
+	char *const argv[] = {sh, option, line, NULL};
+	pid_t pid;
+	int status = -1;
 
 	(void)snprintf(line, sizeof line, "set -e; cd %s; B=$PWD-backup; %s", bench->directory,
 	               command);
-	ck_assert_msg(system(line) == 0, "%s", command);
+	ck_assert_int_eq(posix_spawnp(&pid, sh, NULL, NULL, argv, environ), 0);
+	ck_assert_int_eq(waitpid(pid, &status, 0), pid);
+	ck_assert_msg(status == 0, "%s", command);
 }
 
 static void close_bench(struct bench *bench)
