@@ -3,6 +3,7 @@
 a verdict and a report at the end. cluster.py runs them in namespaces, loopback.py on this host.
 """
 
+import re
 import signal
 import subprocess
 
@@ -12,6 +13,12 @@ from .status import faults_of
 
 CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
 DIGEST_KEY = "5f1c0e7a9b3d48e2a6c4d0f8b7e19a35"
+
+
+def without_roles(configuration):
+    """Returns only the sections of the cluster and of its members."""
+    return "".join(section for section in re.split(r"(?m)^(?=\[)", configuration)
+                   if re.match(r"\[(cluster|node|witness)\b", section))
 
 
 class Member:

@@ -246,6 +246,21 @@ class Cluster(Faults, base.Cluster):
                 member.settings)
             member.lives.append(member.daemon)
 
+    def found(self):
+        """Founds the cluster without starting a role, and ends the daemons. Afterwards a majority
+        of the members is enough."""
+        files = [member.directory / "failoverd.ini" for member in self.members.values()]
+        texts = {file: file.read_text() for file in files}
+        for file, text in texts.items():
+            file.write_text(base.without_roles(text))
+        self.start(*self.members)
+        self.wait_admitted()
+        for name in self.members:
+            self.end_daemon(name, signal.SIGTERM)
+        for file, text in texts.items():
+            file.write_text(text)
+        return self
+
     def boot(self):
         """Starts all daemons and waits until every role is up on its best node; a prober for each
         address."""
@@ -262,7 +277,7 @@ class Cluster(Faults, base.Cluster):
         return self
 
     def wait_admitted(self, timeout=2 * WAIT):
-        """A member that starts after the cluster was formed has its vote a promise later."""
+        """A member that has lost its state, or is new, has its vote a promise later."""
         def is_admitted(name):
             status = self.status(name)
             return status and not status.json["relearning"] \

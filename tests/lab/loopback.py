@@ -162,6 +162,25 @@ command = /bin/sleep 1000
         self._is_starting = True
         return self
 
+    def found(self):
+        """Founds the cluster without starting a role, and ends the daemons. Afterwards a majority
+        of the members is enough."""
+        configuration = self.configuration
+        self.config.write_text(base.without_roles(configuration))
+        for member in self.members:
+            member.start()
+        until(lambda: all((status := member.status()) and not status["relearning"]
+                          for member in self.members), "the cluster is founded")
+        for member in self.members:
+            member.end()
+        self.config.write_text(configuration)
+        return self
+
+    def leave_out_beta(self):
+        """Takes beta out of the configuration, so that alpha and w1 found the cluster."""
+        self.config.write_text(self.configuration.replace(self.beta.section(), "")
+                               .replace("nodes = alpha, beta", "nodes = alpha"))
+
     def _all_vote(self):
         """Whether each member that runs knows that none of them abstains."""
         running = [member for member in self.members if member.process is not None]

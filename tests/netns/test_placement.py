@@ -25,7 +25,7 @@ def test_a_role_does_not_fail_back_from_its_first_node_where_it_once_failed(make
     fails_once = f'/bin/sh -c "test -e {tmp_path}/tried || ! touch {tmp_path}/tried"'
     cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING,
                    roles=[role("db", A, B, start=fails_once, failback="1s")])
-    cluster.start(A, C)
+    cluster.found().start(A, C)
     cluster.wait_up("db", A, timeout=30)
 
     cluster.start(B)

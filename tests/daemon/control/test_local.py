@@ -97,7 +97,7 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
     assert alpha.ask("status").returncode == UNHEALTHY
     status = alpha.status()
     assert not status["healthy"]
-    assert "no quorum: 1 of 3 voters reachable, 2 needed" in status["problems"]
+    assert "no quorum: 0 of 3 voters reachable, 2 needed" in status["problems"]
     assert "web: owner unknown: no quorum here" in status["problems"]
     assert ("beta was never heard: is its daemon running, and the UDP port open between the two?"
             == status["problems"][0])
@@ -286,7 +286,7 @@ def test_an_outage_in_a_rehearsal_lasts_until_the_probes_have_succeeded(cluster)
 
 
 def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(cluster):
-    text = cluster.config.read_text()
+    text = cluster.found().config.read_text()
     cluster.config.write_text(text.replace("[node alpha]", "boot_wait = 1h\n[node alpha]"))
     cluster.beta.start()
     cluster.w1.start().ready()

@@ -282,6 +282,7 @@ def make_majority(alpha, request):
     """With the witness, so that alpha starts its resource. A parameter adds keys to that."""
     config = alpha.cluster.config
     config.write_text(config.read_text() + "user = root\n" + getattr(request, "param", ""))
+    alpha.cluster.leave_out_beta()
     alpha.cluster.w1.start()
     yield alpha.cluster
     stop(alpha)

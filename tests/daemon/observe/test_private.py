@@ -75,6 +75,7 @@ pin = sesameFence
 
 
 def test_no_private_value_leaves_the_host(cluster, tmp_path):
+    cluster.found()
     alpha, w1, text = cluster.alpha, cluster.w1, talkative(cluster, tmp_path)
     alpha.places["config"] = tmp_path / "alpha.ini"
     alpha.places["config"].write_text(text)

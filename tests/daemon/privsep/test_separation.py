@@ -53,6 +53,7 @@ user = root
         (alpha.path / name).mkdir(mode=0o755)
     for name in ("state", "run", "key"):
         os.chown(alpha.path / name, NOBODY.pw_uid, NOBODY.pw_gid)
+    cluster.leave_out_beta()
     cluster.w1.start()
     start(alpha)
     service = 0

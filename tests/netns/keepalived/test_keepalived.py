@@ -151,7 +151,7 @@ class Failoverd(Side):
             head += re.sub("<what .*>", self.cluster.keys[name][0], section)
         for member in self.cluster.members.values():
             (member.directory / "failoverd.ini").write_text(head)
-        self.cluster.start(*set(self.cluster.members) - set(files))
+        self.cluster.found().start(*set(self.cluster.members) - set(files))
 
     def start(self, name):
         self.cluster.start(name)
