@@ -50,6 +50,9 @@ def main(program, actor):
         assert not re.search(SYSTEMD, said), said
         daemon = start(program, LOG)
         try:
+            wait_until(lambda: "no usable state" in read_log(), LOG)
+            run(program, "force-quorum", "--voters", "alpha", "--others-are-off", "--reason",
+                "beta does not exist", "--timeout", "30s")
             wait_until(lambda: "front pulls in db" in read_log(), LOG)
         finally:
             stop(daemon)
