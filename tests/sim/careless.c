@@ -99,6 +99,7 @@ static void start_new_hosts_first(struct run *run, uint16_t hosts)
 	hosts &= (uint16_t)~member_bit(owner);
 	story_tell(world, NO_MEMBER, "(the new hosts 0x%x start before the old ones reload)",
 	           hosts);
+	run->undisturbed_until = world->now + rng_between(&run->rng, 0, 10 * run->lease);
 	net_heal(&world->net);
 	for (uint8_t a = 0; a < world->plan.member_count; a++) {
 		for (uint8_t b = 0; b < world->plan.member_count; b++)
@@ -119,6 +120,8 @@ bool careless_fault(struct run *run)
 	struct world *world = run->world;
 	if (!run->is_careless)
 		return false;
+	if (world->now < run->undisturbed_until)
+		return true;
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (rng_chance(&run->operator_rng, BACKUP_PERMILLE))
 			disk_copy(world, h);

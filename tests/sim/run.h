@@ -158,6 +158,7 @@ struct run {
 	/* See careless.h. */
 	bool is_careless;
 	unsigned careless_acts;
+	int64_t undisturbed_until; /* no other fault hides what the last act leads to */
 	struct rng operator_rng;
 };
 
