@@ -37,7 +37,8 @@ def start(server):
     server.stop()
     prepare(server)
     end = time.monotonic() + REPLAY
-    server.launch(lambda: server.is_ready() or time.monotonic() > end)
+    # The status that follows needs the socket, which is open once the lock file has a state.
+    server.launch(lambda: server.is_ready() or time.monotonic() > end and server.lock_file()[7])
     if server.is_ready():
         until(lambda: server.sql.holds(status.HAS_REPLAYED), REPLAY)
 
