@@ -20,6 +20,25 @@ class Input(io.RawIOBase):
         return True
 
 
+class TlsSocket(_socket.socket):
+    """What a Connection needs of ssl.SSLSocket, whose import would delay every planned move."""
+
+    def shake_hands(self, context):
+        self.session = context._wrap_socket(self, False)
+        self.session.do_handshake()
+
+    def sendall(self, data):
+        while data:
+            data = data[self.session.write(data):]
+
+    def recv_into(self, buffer):
+        import _ssl
+        try:
+            return self.session.read(len(buffer), buffer)
+        except _ssl.SSLEOFError:
+            return 0
+
+
 class Connection:
     """To the path of a socket, or to (address, port). Each step may take `timeout` seconds."""
 
@@ -28,13 +47,11 @@ class Connection:
         if not isinstance(place, str):
             family, *_, place = _socket.getaddrinfo(place[0].encode(), place[1])[0]
             place = (place[0].encode(), *place[1:])
-        if tls:
-            import socket
-            self.socket = tls.wrap_socket(socket.socket(family))
-        else:
-            self.socket = _socket.socket(family)
+        self.socket = (TlsSocket if tls else _socket.socket)(family)
         self.socket.settimeout(timeout)
         self.socket.connect(place)
+        if tls:
+            self.socket.shake_hands(tls)
         self.input = io.BufferedReader(Input(self.socket))
         self.left = 0
 

@@ -90,12 +90,12 @@ def context(settings):
     the server's connections to a primary, the issuer counts and the name does not."""
     if settings.tls == NONE:
         return None
-    import ssl
-    made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    import _ssl as ssl  # see TlsSocket
+    made = ssl._SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     made.check_hostname = False
     if settings.tls == DERIVED:
         with open(os.memfd_create("key"), "wb", buffering=0) as file:
-            file.write(derived_pem().encode())
+            file.write((driver.read(derived_path()) or derived_pem()).encode())
             made.load_verify_locations(f"/proc/self/fd/{file.fileno()}")
             made.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
         return made
