@@ -262,13 +262,18 @@ static void fitness(struct step *step, const struct event *event)
 	const uint8_t r = event->as.fitness.role;
 	const bool fit = event->as.fitness.fit;
 	struct role *role = &step->m->roles[r];
+	/* To wait for a first answer is normal, and is not logged. */
+	const bool had_lack = !role->resources_fit && !role->is_checking;
+	const bool has_lack = !fit && !event->as.fitness.is_checking;
+	role->is_checking = event->as.fitness.is_checking;
 	role->follows = event->as.fitness.follows;
 	role->yields = event->as.fitness.yields;
-	if (role->resources_fit == fit)
-		return;
+	if (role->resources_fit != fit || had_lack != has_lack)
+		step_changed(step);
 	role->resources_fit = fit;
-	step_changed(step);
-	step_log(step, (struct decision){.kind = fit ? DECISION_FIT : DECISION_UNFIT,
+	if (had_lack == has_lack)
+		return;
+	step_log(step, (struct decision){.kind = has_lack ? DECISION_UNFIT : DECISION_FIT,
 	                                 .role = role->id,
 	                                 .peer = NO_MEMBER,
 	                                 .detail = UNFIT_RESOURCE});

@@ -5,12 +5,15 @@
  */
 #include "daemon/check/report.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "config/digest.h"
 #include "config/redact.h"
 #include "config/text.h"
+#include "daemon/observe/self_check.h"
 
 struct check_name check_name(const char *first, const char *second)
 {
@@ -65,6 +68,18 @@ void check_warning(struct check *check, const char *subject, const char *format,
 }
 
 void check_missing(struct check *check, const char *subject, const char *format, ...)
+{
+	va_list arguments;
+
+	if (check->is_periodic && check->resource != NULL && check->format == CHECK_TEXT)
+		(void)printf(SELF_CHECK_PREVENTS "%" PRIx64 "\n", digest_program(check->resource));
+	check->missing++;
+	va_start(arguments, format);
+	add_row(check, "missing", "MISSING", subject, format, arguments);
+	va_end(arguments);
+}
+
+void check_unsafe(struct check *check, const char *subject, const char *format, ...)
 {
 	va_list arguments;
 

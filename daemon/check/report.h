@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The state of one run of the checks, and the four verdicts with which a check adds a row.
+ * The state of one run of the checks, and the verdicts with which a check adds a row.
  */
 #pragma once
 
@@ -33,8 +33,9 @@ struct check {
 	bool stands_in;     /* this process has become the unit's user */
 	struct error unit;  /* CODE_SYSTEM: why the unit cannot be started */
 
-	const char *name; /* of the current check */
-	cJSON *rows;      /* borrowed from the result */
+	const char *name;                       /* of the current check */
+	const struct config_resource *resource; /* which cannot start if something is missing now */
+	cJSON *rows;                            /* borrowed from the result */
 	unsigned missing, warnings;
 };
 
@@ -51,6 +52,9 @@ void check_warning(struct check *check, const char *subject, const char *format,
     __attribute__((format(__printf__, 3, 4)));
 /* The daemon, or a role on this host, will not work. */
 void check_missing(struct check *check, const char *subject, const char *format, ...)
+    __attribute__((format(__printf__, 3, 4)));
+/* Reported like check_missing, but the resource would start: something else may start it, too. */
+void check_unsafe(struct check *check, const char *subject, const char *format, ...)
     __attribute__((format(__printf__, 3, 4)));
 /* This process cannot find out. Not counted. */
 void check_unknown(struct check *check, const char *subject, const char *format, ...)

@@ -254,10 +254,10 @@ static void check_fstab(struct agent *agent)
 		if (sscanf(line, " %*[^# \t] %159s %*s %159s", place, options) != 2 ||
 		    strcmp(place, directory) != 0 || strstr(options, "noauto") != NULL)
 			continue;
-		check_missing(agent->check, agent->row,
-		              "/etc/fstab mounts %s when this host boots, even if another node "
-		              "owns the role: add noauto to its options",
-		              directory);
+		check_unsafe(agent->check, agent->row,
+		             "/etc/fstab mounts %s when this host boots, even if another node "
+		             "owns the role: add noauto to its options",
+		             directory);
 	}
 	if (table != NULL)
 		(void)fclose(table);
@@ -494,10 +494,15 @@ static void check_resource(struct check *check, const struct config_resource *re
 
 	(void)context;
 	assert(by_type[resource->type] != NULL || type_at(resource->type)->is_inert);
+	/* The daemon follows the interface of an address by itself, without delay. */
+	check->resource = resource->type != RESOURCE_VIP ? resource : NULL;
 	if (by_type[resource->type] != NULL)
 		by_type[resource->type](check, resource);
 	check_secret_files(check, resource->name, &resource->secret_files);
+	/* Probes with a weight only rank the node. */
+	check->resource = resource->probe_weight == 0 ? resource : NULL;
 	check_probes(check, resource);
+	check->resource = NULL;
 }
 
 void check_resources(struct check *check)
@@ -519,11 +524,9 @@ static void check_curl(struct check *check, const char *program)
 	check_warning(check, "notify", "%s needs curl, which is not installed", program);
 }
 
-static void check_notify_of(struct check_subject *on, const struct command *notify,
-                            const struct command *hook)
+static void check_notify_of(struct check_subject *on, const struct command *notify)
 {
 	check_command(on, "notify", notify);
-	check_command(on, "hook", hook);
 	if (notify->word_count > 0)
 		check_curl(on->check, notify->words);
 }
@@ -547,10 +550,15 @@ void check_notify(struct check *check)
 	(void)snprintf(as.user, sizeof as.user, "%s", config->notify_user);
 	check_commands(&on, &as, "notify", &user);
 	check_secret_files(check, on.resource, &config->secret_files);
-	check_notify_of(&on, &config->notify, &config->hook);
+	check_notify_of(&on, &config->notify);
+	if (config->setup.members[config->setup.self].is_node)
+		check_command(&on, "hook", &config->hook);
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		on.resource = config->setup.roles[r].name;
-		check_notify_of(&on, &config->roles[r].notify, &config->roles[r].hook);
+		check_notify_of(&on, &config->roles[r].notify);
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		check_command(&on, "hook", &config->roles[r].hook);
 		check_command(&on, "notify_state", &config->roles[r].notify_state);
 	}
 }

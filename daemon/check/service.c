@@ -96,7 +96,7 @@ static void report_dependency(void *context, const struct dependency *dependency
 	               early ? "out of order: list that resource first" : consequences[kind],
 	               remedy);
 	if (kind == DEPENDENCY_FOREIGN || kind == DEPENDENCY_TRIGGER) {
-		check_missing(report->check, report->row, "%s", text);
+		check_unsafe(report->check, report->row, "%s", text);
 	} else if (kind == DEPENDENCY_BOUND || kind == DEPENDENCY_LEFT || early) {
 		check_warning(report->check, report->row, "%s", text);
 	} else {
@@ -115,11 +115,11 @@ static void check_duplicates(struct report *report, const struct managed *manage
 
 		if (other->digest != own->digest || !other->is_foreign)
 			continue;
-		check_missing(report->check, report->row,
-		              "resource %s of role %s starts %s, too: keep one resource, and list "
-		              "it in both roles",
-		              config->resources[other->resource].name,
-		              first_role(config, other->resource), report->unit);
+		check_unsafe(report->check, report->row,
+		             "resource %s of role %s starts %s, too: keep one resource, and list "
+		             "it in both roles",
+		             config->resources[other->resource].name,
+		             first_role(config, other->resource), report->unit);
 	}
 }
 
@@ -202,8 +202,8 @@ static void check_starter(void *context, const struct service *found)
 	} else if (row->resource->everywhere && service->is_named && !row->is_guess) {
 		check_ok(row->check, what, "%s may run on every node", service->name);
 	} else if (service->wanted_by[0] != '\0') {
-		check_missing(row->check, what, "%s is also started by %s, on any node: %s",
-		              service->name, service->wanted_by, service->remedy);
+		check_unsafe(row->check, what, "%s is also started by %s, on any node: %s",
+		             service->name, service->wanted_by, service->remedy);
 	} else if (service->is_active && check_is_down(row->check, row->resource)) {
 		services_remedy(SERVICE_FAULT_RUNS, service->name, remedy);
 		check_warning(row->check, what, "%s runs although %s: %s", service->name,

@@ -122,20 +122,21 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",
     [UNFIT_MUTE] = "it has just started and will vote in a few seconds",
+    [UNFIT_CHECKING] = "its standby command has not answered yet",
     [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
     [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
     /* The name of the other role is used instead if it is known. */
     [UNFIT_CONSTRAINT] = "another role does not allow it there: see `failoverd status`",
 };
 
-static bool is_about_voting(const struct answer *answer)
+static bool is_transient(const struct answer *answer)
 {
-	return answer->verdict == VERDICT_UNFIT && answer->detail == UNFIT_MUTE;
+	return answer->verdict == VERDICT_UNFIT && unfit_is_transient((enum unfit)answer->detail);
 }
 
 bool verdict_passes(const struct answer *answer)
 {
-	return answer->verdict == VERDICT_TABLE_FULL || is_about_voting(answer);
+	return answer->verdict == VERDICT_TABLE_FULL || is_transient(answer);
 }
 
 /* NULL: the copies of replicated data are not why the move is refused. */

@@ -6,11 +6,17 @@
 #include "daemon/observe/self_check.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/command.h"
+#include "config/digest.h"
+#include "config/value.h"
+#include "daemon/base/buffer.h"
 #include "daemon/base/timer.h"
+#include "daemon/observe/file_watch.h"
 #include "daemon/platform/platform.h"
+#include "daemon/resource/kinds/table.h"
 #include "daemon/run/program.h"
 
 enum {
@@ -28,15 +34,29 @@ enum {
 	STATUS_UNUSABLE = 5,
 };
 
-static bool is_of_resource(const struct config *config, const char *what)
+/* The index of the resource that a row is about, or resource_count. */
+static uint8_t find_resource(const struct config *config, const char *what)
 {
 	const size_t length = strcspn(what, " :");
 
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		if (strlen(config->resources[i].name) == length &&
 		    strncmp(config->resources[i].name, what, length) == 0)
-			return true;
-	return strncmp(what, "fence ", 6) == 0;
+			return i;
+	return config->resource_count;
+}
+
+static bool begins_with(const char *text, const char *start)
+{
+	return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* The daemon tries the passive witness all the time, and has newer results than the check. */
+static bool is_for_status(const struct config *config, bool is_lack, const char *text)
+{
+	return find_resource(config, text) < config->resource_count ||
+	       begins_with(text, "fence ") ||
+	       (is_lack ? !begins_with(text, "witness ") : begins_with(text, "notify:"));
 }
 
 static bool is_in(const struct self_check_list *list, const char *text)
@@ -58,17 +78,30 @@ static struct self_check_finding *find_place(struct self_check_list *list, bool 
 	return NULL;
 }
 
-static void add_finding(struct self_check *check, bool is_lack, bool of_resource, const char *text)
+static void add_finding(struct self_check *check, bool is_lack, bool is_shown, const char *text)
 {
 	struct self_check_finding *finding = find_place(&check->next, is_lack);
 
 	if (finding == NULL)
 		return;
 	finding->is_lack = is_lack;
-	finding->is_of_resource = of_resource;
+	finding->is_shown = is_shown;
 	(void)snprintf(finding->text, sizeof finding->text, "%s", text);
-	if (of_resource && !is_in(&check->reported, text))
+	if (is_shown && !is_in(&check->reported, text))
 		log_write(check->settings.log, LEVEL_WARNING, "check: %s", text);
+}
+
+/* The check reads the file on disk. What an edit there would lack says nothing about the resource
+ * that this daemon would start, so the definitions have to be equal. */
+static void note_lack(struct self_check *check, const char *text)
+{
+	const struct config *config = check->settings.config;
+	const uint8_t i = find_resource(config, text);
+
+	if (i < config->resource_count && check->lacks[i][0] == '\0' &&
+	    digest_program(&config->resources[i]) == check->prevented)
+		(void)snprintf(check->lacks[i], sizeof check->lacks[i], "%.*s",
+		               HOST_ROLE_WHY_BYTES - 1, text);
 }
 
 /* "VERDICT  WHAT: TEXT" */
@@ -78,11 +111,13 @@ static void take_line(struct self_check *check)
 	const char *text = check->line + strcspn(check->line, " ");
 
 	text += strspn(text, " ");
-	/* The status reports a command of `notify` that is missing when it is first needed. */
-	const bool is_shown = is_of_resource(check->settings.config, text) ||
-	                      (!is_lack && strncmp(text, "notify:", 7) == 0);
-	if (is_lack || strncmp(check->line, "warning ", 8) == 0)
-		add_finding(check, is_lack, is_shown, text);
+	if (is_lack)
+		note_lack(check, text);
+	if (is_lack || begins_with(check->line, "warning "))
+		add_finding(check, is_lack, is_for_status(check->settings.config, is_lack, text),
+		            text);
+	check->prevented =
+	    begins_with(check->line, SELF_CHECK_PREVENTS) ? strtoull(text, NULL, 16) : 0;
 }
 
 /* output_lines.h leaves lines out when there are many, which would lose findings. */
@@ -105,7 +140,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 static bool shows(const struct self_check *check, bool is_lack)
 {
 	for (unsigned i = 0; i < check->reported.count; i++)
-		if (check->reported.items[i].is_of_resource &&
+		if (check->reported.items[i].is_shown &&
 		    check->reported.items[i].is_lack == is_lack)
 			return true;
 	return false;
@@ -122,6 +157,61 @@ static struct span pause_after_run(const struct self_check *check)
 	return rest.ns > pause.ns ? rest : pause;
 }
 
+static uint64_t find_active_roles(const struct self_check *check)
+{
+	uint64_t roles = 0;
+
+	for (uint8_t r = 0; r < check->settings.config->setup.role_count; r++)
+		roles |= (uint64_t)check->settings.roles[r].active << r;
+	return roles;
+}
+
+/* The finding that the program of the role's hook cannot be run, or NULL. */
+static const char *find_lack_of_hook(const struct self_check *check, uint8_t role)
+{
+	const struct command *hook = hook_command(check->settings.config, role);
+	char row[sizeof hook->words + sizeof " hook: :"];
+
+	(void)snprintf(row, sizeof row, " hook: %s:", hook->words);
+	for (unsigned i = 0; hook->word_count > 0 && i < check->reported.count; i++)
+		if (check->reported.items[i].is_lack &&
+		    strstr(check->reported.items[i].text, row) != NULL)
+			return check->reported.items[i].text;
+	return NULL;
+}
+
+/* An earlier resource of the role may bring what a later one lacks, for example by mounting a file
+ * system. Such a lack counts only if the resource is known to be complete without the role. */
+static void judge_role(struct self_check *check, uint8_t r, bool was_active)
+{
+	const struct config *config = check->settings.config;
+	const char *why = find_lack_of_hook(check, r);
+	bool may_be_provided = false;
+
+	for (uint8_t place = 0; place < config->roles[r].resource_count; place++) {
+		const uint8_t i = config->roles[r].resources[place];
+
+		if (check->lacks[i][0] == '\0')
+			check->is_self_contained[i] |= !was_active;
+		else if (why == NULL && config_is_critical(config, r, place) &&
+		         (!may_be_provided || check->is_self_contained[i]))
+			why = check->lacks[i];
+		may_be_provided |= resource_kind(config->resources[i].type)->may_provide;
+	}
+	check->settings.fitness(check->settings.context, r, FIT_CHECK, why);
+}
+
+/* A run that is not complete proves of no resource that it lacks nothing. */
+static void judge_roles(struct self_check *check, bool is_complete)
+{
+	const uint64_t active = check->active_roles | find_active_roles(check);
+
+	for (uint8_t r = 0; r < check->settings.config->setup.role_count; r++)
+		if (setup_role_lists(&check->settings.config->setup.roles[r],
+		                     check->settings.config->setup.self))
+			judge_role(check, r, !is_complete || (active >> r & 1) != 0);
+}
+
 static void run(struct self_check *check, bool is_asked);
 
 static void on_ended(void *context, const struct program_end *end)
@@ -132,7 +222,7 @@ static void on_ended(void *context, const struct program_end *end)
 	check->program = NULL;
 	check->tried_at = platform_now();
 	if (end->child.exited && end->child.status == STATUS_UNUSABLE)
-		add_finding(check, true, false,
+		add_finding(check, true, true,
 		            "the configuration file or the key cannot be used, so the daemon would "
 		            "not start again: see `failoverd check` there");
 	/* Earlier findings may have been repaired since. */
@@ -142,6 +232,7 @@ static void on_ended(void *context, const struct program_end *end)
 		add_finding(check, false, true,
 		            "the check of this host did not finish: see `failoverd check` there");
 	check->reported = check->next;
+	judge_roles(check, end->child.exited && end->child.status != STATUS_UNUSABLE);
 	if (check->is_outdated)
 		run(check, false);
 	else
@@ -188,6 +279,8 @@ static enum code start(struct self_check *check, struct error *error)
 	    .context = check, .output = on_output, .ended = on_ended};
 
 	check->next.count = 0;
+	check->active_roles = find_active_roles(check);
+	memset(check->lacks, 0, check->settings.config->resource_count * sizeof *check->lacks);
 	check->length = 0;
 	return program_start(&check->program, check->settings.loop, &options,
 	                     span_ms(TIME_LIMIT_MS), &events, error);
@@ -248,6 +341,15 @@ void self_check_repeat(struct self_check *check)
 		run(check, false);
 }
 
+/* During a run the change stays with the watch, because that run may have looked too early. */
+void self_check_turn(struct self_check *check, struct instant now)
+{
+	if (check->files != NULL && check->program == NULL &&
+	    instant_since(now, check->tried_at).ns >= span_ms(RECENT_MS).ns &&
+	    file_watch_take_change(check->files))
+		timer_set(check->timer, (struct span){0});
+}
+
 bool self_check_is_running(const struct self_check *check)
 {
 	return check->program != NULL;
@@ -256,6 +358,86 @@ bool self_check_is_running(const struct self_check *check)
 bool self_check_shows_findings(const struct self_check *check)
 {
 	return shows(check, true) || shows(check, false);
+}
+
+/* --- the files that are watched */
+
+static void add_path(struct buffer *paths, const char *path)
+{
+	if (path == NULL || !value_is_absolute(path))
+		return;
+	for (size_t at = 0; at < paths->length; at += strlen(paths->text + at) + 1)
+		if (strcmp(paths->text + at, path) == 0)
+			return;
+	buffer_add_bytes(paths, path, strlen(path) + 1);
+}
+
+static void add_program(struct buffer *paths, const struct command *command)
+{
+	if (command->word_count == 0)
+		return;
+	add_path(paths, command->words);
+	add_path(paths, interpreter_operand(command));
+}
+
+static void add_secret_files(struct buffer *paths, const struct command *files)
+{
+	for (uint8_t i = 0; i < files->word_count; i++)
+		add_path(paths, assignment_value(command_word(files, i)));
+}
+
+static void add_resource_files(struct buffer *paths, const struct config *config, uint8_t index)
+{
+	const struct config_resource *resource = &config->resources[index];
+
+	add_program(paths, &resource->start);
+	add_program(paths, &resource->stop);
+	add_program(paths, &resource->status);
+	add_secret_files(paths, &resource->secret_files);
+	add_path(paths, resource->directory);
+	add_path(paths, resource->tsig_key);
+	add_path(paths, resource->keytab);
+	for (uint8_t i = 0; i < config->probe_count; i++)
+		if (config->probes[i].resource == index && config->probes[i].kind == PROBE_EXEC)
+			add_program(paths, &config->probes[i].words);
+}
+
+static void add_configured_files(struct buffer *paths, const struct config *config)
+{
+	add_program(paths, &config->notify);
+	add_secret_files(paths, &config->secret_files);
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *role = &config->roles[r];
+
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		add_program(paths, &config->hook);
+		add_program(paths, &role->hook);
+		add_program(paths, &role->notify);
+		add_program(paths, &role->notify_state);
+		for (uint8_t i = 0; i < role->resource_count; i++)
+			add_resource_files(paths, config, role->resources[i]);
+	}
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		add_path(paths, config->fences[i].agent);
+		add_secret_files(paths, &config->fences[i].secret_files);
+	}
+}
+
+static enum code watch_files(struct self_check *check, struct error *error)
+{
+	struct buffer paths = {0};
+
+	for (char *const *word = check->settings.argv + 2; word[0] != NULL; word += 2)
+		if (strcmp(word[0], "--config") == 0 || strcmp(word[0], "--key") == 0)
+			buffer_add_bytes(&paths, word[1], strlen(word[1]) + 1);
+	add_configured_files(&paths, check->settings.config);
+	const enum code code = paths.length > 0
+	                           ? file_watch_open(&check->files, paths.text, paths.length, error)
+	                           : CODE_OK;
+
+	buffer_clear(&paths);
+	return code;
 }
 
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,
@@ -273,11 +455,13 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 	if (check->timer == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	timer_set(check->timer, span_ms(FIRST_AFTER_MS));
-	return CODE_OK;
+	return watch_files(check, error);
 }
 
 void self_check_close(struct self_check *check)
 {
+	file_watch_close(check->files);
+	check->files = NULL;
 	timer_close(check->timer);
 	program_close(check->program);
 	check->timer = NULL;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs `failoverd check` periodically and keeps its findings about resources for the status. So a
- * unit that was enabled again, or a program that an upgrade removed, is noticed before the role has
- * to start here.
+ * Runs `failoverd check` periodically, and whenever a file that the configuration names has
+ * changed. Its findings go into the status, and into the reasons why a role cannot run here. So a
+ * program that an upgrade removed is noticed before the role has to start.
  */
 #pragma once
 
@@ -13,11 +13,16 @@
 #include "config/config.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/child.h"
+#include "daemon/state/host_role.h"
 #include "proto/base/error.h"
 
 /* In the environment of `check`: it writes nothing to the store of a witness, which may keep every
  * write for ever, or charge for it. */
 #define SELF_CHECK_READS_ONLY "FAILOVERD_CHECK_READS_ONLY"
+
+/* That `check` prints this word and a digest_program, in hexadecimal, on the line before each row
+ * which says that the resource could not start. */
+#define SELF_CHECK_PREVENTS "prevents "
 
 enum {
 	/* Further findings are dropped. */
@@ -27,8 +32,8 @@ enum {
 
 /* One row of what `check` prints. */
 struct self_check_finding {
-	bool is_lack;        /* its role, or the daemon, cannot run here */
-	bool is_of_resource; /* else it is about the daemon, whose status says such things itself */
+	bool is_lack;  /* its role, or the daemon, cannot run here */
+	bool is_shown; /* in the status; `check --all` shows every finding */
 	char text[SELF_CHECK_TEXT_BYTES];
 };
 
@@ -39,6 +44,9 @@ struct self_check_list {
 
 struct self_check_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
+	const struct host_role *roles;
+	void *context;
+	fitness_hook *fitness; /* called after each run, with FIT_CHECK */
 	struct log *log;
 	uv_loop_t *loop;
 	char *const *argv; /* as the worker was started: failoverd run OPTION VALUE...; NULL: never
@@ -58,6 +66,12 @@ struct self_check {
 	struct instant tried_at;     /* end of the last run, however it ended; 0: there was none */
 	struct instant calm_at;      /* no run begins by itself before */
 	struct self_check_list next; /* by the one under way */
+	struct file_watch *files;    /* owned */
+	uint64_t prevented;          /* the digest on the previous line; 0: it had none */
+	uint64_t active_roles; /* those that were active here when the run began, a bit each */
+	/* The resources that once lacked nothing while their role was elsewhere. */
+	bool is_self_contained[CONFIG_RESOURCES_MAX];
+	char lacks[CONFIG_RESOURCES_MAX][HOST_ROLE_WHY_BYTES]; /* found by the run under way */
 	char line[SELF_CHECK_TEXT_BYTES];
 	size_t length; /* of the line so far, also beyond what fits */
 };
@@ -69,6 +83,8 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 bool self_check_refresh(struct self_check *check);
 /* Starts a run now, or right after the one under way, which may have looked before a repair. */
 void self_check_repeat(struct self_check *check);
+/* Brings the next run forward if a file has changed. Call it at least every second or so. */
+void self_check_turn(struct self_check *check, struct instant now);
 bool self_check_is_running(const struct self_check *check);
 /* Whether the status shows any finding. */
 bool self_check_shows_findings(const struct self_check *check);

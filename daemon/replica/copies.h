@@ -9,6 +9,7 @@
 #include "daemon/io/net.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/resource.h"
+#include "daemon/state/host_role.h"
 #include "proto/state/copy_state.h"
 #include "proto/wire/admission.h"
 
@@ -24,6 +25,7 @@ struct copies_hooks {
 	/* Whether the role, or its replicated resource, is in maintenance here. */
 	bool (*is_maintained)(void *context, uint8_t role);
 	void (*changed)(void *context, const struct resource_change *change); /* for the journal */
+	fitness_hook *fitness; /* after each status, with FIT_DRIVER */
 };
 
 /* All borrowed until copies_close. */

@@ -432,6 +432,17 @@ static void report(struct copy *copy, struct copy_status status)
 	tell_client(copy, status.verb);
 }
 
+static void report_readiness(const struct copy *copy, bool is_unready)
+{
+	const struct copies_hooks *hooks = &copy->settings->hooks;
+	char why[MESSAGE_BYTES];
+	(void)snprintf(why, sizeof why, "%s: %s", copy->name,
+	               copy->detail[0] != '\0' ? copy->detail
+	                                       : "its driver says that it is not ready");
+	if (!copy->is_outgoing)
+		hooks->fitness(hooks->context, copy->role, FIT_DRIVER, is_unready ? why : NULL);
+}
+
 /* The host may only be busy. A stop cannot wait for that. */
 static void miss(struct copy *copy, const struct driver_result *result)
 {
@@ -468,6 +479,7 @@ void copy_ended(void *context, const struct driver_result *result)
 		copy->throttles[VERB_STATUS] = (struct log_throttle){0};
 		memcpy(copy->detail, result->detail, DETAIL_BYTES);
 		report(copy, result->status);
+		report_readiness(copy, result->is_unready);
 	} else if (copy->verb == VERB_STATUS) {
 		miss(copy, result);
 	}

@@ -149,6 +149,7 @@ static void take_result(struct driver *driver, const char *problem)
 	result->has_status = end.exited && code == CODE_OK;
 	result->status = driver->reader.status;
 	result->status.asked_at = asked_at;
+	result->is_unready = driver->reader.is_unready;
 	publish(driver, driver->reader.detail, result->detail);
 	if (end.exited)
 		publish(driver, end.last_line, result->reason);

@@ -13,6 +13,7 @@
 struct driver_result {
 	bool has_failed; /* by its own word, or it was killed */
 	bool has_status;
+	bool is_unready;           /* that status has ready=no */
 	struct copy_status status; /* what was printed, and `asked_at` */
 	char detail[DETAIL_BYTES]; /* of that status */
 	char reason[DETAIL_BYTES]; /* its last line for people, or what else went wrong; or "" */

@@ -60,6 +60,12 @@ static bool read_mode(struct status_reader *reader, const char *value)
 	return reader->status.is_async || strcmp(value, "sync") == 0;
 }
 
+static bool read_ready(struct status_reader *reader, const char *value)
+{
+	reader->is_unready = strcmp(value, "no") == 0;
+	return reader->is_unready || strcmp(value, "yes") == 0;
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -102,6 +108,7 @@ static const struct key {
     {"state", read_state, "empty, stopped, starting, replica, diverged, primary or broken"},
     {"id", read_id, "eight hexadecimal digits"},
     {"mode", read_mode, "sync or async"},
+    {"ready", read_ready, "yes or no"},
     {"position", read_position, "a decimal number of 64 bits"},
     {"durable", read_durable, "a decimal number of 64 bits"},
     {"follows", read_follows, "a node"},

@@ -129,11 +129,37 @@ void repairs_text(const struct repairs *repairs, struct instant now, char text[R
 
 /* --- address conflicts */
 
+/* A former owner may answer for a moment after a takeover. A station that announces the address
+ * once a minute continues its series. */
+enum { PERSISTS_MS = 5000, SERIES_GAP_MS = 90 * 1000 };
+
+static void extend_series(struct address_conflict *conflict, struct instant now)
+{
+	const struct span gap = instant_since(now, conflict->heard_at);
+	const bool continues = conflict->signs > 0 && gap.ns <= span_ms(SERIES_GAP_MS).ns;
+
+	conflict->gaps[1] = continues ? conflict->gaps[0] : (struct span){0};
+	conflict->gaps[0] = continues ? gap : (struct span){0};
+	if (!continues)
+		conflict->began_at = now;
+}
+
+bool address_conflict_persists(const struct address_conflict *conflict, struct instant now)
+{
+	const struct span *gaps = conflict->gaps, least = span_ms(PERSISTS_MS);
+	const struct span period = gaps[0].ns < gaps[1].ns ? gaps[0] : gaps[1];
+
+	return gaps[1].ns > 0 &&
+	       instant_since(conflict->heard_at, conflict->began_at).ns >= least.ns &&
+	       instant_since(now, conflict->heard_at).ns < span_plus(period, least).ns;
+}
+
 bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
                             struct instant now)
 {
 	const bool is_new =
 	    conflict->signs == 0 || instant_since(now, conflict->heard_at).ns >= QUIET.ns;
+	extend_series(conflict, now);
 	conflict->signs++;
 	conflict->heard_at = now;
 	memcpy(conflict->station, station, STATION_BYTES);

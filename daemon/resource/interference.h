@@ -81,10 +81,14 @@ struct address_conflict {
 	struct instant heard_at;        /* likewise */
 	struct instant answer_at;       /* not before */
 	struct span pause;              /* between the last answer and that */
+	struct instant began_at;        /* the first claim of the present series */
+	struct span gaps[2];            /* between its last three claims; 0: there were fewer */
 };
 
 /* Counts a claim. True: answer and log it. */
 bool address_conflict_count(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
                             struct instant now);
+/* Whether the claims have continued for seconds, and the next one is not overdue. */
+bool address_conflict_persists(const struct address_conflict *conflict, struct instant now);
 /* "02:00:5e:00:53:01" */
 void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES]);

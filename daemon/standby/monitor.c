@@ -204,7 +204,9 @@ struct basis {
 	const struct resource *resource;
 	struct instant due;
 	char lack[HOST_ROLE_WHY_BYTES];
-	bool is_sought;
+	bool is_sought, has_result;
+	void (*concluded)(void *context);
+	void *context;
 	struct program *program; /* owned; NULL: none runs */
 	uv_fs_t request;
 	bool is_closed;         /* freed when the request ends */
@@ -214,6 +216,11 @@ struct basis {
 bool basis_is_command(const struct basis *basis)
 {
 	return basis->resource->config->standby.word_count > 0;
+}
+
+bool basis_is_unanswered(const struct basis *basis)
+{
+	return basis_is_command(basis) && !basis->has_result;
 }
 
 static void conclude_basis(struct basis *basis, const char *lack)
@@ -229,6 +236,8 @@ static void conclude_basis(struct basis *basis, const char *lack)
 	(void)snprintf(basis->lack, sizeof basis->lack, "%.*s", HOST_ROLE_WHY_BYTES - 1, lack);
 	basis->due = instant_plus(platform_now(), pause);
 	basis->is_sought = false;
+	basis->has_result = true;
+	basis->concluded(basis->context);
 }
 
 static void on_agent(uv_fs_t *request)
@@ -369,6 +378,7 @@ bool basis_is_sought(const struct basis *basis)
 void basis_reset(struct basis *basis, struct instant due)
 {
 	basis->lack[0] = '\0';
+	basis->has_result = false;
 	if (!basis->is_sought)
 		basis->due = due;
 }
@@ -401,13 +411,16 @@ uint64_t basis_roles(const struct config *config, uint8_t resource)
 	return roles;
 }
 
-struct basis *basis_open(const struct resource *resource)
+struct basis *basis_open(const struct resource *resource, void (*concluded)(void *context),
+                         void *context)
 {
 	struct basis *basis = calloc(1, sizeof *basis);
 
 	if (basis == NULL)
 		return NULL;
 	basis->resource = resource;
+	basis->concluded = concluded;
+	basis->context = context;
 	basis->due = INSTANT_PAST;
 	if (basis_is_command(basis))
 		account_choose(&basis->account, resource->config->user, resource->site->self);

@@ -54,9 +54,12 @@ struct basis;
 uint64_t basis_roles(const struct config *config, uint8_t resource);
 
 /* `resource` has one, and is borrowed until closed. May block to look up its user. NULL: out of
- * memory. */
-struct basis *basis_open(const struct resource *resource);
+ * memory. `concluded` is called whenever a search has a result. */
+struct basis *basis_open(const struct resource *resource, void (*concluded)(void *context),
+                         void *context);
 bool basis_is_command(const struct basis *basis);
+/* Whether it is a command that has not answered since basis_open or basis_reset. */
+bool basis_is_unanswered(const struct basis *basis);
 /* Of the next search, or while one is under way of its time limit. */
 struct instant basis_due(const struct basis *basis);
 bool basis_is_sought(const struct basis *basis);

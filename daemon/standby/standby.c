@@ -75,8 +75,8 @@ struct standby {
 	bool is_drained;
 	struct instant paused_until;
 	struct instant seek_at; /* no search for a unit or agent begins before */
-	char barring[ROLES_MAX][HOST_ROLE_WHY_BYTES]; /* why the node is not ready; "": it is */
-	unsigned next; /* the first to be offered a process, so that none starves */
+	bool is_judged;         /* the hook `fitness` has had the present results */
+	unsigned next;          /* the first to be offered a process, so that none starves */
 	unsigned count;
 	struct subject subjects[];
 };
@@ -407,44 +407,65 @@ void standby_log_remaining(const struct standby *standby)
 
 /* --- readiness */
 
-/* A bar begins only under another owner. Otherwise two nodes that lack the same thing could give
- * way to each other for ever. It lasts while another node is ready. */
-static bool may_bar(const struct role_view *view, bool is_barred)
+/* What the role lacks according to its `standby` commands, or else to the search for its units and
+ * agents; NULL: nothing. An owner finds out by running the role. */
+static const char *find_lack(const struct standby *standby, uint8_t role, bool of_command)
 {
-	for (uint8_t i = 0; is_barred && i < view->candidate_count; i++)
-		if (candidate_is_ready(&view->candidates[i]))
-			return true;
-	return view->owner != NO_MEMBER;
-}
-
-static void judge(struct standby *standby, uint8_t role, struct instant now)
-{
-	const struct standby_settings *settings = &standby->settings;
-	const struct subject *lacking = NULL;
-	char *barring = standby->barring[role];
-	struct role_view view;
-
 	for (unsigned i = 0; i < standby->count; i++) {
 		const struct subject *subject = &standby->subjects[i];
 
 		if ((subject->bars >> role & 1) != 0 && !subject->is_claimed &&
-		    basis_lack(subject->basis)[0] != '\0' &&
-		    (lacking == NULL || !basis_is_command(lacking->basis)))
-			lacking = subject;
+		    basis_is_command(subject->basis) == of_command &&
+		    basis_lack(subject->basis)[0] != '\0')
+			return basis_lack(subject->basis);
 	}
-	if (lacking != NULL) {
-		member_view_role(settings->member, role, now, &view);
-		/* An owner finds out by running it. */
-		if (view.claim != CLAIM_NONE ||
-		    (!basis_is_command(lacking->basis) && !may_bar(&view, barring[0] != '\0')))
-			lacking = NULL;
-	}
-	const char *why = lacking != NULL ? basis_lack(lacking->basis) : "";
+	return NULL;
+}
 
-	if (strcmp(why, barring) == 0)
-		return;
-	(void)snprintf(barring, HOST_ROLE_WHY_BYTES, "%s", why);
-	settings->fitness(settings->context, role, FIT_STANDBY, lacking != NULL ? why : NULL);
+/* While the role is claimed here, the verdict of its commands stays as it was. So it stops no
+ * owner, and a node that takes the lease only to store a command does not start the role. */
+static void judge(struct standby *standby)
+{
+	const struct standby_settings *settings = &standby->settings;
+	uint64_t barred = 0, unanswered = 0;
+
+	standby->is_judged = true;
+	for (unsigned i = 0; i < standby->count; i++) {
+		const struct subject *subject = &standby->subjects[i];
+
+		barred |= subject->bars;
+		if (subject->bars != 0 && !subject->is_claimed &&
+		    basis_is_unanswered(subject->basis))
+			unanswered |= subject->bars;
+	}
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++) {
+		if ((barred >> r & 1) == 0)
+			continue;
+		settings->fitness(settings->context, r, FIT_INSTALLED,
+		                  find_lack(standby, r, false));
+		if ((settings->strays->claims >> r & 1) != 0)
+			continue;
+		/* In this order the node is not fit for a moment between the two reasons. */
+		if ((unanswered >> r & 1) != 0)
+			settings->fitness(settings->context, r, FIT_CHECKING,
+			                  "its standby command has not answered yet");
+		settings->fitness(settings->context, r, FIT_STANDBY, find_lack(standby, r, true));
+		if ((unanswered >> r & 1) == 0)
+			settings->fitness(settings->context, r, FIT_CHECKING, NULL);
+	}
+}
+
+void standby_report(struct standby *standby)
+{
+	if (standby != NULL && !standby->is_judged)
+		judge(standby);
+}
+
+static void on_concluded(void *context)
+{
+	struct standby *standby = context;
+
+	standby->is_judged = false;
 }
 
 /* One search at a time, and at most one in a tick, however many resources there are. */
@@ -503,7 +524,8 @@ static bool start_one(struct standby *standby, struct instant now)
 			has_started = true;
 		if (subject->basis != NULL && basis_is_command(subject->basis) &&
 		    basis_turn(subject->basis, now,
-		               may_start && !has_started && !subject->is_claimed))
+		               (may_start || basis_is_unanswered(subject->basis)) && !has_started &&
+		                   !subject->is_claimed))
 			has_started = true;
 	}
 	standby->next += has_started;
@@ -573,8 +595,6 @@ static void on_turn(void *context)
 		timer_set(standby->timer, span_ms(CHILD_IS_SLOW ? STAGGER_SLOW_MS : STAGGER_MS));
 	else if (!is_idle)
 		timer_set(standby->timer, span_ms(TICK_MS));
-	for (uint8_t r = 0; r < standby->settings.config->setup.role_count; r++)
-		judge(standby, r, now);
 }
 
 void standby_update(struct standby *standby)
@@ -585,6 +605,7 @@ void standby_update(struct standby *standby)
 	bool is_changed = false, is_urgent = false;
 
 	standby->changes = standby->settings.strays->changes;
+	standby->is_judged = false;
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct subject *subject = &standby->subjects[i];
 		const bool is_claimed = strays_is_claimed(standby->settings.strays, subject->index);
@@ -685,7 +706,8 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	subject->has_failed_stop = is_unit(subject) && stray_stop_has_failed(&subject->resource);
 	subject->stop.context = subject;
 	subject->stop.done = on_stopped;
-	if (subject->bars != 0 && (subject->basis = basis_open(&subject->resource)) == NULL)
+	if (subject->bars != 0 &&
+	    (subject->basis = basis_open(&subject->resource, on_concluded, standby)) == NULL)
 		return false;
 	if (!can_stray(settings, index))
 		return true;

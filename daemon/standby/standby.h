@@ -11,7 +11,7 @@
  *
  * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
  * This never affects an owner, and never keeps a role down: the last node that is left may always
- * try. A node whose `standby` command fails may not.
+ * try. A node whose `standby` command fails, or has not answered yet, may not.
  */
 #pragma once
 
@@ -35,7 +35,7 @@ struct standby_settings {
 	const char *run_dir;
 	uv_loop_t *loop;
 	void *context;
-	fitness_hook *fitness; /* called from the loop for each change */
+	fitness_hook *fitness; /* called by standby_report */
 };
 
 /* Leaves *standby alone if there is nothing to watch. May block to look up users. */
@@ -47,6 +47,8 @@ void standby_update(struct standby *standby);
 /* After a step of a release, which may now wait for a monitor. Writes to memory and nothing else.
  * Accepts NULL. */
 void standby_update_release(struct standby *standby);
+/* Calls the hook `fitness` if results have changed. Call it outside a step. Accepts NULL. */
+void standby_report(struct standby *standby);
 /* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
 bool standby_allows(const struct standby *standby, uint8_t role);
 /* For a shutdown: how long the strays may take in all to have one stop each, and its result. Zero:

@@ -131,7 +131,7 @@ enum {
 	TIMES = 100,
 	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
 	/* Between trial writes to an object store, which cost money. */
-	TRY_S3_MS = 10 * 1000,
+	TRY_S3_MS = 3 * 1000,
 };
 
 struct passive_witness {

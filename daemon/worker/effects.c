@@ -250,6 +250,7 @@ static void apply_status(struct daemon *daemon, const struct effect *effect)
 static void apply_clear(struct daemon *daemon, const struct effect *effect)
 {
 	runner_clear(daemon->runner, effect->as.resources.role);
+	states_retry(daemon->states, effect->as.resources.role);
 	standby_clear(daemon->standby, effect->as.resources.role);
 	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
 }
@@ -318,6 +319,7 @@ static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
 static void add_reports(struct daemon *daemon, struct instant now)
 {
 	hosts_fill_page(&daemon->hosts, &daemon->page);
+	fault_news_fill_page(&daemon->fault_news, &daemon->page, now);
 	matcher_fill_page(daemon->matcher, &daemon->page, now);
 	resource_news_fill_page(&daemon->resource_news,
 	                        (struct resource_source){look, find_stray, daemon}, &daemon->leases,
@@ -336,6 +338,22 @@ static void add_reports(struct daemon *daemon, struct instant now)
 			resource_news_add_penalty(&daemon->resource_news, r,
 			                          daemon->roles[r].penalty_why, &daemon->page, now);
 	}
+}
+
+void effects_observe(struct daemon *daemon)
+{
+	const struct dispatcher_hooks *hooks = &daemon->dispatcher.settings.hooks;
+	const struct instant now = platform_now();
+
+	if (instant_before(now, daemon->observe_at))
+		return;
+	const struct status_sources sources = hooks->sources(hooks->context);
+	const struct fault_report faults = status_fault_report(&sources, now);
+
+	daemon->observe_at = instant_plus(now, span_ms(MTU_RETRY_MS));
+	fault_news_set(&daemon->fault_news, &faults, now);
+	mtu_prober_send(&daemon->mtu_prober, now);
+	self_check_turn(&daemon->self_check, now);
 }
 
 /* All pages get the same time, so that a renewal needs their counters only once. */

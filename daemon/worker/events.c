@@ -117,6 +117,7 @@ static void hear_page(struct daemon *daemon, const struct message *message)
 		journal_restart(daemon->journal, &daemon->member, sender, daemon->page.abstaining);
 	resource_news_hear(&daemon->resource_news, &daemon->page, sender, now);
 	matcher_receive(daemon->matcher, &daemon->page, sender, now);
+	fault_news_hear(&daemon->fault_news, &daemon->page, sender, now);
 	hosts_receive(&daemon->hosts, &daemon->page, sender, now);
 	recorder_hear(daemon->recorder, message->body.bytes, message->body.length);
 	events_step(daemon, event);
@@ -144,6 +145,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	remote_receive(&daemon->remote, &message);
 	copies_receive(daemon->copies, &message);
 	daemon->admission.cluster_id = member_cluster_id(&daemon->member);
+	mtu_prober_receive(&daemon->mtu_prober, &message);
 	while (admission_has_page(&message)) {
 		const enum refusal refusal =
 		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),
@@ -370,6 +372,55 @@ enum code events_open_fencer(struct daemon *daemon, struct error *error)
 	return fencer_open(&daemon->fencer, &settings, error);
 }
 
+/* --- why roles cannot run here */
+
+/* `before` is what host_role_why said before the change. */
+static void report_fitness(struct daemon *daemon, uint8_t role, const char *before)
+{
+	const struct host_role *known = &daemon->roles[role];
+	const char *after = host_role_why(known);
+	struct event event = {.kind = EVENT_FITNESS};
+
+	event.as.fitness.role = role;
+	event.as.fitness.fit = after[0] == '\0';
+	event.as.fitness.follows =
+	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
+	event.as.fitness.yields = host_role_only_yields(known);
+	event.as.fitness.is_checking = host_role_lacks_only(known, FIT_CHECKING);
+	if (after[0] != '\0' && strcmp(before, after) != 0 && !event.as.fitness.is_checking) {
+		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
+		          daemon->config.setup.roles[role].name, after);
+		journal_unable(daemon->journal, &daemon->config, role, after);
+	}
+	events_step(daemon, event);
+}
+
+void events_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
+{
+	struct daemon *daemon = context;
+	char before[HOST_ROLE_WHY_BYTES];
+
+	(void)snprintf(before, sizeof before, "%s", host_role_why(&daemon->roles[role]));
+	if (host_role_set(&daemon->roles[role], source, why) && daemon->runner != NULL)
+		report_fitness(daemon, role, before);
+}
+
+static void weigh_predictions(struct daemon *daemon, uint8_t role)
+{
+	struct host_role *known = &daemon->roles[role];
+	struct role_view view;
+
+	if (!known->stands_back && !host_role_is_doubted(known))
+		return;
+	member_view_role(&daemon->member, role, platform_now(), &view);
+	if (host_role_must_stand_back(known, &view) == known->stands_back)
+		return;
+	const char *before = host_role_why(known);
+
+	known->stands_back = !known->stands_back;
+	report_fitness(daemon, role, before);
+}
+
 /* --- time */
 
 static void wake_up(void *context)
@@ -390,8 +441,12 @@ static void arm_deadline(uv_prepare_t *prepare)
 	struct daemon *daemon = prepare->data;
 
 	hosts_turn(&daemon->hosts, platform_now());
+	standby_report(daemon->standby);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		weigh_predictions(daemon, r);
 	effects_send(daemon);
 	effects_prepare(daemon);
+	effects_observe(daemon);
 	if (daemon->states != NULL && !runner_has_pending(daemon->runner))
 		states_update(daemon->states, daemon->shutdown.stage != LEAVE_NOT);
 	self_fencing_turn(&daemon->self_fencing);
@@ -588,32 +643,6 @@ static void stuck(void *context, uint8_t role)
 	escalator_stuck(&daemon->self_fencing.escalator, role);
 }
 
-void events_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
-{
-	struct daemon *daemon = context;
-	struct host_role *known = &daemon->roles[role];
-	struct event event = {.kind = EVENT_FITNESS};
-	char before[HOST_ROLE_WHY_BYTES];
-
-	memcpy(before, host_role_why(known), sizeof before);
-	(void)snprintf(known->unfit[source], HOST_ROLE_WHY_BYTES, "%s", why == NULL ? "" : why);
-	if (daemon->runner == NULL)
-		return;
-	const char *after = host_role_why(known);
-
-	if (after[0] != '\0' && strcmp(before, after) != 0) {
-		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
-		          daemon->config.setup.roles[role].name, after);
-		journal_unable(daemon->journal, &daemon->config, role, after);
-	}
-	event.as.fitness.role = role;
-	event.as.fitness.fit = after[0] == '\0';
-	event.as.fitness.follows =
-	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
-	event.as.fitness.yields = host_role_only_yields(known);
-	events_step(daemon, event);
-}
-
 static void fitness(void *context, uint8_t role, bool fit, const char *why)
 {
 	if (!fit)
@@ -739,7 +768,7 @@ enum code events_open_copies(struct daemon *daemon, struct error *error)
 	    .net = daemon->net,
 	    .admission = &daemon->admission,
 	    .replicated = &replicated_ops,
-	    .hooks = {daemon, copy_heard, is_copy_maintained, changed},
+	    .hooks = {daemon, copy_heard, is_copy_maintained, changed, events_fitness},
 	};
 
 	return copies_open(&daemon->copies, &settings, error);

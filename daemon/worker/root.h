@@ -25,6 +25,8 @@
  *   │  ├─ journal              what happened, for `history` and `why`; command_log adds to it
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
+ *   │  ├─ fault_news           the faults that each member observes
+ *   │  ├─ mtu_prober           whether the networks carry long datagrams
  *   │  ├─ copies               of replicated data
  *   │  ├─ runner               the resources
  *   │  ├─ fencer               switches other nodes off
@@ -59,8 +61,10 @@
 #include "daemon/fence/unfencer.h"
 #include "daemon/io/log.h"
 #include "daemon/io/net.h"
+#include "daemon/observe/fault_news.h"
 #include "daemon/observe/hosts.h"
 #include "daemon/observe/match/matcher.h"
+#include "daemon/observe/mtu_prober.h"
 #include "daemon/observe/notify/notifier.h"
 #include "daemon/observe/notify/states.h"
 #include "daemon/observe/recorder/recorder.h"
@@ -143,8 +147,11 @@ struct daemon {
 	struct recorder *recorder;       /* owned; NULL: nothing is recorded */
 	struct matcher *matcher;         /* owned; NULL: nothing is compared */
 	struct hosts hosts;
-	struct copies *copies; /* owned; NULL: this node has none */
-	struct runner *runner; /* owned */
+	struct fault_news fault_news;
+	struct mtu_prober mtu_prober;
+	struct instant observe_at; /* see effects_observe */
+	struct copies *copies;     /* owned; NULL: this node has none */
+	struct runner *runner;     /* owned */
 	struct fencer fencer;
 	struct unfencer *unfencer; /* owned; NULL: this node has no fence agent */
 	struct rehearsals rehearsals;
@@ -184,6 +191,9 @@ void effects_note_penalty(struct daemon *daemon, uint8_t role, uint16_t before);
 void effects_send(struct daemon *daemon);
 /* After that: prepares the start of the roles for which votes have just been requested. */
 void effects_prepare(struct daemon *daemon);
+/* Looks for faults of this host and its networks, a few times a second at most. The loop turns with
+ * every heartbeat, so this needs no timer. */
+void effects_observe(struct daemon *daemon);
 /* Last before the loop sleeps, and urgently when it has ended. The writers of log and journal are
  * held back from the first effect until then, so that they delay no address or heartbeat. */
 void effects_wake_writers(struct daemon *daemon, bool is_urgent);

@@ -70,6 +70,9 @@ static struct status_sources status_sources(void *context)
 	    .unfencer = &daemon->unfencer,
 	    .witness = daemon->witness,
 	    .notifier = daemon->notifier,
+	    .states = daemon->states,
+	    .fault_news = &daemon->fault_news,
+	    .mtu_prober = &daemon->mtu_prober,
 	    .self_check = &daemon->self_check,
 	    .rehearsals = &daemon->rehearsals,
 	    .reannounce = &daemon->reannounce,
@@ -325,6 +328,8 @@ static enum code open_news(struct daemon *daemon, struct error *error)
 	};
 
 	resource_news_open(&daemon->resource_news, &daemon->config);
+	daemon->mtu_prober = (struct mtu_prober){
+	    .member = &daemon->member, .admission = &daemon->admission, .net = daemon->net};
 	hosts_open(&daemon->hosts, &hosts);
 	return matcher_open(&daemon->matcher, &matcher, error);
 }
@@ -373,6 +378,9 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .argv = daemon->settings->argv,
+	    .roles = daemon->roles,
+	    .context = daemon,
+	    .fitness = events_fitness,
 	};
 	const struct standby_settings standby = {.config = &daemon->config,
 	                                         .member = &daemon->member,

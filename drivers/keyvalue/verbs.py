@@ -180,6 +180,8 @@ class Copy:
                 tls.renew(link)
             except (OSError, Refusal) as error:
                 facts["detail"] = f"cannot put the new secret in force: {error}"
+        if facts["detail"] not in (None, NO_PERSISTENCE):
+            facts["ready"] = "no"
         if is_primary:
             return {"state": "primary", **facts, **{
                 f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}

@@ -44,7 +44,7 @@ def unsafe_setting(server):
 def blocked_settings(server):
     """`promote`, `follow` and `wait-for` all depend on a reload."""
     mistake = server.data_id() and server.mistake()
-    return f"{mistake}; failover would fail" if mistake else None
+    return {"ready": "no", "detail": f"{mistake}; failover would fail"} if mistake else {}
 
 
 def is_managed(server):
@@ -113,7 +113,7 @@ def of_primary(server):
             WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
         if node in driver.nodes():
             facts["replica." + node] = flushed
-    return {**facts, "detail": problem or blocked_settings(server) or detail}
+    return {**facts, "detail": problem or detail, **blocked_settings(server)}
 
 
 def why_not_streaming(server, node, slot, position):
@@ -167,8 +167,8 @@ def of_replica(server):
         return {**facts, "follows": None, "detail": "its replay is paused"}
     if node and is_streaming != "t":
         return {**facts, **why_not_streaming(server, node, slot, int(position)),
-                **wal_space_facts(server)}
-    return {**facts, "detail": blocked_settings(server)}
+                **wal_space_facts(server), **blocked_settings(server)}
+    return {**facts, **blocked_settings(server)}
 
 
 def is_recovering(server):

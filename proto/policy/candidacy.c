@@ -419,7 +419,7 @@ static struct span patience_with(const struct step *step, uint8_t r, uint8_t p)
 		return (struct span){0};
 	if (!standing.reachable || !standing.known)
 		return m->setup->boot_wait; /* it may still be booting */
-	if (standing.failures > 0 || standing.unfit != UNFIT_MUTE)
+	if (standing.failures > 0 || !unfit_is_transient(standing.unfit))
 		return (struct span){0};
 	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
 }

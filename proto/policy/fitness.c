@@ -46,6 +46,8 @@ enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)
 	const enum unfit trouble = trouble_of(m, r, now);
 	if (!role->resources_fit && trouble == UNFIT_NOT && (role->follows || role->yields))
 		return role->follows ? UNFIT_FOLLOW : UNFIT_YIELDS;
+	if (!role->resources_fit && role->is_checking)
+		return trouble != UNFIT_NOT ? trouble : UNFIT_CHECKING;
 	if (!role->resources_fit)
 		return UNFIT_RESOURCE;
 	if (trouble != UNFIT_NOT)

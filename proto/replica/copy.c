@@ -127,7 +127,7 @@ static bool may_take_over(const struct member *m, uint8_t r, uint8_t p)
 		return report->successor != 0;
 	return !m->peers[p].readiness.disk_fails &&
 	       (report->unfit == UNFIT_NOT || report->unfit == UNFIT_STALE ||
-	        report->unfit == UNFIT_YIELDS);
+	        report->unfit == UNFIT_YIELDS || report->unfit == UNFIT_CHECKING);
 }
 
 static bool another_is_ahead(const struct member *m, uint8_t r, struct instant now)

@@ -84,8 +84,9 @@ struct event {
 		struct {
 			uint8_t role;
 			bool fit;
-			bool follows; /* not fit, and only for the reason of UNFIT_FOLLOW */
-			bool yields;  /* likewise UNFIT_YIELDS */
+			bool follows;     /* not fit, and only for the reason of UNFIT_FOLLOW */
+			bool yields;      /* likewise UNFIT_YIELDS */
+			bool is_checking; /* likewise UNFIT_CHECKING */
 		} fitness;
 		struct {
 			uint8_t role;

@@ -214,8 +214,8 @@ struct role {
 	struct claim claim;
 	enum role_phase phase;
 	bool resources_fit;
-	bool follows, yields; /* as in EVENT_FITNESS */
-	uint16_t penalty;     /* as in EVENT_PENALTY */
+	bool follows, yields, is_checking; /* as in EVENT_FITNESS */
+	uint16_t penalty;                  /* as in EVENT_PENALTY */
 	struct ranking ranking;
 	uint8_t failures;
 	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */

@@ -263,6 +263,9 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
 		return refuse(admission, sender, REFUSAL_TWIN);
 	}
 	const enum refusal reason = check_page(admission, message, &heard[sender], page, error);
+	struct clone_evidence *clone = &admission->clones[sender];
+	if (reason == REFUSAL_REPLAY)
+		clone_note_refused(clone, message->arrival.path, message->arrival.at);
 	if (reason != REFUSAL_NONE) {
 		message->reader.end = 0;
 		return reason == REFUSAL_CLUSTER_ID ? mismatch(admission, message->arrival, reason)
@@ -272,6 +275,7 @@ enum refusal admission_next_page(struct admission *admission, struct message *me
 	if (stamp_newer(page->stamp, heard[sender].newest))
 		follow(&admission->peers[sender], message, page->timing.heartbeat);
 	remember(admission, message, page->stamp);
+	clone_note_admitted(clone, message->arrival.path, page->timing.heartbeat);
 	return REFUSAL_NONE;
 }
 

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "proto/base/limits.h"
+#include "proto/wire/clone.h"
 #include "proto/wire/envelope.h"
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/replay_window.h"
@@ -64,6 +65,7 @@ struct admission {
 	uint8_t member_count;
 	uint64_t refused_strangers[REFUSALS];
 	struct admission_mismatch mismatches[MEMBERS_MAX];
+	struct clone_evidence clones[MEMBERS_MAX]; /* only reported, like the mismatches */
 	struct admission_peer peers[MEMBERS_MAX];
 	struct page_body held[STATEMENT_PAGES_MAX][MEMBERS_MAX]; /* statements, all verified */
 };

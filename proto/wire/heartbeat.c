@@ -336,6 +336,7 @@ const char *unfit_word(enum unfit unfit)
 	    [UNFIT_FOLLOW] = "follows",
 	    [UNFIT_YIELDS] = "last-resort",
 	    [UNFIT_STALE] = "stale",
+	    [UNFIT_CHECKING] = "checking",
 	};
 	return words[unfit];
 }

@@ -40,8 +40,15 @@ enum unfit {
 	/* Not in role reports either; see readiness_unfit. */
 	UNFIT_DISK,
 	UNFIT_QUORUM,
+	UNFIT_CHECKING, /* a `standby` command has not answered yet */
 };
-enum { UNFIT_REASONS = UNFIT_QUORUM + 1 };
+enum { UNFIT_REASONS = UNFIT_CHECKING + 1 };
+
+/* Whether the reason ends by itself in a moment, so that it is worth waiting for the node. */
+static inline bool unfit_is_transient(enum unfit unfit)
+{
+	return unfit == UNFIT_MUTE || unfit == UNFIT_CHECKING;
+}
 
 /* The state of a role's resources on the sender. */
 enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
@@ -263,6 +270,7 @@ struct heartbeat {
 
 	/* For people, and for what a node says of its own fitness: no rule reads them. */
 	struct host_report host;
+	struct fault_report faults;
 	uint8_t match_count;
 	struct match_report matches[MATCHES_PER_PAGE];
 

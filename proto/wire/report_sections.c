@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections with text for people: resources, disarm, host and matches. Only an entry that
- * overruns its section makes a page with resources or matches invalid.
+ * The sections with text for people: resources, disarm, host, faults and matches. Only an entry
+ * that overruns its section makes a page with resources or matches invalid.
  */
 #include <assert.h>
 #include <string.h>
@@ -86,6 +86,24 @@ enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, stru
 	/* Differences of two clocks fit a signed number. */
 	if (host.wall_ms > 0 && host.wall_ms <= WALL_MAX_MS)
 		heartbeat->host = host;
+	return CODE_OK;
+}
+
+void wire_put_faults(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->faults.problems, 1);
+	writer_put(writer, heartbeat->faults.risks, 1);
+	wire_put_text(writer, heartbeat->faults.text, sizeof heartbeat->faults.text);
+}
+
+enum code wire_get_faults(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	struct fault_report *faults = &heartbeat->faults;
+	(void)error;
+	faults->is_present = true;
+	faults->problems = (uint8_t)reader_take(reader, 1);
+	faults->risks = (uint8_t)reader_take(reader, 1);
+	wire_get_text(reader, faults->text, sizeof faults->text);
 	return CODE_OK;
 }
 

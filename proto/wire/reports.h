@@ -138,3 +138,13 @@ struct host_report {
 	uint64_t wall_ms; /* since 1970, UTC, when the page was made; 0: it does not say */
 	char version[VERSION_BYTES]; /* of failoverd there; see byte_of_text */
 };
+
+enum { FAULT_TEXT_BYTES = 200 };
+
+/* A summary of the faults that only the sender can observe. */
+struct fault_report {
+	bool is_present;             /* false: this page says nothing about faults */
+	uint8_t problems;            /* how many of them make the cluster unhealthy */
+	uint8_t risks;               /* how many of them make it degraded */
+	char text[FAULT_TEXT_BYTES]; /* describes the most severe one; see byte_of_text */
+};

@@ -488,6 +488,11 @@ static bool has_host(const struct heartbeat *heartbeat)
 	return heartbeat->host.wall_ms != 0;
 }
 
+static bool has_faults(const struct heartbeat *heartbeat)
+{
+	return heartbeat->faults.is_present;
+}
+
 static bool has_matches(const struct heartbeat *heartbeat)
 {
 	return heartbeat->match_count > 0;
@@ -522,6 +527,7 @@ static const struct section {
     {13, STATEMENT, false, "brief", has_list, wire_put_brief, wire_get_brief},
     {15, STATEMENT, false, "generation", has_generation, put_generation, get_generation},
     {11, REPORTS, false, "host", has_host, wire_put_host, wire_get_host},
+    {20, REPORTS, false, "faults", has_faults, wire_put_faults, wire_get_faults},
     {9, REPORTS, false, "resources", has_resources, wire_put_resources, wire_get_resources},
     {12, REPORTS, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {14, REPORTS, false, "dropouts", has_dropouts, put_dropouts, get_dropouts},

@@ -635,5 +635,6 @@ def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_need
         for line in "shared_bufers = 1GB", "work_mem 1 MB", "include 'missing.conf'":
             file.write_text(f"{text}{line}\n")
             assert "failover would fail" in each.status().get("detail", ""), line
+            assert each.status()["ready"] == "no"
         file.write_text(text)
-        assert "detail" not in each.status()
+        assert not {"detail", "ready"} & set(each.status())

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "proto/replica/secret.h"
+#include "proto/wire/mtu.h"
 #include "proto/wire/query.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -35,12 +36,27 @@ static void exchange_secret(uint8_t owner, const uint8_t *data, size_t size)
 	assert(secret_receive(&exchange, 1, data, size, sent) == 0 || owner == 0);
 }
 
+/* The input is padded, because only a message of the greatest length can be a probe. */
+static void answer_probe_once(const uint8_t *data, size_t size)
+{
+	struct message message = {.length = MESSAGE_BYTES};
+	struct mtu_path path = {.sent = {0, 2}, .unanswered = 1};
+	uint8_t echo[MESSAGE_BYTES];
+
+	if (size > 0)
+		memcpy(message.bytes, data, size < MESSAGE_BYTES ? size : MESSAGE_BYTES);
+	(void)mtu_receive(&path, &message, 0, echo);
+	const bool is_answered_again = mtu_receive(&path, &message, 0, echo);
+	assert(!is_answered_again);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	uint8_t again[MESSAGE_BYTES];
 	struct query question;
 	struct reply_piece piece;
 
+	answer_probe_once(data, size);
 	if (query_read(data, size, &question)) {
 		const size_t length = query_write(&question, again);
 		assert(length <= size && memcmp(again, data, length) == 0);

@@ -54,11 +54,15 @@ class Capture:
                 found.append(frame[PAYLOAD_AT:])
         return found
 
+    def heartbeats(self, sender=None, receiver=None):
+        """The same without the probes of the path MTU, which have the greatest length."""
+        return [each for each in self.datagrams(sender, receiver) if len(each) < DATAGRAM_BYTES]
+
 
 def one_datagram(cluster, sender, receiver):
     """A file with a heartbeat from one to the other."""
     capture = Capture(cluster, receiver)
-    found = cluster.wait_for(lambda: capture.datagrams(sender), f"a heartbeat of {sender}")
+    found = cluster.wait_for(lambda: capture.heartbeats(sender), f"a heartbeat of {sender}")
     capture.stop()
     path = cluster.lab.directory / f"datagram-{sender}-{receiver}"
     path.write_bytes(found[0])

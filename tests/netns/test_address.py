@@ -60,8 +60,8 @@ def test_an_address_that_is_put_back_forty_times_is_no_outage(make, vip):
     resource = status.json["resources"][0]
     assert status.failures("web", "alpha") == 0 and resource["restarts"] == 0, resource
     assert resource["repairs"]["last_minute"] == 40, resource
-    said = [text for text in status.json["warnings"] if "times in the last minute" in text]
-    assert len(said) == 1 and role.address in said[0], status.json["warnings"]
+    said = [text for text in status.json["risks"] if "times in the last minute" in text]
+    assert len(said) == 1 and role.address in said[0], status.json["risks"]
     lines = [line for line in cluster.members["alpha"].daemon.program.text().splitlines()
              if "restored" in line and role.address in line]
     assert 1 <= len(lines) <= 8, lines
@@ -116,7 +116,7 @@ def test_a_cut_of_one_of_two_paths_moves_nothing_and_is_shown(make, calm):
     cluster.wait_for(lambda: "network 2 is silent: no member" in cluster.log("alpha"),
                      "alpha says that its cable is dead, and not of each member")
     assert "network 2 to" not in cluster.log("alpha")
-    assert any("network 2 is silent" in line for line in cluster.status("alpha").json["warnings"])
+    assert any("network 2 is silent" in line for line in cluster.status("alpha").json["risks"])
 
     cluster.switch.plug("alpha", network=1)
     cluster.wait_for(lambda: cluster.status("beta").paths("alpha") == [True, True],

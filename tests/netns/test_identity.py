@@ -88,6 +88,22 @@ def test_a_copy_of_the_owner_never_makes_two(make):
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
 
 
+@pytest.mark.parametrize("name", ["alpha", "beta", "w1"])
+def test_no_member_is_healthy_while_a_clone_runs(make, name):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    start_copy(cluster, name)
+    cluster.switch.plug("copy")
+
+    def healthy():
+        return [each for each in cluster.members if cluster.status(each).json["healthy"]]
+    cluster.wait_for(lambda: not healthy() and all(
+        f"two machines send as {name}" in str(cluster.status(other).json["problems"])
+        for other in cluster.others(name)), "the others name the clone", 20)
+    assert cluster.holds_for(4 * cluster.promise, lambda: not healthy())
+    cluster.switch.unplug("copy")
+    cluster.wait_for(lambda: len(healthy()) == 3, "all are healthy again", NEIGHBOUR_S)
+
+
 def start_copy(cluster, name):
     """A machine that has everything of this member, cut off from the others; its daemon."""
     original, directory = cluster.members[name], cluster.lab.directory / "copy"

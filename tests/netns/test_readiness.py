@@ -300,6 +300,159 @@ echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
     cluster.wait_up("web", "beta")
 
 
+def needing_files(make, place, **earlier):
+    """A cluster whose nodes each have a program, a secret file and a hook of their own."""
+    app = {"type": "process", "command": place / "app", "user": "root",
+           "secret_files": f"TOKEN={place}/token"}
+    cluster = make(timing="lan", settings={"notify_user": "root"}, roles=[
+        Role("web", VIP, hook=place / "hook", resources={**earlier, "app": app})])
+    give_place(cluster, place)
+    for name in cluster.nodes:
+        for file, text, mode in (("app", "#!/bin/sh\nexec sleep infinity\n", 0o755),
+                                 ("hook", "#!/bin/sh\n", 0o755), ("token", "sesame\n", 0o600)):
+            own_file(cluster, name, file).write_text(text)
+            own_file(cluster, name, file).chmod(mode)
+    return cluster
+
+
+def own_file(cluster, name, file):
+    return cluster.members[name].directory / "etc" / file
+
+
+def hide(cluster, name, file):
+    """Returns a function that puts the file back."""
+    path = own_file(cluster, name, file)
+    hidden = path.rename(path.with_suffix(".gone"))
+    return lambda: hidden.rename(path)
+
+
+@pytest.mark.parametrize("file", [pytest.param("app", marks=pytest.mark.ci), "token", "hook"])
+def test_a_file_that_vanishes_on_a_standby_is_known_to_every_member(make, tmp_path, file):
+    cluster = needing_files(make, tmp_path).boot()
+    cluster.command("alpha", "check", "--all")     # the next periodic check is minutes away
+    wait_shown(cluster, 0)
+    epoch = cluster.status("alpha").epoch("web")
+    restore = hide(cluster, "beta", file)
+    wait_reason(cluster, "beta", "resource-unfit", f"{tmp_path}/{file}")
+    wait_shown(cluster, DEGRADED, "web cannot run on beta")
+    for name in cluster.members:
+        assert cluster.command(name, "what-if", "alpha")[0] == UNHEALTHY
+        for command in "move web beta", "move web", "drain alpha --dry-run":
+            assert cluster.command(name, *command.split())[0] != 0, command
+    assert cluster.status("alpha").epoch("web") == epoch
+    restore()
+    wait_shown(cluster, 0)
+    cluster.must("w1", "move", "web", "beta", "--wait")
+
+
+def test_a_finding_stops_no_owner_and_does_not_hold_back_the_last_node(make, tmp_path):
+    """The check takes the argument for a log that cannot be written. The program ignores it."""
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
+        "type": "process", "user": "root",
+        "command": f'/bin/sh -c "exec sleep infinity" {tmp_path}/absent/app.log'}})]).boot()
+    epoch = cluster.status("alpha").epoch("web")
+    cluster.command("alpha", "check", "--all")
+    wait_shown(cluster, DEGRADED, "alpha reports: check: app log", ["beta", "w1"])
+    wait_reason(cluster, "beta", "resource-unfit", "app log")
+    assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
+    cluster.must("w1", "stop", "web")
+    cluster.must("w1", "start", "web")
+    owner = cluster.wait_up("web")
+    other, = set(cluster.nodes) - {owner}
+    wait_reason(cluster, other, "resource-unfit")
+    cluster.power_off(owner)
+    cluster.wait_up("web", other)
+
+
+def test_a_file_that_an_earlier_resource_may_bring_counts_only_when_it_vanishes(make, tmp_path):
+    cluster = needing_files(make, tmp_path, disk={
+        "type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root"})
+    restore = hide(cluster, "beta", "app")
+    cluster.boot()
+    wait_shown(cluster, DEGRADED, "check: app command")
+    wait_reason(cluster, "beta", None)
+    restore()
+    wait_shown(cluster, 0)
+    hide(cluster, "beta", "app")
+    wait_reason(cluster, "beta", "resource-unfit", "app command")
+
+
+def test_what_an_edit_on_disk_would_lack_refuses_no_move(make, tmp_path):
+    cluster = needing_files(make, tmp_path).boot()
+    (cluster.members["beta"].directory / "failoverd.ini").write_text(
+        cluster.configuration.replace(f"{tmp_path}/app", f"{tmp_path}/next"))
+    wait_shown(cluster, DEGRADED, "check: app command")
+    cluster.must("w1", "move", "web", "beta", "--wait")
+
+
+@pytest.mark.parametrize("name, file", [("alpha", "failoverd.ini"), ("w1", "node.key")])
+def test_a_file_with_which_the_daemon_would_not_start_degrades_the_cluster(make, name, file):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    path = cluster.members[name].directory / file
+    good = path.read_bytes()
+    path.write_text("[clutser]\n")
+    wait_shown(cluster, DEGRADED, "would not start again")
+    path.write_bytes(good)
+    wait_shown(cluster, 0)
+
+
+def test_a_failed_state_script_degrades_the_cluster_until_it_succeeds(make, tmp_path):
+    (tmp_path / "beta").touch()
+    cluster = make(timing="lan", settings={"notify_user": "root"}, roles=[Role(
+        "web", VIP, notify_state=f'/bin/sh -c "test ! -e {tmp_path}/$FAILOVERD_NODE"')]).boot()
+    wait_shown(cluster, DEGRADED, "notify_state for 'standby': exited with status 1")
+    cluster.must("beta", "reload", "--force")
+    wait_shown(cluster, DEGRADED, "notify_state for 'standby': failed before the last reload")
+    (tmp_path / "beta").unlink()
+    cluster.must("w1", "clear", "web", "beta")
+    wait_shown(cluster, 0)
+
+
+def test_a_journal_that_cannot_be_written_degrades_the_cluster(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_disk("beta")
+    cluster.boot()
+    cluster.fill_disk("beta")
+    for node in ["beta", "alpha"] * 4:      # these entries do not fit into the journal's last block
+        cluster.must("w1", "move", "web", node, "--wait")
+    wait_shown(cluster, DEGRADED, "the journal cannot be written")
+    cluster.empty_disk("beta")
+    wait_shown(cluster, 0)
+
+
+def test_a_node_is_not_ready_before_its_standby_command_answers(make, tmp_path):
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"db": {
+        "type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root",
+        "standby": f'/bin/sh -c "while test -e {tmp_path}/$FAILOVERD_NODE; do sleep 0.1; done"',
+        "status_timeout": "5m"}})]).boot()
+    (tmp_path / "alpha").touch()
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    wait_reason(cluster, "alpha", "checking", "has not answered yet")
+    for name in cluster.nodes:
+        cluster.must(name, "reload", "--force")
+    assert cluster.command("w1", "move", "web", "alpha", "--timeout", "2s")[0] != 0
+    assert cluster.owner("web") == "beta"
+    lose_as_forecast(cluster, "beta", None)
+    (tmp_path / "alpha").unlink()
+    cluster.wait_up("web", "alpha")
+    assert "not possible here" not in cluster.log("alpha")
+
+
+@pytest.mark.parametrize("name, hook", [("beta", "input"), ("w1", "output")])
+def test_a_path_that_drops_long_datagrams_is_reported_and_costs_no_lease(make, name, hook):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    host = cluster.members[name].host
+    wait_shown(cluster, 0)
+    epoch = cluster.status("alpha").epoch("web")
+    host.plumb(["nft", "-f", "-"], f"table inet mtu {{\nchain long {{ type filter hook {hook} "
+                                   "priority 0;\nmeta length > 576 drop\n}\n}\n")
+    cluster.wait_for(lambda: all("drops datagrams of" in str(cluster.status(each).json["risks"])
+                                 for each in cluster.members), "every member reports it", 20)
+    host.plumb(["nft", "delete", "table", "inet", "mtu"])
+    wait_shown(cluster, 0)
+    assert cluster.status("alpha").epoch("web") == epoch
+
+
 def test_a_standby_of_a_leader_is_ready_for_its_followers(make):
     cluster = make(timing="lan", roles=[
         Role("web", VIP), Role("api", "10.77.0.101/24", **{"with": "web"})]).boot()

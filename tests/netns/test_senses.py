@@ -96,4 +96,11 @@ def test_a_machine_that_has_the_address_and_only_answers_is_found_at_the_takeove
         status = cluster.status(cluster.owner("web"))
         return status.resource("web-ip")["conflicts"]["station"] == station and status
     status = cluster.wait_for(found, "the owner has found it")
-    assert any(station in warning for warning in status.json["warnings"])
+    assert any(station in text for text in status.json["warnings"] + status.json["problems"])
+
+    def problems():
+        return [str(cluster.status(name).json["problems"]) for name in cluster.members]
+    cluster.wait_for(lambda: all(f"{station} keeps claiming" in each for each in problems()),
+                     lambda: f"it is a problem on every member: {problems()}", 20)
+    stranger.ip(f"addr del {vip} dev eth0")
+    cluster.wait_for(lambda: set(problems()) == {"[]"}, "the problem ends with its cause", 20)

@@ -70,10 +70,10 @@ def test_a_capture_of_a_whole_life_has_no_name_address_or_command(make):
 
 def wait_sizes(cluster, capture, link, is_right, count=10):
     """Until so many new datagrams in a row on the link, (sender, receiver), have such a size."""
-    known = len(capture.datagrams(*link))
+    known = len(capture.heartbeats(*link))
 
     def sizes():
-        return [len(datagram) for datagram in capture.datagrams(*link)[known:]]
+        return [len(datagram) for datagram in capture.heartbeats(*link)[known:]]
     cluster.wait_for(lambda: sum(map(is_right, sizes()[-count:])) == count,
                      lambda: f"{link}: {is_right.__name__}, but the sizes are {sizes()}", 30)
 
@@ -106,10 +106,10 @@ def test_at_rest_a_heartbeat_of_many_roles_is_one_small_datagram(make, known):
     links = [("alpha", "beta"), ("alpha", "w1"), ("beta", "alpha"), ("w1", "alpha")]
     wait_sizes(cluster, capture, (), is_small, count=40)
 
-    since, before = boottime(), [len(capture.datagrams(*link)) for link in links]
+    since, before = boottime(), [len(capture.heartbeats(*link)) for link in links]
     cluster.pass_time(3 * cluster.lease)
     for link, count in zip(links, before):
-        sizes = [len(datagram) for datagram in capture.datagrams(*link)[count:]]
+        sizes = [len(datagram) for datagram in capture.heartbeats(*link)[count:]]
         assert 0 < len(sizes) <= 1.1 * (boottime() - since) / cluster.heartbeat, (link, sizes)
         assert all(map(is_small, sizes)), (link, sizes)
     assert cluster.said_anywhere("lease expired", since) == []

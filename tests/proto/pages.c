@@ -91,6 +91,7 @@ struct heartbeat page_matches(void)
 {
 	struct heartbeat page = page_plain();
 	page.host = (struct host_report){1700000000000, "0.1.0"};
+	page.faults = (struct fault_report){true, 1, 2, "a fault"};
 	for (; page.match_count < MATCHES_PER_PAGE; page.match_count++) {
 		struct match_report *report = &page.matches[page.match_count];
 		*report = (struct match_report){

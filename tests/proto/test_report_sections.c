@@ -52,6 +52,20 @@ START_TEST(the_maintenance_of_a_resource_arrives_with_its_time_or_its_reason_or_
 }
 END_TEST
 
+START_TEST(a_report_without_faults_differs_from_no_report)
+{
+	struct heartbeat page = page_plain();
+
+	ck_assert(!sent(&page).faults.is_present);
+	page.faults.is_present = true;
+	ck_assert(sent(&page).faults.is_present);
+	page.faults = (struct fault_report){true, 1, 2, "a\nb"};
+	page = sent(&page);
+	ck_assert(page.faults.problems == 1 && page.faults.risks == 2);
+	ck_assert_str_eq(page.faults.text, "a?b");
+}
+END_TEST
+
 START_TEST(a_host_without_a_possible_clock_is_ignored)
 {
 	struct heartbeat page = page_plain();
@@ -117,6 +131,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_text_is_cut_to_its_room_and_what_follows_is_still_read,
 	    the_maintenance_of_a_resource_arrives_with_its_time_or_its_reason_or_both,
+	    a_report_without_faults_differs_from_no_report,
 	    a_host_without_a_possible_clock_is_ignored,
 	    an_entry_in_the_next_state_of_a_later_version_is_skipped,
 	    more_entries_than_a_page_holds_are_skipped,

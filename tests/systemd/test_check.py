@@ -397,7 +397,9 @@ def test_status_says_what_check_finds_later(web):
         web.systemctl("beta", "restart", UNIT)
         web.wait_for(lambda: any(found in risk for risk in web.status("beta").json["risks"]),
                      "status warns of it", PATIENCE)
-        assert "check: " not in str(web.status("alpha").json)
+        web.wait_for(lambda: f"beta reports: {found}" in str(web.status("alpha").json["risks"]),
+                     "alpha shows it as a fault of beta", PATIENCE)
+        assert not any(risk.startswith("check: ") for risk in web.status("alpha").json["risks"])
         web.systemctl("beta", "disable", "late.service")
         web.wait_for(lambda: found not in str(web.status("beta").json), "the repair is noticed",
                      PATIENCE)

@@ -233,7 +233,7 @@ def test_mail_reaches_postfix_as_the_manual_says_even_if_that_starts_late(hosts)
     with hosts.using(text):
         assert hosts.command("alpha", "maintenance", "--cluster", "--for", "1m")[0] == 0
         assert hosts.command("alpha", "maintenance", "--cluster", "--end")[0] == 0
-        hosts.wait_for(lambda: "notifications: " in str(hosts.status("alpha").json["warnings"]),
+        hosts.wait_for(lambda: "notifications: " in str(hosts.status("alpha").json["risks"]),
                        "the status says that mail fails", PATIENCE)
         # Its package was installed where it found no network.
         hosts.shell("alpha", "postconf inet_protocols=ipv4; newaliases; systemctl start postfix@-")

@@ -4,6 +4,8 @@
  */
 #include "daemon/cli/rollout/reports.h"
 
+#include <stdio.h>
+
 #include "daemon/cli/base/document.h"
 
 const cJSON *report_role(const cJSON *status, const char *name)
@@ -93,4 +95,55 @@ bool report_has_come_up(const cJSON *role)
 {
 	return json_equals(view_node(role, json_string(role, "owner", "")), "phase", "up") ||
 	       json_equals(role, "phase", "up");
+}
+
+bool report_has_transition(const cJSON *status)
+{
+	const cJSON *role, *node;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		const cJSON *missing = report_has_come_up(role) ? report_missing(role) : NULL;
+
+		if (missing != NULL && !report_is_left_down(missing))
+			return true;
+		cJSON_ArrayForEach(node, json_get(role, "nodes"))
+		{
+			if (json_equals(node, "phase", "starting") ||
+			    json_equals(node, "phase", "stopping"))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool report_is_connected(const cJSON *copy)
+{
+	return json_equals(copy, "driver_state", "primary") ||
+	       cJSON_IsNumber(json_get(copy, "lag_ms"));
+}
+
+void report_print_remarks(const cJSON *seen, const char *name)
+{
+	const cJSON *resource;
+
+	if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
+		return;
+	if (cJSON_IsFalse(json_get(json_get(seen, "replication"), "seeded"))) {
+		(void)printf("role %s is down until `failoverd seed %s NODE`\n", name, name);
+		return;
+	}
+	if (!json_equals(seen, "phase", "up") || report_missing(seen) != NULL) {
+		(void)printf("role %s was not up before, and is not yet; see `failoverd "
+		             "status %s`\n",
+		             name, name);
+		return;
+	}
+	cJSON_ArrayForEach(resource, json_get(seen, "resources"))
+	{
+		if (!json_equals(resource, "state", "up") && !json_equals(resource, "detail", ""))
+			(void)printf("role %s runs without %s: %s\n", name,
+			             json_string(resource, "name", "?"),
+			             json_string(resource, "detail", ""));
+	}
 }

@@ -26,3 +26,9 @@ const cJSON *report_instance(const cJSON *status, const char *role, const char *
 bool report_is_left_down(const cJSON *resource);
 /* Its start has ended on its owner, whatever has become of its resources since. */
 bool report_has_come_up(const cJSON *role);
+/* Whether a role starts or stops anywhere; another one may be waiting for that. */
+bool report_has_transition(const cJSON *status);
+/* Whether a copy of replicated data is the primary, or receives from it. */
+bool report_is_connected(const cJSON *copy);
+/* Prints that a wanted role is not up, or which resources it runs without, if that is so. */
+void report_print_remarks(const cJSON *seen, const char *name);

@@ -39,6 +39,7 @@ struct node {
 	double incarnation; /* of its daemon, before the change */
 	bool keeps_copy;    /* the new version lists it for the role */
 	bool had_replica;   /* running, before the change */
+	bool was_connected; /* its copy was the primary or received from it, before the change */
 	bool was_broken;    /* it lacked a resource before the change */
 };
 
@@ -131,27 +132,6 @@ static const cJSON *find_left_down(const cJSON *status, const struct watched *ro
 			return resource;
 	}
 	return NULL;
-}
-
-/* Whether a role starts or stops anywhere; another one may be waiting for that. */
-static bool is_any_in_transition(const struct verification *verification)
-{
-	const cJSON *role, *node;
-
-	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
-	{
-		const cJSON *missing = report_has_come_up(role) ? report_missing(role) : NULL;
-
-		if (missing != NULL && !report_is_left_down(missing))
-			return true;
-		cJSON_ArrayForEach(node, json_get(role, "nodes"))
-		{
-			if (json_equals(node, "phase", "starting") ||
-			    json_equals(node, "phase", "stopping"))
-				return true;
-		}
-	}
-	return false;
 }
 
 /* --- failures */
@@ -444,34 +424,14 @@ static enum outcome judge_all(struct verification *verification, struct instant 
 /* Remarks that do not affect the exit code. */
 static void print_rest(const struct verification *verification)
 {
-	const cJSON *role, *resource;
+	const cJSON *role;
 
 	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
 	{
 		const char *name = json_string(role, "name", "?");
 		const cJSON *seen = report_role(best_status(verification, name), name);
 
-		if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
-			continue;
-		if (cJSON_IsFalse(json_get(json_get(seen, "replication"), "seeded"))) {
-			(void)printf("role %s is down until `failoverd seed %s NODE`\n", name,
-			             name);
-			continue;
-		}
-		if (!json_equals(seen, "phase", "up") || report_missing(seen) != NULL) {
-			(void)printf("role %s was not up before, and is not yet; see `failoverd "
-			             "status %s`\n",
-			             name, name);
-			continue;
-		}
-		cJSON_ArrayForEach(resource, json_get(seen, "resources"))
-		{
-			if (!json_equals(resource, "state", "up") &&
-			    !json_equals(resource, "detail", ""))
-				(void)printf("role %s runs without %s: %s\n", name,
-				             json_string(resource, "name", "?"),
-				             json_string(resource, "detail", ""));
-		}
+		report_print_remarks(seen, name);
 	}
 }
 
@@ -484,6 +444,50 @@ static bool is_overdue(struct verification *verification, struct instant began)
 	return instant_reached(platform_now(), instant_plus(began, total_limit(verification)));
 }
 
+/* A copy that was connected before the change and is not now; NULL: there is none. A rebuild may
+ * take hours, and no replica is started during a maintenance, so neither is waited for. */
+static const cJSON *find_disconnected(const struct verification *verification,
+                                      const struct watched *role)
+{
+	const cJSON *seen = report_role(best_status(verification, role->name), role->name);
+
+	if (!role->was_up || !is_wanted(verification, role) ||
+	    json_double(seen, "maintenance_ms") > 0)
+		return NULL;
+	for (unsigned i = 0; i < role->node_count; i++) {
+		const cJSON *copy = copy_on(seen, role->nodes[i].name);
+
+		if (role->nodes[i].was_connected && copy != NULL && !report_is_connected(copy) &&
+		    !json_equals(copy, "state", "rebuilding") &&
+		    !json_equals(copy, "reason", "unreachable"))
+			return copy;
+	}
+	return NULL;
+}
+
+/* Replicas can be expected to reach their primary only when all members use the same file. */
+static bool wait_for_replicas(struct verification *verification)
+{
+	const struct instant end = instant_plus(platform_now(), verification->options->timeout);
+	const cJSON *copy;
+
+	for (unsigned i = 0; i < verification->count; i++)
+		while ((copy = find_disconnected(verification, &verification->roles[i])) != NULL) {
+			if (instant_reached(platform_now(), end)) {
+				(void)fprintf(stderr,
+				              "failoverd: config: role %s: the copy on %s does not "
+				              "reach its primary; it is %s\n",
+				              verification->roles[i].name,
+				              json_string(copy, "member", "?"),
+				              json_string(copy, "text", "not reported"));
+				return false;
+			}
+			uv_sleep(POLL_MS);
+			refresh(verification);
+		}
+	return true;
+}
+
 bool verification_wait(struct verification *verification)
 {
 	struct instant busy_at = platform_now();
@@ -493,12 +497,15 @@ bool verification_wait(struct verification *verification)
 	const struct instant began = busy_at;
 	for (;; uv_sleep(POLL_MS)) {
 		refresh(verification);
-		if (is_any_in_transition(verification))
+		if (report_has_transition(status_here(verification)))
 			busy_at = platform_now();
 		outcome = judge_all(verification, busy_at, is_overdue(verification, began));
 		if (outcome != OUTCOME_PENDING)
 			break;
 	}
+	if (outcome == OUTCOME_UP && !verification->is_restoring &&
+	    !wait_for_replicas(verification))
+		return false;
 	if (outcome == OUTCOME_UP)
 		print_rest(verification);
 	return outcome == OUTCOME_UP;
@@ -640,6 +647,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 		node->incarnation = json_double(status, "incarnation");
 		node->had_replica =
 		    json_equals(copy_on(seen, node->name), "driver_state", "replica");
+		node->was_connected = report_is_connected(copy_on(seen, node->name));
 		node->was_broken = json_equals(report, "reason", unfit_word(UNFIT_RESOURCE)) ||
 		                   report_instance(status, role->name, "failed") != NULL;
 	}

@@ -208,7 +208,7 @@ static bool is_fit(const struct matcher *matcher, const struct candidate_view *c
                    const struct role_view *view, struct instant now)
 {
 	const bool is_starting =
-	    candidate->unfit == UNFIT_MUTE &&
+	    unfit_is_transient(candidate->unfit) &&
 	    instant_since(now, matcher->opened_at).ns < patience_of(matcher).ns;
 
 	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS || is_starting

@@ -22,6 +22,8 @@ enum {
 	/* Starting a process takes a millisecond, which would delay a role and the leases. */
 	RUN_AFTER_MS = 20,
 	RECORD_BYTES = sizeof(uint64_t) + 1,
+	FAILED_BIT = 0x80, /* in the byte of a record: the command for that state has failed */
+	FAILURE_BYTES = PROGRAM_TEXT_BYTES + 32,
 	VARIABLES = 7,
 	VARIABLE_BYTES = 128,
 };
@@ -45,6 +47,7 @@ struct lane {
 	enum state running;
 	struct program *program; /* owned; NULL: none runs */
 	struct given given;
+	char failure[FAILURE_BYTES]; /* of the last command that has ended; "": it succeeded */
 };
 
 struct states {
@@ -70,10 +73,17 @@ static void encode(void *context, struct buffer *content)
 	buffer_add_bytes(content, &states->boot, sizeof states->boot);
 	for (const struct lane *lane = states->lanes; lane < states->lanes + states->count;
 	     lane++) {
-		const uint8_t state = (uint8_t)lane->delivered;
+		const uint8_t state =
+		    (uint8_t)(lane->delivered | (lane->failure[0] != '\0' ? FAILED_BIT : 0u));
 		buffer_add_bytes(content, &role_of(lane)->id, sizeof(uint64_t));
 		buffer_add_bytes(content, &state, 1);
 	}
+}
+
+static void note_failure(struct lane *lane, enum state state, const char *problem)
+{
+	(void)snprintf(lane->failure, sizeof lane->failure, "notify_state for '%s': %.*s",
+	               words[state], PROGRAM_TEXT_BYTES - 1, problem);
 }
 
 static void recall(struct lane *lane, const char *bytes, size_t length)
@@ -82,20 +92,28 @@ static void recall(struct lane *lane, const char *bytes, size_t length)
 	if (length < sizeof *boot || memcmp(bytes, boot, sizeof *boot) != 0)
 		return;
 	for (size_t at = sizeof *boot; at + RECORD_BYTES <= length; at += RECORD_BYTES) {
-		const uint8_t state = (uint8_t)bytes[at + RECORD_BYTES - 1];
-		if (memcmp(bytes + at, &role_of(lane)->id, sizeof(uint64_t)) == 0 && state < STATES)
-			lane->newest = lane->delivered = (enum state)state;
+		const uint8_t byte = (uint8_t)bytes[at + RECORD_BYTES - 1],
+			      state = byte % FAILED_BIT;
+		if (memcmp(bytes + at, &role_of(lane)->id, sizeof(uint64_t)) != 0 ||
+		    state >= STATES)
+			continue;
+		lane->newest = lane->delivered = (enum state)state;
+		if ((byte & FAILED_BIT) != 0 && state != STATE_UNKNOWN)
+			note_failure(lane, lane->delivered,
+			             "failed before the last reload, as the log says");
 	}
 }
 
-/* --- the command. It is not repeated: by then the state may be another. */
+/* --- the command. Only an operator has it repeated, and then for the present state. */
 
 static void finish(struct lane *lane, const char *problem)
 {
-	if (problem != NULL)
-		log_write(lane->states->settings.log, LEVEL_WARNING,
-		          "%s: notify_state for '%s': %s", role_of(lane)->name,
-		          words[lane->running], problem);
+	lane->failure[0] = '\0';
+	if (problem != NULL) {
+		note_failure(lane, lane->running, problem);
+		log_write(lane->states->settings.log, LEVEL_WARNING, "%s: %s", role_of(lane)->name,
+		          lane->failure);
+	}
 	lane->delivered = lane->running;
 	writer_save(lane->states->writer);
 	timer_set(lane->states->timer, span_ms(RUN_AFTER_MS));
@@ -190,6 +208,8 @@ static enum state state_of(const struct host_role *role, enum state before, bool
 		return role->is_up ? STATE_OWNER : before;
 	if (is_leaving)
 		return STATE_SHUTDOWN;
+	if (host_role_lacks_only(role, FIT_CHECKING))
+		return before;
 	if (host_role_why(role)[0] != '\0')
 		return STATE_UNFIT;
 	return role->penalty == PENALTY_UNKNOWN ? before : STATE_STANDBY;
@@ -217,6 +237,23 @@ void states_update(struct states *states, bool is_leaving)
 		const unsigned penalty = role->penalty != PENALTY_UNKNOWN ? role->penalty : 0;
 		if (state != lane->newest)
 			add(lane, (struct entry){state, role->epoch, penalty});
+	}
+}
+
+const char *states_failure(const struct states *states, uint8_t role)
+{
+	for (unsigned i = 0; states != NULL && i < states->count; i++)
+		if (states->lanes[i].role == role && !role_of(&states->lanes[i])->retired)
+			return states->lanes[i].failure;
+	return "";
+}
+
+void states_retry(struct states *states, uint8_t role)
+{
+	for (unsigned i = 0; states != NULL && i < states->count; i++) {
+		struct lane *lane = &states->lanes[i];
+		if (lane->role == role && lane->failure[0] != '\0' && !is_pending(lane))
+			lane->newest = STATE_UNKNOWN;
 	}
 }
 

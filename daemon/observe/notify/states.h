@@ -29,6 +29,11 @@ enum code states_open(struct states **states, const struct states_settings *sett
                       struct error *error);
 /* Looks at the roles. Starts no process and does not block. Accepts NULL. */
 void states_update(struct states *states, bool is_leaving);
+/* How the last command of the role failed, or "" if it succeeded. The text is redacted, and
+ * borrowed until the loop turns. Accepts NULL. */
+const char *states_failure(const struct states *states, uint8_t role);
+/* If that command failed, the next states_update reports the present state again. Accepts NULL. */
+void states_retry(struct states *states, uint8_t role);
 /* Whether a command runs or waits. Accepts NULL. */
 bool states_are_pending(const struct states *states);
 /* Kills the commands that run; the next worker reports again. Accepts NULL. */

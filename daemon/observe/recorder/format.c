@@ -157,12 +157,13 @@ static void pack_resources(struct codec *codec, struct entry_history *history, s
 
 static void pack_fitness(struct codec *codec, struct entry_history *history, struct entry *entry)
 {
-	enum { UNFIT, FIT, FOLLOWS, YIELDS };
+	enum { UNFIT, FIT, FOLLOWS, YIELDS, CHECKING };
 	struct event *event = &entry->event;
-	uint64_t word = event->as.fitness.fit       ? FIT
-	                : event->as.fitness.follows ? FOLLOWS
-	                : event->as.fitness.yields  ? YIELDS
-	                                            : UNFIT;
+	uint64_t word = event->as.fitness.fit           ? FIT
+	                : event->as.fitness.follows     ? FOLLOWS
+	                : event->as.fitness.yields      ? YIELDS
+	                : event->as.fitness.is_checking ? CHECKING
+	                                                : UNFIT;
 
 	(void)history;
 	pack_role(codec, &event->as.fitness.role);
@@ -170,6 +171,7 @@ static void pack_fitness(struct codec *codec, struct entry_history *history, str
 	event->as.fitness.fit = word == FIT;
 	event->as.fitness.follows = word == FOLLOWS;
 	event->as.fitness.yields = word == YIELDS;
+	event->as.fitness.is_checking = word == CHECKING;
 }
 
 static void pack_stray(struct codec *codec, struct entry_history *history, struct entry *entry)

@@ -383,8 +383,9 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 	         (copy->condition == CONDITION_BROKEN ||
 	          (s->view.primary != NO_MEMBER &&
 	           (copy->fault > FAULT_UNREACHABLE || is_remarked))))
-		json_sentence(health->warnings, "%s: the copy on %s is %s", s->role->name, node,
-		              text);
+		json_sentence(copy->condition == CONDITION_BROKEN ? health->risks
+		                                                  : health->warnings,
+		              "%s: the copy on %s is %s", s->role->name, node, text);
 	else if (s->view.data == 0 && copy->condition == CONDITION_BROKEN)
 		json_sentence(health->causes, "%s: the copy on %s is %s", s->role->name, node,
 		              text);

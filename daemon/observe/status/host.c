@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The sections of the status document about this host and process: matches, clocks and versions,
- * recent journal entries, guard, watchdog, pauses, address conflicts, disk and notifications.
+ * recent journal entries, guard, watchdog, pauses, addresses in use and the disk.
  */
 #include <stdio.h>
 
@@ -131,8 +131,6 @@ static void add_journal(cJSON *json, const struct journal *journal)
 
 /* --- this host */
 
-enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
-
 static void add_guard(cJSON *json, const struct status_sources *from)
 {
 	const struct shared_memory *memory = from->self_fencing->memory;
@@ -185,25 +183,6 @@ static void add_pauses(cJSON *json, const struct status_sources *from, struct in
 	json_number(json, "announced_again", reannounce->announced);
 }
 
-static void warn_of_conflicts(cJSON *warnings, const struct status_sources *from,
-                              struct instant now)
-{
-	const struct config *config = from->config;
-
-	for (uint8_t i = 0; i < config->resource_count; i++) {
-		char station[STATION_TEXT_BYTES];
-		struct resource_view view;
-
-		runner_view(from->runner, i, &view);
-		if (view.conflict.signs == 0 ||
-		    instant_since(now, view.conflict.heard_at).ns > span_ms(CONFLICT_WARNS_MS).ns)
-			continue;
-		station_format(view.conflict.station, station);
-		json_sentence(warnings, "%s: station %s claims the address (seen %u times)",
-		              config->resources[i].name, station, (unsigned)view.conflict.signs);
-	}
-}
-
 static void warn_of_use(cJSON *warnings, const struct status_sources *from)
 {
 	for (uint8_t i = 0; i < from->config->resource_count; i++) {
@@ -229,30 +208,6 @@ static void add_escalation(cJSON *json, cJSON *warnings, const struct status_sou
 	json_sentence(warnings, "failoverd rebooted this host at %s: %s", last->date, last->text);
 }
 
-static void warn_of_notices(const struct status_health *health, const struct status_sources *from)
-{
-	const struct notifier_backlog backlog = notifier_backlog(from->notifier);
-
-	if (backlog.why[0] != '\0' || backlog.is_half_full)
-		json_sentence(backlog.is_half_full ? health->problems : health->warnings,
-		              "notifications: %u waiting, because the command %s", backlog.count,
-		              backlog.why[0] != '\0' ? backlog.why : "cannot keep up");
-	if (backlog.lost > 0)
-		json_sentence(health->problems,
-		              "notifications: the queue was full; events dropped: %u",
-		              backlog.lost);
-}
-
-static void add_findings(const struct status_health *health, const struct self_check_list *found)
-{
-	for (unsigned i = 0; i < found->count; i++) {
-		if (!found->items[i].is_of_resource)
-			continue;
-		json_sentence(found->items[i].is_lack ? health->risks : health->warnings,
-		              "check: %s", found->items[i].text);
-	}
-}
-
 void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,
                  struct instant now)
 {
@@ -262,19 +217,13 @@ void status_host(cJSON *json, const struct status_health *health, const struct s
 	json_refused(cJSON_AddObjectToObject(json, "strangers"),
 	             from->admission->refused_strangers);
 	add_store(json, health_faults(health), from);
-	if (journal_is_failing(from->journal))
-		json_sentence(warnings, "the journal cannot be written: check the free space in %s",
-		              from->state_dir);
 	json_number(json, "log_lines_lost", log_dropped(from->log));
 	add_guard(json, from);
 	add_pauses(json, from, now);
-	warn_of_conflicts(warnings, from, now);
 	warn_of_use(warnings, from);
 	if (from->strays->settings.unadopted != NULL)
 		json_sentence(health->problems, "%s", from->strays->settings.unadopted);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
-	warn_of_notices(health, from);
-	add_findings(health, &from->self_check->reported);
 	add_journal(json, from->journal);
 }

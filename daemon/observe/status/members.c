@@ -384,34 +384,6 @@ static void add_member(cJSON *list, const struct status_health *health,
 	add_strays(json, health, from, member, now);
 }
 
-/* Reports a dead network while others work: once for all, or for each member on it. */
-static void warn_of_path(cJSON *warnings, const struct status_sources *from, uint8_t path,
-                         struct instant now)
-{
-	const struct setup *setup = &from->config->setup;
-	bool silent[MEMBERS_MAX] = {false};
-	unsigned with = 0, dead = 0;
-
-	for (uint8_t i = 0; i < setup->member_count; i++) {
-		struct peer_view view;
-
-		member_view_peer(from->member, i, now, &view);
-		if (!view.heard || path >= view.path_count || view.path_count < 2)
-			continue;
-		silent[i] = !view.paths[path].heard;
-		with++;
-		dead += silent[i];
-	}
-	if (dead > 1 && dead == with) {
-		json_sentence(warnings, "network %u is silent: no member heard on it", path + 1u);
-		return;
-	}
-	for (uint8_t i = 0; i < setup->member_count; i++)
-		if (silent[i])
-			json_sentence(warnings, "network %u to %s is silent", path + 1u,
-			              setup->members[i].name);
-}
-
 void status_members(cJSON *to, const struct status_health *health,
                     const struct status_sources *from, struct instant now)
 {
@@ -419,8 +391,6 @@ void status_members(cJSON *to, const struct status_health *health,
 
 	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
 		add_member(list, health, from, i, now);
-	for (uint8_t path = 0; path < PATHS_MAX; path++)
-		warn_of_path(health->warnings, from, path, now);
 }
 
 /* status_host reports the disk error of this member itself. */

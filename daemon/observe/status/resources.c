@@ -69,26 +69,13 @@ static void add_repairs(cJSON *to, const struct repairs *repairs, struct instant
 	json_ms_if(json, "ago_ms", instant_since(now, repairs->back_at), repairs->total > 0);
 }
 
-/* One removal is an accident; more mean that it will happen again. */
-static void warn_of_repairs(cJSON *warnings, const struct config_resource *config,
-                            const struct repairs *repairs, struct instant now)
-{
-	char text[REPAIRS_TEXT_BYTES], address[ADDRESS_TEXT_BYTES];
-
-	if (repairs_last_minute(repairs, now) < 2)
-		return;
-	address_format(&config->address, address);
-	repairs_text(repairs, now, text);
-	json_sentence(warnings, "%s: %s was %s", config->name, address, text);
-}
-
 static void add_since(cJSON *to, uint32_t seconds)
 {
 	json_number_if(to, "since_ms", (uint64_t)seconds * 1000, seconds != UINT32_MAX);
 }
 
 static void warn_of_resource(cJSON *warnings, const struct status_sources *from, uint8_t role,
-                             uint8_t place, struct instant now)
+                             uint8_t place)
 {
 	const uint8_t resource = from->config->roles[role].resources[place];
 	const struct config_resource *config = &from->config->resources[resource];
@@ -96,7 +83,6 @@ static void warn_of_resource(cJSON *warnings, const struct status_sources *from,
 
 	runner_view(from->runner, resource, &view);
 	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
-	warn_of_repairs(warnings, config, &view.repairs, now);
 }
 
 static void add_resource(cJSON *list, const struct status_sources *from, uint8_t role,
@@ -155,7 +141,7 @@ void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *f
 		if (!is_ours(from, r, now))
 			continue;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			warn_of_resource(warnings, from, r, i, now);
+			warn_of_resource(warnings, from, r, i);
 			if (list != NULL)
 				add_resource(list, from, r, i, now);
 		}

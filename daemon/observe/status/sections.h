@@ -103,6 +103,11 @@ void status_judge_copies(const struct status_health *health, const struct status
 const char *status_copy_word(const struct status_sources *from, uint8_t role, uint8_t node,
                              struct instant now);
 
+/* --- faults.c: reports the faults that this member observes, and those that others have sent */
+
+void status_faults(const struct status_health *health, const struct status_sources *from,
+                   struct instant now);
+
 /* --- host.c: adds "matches", "journal", and the objects that describe this host and process */
 
 void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,

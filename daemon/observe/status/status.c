@@ -138,6 +138,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	status_member_faults(&health, from, now);
 	status_resources(json, health.warnings, from, now);
 	status_host(json, &health, from, now);
+	status_faults(&health, from, now);
 	health_close(&health, json);
 	return json;
 }

@@ -15,10 +15,13 @@
 #include "daemon/fence/unfencer.h"
 #include "daemon/io/log.h"
 #include "daemon/io/net.h"
+#include "daemon/observe/fault_news.h"
 #include "daemon/observe/hosts.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/match/matcher.h"
+#include "daemon/observe/mtu_prober.h"
 #include "daemon/observe/notify/notifier.h"
+#include "daemon/observe/notify/states.h"
 #include "daemon/observe/resource_news.h"
 #include "daemon/observe/self_check.h"
 #include "daemon/replica/copies.h"
@@ -57,6 +60,9 @@ struct status_sources {
 	struct unfencer *const *unfencer;
 	const struct passive_witness *witness; /* NULL: there is no passive one */
 	const struct notifier *notifier;       /* may be NULL */
+	const struct states *states;           /* may be NULL */
+	const struct fault_news *fault_news;
+	const struct mtu_prober *mtu_prober;
 	const struct self_check *self_check;
 	const struct rehearsals *rehearsals;
 	const struct reannounce *reannounce;
@@ -74,6 +80,9 @@ enum { STATUS_SCHEMA = 1 };
 
 /* The caller frees it; NULL without memory. */
 cJSON *status_json(const struct status_sources *from, struct instant now);
+
+/* Summarizes the faults that only this member can observe, for its heartbeats. */
+struct fault_report status_fault_report(const struct status_sources *from, struct instant now);
 
 /* The "document" of a request that sets status_sources.is_overview. */
 #define STATUS_OVERVIEW "overview"

@@ -47,6 +47,20 @@ static void doubt_answers(struct vip *vip)
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
 }
 
+/* A station that has the address answers each announcement. While one does, the last pause of the
+ * burst is repeated, so that the status shows within seconds whether it is still there. */
+static struct span next_pause(const struct vip *vip)
+{
+	const struct address_conflict *conflict = &vip->resource->conflict;
+	const struct span last = BURST[BURST_PAUSES - 1];
+	if (vip->pause < BURST_PAUSES)
+		return BURST[vip->pause];
+	const bool is_contested =
+	    conflict->signs > 1 &&
+	    instant_since(platform_now(), conflict->heard_at).ns < span_times(last, 3).ns;
+	return is_contested ? last : REFRESH;
+}
+
 void vip_send_announcement(void *context)
 {
 	struct vip *vip = context;
@@ -69,7 +83,7 @@ void vip_send_announcement(void *context)
 	vip_watch_conflicts(vip); /* where that was not possible so far */
 	if (vip->is_doubted && vip->pause > 0)
 		doubt_answers(vip);
-	timer_set(vip->announcer, vip->pause < BURST_PAUSES ? BURST[vip->pause] : REFRESH);
+	timer_set(vip->announcer, next_pause(vip));
 	vip->pause++;
 	vip->announced_at = platform_now();
 }

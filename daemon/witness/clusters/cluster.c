@@ -28,6 +28,7 @@
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/ports.h"
 #include "proto/explain/voters_view.h"
+#include "proto/wire/mtu.h"
 #include "proto/wire/wire.h"
 
 enum {
@@ -40,6 +41,7 @@ struct peer_place {
 	uint8_t path_count;
 	uint16_t port;
 	struct address addresses[PATHS_MAX];
+	struct mtu_path mtu[PATHS_MAX];
 };
 
 /* One incarnation of the member. Has room for the largest cluster, of which a small one touches
@@ -48,6 +50,7 @@ struct incarnation {
 	struct member member;
 	struct statement statement;
 	struct admission admission;
+	struct fault_news fault_news;
 	struct peer_place peers[MEMBERS_MAX];
 	struct setup setup;
 };
@@ -231,6 +234,8 @@ static void hear_page(struct cluster *cluster, struct message *message)
 	    &incarnation->admission, message, member_heard(&incarnation->member), page, NULL);
 
 	if (refusal == REFUSAL_NONE) {
+		fault_news_hear(&incarnation->fault_news, page, message->arrival.source,
+		                message->arrival.at);
 		event.as.heartbeat.page = page;
 		event.as.heartbeat.sender = message->arrival.source;
 		event.as.heartbeat.path = message->arrival.path;
@@ -242,6 +247,21 @@ static void hear_page(struct cluster *cluster, struct message *message)
 		event.as.twin.path = message->arrival.path;
 		step_silently(cluster, event);
 	}
+}
+
+static void answer_mtu_probe(struct cluster *cluster, const struct message *message)
+{
+	struct incarnation *incarnation = cluster->incarnation;
+	const uint8_t sender = message->arrival.source, path = message->arrival.path;
+	const struct session *session = &incarnation->admission.peers[sender].session;
+	struct peer_place *peer = &incarnation->peers[sender];
+	uint8_t echo[MESSAGE_BYTES], datagram[DATAGRAM_BYTES];
+
+	if (path < peer->path_count &&
+	    mtu_receive(&peer->mtu[path], message,
+	                member_heard(&incarnation->member)[sender].newest.incarnation, echo))
+		port_send(cluster->ports[path], &peer->addresses[path], peer->port, datagram,
+		          envelope_seal(&session->to[message->key], echo, sizeof echo, datagram));
 }
 
 /* Queries are not answered here. */
@@ -258,6 +278,7 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 	    admission_open(&incarnation->admission, bytes, length, arrival, &message) !=
 	        REFUSAL_NONE)
 		return;
+	answer_mtu_probe(cluster, &message);
 	while (!cluster->is_broken && admission_has_page(&message))
 		hear_page(cluster, &message);
 	send_pages(cluster);
@@ -336,6 +357,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 	    .setup = &cluster->incarnation->setup,
 	    .member = &cluster->incarnation->member,
 	    .admission = &cluster->incarnation->admission,
+	    .fault_news = &cluster->incarnation->fault_news,
 	    .trouble = cluster->is_broken ? "this member restarts after an internal error"
 	                                  : store_trouble(cluster->store),
 	};

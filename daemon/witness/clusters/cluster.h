@@ -12,6 +12,7 @@
 
 #include "config/address.h"
 #include "config/config.h"
+#include "daemon/observe/fault_news.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/agenda.h"
 #include "proto/base/error.h"
@@ -82,6 +83,7 @@ struct cluster_sources {
 	const struct setup *setup;
 	const struct member *member;
 	const struct admission *admission;
+	const struct fault_news *fault_news;
 	const char *trouble; /* with the state file, or with this program; NULL: none */
 };
 struct cluster_sources cluster_sources(const struct cluster *cluster);

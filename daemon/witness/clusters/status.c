@@ -86,6 +86,44 @@ static void add_mismatch(const struct cluster_sources *from, struct instant now,
 	}
 }
 
+/* Whether a node says that it cannot run a role; `reason` then names both. */
+static bool find_unfit(const struct cluster_sources *from, struct instant now,
+                       char reason[VIEW_REASON_BYTES])
+{
+	for (uint8_t r = 0; r < from->setup->role_count; r++) {
+		struct role_view view;
+
+		member_view_role(from->member, r, now, &view);
+		for (uint8_t i = 0; view.owner != NO_MEMBER && i < view.candidate_count; i++) {
+			if (view.candidates[i].unfit != UNFIT_RESOURCE)
+				continue;
+			(void)snprintf(reason, VIEW_REASON_BYTES, "%s cannot run on %s",
+			               from->setup->roles[r].name,
+			               from->setup->members[view.candidates[i].member].name);
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Judges the cluster by what its members report about themselves. */
+static enum health judge_reports(const struct cluster_sources *from, struct instant now,
+                                 char reason[VIEW_REASON_BYTES])
+{
+	enum health health = find_unfit(from, now, reason) ? CLUSTER_RISK : CLUSTER_GOOD;
+
+	for (uint8_t i = 0; i < from->setup->member_count && health != CLUSTER_BAD; i++) {
+		const struct fault_report *report = fault_news_find(from->fault_news, i, now);
+
+		if (report == NULL)
+			continue;
+		health = report->problems > 0 ? CLUSTER_BAD : CLUSTER_RISK;
+		(void)snprintf(reason, VIEW_REASON_BYTES, "%s reports: %s",
+		               from->setup->members[i].name, report->text);
+	}
+	return health;
+}
+
 /* `reason` says what is worst; "" for CLUSTER_GOOD. */
 static enum health view_judge(const struct cluster *cluster, struct instant now,
                               char reason[VIEW_REASON_BYTES])
@@ -122,7 +160,7 @@ static enum health view_judge(const struct cluster *cluster, struct instant now,
 	}
 	member_view(from.member, now, &self);
 	if (!self.relearning && !self.abstaining)
-		return CLUSTER_GOOD;
+		return judge_reports(&from, now, reason);
 	(void)snprintf(reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
 	               self.relearning ? "has to recover its state from the others first"
 	                               : "may have made promises before it started");

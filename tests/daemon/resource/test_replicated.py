@@ -8,7 +8,7 @@ import tarfile
 
 import pytest
 
-from lab.loopback import BINARY, DONE, REFUSED, USER, runs, until
+from lab.loopback import BINARY, DEGRADED, DONE, REFUSED, USER, runs, until
 from lab.manual import Manual
 from lab.status import named
 
@@ -139,9 +139,9 @@ class Pair:
                 f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n')
         return self
 
-    def push(self, member):
+    def push(self, member, *options):
         member.places["config"].write_text(self.cluster.config.read_text())
-        return member.command("config", "push", *member.options(),
+        return member.command("config", "push", *member.options(), *options,
                               "--", "/bin/sh", self.cluster.path / "%m/login")
 
     def cut_power(self, node):
@@ -470,6 +470,32 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
     push = pair.write("param.v = good\n").push(getattr(pair, name))
     assert push.returncode == DONE, push
     assert push.stdout.index("beta: uses") < push.stdout.index("alpha: uses")
+
+
+def test_a_push_is_taken_back_if_the_replica_no_longer_reaches_its_primary(pair):
+    alpha, beta = pair.give_own_files().start().seed().cluster.nodes
+    pair.reload()
+    pair.fault(beta, "follow", 'test "$FAILOVERD_PARAM_v" != bad || { echo no route; exit 1; }')
+    push = pair.write("param.v = bad\n").push(alpha, "--timeout", "8s")
+    assert push.returncode == REFUSED, push
+    assert "the copy on beta does not reach its primary" in push.stderr, push
+    assert "the members use the previous configuration" in push.stderr, push
+    pair.in_sync(alpha)
+
+
+def test_a_copy_that_its_driver_calls_unready_gets_the_role_only_as_the_last_one(pair):
+    alpha, beta = pair.start().seed().cluster.nodes
+    for node in alpha, beta:
+        pair.fault(node, "status", 'echo ready=no; echo "detail=a typo on $it"')
+        for member in pair.cluster.members:
+            until(lambda m=member, n=node: f"db: a typo on {n.name}" in str(m.status()["risks"]),
+                  f"{member.name} shows it")
+            assert member.ask("status").returncode == DEGRADED
+    move = pair.w1.ask("move", "web", "beta")
+    assert move.returncode == REFUSED and "a typo on beta" in move.stderr, move
+    assert "demote" not in pair.verbs(alpha)
+    pair.cut_power(alpha)
+    pair.cluster.owned("beta")
 
 
 def test_a_push_that_is_repeated_still_waits_for_the_replica(pair):

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The faults that only one member can observe. The same list goes into the status of that member
+ * and, as a summary, into its heartbeats. So whatever is added to it here makes the cluster
+ * degraded or unhealthy on every member.
+ */
+#include <stdio.h>
+
+#include "config/print.h"
+#include "daemon/base/json.h"
+#include "daemon/observe/status/sections.h"
+#include "daemon/observe/status/status.h"
+
+enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
+
+static void add_findings(const struct status_health *health, const struct self_check_list *found)
+{
+	for (unsigned i = 0; i < found->count; i++)
+		if (found->items[i].is_shown)
+			json_sentence(found->items[i].is_lack ? health->risks : health->warnings,
+			              "check: %s", found->items[i].text);
+}
+
+static void add_notices(const struct status_health *health, const struct status_sources *from)
+{
+	const struct notifier_backlog backlog = notifier_backlog(from->notifier);
+
+	if (backlog.why[0] != '\0' || backlog.is_half_full)
+		json_sentence(backlog.is_half_full ? health->problems : health->risks,
+		              "notifications: %u waiting, because the command %s", backlog.count,
+		              backlog.why[0] != '\0' ? backlog.why : "cannot keep up");
+	if (backlog.lost > 0)
+		json_sentence(health->problems,
+		              "notifications: the queue was full; events dropped: %u",
+		              backlog.lost);
+}
+
+/* A node that stands back from a role reports the reason with that role. */
+static void add_role(cJSON *risks, const struct status_sources *from, uint8_t r)
+{
+	const struct setup *setup = &from->config->setup;
+	const struct host_role *role = &from->roles[r];
+	const char *name = setup->roles[r].name, *failure = states_failure(from->states, r);
+
+	if (failure[0] != '\0')
+		json_sentence(risks, "%s: %s; `failoverd clear %s %s` runs it again", name, failure,
+		              name, setup->members[setup->self].name);
+	if (role->unfit[FIT_DRIVER][0] != '\0' && !role->stands_back)
+		json_sentence(risks, "%s: %s", name, role->unfit[FIT_DRIVER]);
+}
+
+/* One removal is an accident; more mean that it will happen again. */
+static void add_repairs(cJSON *risks, const struct config_resource *config,
+                        const struct repairs *repairs, struct instant now)
+{
+	char text[REPAIRS_TEXT_BYTES], address[ADDRESS_TEXT_BYTES];
+
+	if (repairs_last_minute(repairs, now) < 2)
+		return;
+	address_format(&config->address, address);
+	repairs_text(repairs, now, text);
+	json_sentence(risks, "%s: %s was %s", config->name, address, text);
+}
+
+static void add_address(const struct status_health *health, const struct status_sources *from,
+                        uint8_t index, struct instant now)
+{
+	const struct config_resource *config = &from->config->resources[index];
+	char station[STATION_TEXT_BYTES];
+	struct resource_view view;
+
+	runner_view(from->runner, index, &view);
+	add_repairs(health->risks, config, &view.repairs, now);
+	if (view.conflict.signs == 0)
+		return;
+	station_format(view.conflict.station, station);
+	if (address_conflict_persists(&view.conflict, now))
+		json_sentence(health->problems,
+		              "%s: station %s keeps claiming the address, so clients may not reach "
+		              "the role: remove the address there",
+		              config->name, station);
+	else if (instant_since(now, view.conflict.heard_at).ns <= span_ms(CONFLICT_WARNS_MS).ns)
+		json_sentence(health->warnings, "%s: station %s claims the address (seen %u times)",
+		              config->name, station, (unsigned)view.conflict.signs);
+}
+
+/* Reports a dead network while others work: once for all, or for each member on it. */
+static void add_silent_path(cJSON *risks, const struct status_sources *from, uint8_t path,
+                            struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	bool silent[MEMBERS_MAX] = {false};
+	unsigned with = 0, dead = 0;
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		struct peer_view view;
+
+		member_view_peer(from->member, i, now, &view);
+		if (!view.heard || path >= view.path_count || view.path_count < 2)
+			continue;
+		silent[i] = !view.paths[path].heard;
+		with++;
+		dead += silent[i];
+	}
+	if (dead > 1 && dead == with) {
+		json_sentence(risks, "network %u is silent: no member heard on it", path + 1u);
+		return;
+	}
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (silent[i])
+			json_sentence(risks, "network %u to %s is silent", path + 1u,
+			              setup->members[i].name);
+}
+
+static void add_peer(const struct status_health *health, const struct status_sources *from,
+                     uint8_t peer, struct instant now)
+{
+	const char *name = from->config->setup.members[peer].name;
+
+	if (clone_is_suspected(&from->admission->clones[peer], now))
+		json_sentence(
+		    health->problems,
+		    "two machines send as %s: stop the clone, or find what replays its datagrams",
+		    name);
+	for (uint8_t path = 0; path < PATHS_MAX; path++)
+		if (mtu_is_too_small(&from->mtu_prober->paths[peer][path]))
+			json_sentence(health->risks,
+			              "network %u to %s drops datagrams of %d bytes, so a takeover "
+			              "may fail: check the MTU along the path",
+			              path + 1u, name, DATAGRAM_BYTES);
+}
+
+/* Uses only the lists `problems`, `risks` and `warnings`. */
+static void add_own(const struct status_health *health, const struct status_sources *from,
+                    struct instant now)
+{
+	const struct config *config = from->config;
+
+	add_findings(health, &from->self_check->reported);
+	for (uint8_t i = 0; i < config->setup.member_count; i++)
+		add_peer(health, from, i, now);
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		add_role(health->risks, from, r);
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (config->resources[i].type == RESOURCE_VIP)
+			add_address(health, from, i, now);
+	for (uint8_t path = 0; path < config->setup.members[config->setup.self].path_count; path++)
+		add_silent_path(health->risks, from, path, now);
+	add_notices(health, from);
+	if (journal_is_failing(from->journal))
+		json_sentence(health->risks,
+		              "the journal cannot be written: check the free space in %s",
+		              from->state_dir);
+}
+
+static void add_reported(const struct status_health *health, const struct status_sources *from,
+                         uint8_t member, struct instant now)
+{
+	const struct fault_report *report = fault_news_find(from->fault_news, member, now);
+	const char *name = from->config->setup.members[member].name;
+	struct peer_view view;
+
+	member_view_peer(from->member, member, now, &view);
+	if (report == NULL || !view.heard)
+		return;
+	cJSON *list = report->problems > 0 ? health->problems : health->risks;
+	const int more = report->problems + report->risks - 1;
+
+	if (more == 0)
+		json_sentence(list, "%s reports: %s", name, report->text);
+	else
+		json_sentence(list, "%s reports: %s (and %d more: see `failoverd status` there)",
+		              name, report->text, more);
+}
+
+void status_faults(const struct status_health *health, const struct status_sources *from,
+                   struct instant now)
+{
+	add_own(health, from, now);
+	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
+		add_reported(health, from, i, now);
+}
+
+static uint8_t count_of(const cJSON *list)
+{
+	const int count = cJSON_GetArraySize(list);
+
+	return (uint8_t)(count < UINT8_MAX ? count : UINT8_MAX);
+}
+
+struct fault_report status_fault_report(const struct status_sources *from, struct instant now)
+{
+	const struct status_health health = {.problems = cJSON_CreateArray(),
+	                                     .risks = cJSON_CreateArray(),
+	                                     .warnings = cJSON_CreateArray()};
+
+	add_own(&health, from, now);
+	struct fault_report report = {.problems = count_of(health.problems),
+	                              .risks = count_of(health.risks)};
+	const char *first = cJSON_GetStringValue(
+	    cJSON_GetArrayItem(report.problems > 0 ? health.problems : health.risks, 0));
+
+	(void)snprintf(report.text, sizeof report.text, "%s", first != NULL ? first : "");
+	cJSON_Delete(health.problems);
+	cJSON_Delete(health.risks);
+	cJSON_Delete(health.warnings);
+	return report;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Detects that two machines send as the same member. The pages of one are admitted, and those of
+ * the other are authentic but refused as old. The result is only reported; no vote depends on it.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+
+/* The evidence about one peer. Initially all zero. */
+struct clone_evidence {
+	uint8_t admitted_on; /* a bit for each path that had a new page since the last sign */
+	uint8_t signs;       /* how often new and old pages have alternated, clamped */
+	struct span memory;  /* for how long a sign counts */
+	struct instant first_at, last_at;
+};
+
+/* Notes an admitted page, whose sender has this interval between its heartbeats. */
+void clone_note_admitted(struct clone_evidence *evidence, uint8_t path, struct span heartbeat);
+/* Notes an authentic page that was refused as old, and is no copy of a recent datagram. */
+void clone_note_refused(struct clone_evidence *evidence, uint8_t path, struct instant now);
+/* Whether the two kinds have alternated for seconds, and still do. */
+bool clone_is_suspected(const struct clone_evidence *evidence, struct instant now);
