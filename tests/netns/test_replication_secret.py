@@ -199,6 +199,18 @@ def test_a_primary_is_demoted_and_stopped_without_the_secret(make, kind):
         assert code == 0 and re.search(r"state=(\w+)", text)[1] in states, text
 
 
+def test_the_user_of_a_driver_reads_no_file_of_the_daemon(make):
+    store = Postgres(make).seed()
+    alpha = store.cluster.members["alpha"]
+
+    def read(name):
+        return alpha.host.run(["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups",
+                               "env", "LC_ALL=C", "wc", "-c", alpha.directory / name])
+    assert secret_of(store, "alpha") and read("failoverd.ini")[0] == 0
+    for name in "node.key", "state/state", secret_file(store, "alpha"):
+        assert "Permission denied" in read(name)[1], name
+
+
 def test_a_lying_witness_neither_gets_the_secret_nor_plants_one(make):
     store = asynchronous.Redis(make).seed()
     cluster, secret = store.cluster, secret_of(store, "alpha")

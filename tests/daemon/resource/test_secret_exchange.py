@@ -3,9 +3,9 @@
 import shutil
 
 import pytest
-from test_replicated import Pair
+from test_replicated import QUICK, Pair
 
-from lab.loopback import DONE, until
+from lab.loopback import DONE, USER, until
 
 NOTE = 'echo "$FAILOVERD_SECRET" >$it.$$; mv $it.$$ $it.secret'
 
@@ -99,3 +99,13 @@ def test_the_nodes_agree_although_they_cannot_store_the_secret(pair):
     pair.logs(pair.alpha, "replication continues")
     pair.reload(pair.alpha)
     common_secret(pair.in_sync(pair.alpha), other_than=first)
+
+
+def test_the_driver_of_one_role_does_not_get_the_secret_of_another(pair):
+    other = shutil.copytree(pair.root, pair.root.with_name("other"))
+    pair.write("[role shop]\nnodes = alpha, beta\nresources = orders\n[resource orders]\n"
+               f"type = replicated\ndriver = {other}/driver\nparam.root = {other}\n{USER}{QUICK}")
+    first = common_secret(pair.start().seed())
+    pair.must(pair.w1, "seed", "shop", "alpha", "--wait")
+    pair.root = other
+    assert common_secret(pair) != first
