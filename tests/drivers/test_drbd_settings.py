@@ -42,3 +42,27 @@ def test_only_nodes_with_the_same_secret_can_answer_each_others_challenge(starte
     def key(**variables):
         return re.search(r'cram-hmac-alg sha256; shared-secret "(\w{48})"', started(**variables))[1]
     assert key() == key(NODE="beta") != key(NODE="beta", SECRET="wrong")
+
+
+def test_a_primary_without_a_peer_listens_anew_when_the_secret_changes(tmp_path):
+    events = ("exists resource name:failoverd-data role:Primary\n"
+              "exists device name:failoverd-data disk:UpToDate\n"
+              "exists connection name:failoverd-data connection:WFConnection")
+    for name, script in (("drbdadm", f'echo "$3" >>{tmp_path}/calls; cp "$2" {tmp_path}/"$3"'),
+                         ("drbdsetup", f"echo '{events}'")):
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "disk").write_bytes(bytes(1 << 20))
+    (tmp_path / "run/drbd").mkdir(parents=True)
+    for suffix in "res", "promoted":
+        (tmp_path / f"run/drbd/failoverd-data.{suffix}").touch()
+    host = f"""mount --bind {tmp_path}/run /run; mount -t tmpfs none /proc; : >/proc/drbd
+        PATH={tmp_path}:{BARE['PATH']} exec "$0" "$@" """
+    copy = Copy("drbd", prefix=["unshare", "--mount", "sh", "-ec", host], NODE="alpha",
+                NODES="alpha=10.0.0.1 beta=10.0.0.2", RESOURCE="data", PARAM_disk=tmp_path / "disk")
+
+    def listens_with(secret):
+        assert copy.run("status", SECRET=secret)["state"] == "primary"
+        return (tmp_path / "connect").read_text()
+    assert listens_with("old") == listens_with("old") == listens_with("") != listens_with("new")
+    assert (tmp_path / "calls").read_text().split() == ["disconnect", "connect"] * 2
