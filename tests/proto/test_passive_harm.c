@@ -368,10 +368,18 @@ static struct cluster *without_delta(void)
 	    .name = "share", .id = name_id("share"), .votes = true, .is_passive = true};
 	file.roles[0].nodes[file.roles[0].node_count++] = 3;
 	file.roles[0].fences = true;
+	cluster_run(c, span_ms(1500)); /* the founding would wait for delta */
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++)
+		cluster_kill(c, i);
 	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		struct durable disk;
+		(void)member_durable(&c->members[i], &disk);
+		for (uint8_t added = CLUSTER_MEMBERS; added < file.member_count; added++)
+			ck_assert(change_apply(
+			    (struct change){CHANGE_ADD, file.members[added].id, 0}, &disk.voters));
 		c->setups[i] = file;
 		c->setups[i].self = i;
-		cluster_boot(c, i, NULL, NULL);
+		cluster_boot(c, i, &disk, NULL);
 		set_fit(c, i, false);
 	}
 	return c;
