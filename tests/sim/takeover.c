@@ -116,6 +116,24 @@ static int64_t polling(const struct run *run, uint8_t owner)
 	return 0;
 }
 
+/* The vote of a passive witness keeps the longest timing that its holder has declared. Returns by
+ * how many nanoseconds that outlasts the owner's present promise. */
+static int64_t former_timing(const struct world *world, uint8_t owner)
+{
+	const struct store *store = &world->store;
+	const int64_t present = timing_promise(world->hosts[owner].setup.timing).ns;
+	int64_t excess = 0;
+	if (store->count == 0)
+		return 0;
+	const struct witness_votes *votes = &store->history[(store->count - 1) % STORE_HISTORY];
+	for (const struct witness_vote *v = votes->votes; v < votes->votes + votes->count; v++) {
+		const struct timing declared = {.lease = v->lease, .release = v->release};
+		if (v->holder == world->setup.members[owner].id)
+			excess = longer(excess, timing_promise(declared).ns - present);
+	}
+	return excess;
+}
+
 /* A role that is tied to others also waits for those to stop or to start. */
 static bool is_tied(const struct world *world, uint8_t role)
 {
@@ -345,7 +363,7 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 	    .election = bound_after(run, (struct span){0}),
 	    .fencing = fencing(world, owner),
 	    .disarm = chaos_disarm_wait(world),
-	    .polling = polling(run, owner),
+	    .polling = polling(run, owner) + former_timing(world, owner),
 	};
 	if (loss.roles == 0)
 		return true;
