@@ -162,9 +162,9 @@ static bool have_drawn_ids(const struct voters *voters)
 
 /*
  * A member is only ever in a generation that was decided or forced, so one word is enough to follow
- * it there, over any distance. The order is total, so voter sets of one cluster that hear each other
- * merge. In the first generation, the voters that the founder stored replace those from a file. In a
- * cluster that 0.9.0 founded the two look alike, so only its first voters are believed.
+ * it there, over any distance. The order is total, so voter sets of one cluster that hear each
+ * other merge. In the first generation, the voters that the founder stored replace those from a
+ * file. In a cluster that 0.9.0 founded the two look alike, so only its first voters are believed.
  */
 static bool is_later(const struct member *m, const struct heartbeat *page)
 {

@@ -253,10 +253,10 @@ MUTANTS = [
         "what a page says of a role counts only if no newer one spoke of it",
         killers=("proto/peers",)),
     Mutant(
-        "all-are-new", "proto/receive.c",
-        "(overlapped || is_kept)", "(overlapped || is_kept || true)",
-        "only members that were without memory together may do without a majority",
-        killers=("proto/peers", "sim")),
+        "founder-ignores-state-ids", "proto/voters/founding.c",
+        "peer_state_id(m, member_index(m, voters.ids[i]))", "m->state_id",
+        "the first voters are the states that the founder has heard",
+        killers=("proto/founding",)),
     Mutant(
         "command-follows-nothing", "proto/policy/command.c",
         "(!already && !record_is_followed(&role->record, asked->request->follows))) {",

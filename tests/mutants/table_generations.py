@@ -18,7 +18,7 @@ GENERATIONS = [
         "", "only a member that formed the cluster knows its first voters", killers=MEMBERSHIP),
     Mutant(
         "votes-of-any-generation", "proto/base/generation.c",
-        "if (generation_is_first(succession->id))\n\t\treturn voters_digest",
+        "if (is_legacy_first(succession))\n\t\treturn voters_digest",
         "if (succession != NULL)\n\t\treturn voters_digest",
         "a vote counts only in the generation that it names", killers=HANDOVER),
     Mutant(
@@ -28,9 +28,8 @@ GENERATIONS = [
         "a promise binds in the next generation, too", killers=HANDOVER),
     Mutant(
         "several-voters-at-once", "proto/voters/paxos.c",
-        "\tmembership_enter(step, id, &m->membership.stored.forcing, &voters);",
-        "\tmembership_enter(step, id, &m->membership.stored.forcing,\n"
-        "\t\t            (voters = setup_voters(m->setup), &voters));",
+        "stored.forcing, &voters);",
+        "stored.forcing, (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
         "seeker-goes-on", "proto/voters/membership.c",
@@ -73,11 +72,11 @@ GENERATIONS = [
         "late-accept", "proto/voters/acceptor.c", "ballot < own->promised || ", "",
         "no ballot below the promised one is accepted", killers=PAXOS),
     Mutant(
-        "ballots-forgotten", "proto/voters/membership.c", "\tif (m->voters.count == 0 ||\n",
+        "ballots-forgotten", "proto/voters/membership.c", "\tif (was_replaced)\n",
         "\tm->membership.stored.promised = m->membership.stored.accepted = 0;\n"
         "\tm->membership.stored.change = (struct change){0};\n"
         "\tm->membership.next = m->membership.stored;\n"
-        "\tif (m->voters.count == 0 ||\n",
+        "\tif (was_replaced)\n",
         "what was promised and accepted survives a reboot", killers=PAXOS),
     Mutant(
         "ballots-said-early", "proto/voters/membership.c", ".succession = m->membership.stored,",
@@ -107,9 +106,9 @@ GENERATIONS = [
         "settles-by-own-promise", "proto/voters/membership.c", "\thandover_hear(m, page);\n", "",
         "the wait is for the longest promise of any voter", killers=HANDOVER),
     Mutant(
-        "reboot-settles", "proto/voters/membership.c", "\tif (m->voters.count == 0 ||\n",
+        "reboot-settles", "proto/voters/membership.c", "\tif (was_replaced)\n",
         "\tm->membership.stored.is_unsettled = m->membership.next.is_unsettled = false;\n"
-        "\tif (m->voters.count == 0 ||\n", "a restart does not end that wait", killers=HANDOVER),
+        "\tif (was_replaced)\n", "a restart does not end that wait", killers=HANDOVER),
     Mutant(
         "epochs-not-handed-on", "proto/voters/handover.c",
         "voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);", ";",

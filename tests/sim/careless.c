@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The careless operator acts on any set of hosts, at any time, in every profile. The operator works
- * in half of the runs: once most states are gone, epochs and commands are no longer checked, and the
- * other half keeps those checks sharp.
+ * in half of the runs: once most states are gone, epochs and commands are no longer checked, and
+ * the other half keeps those checks sharp.
  */
 #include "tests/sim/careless.h"
 

@@ -8,8 +8,8 @@
 
 /* Decides whether this operator works in the run. Call it after world_reset. */
 void careless_begin(struct run *run);
-/* Gives the operator a chance to act in place of the next fault. Returns true if the operator did. */
+/* Lets the operator act. Returns true if that takes the place of the next fault. */
 bool careless_fault(struct run *run);
-/* Puts the last backup of a host's state back while the host is off. Unless `is_noticed`, nothing on
- * the host gives a sign of that. */
+/* Puts the last backup of a host's state back while the host is off. Unless `is_noticed`, nothing
+ * on the host gives a sign of that. */
 void careless_restore(struct run *run, uint8_t host, bool is_noticed);

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""ARCHITECTURE.md names only files, rules of the model and mutants that exist.
+"""ARCHITECTURE.md names only files, rules of the model and mutants that exist. README.md lists
+every assumption by which the simulator withholds or excuses a fault.
 
 usage: architecture.py ROOT
 """
@@ -31,7 +32,16 @@ def violations(text):
             yield f"{file} has no mutant {mutant}"
 
 
+def unlisted_assumptions(readme):
+    source = (ROOT / "tests" / "world" / "assumptions.c").read_text()
+    texts = re.findall(r'\[ASSUMPTION_\w+\] = "(.*)"', source)
+    if not texts:
+        yield "no table of assumptions"
+    yield from (f"README.md does not list: {text}" for text in texts if f"- {text}" not in readme)
+
+
 if __name__ == "__main__":
     found = list(violations((ROOT / "ARCHITECTURE.md").read_text()))
+    found += unlisted_assumptions((ROOT / "README.md").read_text())
     print("\n".join(found))
     sys.exit(1 if found else 0)

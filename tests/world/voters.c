@@ -41,7 +41,7 @@ void voters_begin(struct world *world, uint8_t h)
 	const bool is_forgotten = world->check.is_forgotten;
 	if (host->voters.joins)
 		disk_distrust(world, h);
-	/* The states that a force has left behind no longer count, so their loss excuses nothing. */
+	/* A state that a force has left behind no longer counts, so its loss excuses nothing. */
 	if (host->voters.joins && must_join)
 		world->check.is_forgotten = is_forgotten;
 	else if (must_join)
