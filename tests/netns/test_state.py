@@ -55,6 +55,8 @@ def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_dis
     """Fault 25: the disk of a voter fails or is read-only when it starts."""
     cluster = cluster_with_disk(make, "w1")
     cluster.end_daemon("w1")
+    # As after a reboot. With its memory it would vote, within what its disk has reserved.
+    cluster.inside("w1", ["rm", cluster.members["w1"].directory / "run" / "memory"])
     mend = break_disk(cluster, "w1")
     cluster.start("w1")
     cluster.members["w1"].daemon.is_expected_to_end = True
