@@ -104,6 +104,7 @@ running_sources = files(
   'worker/events.c',
   'worker/realtime.c',
   'worker/refused_log.c',
+  'worker/renewer.c',
   'worker/retire.c',
   'worker/shutdown.c',
   'worker/wiring.c',

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/platform.h"
 
 enum {
@@ -394,6 +395,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
 enum code address_lifetime_remove(struct address_lifetime *lifetime, struct network *network,
                                   const struct network_address *address, struct error *error)
 {
+	blocking_begin();
 	uv_mutex_lock(&lifetime->mutex);
 	struct entry *entry = place_of(lifetime, address);
 	if (entry != NULL) {
@@ -402,6 +404,7 @@ enum code address_lifetime_remove(struct address_lifetime *lifetime, struct netw
 			uv_cond_wait(&lifetime->rested, &lifetime->mutex);
 	}
 	uv_mutex_unlock(&lifetime->mutex);
+	blocking_end();
 	return network_remove(network, address, error);
 }
 

@@ -91,6 +91,32 @@ static void on_datagram(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
 	                    (const uint8_t *)buffer->base, (size_t)length);
 }
 
+static void read_socket_now(const struct net_socket *socket, const struct net_hooks *hooks)
+{
+	uint8_t bytes[DATAGRAM_BYTES + 1];
+	struct sockaddr_storage from;
+
+	for (unsigned i = 0; i < PAGES_MAX; i++) {
+		const int length =
+		    platform_udp_receive(&socket->reader.udp, bytes, sizeof bytes, &from);
+
+		if (length < 0)
+			return;
+		const struct arrival arrival = {
+		    .source = member_at(socket->net->config, (const struct sockaddr *)&from),
+		    .path = socket->path,
+		    .at = platform_now()};
+		if (length > 0 && length <= DATAGRAM_BYTES)
+			hooks->received(hooks->context, arrival, bytes, (size_t)length);
+	}
+}
+
+void net_read_now(struct net *net, const struct net_hooks *hooks)
+{
+	for (uint8_t i = 0; i < net->socket_count; i++)
+		read_socket_now(&net->sockets[i], hooks);
+}
+
 static enum code refuse(int failed, struct error *error)
 {
 	return error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));

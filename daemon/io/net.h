@@ -36,6 +36,10 @@ void net_send(struct net *net, const struct statement *statement,
 void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *datagram,
                   size_t length);
 
+/* Passes a bounded number of waiting datagrams to `hooks`, without the loop. It may be called while
+ * the loop is inside its own `received`. Never blocks. */
+void net_read_now(struct net *net, const struct net_hooks *hooks);
+
 struct net_errors {
 	uint64_t count;
 	const char *last; /* "" when there was none; valid until closed */

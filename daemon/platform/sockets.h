@@ -60,6 +60,10 @@ enum { DATAGRAM_MATCHES_MAX = 4 };
 enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *matches,
                               size_t count, size_t longest, struct error *error);
 
+/* Reads one datagram without the loop. Returns its length, at most `size`, or -1 if none waits. */
+int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
+                         struct sockaddr_storage *from);
+
 /* A socket, and who reads it. The caller fills in the first three; the rest is zero at first. */
 struct udp_reader {
 	uv_udp_t udp;

@@ -297,11 +297,11 @@ static bool find_stray(const void *context, uint8_t resource, struct resource_vi
 	return true;
 }
 
-static bool next_page(struct daemon *daemon, struct instant now)
+static bool next_page(struct daemon *daemon, struct instant now, struct heartbeat *page)
 {
-	const bool is_made = member_next_page(&daemon->member, now, &daemon->page);
+	const bool is_made = member_next_page(&daemon->member, now, page);
 
-	recorder_page(daemon->recorder, now, is_made ? &daemon->page : NULL);
+	recorder_page(daemon->recorder, now, is_made ? page : NULL);
 	return is_made;
 }
 
@@ -356,21 +356,28 @@ void effects_observe(struct daemon *daemon)
 	self_check_turn(&daemon->self_check, now);
 }
 
-/* All pages get the same time, so that a renewal needs their counters only once. */
-static void send_pages(struct daemon *daemon)
+/* All pages get the same time, so that a renewal needs their counters only once. Only the
+ * loop's own page gets reports, because the renewer must not look at the resources. */
+static void send_pages(struct daemon *daemon, struct heartbeat *page)
 {
 	const struct instant now = platform_now();
 	struct error error;
 
-	while (next_page(daemon, now)) {
-		if (!is_closing(daemon))
+	daemon->is_publishing = true;
+	while (next_page(daemon, now, page)) {
+		if (page == &daemon->page && !is_closing(daemon))
 			add_reports(daemon, now);
-		if (statement_add(&daemon->statement, &daemon->page, daemon->secret, &error) !=
-		    CODE_OK)
+		if (statement_add(&daemon->statement, page, daemon->secret, &error) != CODE_OK)
 			log_write(daemon->log, LEVEL_ERROR, "a page was not sent: %s", error.text);
 	}
 	if (statement_finish(&daemon->statement))
 		net_send(daemon->net, &daemon->statement, &daemon->admission);
+	daemon->is_publishing = false;
+}
+
+void effects_send_bare(void *daemon, struct heartbeat *page)
+{
+	send_pages(daemon, page);
 }
 
 static void ask_witness(struct daemon *daemon)
@@ -386,7 +393,7 @@ void effects_send(struct daemon *daemon)
 	if (!daemon->owes_pages)
 		return;
 	daemon->owes_pages = false;
-	send_pages(daemon);
+	send_pages(daemon, &daemon->page);
 }
 
 /* The member gets immediate results of resources in the next turn of the loop. Waiting for that,

@@ -18,12 +18,12 @@
 
 /* An invariant is broken. No effect of the step is applied, and the next worker continues from the
  * state kept before it. If that fails again, the guard releases everything. */
-_Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind)
+_Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind, const char *rule)
 {
 	log_write(daemon->log, LEVEL_ERROR,
 	          "internal error: after event %d not \"%s\": exiting before any effect of this "
 	          "step; please report this with the lines before it",
-	          (int)kind, daemon->effects.broken);
+	          (int)kind, rule);
 	recorder_finish(daemon->recorder);
 	log_close(daemon->log); /* which writes what is left */
 	abort();
@@ -44,7 +44,9 @@ static bool stays_inside(const struct daemon *daemon, enum event_kind kind)
 static void enforce(struct daemon *daemon)
 {
 	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
+	daemon->is_publishing = true;
 	self_fencing_update(&daemon->self_fencing);
+	daemon->is_publishing = false;
 	strays_update(&daemon->strays);
 }
 
@@ -67,21 +69,35 @@ void events_demand(struct daemon *daemon)
 	runner_demand(daemon->runner, demand);
 }
 
+static void decide(struct daemon *daemon, struct event *event, struct effects *effects)
+{
+	event->behind = platform_behind();
+	event->minute = daemon->needs_minute ? platform_minute() : 0;
+	event->now = platform_now();
+	member_step(&daemon->member, event, effects);
+	recorder_step(daemon->recorder, event, effects);
+	if (effects->broken != NULL)
+		end_broken(daemon, event->kind, effects->broken);
+}
+
+static void apply(struct daemon *daemon)
+{
+	standby_update(daemon->standby);
+	effects_apply(daemon);
+}
+
 void events_step(struct daemon *daemon, struct event event)
 {
 	assert(!daemon->stepping);
 	daemon->stepping = true;
-	event.behind = platform_behind();
-	event.minute = daemon->needs_minute ? platform_minute() : 0;
-	event.now = platform_now();
-	member_step(&daemon->member, &event, &daemon->effects);
-	recorder_step(daemon->recorder, &event, &daemon->effects);
-	if (daemon->effects.broken != NULL)
-		end_broken(daemon, event.kind);
+	decide(daemon, &event, &daemon->effects);
 	if (!stays_inside(daemon, event.kind))
 		enforce(daemon);
-	standby_update(daemon->standby);
-	effects_apply(daemon);
+	if (!renewer_append(daemon->renewer, &daemon->effects))
+		apply(daemon);
+	else
+		while (renewer_take(daemon->renewer, &daemon->effects))
+			apply(daemon);
 	/* Until the timer first fires, steps are late because this worker is starting. */
 	if (daemon->rang.ns != INSTANT_PAST.ns)
 		reannounce_late(&daemon->reannounce, event.now, daemon->effects.hints.late);
@@ -95,6 +111,40 @@ void events_step(struct daemon *daemon, struct event event)
 	daemon->stepping = false;
 	followers_after_step(&daemon->dispatcher.followers,
 	                     is_closing(daemon) ? NULL : daemon->runner);
+}
+
+/* --- the renewer */
+
+static bool renewer_may_step(void *context)
+{
+	const struct daemon *daemon = context;
+
+	return !daemon->is_publishing &&
+	       (!daemon->stepping ||
+	        renewer_may_delay(daemon->effects.items, daemon->effects.count));
+}
+
+static void renewer_step(void *context, struct event event, struct effects *effects)
+{
+	decide(context, &event, effects);
+	enforce(context);
+}
+
+enum code events_open_renewer(struct daemon *daemon, struct error *error)
+{
+	const struct renewer_settings settings = {
+	    .member = &daemon->member,
+	    .admission = &daemon->admission,
+	    .net = daemon->net,
+	    .recorder = daemon->recorder,
+	    .log = daemon->log,
+	    .context = daemon,
+	    .may_step = renewer_may_step,
+	    .step = renewer_step,
+	    .send = effects_send_bare,
+	};
+
+	return renewer_open(&daemon->renewer, &settings, error);
 }
 
 /* --- the network */
@@ -137,6 +187,7 @@ static void hear_twin(struct daemon *daemon, struct arrival arrival)
 static void received(void *context, struct arrival arrival, const uint8_t *bytes, size_t length)
 {
 	struct daemon *daemon = context;
+	const uint64_t turns = renewer_turns(daemon->renewer);
 	struct message message;
 	struct error error;
 
@@ -146,7 +197,9 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	copies_receive(daemon->copies, &message);
 	daemon->admission.cluster_id = member_cluster_id(&daemon->member);
 	mtu_prober_receive(&daemon->mtu_prober, &message);
-	while (admission_has_page(&message)) {
+	/* The renewer may have admitted another statement than the one that this renewal continues.
+	 * The rest of the datagram then counts as lost. */
+	while (admission_has_page(&message) && renewer_turns(daemon->renewer) == turns) {
 		const enum refusal refusal =
 		    admission_next_page(&daemon->admission, &message, member_heard(&daemon->member),
 		                        &daemon->page, &error);
@@ -159,6 +212,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 		else if (refusal == REFUSAL_MALFORMED)
 			refused_log_malformed(&daemon->refused_log, error.text);
 	}
+	daemon->has_more_pages = false;
 }
 
 enum code events_open_net(struct daemon *daemon, struct error *error)
@@ -453,7 +507,7 @@ static void arm_deadline(uv_prepare_t *prepare)
 	struct instant due = member_deadline(&daemon->member);
 	if (!instant_before(daemon->rang, due))
 		due = instant_plus(daemon->rang, span_ms(1));
-	wakeup_set(daemon->wakeup, due);
+	wakeup_set(daemon->wakeup, renewer_schedule(daemon->renewer, due));
 	effects_wake_writers(daemon, false);
 }
 

@@ -9,6 +9,7 @@
  *   ├─ member, admission, effects   proto/: plain values, nothing to free
  *   ├─ reannounce              pauses of this process, members that return
  *   ├─ self_fencing            ends an ownership when the loop cannot
+ *   ├─ renewer                 renews leases while the loop is in a blocking call
  *   ├─ loop                    every handle below belongs to it
  *   │  ├─ wakeup, prepare      follow member_deadline
  *   │  ├─ guard_link           to the guard, this process's parent
@@ -41,8 +42,8 @@
  *   │  ├─ tickler              the connections of addresses, for their next owner
  *   │  └─ control              the socket for commands; dispatcher answers what comes in
  *
- * wiring.c has the order of opening and closing. Only the loop's thread touches any of it; the
- * threads that write files see only their own buffers.
+ * wiring.c has the order of opening and closing. Only the loop's thread touches any of it, or the
+ * renewer's in its place; the threads that write files see only their own buffers.
  */
 #pragma once
 
@@ -86,6 +87,7 @@
 #include "daemon/witness/passive.h"
 #include "daemon/worker/realtime.h"
 #include "daemon/worker/refused_log.h"
+#include "daemon/worker/renewer.h"
 #include "daemon/worker/retire.h"
 #include "daemon/worker/shutdown.h"
 #include "daemon/worker/worker.h"
@@ -108,6 +110,7 @@ struct daemon {
 	struct statement statement;
 	struct effects effects; /* of the step under way */
 	bool stepping;
+	bool is_publishing; /* lease ends or pages, which the renewer must not interrupt */
 	bool needs_minute;
 	bool has_everywhere;        /* resources that run here without a lease */
 	bool owes_pages;            /* a heartbeat is due and not sent: see effects.c */
@@ -123,7 +126,8 @@ struct daemon {
 
 	uv_loop_t loop;
 	bool loop_open;
-	struct wakeup *wakeup; /* owned */
+	struct renewer *renewer; /* owned */
+	struct wakeup *wakeup;   /* owned */
 	uv_prepare_t prepare;
 	struct {
 		bool are_deferred;
@@ -189,7 +193,9 @@ void effects_apply(struct daemon *daemon);
 void effects_note_penalty(struct daemon *daemon, uint8_t role, uint16_t before);
 /* Before the loop sleeps: sends a heartbeat that was held back for an imminent change. */
 void effects_send(struct daemon *daemon);
-/* After that: prepares the start of the roles for which votes have just been requested. */
+/* For the renewer: sends a heartbeat without reports, using `page` as scratch space. */
+void effects_send_bare(void *daemon, struct heartbeat *page);
+/* After effects_send: prepares the start of the roles for which votes have just been requested. */
 void effects_prepare(struct daemon *daemon);
 /* Looks for faults of this host and its networks, a few times a second at most. The loop turns with
  * every heartbeat, so this needs no timer. */
@@ -222,6 +228,7 @@ enum code events_open(struct daemon *daemon, struct error *error);
 void events_close(struct daemon *daemon);
 /* Each opens a part whose callbacks become events. */
 enum code events_open_net(struct daemon *daemon, struct error *error);
+enum code events_open_renewer(struct daemon *daemon, struct error *error);
 enum code events_open_strays(struct daemon *daemon, struct error *error);
 enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
 enum code events_open_copies(struct daemon *daemon, struct error *error);

@@ -594,6 +594,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {AFTER_RUNNER, open_rehearsals},     {AFTER_RUNNER, open_remote},
 	    {AFTER_RUNNER, open_tickler},        {AFTER_RUNNER, open_control},
 	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
+	    {AFTER_RUNNER, events_open_renewer},
 	};
 	enum code code = CODE_OK;
 
@@ -610,6 +611,8 @@ static void one_closed(void *context)
 
 void wiring_close(struct daemon *daemon)
 {
+	renewer_close(daemon->renewer);
+	daemon->renewer = NULL;
 	if (daemon->control != NULL)
 		control_close(daemon->control, one_closed, NULL);
 	if (daemon->readers != NULL)

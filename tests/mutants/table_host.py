@@ -84,6 +84,11 @@ HOST = [
         killers=("netns/test_remains.py::"
                  "test_a_witness_with_a_leftover_votes_for_every_other_role",)),
     Mutant(
+        "renewer-drops-effects", "daemon/worker/renewer.c",
+        "\trenewer->count += effects->count;\n", "",
+        "what is decided beside a blocked loop is carried out afterwards",
+        killers=("netns/test_blocked_loop.py::test_the_network_lock_costs_no_lease",)),
+    Mutant(
         "nothing-cleaned-up", "daemon/worker/worker.c",
         "\tcode = clean_up(daemon, kept, error);\n", "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",

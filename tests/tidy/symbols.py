@@ -21,6 +21,8 @@ PURE = re.compile(
 COMPILER = re.compile(r"(_GLOBAL_OFFSET_TABLE_|__(asan|ubsan|tsan|msan|lsan|sanitizer|sancov|gcov"
                       r"|llvm|unnamed_|start___|stop___|odr_asan|profd?_|covrec|prof)[\w.]*"
                       r"|\.\S*)$")
+#: The one exception, whose reason is in daemon/platform/blocking.c.
+THREAD_LOCAL = ("monitor_of_thread", ".tbss")
 WRITABLE = re.compile(r"\.t?(bss|data)\b(?!\.rel\.ro)|\*COM\*")
 
 
@@ -46,7 +48,7 @@ def violations(library, pure):
     for part, name, kind, section in symbols:
         if COMPILER.match(name):
             continue
-        if WRITABLE.match(section):
+        if WRITABLE.match(section) and (name, section[:5]) != THREAD_LOCAL:
             yield f"{library}: {part}: {name}: a variable in {section}"
         if pure and kind == "U" and name not in defined and not PURE.match(name):
             yield f"{library}: {part}: {name}: not among what a pure library may use"

@@ -25,6 +25,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/linux/gate_layout.h"
 #include "daemon/platform/linux/gate_load.h"
 #include "daemon/platform/linux/netlink.h"
@@ -233,9 +234,11 @@ static int attach_filter(const struct gate_hooks *hooks, unsigned way, unsigned 
 enum code gate_attach(const struct gate_hooks *hooks, unsigned index, struct error *error)
 {
 	for (unsigned way = 0; way < DIRECTIONS; way++) {
+		blocking_begin();
 		int reason = attach_link(hooks, way, index);
 		if (reason == EINVAL)
 			reason = attach_filter(hooks, way, index);
+		blocking_end();
 		if (reason != 0)
 			return failure("put", index, reason, error);
 	}
@@ -331,7 +334,9 @@ enum code gate_detach(const char *directory, const unsigned *keep, size_t keep_c
 			const struct pin pin = list.pins[i];
 			if ((unsigned)pin.kind != kind || is_among(pin.index, keep, keep_count))
 				continue;
+			blocking_begin();
 			int reason = detach_one(directory, pin);
+			blocking_end();
 			if (reason != 0)
 				code = failure("take down", pin.index, reason, error);
 			else if (pin_unlink(directory, pin, error) != CODE_OK)

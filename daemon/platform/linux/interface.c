@@ -16,6 +16,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
@@ -472,5 +473,7 @@ void network_flush_route_cache(struct network *network, const struct address *ad
 	char buffer[2 * REQUEST_BYTES] __attribute__((aligned(8)));
 	size_t length = put_throw_route(buffer, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_APPEND, address);
 	length += put_throw_route(buffer + length, RTM_DELROUTE, 0, address);
+	blocking_begin();
 	(void)mnl_socket_sendto(network->requests, buffer, length);
+	blocking_end();
 }

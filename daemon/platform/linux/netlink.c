@@ -18,6 +18,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/linux/loop.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/sockets.h"
@@ -166,9 +167,13 @@ int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each
 	for (int i = 0; i < DUMP_TRIES && result == EINTR; i++) {
 		forget_answers(mnl_socket_get_fd(network->requests));
 		request->nlmsg_seq = ++network->sequence;
-		if (mnl_socket_sendto(network->requests, request, request->nlmsg_len) < 0)
-			return errno;
-		result = read_answer(network, each, context);
+		/* The kernel takes its network lock within these calls, even on a socket that does
+		 * not block. */
+		blocking_begin();
+		result = mnl_socket_sendto(network->requests, request, request->nlmsg_len) < 0
+		             ? errno
+		             : read_answer(network, each, context);
+		blocking_end();
 	}
 	return result;
 }

@@ -306,6 +306,16 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	return hand_over(udp, fd, at.ss_family, dscp, error);
 }
 
+int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
+                         struct sockaddr_storage *from)
+{
+	uv_os_fd_t fd;
+	if (uv_fileno((const uv_handle_t *)udp, &fd) != 0)
+		return -1;
+	return (int)recvfrom(fd, bytes, size, MSG_DONTWAIT, (struct sockaddr *)from,
+	                     &(socklen_t){sizeof *from});
+}
+
 enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources, size_t count,
                             struct error *error)
 {

@@ -17,6 +17,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "daemon/platform/blocking.h"
+
 static const char PID_NAME[] = "FAILOVERD_STARTER", SOCKET_NAME[] = "FAILOVERD_STARTER_SOCKET";
 
 /* Waits are counted, not time: both processes may have been paused together. */
@@ -77,8 +79,10 @@ static int ask(struct starter_request *request, size_t length, const int *fds, s
 	}
 	if (sendmsg(link.fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && errno != EPIPE)
 		return -1;
+	blocking_begin();
 	for (int waits = 0; waits < WAITS_MAX && poll(&link, 1, WAIT_MS) != 1; waits++)
 		continue;
+	blocking_end();
 	if (recv(link.fd, &answer, sizeof answer, MSG_DONTWAIT) != sizeof answer)
 		die(0);
 	errno = answer < 0 ? -answer : 0;

@@ -2,7 +2,7 @@
 /*
  * The worker's requests to its starter (starter.h), from the thread of its loop. Each waits for the
  * answer, which takes as long as the system call would have taken here. If none comes, the worker
- * dies, and the guard replaces both.
+ * dies, and the guard replaces both. Leases are renewed during the wait: see blocking.h.
  */
 #pragma once
 

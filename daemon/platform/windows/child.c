@@ -11,6 +11,7 @@
 #include <assert.h>
 #include <sodium.h>
 
+#include "daemon/platform/blocking.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/job.h"
@@ -464,9 +465,11 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 {
 	const struct output_events heard = child_output_events(child);
 	enum code code = arguments_of(options->command, &start->arguments, error);
+	blocking_begin();
 	if (code == CODE_OK)
 		code = child_environment_make(&start->variables, options->environment,
 		                              options->secret_files, error);
+	blocking_end();
 	if (code != CODE_OK)
 		return code;
 	if (!logon_of(options->user, &start->logon))

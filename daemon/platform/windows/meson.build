@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Everything that knows Windows. meson picks this directory by the host's system.
 platform_sources = files(
+  '../blocking.c',
   '../common.c',
   '../gate_absent.c',
   'address.c',

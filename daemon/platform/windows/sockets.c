@@ -145,6 +145,17 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
 }
 
+/* libuv has made the socket non-blocking. Its pending read keeps one datagram for the loop. */
+int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
+                         struct sockaddr_storage *from)
+{
+	uv_os_fd_t handle;
+	if (uv_fileno((const uv_handle_t *)udp, &handle) != 0)
+		return -1;
+	return recvfrom((SOCKET)handle, bytes, (int)size, 0, (struct sockaddr *)from,
+	                &(int){sizeof *from});
+}
+
 static enum code refuse(struct error *error)
 {
 	return error_set(error, CODE_UNSUPPORTED,

@@ -30,5 +30,6 @@ if host_machine.system() == 'linux'
     include_directories: root)
   lab_tools += executable('stalls', 'stalls.c', dependencies: dependency('threads'))
   lab_tools += shared_library('wallclock', 'wallclock.c', include_directories: root)
+  lab_tools += shared_library('netlock', 'netlock.c')
   alias_target('lab', failoverd_exe, tools_exe, lab_tools)
 endif

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Lets a second thread work for the event loop while the loop is held up in a blocking call.
+ *
+ * Some calls take microseconds unless another party hangs, such as a request to the starter or one
+ * that needs the kernel's network lock. Passing each to a thread would slow every takeover down. So
+ * the loop makes them itself, between blocking_begin and blocking_end, and a monitor thread uses
+ * the loop's data only during such a call. The two threads never touch that data at the same time.
+ */
+#pragma once
+
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+
+/* These enclose a call that may block. They nest, and do nothing in a thread that has
+ * no monitor. The caller must hold no lock, and expect the monitor's `work` to have run in between.
+ * blocking_end waits for a call of `work` that is under way. */
+void blocking_begin(void);
+void blocking_end(void);
+
+struct blocking_settings {
+	struct span grace;    /* how long the loop may be overdue before `work` is called */
+	struct span interval; /* between two calls of `work` */
+	void (*work)(void *context);
+	void *context; /* borrowed until blocking_monitor_close */
+};
+
+struct blocking_monitor;
+
+/* Starts the monitor of the calling thread. CODE_SYSTEM: there is no memory or no thread. */
+enum code blocking_monitor_open(struct blocking_monitor **monitor,
+                                const struct blocking_settings *settings, struct error *error);
+/* The loop is overdue unless it calls this again by `due`. Makes no system call. */
+void blocking_monitor_expect(struct blocking_monitor *monitor, struct instant due);
+/* Waits for the monitor's thread to end. Call it from the thread that opened it. Accepts NULL. */
+void blocking_monitor_close(struct blocking_monitor *monitor);
