@@ -178,6 +178,7 @@ command_sources = files(
   'cli/procedure.c',
   'cli/quorum.c',
   'cli/rehearse.c',
+  'cli/reserve_ports.c',
   'cli/restart.c',
   'cli/roll.c',
   'cli/rollout/applied.c',

@@ -23,7 +23,8 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_config_keep, command_force_quorum, command_cleanup, command_run,
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_service_fix, command_certificate, command_unit, command_dns, command_probe, command_spn,
-    command_health_port, command_witness_store, command_directory, command_seed;
+    command_reserve_ports, command_health_port, command_witness_store, command_directory,
+    command_seed;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -86,6 +87,7 @@ static const struct subcommand *const internal_commands[] = {&command_certificat
                                                              &command_spn,
                                                              &command_probe,
                                                              &command_health_port,
+                                                             &command_reserve_ports,
                                                              &command_witness_store,
                                                              &command_directory,
                                                              &command_config_receive,

@@ -101,11 +101,11 @@ fi
 
 # Anything that an earlier daemon left running needs this program to be stopped.
 %preun
-%systemd_preun failoverd.service
+%systemd_preun failoverd.service failoverd-port.service
 [ "$1" -gt 0 ] || %{_sbindir}/failoverd cleanup >/dev/null 2>&1 || :
 
 %preun witness
-%systemd_preun failoverd.service
+%systemd_preun failoverd.service failoverd-port.service
 
 %preun web
 %systemd_preun failoverd-web.service
@@ -132,6 +132,7 @@ fi
 %{_sbindir}/failoverd \
 %{_sbindir}/failoverd-tools \
 %{_unitdir}/failoverd.service \
+%{_unitdir}/failoverd-port.service \
 %{_sysusersdir}/failoverd.conf \
 %{_datadir}/bash-completion/completions/failoverd \
 %{_datadir}/fish/vendor_completions.d/failoverd.fish \

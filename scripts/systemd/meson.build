@@ -24,6 +24,9 @@ if host_machine.system() == 'linux' and unit_directory != 'no'
       'delegate': knows_subgroup ? 'yes\nDelegateSubgroup=daemon' : 'yes',
       'type': knows_reload ? 'notify-reload\nReloadSignal=SIGCONT' : 'notify'},
     install: true, install_dir: unit_directory)
+  configure_file(input: 'failoverd-port.service.in', output: 'failoverd-port.service',
+    configuration: {'sbindir': get_option('prefix') / get_option('sbindir')},
+    install: true, install_dir: unit_directory)
   install_data('failoverd-order@.target', install_dir: unit_directory)
   if has_web
     configure_file(input: 'failoverd-web.service.in', output: 'failoverd-web.service',

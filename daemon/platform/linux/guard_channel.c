@@ -254,16 +254,21 @@ static struct msghdr message_of(struct iovec *word, struct one_descriptor *contr
 	                       .msg_controllen = sizeof control->bytes};
 }
 
-static void send_socket(const struct guard_channel *channel, char word, int fd)
+bool descriptor_send(int socket, void *bytes, size_t length, int fd)
 {
-	struct iovec part = {&word, 1};
+	struct iovec part = {bytes, length};
 	struct one_descriptor control = {{0}};
 	const struct msghdr message = message_of(&part, &control);
 	struct cmsghdr *head = CMSG_FIRSTHDR(&message);
 	*head = (struct cmsghdr){
 	    .cmsg_len = CMSG_LEN(sizeof fd), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
 	memcpy(CMSG_DATA(head), &fd, sizeof fd);
-	(void)sendmsg(channel->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+	return sendmsg(socket, &message, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0;
+}
+
+static void send_socket(const struct guard_channel *channel, char word, int fd)
+{
+	(void)descriptor_send(channel->fd, &word, 1, fd);
 }
 
 ssize_t guard_channel_receive(int channel, char *word, int *fd)

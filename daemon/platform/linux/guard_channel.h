@@ -61,6 +61,11 @@ bool guard_channel_program(char path[PATH_MAX]);
 /* Between fork and exec. */
 void guard_channel_unblock_signals(void);
 
+/* Returns a socket for sd_notify(3) messages, which the caller closes, or -1 without a manager. */
+int guard_host_connect_manager(void);
+/* Sends the bytes with a copy of `fd`, without waiting. Returns false and sets errno on failure. */
+bool descriptor_send(int socket, void *bytes, size_t length, int fd);
+
 struct guard_channel;
 
 /* A packet socket for the protocol, of which the guard has a copy. -1 and errno: none can be made.

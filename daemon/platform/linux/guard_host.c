@@ -52,7 +52,7 @@ enum { WORDS_BYTES = 64 };
 /* Set for the program that a reload makes of this one: the manager has not heard of the reload. */
 static const char RELOADING_NAME[] = "FAILOVERD_RELOADING";
 
-static int connect_manager(void)
+int guard_host_connect_manager(void)
 {
 	const char *name = getenv("NOTIFY_SOCKET");
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -83,7 +83,7 @@ static struct span wanted_interval(void)
 /* Finds the manager by the environment of this process. */
 static void manager_open(struct manager *manager)
 {
-	manager->fd = connect_manager();
+	manager->fd = guard_host_connect_manager();
 	manager->interval = manager->fd < 0 ? (struct span){0} : wanted_interval();
 	manager->owed_count = 0;
 	if (getenv(RELOADING_NAME) != NULL)

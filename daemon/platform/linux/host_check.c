@@ -88,13 +88,12 @@ enum code platform_check_port(const struct address *address, uint16_t port, stru
 	if (fd < 0)
 		return error_set(error, CODE_SYSTEM, "cannot create a UDP socket: %s",
 		                 strerror(errno));
-	struct sockaddr_storage storage;
-	socklen_t length = sockaddr_fill(address, port, &storage);
-	int reason = bind(fd, (const struct sockaddr *)&storage, length) == 0 ? 0 : errno;
+	const int reason = port_bind(fd, address, port);
 	close(fd);
 	if (reason == EADDRINUSE)
 		return error_set(error, CODE_EXISTS,
-		                 "UDP port %u of %s is in use by another process", port, text);
+		                 "UDP port %u of %s is in use by another process%s", port, text,
+		                 port_reservation_hint());
 	if (reason == EADDRNOTAVAIL)
 		return error_set(error, CODE_NOT_FOUND, "%s is not an address of this host", text);
 	if (reason != 0)

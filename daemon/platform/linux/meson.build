@@ -29,6 +29,7 @@ platform_sources = files(
   'netlink.c',
   'permits.c',
   'ping.c',
+  'port_reservation.c',
   'process.c',
   'procfs.c',
   'readiness.c',

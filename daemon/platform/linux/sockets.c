@@ -14,9 +14,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/platform/linux/discard.h"
 #include "daemon/platform/linux/files.h"
 #include "daemon/platform/linux/guard_channel.h"
@@ -210,13 +212,72 @@ static void ask_for_class(int fd, int family, uint8_t dscp)
 	set_option(fd, SOL_SOCKET, SO_PRIORITY, dscp / 8 > 6 ? 6 : dscp / 8);
 }
 
+/* It exists while ports are reserved, and belongs to their user: see port_reservation.c. */
+static const char UNIT_DIRECTORY[] = "/run/failoverd-port";
+
+enum { ENDPOINT_BYTES = 48, LINE_BYTES = 256 };
+
+int port_bind_shared(int fd, const struct address *address, uint16_t port)
+{
+	struct sockaddr_storage at;
+	const socklen_t length = sockaddr_fill(address, port, &at);
+
+	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
+	return bind(fd, (const struct sockaddr *)&at, length) == 0 ? 0 : errno;
+}
+
+/* Whether a socket is bound to exactly this address and port, such as that of another daemon. */
+static bool is_bound(const struct address *address, uint16_t port)
+{
+	FILE *table = fopen(address->family == AF_INET ? "/proc/net/udp" : "/proc/net/udp6", "re");
+	char wanted[ENDPOINT_BYTES] = ": ", line[LINE_BYTES];
+	bool is_found = false;
+	uint32_t word;
+
+	if (table == NULL)
+		return false;
+	for (size_t i = 0; i < address_bytes(address->family); i += sizeof word) {
+		memcpy(&word, address->bytes + i, sizeof word);
+		text_append(wanted, sizeof wanted, "%08X", word);
+	}
+	text_append(wanted, sizeof wanted, ":%04X ", port);
+	while (!is_found && fgets(line, sizeof line, table) != NULL)
+		is_found = strstr(line, wanted) != NULL;
+	(void)fclose(table);
+	return is_found;
+}
+
+int port_bind(int fd, const struct address *address, uint16_t port)
+{
+	struct sockaddr_storage at;
+	const socklen_t length = sockaddr_fill(address, port, &at);
+	const int reason = bind(fd, (const struct sockaddr *)&at, length) == 0 ? 0 : errno;
+	struct stat unit;
+
+	if (reason != EADDRINUSE || stat(UNIT_DIRECTORY, &unit) != 0 || is_bound(address, port))
+		return reason;
+	if (unit.st_uid != geteuid() && fchown(fd, unit.st_uid, (gid_t)-1) != 0)
+		return reason;
+	return port_bind_shared(fd, address, port);
+}
+
+const char *port_reservation_hint(void)
+{
+	struct stat unit;
+
+	return stat(UNIT_DIRECTORY, &unit) == 0 && unit.st_uid != geteuid()
+	           ? "; if `ss -ulp` shows systemd, give failoverd-port.service the daemon's User="
+	           : "";
+}
+
 static enum code bind_error(const struct address *address, uint16_t port, struct error *error)
 {
 	char text[ADDRESS_TEXT_BYTES];
 	address_format(address, text);
 	if (errno == EADDRINUSE)
 		return error_set(error, CODE_EXISTS,
-		                 "UDP port %u of %s is in use by another process", port, text);
+		                 "UDP port %u of %s is in use by another process%s", port, text,
+		                 port_reservation_hint());
 	return error_set(error, errno == EACCES || errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
 	                 "cannot listen on UDP port %u of %s: %s", port, text, strerror(errno));
 }
@@ -264,7 +325,7 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
                             struct error *error)
 {
 	struct sockaddr_storage at;
-	socklen_t length = sockaddr_fill(address, port, &at);
+	(void)sockaddr_fill(address, port, &at);
 	int fd = guard_channel_find_port(guard, &at);
 	if (fd >= 0) {
 		drop_queued(fd);
@@ -273,7 +334,8 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 	enum code code = make_socket(address->family, RECEIVE_BYTES, &fd, error);
 	if (code != CODE_OK)
 		return code;
-	if (bind(fd, (const struct sockaddr *)&at, length) != 0) {
+	errno = port_bind(fd, address, port);
+	if (errno != 0) {
 		code = bind_error(address, port, error);
 		close(fd);
 		return code;
@@ -282,7 +344,8 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 	return hand_over(udp, fd, address->family, dscp, error);
 }
 
-/* `first` was bound without SO_REUSEPORT, which found out whether another process has the port. */
+/* port_bind has found out that no other process has the port, and may have given `first` to the
+ * user of a reservation. Only sockets of one user can share a port. */
 enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, struct error *error)
 {
 	uv_os_fd_t beside;
@@ -295,6 +358,9 @@ enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, 
 	enum code code = make_socket(at.ss_family, RECEIVE_BYTES_OF_ONE, &fd, error);
 	if (code != CODE_OK)
 		return code;
+	struct stat owner;
+	if (fstat(beside, &owner) == 0 && owner.st_uid != geteuid())
+		(void)!fchown(fd, owner.st_uid, (gid_t)-1);
 	if (!set_option(beside, SOL_SOCKET, SO_REUSEPORT, 1) ||
 	    !set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1) ||
 	    bind(fd, (const struct sockaddr *)&at, length) != 0) {

@@ -37,3 +37,12 @@ void filter_look_at(struct filter *filter, uint32_t offset);
 bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES]);
 /* What is left is dropped. */
 enum code filter_attach_strict(struct filter *filter, int fd, struct error *error);
+
+/* Binds a UDP socket so that only its own user can share the port. Returns 0 or an errno. */
+int port_bind_shared(int fd, const struct address *address, uint16_t port);
+/* As bind(2), but a reservation is no obstacle for its user and for root. Returns 0 or an errno. */
+int port_bind(int fd, const struct address *address, uint16_t port);
+
+/* Returns the end of a message about a port that is in use: a remedy if the ports are reserved for
+ * another user, and otherwise "". */
+const char *port_reservation_hint(void);

@@ -19,6 +19,7 @@
 #include "config/print.h"
 #include "config/text.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/port_reservation.h"
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
@@ -154,6 +155,12 @@ int platform_udp_receive(const uv_udp_t *udp, void *bytes, size_t size,
 		return -1;
 	return recvfrom((SOCKET)handle, bytes, (int)size, 0, (struct sockaddr *)from,
 	                &(int){sizeof *from});
+}
+
+enum code platform_reserve_port(uint16_t port, struct error *error)
+{
+	(void)port;
+	return error_set(error, CODE_UNSUPPORTED, "only systemd can keep a port");
 }
 
 static enum code refuse(struct error *error)

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keeps other users from binding the daemon's UDP port while no daemon runs.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "proto/base/error.h"
+
+/* Reserves the port on all addresses for the user of this process. The service manager keeps the
+ * reservation until the unit of this process is stopped. May block briefly. CODE_UNSUPPORTED: there
+ * is no such manager. CODE_SYSTEM: the port is taken, or may not be bound. */
+enum code platform_reserve_port(uint16_t port, struct error *error);
