@@ -264,62 +264,6 @@ struct store_hooks events_store_hooks(struct daemon *daemon)
 	    .context = daemon, .written = written, .trouble = store_in_trouble};
 }
 
-/* --- strays */
-
-static bool is_silent(void *context, uint8_t role)
-{
-	const struct daemon *daemon = context;
-
-	return gatekeeper_silences(&daemon->self_fencing.gatekeeper, role);
-}
-
-static bool is_outgoing(void *context, uint8_t resource)
-{
-	const struct daemon *daemon = context;
-
-	return daemon->runner != NULL &&
-	       runner_is_outgoing(daemon->runner, &daemon->config.resources[resource]);
-}
-
-static void strays_changed(void *context, bool is_any)
-{
-	struct event event = {.kind = EVENT_STRAY};
-
-	event.as.is_stray = is_any;
-	events_step(context, event);
-}
-
-static void record_stray(void *context, uint8_t role, uint8_t resource, bool runs, const char *text)
-{
-	const struct daemon *daemon = context;
-	const struct resource_change change = {.kind = runs ? CHANGE_STRAY : CHANGE_STRAY_GONE,
-	                                       .role = role,
-	                                       .resource = daemon->config.resources[resource].name,
-	                                       .text = text};
-
-	journal_resource(daemon->journal, &daemon->config, &change);
-	notifier_send_stray(daemon->notifier,
-	                    &(struct stray_notice){role, change.resource, runs, text});
-}
-
-enum code events_open_strays(struct daemon *daemon, struct error *error)
-{
-	const struct strays_settings settings = {
-	    .config = &daemon->config,
-	    .leases = &daemon->leases,
-	    .log = daemon->log,
-	    .loop = &daemon->loop,
-	    .unadopted = daemon->unadopted.code != CODE_OK ? daemon->unadopted.text : NULL,
-	    .hooks = {.context = daemon,
-	              .is_silent = is_silent,
-	              .is_outgoing = is_outgoing,
-	              .changed = strays_changed,
-	              .record = record_stray},
-	};
-
-	return strays_open(&daemon->strays, &settings, error);
-}
-
 /* --- self-fencing */
 
 static void watchdog_works(void *context, bool works)

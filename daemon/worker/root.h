@@ -229,7 +229,6 @@ void events_close(struct daemon *daemon);
 /* Each opens a part whose callbacks become events. */
 enum code events_open_net(struct daemon *daemon, struct error *error);
 enum code events_open_renewer(struct daemon *daemon, struct error *error);
-enum code events_open_strays(struct daemon *daemon, struct error *error);
 enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
 enum code events_open_copies(struct daemon *daemon, struct error *error);
 enum code events_open_fencer(struct daemon *daemon, struct error *error);

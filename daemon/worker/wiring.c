@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Opens each part of the worker with its settings and hooks, and closes them all. Parts that report
- * events to the member are opened in events.c.
+ * Opens each part of the worker with its settings and hooks, and closes them all. Most parts that
+ * report events to the member are opened in events.c.
  */
 
 #include "config/config.h"
@@ -575,6 +575,62 @@ static enum code open_rehearsals(struct daemon *daemon, struct error *error)
 	                       daemon->log, daemon->state_dir, error);
 }
 
+/* --- strays */
+
+static bool is_silent(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+
+	return gatekeeper_silences(&daemon->self_fencing.gatekeeper, role);
+}
+
+static bool is_outgoing(void *context, uint8_t resource)
+{
+	const struct daemon *daemon = context;
+
+	return daemon->runner != NULL &&
+	       runner_is_outgoing(daemon->runner, &daemon->config.resources[resource]);
+}
+
+static void strays_changed(void *context, bool is_any)
+{
+	struct event event = {.kind = EVENT_STRAY};
+
+	event.as.is_stray = is_any;
+	events_step(context, event);
+}
+
+static void record_stray(void *context, uint8_t role, uint8_t resource, bool runs, const char *text)
+{
+	const struct daemon *daemon = context;
+	const struct resource_change change = {.kind = runs ? CHANGE_STRAY : CHANGE_STRAY_GONE,
+	                                       .role = role,
+	                                       .resource = daemon->config.resources[resource].name,
+	                                       .text = text};
+
+	journal_resource(daemon->journal, &daemon->config, &change);
+	notifier_send_stray(daemon->notifier,
+	                    &(struct stray_notice){role, change.resource, runs, text});
+}
+
+static enum code open_strays(struct daemon *daemon, struct error *error)
+{
+	const struct strays_settings settings = {
+	    .config = &daemon->config,
+	    .leases = &daemon->leases,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .unadopted = daemon->unadopted.code != CODE_OK ? daemon->unadopted.text : NULL,
+	    .hooks = {.context = daemon,
+	              .is_silent = is_silent,
+	              .is_outgoing = is_outgoing,
+	              .changed = strays_changed,
+	              .record = record_stray},
+	};
+
+	return strays_open(&daemon->strays, &settings, error);
+}
+
 /* --- the order */
 
 enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct error *error)
@@ -586,7 +642,7 @@ enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct err
 	    {BEFORE_MEMBER, open_shutdown},      {BEFORE_MEMBER, events_open},
 	    {BEFORE_MEMBER, open_guard_link},    {BEFORE_RUNNER, open_recorder},
 	    {BEFORE_RUNNER, open_journal},       {BEFORE_RUNNER, events_open_self_fencing},
-	    {BEFORE_RUNNER, events_open_strays}, {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, open_strays},        {BEFORE_RUNNER, events_open_net},
 	    {BEFORE_RUNNER, events_open_fencer}, {BEFORE_RUNNER, open_unfencer},
 	    {BEFORE_RUNNER, events_open_copies}, {AFTER_RUNNER, open_news},
 	    {AFTER_RUNNER, open_notifier},       {AFTER_RUNNER, open_states},
