@@ -21,6 +21,8 @@ enum {
 	/* The renewer stops at this length. Its last step and one of the loop still fit. */
 	QUEUE_FULL = EFFECTS_MAX,
 	QUEUE_MAX = QUEUE_FULL + 2 * EFFECTS_MAX,
+	/* A maintenance stops the renewer, so only the same two steps can queue one. */
+	REQUEST_COPIES = 2 * MEMBERS_MAX * REQUESTS_MAX,
 };
 
 struct renewer {
@@ -32,6 +34,8 @@ struct renewer {
 	bool was_paused, has_peer_returned;
 	size_t count;
 	struct effect queue[QUEUE_MAX];
+	struct request requests[REQUEST_COPIES]; /* a ring, to which queued effects point */
+	size_t next_request;
 	/* The loop may be in the middle of using its own copies of these. */
 	struct effects effects;
 	struct heartbeat page;
@@ -46,13 +50,25 @@ bool renewer_may_delay(const struct effect *items, size_t count)
 	return true;
 }
 
+/* The member lends the request of a maintenance only until its next step. */
+static struct effect lasting_copy(struct renewer *renewer, struct effect effect)
+{
+	if (effect.kind == EFFECT_MAINTAIN) {
+		struct request *copy = &renewer->requests[renewer->next_request++ % REQUEST_COPIES];
+
+		*copy = *effect.as.maintain;
+		effect.as.maintain = copy;
+	}
+	return effect;
+}
+
 bool renewer_append(struct renewer *renewer, const struct effects *effects)
 {
 	if (renewer == NULL || !renewer->has_run)
 		return false;
 	assert(renewer->count + effects->count <= QUEUE_MAX);
-	memcpy(renewer->queue + renewer->count, effects->items,
-	       effects->count * sizeof *effects->items);
+	for (size_t i = 0; i < effects->count; i++)
+		renewer->queue[renewer->count + i] = lasting_copy(renewer, effects->items[i]);
 	renewer->count += effects->count;
 	renewer->send |= effects->send;
 	renewer->persist |= effects->persist;
