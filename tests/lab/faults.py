@@ -16,7 +16,7 @@ class Faults:
     def others(self, name):
         return [other for other in self.members if other != name]
 
-    def give_disk(self, name, kib=256):
+    def give_disk(self, name, kib=4096):
         """The state of this member lies on a small file system of its own from its next start
         on, which is a machine's: it goes with the power."""
         member = self.members[name]

@@ -413,8 +413,7 @@ def test_a_journal_that_cannot_be_written_degrades_the_cluster(make):
     cluster.give_disk("beta")
     cluster.boot()
     cluster.fill_disk("beta")
-    for node in ["beta", "alpha"] * 4:      # these entries do not fit into the journal's last block
-        cluster.must("w1", "move", "web", node, "--wait")
+    cluster.must("w1", "move", "web", "beta", "--wait")
     wait_shown(cluster, DEGRADED, "the journal cannot be written")
     cluster.empty_disk("beta")
     wait_shown(cluster, 0)
