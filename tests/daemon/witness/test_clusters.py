@@ -240,14 +240,20 @@ def test_two_nodes_that_run_get_the_witness_as_their_third_voter(witness, pair):
 
 
 def test_the_witness_joins_one_of_its_clusters(witness, pair):
-    pair("red").join()
-    pair("blue").join()
+    clusters = [pair("red"), pair("blue")]
+    for cluster in clusters:
+        cluster.join()
+        cluster.start()
+    witness.start().ready()
+    until(lambda: witness.log.count("formed a new cluster") == 2, "both clusters are founded")
+    witness.end()
     asked = witness.path / "state" / "red" / "join"
-    asked.parent.mkdir(parents=True)
     asked.touch()
     witness.start().ready()
-    until(lambda: "red: joining" in witness.log and not asked.exists(), "its state says so")
-    assert "blue: joining" not in witness.log
+    until(lambda: witness.log.count("red: no usable state") == 2 and not asked.exists(),
+          "its state counts as lost")
+    until(lambda: witness.log.count("blue: joined as") == 2, "it is back in the other cluster")
+    assert witness.log.count("blue: no usable state") == 1
 
 
 def test_nothing_but_nodes_missing(witness, pair):
