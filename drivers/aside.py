@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where the asynchronous drivers keep what a copy would lose by following the primary.
+"""Where drivers keep what a copy would lose by following the primary, and how they report that.
 
-The tails that failures leave are limited in number. Data with another id or none was overruled by
-an operator's command, and only an operator removes it.
+Only an operator removes what was kept aside. In all functions, `parent` is a directory of the
+driver that is not replicated.
 """
 import os
 import time
+
+import driver
+
+REPORT = "kept"
 
 
 def name(parent, is_foreign):
@@ -15,8 +19,22 @@ def name(parent, is_foreign):
     return f"{parent}/aside/{'foreign' if is_foreign else 'diverged'}-{when}.{rest // 1000:06}Z"
 
 
-def prune(parent, kept):
-    import glob
-    import shutil
-    for path in sorted(glob.glob(f"{parent}/aside/diverged-*"), key=os.path.getmtime)[:-kept]:
-        shutil.rmtree(path, ignore_errors=True)
+def is_unexpected(data_id):
+    """Whether an asynchronous copy with this id may have more than the writes that any takeover
+    loses. Data without an id has never been the role's."""
+    return bool(data_id) and (data_id != driver.variable("DATA_ID") or not driver.may_rewind())
+
+
+def report(parent):
+    """Notes durably that acknowledged writes may be among what is kept aside."""
+    driver.write(os.path.join(parent, REPORT), "")
+
+
+def clear(parent):
+    """The verb `clear`. It removes no data."""
+    driver.remove(os.path.join(parent, REPORT))
+
+
+def status(parent):
+    """The key `kept` of a status."""
+    return {"kept": "yes"} if os.path.exists(os.path.join(parent, REPORT)) else {}

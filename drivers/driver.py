@@ -39,6 +39,11 @@ def wait_for():
     return [name for name in variable("WAIT_FOR").split(",") if name]
 
 
+def may_rewind():
+    """Whether the daemon has proved that the primary has all acknowledged writes of this copy."""
+    return variable("MAY_REWIND") == "yes"
+
+
 def derived_secret(purpose):
     """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
     import hmac

@@ -19,7 +19,7 @@ TWINS = f"{OWN}/twins"
 DIRTY = f"{OWN}/dirty"
 LIBRARY = "failoverd_"
 SHEBANG = f"#!lua name={LIBRARY}"
-MAX_STRING, KEPT_ASIDE = 16 << 20, 3
+MAX_STRING = 16 << 20
 FUNCTION, MODULE, AUXILIARY, END = 245, 247, 250, 255
 
 
@@ -224,10 +224,11 @@ class Files:
             head = self.head()
             place = aside.name(OWN, is_foreign=not head or head.id != data_id)
             os.makedirs(OWN, 0o700, exist_ok=True)
+            if aside.is_unexpected(head and head.id):
+                aside.report(OWN)
             os.makedirs(place)
             for name in names:
                 os.rename(name, f"{place}/{name}")
             for directory in (place, os.path.dirname(place), OWN, "."):
                 driver.sync(directory)
-            aside.prune(OWN, KEPT_ASIDE)
             driver.say(f"the former data is kept in {os.path.abspath(place)}")

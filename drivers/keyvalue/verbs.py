@@ -3,11 +3,12 @@
 import os
 import time
 
+import aside
 import driver
 from driver import Failure
 
 from . import peers, tls
-from .files import DIRTY, LIBRARY, TRANSIENT, TWINS, Files, library
+from .files import DIRTY, LIBRARY, OWN, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
 from .settings import Settings
@@ -479,7 +480,7 @@ def main(product):
             copy = Copy(product)
         except (Failure, PermissionError) as failure:
             return {"state": "broken", "mode": "async", "detail": failure}
-        return {**copy.status(), "mode": "async"}
+        return {**copy.status(), **aside.status(OWN), "mode": "async"}
 
     def verb(method):
         return lambda: method(Copy(product))
@@ -487,4 +488,5 @@ def main(product):
     driver.main({"create": verb(Copy.create), "start": verb(Copy.start), "stop": verb(Copy.halt),
                  "follow": verb(Copy.follow), "rebuild": verb(Copy.rebuild),
                  "promote": verb(Copy.promote), "demote": verb(Copy.demote),
+                 "clear": verb(lambda _: aside.clear(OWN)),
                  "wait-for": lambda: None, "checkpoint": lambda: None}, status)

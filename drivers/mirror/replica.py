@@ -18,7 +18,7 @@ from driver import Failure
 from . import programs
 from .mark import NONE, OWN, TEMPORARY, Mark, has_files
 
-ANSWER_S, KEPT_ASIDE = 10, 10
+ANSWER_S = 10
 REPLACED = f"{TEMPORARY}/replaced"
 
 
@@ -97,7 +97,6 @@ async def fetch(source):
     # That all files have gone at once is more likely an accident than a wish.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
         os.renames(REPLACED, aside.name(OWN, is_foreign=False))
-        await asyncio.to_thread(aside.prune, OWN, KEPT_ASIDE)
     return has_changed
 
 
@@ -112,6 +111,11 @@ async def rebuild(node, data_id, former, stop):
         else:
             is_foreign = not former or former.id != data_id
             partial = Mark(NONE, os.path.basename(aside.name(OWN, is_foreign)))
+        # The report comes first, because a later attempt no longer knows the former id.
+        is_new_report = (former and former.id != NONE and aside.is_unexpected(former.id)
+                         and not aside.status(OWN))
+        if is_new_report:
+            aside.report(OWN)
         partial.create()
         place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
         os.makedirs(place, exist_ok=True)
@@ -123,5 +127,6 @@ async def rebuild(node, data_id, former, stop):
             driver.say(f"what the copy has replaced is kept in {place}")
         else:
             os.rmdir(place)
+            if is_new_report:
+                aside.clear(OWN)
         Mark(data_id, source.term, position).create()
-        aside.prune(OWN, KEPT_ASIDE)

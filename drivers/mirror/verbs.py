@@ -4,11 +4,12 @@ import _socket  # `socket` costs as much as all the rest of a status
 import os
 import sys
 
+import aside
 import driver
 from driver import Failure
 
 from . import mark
-from .mark import CONTROL, NONE, Mark
+from .mark import CONTROL, NONE, OWN, Mark
 
 URGENT_S, ANSWER_S = 0.5, 5
 
@@ -139,5 +140,6 @@ def main():
     driver.main({"create": inside(create), "start": inside(start), "stop": inside(stop),
                  "follow": inside(order, "follow"), "rebuild": inside(rebuild),
                  "promote": inside(order, "promote"), "demote": inside(demote),
+                 "clear": inside(aside.clear, OWN),
                  "wait-for": lambda: None, "checkpoint": lambda: None},
-                lambda: {**status(), "mode": "async"})
+                lambda: {**status(), **aside.status(OWN), "mode": "async"})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The verbs `create` and `rebuild`.
+"""The verbs `create`, `rebuild` and `clear`.
 
 New data grows in the directory beside the data, as NEW. It is renamed to WHOLE when it is on disk,
 and only then takes the place of the old.
@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import time
 
+import aside
 import driver
 from driver import Failure, say
 from postgres import layout, replica, status, timelines
@@ -75,9 +76,9 @@ def put_in_place(server):
 def exchange(server, keep):
     move(server.beside(NEW), server.beside(WHOLE))
     if keep and layout.entries(server.data):
-        aside = unused(server.data + ".kept")
-        move(server.data, aside)
-        say(f"the earlier data is kept in {aside}")
+        place = unused(server.data + ".kept")
+        move(server.data, place)
+        say(f"the earlier data is kept in {place}")
     elif os.path.exists(server.data):
         move(server.data, server.beside(OLD))
     put_in_place(server)
@@ -254,6 +255,37 @@ def rewind(server, primary, lock):
     driver.remove(server.beside(layout.REWINDING))
 
 
+def has_own_commits(server, primary):
+    """Whether the copy may have a commit that the primary lacks. Any doubt counts as one."""
+    both, are_same = primary.shared()
+    if not are_same or both[-1] != timelines.own(server)[-1]:
+        return True
+    try:
+        start, end = primary.end_of(both[-1]), replayed_position(server)
+        if end <= start:
+            return False
+        with driver.Heartbeat("reading the WAL that the primary lacks"):
+            return bool(server.output_of(
+                "pg_waldump", "--path", server.file("pg_wal"), "--timeline", str(both[-1]),
+                "--start", f"{start >> 32:X}/{start & 0xFFFFFFFF:X}",
+                "--end", f"{end >> 32:X}/{end & 0xFFFFFFFF:X}",
+                "--rmgr=Transaction", "--limit=1").count("rmgr:"))
+    except (Failure, OSError) as failure:
+        say(f"cannot tell whether it has commits of its own: {failure}")
+        return True
+
+
+def must_keep(server, primary):
+    """The daemon's proof is about the copy that it has watched, not about one that was put back."""
+    if not server.is_whole() or primary.mismatch() or server.has(layout.WAS_KEPT):
+        return True
+    return not driver.may_rewind() and has_own_commits(server, primary)
+
+
+def clear(server):
+    aside.clear(server.beside())
+
+
 def rebuild(server):
     primary = timelines.Primary(server, driver.variable("PRIMARY"), SHUTDOWN)
     if primary.data_id != data_id():
@@ -271,7 +303,10 @@ def rebuild(server):
     if is_rewinding:
         keep = server.data_id() != primary.data_id
     else:
-        keep = bool(not server.is_whole() or primary.mismatch())
+        keep = must_keep(server, primary)
+    if keep and server.data_id():
+        aside.report(server.beside())
+        driver.write(server.file(layout.WAS_KEPT), "")
     if not keep and not is_rewinding:
         try:
             rewind(server, primary, lock)

@@ -17,6 +17,7 @@ ID = "failoverd.id"
 TAGS = "failoverd.timelines"
 DIVERGED = "failoverd.diverged"
 BY_HAND = "failoverd.promoted-by-hand"
+WAS_KEPT = "failoverd.was-kept"  # it was kept aside, and an operator has put it back
 OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf is that of param.port
 SIGNAL = "standby.signal"
 # Files in the directory beside it, which belong to the node.

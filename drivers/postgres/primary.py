@@ -98,7 +98,7 @@ def admit_replicas(server, verifier=None):
         end_foreign_sessions(server)
     server.store_password()
     for path in (server.file(layout.BY_HAND), server.file(layout.DIVERGED),
-                 server.beside(layout.PROMOTING)):
+                 server.file(layout.WAS_KEPT), server.beside(layout.PROMOTING)):
         driver.remove(path)
 
 

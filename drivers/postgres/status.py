@@ -2,6 +2,7 @@
 """The verb `status`."""
 import os
 
+import aside
 import driver
 from driver import Failure
 from postgres import layout, tls
@@ -226,5 +227,5 @@ def status(server):
     facts = of_running(server) if is_running else {"state": "stopped"}
     server.hang_up()
     if facts["state"] != "primary" and not server.is_whole():
-        return {"state": "empty"}
-    return {**facts, "id": server.data_id()}
+        return {"state": "empty", **aside.status(server.beside())}
+    return {**facts, "id": server.data_id(), **aside.status(server.beside())}

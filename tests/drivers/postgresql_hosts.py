@@ -100,7 +100,8 @@ class Host(Namespace, Copy):
             parameters = {"PARAM_data": self.data, "PARAM_bin": self.bin,
                           "PARAM_options": "-k /run/postgresql"}
         Copy.__init__(self, f"{DRIVERS}/postgresql", prefix=[*self.enter, *AS_POSTGRES], NODE=name,
-                      NODES=nodes("alpha", "beta"), SECRET=SECRET, DATA_ID=ID, **parameters)
+                      NODES=nodes("alpha", "beta"), SECRET=SECRET, DATA_ID=ID, MAY_REWIND="yes",
+                      **parameters)
 
     def path(self, name):
         """As this process sees it. A relative name is in the data directory."""
@@ -165,9 +166,9 @@ class Host(Namespace, Copy):
         facts = self.status()
         return int(facts.get("replica." + replica.name, 0)) >= int(facts["position"])
 
-    def join(self, primary):
+    def join(self, primary, **variables):
         """Returns what `rebuild` printed."""
-        self.run("rebuild", PRIMARY=primary.name)
+        self.run("rebuild", PRIMARY=primary.name, **variables)
         output = self.output
         self.run("start")
         self.reaches("replica")

@@ -159,6 +159,7 @@ def test_an_old_primary_keeps_aside_what_it_would_lose(make, end):
     alpha.run("rebuild", PRIMARY="beta")
     assert " is kept in " in alpha.output and alpha.files() == {"first": "1"}
     assert alpha.aside() == [{"first": "changed", "new": "lost"}]
+    assert alpha.status()["kept"] == "yes" and "kept" not in alpha.run("clear") and alpha.aside()
 
 
 @pytest.mark.parametrize("how", ["replaced", "emptied"])
@@ -177,7 +178,7 @@ def test_nothing_is_copied_from_an_empty_directory(make, how):
     assert beta.files() == {"first": "1"}
 
 
-def test_when_all_files_are_deleted_the_replica_keeps_them_aside_a_limited_number_of_times(make):
+def test_when_all_files_are_deleted_the_replica_keeps_them_aside_each_time(make):
     alpha, beta = pair(make, interval=0.1)
     for turn in range(11):
         alpha.put(first=str(turn))
@@ -185,7 +186,7 @@ def test_when_all_files_are_deleted_the_replica_keeps_them_aside_a_limited_numbe
         (alpha.data / "first").unlink()
         beta.catch_up(alpha)
     assert beta.files() == {}
-    assert beta.aside() == [{"first": str(turn)} for turn in range(1, 11)]
+    assert beta.aside() == [{"first": str(turn)} for turn in range(11)]
 
 
 def test_nothing_is_copied_from_a_restarted_primary_or_from_other_data(make):

@@ -283,6 +283,30 @@ def test_data_that_was_made_writable_by_hand_is_kept(alpha, beta, way):
 
 
 @both_ends
+def test_a_commit_is_not_rewound_without_the_proof_nor_when_it_is_put_back(alpha, beta):
+    diverge(alpha, beta)
+    assert REWOUND not in alpha.join(beta, MAY_REWIND="no")
+    assert alpha.run("stop")["kept"] == "yes" and "kept" not in alpha.run("clear")
+    alpha.shell(f"rm -r {alpha.data}; mv {alpha.data}.kept-* {alpha.data}")
+    alpha.run("start")
+    alpha.reaches("diverged")
+    assert alpha.rows() == "1 2"
+    assert REWOUND not in alpha.join(beta)
+    assert len(alpha.kept()) == 1 and alpha.status()["kept"] == "yes"
+
+
+@both_ends
+def test_wal_without_a_commit_is_rewound_without_the_proof(alpha, beta):
+    alpha.sql("CHECKPOINT")
+    until(lambda: alpha.has_reached(beta))
+    beta.run("promote")
+    alpha.sql("SELECT pg_create_restore_point('alone')", "CHECKPOINT")
+    alpha.crash()
+    alpha.join(beta, MAY_REWIND="no")
+    assert not alpha.kept() and "kept" not in alpha.status()
+
+
+@both_ends
 def test_two_timelines_with_the_same_number_and_history(alpha, beta):
     alpha.run("demote")
     beta.run("promote", WAIT_FOR="alpha")

@@ -460,7 +460,8 @@ def test_an_old_primary_keeps_its_last_writes_aside(make, persistence):
         new.run("demote")
         old.run("promote")
         new.follow(old)
-    assert len(old.aside()) == min(turn + 1, 3)
+    assert len(old.aside()) == turn + 1
+    assert old.status()["kept"] == "yes" and "kept" not in old.run("clear") and old.aside()
 
 
 @pytest.mark.parametrize("product", PROGRAMS)

@@ -61,9 +61,27 @@ def seed(cluster, role):
     cluster.wait_for(lambda: cluster.client.run(is_ready)[0] == 0, "the server answers", PATIENCE)
 
 
-def run(cluster, role, faults):
+class AttendedCampaign(Campaign):
+    """After a double fault DRBD may leave a disk to the operator, who gives it up here."""
+
+    def settle(self):
+        def attend(name):
+            status = self.cluster.status(name)
+            if status and status.copy(self.role, name)["kept_aside"]:
+                self.cluster.guests[name].must(
+                    f"drbdsetup down failoverd-files-disk && wipefs --all {DISK} || true")
+            return status and status.is_in_sync(self.role, name) \
+                and status.copy(self.role, name)["reason"] is None
+
+        self.ledger.wait_commit()
+        self.cluster.wait_for(lambda: all([attend(name) for name in self.cluster.nodes]),
+                              "both copies are in sync", self.ledger.patience)
+        super().settle()
+
+
+def run(cluster, role, faults, campaign=Campaign):
     cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes), period=1, impatient=20)
-    Campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
+    campaign(cluster, cluster.ledger, role, ADDRESS, rejoin=40).run(*wishes(faults), KINDS)
 
 
 def test_drbd_loses_no_acknowledged_write(lab, image):
@@ -77,7 +95,7 @@ def test_drbd_loses_no_acknowledged_write(lab, image):
     cluster.guests["alpha"].must(FILL)
     seed(cluster, "files")
     cluster.ledger.sql(ADDRESS, TIMELINE)
-    run(cluster, "files", 30)
+    run(cluster, "files", 30, AttendedCampaign)
 
 
 def test_postgresql_loses_no_acknowledged_commit(lab, image):

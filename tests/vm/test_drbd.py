@@ -53,6 +53,7 @@ class Node:
 
     def attempt(self, verb, **variables):
         variables = {"NODE": self.name, "NODES": "alpha=10.77.0.1 beta=10.77.0.2", "DATA_ID": ID,
+                     "MAY_REWIND": "yes",
                      "RESOURCE": "data", "SECRET": 'a "secret', "PARAM_disk": DISK, **variables}
         words = " ".join(f"FAILOVERD_{name}='{value}'" for name, value in variables.items())
         code, self.output = self.guest.run(
@@ -246,6 +247,9 @@ def test_split_brain_after_both_lost_power_heals(pair):
     lead(beta)
     assert beta.stored() >= last
     beta.must("mount /dev/drbd0 /mnt; echo 9999999 >/mnt/blocks; umount /mnt")
+    assert alpha.attempt("rebuild", PRIMARY="beta", MAY_REWIND="no") != 0
+    assert alpha.run("status")["kept"] == "yes"
+    beta.run("status")
     join(alpha, beta)
     beta.run("demote")
     alpha.run("promote", WAIT_FOR="beta")
