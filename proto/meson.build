@@ -69,6 +69,7 @@ proto_sources = files(
   'replica/order.c',
   'replica/progress.c',
   'replica/secret.c',
+  'replica/rewind.c',
   'state/disarm.c',
   'state/listed.c',
   'state/margin.c',

@@ -2,7 +2,7 @@
 /*
  * `failoverd clear`: lets a role be tried again at once where it has failed: on one node, or on
  * each that the status document shows with failures, in quarantine, with a resource that was
- * given up, or with a stray.
+ * given up, with a stray, or with data that was kept aside.
  */
 #include <stdio.h>
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
+#include "daemon/cli/copies.h"
 
 static bool has_given_up(const cJSON *role, const char *node)
 {
@@ -67,7 +68,8 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 
 		if (!json_is(node, "may_still_run") && json_double(node, "failures") <= 0 &&
 		    json_double(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
-		    cJSON_GetArraySize(json_get(member, "strays")) == 0)
+		    cJSON_GetArraySize(json_get(member, "strays")) == 0 &&
+		    !json_is(copy_on(role, node_name), "kept_aside"))
 			continue;
 		count++;
 		code = client_command(options, "clear", name, node_name);
@@ -103,6 +105,7 @@ const struct subcommand command_clear = {
     .summary = "clear the failures of a role, so that it is retried at once",
     .details =
 	"On NODE, or on every node where it has failed. Use it once the cause is fixed: otherwise "
-	"a node waits longer after each failure. Also ends a quarantine, and restarts resources "
+	"a node waits longer after each failure. Also ends a quarantine and the report of data "
+	"that was kept aside, and restarts resources "
 	"that were given up. Without NODE, a resource may stand for its role.",
 };

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
@@ -12,6 +13,12 @@
 #include "daemon/cli/commands.h"
 #include "daemon/cli/copies.h"
 #include "daemon/cli/procedure.h"
+
+enum { LOOK_EVERY_MS = 100, LOOKS = 30 };
+
+static const struct cli_option loss_option = {
+    .name = "--accept-data-loss",
+    .help = "even if other nodes have, or may have, data of the role"};
 
 /* Only the target could answer. The daemon refuses unknown names. */
 static enum exit_code check_target(const struct options *options, const cJSON *status,
@@ -84,6 +91,47 @@ static void print_fate(const cJSON *copy, const char *node)
 	(void)fflush(stdout);
 }
 
+/* Whether the copy on a node other than `except` has, or may have, data from an earlier seed. */
+static bool may_be_seeded(const cJSON *role, const char *except)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (!json_equals(copy, "member", except) && !json_equals(copy, "state", "unseeded"))
+			return true;
+	}
+	return false;
+}
+
+static bool lacks_a_report(const cJSON *role)
+{
+	const cJSON *copy;
+
+	cJSON_ArrayForEach(copy, copies_of(role))
+	{
+		if (json_equals(copy, "reason", "unreachable") ||
+		    json_equals(copy, "reason", "no-status"))
+			return !json_is(json_get(role, "replication"), "seeded");
+	}
+	return false;
+}
+
+/* A script runs `seed` right after it has started or reloaded the daemons, so nodes get a moment
+ * to report their copies. The caller frees *status. */
+static enum exit_code await_reports(const struct options *options, const char *role, cJSON **status)
+{
+	for (int look = 1;; look++) {
+		const enum exit_code result = client_status(options, status);
+
+		if (look == LOOKS || !lacks_a_report(json_named(json_get(*status, "roles"), role)))
+			return result;
+		cJSON_Delete(*status);
+		*status = NULL;
+		uv_sleep(LOOK_EVERY_MS);
+	}
+}
+
 /* It looks like the wrong name if only other nodes have data. */
 static bool confirm_seed(const cJSON *role, const char *node)
 {
@@ -103,20 +151,22 @@ static enum exit_code run_seed(const struct options *options)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
 	cJSON *status = NULL;
-	enum exit_code result = client_status(options, &status);
+	enum exit_code result = await_reports(options, name, &status);
 	const cJSON *role = json_named(json_get(status, "roles"), name);
 	const bool is_seeded = json_is(json_get(role, "replication"), "seeded");
+	const bool accepts_loss = option_is_set(options, &loss_option);
 
 	if (is_seeded)
 		(void)printf("%s is already seeded; nothing was changed\n", name);
 	else if (result == EXIT_DONE)
 		result = check_target(options, status, node);
+	/* Nothing is announced that the daemon is about to refuse. */
 	if (result == EXIT_DONE && !is_seeded && view_node(role, node) != NULL &&
-	    !confirm_seed(role, node))
+	    (accepts_loss || !may_be_seeded(role, node)) && !confirm_seed(role, node))
 		result = EXIT_REFUSED;
 	cJSON_Delete(status);
 	if (result == EXIT_DONE && !is_seeded)
-		result = copies_command(options, "seed", name, node);
+		result = copies_command(options, accepts_loss ? "reseed" : "seed", name, node);
 	if (result == EXIT_DONE && option_is_set(options, &option_wait))
 		result = copies_await(options, name, NULL);
 	return result;
@@ -127,11 +177,12 @@ const struct subcommand command_seed = {
     .operands = "ROLE NODE",
     .least = 2,
     .most = 2,
-    .options = {&option_wait, CLIENT_OPTIONS},
+    .options = {&option_wait, &loss_option, CLIENT_OPTIONS},
     .run = run_seed,
     .summary = "name the node that has the first copy of replicated data",
     .details = "Keeps the data on NODE, or initializes it if there is none. The other nodes get a "
 	       "copy of it, and keep aside what they had. Does nothing if the role is seeded "
-	       "already. With --wait, succeeds when the role is up and its copies are in sync. "
+	       "already. Refused while another node is unreachable, or has data from an earlier "
+	       "seed. With --wait, succeeds when the role is up and its copies are in sync. "
 	       "Without --timeout, the driver may take ten minutes, and a copy any time.",
 };

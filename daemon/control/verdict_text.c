@@ -80,6 +80,11 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
     [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
     [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
+    [VERDICT_DATA_UNSEEN] = "nothing was changed: {target} may have data of {role}, but it is "
+			    "unreachable, has another configuration, or its copy is broken. Mend "
+			    "that, or overrule its data with --accept-data-loss",
+    [VERDICT_DATA_EXISTS] = "nothing was changed: {target} has data of {role} from an earlier "
+			    "seed; `failoverd status` says how to continue from it",
 };
 
 /* Restart and reload differ from the above in these. */

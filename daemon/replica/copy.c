@@ -355,6 +355,8 @@ static bool has_no_effect(const struct copy *copy, enum copy_verb verb, bool has
 		       state == COPY_EMPTY || state == COPY_DIVERGED;
 	if (verb == VERB_START && state == COPY_STOPPED)
 		return true;
+	if (verb == VERB_CLEAR)
+		return copy->status.has_kept;
 	if (verb == VERB_CHECKPOINT)
 		return has_failed;
 	return order.verb == verb && asks_the_same(&order, &copy->attempts[verb].order);
@@ -454,6 +456,7 @@ static void miss(struct copy *copy, const struct driver_result *result)
 	report(copy, (struct copy_status){.state = COPY_UNRESPONSIVE,
 	                                  .asked_at = result->status.asked_at,
 	                                  .is_async = copy->status.is_async,
+	                                  .has_kept = copy->status.has_kept,
 	                                  .data = copy->status.data,
 	                                  .follows = NO_MEMBER});
 }

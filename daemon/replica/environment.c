@@ -14,9 +14,9 @@
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
 
-static_assert(OCF_PARAMETERS_MAX + 5 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(OCF_PARAMETERS_MAX + 6 <= TASK_VARIABLES_KIND, "all variables have room");
 static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * sizeof "FAILOVERD_PARAM_" +
-                      sizeof(struct driver_peers) + NAMES_BYTES + 5 * 64 <
+                      sizeof(struct driver_peers) + NAMES_BYTES + 6 * 64 <
                   TASK_KIND_BYTES,
               "and their text");
 
@@ -42,6 +42,8 @@ void driver_add_variables(struct task_environment *environment,
 	if (order->data != 0)
 		(void)snprintf(id, sizeof id, "%08" PRIx32, order->data);
 	task_environment_add(environment, "FAILOVERD_DATA_ID=%s", id);
+	task_environment_add(environment, "FAILOVERD_MAY_REWIND=%s",
+	                     order->may_rewind ? "yes" : "no");
 	add_nodes(environment, "FAILOVERD_PRIMARY", setup, member_bit(order->primary));
 	add_nodes(environment, "FAILOVERD_WAIT_FOR", setup, order->wait_for);
 	task_environment_add(environment, "FAILOVERD_NODES=%s", resource->peers.nodes);

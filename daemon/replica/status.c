@@ -66,6 +66,12 @@ static bool read_ready(struct status_reader *reader, const char *value)
 	return reader->is_unready || strcmp(value, "yes") == 0;
 }
 
+static bool read_kept(struct status_reader *reader, const char *value)
+{
+	reader->status.has_kept = strcmp(value, "yes") == 0;
+	return reader->status.has_kept || strcmp(value, "no") == 0;
+}
+
 static bool read_position(struct status_reader *reader, const char *value)
 {
 	return read_number(value, &reader->status.position);
@@ -113,6 +119,7 @@ static const struct key {
     {"durable", read_durable, "a decimal number of 64 bits"},
     {"follows", read_follows, "a node"},
     {"waits-for", read_waits_for, "nodes"},
+    {"kept", read_kept, "yes or no"},
     {"detail", read_detail, "text"},
 };
 

@@ -110,6 +110,12 @@ static enum copy_fault fault_of(const struct sources *from, const struct copies_
 	return fault;
 }
 
+bool copy_is_seen(const struct copy_view *copy)
+{
+	return copy->fault == FAULT_NONE || copy->fault >= FAULT_EMPTY ||
+	       (copy->fault == FAULT_BROKEN && copy->data != 0);
+}
+
 static enum copy_condition condition_of(const struct sources *from, const struct copies_view *view,
                                         const struct copy_view *copy)
 {
@@ -127,7 +133,8 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 	if (!view->has_quorum)
 		return CONDITION_UNKNOWN;
 	if (view->data == 0)
-		return CONDITION_UNSEEDED;
+		return copy_is_seen(copy) && copy->data == 0 ? CONDITION_UNSEEDED
+		                                             : CONDITION_UNKNOWN;
 	if (copy->is_in_set && !has_lost_data && majority_agrees(from, copy->member, true))
 		return CONDITION_IN_SYNC;
 	/* A primary may list a replica for minutes after that one has lost its power. */
@@ -150,7 +157,9 @@ static struct copy_view view_copy(const struct sources *from, const struct copie
 	    .member = node,
 	    .is_in_set = set_has(copy_set_members(from->m, from->role), node),
 	    .state = report->state,
-	    .position = report->data == view->data ? report->position : 0,
+	    .data = report->data,
+	    .has_kept = report->has_kept,
+	    .position = report->data == view->data || view->data == 0 ? report->position : 0,
 	    .is_connected = seen != NULL && seen->behind != REPLICA_DISCONNECTED,
 	};
 	if (copy.is_connected) {

@@ -48,7 +48,9 @@ struct copy_view {
 	bool is_in_set;
 	/* As its node last said, which may be long ago. */
 	enum copy_state state;
-	uint64_t position; /* in the role's data; 0: not known */
+	uint32_t data;
+	bool has_kept;
+	uint64_t position; /* in the role's data, or in any if the role has none; 0: not known */
 	/* As the primary says. */
 	bool is_connected;
 	uint64_t behind;
@@ -81,6 +83,9 @@ const struct copy_view *copies_find(const struct copies_view *view, uint8_t memb
 
 /* Whether no copy can be promoted now, nor once it has started. False without a quorum. */
 bool copies_lack_current(const struct copies_view *view);
+
+/* Whether its driver has told what data the copy has now. */
+bool copy_is_seen(const struct copy_view *copy);
 
 /* What remains if members fail. */
 struct copies_outlook {

@@ -143,6 +143,27 @@ static void take_failovers(struct member *m, uint8_t r, const struct kept_role *
 	role_set_owner(role, kept->lost_owner, kept->lost_epoch);
 }
 
+/* The proof lasts as long as the ownership, so that a reload costs no new copy of the data. */
+static void take_rewindable(const struct member *m, struct role *role, const struct kept_role *kept)
+{
+	struct rewind_proof *proof = &role->replication.proof;
+	*proof = (struct rewind_proof){.epoch = kept->claim_epoch,
+	                               .primary = m->setup->self,
+	                               .force = m->membership.stored.id.force};
+	for (uint8_t i = 0; i < COPIES_MAX && kept->rewindable[i] != 0; i++)
+		proof->nodes |= member_bit(member_index(m, kept->rewindable[i]));
+}
+
+static void keep_rewindable(const struct member *m, const struct role *role, struct kept_role *kept)
+{
+	const struct rewind_proof *proof = &role->replication.proof;
+	if (proof->primary != m->setup->self || proof->epoch != role->claim.epoch)
+		return;
+	for (uint8_t p = 0, count = 0; proof->nodes >> p != 0 && count < COPIES_MAX; p++)
+		if (set_has(proof->nodes, p))
+			kept->rewindable[count++] = m->setup->members[p].id;
+}
+
 static void take_kept_role(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct role *role = slot_of(m, kept->role);
@@ -171,8 +192,10 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	role->claim.won = kept->won;
 	role->replication.highest_durable = kept->highest_durable;
 	take_failovers(m, r, kept, now);
-	if (resumes)
-		resume_claim(m, role, kept, now);
+	if (!resumes)
+		return;
+	take_rewindable(m, role, kept);
+	resume_claim(m, role, kept, now);
 }
 
 void member_find_remains(struct member *m, uint8_t r, uint64_t epoch, struct instant now)
@@ -358,5 +381,6 @@ void member_keep(const struct member *m, struct kept *out)
 		    .is_gated = role->claim.is_gated,
 		    .phase = role->phase,
 		};
+		keep_rewindable(m, role, &out->roles[r]);
 	}
 }

@@ -243,11 +243,25 @@ static enum verdict judge_seed(const struct step *step, uint8_t r, const struct 
 	if (request->follows != role->record.in_sync.version ||
 	    role->record.epoch != role->claim.epoch || rank_targets(m, r, step->now) != 0)
 		return VERDICT_SUPERSEDED;
-	if (request->kind == REQUEST_RESEED && role->record.wanted == WANTED_STOPPED)
+	if (role->record.in_sync.data != 0 && role->record.wanted == WANTED_STOPPED)
 		return VERDICT_STOPPED;
 	if (role->replication.status.state == COPY_BROKEN)
 		return VERDICT_FAILED;
 	return m->paused ? VERDICT_PAUSED : VERDICT_ACCEPTED;
+}
+
+/* That the voters know of no data does not prove that there is none: they may have lost their
+ * state. So a plain seed has to see every other copy. Refuses the request unless it only has to
+ * wait for a driver. */
+static bool seed_replaces_nothing(struct step *step, uint8_t r, const struct asked *asked)
+{
+	const struct seed_obstacles found = copy_seed_obstacles(step->m, r, step->now);
+	const uint16_t nodes = found.seeded != 0 ? found.seeded : found.unseen;
+	if (nodes != 0)
+		give_verdict(step, asked,
+		             found.seeded != 0 ? VERDICT_DATA_EXISTS : VERDICT_DATA_UNSEEN, 0,
+		             step->m->setup->members[__builtin_ctz(nodes)].id);
+	return nodes == 0 && found.pending == 0;
 }
 
 /* The target acquires the role for it. */
@@ -263,6 +277,8 @@ static void seed(struct step *step, uint8_t r, const struct asked *asked)
 		give_verdict(step, asked, verdict, 0, request->target);
 		return;
 	}
+	if (request->kind == REQUEST_SEED && !seed_replaces_nothing(step, r, asked))
+		return;
 	role->operation = operation_of(asked, false);
 	in_sync_seed(step, r);
 }
@@ -434,6 +450,8 @@ static void clear_failures(struct step *step, const struct asked *asked)
 		                                   .peer = member_index(m, asked->requester)});
 	}
 	if (quarantine_clear(step) || role->claim.may_run)
+		already = false;
+	if (copy_clear(m, r))
 		already = false;
 	step_clear(step, r);
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);

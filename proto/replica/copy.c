@@ -4,7 +4,7 @@
  * that was emptied, replaced or restored from a backup is not the one that was put into the set.
  * The id of the data and the floor of the set show that. Such a copy follows nobody until it is out
  * of the set, so it cannot pass the floor while it still lacks acknowledged writes. A backup that
- * is newer than the floor goes unnoticed if the host was rebooted too.
+ * is newer than the floor goes unnoticed if the host was rebooted too; rewind.c limits the harm.
  */
 #include "proto/replica/copy.h"
 
@@ -54,6 +54,35 @@ uint8_t copy_primary(const struct member *m, uint8_t r, struct instant now)
 			return p;
 	}
 	return NO_MEMBER;
+}
+
+const struct replica_report *copy_seen_by(const struct member *m, uint8_t r, uint8_t primary)
+{
+	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
+	for (uint8_t i = 0; i < COPIES_MAX - 1; i++)
+		if (said->replicas[i].member == m->self_id)
+			return &said->replicas[i];
+	return NULL;
+}
+
+struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t r, struct instant now)
+{
+	struct seed_obstacles found = {0};
+	for (uint8_t i = 0; i < m->setup->roles[r].node_count; i++) {
+		const uint8_t p = m->setup->roles[r].nodes[i];
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (p == m->setup->self)
+			continue;
+		if (report != NULL && report->copy.data != 0)
+			found.seeded |= member_bit(p);
+		else if (report == NULL || report->definition != m->setup->roles[r].definition ||
+		         report->copy.state == COPY_BROKEN ||
+		         report->copy.state == COPY_UNRESPONSIVE)
+			found.unseen |= member_bit(p);
+		else if (report->copy.state == COPY_UNKNOWN)
+			found.pending |= member_bit(p);
+	}
+	return found;
 }
 
 static bool is_member(const struct member *m, uint8_t r)
@@ -155,6 +184,58 @@ bool copy_status_is_old(const struct member *m, uint8_t r)
 	return !instant_before(own->primary_at, own->status.asked_at);
 }
 
+/* --- synchronous copies after a cold start. The set or a copy may come from a backup then, so the
+ * copy with the highest position goes first. The wait for it is limited, because nothing shows that
+ * a restore has happened, and rewind.c keeps the writes if it has. */
+
+static bool is_coming_up(enum copy_state state)
+{
+	return state == COPY_UNKNOWN || state == COPY_STOPPED || state == COPY_STARTING;
+}
+
+static bool yields_after_start(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct replication *own = &m->roles[r].replication;
+	if (own->status.is_async || !instant_before(now, own->compares_until))
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct copy_report *other = rival(m, r, p, now);
+		if (other != NULL && may_take_over(m, r, p) && is_coming_up(other->state))
+			return true;
+	}
+	return another_is_ahead(m, r, now);
+}
+
+static bool has_owner(const struct member *m, uint8_t r, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct role_report *report = copy_report_of(m, r, p, now);
+		if (report != NULL && report->claim >= CLAIM_HOLDING)
+			return true;
+	}
+	return m->roles[r].claim.state >= CLAIM_HOLDING;
+}
+
+/* The time runs from when this copy could be promoted, and a majority is there to vote. */
+static void comparison_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	const struct span limit = span_plus(timing_promise(m->timing), m->setup->roles[r].max_lag);
+	uint8_t voters = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_counts(m, p, step->now))
+			voters++;
+	if (has_owner(m, r, step->now))
+		own->compares_until = INSTANT_PAST;
+	else if (own->status.state == COPY_STOPPED || own->status.state == COPY_STARTING ||
+	         voters < quorum_of(m->voters.count))
+		own->compares_until = INSTANT_NEVER;
+	else
+		own->compares_until =
+		    instant_earlier(own->compares_until, instant_plus(step->now, limit));
+}
+
 bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
 {
 	if (!copy_is_here(m, r))
@@ -162,7 +243,7 @@ bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
 	/* From its start on, the resource itself reports a failure. */
 	if (m->roles[r].claim.state == CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN)
 		return !set_has(copy_set_members(m, r), m->setup->self);
-	return !copy_is_promotable(m, r) ||
+	return !copy_is_promotable(m, r) || yields_after_start(m, r, now) ||
 	       (m->roles[r].replication.status.is_async && !another_may_write(m, r, now) &&
 	        another_is_ahead(m, r, now) && !copy_status_is_old(m, r));
 }
@@ -182,9 +263,10 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 	const bool was_rolled_back = copy_is_rolled_back(m, r);
 	assert(status->state != COPY_UNKNOWN);
 	if (status->state != own->status.state || status->data != own->status.data ||
-	    status->verb != VERB_STATUS)
+	    status->has_kept != own->status.has_kept || status->verb != VERB_STATUS)
 		step_changed(step);
 	own->status = *status;
+	own->is_clearing &= status->has_kept && status->verb != VERB_CLEAR;
 	own->cannot_start = status->state == COPY_STOPPED && status->verb != VERB_CREATE &&
 	                    (own->cannot_start || status->verb == VERB_START);
 	if (status->verb == VERB_FOLLOW && !status->has_failed)
@@ -210,10 +292,18 @@ void copy_released(struct member *m, uint8_t r)
 		status->state = COPY_UNKNOWN;
 }
 
+bool copy_clear(struct member *m, uint8_t r)
+{
+	struct replication *own = &m->roles[r].replication;
+	own->is_clearing = own->status.has_kept;
+	return own->is_clearing;
+}
+
 void copy_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct replication *own = &m->roles[r].replication;
+	comparison_update(step, r);
 	if (another_may_write(m, r, step->now))
 		own->primary_at = step->now;
 	if (copy_primary(m, r, step->now) == NO_MEMBER)
@@ -235,6 +325,7 @@ void copy_fill_report(const struct member *m, uint8_t r, struct copy_report *rep
 	    .state = own->cannot_start ? COPY_BROKEN : own->status.state,
 	    .is_async = own->status.is_async,
 	    .is_rolled_back = copy_is_rolled_back(m, r),
+	    .has_kept = own->status.has_kept,
 	    .data = own->status.data,
 	    .ticket = own->ticket,
 	    .position = own->status.position,

@@ -19,6 +19,16 @@ const struct role_report *copy_report_of(const struct member *m, uint8_t role, u
                                          struct instant now);
 /* The other node whose copy is the primary at the newest known epoch; NO_MEMBER: none. */
 uint8_t copy_primary(const struct member *m, uint8_t role, struct instant now);
+/* What `primary` last said of the local copy; NULL: nothing. Valid until the next step. */
+const struct replica_report *copy_seen_by(const struct member *m, uint8_t role, uint8_t primary);
+
+/* What the copies on the other nodes mean for a seed of the local one, as sets of members. */
+struct seed_obstacles {
+	uint16_t pending; /* their drivers are about to report */
+	uint16_t unseen;  /* they are unreachable, or their drivers cannot tell what they have */
+	uint16_t seeded;  /* they have data with an id */
+};
+struct seed_obstacles copy_seed_obstacles(const struct member *m, uint8_t role, struct instant now);
 
 bool copy_is_rolled_back(const struct member *m, uint8_t role);
 bool copy_needs_rebuild(const struct member *m, uint8_t role);
@@ -37,6 +47,8 @@ bool copy_is_unfit(const struct member *m, uint8_t role, struct instant now);
 void copy_hear(struct step *step, uint8_t role, const struct copy_status *status);
 /* The resources of the role are down. */
 void copy_released(struct member *m, uint8_t role);
+/* An operator has taken note of what was kept aside. Returns false if nothing is reported. */
+bool copy_clear(struct member *m, uint8_t role);
 /* In every step. */
 void copy_update(struct step *step, uint8_t role);
 /* A random number that is neither 0 nor `old`. */

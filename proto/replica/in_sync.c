@@ -34,6 +34,7 @@
 #include "proto/lease/record.h"
 #include "proto/replica/copy.h"
 #include "proto/replica/progress.h"
+#include "proto/replica/rewind.h"
 #include "proto/state/peers.h"
 
 /* Raising the floor is a write on every voter. */
@@ -515,6 +516,7 @@ void in_sync_update(struct step *step, uint8_t r)
 	/* The previous worker died before the record of its new epoch was on disk. */
 	if (role->claim.state == CLAIM_HOLDING && role->record.epoch < role->claim.epoch)
 		record_restamp(step, r);
+	rewind_update(step, r);
 	if (!may_write(m, r, step->now)) {
 		role->replication.lead.seed = 0;
 		return;
@@ -560,8 +562,12 @@ void in_sync_fill_report(const struct member *m, uint8_t r, struct instant now,
 	if (report->state != COPY_PRIMARY || !leads(m, r, now) ||
 	    !m->roles[r].replication.lead.tracks)
 		return;
-	for (uint8_t i = 0; i < node_count(m, r); i++)
-		if (m->setup->roles[r].nodes[i] != m->setup->self)
-			report->replicas[count++] =
-			    report_on(m, r, m->setup->roles[r].nodes[i], now);
+	for (uint8_t i = 0; i < node_count(m, r); i++) {
+		const uint8_t p = m->setup->roles[r].nodes[i];
+		if (p == m->setup->self)
+			continue;
+		if (rewind_is_proven(m, r, p))
+			report->rewindable |= (uint8_t)(1u << count);
+		report->replicas[count++] = report_on(m, r, p, now);
+	}
 }

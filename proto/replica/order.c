@@ -9,6 +9,7 @@
 #include "proto/member.h"
 #include "proto/replica/copy.h"
 #include "proto/replica/in_sync.h"
+#include "proto/replica/rewind.h"
 
 static void order_seed(const struct replication *own, struct copy_order *order)
 {
@@ -46,13 +47,9 @@ static void order_owner(const struct member *m, uint8_t r, struct instant now,
 /* R6. The ticket is in every report until the rebuild is over. */
 static bool may_rebuild(const struct member *m, uint8_t r, uint8_t primary)
 {
-	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
+	const struct replica_report *seen = copy_seen_by(m, r, primary);
 	const uint32_t ticket = m->roles[r].replication.ticket;
-	for (uint8_t i = 0; i < COPIES_MAX - 1; i++)
-		if (said->replicas[i].member == m->self_id && ticket != 0 &&
-		    said->replicas[i].permit == ticket)
-			return true;
-	return false;
+	return seen != NULL && ticket != 0 && seen->permit == ticket;
 }
 
 static bool is_in_maintenance(const struct member *m, uint8_t r, struct instant now)
@@ -126,7 +123,11 @@ struct copy_order member_copy_order(const struct member *m, uint8_t r, struct in
 		order.is_urgent |= order.primary == NO_MEMBER && copy_may_be_behind(m, r, now) &&
 		                   copy_status_is_old(m, r);
 		order.verb = verb_of_replica(m, r, now, &order);
+		order.may_rewind =
+		    order.verb == VERB_REBUILD && rewind_is_allowed(m, r, order.primary);
 	}
+	if (order.verb == VERB_STATUS && role->replication.is_clearing)
+		order.verb = VERB_CLEAR;
 	return order;
 }
 
@@ -138,6 +139,7 @@ const char *verb_word(enum copy_verb verb)
 	    [VERB_FOLLOW] = "follow",         [VERB_REBUILD] = "rebuild",
 	    [VERB_PROMOTE] = "promote",       [VERB_WAIT_FOR] = "wait-for",
 	    [VERB_CHECKPOINT] = "checkpoint", [VERB_DEMOTE] = "demote",
+	    [VERB_CLEAR] = "clear",
 	};
 	return words[verb];
 }

@@ -24,14 +24,16 @@ enum copy_verb {
 	VERB_WAIT_FOR,
 	VERB_CHECKPOINT,
 	VERB_DEMOTE,
+	VERB_CLEAR,
 };
-enum { COPY_VERBS = VERB_DEMOTE + 1 };
+enum { COPY_VERBS = VERB_CLEAR + 1 };
 
 /* What the driver is to do next; see member_copy_order. */
 struct copy_order {
 	enum copy_verb verb; /* never VERB_PROMOTE: that is the start of the resource, ... */
 	bool may_promote;    /* ... which has to wait for this */
 	bool is_urgent;      /* something waits for the next status */
+	bool may_rewind;     /* a rebuild may discard what the primary lacks; see rewind.c */
 	uint8_t primary;     /* to follow or copy from; NO_MEMBER: none */
 	uint16_t wait_for;
 	uint32_t data;  /* the id that the copy has to have; 0: there is none */
@@ -48,6 +50,7 @@ struct copy_status {
 
 	enum copy_state state; /* never COPY_UNKNOWN */
 	bool is_async;
+	bool has_kept; /* it has kept acknowledged writes aside, and no operator has cleared that */
 	uint32_t data;
 	uint64_t position, durable;
 	uint8_t follows; /* NO_MEMBER: nobody */
@@ -104,6 +107,18 @@ struct leadership {
 	struct progress progress[COPIES_MAX]; /* by the place in the role's nodes */
 };
 
+/* The evidence that other copies may be rewound to this one; see rewind.c. */
+struct rewind_proof {
+	uint16_t nodes; /* their copies have no acknowledged write that this copy lacks */
+	/* The primary under which that was established, which may be this node. */
+	uint64_t epoch;
+	uint8_t primary;
+	uint32_t force;
+	/* The voters that have been heard ever since, each in one incarnation. */
+	uint16_t voters;
+	uint32_t incarnations[MEMBERS_MAX];
+};
+
 struct replication {
 	struct copy_status status; /* the last; all zero: there was none */
 	bool cannot_start;         /* it is stopped, and its start has failed */
@@ -111,5 +126,11 @@ struct replication {
 	uint64_t followed_epoch;   /* of the primary that it was last told to follow */
 	uint32_t ticket;           /* as in copy_report */
 	struct instant primary_at; /* another member of the set may have been the primary then */
+	struct instant
+	    compares_until; /* so long after its start, a copy that is ahead goes first */
+	bool is_clearing;   /* an operator has asked for VERB_CLEAR */
+	bool has_last_set;
+	uint16_t last_set; /* the in-sync set when this copy last took writes */
+	struct rewind_proof proof;
 	struct leadership lead;
 };

@@ -61,6 +61,7 @@ struct kept_role {
 	struct instant failovers_full_at;
 	uint64_t lost_owner, lost_epoch; /* the last owner, if it was lost; else 0 */
 	/* as claimant */
+	uint64_t rewindable[COPIES_MAX]; /* ids or 0: the nodes of an owner's rewind_proof */
 	enum claim_state claim;
 	uint64_t claim_epoch, won;
 	struct instant lease_end;

@@ -21,8 +21,12 @@ const char *copy_word(enum copy_state state)
 	return words[state];
 }
 
-/* The byte after the state: two bits, and the number of replicas above them. */
-enum { BIT_ASYNC = 1 << 0, BIT_ROLLED_BACK = 1 << 1, REPLICAS_SHIFT = 4 };
+/* The first byte has the state, and `rewindable` above it. */
+enum { STATE_BITS = 4, STATE_MASK = (1 << STATE_BITS) - 1 };
+static_assert(COPY_STATES <= 1 << STATE_BITS && STATE_BITS + COPIES_MAX - 1 <= 8, "both fit");
+
+/* The byte after the state: three bits, and the number of replicas above them. */
+enum { BIT_ASYNC = 1 << 0, BIT_ROLLED_BACK = 1 << 1, BIT_KEPT = 1 << 2, REPLICAS_SHIFT = 4 };
 
 void copy_report_put(struct writer *writer, const struct copy_report *report)
 {
@@ -30,10 +34,11 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 
 	while (count < COPIES_MAX - 1 && report->replicas[count].member != 0)
 		count++;
-	writer_put(writer, report->state, 1);
+	writer_put(writer, report->state | (unsigned)report->rewindable << STATE_BITS, 1);
 	writer_put(writer,
 	           (report->is_async ? BIT_ASYNC : 0u) |
-	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) | count << REPLICAS_SHIFT,
+	               (report->is_rolled_back ? BIT_ROLLED_BACK : 0u) |
+	               (report->has_kept ? BIT_KEPT : 0u) | count << REPLICAS_SHIFT,
 	           1);
 	writer_put(writer, report->data, 4);
 	writer_put(writer, report->ticket, 4);
@@ -49,14 +54,18 @@ void copy_report_put(struct writer *writer, const struct copy_report *report)
 
 bool copy_report_get(struct reader *reader, struct copy_report *report)
 {
-	const uint64_t state = reader_take(reader, 1), bits = reader_take(reader, 1);
+	const uint64_t first = reader_take(reader, 1), bits = reader_take(reader, 1);
+	const uint64_t state = first & STATE_MASK, rewindable = first >> STATE_BITS;
 	const uint64_t count = bits >> REPLICAS_SHIFT;
 
-	if (state == COPY_UNKNOWN || state >= COPY_STATES || count >= COPIES_MAX)
+	if (state == COPY_UNKNOWN || state >= COPY_STATES || count >= COPIES_MAX ||
+	    rewindable >> count != 0)
 		return false;
 	*report = (struct copy_report){.state = (enum copy_state)state,
 	                               .is_async = (bits & BIT_ASYNC) != 0,
-	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0};
+	                               .is_rolled_back = (bits & BIT_ROLLED_BACK) != 0,
+	                               .has_kept = (bits & BIT_KEPT) != 0,
+	                               .rewindable = (uint8_t)rewindable};
 	report->data = (uint32_t)reader_take(reader, 4);
 	report->ticket = (uint32_t)reader_take(reader, 4);
 	report->position = reader_take(reader, 8);

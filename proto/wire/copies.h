@@ -39,6 +39,8 @@ struct copy_report {
 	enum copy_state state; /* with COPY_UNKNOWN the rest is 0 */
 	bool is_async;
 	bool is_rolled_back; /* it is in the set, and has less than it is known to have had */
+	bool has_kept;       /* as in copy_status */
+	uint8_t rewindable;  /* a bit for each entry of `replicas`; see proto/replica/rewind.c */
 	uint32_t data;       /* its id; 0: it has none */
 	uint32_t ticket;     /* not 0 from when it needs a rebuild until that is over */
 	uint64_t position, durable;

@@ -413,6 +413,8 @@ const char *verdict_word(enum verdict verdict)
 	    [VERDICT_FAILED] = "failed",
 	    [VERDICT_NOT_UP] = "not-up",
 	    [VERDICT_UNSUPPORTED] = "unsupported",
+	    [VERDICT_DATA_UNSEEN] = "data-unseen",
+	    [VERDICT_DATA_EXISTS] = "data-exists",
 	};
 	return words[verdict];
 }

@@ -140,8 +140,11 @@ enum verdict {
 	VERDICT_FAILED,      /* it was carried out, without success */
 	VERDICT_NOT_UP,      /* the role or the resource is not up on the owner */
 	VERDICT_UNSUPPORTED, /* this resource cannot do that */
+	/* Of seed; `target` is the node that is meant: */
+	VERDICT_DATA_UNSEEN, /* nobody knows what data it has */
+	VERDICT_DATA_EXISTS, /* it has data that was seeded before */
 };
-enum { VERDICTS = VERDICT_UNSUPPORTED + 1 };
+enum { VERDICTS = VERDICT_DATA_EXISTS + 1 };
 
 struct answer {
 	uint64_t requester; /* member id */

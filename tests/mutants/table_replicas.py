@@ -5,6 +5,7 @@ from mutant import Mutant
 
 IN_SYNC, COPY = "proto/replica/in_sync.c", "proto/replica/copy.c"
 ORDER, PROGRESS = "proto/replica/order.c", "proto/replica/progress.c"
+REWIND, RESTORES = "proto/replica/rewind.c", ("proto/rewind", "sim:replicas")
 OWNER = ("proto/in_sync", "sim:replicas")
 REPLICA = ("proto/copy", "sim:replicas")
 
@@ -52,8 +53,8 @@ REPLICAS = [
         "added-while-rebuilt", IN_SYNC, " && report->copy.ticket == 0 &&", " &&",
         "R6: a copy that may be rebuilt is not added", OWNER),
     Mutant(
-        "rebuilt-by-old-permit", ORDER, "said->replicas[i].permit == ticket",
-        "said->replicas[i].permit != 0", "R6: a permit is for one rebuild", REPLICA),
+        "rebuilt-by-old-permit", ORDER, "seen->permit == ticket",
+        "seen->permit != 0", "R6: a permit is for one rebuild", REPLICA),
     Mutant(
         "follows-old-primary", COPY, "report->claim_epoch == role->record.epoch &&", "",
         "R7: a replica follows only the newest epoch that it knows", REPLICA),
@@ -79,6 +80,21 @@ REPLICAS = [
     Mutant(
         "waits-for-unfit-copy", COPY, "may_take_over(m, r, p))", "true)",
         "but only if its node can take over", REPLICA),
+    Mutant(
+        "rewound-without-proof", REWIND, "set_has(said->rewindable, i)", "true",
+        "a copy is rewound only if the primary proves that it has all its writes", RESTORES),
+    Mutant(
+        "proof-outlasts-copy", REWIND, "return has_stopped ||", "return",
+        "a copy that has stopped may have been restored", RESTORES),
+    Mutant(
+        "proof-outlasts-voters", REWIND, "proof->voters &= (uint16_t)~member_bit(p);", ";",
+        "a voter that was not heard all the time may have been restored", RESTORES),
+    Mutant(
+        "rewound-to-stale-primary", REWIND, "!set_has(own->last_set, primary)", "false",
+        "a copy is not rewound to a primary that its last set lacks", ("proto/rewind",)),
+    Mutant(
+        "seeded-over-data", COPY, "report != NULL && report->copy.data != 0", "false",
+        "a plain seed overrules no data that has an id", RESTORES),
     Mutant(
         "lag-unbounded", IN_SYNC,
         "if (progress_lag(progress, status).ns > m->setup->roles[r].max_lag.ns)", "if (false)",

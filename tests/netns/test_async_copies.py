@@ -194,6 +194,7 @@ def test_a_power_cut_loses_at_most_max_lag_and_the_old_primary_keeps_the_rest(st
     assert store.wait_in_sync() == "beta"
     assert store.items("alpha") == store.items("beta")
     assert store.has_aside("alpha", 999999)
+    assert not store.copy("alpha", "beta")["kept_aside"], "this loss is the expected one"
 
 
 def test_the_lag_is_shown_in_bytes_only_where_the_driver_counts_them(store):
@@ -244,6 +245,9 @@ def test_a_stale_copy_starts_only_by_command_and_the_newer_data_is_kept(store):
     assert store.wait_in_sync() == "beta"
     assert store.items("alpha") == store.items("beta") == {0}
     assert any(store.is_in(path, 1) for path in store.disk("alpha").glob("*/aside/foreign-*/**/*"))
+    assert store.copy("alpha", "beta")["kept_aside"] and not cluster.status("beta").json["healthy"]
+    cluster.must("beta", "clear", ROLE)
+    cluster.wait_for(lambda: cluster.status("beta").json["healthy"], "it is cleared", PATIENCE)
 
 
 def test_a_replica_that_receives_nothing_leaves_the_set_and_returns(store):

@@ -41,6 +41,7 @@ proto_tests = [
   'identities',
   'image',
   'in_sync',
+  'rewind',
   'join',
   'lease',
   'liar',

@@ -18,6 +18,7 @@ simulation_lib = static_library('simulation',
   'random_policy.c',
   'replicas.c',
   'replicas_heal.c',
+  'replicas_restores.c',
   'run.c',
   'takeover.c',
   dependencies: world)

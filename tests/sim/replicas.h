@@ -18,3 +18,5 @@ void replicas_resume(struct world *world, uint8_t host);
 /* Heals all, and demands a primary, a full set and writes; then the same after a move, and with one
  * node less: replicas_heal.c. */
 bool replicas_heal(struct run *run);
+/* In a world that is whole, an operator restores and reinstalls at will: replicas_restores.c. */
+bool replicas_restore(struct run *run, int64_t round);

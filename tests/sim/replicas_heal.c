@@ -73,6 +73,7 @@ static void attend(struct run *run)
 		replicas_resume(world, role->nodes[i]);
 	if (has_current_copy(world))
 		return;
+	assumption_count(world, ASSUMPTION_COPY_SURVIVES);
 	world->check.data.may_reseed = true;
 	world_request(world, node, REQUEST_RESEED, DATA_ROLE, node);
 }
@@ -184,6 +185,20 @@ static bool make_primary_unfit(struct run *run)
 	return become_whole(run, false, "the primary became unfit");
 }
 
+/* After an ordinary takeover the old primary is rewound, and no operator is needed. */
+static bool return_without_a_trace(struct run *run, uint8_t h)
+{
+	struct world *world = run->world;
+	const uint64_t kept = world->check.data.kept;
+	world->hosts[h].voters.is_held = false;
+	world_plan(world, 0, &(struct happening){.kind = HAPPEN_BOOT, .host = h});
+	if (!become_whole(run, false, "the return of a node"))
+		return false;
+	if (world->check.data.kept != kept)
+		check_violation(world, "a copy is kept aside after an ordinary takeover");
+	return !world->check.violated;
+}
+
 static bool lose_one(struct run *run)
 {
 	struct world *world = run->world;
@@ -201,7 +216,7 @@ static bool lose_one(struct run *run)
 	story_tell(world, h, "(loses power for good)");
 	world->hosts[h].voters.is_held = true;
 	host_crash(world, h, true, false);
-	return become_whole(run, false, "the loss of a node");
+	return become_whole(run, false, "the loss of a node") && return_without_a_trace(run, h);
 }
 
 bool replicas_heal(struct run *run)
@@ -217,5 +232,6 @@ bool replicas_heal(struct run *run)
 	/* Commands and verbs that are under way may still change something. */
 	return become_whole(run, true, "healing") &&
 	       world_run(world, world->now + 8 * world->plan.status_interval + 2 * run->lease) &&
-	       become_whole(run, true, "healing") && move(run) && lose_one(run);
+	       become_whole(run, true, "healing") && move(run) && lose_one(run) &&
+	       replicas_restore(run, round_time(world));
 }

@@ -30,7 +30,7 @@ struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	uint64_t generations, forced, rescued;
 	uint64_t careless_acts, assumed[ASSUMPTIONS];
-	uint64_t rebuilds, excused;
+	uint64_t rebuilds, kept, excused;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -111,6 +111,7 @@ static void add(struct total *total, const struct run *run)
 	const struct world *world = run->world;
 	total->seeds++;
 	total->takeovers += run->has_copies ? world->check.data.takeovers : world->check.starts;
+	total->kept += world->check.data.kept;
 	total->rebuilds += world->check.data.rebuilds;
 	total->excused += world->check.data.excused;
 	total->acknowledged += world->check.acknowledged;
@@ -227,9 +228,10 @@ static void report(const struct total *total, bool violated, struct timespec sin
 	if (total->rebuilds == 0)
 		report_timed(total);
 	else
-		printf("sim: each takeover promoted another copy; %" PRIu64 " rebuilds; %" PRIu64
+		printf("sim: each takeover promoted another copy; %" PRIu64 " rebuilds, %" PRIu64
+		       " copies kept aside; %" PRIu64
 		       " losses by a recent backup or a return from a force without --join\n",
-		       total->rebuilds, total->excused);
+		       total->rebuilds, total->kept, total->excused);
 }
 
 /* False: the run has shown nothing about renewals. */

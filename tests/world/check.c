@@ -15,7 +15,7 @@
 void check_violation(struct world *world, const char *format, ...)
 {
 	struct check *check = &world->check;
-	if (check->violated)
+	if (check->violated || check->data.is_only_check)
 		return;
 	check->violated = true;
 	va_list args;

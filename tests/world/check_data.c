@@ -45,6 +45,37 @@ void check_created(struct world *world, uint8_t h)
 		data->ids[data->id_count++] = world->hosts[h].database.id;
 }
 
+/* What the operator has in a backup does not count. */
+static bool has_more_than(const struct world *world, uint8_t h, uint8_t other)
+{
+	const struct database *db = &world->hosts[h].database;
+	const struct writes acknowledged = writes_acknowledged(world, db->log);
+	return !writes_include(world, world->hosts[other].database.log, acknowledged) &&
+	       !writes_include(world, db->restored, acknowledged);
+}
+
+void check_destroyed(struct world *world, uint8_t h, uint8_t primary)
+{
+	if (!has_more_than(world, h, primary))
+		return;
+	world->check.data.is_only_check = false;
+	check_violation(world, "acknowledged writes are destroyed on %s, and %s lacks them",
+	                story_host(world, h), story_host(world, primary));
+}
+
+static void check_seed(struct world *world, uint8_t h)
+{
+	if (world->hosts[h].member->roles[DATA_ROLE].operation.kind != REQUEST_SEED)
+		return;
+	for (uint8_t other = 0; other < world->plan.member_count; other++) {
+		if (!has_more_than(world, other, h))
+			continue;
+		world->check.data.is_only_check = false;
+		check_violation(world, "a seed of %s overrules the data on %s",
+		                story_host(world, h), story_host(world, other));
+	}
+}
+
 void check_restored(struct world *world, uint8_t h)
 {
 	struct data_check *data = &world->check.data;
@@ -95,6 +126,8 @@ static bool majority_may_list(const struct world *world, uint8_t h)
 
 void check_verb(struct world *world, uint8_t h, const struct copy_order *order)
 {
+	if (order->verb == VERB_CREATE)
+		check_seed(world, h);
 	if (order->verb == VERB_REBUILD) {
 		const struct record newest = check_newest_record(world);
 		world->check.data.rebuilds++;
@@ -150,6 +183,11 @@ static void check_loss(struct world *world, uint8_t h)
 		                story_host(world, h), db->log.branch, db->log.position,
 		                data->acknowledged.branch, data->acknowledged.position);
 	data->excused += !world->plan.is_async;
+	if (world->plan.is_async)
+		assumption_count(world, ASSUMPTION_COPY_SURVIVES);
+	else
+		assumption_count(world,
+		                 was_split(world) ? ASSUMPTION_FORCE : ASSUMPTION_RESTORE_NOTICED);
 }
 
 /* A verb that was ordered under a lease may take effect long after. That primary has no clients

@@ -8,6 +8,9 @@
  *   - no copy is rebuilt that could be promoted;
  *   - a replica follows only the owner of the newest epoch on its disk;
  *   - in a calm world an asynchronous copy lacks only the writes of a bounded time.
+ * Two more hold whatever an operator has restored or reinstalled, and are never excused:
+ *   - no rebuild destroys an acknowledged write that the primary lacks;
+ *   - no plain seed overrules a copy with acknowledged writes.
  */
 #pragma once
 
@@ -31,10 +34,13 @@ struct data_check {
 	bool may_reseed;                   /* an operator has accepted a loss, or forced a quorum */
 	bool is_calm;                      /* no verb fails, and replicas keep up */
 	int64_t loss_max;                  /* while it is; 0: none */
-	uint64_t takeovers, rebuilds, excused;
+	bool is_only_check; /* states were restored at will, so only those two are checked */
+	uint64_t takeovers, rebuilds, kept, excused;
 };
 
 void check_created(struct world *world, uint8_t host);
+/* A rebuild from `primary` is about to discard the copy of the host. */
+void check_destroyed(struct world *world, uint8_t host, uint8_t primary);
 void check_restored(struct world *world, uint8_t host);
 void check_verb(struct world *world, uint8_t host, const struct copy_order *order);
 /* Its member has heard a status. */

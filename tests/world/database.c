@@ -29,11 +29,24 @@ bool writes_include(const struct world *world, struct writes all, struct writes 
 	                                            shortest(&world->history, part).branch;
 }
 
+struct writes writes_acknowledged(const struct world *world, struct writes log)
+{
+	const struct history *history = &world->history;
+	for (log = shortest(history, log); log.branch != 0; log = history->forks[log.branch]) {
+		const uint64_t last = history->acknowledged[log.branch];
+		if (last != 0)
+			return (struct writes){log.branch,
+			                       last < log.position ? last : log.position};
+	}
+	return (struct writes){0};
+}
+
 static void begin_branch(struct world *world, struct database *db)
 {
 	assert(world->history.count + 1 < BRANCHES_MAX);
 	db->log = shortest(&world->history, db->log);
 	world->history.forks[++world->history.count] = db->log;
+	world->history.acknowledged[world->history.count] = 0;
 	db->log.branch = world->history.count;
 	db->synced = db->log.position;
 }
@@ -139,8 +152,11 @@ static void run_primary(struct world *world, uint8_t h)
 		if (set_has(db->waits_for, p) && confirmed < safe.position)
 			safe.position = confirmed;
 	}
-	if (db->has_clients && safe.position > world->history.forks[safe.branch].position)
-		check_acknowledged(world, h, safe);
+	if (!db->has_clients || safe.position <= world->history.forks[safe.branch].position)
+		return;
+	if (safe.position > world->history.acknowledged[safe.branch])
+		world->history.acknowledged[safe.branch] = safe.position;
+	check_acknowledged(world, h, safe);
 }
 
 void database_run(struct world *world)
@@ -189,13 +205,33 @@ static void demote(struct world *world, uint8_t h, bool is_urgent)
 	enter(db, rng_chance(&world->rng, 500) ? COPY_STOPPED : COPY_REPLICA);
 }
 
-/* The new copy may be as old as the rewinding left it. */
-static bool rebuild(struct world *world, uint8_t h, const struct copy_order *order)
+/* It destroys as much as failoverd-driver(7) allows. */
+bool database_give_way(struct world *world, uint8_t h, const struct copy_order *order)
 {
 	struct database *db = database_of(world, h);
 	const struct database *from = database_of(world, order->primary);
 	if (from->state != COPY_PRIMARY || from->id != order->data ||
 	    !arrives(world, order->primary, h) || !arrives(world, h, order->primary))
+		return false;
+	const bool is_foreign = db->id != from->id;
+	if (db->id != 0 &&
+	    (is_foreign || (!order->may_rewind && !writes_include(world, from->log, db->log)))) {
+		story_tell(world, h, "(its copy is kept aside)");
+		db->has_kept = true;
+		world->check.data.kept++;
+	} else if (!is_foreign && !world->plan.is_async) {
+		check_destroyed(world, h, order->primary);
+	}
+	database_empty(world, h);
+	return true;
+}
+
+/* The new copy may be as old as the rewinding left it. */
+static bool rebuild(struct world *world, uint8_t h, const struct copy_order *order)
+{
+	struct database *db = database_of(world, h);
+	const struct database *from = database_of(world, order->primary);
+	if (!database_give_way(world, h, order))
 		return false;
 	db->id = from->id;
 	db->log = (struct writes){from->log.branch, rng_below(&world->rng, from->log.position + 1)};
@@ -244,6 +280,9 @@ bool database_obey(struct world *world, uint8_t h, const struct copy_order *orde
 	case VERB_DEMOTE:
 		demote(world, h, is_urgent);
 		break;
+	case VERB_CLEAR:
+		db->has_kept = false;
+		break;
 	case VERB_STATUS:
 	case VERB_CHECKPOINT:
 		break;
@@ -256,6 +295,7 @@ void database_status(const struct world *world, uint8_t h, struct copy_status *s
 	const struct database *db = &world->hosts[h].database;
 	status->state = db->is_broken ? COPY_BROKEN : db->state;
 	status->is_async = world->plan.is_async;
+	status->has_kept = db->has_kept;
 	status->data = db->id;
 	status->position = db->log.position;
 	status->durable = db->synced;
@@ -297,7 +337,7 @@ void database_restore(struct world *world, uint8_t h)
 	struct database *db = database_of(world, h);
 	enter(db, COPY_STOPPED);
 	db->id = db->backup_id;
-	db->log = db->backup;
+	db->log = db->restored = db->backup;
 	db->synced = db->log.position;
 	check_restored(world, h);
 }

@@ -23,7 +23,8 @@ struct writes {
 
 struct history {
 	uint16_t count;
-	struct writes forks[BRANCHES_MAX]; /* where each branch leaves its parent */
+	struct writes forks[BRANCHES_MAX];   /* where each branch leaves its parent */
+	uint64_t acknowledged[BRANCHES_MAX]; /* the position of its last acknowledged write, or 0 */
 };
 
 struct database {
@@ -37,12 +38,16 @@ struct database {
 	bool has_clients;    /* it was promoted by its driver, not by hand */
 	bool is_broken;      /* it does not start */
 	bool is_stalled;     /* it stays connected, and receives nothing */
+	bool has_kept;       /* as in copy_status */
 	int64_t complete_at; /* it last had all that its primary had */
 	struct writes backup;
 	uint32_t backup_id;
+	struct writes restored; /* the last backup that was put back; the operator still has it */
 };
 
 bool writes_include(const struct world *world, struct writes all, struct writes part);
+/* The log up to the last of its writes that any client saw acknowledged. */
+struct writes writes_acknowledged(const struct world *world, struct writes log);
 
 void database_reset(struct world *world);
 /* HAPPEN_DATA: time passes, and the next is planned. */
@@ -50,7 +55,9 @@ void database_tick(struct world *world);
 /* Clients write, replicas receive, primaries acknowledge. */
 void database_run(struct world *world);
 
-/* The effect of a verb; false: it has failed. A rebuild has emptied the copy before. */
+/* The first part of a rebuild: empties the copy. Returns false if the primary does not answer. */
+bool database_give_way(struct world *world, uint8_t host, const struct copy_order *order);
+/* The effect of a verb; false: it has failed. */
 bool database_obey(struct world *world, uint8_t host, const struct copy_order *order,
                    bool is_urgent);
 void database_status(const struct world *world, uint8_t host, struct copy_status *status);

@@ -82,7 +82,7 @@ static void begin_verb(struct world *world, uint8_t h, const struct copy_order *
 		           verb_word(order->verb), story_host(world, order->primary),
 		           order->wait_for, order->epoch);
 	if (order->verb == VERB_REBUILD) {
-		database_empty(world, h);
+		(void)database_give_way(world, h, order);
 		most *= 4;
 	}
 	if (is_unlucky(world))

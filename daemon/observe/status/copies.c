@@ -148,6 +148,7 @@ static void add_copy(cJSON *list, const struct dataset *s, const struct copy_vie
 	json_ms_if(json, "lag_ms", copy->lag, copy->is_connected);
 	json_number_if(json, "lag_bytes", copy->behind,
 	               copy->is_connected && replicated_counts_bytes(s->from->config, s->index));
+	json_bool(json, "kept_aside", copy->has_kept);
 	json_text(json, "stale_since", since, has_left_set(s, copy));
 }
 
@@ -200,6 +201,43 @@ static uint16_t find_unlisted(const struct dataset *s)
 	return unlisted;
 }
 
+/* The voters have no in-sync set, but may have lost it. So the advice depends on the copies. */
+static void write_seed_advice(const struct dataset *s, char out[COPIES_TEXT_BYTES])
+{
+	uint16_t unseen = 0, seeded = 0;
+
+	for (uint8_t i = 0; i < s->view.count; i++) {
+		const struct copy_view *copy = &s->view.copies[i];
+
+		if (!copy_is_seen(copy))
+			unseen |= member_bit(copy->member);
+		else if (copy->data != 0)
+			seeded |= member_bit(copy->member);
+	}
+	if (unseen != 0) {
+		text_append(out, COPIES_TEXT_BYTES,
+		            "has no in-sync set, and waits to learn what data is on ");
+		append_names(s, unseen, " and ", out);
+	} else if (seeded == 0) {
+		text_append(
+		    out, COPIES_TEXT_BYTES,
+		    "is not seeded: run `failoverd seed %s NODE` for the node with the data",
+		    s->role->name);
+	} else {
+		text_append(out, COPIES_TEXT_BYTES, "has no in-sync set, but data on ");
+		append_names(s, seeded, " and ", out);
+		if (set_size(seeded) == 1)
+			text_append(out, COPIES_TEXT_BYTES,
+			            ": `failoverd seed %s %s` continues from it", s->role->name,
+			            s->setup->members[__builtin_ctz(seeded)].name);
+		else
+			text_append(out, COPIES_TEXT_BYTES,
+			            ": name the last primary in `failoverd seed %s NODE "
+			            "--accept-data-loss`; the other copies are kept aside",
+			            s->role->name);
+	}
+}
+
 /* What follows the name of a role that is down for want of a current copy; else "". */
 static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 {
@@ -209,10 +247,7 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 	if (!copies_lack_current(&s->view))
 		return;
 	if (s->view.data == 0) {
-		text_append(
-		    out, COPIES_TEXT_BYTES,
-		    "is not seeded: run `failoverd seed %s NODE` for the node with the data",
-		    s->role->name);
+		write_seed_advice(s, out);
 	} else if (s->view.is_forced) {
 		text_append(out, COPIES_TEXT_BYTES,
 		            "has no copy that is known to be current, because quorum was forced; "
@@ -374,6 +409,11 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 	char text[COPIES_TEXT_BYTES] = "";
 
 	append_copy(s, copy, text);
+	if (copy->has_kept)
+		json_sentence(health->problems,
+		              "%s may lack acknowledged writes that are kept aside on %s, whose "
+		              "log says where: recover them, then run `failoverd clear %s %s`",
+		              s->role->name, node, s->role->name, node);
 	if (copy->fault == FAULT_WRITABLE && s->view.primary != NO_MEMBER)
 		json_sentence(health->problems, "%s has a second primary on %s", s->role->name,
 		              node);

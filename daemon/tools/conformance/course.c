@@ -94,6 +94,7 @@ static enum code run_verb(struct course *course, const struct step *step, uint32
 	const bool waits = step->verb == VERB_PROMOTE || step->verb == VERB_WAIT_FOR;
 	const uint8_t other = step->with_other ? other_of(step->on) : NO_MEMBER;
 	const struct copy_order order = {.primary = waits ? NO_MEMBER : other,
+	                                 .may_rewind = true,
 	                                 .wait_for = waits ? member_bit(other) : 0,
 	                                 .data = data};
 	const char *verb = verb_word(step->verb);

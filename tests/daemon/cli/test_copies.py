@@ -88,7 +88,7 @@ def refusal(member, *words):
 @pytest.mark.ci
 def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     alpha, beta, w1 = pair.cluster.members
-    pair.file(beta, "id").write_text("0000abcd\n")
+    pair.file(beta, "id").write_text("\n")
     pair.cluster.start()
     until(lambda: pair.copy(beta).get("driver_state") == "stopped" and
           pair.copy(alpha)["reason"] == "empty", "both drivers have answered")
@@ -121,7 +121,7 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
 
 
 def test_a_terminal_asks_before_an_empty_copy_replaces_data(pair, tmp_path):
-    pair.file(pair.beta, "id").write_text("0000abcd\n")
+    pair.file(pair.beta, "id").write_text("\n")
     pair.start()
     with Terminal(tmp_path, [BINARY, "seed", "web", "alpha", *pair.w1.options("run-dir")]) as tty:
         until(lambda: "Begin without data?" in tty.shown(), "the question")
@@ -146,7 +146,22 @@ def test_a_seed_that_fails_gives_the_reason_of_the_driver(pair):
     beta.end()
     pair.shows(w1, "beta +node +silent", "status")
     assert "beta is unreachable; nothing was changed" in refusal(w1, "seed", "web", "beta")
-    pair.must(w1, "seed", "web", "alpha")
+    assert "beta may have data of web" in refusal(w1, "seed", "web", "alpha")
+    assert pair.copy(beta)["state"] == "unknown"
+    assert pair.role()["replication"]["outage"].endswith("waits to learn what data is on beta")
+    pair.must(w1, "seed", "web", "alpha", "--accept-data-loss")
+
+
+@pytest.mark.ci
+def test_a_seed_overrules_data_of_an_earlier_one_only_if_the_loss_is_accepted(pair):
+    for node in pair.cluster.nodes:
+        pair.file(node, "id").write_text("0000abcd\n")
+    alpha, beta, w1 = pair.start().cluster.members
+    assert "beta has data of web" in refusal(w1, "seed", "web", "alpha")
+    assert "data on alpha and beta" in pair.role()["replication"]["outage"]
+    assert pair.calls(alpha) == pair.calls(beta) == []
+    pair.must(w1, "seed", "web", "alpha", "--accept-data-loss", "--wait")
+    assert "already seeded" in pair.must(w1, "seed", "web", "beta", "--accept-data-loss")
 
 
 def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
@@ -211,7 +226,7 @@ def test_a_role_is_stopped_before_it_is_renamed(pair):
     assert "first `failoverd stop web`" in reload_says(alpha, REFUSED)
     pair.must(alpha, "stop", "web")
     assert re.findall(r"role web: (\w+) has its newest data", pair.reload()) == ["alpha"]
-    pair.shows(w1, "shop is not seeded", "status")
+    pair.shows(w1, "shop has no in-sync set, but data on alpha and beta", "status")
 
 
 def test_a_role_is_stopped_before_its_data_gets_another_place(pair):

@@ -81,7 +81,7 @@ def test_status_has_exactly_the_documented_members(cluster):
                  "needed_by", "holders", "release", "accepted", "needed", "failing", "fallback",
                  "seeded", "async", "in_sync", "min_copies", "max_lag_ms", "writes_wait", "outage",
                  "copies", "driver_state", "position", "lag_ms", "lag_bytes", "stale_since",
-                 "room_for_roles", "instances"}
+                 "room_for_roles", "instances", "kept_aside"}
     assert found | elsewhere == documented | elsewhere
 
 

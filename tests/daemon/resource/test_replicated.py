@@ -327,7 +327,8 @@ def test_a_seed_fails_if_create_hangs_and_a_shutdown_kills_the_server_if_stop_do
 def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
     pair.file(pair.beta, "id").write_text("0000beef\n")
     pair.fault(pair.beta, "rebuild", "for i in $(seq 15); do echo copying; sleep 0.2; done")
-    pair.write("start_timeout = 2s\n").start().must(pair.w1, "seed", "web", "alpha")
+    pair.write("start_timeout = 2s\n").start()
+    pair.must(pair.w1, "seed", "web", "alpha", "--accept-data-loss")
     until(lambda: pair.copy(pair.beta)["detail"] == "rebuild: copying", "the witness shows it")
     pair.in_sync(pair.alpha)
     assert pair.verbs(pair.beta) == ["rebuild", "start", "follow"]

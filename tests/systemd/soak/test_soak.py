@@ -116,6 +116,14 @@ class Soak(Campaign):
 
     # verdict
 
+    def discard_kept(self):
+        """After a double fault a copy may be kept aside. The oracle has found no commit missing."""
+        for node in self.cluster.nodes:
+            if self.cluster.status(node).copy(ROLE, node)["kept_aside"]:
+                assert self.kind not in ("power_primary", "power_replica", "move"), self.kind
+                self.cluster.shell(node, f"rm -r {self.cluster.data}.kept-*")
+                self.must(node, "clear", ROLE, node)
+
     def wait_well(self):
         cluster = self.cluster
 
@@ -127,6 +135,7 @@ class Soak(Campaign):
                 and all(status.is_ready(WEB, node) for node in cluster.nodes)
                 for status in seen) and seen[0].owner(WEB)
         super().settle()
+        self.discard_kept()
         self.web = cluster.wait_for(find, lambda: "all is well, but:\n" + "".join(
             cluster.command(name, "status")[1] for name in cluster.members), PATIENCE)
         cluster.pages.wait_commit(server=self.web)

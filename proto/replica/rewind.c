@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Decides whether a rebuild may discard writes. By the rules of in_sync.c a new primary has every
+ * acknowledged write, so whatever else an old copy has is worthless. But those rules believe the
+ * disks. If a voter's state or the promoted copy was restored from a backup without any sign,
+ * the old copy may be the only one with some acknowledged writes.
+ *
+ * So a rewind needs a proof that is never read from a disk. A restore interrupts what it restores,
+ * and the new primary proves that it has watched the takeover without any such interruption:
+ *
+ *   - Its copy had caught up with the old primary, and has been running ever since.
+ *   - It has been hearing a majority of the voters ever since, and none of these has restarted. So
+ *     it has heard of every set that was committed, and knows that none has left it out.
+ *   - No other node has owned the role in between, and no quorum was forced.
+ *
+ * The proof covers the old primary and the nodes that the proof of that one covered. A node is also
+ * covered once it receives from the primary, because a driver lets no diverged copy do that.
+ *
+ * A machine that is restored together with its memory may see no interruption. Therefore the old
+ * copy also refuses the rewind if the last set that it was in lacks the new primary.
+ */
+#include "proto/replica/rewind.h"
+
+#include <stddef.h>
+
+#include "proto/replica/copy.h"
+#include "proto/state/peers.h"
+
+static bool owns(const struct role *role)
+{
+	return role->claim.state >= CLAIM_HOLDING && role->claim.epoch == role->record.epoch;
+}
+
+/* Whether the proof was established under this primary, at the newest epoch. */
+static bool is_under(const struct role *role, uint8_t primary)
+{
+	return role->replication.proof.epoch == role->record.epoch &&
+	       role->replication.proof.primary == primary;
+}
+
+static bool is_interrupted(const struct member *m, uint8_t r)
+{
+	const struct role *role = &m->roles[r];
+	const struct rewind_proof *proof = &role->replication.proof;
+	const enum copy_state state = role->replication.status.state;
+	const bool has_stopped =
+	    state != COPY_UNKNOWN && state != COPY_REPLICA && state != COPY_PRIMARY;
+	const bool had_other_owner = proof->epoch != role->record.epoch && !owns(role);
+	return has_stopped || had_other_owner || role->claim.is_held || copy_is_rolled_back(m, r) ||
+	       role->replication.lead.seed != 0 || proof->force != m->membership.stored.id.force;
+}
+
+static void drop_interrupted_voters(const struct step *step, struct rewind_proof *proof)
+{
+	const struct member *m = step->m;
+	for (uint8_t p = 0; proof->voters >> p != 0; p++)
+		if (!peer_counts(m, p, step->now) ||
+		    m->peers[p].heard.incarnation != proof->incarnations[p])
+			proof->voters &= (uint16_t)~member_bit(p);
+}
+
+static void establish(struct step *step, uint8_t r, uint8_t primary, uint16_t nodes)
+{
+	struct member *m = step->m;
+	struct rewind_proof *proof = &m->roles[r].replication.proof;
+	*proof = (struct rewind_proof){.nodes = nodes & (uint16_t)~member_bit(m->setup->self),
+	                               .epoch = m->roles[r].record.epoch,
+	                               .primary = primary,
+	                               .force = m->membership.stored.id.force};
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (peer_counts(m, p, step->now))
+			proof->voters |= member_bit(p);
+		proof->incarnations[p] = m->peers[p].heard.incarnation;
+	}
+}
+
+static void update_as_owner(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct replication *own = &role->replication;
+	uint16_t nodes = own->proof.nodes;
+	if (!is_under(role, m->setup->self) &&
+	    set_size(own->proof.voters) < quorum_of(m->voters.count))
+		nodes = 0;
+	if (own->lead.epoch == role->claim.epoch && own->lead.tracks) {
+		nodes |= own->status.connected;
+		own->last_set = own->lead.committed | copy_set_members(m, r);
+	}
+	establish(step, r, m->setup->self, nodes);
+}
+
+/* The nodes that the proof of `primary` covers, as it has last reported. */
+static uint16_t proven_by(const struct member *m, uint8_t r, uint8_t primary)
+{
+	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
+	uint16_t nodes = 0;
+	for (uint8_t i = 0; i < COPIES_MAX - 1; i++)
+		if (set_has(said->rewindable, i))
+			nodes |= member_bit(member_index(m, said->replicas[i].member));
+	return nodes;
+}
+
+/* A copy outside the set has to catch up before it is added (R4). A copy that is in the set may be
+ * there only because of a restore, so its position has to show that it has caught up. */
+static void update_as_replica(struct step *step, uint8_t r, uint8_t primary)
+{
+	struct member *m = step->m;
+	struct replication *own = &m->roles[r].replication;
+	const struct copy_report *said = &m->peers[primary].roles[r].report.copy;
+	const struct replica_report *seen = copy_seen_by(m, r, primary);
+	const bool receives =
+	    seen != NULL && seen->behind != REPLICA_DISCONNECTED && own->status.follows == primary;
+	const bool has_caught_up =
+	    receives && (own->status.is_async || own->status.position >= said->position);
+	if (receives)
+		own->last_set = copy_set_members(m, r);
+	if (!is_under(&m->roles[r], primary) && set_has(copy_set_members(m, r), m->setup->self) &&
+	    !has_caught_up)
+		return;
+	establish(step, r, primary, member_bit(primary) | proven_by(m, r, primary));
+}
+
+void rewind_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct replication *own = &role->replication;
+	const uint8_t primary = copy_primary(m, r, step->now);
+	/* In the first step the disk still has the set that this node knew before it went down. */
+	for (uint8_t i = 0; !own->has_last_set && i < in_sync_count(&role->stored.in_sync); i++)
+		own->last_set |= member_bit(member_index(m, role->stored.in_sync.members[i]));
+	own->has_last_set = true;
+	if (is_interrupted(m, r))
+		own->proof = (struct rewind_proof){.primary = NO_MEMBER};
+	drop_interrupted_voters(step, &own->proof);
+	if (owns(role) && instant_before(step->now, role->claim.lease_end))
+		update_as_owner(step, r);
+	else if (primary != NO_MEMBER && own->status.state == COPY_REPLICA)
+		update_as_replica(step, r, primary);
+}
+
+bool rewind_is_proven(const struct member *m, uint8_t r, uint8_t node)
+{
+	return is_under(&m->roles[r], m->setup->self) &&
+	       set_has(m->roles[r].replication.proof.nodes, node);
+}
+
+bool rewind_is_allowed(const struct member *m, uint8_t r, uint8_t primary)
+{
+	const struct replication *own = &m->roles[r].replication;
+	if (set_has(own->last_set, m->setup->self) && !set_has(own->last_set, primary))
+		return false;
+	return set_has(proven_by(m, r, primary), m->setup->self);
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Decides whether a rebuild may discard writes, or has to keep them aside. In all functions, `role`
+ * has a copy on this node.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* Collects the evidence, or drops it. Must be called in every step. */
+void rewind_update(struct step *step, uint8_t role);
+/* Whether this node, as the primary, can prove that it has all acknowledged writes of `node`. */
+bool rewind_is_proven(const struct member *m, uint8_t role, uint8_t node);
+/* Whether the local copy may discard the writes that `primary` lacks. */
+bool rewind_is_allowed(const struct member *m, uint8_t role, uint8_t primary);

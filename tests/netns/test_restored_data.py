@@ -1,0 +1,187 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Whatever an operator restores or reinstalls, no commit that is still on a disk is destroyed."""
+import shutil
+
+import pytest
+
+from lab.postgresql import PATIENCE, ROLE, PostgresCluster
+
+KEPT = "db may lack acknowledged writes that are kept aside on"
+
+
+@pytest.fixture(name="cluster")
+def make_cluster(make):
+    cluster = make(PostgresCluster).boot().seed()
+    cluster.sql("CHECKPOINT")   # PostgreSQL 15 cannot rewind before the first one
+    return cluster
+
+
+def state_of(cluster, name):
+    return cluster.members[name].directory / "state"
+
+
+def back_up_state(cluster, name):
+    return {file: file.read_bytes() for file in state_of(cluster, name).glob("state*")}
+
+
+def restore_state(backup):
+    """Writes into the same files, which shows as little as a rollback of the disk."""
+    assert backup
+    for file, content in backup.items():
+        file.write_bytes(content)
+
+
+def lose_state(cluster, name):
+    shutil.rmtree(state_of(cluster, name))
+    state_of(cluster, name).mkdir(0o700)
+
+
+def problems(cluster, name):
+    status = cluster.status(name)
+    return "\n".join(status.json["problems"]) if status else ""
+
+
+def wait_problem(cluster, words, *names):
+    for name in names:
+        cluster.wait_for(lambda: words in problems(cluster, name),
+                         lambda: f"'{words}' on {name}: {problems(cluster, name)}", PATIENCE)
+
+
+def wait_healthy(cluster):
+    for name in cluster.members:
+        cluster.wait_for(lambda: cluster.command(name, "status")[0] == 0,
+                         lambda: cluster.command(name, "status")[1], PATIENCE)
+
+
+def has_kept_rows(cluster, name, rows):
+    """Starts a server on the newest data that the node has kept aside."""
+    assert cluster.kept(name), f"{name} has kept nothing aside"
+    data = f"/var/lib/postgresql/{cluster.version}/{cluster.kept(name)[-1].name}"
+    return f'count = "{rows}"' in cluster.members[name].host.run(["sh", "-ec", f"""
+        rm -f {data}/standby.signal; touch {data}/postgresql.conf
+        cd /usr/lib/postgresql/{cluster.version}/bin
+        echo 'SELECT count(*) FROM items' | runuser -u postgres -- ./postgres --single -D {data}
+        """])[1]
+
+
+def commit_alone_and_lose_power(cluster):
+    """Leaves all members off, and w1 with a backup from before alpha's 100 rows."""
+    backup = back_up_state(cluster, "w1")
+    cluster.power_off("beta")
+    cluster.commit(100)
+    cluster.power_off("alpha")
+    cluster.power_off("w1")
+    restore_state(backup)
+
+
+@pytest.mark.parametrize("own_state", [pytest.param("intact", marks=pytest.mark.ci), "restored",
+                                       "lost"])
+def test_a_primary_is_kept_aside_after_a_restore_that_nothing_recognizes(cluster, own_state):
+    """Fault 76: the witness forgets that beta is stale."""
+    backup = back_up_state(cluster, "alpha")
+    commit_alone_and_lose_power(cluster)
+    if own_state == "restored":
+        restore_state(backup)
+    elif own_state == "lost":
+        lose_state(cluster, "alpha")
+    cluster.power_on("w1")
+    cluster.power_on("beta")
+    cluster.wait_up(ROLE, "beta", seen_by="beta", timeout=PATIENCE)
+    cluster.power_on("alpha")
+    assert cluster.wait_in_sync() == "beta" and cluster.count() == 0
+    assert has_kept_rows(cluster, "alpha", 100)
+    cluster.power_off("alpha")
+    cluster.power_on("alpha")
+    wait_problem(cluster, f"{KEPT} alpha", *cluster.members)
+    cluster.wait_in_sync()
+    cluster.must("w1", "clear", ROLE)
+    wait_healthy(cluster)
+    assert has_kept_rows(cluster, "alpha", 100)
+
+
+def test_a_witness_that_is_restored_with_join_promotes_no_stale_copy(cluster):
+    commit_alone_and_lose_power(cluster)
+    cluster.power_on("w1", start=False)
+    cluster.start("w1", words=["--join"])
+    cluster.power_on("beta")
+    cluster.wait_for(lambda: (status := cluster.status("beta"))
+                     and status.copy(ROLE, "beta")["driver_state"] == "replica", "beta runs",
+                     PATIENCE)
+    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
+    cluster.power_on("alpha")
+    assert cluster.wait_in_sync() == "alpha" and cluster.count() == 100
+
+
+@pytest.mark.parametrize("is_late", [True, False])
+def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
+    """All states are as old as the backup of the data, so it is not below the floor."""
+    backups = [back_up_state(cluster, name) for name in cluster.members]
+    cluster.inside("alpha", ["runuser", "-u", "postgres", "--", "pg_basebackup", "-c", "fast",
+                             "-D", "/var/lib/postgresql/backup"])
+    cluster.commit(100)
+    for name in ("w1", *cluster.nodes):
+        cluster.power_off(name)
+    for backup in backups:
+        restore_state(backup)
+    shutil.rmtree(cluster.data("alpha"))
+    (cluster.disk("alpha") / "lib/backup").rename(cluster.data("alpha"))
+    for name in ("alpha", "w1") if is_late else cluster.members:
+        cluster.power_on(name)
+    if not is_late:
+        assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
+        return
+    cluster.wait_up(ROLE, "alpha", seen_by="alpha", timeout=PATIENCE)
+    cluster.power_on("beta")
+    assert cluster.wait_in_sync() == "alpha" and has_kept_rows(cluster, "beta", 100)
+    wait_problem(cluster, f"{KEPT} beta", *cluster.members)
+
+
+def test_an_ordinary_takeover_rewinds_the_old_primary_even_after_a_reload(cluster):
+    cluster.begin_writing()
+    cluster.ledger.wait_commit(server="alpha")
+    cluster.isolate("alpha")
+    cluster.ledger.wait_commit(server="beta")
+    cluster.power_off("alpha")
+    cluster.heal()
+    cluster.must("beta", "reload")
+    cluster.power_on("alpha")
+    cluster.wait_log("alpha", "pg_rewind: Done!", timeout=PATIENCE)
+    wait_healthy(cluster)
+    assert not cluster.kept("alpha")
+
+
+def reinstall(cluster, *names):
+    for name in names:
+        cluster.power_off(name)
+    for name in names:
+        lose_state(cluster, name)
+        shutil.rmtree(cluster.disk(name), ignore_errors=True)
+
+
+def test_the_setup_script_on_reinstalled_hosts_starts_no_empty_database(cluster):
+    """beta has the data, and is not heard."""
+    cluster.commit(100)
+    reinstall(cluster, "w1", "alpha")
+    cluster.isolate("beta")
+    for name in ("alpha", "w1"):
+        cluster.power_on(name)
+    cluster.wait_for(lambda: cluster.status("alpha"), "alpha answers")
+    assert cluster.holds_for(3 * cluster.promise, lambda: "not seeded" not in problems(
+        cluster, "alpha") and cluster.command("alpha", "seed", ROLE, "alpha")[0] != 0)
+    assert not (cluster.data("alpha") / "failoverd.id").exists()
+
+
+def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
+    cluster.commit(100)
+    cluster.power_off("beta")
+    lose_state(cluster, "beta")
+    reinstall(cluster, "w1", "alpha")
+    for name in cluster.members:
+        cluster.power_on(name)
+    cluster.wait_admitted()
+    code, out, err = cluster.command("alpha", "seed", ROLE, "alpha")
+    assert code != 0 and "beta has data of db" in out + err
+    wait_problem(cluster, "`failoverd seed db beta` continues from it", *cluster.members)
+    assert cluster.seed("beta").count() == 100
+    assert "already seeded" in cluster.must("alpha", "seed", ROLE, "alpha", "--accept-data-loss")
+    wait_healthy(cluster)

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The defences against restores that nothing has noticed: when a copy may be rewound, which copy
+ * goes first after a cold start, and what keeps a role from being seeded.
+ */
+#include "proto/replica/rewind.h"
+
+#include <check.h>
+#include <stdlib.h>
+
+#include "proto/replica/copy.h"
+#include "tests/proto/replicated.h"
+#include "tests/suite.h"
+
+static void hear_state(struct solo *s, enum copy_state state)
+{
+	struct copy_status status = replicated_status(s);
+	status.state = state;
+	replicated_hear(s, status);
+}
+
+/* A is in the set, and receives from B, which is at `position`. */
+static struct solo *follower(uint64_t position)
+{
+	struct solo *s = replicated_new("AB");
+	struct copy_report *primary = &replicated_report(s, B)->copy;
+	s->role->replication.status.follows = B;
+	primary->position = position;
+	primary->replicas[0].member = s->m.self_id;
+	replicated_hear_primary(s, CLAIM_EPOCH);
+	return s;
+}
+
+static void lose_primary(struct solo *s)
+{
+	s->m.peers[B].fresh_until = s->now;
+	replicated_step(s);
+}
+
+static void take_over(struct solo *s)
+{
+	solo_claim(s, CLAIM_HOLDING, 100 * LEASE_MS);
+	s->claim->epoch = ++s->role->record.epoch;
+	replicated_step(s);
+}
+
+START_TEST(an_ordinary_takeover_inherits_the_proof_of_the_old_primary)
+{
+	struct solo *s = follower(POSITION);
+	replicated_report(s, B)->copy.replicas[1] =
+	    (struct replica_report){.member = s->setup.members[C].id};
+	replicated_report(s, B)->copy.rewindable = (uint8_t)(_i << 1);
+	replicated_step(s);
+	lose_primary(s);
+	take_over(s);
+	ck_assert(rewind_is_proven(&s->m, CLAIM_ROLE, B));
+	ck_assert_int_eq(rewind_is_proven(&s->m, CLAIM_ROLE, C), _i);
+	free(s);
+}
+END_TEST
+
+enum gap {
+	NEVER_CAUGHT_UP,
+	COPY_RESTARTS,
+	VOTER_RESTARTS,
+	VOTER_IS_SILENT,
+	OTHER_OWNER,
+	FORCE,
+	GAPS
+};
+
+START_TEST(a_gap_in_which_something_could_be_restored_ends_the_proof)
+{
+	struct solo *s = follower(_i == NEVER_CAUGHT_UP ? POSITION + 1 : POSITION);
+	lose_primary(s);
+	s->m.peers[C].heard.incarnation += _i == VOTER_RESTARTS;
+	s->role->record.epoch += _i == OTHER_OWNER;
+	s->m.membership.stored.id.force += _i == FORCE;
+	const struct instant fresh_until = s->m.peers[C].fresh_until;
+	if (_i == VOTER_IS_SILENT)
+		s->m.peers[C].fresh_until = s->now;
+	hear_state(s, _i == COPY_RESTARTS ? COPY_STOPPED : COPY_REPLICA);
+	s->m.peers[C].fresh_until = fresh_until;
+	hear_state(s, COPY_REPLICA);
+	take_over(s);
+	ck_assert(!rewind_is_proven(&s->m, CLAIM_ROLE, B));
+	free(s);
+}
+END_TEST
+
+static const struct {
+	const char *last_set;
+	bool is_proven, may_rewind;
+} returns[] = {{"AB", true, true}, {"AB", false, false}, {"A", true, false}, {"C", true, true}};
+
+START_TEST(a_rewind_needs_the_proof_and_a_primary_of_the_last_set)
+{
+	struct solo *s = replicated_new(returns[_i].last_set);
+	s->role->record.in_sync.members[0] = s->setup.members[B].id;
+	s->role->record.in_sync.members[1] = 0;
+	replicated_store(s, "A");
+	hear_state(s, COPY_DIVERGED);
+	replicated_report(s, B)->copy.replicas[0] =
+	    (struct replica_report){.member = s->m.self_id,
+	                            .behind = REPLICA_DISCONNECTED,
+	                            .permit = s->role->replication.ticket};
+	replicated_report(s, B)->copy.rewindable = returns[_i].is_proven;
+	replicated_hear_primary(s, CLAIM_EPOCH);
+	ck_assert_int_eq(replicated_order(s).verb, VERB_REBUILD);
+	ck_assert_int_eq(replicated_order(s).may_rewind, returns[_i].may_rewind);
+	free(s);
+}
+END_TEST
+
+START_TEST(after_a_cold_start_the_copy_that_is_ahead_goes_first_for_a_while)
+{
+	struct solo *s = replicated_new("AB");
+	hear_state(s, COPY_STOPPED);
+	hear_state(s, COPY_REPLICA);
+	ck_assert(!copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	replicated_report(s, B)->copy.position++;
+	ck_assert(copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	solo_wait(s, 2 * LEASE_MS + MAX_LAG_MS);
+	solo_hear(s, "BC");
+	ck_assert(!copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	free(s);
+}
+END_TEST
+
+START_TEST(a_seed_has_to_see_that_no_other_copy_has_an_id)
+{
+	struct solo *s = replicated_new("");
+	replicated_report(s, C)->copy = (struct copy_report){.state = COPY_EMPTY};
+	ck_assert_uint_eq(copy_seed_obstacles(&s->m, CLAIM_ROLE, s->now).seeded, letters("B"));
+	ck_assert_uint_eq(copy_seed_obstacles(&s->m, CLAIM_ROLE, s->now).unseen, 0);
+	replicated_report(s, C)->copy.state = COPY_BROKEN;
+	s->m.peers[B].fresh_until = s->now;
+	ck_assert_uint_eq(copy_seed_obstacles(&s->m, CLAIM_ROLE, s->now).unseen, letters("BC"));
+	free(s);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    after_a_cold_start_the_copy_that_is_ahead_goes_first_for_a_while,
+	    a_seed_has_to_see_that_no_other_copy_has_an_id,
+	};
+	const struct suite suite = {
+	    .name = "rewind",
+	    .loops = {{an_ordinary_takeover_inherits_the_proof_of_the_old_primary, 2},
+	              {a_gap_in_which_something_could_be_restored_ends_the_proof, GAPS},
+	              {a_rewind_needs_the_proof_and_a_primary_of_the_last_set,
+	               sizeof returns / sizeof *returns}}};
+	return suite_run(&suite, tests);
+}
