@@ -149,6 +149,7 @@ static void take_rewindable(const struct member *m, struct role *role, const str
 	struct rewind_proof *proof = &role->replication.proof;
 	*proof = (struct rewind_proof){.epoch = kept->claim_epoch,
 	                               .primary = m->setup->self,
+	                               .needed = quorum_of(m->voters.count),
 	                               .force = m->membership.stored.id.force};
 	for (uint8_t i = 0; i < COPIES_MAX && kept->rewindable[i] != 0; i++)
 		proof->nodes |= member_bit(member_index(m, kept->rewindable[i]));

@@ -67,6 +67,8 @@ static void establish(struct step *step, uint8_t r, uint8_t primary, uint16_t no
 	                               .epoch = m->roles[r].record.epoch,
 	                               .primary = primary,
 	                               .force = m->membership.stored.id.force};
+	/* One node of a pair can change the set alone only after it has fenced the other. */
+	proof->needed = m->setup->is_pair ? 1 : quorum_of(m->voters.count);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (peer_counts(m, p, step->now))
 			proof->voters |= member_bit(p);
@@ -80,8 +82,7 @@ static void update_as_owner(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	struct replication *own = &role->replication;
 	uint16_t nodes = own->proof.nodes;
-	if (!is_under(role, m->setup->self) &&
-	    set_size(own->proof.voters) < quorum_of(m->voters.count))
+	if (!is_under(role, m->setup->self) && set_size(own->proof.voters) < own->proof.needed)
 		nodes = 0;
 	if (own->lead.epoch == role->claim.epoch && own->lead.tracks) {
 		nodes |= own->status.connected;
@@ -113,6 +114,9 @@ static void update_as_replica(struct step *step, uint8_t r, uint8_t primary)
 	    seen != NULL && seen->behind != REPLICA_DISCONNECTED && own->status.follows == primary;
 	const bool has_caught_up =
 	    receives && (own->status.is_async || own->status.position >= said->position);
+	/* The report may be from before a partition, although its sender is heard again. */
+	if (instant_reached(step->now, m->peers[primary].roles[r].fresh_until))
+		return;
 	if (receives)
 		own->last_set = copy_set_members(m, r);
 	if (!is_under(&m->roles[r], primary) && set_has(copy_set_members(m, r), m->setup->self) &&

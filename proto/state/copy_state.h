@@ -116,6 +116,7 @@ struct rewind_proof {
 	uint32_t force;
 	/* The voters that have been heard ever since, each in one incarnation. */
 	uint16_t voters;
+	uint8_t needed; /* of those, for a majority of the voters of that time */
 	uint32_t incarnations[MEMBERS_MAX];
 };
 

@@ -29,6 +29,8 @@ def restore_state(backup):
     assert backup
     for file, content in backup.items():
         file.write_bytes(content)
+        for serial in list(file.parent.glob("serial.*")):
+            serial.rename(serial.with_name("serial.1"))
 
 
 def lose_state(cluster, name):

@@ -64,6 +64,8 @@ enum gap {
 	COPY_RESTARTS,
 	VOTER_RESTARTS,
 	VOTER_IS_SILENT,
+	VOTERS_SHRINK,
+	OLD_REPORT,
 	OTHER_OWNER,
 	FORCE,
 	GAPS
@@ -77,10 +79,16 @@ START_TEST(a_gap_in_which_something_could_be_restored_ends_the_proof)
 	s->role->record.epoch += _i == OTHER_OWNER;
 	s->m.membership.stored.id.force += _i == FORCE;
 	const struct instant fresh_until = s->m.peers[C].fresh_until;
-	if (_i == VOTER_IS_SILENT)
+	if (_i == VOTER_IS_SILENT || _i == VOTERS_SHRINK || _i == OLD_REPORT)
 		s->m.peers[C].fresh_until = s->now;
 	hear_state(s, _i == COPY_RESTARTS ? COPY_STOPPED : COPY_REPLICA);
 	s->m.peers[C].fresh_until = fresh_until;
+	if (_i == VOTERS_SHRINK)
+		solo_set_voters(s, "A");
+	if (_i == OLD_REPORT) {
+		s->m.peers[B].fresh_until = fresh_until;
+		s->m.peers[B].roles[CLAIM_ROLE].fresh_until = s->now;
+	}
 	hear_state(s, COPY_REPLICA);
 	take_over(s);
 	ck_assert(!rewind_is_proven(&s->m, CLAIM_ROLE, B));
