@@ -252,7 +252,7 @@ enum code state_file_decode(const uint8_t *bytes, size_t length, struct state_ow
 	struct durable found;
 	struct state_owner whose;
 	struct reader body;
-	uint64_t version, promise, flags;
+	uint64_t version = 0, promise, flags;
 	bool good;
 	enum code code = open_body(bytes, length, &whose, &version, &body, error);
 
