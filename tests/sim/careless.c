@@ -13,7 +13,7 @@ enum { ACT_PERMILLE = 50, BACKUP_PERMILLE = 100 };
 void careless_begin(struct run *run)
 {
 	run->operator_rng = (struct rng){~run->world->plan.seed};
-	run->is_careless = rng_chance(&run->operator_rng, 500) && !run->has_copies;
+	run->is_careless = rng_chance(&run->operator_rng, 500);
 }
 
 /* Returns one host, about half of the hosts, or all of them. */
@@ -41,6 +41,8 @@ static void reinstall(struct run *run, uint8_t h)
 {
 	reboot(run, h);
 	disk_lose(run->world, h, false);
+	if (run->has_copies && rng_chance(&run->rng, 500))
+		database_empty(run->world, h);
 }
 
 static void restart_with_join(struct run *run, uint8_t h)
@@ -68,9 +70,8 @@ static bool revives_votes(const struct world *world, const struct disk *disk)
 	           generation_digest(now, &disk->now.voters);
 }
 
-void careless_restore(struct run *run, uint8_t h, bool is_noticed)
+void careless_restore(struct world *world, uint8_t h, bool is_noticed)
 {
-	struct world *world = run->world;
 	if (!world->hosts[h].disk.has_copy)
 		return;
 	if (!is_noticed && revives_votes(world, &world->hosts[h].disk)) {
@@ -87,7 +88,9 @@ void careless_restore(struct run *run, uint8_t h, bool is_noticed)
 static void restore(struct run *run, uint8_t h)
 {
 	reboot(run, h);
-	careless_restore(run, h, rng_chance(&run->rng, 600));
+	careless_restore(run->world, h, rng_chance(&run->rng, 600));
+	if (run->world->hosts[h].database.backup_id != 0 && rng_chance(&run->rng, 500))
+		database_restore(run->world, h);
 }
 
 /* A playbook installs hosts that are a majority of their new file, and reloads the old hosts last.

@@ -12,4 +12,4 @@ void careless_begin(struct run *run);
 bool careless_fault(struct run *run);
 /* Puts the last backup of a host's state back while the host is off. Unless `is_noticed`, nothing
  * on the host gives a sign of that. */
-void careless_restore(struct run *run, uint8_t host, bool is_noticed);
+void careless_restore(struct world *world, uint8_t host, bool is_noticed);

@@ -231,7 +231,7 @@ static bool agreed_wanted(const struct run *run, uint8_t role, enum wanted *want
 		*wanted = its;
 		first = false;
 	}
-	if (world->check.is_forgotten || world->check.is_rolled_back)
+	if (check_has_forgotten(world))
 		return true; /* check_start and check_decision count a forgotten command */
 	if (world->check.known[role] == KNOWN_STARTED)
 		return *wanted == WANTED_STARTED;

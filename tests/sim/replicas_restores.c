@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The last part of a run with replicated data: an operator restores and reinstalls any states and
- * any data, tells nobody, and repeats the setup script. A restore that goes unnoticed breaks the
- * assumptions of the other promises, so only those that are never excused are checked from here on
- * (check_data.h).
+ * any data, tells nobody, and repeats the setup script.
  *
  * Each plot takes backups, lets the primary write without some replicas, switches hosts off, harms
  * them, and brings back last those with the newest data.
  */
+#include "tests/sim/careless.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/replicas.h"
 
@@ -121,8 +120,7 @@ static void cut_off(struct world *world, uint8_t h)
 
 static void restore_state(struct world *world, uint8_t h)
 {
-	if (disk_put_back(world, h))
-		world->hosts[h].voters.joins = rng_chance(&world->rng, 200);
+	careless_restore(world, h, rng_chance(&world->rng, 200));
 }
 
 static void lose_state(struct world *world, uint8_t h)
@@ -151,6 +149,7 @@ static bool insist(const struct scene *scene)
 	repeat_seed(world, h);
 	if (!pass(scene, 1))
 		return false;
+	world->check.data.may_reseed = true;
 	world_request(world, h, REQUEST_RESEED, DATA_ROLE, h);
 	return pass(scene, 1);
 }
@@ -159,8 +158,6 @@ static bool play(struct scene *scene)
 {
 	const struct restore_plot *plot = &scene->plot;
 	story_tell(scene->run->world, NO_MEMBER, "(plot: %s)", plot->name);
-	assumption_count(scene->run->world, plot->state_lost != 0 ? ASSUMPTION_STATES_SURVIVE
-	                                                          : ASSUMPTION_RESTORE_NOTICED);
 	apply(scene, EVERYBODY, disk_copy);
 	apply(scene, EVERYBODY, database_back_up);
 	apply(scene, plot->absent, rng_chance(&scene->run->rng, 500) ? switch_off : cut_off);
@@ -185,7 +182,8 @@ static bool play(struct scene *scene)
 bool replicas_restore(struct run *run, int64_t round)
 {
 	struct scene scene = {.run = run, .round = round};
-	run->world->check.data.is_only_check = true;
+	run->world->check.data.is_calm = false;
+	run->world->check.voters.may_change = true;
 	cast(&scene);
 	apply(&scene, EVERYBODY, switch_on);
 	if (!pass(&scene, 2))

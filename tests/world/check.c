@@ -15,7 +15,7 @@
 void check_violation(struct world *world, const char *format, ...)
 {
 	struct check *check = &world->check;
-	if (check->violated || check->data.is_only_check)
+	if (check->violated)
 		return;
 	check->violated = true;
 	va_list args;
@@ -354,13 +354,18 @@ void check_restored_unnoticed(struct world *world, uint8_t h)
 	world->check.put_back[h] = false;
 }
 
+bool check_has_forgotten(const struct world *world)
+{
+	return world->check.is_rolled_back || world->check.is_forgotten;
+}
+
 bool check_may_forget(struct world *world)
 {
 	if (world->check.is_rolled_back)
 		assumption_count(world, ASSUMPTION_RESTORE_NOTICED);
 	else if (world->check.is_forgotten)
 		assumption_count(world, ASSUMPTION_STATES_SURVIVE);
-	return world->check.is_rolled_back || world->check.is_forgotten;
+	return check_has_forgotten(world);
 }
 
 bool check_allow_loss(struct world *world, uint8_t h)

@@ -120,6 +120,7 @@ bool check_may_lose(const struct world *world, uint8_t host);
 bool check_allow_loss(struct world *world, uint8_t host);
 /* The state of the host was restored, and the host gives no sign of that. */
 void check_restored_unnoticed(struct world *world, uint8_t host);
-/* Call this when an epoch, a command or a generation was forgotten. Returns true, and counts the
- * excuse, if the operator has destroyed the states that knew of it. */
+/* Whether the operator has destroyed so many states that a decision may be forgotten. */
+bool check_has_forgotten(const struct world *world);
+/* The same, for a check that has found a forgotten decision. It counts the excuse. */
 bool check_may_forget(struct world *world);

@@ -58,7 +58,6 @@ void check_destroyed(struct world *world, uint8_t h, uint8_t primary)
 {
 	if (!has_more_than(world, h, primary))
 		return;
-	world->check.data.is_only_check = false;
 	check_violation(world, "acknowledged writes are destroyed on %s, and %s lacks them",
 	                story_host(world, h), story_host(world, primary));
 }
@@ -70,7 +69,6 @@ static void check_seed(struct world *world, uint8_t h)
 	for (uint8_t other = 0; other < world->plan.member_count; other++) {
 		if (!has_more_than(world, other, h))
 			continue;
-		world->check.data.is_only_check = false;
 		check_violation(world, "a seed of %s overrules the data on %s",
 		                story_host(world, h), story_host(world, other));
 	}
@@ -133,7 +131,8 @@ void check_verb(struct world *world, uint8_t h, const struct copy_order *order)
 		world->check.data.rebuilds++;
 		if (world->check.voters.forced == 0 && newest.in_sync.data == order->data &&
 		    (in_sync_has(&newest.in_sync, world->setup.members[h].id) ||
-		     majority_may_list(world, h)))
+		     majority_may_list(world, h)) &&
+		    !check_may_forget(world))
 			check_violation(world, "%s is rebuilt while it could be promoted",
 			                story_host(world, h));
 	}
@@ -159,7 +158,8 @@ static bool lacks_writes(const struct world *world, uint8_t h)
 static bool must_have_all(const struct world *world, uint8_t h)
 {
 	const struct data_check *data = &world->check.data;
-	return !world->plan.is_async && !set_has(data->unnoticed, h) && !was_split(world);
+	return !world->plan.is_async && !set_has(data->unnoticed, h) && !was_split(world) &&
+	       !check_has_forgotten(world);
 }
 
 void check_data_start(struct world *world, uint8_t h)
@@ -185,7 +185,7 @@ static void check_loss(struct world *world, uint8_t h)
 	data->excused += !world->plan.is_async;
 	if (world->plan.is_async)
 		assumption_count(world, ASSUMPTION_COPY_SURVIVES);
-	else
+	else if (!check_may_forget(world))
 		assumption_count(world,
 		                 was_split(world) ? ASSUMPTION_FORCE : ASSUMPTION_RESTORE_NOTICED);
 }
@@ -198,12 +198,15 @@ void check_promoted(struct world *world, uint8_t h, uint64_t epoch)
 	const struct database *db = &world->hosts[h].database;
 	const uint16_t number = number_of(data, db->id);
 	story_tell(world, h, "(is the primary from %" PRIu64 " on)", db->log.position);
-	if (epoch < data->epoch)
+	const bool is_owner = world->hosts[h].stubs[DATA_ROLE].state != STUB_DOWN &&
+	                      world->hosts[h].stubs[DATA_ROLE].epoch == epoch;
+	if (epoch < data->epoch && !(is_owner && check_may_forget(world)))
 		return;
-	if (number == 0 || (number < data->id_number && !data->may_reseed && !was_split(world)))
+	if (number == 0 || (number < data->id_number && !data->may_reseed && !was_split(world) &&
+	                    !check_may_forget(world)))
 		check_violation(world, "%s is promoted with foreign data", story_host(world, h));
 	if (number > data->id_number && data->id_number != 0 && !data->may_reseed &&
-	    world->check.voters.forced == 0)
+	    world->check.voters.forced == 0 && !check_may_forget(world))
 		check_violation(world, "%s was seeded over existing data", story_host(world, h));
 	if (lacks_writes(world, h))
 		check_loss(world, h);

@@ -34,7 +34,6 @@ struct data_check {
 	bool may_reseed;                   /* an operator has accepted a loss, or forced a quorum */
 	bool is_calm;                      /* no verb fails, and replicas keep up */
 	int64_t loss_max;                  /* while it is; 0: none */
-	bool is_only_check; /* states were restored at will, so only those two are checked */
 	uint64_t takeovers, rebuilds, kept, excused;
 };
 
