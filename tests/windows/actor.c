@@ -237,6 +237,19 @@ static int run_member(int count, wchar_t **words)
 	return run_beacon(4, words);
 }
 
+/* hold FILE: keeps the file open until its input ends, as a backup or a virus scanner does. */
+static int hold_open(int count, wchar_t **words)
+{
+	const DWORD shares = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
+	if (count < 3 || CreateFileW(words[2], GENERIC_READ, shares, NULL, OPEN_EXISTING, 0,
+	                             NULL) == INVALID_HANDLE_VALUE)
+		return 1;
+	(void)printf("open\n");
+	(void)fflush(stdout);
+	(void)getchar();
+	return 0;
+}
+
 /* Not CommandLineToArgvW: the time to load shell32.dll would count as part of each takeover. */
 int wmain(int count, wchar_t **words);
 int wmain(int count, wchar_t **words)
@@ -248,6 +261,7 @@ int wmain(int count, wchar_t **words)
 	    {L"say", say},           {L"words", print_words}, {L"sleep", sleep_on},
 	    {L"leave", leave_child}, {L"echo", echo},         {L"service", run_service},
 	    {L"beacon", run_beacon}, {L"member", run_member}, {L"who", record_account},
+	    {L"hold", hold_open},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

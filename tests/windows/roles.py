@@ -11,6 +11,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -108,6 +109,17 @@ def a_service_that_comes_back_without_its_role_is_stopped(program):
     wait_until(lambda: read_log().count("app: up") == 2, LOG)
 
 
+def a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor):
+    with subprocess.Popen(["wine", actor, "hold", "C:/ProgramData/failoverd/state/state"],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as reader:
+        assert reader.stdout.readline() == "open\n"
+        releases = read_log().count("app: releas")
+        run(program, "reload")
+        run(program, "drain", "alpha", "--keep-roles")     # which is answered once it is stored
+        run(program, "resume", "alpha")
+        assert read_log().count("app: releas") == releases, read_log()
+
+
 def may_vote(program):
     status = json.loads(run(program, "status", "--json", expected=None))
     return not status["abstaining"] and not status["relearning"]
@@ -159,6 +171,7 @@ def main(program, actor, example):
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
             a_service_that_comes_back_without_its_role_is_stopped(program)
+            a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor)
         expect_settings(settings, "standby")
     finally:
         run("sc", "delete", "probed")
