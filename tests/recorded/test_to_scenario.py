@@ -13,7 +13,7 @@ import unittest
 
 INCIDENT = pathlib.Path(__file__).parent / "owner-loses-power"
 #: Then the tests of that cluster ended it.
-UNTIL = "2026-12-29T01:32:01.600Z"
+UNTIL = "2027-01-02T10:15:30.600Z"
 #: Their names in a scenario.
 MEMBERS = {"alpha": "n1", "beta": "n2", "gamma": "n3"}
 ROLES = {"web": "r1", "db": "r2"}

@@ -75,7 +75,7 @@ def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
     """Its first chunk, with another version and an entry of a kind that does not exist."""
     whole = RECORDINGS[0].read_bytes()
     body = whole[24:24 + int.from_bytes(whole[8:12], "big")]
-    body = body.replace(b"0.1.0\0", b"9.9.9\0", 1) + b"\x7f"
+    body = body.replace(b"0.9.0\0", b"9.9.9\0", 1) + b"\x7f"
     head = len(body).to_bytes(4, "big") + whole[12:16]
     checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
     (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
