@@ -13,6 +13,9 @@
 
 #include "proto/state/peers.h"
 
+/* As highest_durable, this keeps a copy rolled back until it leaves the set or is seeded again. */
+static const uint64_t POSITION_UNREACHABLE = UINT64_MAX;
+
 bool copy_is_here(const struct member *m, uint8_t r)
 {
 	return r < m->setup->role_count && m->setup->roles[r].copies > 0 &&
@@ -242,7 +245,8 @@ bool copy_is_unfit(const struct member *m, uint8_t r, struct instant now)
 		return false;
 	/* From its start on, the resource itself reports a failure. */
 	if (m->roles[r].claim.state == CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN)
-		return !set_has(copy_set_members(m, r), m->setup->self);
+		return !set_has(copy_set_members(m, r), m->setup->self) ||
+		       m->roles[r].replication.highest_durable == POSITION_UNREACHABLE;
 	return !copy_is_promotable(m, r) || yields_after_start(m, r, now) ||
 	       (m->roles[r].replication.status.is_async && !another_may_write(m, r, now) &&
 	        another_is_ahead(m, r, now) && !copy_status_is_old(m, r));
@@ -278,6 +282,11 @@ void copy_hear(struct step *step, uint8_t r, const struct copy_status *status)
 		own->highest_durable = status->durable;
 	if (was_rolled_back || !copy_is_rolled_back(m, r))
 		return;
+	/* The primary was restored under the running role, as in a maintenance. Its new writes will
+	 * pass the old position, but they are not the writes that it has lost. */
+	if (status->state == COPY_PRIMARY && !status->is_async && status->verb != VERB_PROMOTE &&
+	    m->roles[r].phase == PHASE_UP)
+		own->highest_durable = POSITION_UNREACHABLE;
 	step_changed(step);
 	step_log(step, (struct decision){.kind = DECISION_ROLLED_BACK,
 	                                 .role = m->roles[r].id,

@@ -135,8 +135,14 @@ void rewind_update(struct step *step, uint8_t r)
 	for (uint8_t i = 0; !own->has_last_set && i < in_sync_count(&role->stored.in_sync); i++)
 		own->last_set |= member_bit(member_index(m, role->stored.in_sync.members[i]));
 	own->has_last_set = true;
-	if (is_interrupted(m, r))
+	/* A restored primary writes another history under the old name, which no driver sees. */
+	const bool has_forked = primary != NO_MEMBER
+	                            ? m->peers[primary].roles[r].report.copy.is_rolled_back
+	                            : copy_is_rolled_back(m, r);
+	if (has_forked || is_interrupted(m, r))
 		own->proof = (struct rewind_proof){.primary = NO_MEMBER};
+	if (has_forked)
+		return;
 	drop_interrupted_voters(step, &own->proof);
 	if (owns(role) && instant_before(step->now, role->claim.lease_end))
 		update_as_owner(step, r);

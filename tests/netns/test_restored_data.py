@@ -138,6 +138,28 @@ def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
     wait_problem(cluster, f"{KEPT} beta", *cluster.members)
 
 
+def test_a_primary_that_is_restored_in_a_maintenance_gives_way_to_its_replica(cluster):
+    """Otherwise new writes would take it past its old position, and hide the restore."""
+    cluster.inside("alpha", ["runuser", "-u", "postgres", "--", "pg_basebackup", "-c", "fast",
+                             "-D", "/var/lib/postgresql/backup"])
+    cluster.sql("CREATE TABLE filler AS SELECT generate_series(1, 10000)")
+    cluster.commit(100)
+    position = int(cluster.sql("SELECT pg_current_wal_flush_lsn() - '0/0'")[0])
+    cluster.wait_for(lambda: cluster.status("alpha").copy(ROLE, "alpha")["position"] >= position,
+                     "the daemon has seen these writes")
+    cluster.must("alpha", "maintenance", ROLE)
+    control = f"pg_ctlcluster --skip-systemctl-redirect {cluster.version} main"
+    cluster.inside("alpha", ["sh", "-ec", f"""
+        {control} stop -m fast
+        cd /var/lib/postgresql/{cluster.version}
+        rm -r main; mv ../backup main; rm main/standby.signal
+        {control} start >/dev/null 2>&1 &"""])
+
+    cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
+    wait_problem(cluster, f"{KEPT} alpha", *cluster.members)
+
+
 def test_an_ordinary_takeover_rewinds_the_old_primary_even_after_a_reload(cluster):
     cluster.begin_writing()
     cluster.ledger.wait_commit(server="alpha")
