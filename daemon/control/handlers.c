@@ -298,10 +298,11 @@ static uint16_t make_plan(const struct call *call, struct force_plan *plan)
 	return 0;
 }
 
-/* With `former`, also those of these voters that the file does not have. */
+/* With `local`, the list also has the hosts that this member knows of and its file lacks. */
 static void add_names(cJSON *to, const char *key, const struct setup *setup, uint16_t members,
-                      const struct voters *former)
+                      const struct member *local)
 {
+	const struct voters *former = local != NULL ? &local->voters : NULL;
 	struct buffer text = {0};
 	char spare[NAME_BYTES];
 
@@ -310,6 +311,9 @@ static void add_names(cJSON *to, const char *key, const struct setup *setup, uin
 		if (setup_member_of(setup, former->ids[i]) == NO_MEMBER)
 			buffer_add(&text, "%s%s", text.length > 0 ? ", " : "",
 			           names_of_id(setup, former->ids[i], spare));
+	if (local != NULL && local->passive.is_foreign)
+		buffer_add(&text, "%severy other host that uses %s", text.length > 0 ? ", " : "",
+		           setup->members[setup_passive(setup)].name);
 	json_text(to, key, text.length > 0 ? text.text : "", !text.has_failed);
 	buffer_clear(&text);
 }
@@ -330,7 +334,7 @@ void handle_plan_force(const struct call *call)
 	(void)cJSON_AddBoolToObject(json, "safe", plan.verdict == FORCE_SAFE);
 	json_text(json, "risk", risk, true);
 	add_names(json, "voters", setup, voters, NULL);
-	add_names(json, "others", setup, plan.others, &call->daemon->member->voters);
+	add_names(json, "others", setup, plan.others, call->daemon->member);
 	control_reply_json(call->client, json);
 }
 

@@ -122,10 +122,12 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 	}
 }
 
-/* No member is left that could own a role; a voter that the file does not name might. */
+/* No member is left that could own a role. A voter that the file does not name might, and so might
+ * the unknown hosts whose votes are in the store of the passive witness. */
 static bool names_all(const struct member *m, const struct force_plan *plan)
 {
-	return plan->others == 0 && voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
+	return plan->others == 0 && !m->passive.is_foreign &&
+	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
 static enum force_verdict judge_member(const struct member *m, uint8_t p, struct instant now)

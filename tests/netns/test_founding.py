@@ -210,3 +210,6 @@ def test_new_nodes_found_no_cluster_on_the_store_of_one_that_runs(make, tmp_path
 
     assert own_nothing(cluster, "gamma", "delta")
     wait_status(cluster, "gamma", "share: its store holds the votes of a cluster")
+    code, out, _ = cluster.command("gamma", "force-quorum", "--voters", "gamma,delta",
+                                   "--reason", "test")
+    assert code == 1 and "every other host that uses share" in out, out

@@ -234,7 +234,7 @@ static bool rescue(struct run *run)
 			maker = h;
 	}
 	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
-	       voters_force(world, maker, all, false);
+	       voters_force(world, maker, all, world->hosts[maker].member->passive.is_foreign);
 }
 
 /* Two clusters never merge, so the operator empties the states of all but one, as `status` says. */
