@@ -39,7 +39,11 @@ END_TEST
 START_TEST(a_new_machine_does_not_give_away_the_vote_of_the_one_that_it_replaces)
 {
 	struct cluster *c = cluster_new_parted();
-	start_copy_of_alpha(c, NULL);
+	/* It has joined the cluster, or it would not touch the store at all. */
+	const struct durable joined = {.succession = c->members[ALPHA].membership.stored,
+	                               .voters = c->members[ALPHA].voters,
+	                               .state_id = STATE_ID_UNKNOWN};
+	start_copy_of_alpha(c, &joined);
 	ck_assert_uint_eq(c->members[SHARE].incarnation, c->members[ALPHA].incarnation);
 	cluster_run(c, MINUTE);
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
