@@ -126,6 +126,21 @@ static void make_floor(struct durable *durable)
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);
 }
 
+/* Version 1 notes no provenance. But each of its files was written once, just after it was made,
+ * and most backup programs give a restored file its old modification time. */
+static bool is_younger_than_its_content(const char *path, struct file_identity file)
+{
+	enum { TOLERANCE_S = 2 };
+	uv_fs_t request;
+	const bool is_younger =
+	    file.birth_ns != 0 && uv_fs_lstat(NULL, &request, path, NULL) == 0 &&
+	    request.statbuf.st_birthtim.tv_sec > request.statbuf.st_mtim.tv_sec + TOLERANCE_S;
+
+	if (file.birth_ns != 0)
+		uv_fs_req_cleanup(&request);
+	return is_younger;
+}
+
 /* Decides whether a state that could be read is the one that this member wrote last. */
 static enum store_origin judge_copy(const char *path, const struct copy *copy,
                                     const struct provenance *present, struct durable *durable,
@@ -133,6 +148,9 @@ static enum store_origin judge_copy(const char *path, const struct copy *copy,
 {
 	const char *sign = provenance_mismatch(&copy->provenance, present);
 
+	if (sign == NULL && copy->provenance.serial == 0 &&
+	    is_younger_than_its_content(path, present->state_file))
+		sign = "it was made long after it was last written";
 	if (sign != NULL) {
 		(void)error_set(text, CODE_INVALID, "%s: restored from a backup or copied: %s",
 		                path, sign);

@@ -99,12 +99,35 @@ static enum exit_code replace(const struct options *options)
 	return result;
 }
 
+/* Only the status of 0.9.0 has a generation without a cluster id. Its successor would neither adopt
+ * the roles nor understand the other members, so a pair would fence it. */
+static bool speaks_first_protocol(const struct options *options)
+{
+	struct error error;
+	cJSON *status = NULL;
+
+	(void)ask(options, "status", &status, &error);
+	const cJSON *generation = json_get(status, "generation");
+	const bool is_old = generation != NULL && !cJSON_HasObjectItem(generation, "cluster_id");
+
+	cJSON_Delete(status);
+	return is_old;
+}
+
 /* A plan that cannot be made is no obstacle: the daemons prevent a second owner in any order. */
 static enum exit_code plan_and_replace(const struct options *options, struct config *after)
 {
 	struct reload_plan plan;
 	struct error error;
 	enum exit_code result = EXIT_DONE;
+
+	if (speaks_first_protocol(options)) {
+		(void)fputs(
+		    "failoverd: reload: the running daemon uses protocol 1, which this program "
+		    "does not: stop the daemon on all members, then start it on all\n",
+		    stderr);
+		return EXIT_REFUSED;
+	}
 	const bool has_answered = reload_plan_make(&plan, options, after, &error) == CODE_OK;
 
 	if (!has_answered && options->dry_run)

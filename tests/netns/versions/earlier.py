@@ -9,7 +9,9 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "0ed823cd32c9ee71ba6a0a9c670073947f603a60"
+COMMIT = "1bea191d1f84b0af44aab70635f641a6aa7b6c8c"
+#: 0.9.0, whose datagrams are no longer understood, but whose state must be.
+FIRST_RELEASE = "09ac20f24c0c010d83088719e68344ee06a4839f"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
@@ -33,13 +35,13 @@ def run(directory, *command):
         raise LabError(f"{' '.join(map(str, command))}: {(done.stdout + done.stderr)[-2000:]}")
 
 
-def build(directory):
+def build(directory, commit=COMMIT):
     """The program of that version; takes a minute of all processors."""
-    if BUILT:
+    if BUILT and commit == COMMIT:
         return Path(BUILT)
     source = directory / "source"
     source.mkdir()
-    archive = git("archive", "--output", directory / "source.tar", COMMIT)
+    archive = git("archive", "--output", directory / "source.tar", commit)
     if archive.returncode != 0:
         raise LabError(archive.stderr.decode())
     run(source, "tar", "-xf", directory / "source.tar")

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A cluster of 0.9.0 is upgraded: as the changelog says, and as an operator who has not read it."""
+
+import signal
+import subprocess
+import time
+
+import pytest
+
+from earlier import FIRST_RELEASE, build
+from lab import Role
+
+
+@pytest.fixture(scope="module", name="first_release")
+def build_first_release(tmp_path_factory):
+    return build(tmp_path_factory.mktemp("first-release"), FIRST_RELEASE)
+
+
+@pytest.fixture(name="cluster")
+def make_cluster(make, first_release):
+    cluster = make(roles=[Role("web", "10.77.0.100/24"), Role("batch", "10.77.0.101/24")])
+    for member in cluster.members.values():
+        member.install(first_release)
+        member.is_honest = False    # this version cannot audit its recordings
+    return cluster.boot()
+
+
+def stop_and_upgrade(cluster):
+    for name, member in cluster.members.items():
+        cluster.end_daemon(name, signal.SIGTERM)
+        member.install()
+
+
+def test_a_majority_continues_with_its_epochs_and_commands(cluster):
+    cluster.must("alpha", "stop", "batch")
+    epoch = cluster.status("alpha").epoch("web")
+    stop_and_upgrade(cluster)
+
+    cluster.start("beta", "w1")
+
+    assert cluster.status(cluster.wait_up("web")).epoch("web") > epoch
+    assert cluster.owner("batch") is None
+
+
+def test_reload_refuses_to_replace_a_daemon_of_the_first_release(cluster):
+    cluster.members["alpha"].install()
+    cluster.members["alpha"].is_current = False
+    incarnation = cluster.status("alpha").json["incarnation"]
+
+    code, _, err = cluster.command("alpha", "reload")
+
+    assert code == 1 and "stop the daemon on all members" in err
+    assert cluster.status("alpha").json["incarnation"] == incarnation
+
+
+def test_a_backup_from_before_the_upgrade_is_recognized(cluster):
+    stop_and_upgrade(cluster)
+    subprocess.run(["sh", "-ec", f"tar --mtime=@{int(time.time()) - 3600} -cf backup state; "
+                    "rm -r state; tar -xf backup"], cwd=cluster.members["w1"].directory, check=True)
+
+    cluster.start("w1")
+
+    cluster.wait_log("w1", "restored from a backup")
