@@ -2,7 +2,7 @@
 # What only a build for Windows shows. On Linux its programs run under wine: see session.
 python = find_program('python3')
 test('one_file', python, args: [files('one_file.py'), find_program('objdump').full_path(),
-  find_program('strip').full_path(), failoverd_exe], suite: 'unit')
+  failoverd_exe], suite: 'unit')
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],

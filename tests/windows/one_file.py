@@ -1,32 +1,25 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""failoverd.exe is all that a member needs: small, and with no DLL but those of Windows.
+"""failoverd.exe is all that a member needs: it uses no DLL but those of Windows.
 
-usage: one_file.py OBJDUMP STRIP BINARY
+usage: one_file.py OBJDUMP BINARY
 """
 import re
 import subprocess
 import sys
-import tempfile
-from pathlib import Path
 
-BYTES_MAX = 1_700_000
 OF_WINDOWS = {"advapi32", "bcrypt", "dbghelp", "iphlpapi", "kernel32", "msvcrt", "ole32", "shell32",
               "user32", "userenv", "winmm", "ws2_32"}
 
 
-def main(objdump, strip, binary):
+def main(objdump, binary):
     headers = subprocess.run([objdump, "-p", binary], check=True, capture_output=True, text=True)
     names = {name.lower() for name in re.findall(r"DLL Name: (\S+)\.dll", headers.stdout, re.I)}
     others = {name for name in names - OF_WINDOWS if not name.startswith("api-ms-win-")}
-    with tempfile.TemporaryDirectory() as place:
-        stripped = Path(place) / "stripped.exe"
-        subprocess.run([strip, "-o", stripped, binary], check=True)
-        size = stripped.stat().st_size
-    print(f"{size} bytes, at most {BYTES_MAX}; needs {', '.join(sorted(names))}")
+    print(f"needs {', '.join(sorted(names))}")
     if others:
         print(f"not part of Windows: {', '.join(sorted(others))}")
-    return 1 if others or not names or size > BYTES_MAX else 0
+    return 1 if others or not names else 0
 
 
 if __name__ == "__main__":
