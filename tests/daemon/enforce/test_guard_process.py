@@ -305,7 +305,8 @@ def test_guard_and_worker_run_before_ordinary_processes_or_say_why_not(cluster):
     sleeper = subprocess.Popen(["/bin/sleep", "60"])
     # Of the worker every thread: they wait for each other.
     tasks = f"/proc/{owner.worker}/task"
-    until(lambda: len(os.listdir(tasks)) == 4, "loop, log, state and file watch have threads")
+    until(lambda: len(os.listdir(tasks)) == 5,
+          "loop, renewer, log, state and file watch have threads")
     threads = [owner.process.pid, *map(int, os.listdir(tasks))]
     policies = {os.sched_getscheduler(thread) & ~os.SCHED_RESET_ON_FORK for thread in threads}
     if may_be_first(sleeper.pid):
