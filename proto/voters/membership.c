@@ -34,6 +34,16 @@ static void name_voters(struct member *m)
 	m->file_voters_differ = m->membership.stance.file != voters_digest(&m->voters);
 }
 
+/* A member that runs a role stays in its cluster, whatever has happened to its state file. Any
+ * other member leaves the cluster with its state, although the run directory outlasts a stop. */
+static bool runs_a_role(const struct kept *kept)
+{
+	for (uint8_t r = 0; kept != NULL && r < kept->role_count; r++)
+		if (kept->roles[r].claim >= CLAIM_HOLDING)
+			return true;
+	return false;
+}
+
 /* Until a member has learned the voters of its cluster, those of its file stand in for them. These
  * have STATE_ID_INITIAL, which no member draws, so they give this member no vote. */
 void membership_begin(struct member *m, const struct durable *durable, const struct kept *kept)
@@ -42,7 +52,7 @@ void membership_begin(struct member *m, const struct durable *durable, const str
 	stored->cluster_id = CLUSTER_ID_NONE;
 	if (durable != NULL)
 		*stored = durable->succession;
-	const bool was_replaced = kept != NULL && kept->cluster_id != CLUSTER_ID_NONE &&
+	const bool was_replaced = runs_a_role(kept) && kept->cluster_id != CLUSTER_ID_NONE &&
 	                          kept->cluster_id != stored->cluster_id;
 	if (was_replaced)
 		*stored = (struct succession){.cluster_id = kept->cluster_id};

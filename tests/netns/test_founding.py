@@ -5,6 +5,7 @@ The lab's verdict fails each of these tests if the address stands on two machine
 """
 
 import shutil
+import signal
 
 import pytest
 
@@ -155,8 +156,10 @@ def test_two_clusters_of_one_name_never_merge(make):
         wait_status(cluster, name, f"{other} belongs to another cluster")
         assert cluster.command(name, "status")[0] == 3
     assert cluster.status("alpha").json["generation"]["forced"] == 0
-    empty_state(cluster, "beta")
-    cluster.power_on("beta")
+    cluster.end_daemon("beta", signal.SIGTERM)
+    shutil.rmtree(cluster.members["beta"].directory / "state")
+    cluster.start("beta")
+    cluster.wait_voters("alpha", "beta", "w1")
     cluster.wait_admitted()
     assert cluster_id(cluster, "beta") == cluster_id(cluster, "alpha")
 

@@ -170,13 +170,17 @@ START_TEST(a_state_id_from_before_the_founding_does_not_outlast_a_reboot)
 }
 END_TEST
 
-START_TEST(a_new_worker_stays_in_its_cluster_if_the_state_file_was_deleted)
+START_TEST(only_an_owner_stays_in_its_cluster_if_the_state_file_was_deleted)
 {
 	static struct kept kept;
 	struct solo *s = without_state();
 	hear_cluster(s, OUR_CLUSTER, s->m.state_id);
 	finish_write(s);
 	member_keep(&s->m, &kept);
+	solo_boot(s, NULL, &kept);
+	ck_assert_uint_eq(member_cluster_id(&s->m), CLUSTER_ID_NONE);
+	kept.roles[0].claim = CLAIM_HOLDING;
+	kept.roles[0].claim_epoch = 1;
 	solo_boot(s, NULL, &kept);
 	s->m.seq += LOSS_WINDOW; /* which also numbers the pages of B */
 	ck_assert_uint_eq(member_cluster_id(&s->m), OUR_CLUSTER);
@@ -209,7 +213,7 @@ int main(void)
 	    a_member_is_a_first_voter_only_with_the_state_id_that_the_founder_heard,
 	    commands_are_learned_only_from_the_cluster_that_was_joined,
 	    a_state_id_from_before_the_founding_does_not_outlast_a_reboot,
-	    a_new_worker_stays_in_its_cluster_if_the_state_file_was_deleted,
+	    only_an_owner_stays_in_its_cluster_if_the_state_file_was_deleted,
 	    a_force_continues_a_cluster_that_was_heard_of,
 	};
 	return suite_run(&(struct suite){.name = "founding"}, tests);

@@ -6,6 +6,7 @@ usage: dependencies.py FAILOVERD ACTOR
 """
 
 import re
+import shutil
 import sys
 from pathlib import Path
 
@@ -42,7 +43,8 @@ def main(program, actor):
         run("sc", "create", name, "start=", "demand", *needs, "binPath=",
             f"Z:{Path(actor).resolve()} beacon C:/{name}.beats 0")
     try:
-        prepare(program, ROLES, timing="wan")
+        place = prepare(program, ROLES, timing="wan")
+        shutil.rmtree(place / "state", ignore_errors=True)
         said = run(program, "check", expected=1)
         assert re.search(r"MISSING +front dependency: front pulls in db.service "
                          r"\(DependOnService of between\) of role db", said), said
@@ -56,6 +58,8 @@ def main(program, actor):
             wait_until(lambda: "front pulls in db" in read_log(), LOG)
         finally:
             stop(daemon)
+            for directory in "state", "run":
+                shutil.rmtree(place / directory, ignore_errors=True)
         assert not (DRIVE / "db.service.beats").exists()
         config = DRIVE / "ProgramData/failoverd/failoverd.ini"
         config.write_text(config.read_text().replace("unit = front", "unit = front\nuser = nobody"))
