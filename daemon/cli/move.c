@@ -22,7 +22,8 @@
 static const struct cli_option home_option = {.name = "--home",
                                               .help = "to the node that the role lists first"};
 static const struct cli_option loss_option = {
-    .name = "--accept-data-loss", .help = "if no current copy is available, use that on NODE"};
+    .name = "--accept-data-loss",
+    .help = "use the copy on NODE, although another may have newer data"};
 
 struct where {
 	char owner[NAME_BYTES];     /* "": none */

@@ -18,7 +18,7 @@ enum { LOOK_EVERY_MS = 100, LOOKS = 30 };
 
 static const struct cli_option loss_option = {
     .name = "--accept-data-loss",
-    .help = "even if other nodes have, or may have, data of the role"};
+    .help = "use the copy on NODE, although another may have newer data"};
 
 /* Only the target could answer. The daemon refuses unknown names. */
 static enum exit_code check_target(const struct options *options, const cJSON *status,
