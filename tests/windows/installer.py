@@ -53,7 +53,9 @@ def write_path(path):
 
 
 def status(program=PROGRAM):
-    told = json.loads(run(program, "status", "--json"))
+    """One step breaks the configuration on purpose, which the daemon's check reports as a risk."""
+    told = json.loads(run(program, "status", "--json", expected=None))
+    assert not told["problems"] and all(risk.startswith("check: ") for risk in told["risks"]), told
     return {"worker": told["pid"], "guard": told["guard"]["pid"],
             "service": told["resources"][0]["pid"], "epoch": told["roles"][0]["epoch"]}
 
@@ -226,6 +228,7 @@ def upgrades(dashboard):
     register_again("signed")
     upgrade(client, "newer")
     assert [page.name for page in PROGRAMS.glob("manuals/*.html")] == ["failoverd.8.html"]
+    until(lambda: ": healthy" in run(client, "status", expected=None))
     refuse(client, "first", "LaunchConditions. Return value 0")
     until(lambda: shows_daemon(dashboard))
 
