@@ -24,7 +24,7 @@ def envelope_head(receiver_key, cluster, sender):
     def pseudonym(name):
         return hashlib.blake2b(b"failoverd pseudonym\0" + name.encode(), digest_size=32,
                                key=base64.b64decode(receiver_key)).digest()[:8]
-    return b"FOVD\1" + pseudonym(cluster) + pseudonym(sender)[4:]
+    return b"FOVD\2" + pseudonym(cluster) + pseudonym(sender)[4:]
 
 
 class Capture:
