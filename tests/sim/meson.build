@@ -53,6 +53,10 @@ test('follower', sim, args: ['--seed', '800597831'], suite: 'sim', timeout: 600)
 # A link held back the pages of a second, and the receiver refused the last of them as too many.
 test('backlog', sim, args: ['--seed', '3936992176', '--sealed'], suite: 'sim', timeout: 600)
 
+# The store of an earlier cluster was counted towards the majority of the one that replaced it.
+test('refounded', sim, args: ['--profile', 'replicas', '--seed', '10104'], suite: 'sim',
+  timeout: 600)
+
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 

@@ -178,6 +178,9 @@ bool store_is_whole(const struct world *world)
 {
 	const struct witness_votes *votes = newest(&world->store);
 	uint64_t roles = 0;
+	/* All states were lost, so for the new cluster these votes are lost too. */
+	if (votes->voters != 0 && votes->cluster_id != voters_newest(world)->succession.cluster_id)
+		return false;
 	for (uint8_t i = 0; i < votes->count; i++) {
 		uint8_t r = setup_role_of(&world->setup, votes->votes[i].role);
 		if (r < world->setup.role_count)
