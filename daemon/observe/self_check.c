@@ -235,6 +235,9 @@ static void on_ended(void *context, const struct program_end *end)
 	judge_roles(check, end->child.exited && end->child.status != STATUS_UNUSABLE);
 	if (check->is_outdated)
 		run(check, false);
+	else if (end->child.exited && end->child.status == STATUS_UNUSABLE)
+		/* The file watch notices the repair of the configuration or of the key. */
+		timer_set(check->timer, span_ms(WARNING_EVERY_MS));
 	else
 		timer_set(check->timer, pause_after_run(check));
 }

@@ -223,6 +223,7 @@ def upgrades(dashboard):
     upgrade(client, "signed", r"INSTALLDIR=C:\elsewhere")
     verify(*PROGRAMS.glob("*.exe"), PROGRAMS / "verify.ps1")  # so they were replaced
     (PLACE / "failoverd.ini").write_text("[cluster]")
+    until(lambda: "cannot be used" in run(client, "status", expected=None))
     refuse(client, "newer", "the daemon continues unchanged")
     (PLACE / "failoverd.ini").write_text(config)
     register_again("signed")
