@@ -6,7 +6,7 @@
  * A restore that makes a new file changes the identity of the state file. A restore that writes
  * over the existing file does not. For that case an empty *serial file*, "serial.N", has the number
  * of the last write in its name. Such a restore either leaves a serial file that is ahead of the
- * state, or deletes it and makes the old one anew, with another identity. A restore of a whole
+ * state, or deletes it and recreates the old one with another identity. A restore of a whole
  * virtual machine changes only its generation id.
  *
  * A false alarm on all members would stop the cluster. So modification and change times, owners and

@@ -36,7 +36,7 @@ struct slot_choice slot_file_choose(const uint8_t *bytes, size_t length);
 /* The following functions block, and fail with the codes of file_failure. */
 
 /* Stores an encoded state, which survives a power cut when this returns CODE_OK. A file that is
- * missing or has another size is made anew, and only that needs free space. */
+ * missing or has the wrong size is recreated, and only that needs free space. */
 enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
                           uint64_t vm_generation, struct error *error);
 

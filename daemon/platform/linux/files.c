@@ -225,7 +225,7 @@ uint64_t platform_file_number(const char *path)
 	return lstat(path, &facts) == 0 ? facts.st_ino : 0;
 }
 
-/* FAT, FUSE, overlays and network file systems may number their files anew at each mount. */
+/* FAT, FUSE, overlays and network file systems may change inode numbers at each mount. */
 static bool keeps_inode_numbers(const char *path)
 {
 	static const uint32_t types[] = {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC,
