@@ -44,12 +44,22 @@ def may_rewind():
     return variable("MAY_REWIND") == "yes"
 
 
+def hmac_sha256(key, message):
+    """RFC 2104. The module `hmac` would load and set up OpenSSL in every verb of a takeover."""
+    try:
+        sha256 = __import__("_sha2" if sys.version_info >= (3, 12) else "_sha256").sha256
+    except ImportError:
+        from hashlib import sha256
+    block = (key if len(key) <= 64 else sha256(key).digest()).ljust(64, b"\0")
+    inner = sha256(bytes(byte ^ 0x36 for byte in block) + message).digest()
+    return sha256(bytes(byte ^ 0x5C for byte in block) + inner).digest()
+
+
 def derived_secret(purpose):
     """64 hexadecimal digits that need no quoting, and do not give FAILOVERD_SECRET away."""
-    import hmac
     if not variable("SECRET"):
         raise Failure("FAILOVERD_SECRET is empty: see failoverd-driver(7)")
-    return hmac.digest(os.fsencode(variable("SECRET")), purpose.encode(), "sha256").hex()
+    return hmac_sha256(os.fsencode(variable("SECRET")), purpose.encode()).hex()
 
 
 def check_writable(directory):

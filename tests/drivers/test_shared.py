@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What all drivers share: durable files, derived secrets and certificates."""
+import hmac
 import re
 import subprocess
 import sys
@@ -28,6 +29,12 @@ def test_a_derived_secret_depends_on_the_secret_and_on_its_purpose():
     code = "print(driver.derived_secret('a'), driver.derived_secret('b'))"
     first, again, other = (run(code, FAILOVERD_SECRET=word).split() for word in ("x", "x", "y"))
     assert first == again and len({*first, *other}) == 4
+
+
+@pytest.mark.parametrize("length", [32, 64, 65])
+def test_a_derived_secret_is_an_hmac(length):
+    derived = run("print(driver.derived_secret('purpose'))", FAILOVERD_SECRET="k" * length)
+    assert derived.strip() == hmac.digest(b"k" * length, b"purpose", "sha256").hex()
 
 
 @pytest.mark.parametrize("algorithm", ["ed25519", "ecdsa"])
