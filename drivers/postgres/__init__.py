@@ -4,6 +4,8 @@
     layout     where the files are, and the settings
     client     connections, through libpq
     tls        how a replica authenticates the primary
+    access     who may log in to replicate
+    mistakes   errors in the configuration that block reloads
     server     its processes
     timelines  whether one copy can follow another
     status, replica, primary, copying: the verbs

@@ -19,6 +19,7 @@ DIVERGED = "failoverd.diverged"
 BY_HAND = "failoverd.promoted-by-hand"
 WAS_KEPT = "failoverd.was-kept"  # it was kept aside, and an operator has put it back
 OWN_PORT = "failoverd.port"  # the port in postgresql.auto.conf is that of param.port
+SECRET_DIGEST = "failoverd.secret-digest"  # of the password that a primary has given to ROLE
 SIGNAL = "standby.signal"
 # Files in the directory beside it, which belong to the node.
 PASSWORD = "pgpass"
@@ -60,14 +61,25 @@ def assignment(line):
     return name.lower(), value
 
 
-def read_settings(path, depth=0):
-    settings = {}
-    for name, value in map(assignment, driver.read(path, "").splitlines()):
+def setting_line(name, value):
+    quoted = value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n")
+    return f"{name} = '{quoted}'"
+
+
+def read_settings(path, depth=0, is_strict=False):
+    """Skips an included file that cannot be read, unless `is_strict`: the server still runs."""
+    try:
+        settings, text = {}, driver.read(path, "")
+    except PermissionError:
+        if is_strict or depth == 0:
+            raise
+        return {}
+    for name, value in map(assignment, text.splitlines()):
         if name.startswith("include") and depth < INCLUDE_DEPTH:
             target = os.path.join(os.path.dirname(path), value)
             for file in entries(target) if name == "include_dir" else [target]:
                 if name != "include_dir" or file.endswith(".conf"):
-                    settings.update(read_settings(file, depth + 1))
+                    settings.update(read_settings(file, depth + 1, is_strict))
         elif name:
             settings[name] = value
     return settings
@@ -81,8 +93,10 @@ def debian_clusters():
 
 
 def data_of(config):
-    data = read_settings(config).get("data_directory") or os.path.dirname(config)
-    return os.path.realpath(data)
+    """The default holds only if no unreadable file can have named another directory."""
+    data = (read_settings(config).get("data_directory")
+            or read_settings(config, is_strict=True).get("data_directory"))
+    return os.path.realpath(data or os.path.dirname(config))
 
 
 def discover():
@@ -193,9 +207,7 @@ class Layout:
         removed = TARGETS + ["port"] * os.path.exists(own_port)
         lines = [line for line in driver.read(path, "").splitlines()
                  if assignment(line)[0] not in (*changes, *removed)]
-        for name, value in sorted(changes.items()):
-            quoted = value.replace("\\", "\\\\").replace("'", "''")
-            lines.append(f"{name} = '{quoted}'")
+        lines += [setting_line(*change) for change in sorted(changes.items())]
         driver.write(path, "\n".join(lines) + "\n")
         if not param("port"):
             driver.remove(own_port)

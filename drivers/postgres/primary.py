@@ -5,12 +5,10 @@ import time
 
 import driver
 from driver import Failure
-from postgres import layout, status, timelines
+from postgres import access, layout, status, timelines
 from postgres.layout import ROLE
-from postgres.server import ANSWER, signal, until
+from postgres.server import ANSWER, until
 
-HBA_BEGIN = "# Begin of the lines that failoverd maintains.\n"
-HBA_END = "# End of the lines that failoverd maintains.\n"
 #: What pg_rewind calls.
 FUNCTIONS = ("pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
              "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean)")
@@ -48,7 +46,7 @@ def keep_slots(server, tag):
 def keep_role(server, verifier):
     """Each promotion sets the password: the secret may have changed while this was a replica."""
     exists = server.sql.holds(f"to_regrole('{ROLE}') IS NOT NULL")
-    if exists and not server.is_promoting() and server.has_password():
+    if exists and not server.is_promoting() and access.has_present_secret(server):
         return
     verifier = verifier or server.sql.verifier(ROLE, driver.variable("SECRET"))
     server.sql.query(PRIVATELY)
@@ -57,32 +55,7 @@ def keep_role(server, verifier):
         GRANT CONNECT ON DATABASE postgres TO {ROLE};
         GRANT EXECUTE ON FUNCTION {FUNCTIONS} TO {ROLE};
         GRANT pg_checkpoint TO {ROLE}""")
-
-
-def hba_line(address):
-    address = address.partition("%")[0]
-    mask = "/128" if ":" in address else "/32" if address.replace(".", "").isdigit() else ""
-    return f"host replication,postgres {ROLE} {address}{mask} scram-sha-256\n"
-
-
-def keep_hba(server):
-    """The lines come first, because the first that matches decides."""
-    path = os.path.realpath(server.sql.value("SHOW hba_file"))
-    text = driver.read(path, "")
-    if HBA_END in text.partition(HBA_BEGIN)[2]:
-        text = text.partition(HBA_BEGIN)[0] + text.partition(HBA_END)[2]
-    lines = "".join(hba_line(address) for own in driver.nodes().values() for address in own)
-    if driver.write(path, HBA_BEGIN + lines + HBA_END + text, os.stat(path).st_mode & 0o777):
-        server.signal(signal.SIGHUP)
-
-
-def end_foreign_sessions(server):
-    """A node that was removed from the role would otherwise receive WAL until it disconnects."""
-    known = {address.partition("%")[0] for own in driver.nodes().values() for address in own}
-    for pid, address in server.sql.query(
-            f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"):
-        if address not in known:
-            server.sql.query(f"SELECT pg_terminate_backend({pid})")
+    driver.write(server.file(layout.SECRET_DIGEST), access.secret_digest())
 
 
 def admit_replicas(server, verifier=None):
@@ -93,9 +66,10 @@ def admit_replicas(server, verifier=None):
     keep_role(server, verifier)
     keep_slots(server, tags[timeline])
     timelines.write_tags(server, {n: tags.get(n) or new_tag() for n in timelines.ancestry(server)})
-    keep_hba(server)
+    access.admit_nodes(server)
     if not server.has_password():
-        end_foreign_sessions(server)
+        # A node that was removed would otherwise receive WAL until it disconnects.
+        access.end_sessions(server, but=access.addresses())
     server.store_password()
     for path in (server.file(layout.BY_HAND), server.file(layout.DIVERGED),
                  server.file(layout.WAS_KEPT), server.beside(layout.PROMOTING)):

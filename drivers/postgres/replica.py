@@ -4,7 +4,7 @@ import time
 
 import driver
 from driver import Failure
-from postgres import layout, status
+from postgres import access, layout, status
 from postgres.server import send, signal, until
 
 AS_REPLICA = {**layout.FOLLOW_NOBODY, "synchronous_standby_names": layout.NOBODY}
@@ -17,6 +17,7 @@ def prepare(server):
     server.remove_locks()
     server.keep_replica()
     server.store_password()
+    access.restrict_stopped_replica(server)
     # A wrong limit is to fail on a replica first, and must not outlast its parameter.
     server.configure({**AS_REPLICA, "max_slot_wal_keep_size": server.slot_limit()})
 

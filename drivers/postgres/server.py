@@ -7,13 +7,14 @@ import time
 
 import driver
 from driver import Failure, param
-from postgres import layout, tls
+from postgres import layout, mistakes, tls
 
 # Values of the state in pg_control.
 SHUT_DOWN, SHUT_DOWN_IN_RECOVERY, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY = 1, 2, 4, 5
 
 # Seconds.
 ANSWER = 5
+USUAL_RELOAD = 0.1
 SHUTDOWN_CHECKPOINT = 5
 LAST_WAL = 1
 IMMEDIATE_SHUTDOWN = 0.1
@@ -126,7 +127,7 @@ class Server(layout.Layout):
         return (param("port") or self.postmaster() and self.lock_file()[3]
                 or self.settings().get("port", "5432"))
 
-    def connect(self, seconds=ANSWER):
+    def connect(self, seconds=ANSWER, **keywords):
         if not self.postmaster():
             raise Failure(f"no server runs in {self.data}")
         port, directory, _, _, state = self.lock_file()[3:8]
@@ -138,7 +139,7 @@ class Server(layout.Layout):
         from postgres import client  # `demote` does not need it
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
         return client.Connection("the server", seconds, ANSWER, host=directory, port=port,
-                                 user=user)
+                                 user=user, **keywords)
 
     @property
     def sql(self):
@@ -160,15 +161,13 @@ class Server(layout.Layout):
         condition = " AND ".join(
             f"current_setting('{name}') = {literal(changes[name])}" for name in changes
             if name.startswith(("primary_", "synchronous_")))
+        if until(lambda: self.sql.holds(condition), USUAL_RELOAD):
+            return
+        if mistakes.disable(self):
+            self.signal(signal.SIGHUP)
         if not until(lambda: self.sql.holds(condition), ANSWER):
             raise Failure("the server does not take new settings: "
-                          + (self.mistake() or "see its command line"))
-
-    def mistake(self):
-        """An error in the configuration files that makes the server ignore every reload."""
-        return self.sql.value("""
-            SELECT concat(substring(sourcefile FROM '[^/]*$'), ':', sourceline, ': ', error)
-            FROM pg_file_settings WHERE error ~ '^(unrecognized|syntax|could not open)' LIMIT 1""")
+                          + (mistakes.describe(self) or "see its command line"))
 
     def output_of(self, program, *arguments):
         import subprocess

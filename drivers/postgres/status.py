@@ -5,7 +5,7 @@ import os
 import aside
 import driver
 from driver import Failure
-from postgres import layout, tls
+from postgres import access, layout, mistakes, tls
 from postgres.server import IN_ARCHIVE_RECOVERY, IN_CRASH_RECOVERY, signal, until
 
 #: The startup process has found no more WAL, and waits before it looks again.
@@ -44,8 +44,8 @@ def unsafe_setting(server):
 
 def blocked_settings(server):
     """`promote`, `follow` and `wait-for` all depend on a reload."""
-    mistake = server.data_id() and server.mistake()
-    return {"ready": "no", "detail": f"{mistake}; failover would fail"} if mistake else {}
+    detail = server.data_id() and mistakes.describe(server)
+    return {"ready": "no", "detail": detail} if detail else {}
 
 
 def is_managed(server):
@@ -58,26 +58,25 @@ def renew_access(server):
     Returns what went wrong."""
     if not is_managed(server) or not (server.has(layout.SIGNAL) or server.is_promoting()):
         return None
-    from postgres import primary
     try:
         if server.is_promoting() or not server.has_password():
+            from postgres import primary
             primary.admit_replicas(server)
         else:
-            primary.keep_hba(server)
+            access.admit_nodes(server)
     except (Failure, OSError) as error:
         return f"replicas may be unable to connect: {error}"
     return None
 
 
 def renew_access_of_replica(server):
-    """A replica serves its data too. The password that it accepts arrives with the WAL."""
-    if not is_managed(server) or server.has_password():
-        return
-    from postgres import primary
-    if primary.HBA_BEGIN in driver.read(server.sql.value("SHOW hba_file"), ""):
-        primary.keep_hba(server)
-    primary.end_foreign_sessions(server)
-    server.store_password()
+    """A replica serves its data too. Returns the keys of a status for what went wrong."""
+    try:
+        if is_managed(server):
+            access.restrict_running_replica(server)
+    except OSError as error:
+        return {"ready": "no", "detail": f"it may accept an earlier secret: {error}"}
+    return {}
 
 
 def awaited(server, names):
@@ -156,8 +155,8 @@ def of_replica(server):
         SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
             current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
     node = followed(conninfo)
-    facts = {"state": "replica", "position": position, "durable": replayed, "follows": node}
-    renew_access_of_replica(server)
+    facts = {"state": "replica", "position": position, "durable": replayed, "follows": node,
+             **renew_access_of_replica(server)}
     if server.has(layout.BY_HAND):
         return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
     if reason := driver.read(server.file(layout.DIVERGED)):

@@ -658,7 +658,30 @@ def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_need
         text = file.read_text() + "shared_buffers = 3MB\n"   # it only waits for a restart
         for line in "shared_bufers = 1GB", "work_mem 1 MB", "include 'missing.conf'":
             file.write_text(f"{text}{line}\n")
-            assert "failover would fail" in each.status().get("detail", ""), line
+            assert "reloads fail" in each.status().get("detail", ""), line
             assert each.status()["ready"] == "no"
         file.write_text(text)
+        assert not {"detail", "ready"} & set(each.status())
+
+
+@both_ends
+@pytest.mark.parametrize("mistake", ["echo 'work_mem 5 MB\nwork_men = 1' >more.conf",
+                                     "printf 'work_mem = 5MB\nport =' >more.conf",
+                                     "chmod 0 more.conf"], ids=["typos", "cut-off", "unreadable"])
+def test_a_mistake_in_the_settings_holds_up_neither_commits_nor_a_promotion(alpha, beta, mistake):
+    for each in alpha, beta:
+        each.as_postgres(f"cd {each.config}; echo 'work_mem = 5MB' >more.conf\n"
+                         "echo \"include 'more.conf'\" >>postgresql.conf")
+        each.sql("SELECT pg_reload_conf()")
+        until(lambda: each.sql("SHOW work_mem") == "5MB")
+        each.as_postgres(f"cd {each.config}; {mistake}")
+    beta.plug("down")
+    client = alpha.insert_that_waits(2)
+    assert alpha.run("wait-for")["waits-for"] == "" and client.wait(60) == 0
+    assert beta.run("promote")["state"] == "primary"
+    for each in alpha, beta:
+        facts = each.status()
+        assert facts["ready"] == "no" and "was disabled" in facts["detail"]
+        assert each.sql("SHOW work_mem") == "5MB"
+        each.shell(f"sed -i /failoverd/d {each.config}/postgresql.conf")
         assert not {"detail", "ready"} & set(each.status())

@@ -166,3 +166,24 @@ def test_replication_without_tls_is_reported(host):
     if int(alpha.sql("SHOW server_version_num")) >= 160000:
         admit_by(alpha, "password")
         assert beta.attempt("follow", PRIMARY="alpha") != 0 and "cleartext" in beta.output
+
+
+@pytest.mark.parametrize("version", [pytest.param(DEBIAN, marks=pytest.mark.ci), "18"])
+def test_a_replica_without_the_new_secret_does_not_accept_the_old_one(host):
+    alpha, beta = pair(host, "", SECRET="old")
+    alpha.run("stop")
+
+    def admits(secret):
+        return {"5432" == alpha.as_postgres(
+            f"{alpha.bin}/psql -XAtc 'SHOW port' "
+            f"'host=10.33.0.2 user=failoverd_replication password={secret} {kind}' || true")
+            for kind in ("dbname=postgres", "dbname=template1", "replication=yes")}
+    for verbs in ["status"], ["stop", "start"]:
+        admit_by(beta, "scram-sha-256")
+        assert admits("old") == {True}
+        for verb in verbs:
+            beta.run(verb, SECRET="new")
+        until(lambda: admits("old") == {False}, "the replica to reject the old secret")
+    beta.run("promote", SECRET="new")
+    until(lambda: admits("new") == {True}, "the primary to admit the new secret")
+    assert admits("old") == {False}

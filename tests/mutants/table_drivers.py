@@ -30,7 +30,7 @@ DRIVERS = [
         "a commit is on disk before it is acknowledged",
         by("postgresql_access", "commits_are_synced_whatever_the_configuration_says")),
     Mutant(
-        "postgresql-trust", "drivers/postgres/primary.py", "{mask} scram-sha-256", "{mask} trust",
+        "postgresql-trust", "drivers/postgres/access.py", "{mask} scram-sha-256", "{mask} trust",
         "a replica needs the password", by("postgresql_access", "a_wrong_secret_is_refused")),
     Mutant(
         "postgresql-waits-for-one", "drivers/postgres/status.py", "FIRST {len(nodes)}", "FIRST 1",
@@ -72,4 +72,8 @@ DRIVERS = [
         "return any(ip_address(", "return True or any(ip_address(",
         "only the nodes of the role get the files",
         by("directory_access", "the_secret_is_of_no_use_at_another_address")),
+    Mutant(
+        "postgresql-old-secret-accepted", "drivers/postgres/access.py",
+        "put_in_force(server, REJECT)", "pass", "a replica accepts no earlier secret",
+        by("postgresql_access", "a_replica_without_the_new_secret_does_not_accept_the_old_one")),
 ]

@@ -15,3 +15,12 @@ def test_no_acknowledged_commit_is_lost_in_a_short_campaign(make):
     kinds = ("move", "power_primary", "isolate_primary", "replica_then_primary")
     Campaign(cluster, cluster.ledger, ROLE, ADDRESS).run(1, len(kinds), kinds)
     assert [cluster.count(name) for name in cluster.nodes] == [100, 100]
+
+
+def test_commits_continue_without_the_replica_although_the_settings_have_a_mistake(make):
+    cluster = make(PostgresCluster).boot().seed()
+    (cluster.config("alpha") / "conf.d/tuning.conf").write_text("shared_bufers = 1GB\n")
+    cluster.power_off("beta")
+    cluster.commit(100)
+    cluster.wait_for(lambda: "tuning.conf:1 was disabled" in cluster.command(
+        "w1", "status", "--json")[1], "the witness reports the line")

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Who may log in as the role for replication: the driver's lines in pg_hba.conf.
+
+A replica cannot change the role's password, and may never receive the WAL with a new one. So it
+rejects that role unless its data is known to have the present secret. Nothing needs to log in to a
+replica, and each promotion sets the password before it admits the nodes again.
+"""
+import os
+
+import driver
+from postgres import layout
+from postgres.layout import ROLE
+from postgres.server import signal
+
+BEGIN = "# Begin of the lines that failoverd maintains.\n"
+END = "# End of the lines that failoverd maintains.\n"
+#: Without these, the administrator's lines for all users would admit the role.
+REJECT = f"local all,replication {ROLE} reject\nhost all,replication {ROLE} all reject\n"
+
+
+def secret_digest():
+    return driver.derived_secret("postgresql password") + "\n"
+
+
+def has_present_secret(server):
+    return driver.read(server.file(layout.SECRET_DIGEST)) == secret_digest()
+
+
+def addresses():
+    return [address.partition("%")[0] for own in driver.nodes().values() for address in own]
+
+
+def line_for(address):
+    mask = "/128" if ":" in address else "/32" if address.replace(".", "").isdigit() else ""
+    return f"host replication,postgres {ROLE} {address}{mask} scram-sha-256\n"
+
+
+def write(path, lines):
+    """Puts the lines first, because the first match decides. Returns whether they are new."""
+    path = os.path.realpath(path)
+    text = driver.read(path, "")
+    if END in text.partition(BEGIN)[2]:
+        text = text.partition(BEGIN)[0] + text.partition(END)[2]
+    return driver.write(path, BEGIN + lines + END + text, os.stat(path).st_mode & 0o777)
+
+
+def put_in_force(server, lines):
+    if write(server.sql.value("SHOW hba_file"), lines):
+        server.signal(signal.SIGHUP)
+
+
+def admit_nodes(server):
+    put_in_force(server, "".join(map(line_for, addresses())))
+
+
+def end_sessions(server, but=()):
+    """Ends the sessions of the role, except those from the addresses in `but`."""
+    for pid, address in server.sql.query(
+            f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"):
+        if address not in but:
+            server.sql.query(f"SELECT pg_terminate_backend({pid})")
+
+
+def restrict_stopped_replica(server):
+    if has_present_secret(server):
+        return
+    try:
+        write(server.settings().get("hba_file") or server.file("pg_hba.conf"), REJECT)
+    except OSError:
+        pass  # the next status tries again with the server's own path, and reports a failure
+
+
+def restrict_running_replica(server):
+    """Also rejects the role after a change of the nodes that has left the secret as it was."""
+    if not (has_present_secret(server) and server.has_password()):
+        put_in_force(server, REJECT)
+        end_sessions(server)
+        server.store_password()
