@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where drivers keep what a copy would lose by following the primary, and how they report that.
 
-Only an operator removes what was kept aside. In all functions, `parent` is a directory of the
-driver that is not replicated.
+Only an operator's command removes writes that the primary may lack. In all functions, `parent` is a
+directory of the driver that is not replicated.
 """
 import os
 import time
@@ -10,6 +10,11 @@ import time
 import driver
 
 REPORT = "kept"
+#: The ends of names: for the last writes of an asynchronous primary, which any takeover loses, and
+#: for files that the primary has deleted all at once.
+TAKEOVER, DELETED = "-takeover", "-deleted"
+#: More copies from takeovers than this are reported, so that they do not fill the disk unnoticed.
+MAX_TAKEOVERS = 5
 
 
 def name(parent, is_foreign):
@@ -17,6 +22,32 @@ def name(parent, is_foreign):
     seconds, rest = divmod(time.time_ns(), 10**9)
     when = time.strftime("%Y%m%dT%H%M%S", time.gmtime(seconds))
     return f"{parent}/aside/{'foreign' if is_foreign else 'diverged'}-{when}.{rest // 1000:06}Z"
+
+
+def name_for(parent, data_id):
+    """A path for an asynchronous copy with this id, which a rebuild is about to replace."""
+    is_expected = bool(data_id) and not is_unexpected(data_id)
+    return name(parent, data_id != driver.variable("DATA_ID")) + TAKEOVER * is_expected
+
+
+def copies(parent, kind):
+    """The paths whose names end with `kind`, the oldest first."""
+    try:
+        names = sorted(os.listdir(f"{parent}/aside"))
+    except OSError:
+        return []
+    return [f"{parent}/aside/{each}" for each in names if each.endswith(kind)]
+
+
+def prune(parent, kind, count):
+    """Deletes all but the newest `count` copies of a kind."""
+    import shutil
+    for path in copies(parent, kind)[:-count]:
+        for directory, names, _ in os.walk(path):  # a read-only directory cannot be emptied
+            for below in (f"{directory}/{each}" for each in names):
+                if not os.path.islink(below) and not os.access(below, os.W_OK):
+                    os.chmod(below, 0o700)
+        shutil.rmtree(path)
 
 
 def is_unexpected(data_id):
@@ -30,11 +61,21 @@ def report(parent):
     driver.write(os.path.join(parent, REPORT), "")
 
 
-def clear(parent):
-    """The verb `clear`. It removes no data."""
+def is_reported(parent):
+    return os.path.exists(os.path.join(parent, REPORT))
+
+
+def withdraw_report(parent):
     driver.remove(os.path.join(parent, REPORT))
+
+
+def clear(parent):
+    """The verb `clear`. It deletes only copies that the daemon has allowed to be rewound."""
+    prune(parent, TAKEOVER, 1)
+    withdraw_report(parent)
 
 
 def status(parent):
     """The key `kept` of a status."""
-    return {"kept": "yes"} if os.path.exists(os.path.join(parent, REPORT)) else {}
+    has_too_many = len(copies(parent, TAKEOVER)) > MAX_TAKEOVERS
+    return {"kept": "yes"} if has_too_many or is_reported(parent) else {}

@@ -213,7 +213,7 @@ class Files:
         else:
             driver.remove(DIRTY)
 
-    def set_aside(self, data_id):
+    def set_aside(self):
         """Leaves no data. What a start would load goes last."""
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
@@ -222,7 +222,7 @@ class Files:
             os.unlink(self.snapshot)
         elif names:
             head = self.head()
-            place = aside.name(OWN, is_foreign=not head or head.id != data_id)
+            place = aside.name_for(OWN, head and head.id)
             os.makedirs(OWN, 0o700, exist_ok=True)
             if aside.is_unexpected(head and head.id):
                 aside.report(OWN)

@@ -10,6 +10,8 @@ from .resp import Connection
 from .server import PEER, peer_password
 
 TICKET = "failoverd:"
+#: The tickets that primaries have shown during this run, which its status need not ask for again.
+confirmed_tickets = set()
 
 
 def new_ticket(data_id, history):
@@ -73,6 +75,7 @@ class Primary:
         self.ticket = tickets[0]
         if ticket_id(self.ticket) != driver.variable("DATA_ID"):
             raise Failure(f"the server on {node} has other data: nothing is copied from it")
+        confirmed_tickets.add(self.ticket)
 
     def contains(self, history):
         _, _, former, end, _ = self.ticket.split(":")

@@ -24,6 +24,8 @@ class TlsSocket(_socket.socket):
     """What a Connection needs of ssl.SSLSocket, whose import would delay every planned move."""
 
     def shake_hands(self, context):
+        # Otherwise the first command waits until the end of the handshake is acknowledged.
+        self.setsockopt(_socket.IPPROTO_TCP, _socket.TCP_NODELAY, 1)
         self.session = context._wrap_socket(self, False)
         self.session.do_handshake()
 

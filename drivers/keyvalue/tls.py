@@ -15,6 +15,7 @@ from .files import OWN
 
 #: Where the certificates for the replication come from.
 DERIVED, CONFIGURED, NONE = "derived", "configured", "none"
+NEEDS_TLS_REPLICATION = "`tls-port` needs `tls-replication yes`, or the primary is not verified"
 PREFIX = "tls-"
 FILE_SETTINGS = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
@@ -34,18 +35,13 @@ def authority(settings):
 
 
 def check(settings):
+    """Raises Failure if the replication lacks the TLS that the administrator expects."""
+    if settings.tls == NONE and driver.wants_tls():
+        raise Failure(NEEDS_TLS_REPLICATION)
     if settings.tls == CONFIGURED and not (any(authority(settings))
                                            and settings.get("tls-cert-file")):
         raise Failure(f"TLS needs `tls-cert-file` in {settings.name}, and `tls-ca-cert-file` or "
                       "param.ca")
-
-
-def warning(settings):
-    if settings.tls != NONE:
-        return None
-    if not driver.wants_tls():
-        return driver.TLS_IS_OFF
-    return "replicas do not authenticate the primary: set `tls-replication yes`"
 
 
 def derived_pem():
@@ -88,6 +84,7 @@ def renew(link):
 def context(settings):
     """For the driver's own connections to the port of the replication; None without TLS. As in
     the server's connections to a primary, the issuer counts and the name does not."""
+    check(settings)
     if settings.tls == NONE:
         return None
     import _ssl as ssl  # see TlsSocket
@@ -100,7 +97,6 @@ def context(settings):
             made.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
         return made
     prefix = "tls-client" if settings.get("tls-client-cert-file") else "tls"
-    check(settings)
     made.load_verify_locations(*authority(settings))
     made.load_cert_chain(settings.get(f"{prefix}-cert-file"), settings.get(f"{prefix}-key-file"),
                          settings.get(f"{prefix}-key-file-pass", ""))

@@ -19,6 +19,10 @@ DIVERGED, PROMOTED = "diverged", "promoted-"
 STALLED_S = 2
 #: Ends the pause of writes if the driver is killed.
 PAUSE_MS = 60_000
+#: How long a planned move waits for confirmations, before it asks the replicas itself.
+CONFIRM_MS = 200
+#: What WAIT adds to the stream. A replica answers with the offset before it.
+GETACK = b"*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n"
 NO_PERSISTENCE = "persistence is off: the data is lost if all its servers stop"
 OUTDATED = "its files are outdated: the server ended with data that it had not saved"
 
@@ -52,6 +56,24 @@ def cannot_begin_log(info):
 
 def follow_nobody(link, why=""):
     link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", why))
+
+
+def request_confirmations(link):
+    """Makes the replicas confirm at once, which is quicker than a TLS connection to each.
+
+    Returns an offset after which the stream has a GETACK, or None. WAIT sends one only after a
+    write of its own client, hence the message; and only while no pause is in force.
+    """
+    info = link.info()
+    confirmed = peers.replicas(info).values()
+    if all(offset >= history(info)[1] for offset in confirmed):
+        return None
+    try:
+        answers = link.batch(("CLIENT", "UNPAUSE"), ("PUBLISH", "__failoverd__", "move"),
+                             ("ROLE",), ("WAIT", len(confirmed), CONFIRM_MS))
+    except Refusal:
+        return None
+    return answers[2][1]
 
 
 def renew_secret(link):
@@ -181,8 +203,7 @@ class Copy:
                 tls.renew(link)
             except (OSError, Refusal) as error:
                 facts["detail"] = f"cannot put the new secret in force: {error}"
-        if facts["detail"] not in (None, NO_PERSISTENCE):
-            facts["ready"] = "no"
+        facts.update({"ready": "no"} if facts["detail"] else {"detail": self.warning()})
         if is_primary:
             return {"state": "primary", **facts, **{
                 f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
@@ -211,12 +232,21 @@ class Copy:
             return f"the server cannot save to {self.settings.directory}: is the disk full?"
         if self.was_log_turned_off(info):
             return "the append-only file is off: run `CONFIG SET appendonly yes`"
-        return tls.warning(self.settings) or (None if self.settings.persists else NO_PERSISTENCE)
+        try:
+            return tls.check(self.settings)
+        except Failure as failure:
+            return failure
+
+    def warning(self):
+        """A risk that the administrator has chosen. The copy is ready in spite of it."""
+        if self.settings.tls == tls.NONE:
+            return driver.TLS_IS_OFF
+        return None if self.settings.persists else NO_PERSISTENCE
 
     def follows(self, info, ticket):
         """A ticket ends with the promotion for which it was made."""
         node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
-        if node and info["master_link_status"] != "up":
+        if node and info["master_link_status"] != "up" and ticket not in peers.confirmed_tickets:
             try:
                 return node if peers.Primary(self.settings, node, 0.2).ticket == ticket else None
             except (OSError, Failure):
@@ -379,7 +409,7 @@ class Copy:
         with driver.Heartbeat(f"copying from {primary.node}"):
             self.halt(saves=True)
             self.check()
-            self.files.set_aside(driver.variable("DATA_ID"))
+            self.files.set_aside()
             link = self.launch_private()
             try:
                 self.note_transient()
@@ -423,11 +453,14 @@ class Copy:
     def drain(self, link):
         """Holds writes back, and waits until the replicas have the rest."""
         # A ping is part of the stream: it would put this copy ahead of the next primary.
-        link.batch(("CONFIG", "SET", "repl-ping-replica-period", 2**31 - 1),
-                   ("CLIENT", "PAUSE", PAUSE_MS, "WRITE"))
+        link.call("CONFIG", "SET", "repl-ping-replica-period", 2**31 - 1)
+        asked_at = request_confirmations(link)
+        link.call("CLIENT", "PAUSE", PAUSE_MS, "WRITE")
         info = link.info()
         end = int(info["master_repl_offset"])
-        for node in [node for node, offset in peers.replicas(info).items() if offset < end]:
+        # If the stream has grown by no more than the GETACK, no client has written since.
+        needed = asked_at if asked_at == end - len(GETACK) else end
+        for node in [node for node, offset in peers.replicas(info).items() if offset < needed]:
             try:
                 # Asked directly, because a replica confirms only once a second.
                 self.wait_offset(peers.reach(self.settings, node, STALLED_S)[1], end)

@@ -18,7 +18,7 @@ from driver import Failure
 from . import programs
 from .mark import NONE, OWN, TEMPORARY, Mark, has_files
 
-ANSWER_S = 10
+ANSWER_S, MAX_DELETIONS = 10, 10
 REPLACED = f"{TEMPORARY}/replaced"
 
 
@@ -96,7 +96,8 @@ async def fetch(source):
     has_changed = await programs.fetch_files(source, REPLACED)
     # That all files have gone at once is more likely an accident than a wish.
     if has_changed and not has_files() and os.path.isdir(REPLACED) and os.listdir(REPLACED):
-        os.renames(REPLACED, aside.name(OWN, is_foreign=False))
+        os.renames(REPLACED, aside.name(OWN, is_foreign=False) + aside.DELETED)
+        await asyncio.to_thread(aside.prune, OWN, aside.DELETED, MAX_DELETIONS)
     return has_changed
 
 
@@ -109,11 +110,10 @@ async def rebuild(node, data_id, former, stop):
         if former and former.id == NONE:
             partial = Mark(NONE, former.term, former.position + 1)
         else:
-            is_foreign = not former or former.id != data_id
-            partial = Mark(NONE, os.path.basename(aside.name(OWN, is_foreign)))
+            partial = Mark(NONE, os.path.basename(aside.name_for(OWN, former and former.id)))
         # The report comes first, because a later attempt no longer knows the former id.
         is_new_report = (former and former.id != NONE and aside.is_unexpected(former.id)
-                         and not aside.status(OWN))
+                         and not aside.is_reported(OWN))
         if is_new_report:
             aside.report(OWN)
         partial.create()
@@ -128,5 +128,5 @@ async def rebuild(node, data_id, former, stop):
         else:
             os.rmdir(place)
             if is_new_report:
-                aside.clear(OWN)
+                aside.withdraw_report(OWN)
         Mark(data_id, source.term, position).create()

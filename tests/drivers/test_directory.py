@@ -178,7 +178,7 @@ def test_nothing_is_copied_from_an_empty_directory(make, how):
     assert beta.files() == {"first": "1"}
 
 
-def test_when_all_files_are_deleted_the_replica_keeps_them_aside_each_time(make):
+def test_when_all_files_are_deleted_the_replica_keeps_the_last_ten_versions(make):
     alpha, beta = pair(make, interval=0.1)
     for turn in range(11):
         alpha.put(first=str(turn))
@@ -186,7 +186,7 @@ def test_when_all_files_are_deleted_the_replica_keeps_them_aside_each_time(make)
         (alpha.data / "first").unlink()
         beta.catch_up(alpha)
     assert beta.files() == {}
-    assert beta.aside() == [{"first": str(turn)} for turn in range(11)]
+    assert beta.aside() == [{"first": str(turn)} for turn in range(1, 11)]
 
 
 def test_nothing_is_copied_from_a_restarted_primary_or_from_other_data(make):
@@ -325,3 +325,14 @@ def test_mistakes_are_named(make):
         "status", PARAM_path=alpha.data)["detail"]
     assert "ReadWritePaths=" in alpha.status()["detail"]
     alpha.refuses("create", "ReadWritePaths=")
+
+
+def test_copies_from_takeovers_are_reported_when_they_pile_up_and_deleted_by_clear(make):
+    _, beta = pair(make, interval=NEVER)
+    beta.run("stop")
+    for turn in range(6):
+        assert "kept" not in beta.status()
+        beta.put(lost=str(turn))
+        beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")
+    assert beta.status()["kept"] == "yes" and len(beta.aside()) == 6
+    assert "kept" not in beta.run("clear") and beta.aside() == [{"lost": "5"}]

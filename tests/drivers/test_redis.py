@@ -148,6 +148,16 @@ def test_planned_moves_lose_nothing_and_copy_nothing(make, product, persistence)
     assert old.aside() == new.aside() == []
 
 
+@pytest.mark.parametrize("product", PROGRAMS)
+def test_demote_does_not_connect_to_a_replica_that_keeps_up(make, product):
+    alpha, beta = pair(make, product=product)
+    beta.ask("config", "resetstat")
+    alpha.put("last")
+    demoted = alpha.run("demote", REASON="move")
+    assert "total_connections_received:1" in beta.ask("info", "stats").split()
+    assert "last" in beta.keys() and beta.status()["position"] == demoted["position"]
+
+
 def test_demote_waits_for_a_replica_that_is_behind(make):
     alpha, beta = pair(make)
     beta.signal(signal.SIGSTOP)
@@ -661,3 +671,12 @@ tls-ca-cert-file {certificate}\n""")
     alpha.put("first")
     beta.join(alpha)
     assert beta.keys() == {"first"} and f"master_port:{PORT + 1}" in beta.ask("info")
+
+
+@pytest.mark.ci
+def test_clear_deletes_only_copies_that_could_have_been_rewound(make):
+    _, beta = pair(make)
+    for proof in "no", "yes", "yes":
+        beta.run("rebuild", PRIMARY="alpha", MAY_REWIND=proof)
+    unproved, _, newest = beta.aside()
+    assert "kept" not in beta.run("clear") and beta.aside() == [unproved, newest]

@@ -123,20 +123,36 @@ def test_the_administrators_certificates_are_verified_with_the_authority(make):
     assert primary_port(beta) == PORT + 1 and "detail" not in beta.status()
 
 
-@pytest.mark.parametrize("cause", ["param.tls", "tls-replication"])
-def test_replication_without_tls_is_reported(make, cause):
+def serve_clients_by_tls(node):
+    give(own := issue(node.top / "own"), node.user)
+    node.config.write_text(f"{node.config.read_text()}tls-port {PORT + 1}\n"
+                           f"tls-cert-file {own}\ntls-key-file {own}\ntls-auth-clients no\n")
+
+
+@pytest.mark.ci
+def test_tls_for_clients_does_not_turn_off_the_authentication_of_the_primary(make):
+    _, beta = pair(make)
+    serve_clients_by_tls(beta)
+    for verb in "follow", "rebuild":
+        beta.refuses(verb, "tls-replication yes", PRIMARY="alpha")
+    assert beta.status()["ready"] == "no"
+    facts = beta.run("stop")
+    assert facts["state"] == "broken" and "tls-replication yes" in facts["detail"]
+    for verb in "start", "create":
+        beta.refuses(verb, "tls-replication yes")
+
+
+@pytest.mark.parametrize("has_tls_port", [False, True])
+def test_replication_without_tls_is_reported_and_leaves_the_copy_ready(make, has_tls_port):
     alpha, beta = make("alpha"), make("beta")
     for node in alpha, beta:
-        if cause == "param.tls":
-            node.variables["PARAM_tls"] = "no"
-            continue
-        give(own := issue(node.top / "own"), node.user)
-        node.config.write_text(f"{node.config.read_text()}tls-port {PORT + 1}\n"
-                               f"tls-cert-file {own}\ntls-key-file {own}\ntls-auth-clients no\n")
+        node.variables["PARAM_tls"] = "no"
+        if has_tls_port:
+            serve_clients_by_tls(node)
     alpha.seed()
     beta.join(alpha)
-    for node in alpha, beta:
-        assert re.search(f"not authenticate.*{cause}", node.status()["detail"])
+    for facts in alpha.status(), beta.status():
+        assert re.search("not authenticate.*param.tls", facts["detail"]) and "ready" not in facts
 
 
 def test_the_port_of_the_replication_can_be_chosen(make):

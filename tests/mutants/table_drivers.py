@@ -76,4 +76,8 @@ DRIVERS = [
         "postgresql-old-secret-accepted", "drivers/postgres/access.py",
         "put_in_force(server, REJECT)", "pass", "a replica accepts no earlier secret",
         by("postgresql_access", "a_replica_without_the_new_secret_does_not_accept_the_old_one")),
+    Mutant(
+        "clear-deletes-any-copy", "drivers/aside.py", "TAKEOVER * is_expected", "TAKEOVER",
+        "only a copy that could have been rewound is ever deleted",
+        by("redis", "clear_deletes_only_copies_that_could_have_been_rewound")),
 ]
