@@ -24,6 +24,7 @@ from peers import PEER_MEASUREMENTS
 from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 from restart import measure_restart
+from replicated import measure_replicated_moves
 from takeovers import measure_gated_takeover, measure_takeover
 from waiting import measure_clients
 from wine import measure_windows, measure_windows_move
@@ -164,6 +165,7 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
 ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows,
+        "replicated-move": measure_replicated_moves,
         "windows-move": measure_windows_move, "calm": measure_calm, "clients": measure_clients,
         "database": measure_database}
 
@@ -177,10 +179,11 @@ def parse():
                         ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
                         "clients (that wait on a TCP connection, beside keepalived; as root); "
                         "database (PostgreSQL, beside Patroni; boots containers, as root); "
+                        "replicated-move (PostgreSQL and Redis, beside another build; as root); "
                         "windows (under wine); windows-move (likewise, beside another "
                         "failoverd.exe); calm (half an hour without a fault)")
     parser.add_argument("--other", type=Path, metavar="PROGRAM",
-                        help="the failoverd of beside or windows-move")
+                        help="the failoverd of beside, replicated-move or windows-move")
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
     parser.add_argument("--runs", type=int,
                         help="of what is done again and again (takeovers and moves 30, faults 20, "
@@ -197,7 +200,7 @@ def parse():
     options = parser.parse_args()
     options.rows = [name for row in options.rows or MEASUREMENTS
                     for name in GROUPS.get(row, [row])]
-    if options.other is None and {*BESIDE, "windows-move"} & set(options.rows):
+    if options.other is None and {*BESIDE, "replicated-move", "windows-move"} & set(options.rows):
         parser.error("that row needs --other with the program of another build")
     unknown = [row for row in options.rows if row not in ROWS]
     if unknown:

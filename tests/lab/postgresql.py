@@ -48,11 +48,11 @@ class PostgresCluster(Cluster):
             return "only root can become the user postgres"
         return None if installed_version() else "postgresql is not installed"
 
-    def __init__(self, lab, keys=None, timing="lan", **wishes):
+    def __init__(self, lab, keys=None, timing="lan", drivers=paths.DRIVERS, **wishes):
         self.version = installed_version()
         # The user postgres may be unable to read the source tree.
         lab.directory.chmod(0o755)
-        drivers = shutil.copytree(paths.DRIVERS, lab.directory / "drivers")
+        drivers = shutil.copytree(drivers, lab.directory / "drivers")
         compileall.compile_dir(drivers, quiet=1)
         self.resource = {"type": "replicated", "driver": drivers / "postgresql",
                          "user": "postgres", **(keys or {})}
