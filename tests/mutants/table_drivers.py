@@ -80,4 +80,12 @@ DRIVERS = [
         "clear-deletes-any-copy", "drivers/aside.py", "TAKEOVER * is_expected", "TAKEOVER",
         "only a copy that could have been rewound is ever deleted",
         by("redis", "clear_deletes_only_copies_that_could_have_been_rewound")),
+    Mutant(
+        "drbd-snapshot-believed", "drivers/drbd", "return is_older or ", "return ",
+        "a restored snapshot is not promoted",
+        by("drbd_restores", "a_restored_snapshot_is_not_reported_as_the_data")),
+    Mutant(
+        "drbd-kept-disk-rewound", "drivers/drbd", " and not disk.is_kept()", "",
+        "a disk that is kept is not overwritten",
+        by("drbd_restores", "a_disk_stays_kept_after_a_reboot_and_with_a_later_proof")),
 ]

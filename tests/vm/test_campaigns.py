@@ -68,8 +68,7 @@ class AttendedCampaign(Campaign):
         def attend(name):
             status = self.cluster.status(name)
             if status and status.copy(self.role, name)["kept_aside"]:
-                self.cluster.guests[name].must(
-                    f"drbdsetup down failoverd-files-disk && wipefs --all {DISK} || true")
+                self.cluster.guests[name].run(f"wipefs --all {DISK}")
             return status and status.is_in_sync(self.role, name) \
                 and status.copy(self.role, name)["reason"] is None
 

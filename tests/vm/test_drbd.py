@@ -84,13 +84,17 @@ class Node:
         self.guest.run("fuser -skMm /mnt; umount /mnt")
         self.run("stop")
         self.guest.run("umount /mnt")
-        self.must(f"blkdiscard -fz {DISK}")
+        self.must(f"blkdiscard -fz {DISK}; rm -f /var/lib/drbd/failoverd-*")
+
+    def wipe_as_advised(self):
+        self.must(self.run("status")["detail"].split("`")[1])
+        assert self.run("status") == {"state": "empty"}
 
 
 @pytest.fixture(scope="module")
 def machines(guests_are_possible, tmp_path_factory):
     def furnish(root):
-        shutil.copytree(paths.ROOT / "drivers", root / "drivers")
+        shutil.copytree(paths.DRIVERS, root / "drivers")
         write(root, "etc/drbd.d/other.res", OTHER_RESOURCE)
         inside(root, "python3", "-m", "compileall", "-q", "/drivers")
     place = tmp_path_factory.mktemp("image")
@@ -248,12 +252,55 @@ def test_split_brain_after_both_lost_power_heals(pair):
     assert beta.stored() >= last
     beta.must("mount /dev/drbd0 /mnt; echo 9999999 >/mnt/blocks; umount /mnt")
     assert alpha.attempt("rebuild", PRIMARY="beta", MAY_REWIND="no") != 0
+    alpha.power_cycle()
     assert alpha.run("status")["kept"] == "yes"
+    assert alpha.attempt("rebuild", PRIMARY="beta") != 0 and " is kept " in alpha.output
+    alpha.wipe_as_advised()
     beta.run("status")
     join(alpha, beta)
     beta.run("demote")
     alpha.run("promote", WAIT_FOR="beta")
     assert alpha.stored() == 9999999
+
+
+def test_writes_that_a_stale_primary_lacks_are_kept_until_the_disk_is_wiped(pair):
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    beta.run("stop")
+    alpha.run("wait-for")
+    alpha.must("mount /dev/drbd0 /mnt; echo 9999999 >/mnt/blocks; umount /mnt")
+    alpha.run("stop")
+    lead(beta)
+    for proof in "no", "yes":
+        assert alpha.attempt("rebuild", PRIMARY="beta", MAY_REWIND=proof) != 0
+        facts = alpha.run("status")
+        assert (facts["state"], facts["kept"]) == ("diverged", "yes")
+        beta.run("status")
+    assert int(alpha.must(f"mount -rt ext4 {DISK} /mnt; cat /mnt/blocks; umount /mnt")) == 9999999
+    alpha.wipe_as_advised()
+    join(alpha, beta, MAY_REWIND="no")
+    assert "kept" not in alpha.run("status")
+    # A replica that was only restarted has nothing to keep.
+    alpha.run("stop")
+    beta.run("wait-for")
+    join(alpha, beta, MAY_REWIND="no")
+
+
+def test_restored_snapshot_is_not_promoted_and_is_copied_in_full(pair):
+    """DRBD itself takes the snapshot for the disk as it was when it was disconnected."""
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    beta.must(f"dd if={DISK} of=/snapshot bs=1M iflag=direct")
+    alpha.must("mount /dev/drbd0 /mnt; echo 9999999 >/mnt/blocks; umount /mnt")
+    beta.run("stop")
+    alpha.run("wait-for")
+    beta.must(f"dd if=/snapshot of={DISK} bs=1M oflag=direct; rm /snapshot")
+    facts = beta.run("status")
+    join(beta, alpha)
+    alpha.run("demote")
+    beta.run("promote", WAIT_FOR="alpha")
+    assert beta.stored() == 9999999
+    assert "id" not in facts and "snapshot" in facts["detail"]
 
 
 def test_part_of_a_copy_is_never_promoted(blank):
