@@ -147,6 +147,18 @@ static bool confirm_seed(const cJSON *role, const char *node)
 	       prompt_confirm("Begin without data?");
 }
 
+/* A setup script may repeat the command after a disaster, when the role needs more than that. */
+static void print_seeded(const cJSON *role, const char *name)
+{
+	const char *outage = json_string(json_get(role, "replication"), "outage", NULL);
+
+	(void)printf("%s is already seeded; nothing was changed\n", name);
+	if (outage != NULL)
+		(void)printf("%s %s\nas a last resort, `failoverd move %s NODE --accept-data-loss` "
+		             "continues from the copy on NODE\n",
+		             name, outage, name);
+}
+
 static enum exit_code run_seed(const struct options *options)
 {
 	const char *name = options->operands[0], *node = options->operands[1];
@@ -157,7 +169,7 @@ static enum exit_code run_seed(const struct options *options)
 	const bool accepts_loss = option_is_set(options, &loss_option);
 
 	if (is_seeded)
-		(void)printf("%s is already seeded; nothing was changed\n", name);
+		print_seeded(role, name);
 	else if (result == EXIT_DONE)
 		result = check_target(options, status, node);
 	/* Nothing is announced that the daemon is about to refuse. */

@@ -45,6 +45,7 @@ static void put_succession(struct writer *out, const struct succession *successi
 	writer_put(out, forcing->maker, 8);
 	put_generation(out, forcing->basis);
 	writer_append(out, (const uint8_t *)forcing->reason, sizeof forcing->reason);
+	writer_put(out, forcing->recovery, 4);
 }
 
 static void put_body(struct writer *out, const struct durable *durable)
@@ -230,6 +231,7 @@ static bool get_succession(struct reader *body, uint64_t version, struct durable
 	get_generation(body, &forcing->basis);
 	for (size_t i = 0; i < sizeof forcing->reason; i++)
 		forcing->reason[i] = (char)reader_take(body, 1);
+	forcing->recovery = version > 1 ? (uint32_t)reader_take(body, 4) : 0;
 	if (flags > SUCCESSION_FLAGS || (version > 1 && (flags & FLAG_JOINING) != 0) ||
 	    kind >= CHANGE_KINDS)
 		return false;

@@ -18,7 +18,8 @@
  *         generation (force 4, tag 4, number 4), flags 1 (1 unsettled, 2 joining, 4 the others were
  *         off, 8 contested), promised ballot 8, accepted ballot 8, accepted change (kind 1, member
  *         8, state id 4), and of the last force its maker 8, the generation that it replaced 12,
- *         and its reason 80; since version 2, which has no flag for joining, the cluster id 8
+ *         and its reason 80; since version 2, which has no flag for joining, the id of the last
+ *         unclean recovery 4 and the cluster id 8
  *   -  32 BLAKE2b-256 of everything before
  */
 #pragma once
@@ -32,7 +33,7 @@
 enum {
 	STATE_FILE_VERSION = 2,
 	STATE_FILE_OLDEST_VERSION = 1,
-	STATE_FILE_SUCCESSION_BYTES = 70 + FORCE_REASON_BYTES,
+	STATE_FILE_SUCCESSION_BYTES = 74 + FORCE_REASON_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
 	STATE_FILE_BODY_BYTES = 39 + 12 * MEMBERS_MAX + (50 + IN_SYNC_SET_BYTES) * ROLES_MAX +

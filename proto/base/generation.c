@@ -45,7 +45,7 @@ static bool is_legacy_first(const struct succession *succession)
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters)
 {
 	static const char word[] = "generation";
-	uint8_t bytes[sizeof word + 8 + 4 * MEMBERS_MAX + 12 + 8 + 1 + 12 + 8];
+	uint8_t bytes[sizeof word + 8 + 4 * MEMBERS_MAX + 12 + 8 + 1 + 12 + 4 + 8];
 	struct writer writer = {bytes, sizeof bytes, sizeof word};
 	if (is_legacy_first(succession))
 		return voters_digest(voters);
@@ -57,9 +57,17 @@ uint64_t generation_digest(const struct succession *succession, const struct vot
 	writer_put(&writer, succession->forcing.maker, 8);
 	writer_put(&writer, succession->forcing.others_are_off, 1);
 	put_id(&writer, succession->forcing.basis);
+	if (succession->forcing.recovery != 0)
+		writer_put(&writer, succession->forcing.recovery, 4);
 	if (succession->cluster_id != CLUSTER_ID_LEGACY)
 		writer_put(&writer, succession->cluster_id, 8);
 	return hash_id(bytes, writer.used);
+}
+
+uint32_t succession_lineage(const struct succession *succession)
+{
+	const uint32_t recovery = succession->forcing.recovery;
+	return recovery != 0 ? recovery : succession->id.force;
 }
 
 bool succession_is_blank(const struct succession *succession)
@@ -95,6 +103,8 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 		return false;
 	if (succession->id.force == 0 ? succession->id.tag != 0 || forcing->maker != 0
 	                              : forcing->maker == 0)
+		return false;
+	if (forcing->recovery != 0 && succession->id.number == 0)
 		return false;
 	return succession->accepted == 0 ? change_equal(succession->change, (struct change){0})
 	                                 : change_apply(succession->change, &next);
@@ -153,7 +163,7 @@ bool change_apply(struct change change, struct voters *voters)
 	if (change.kind == CHANGE_ADD && change.member != 0 &&
 	    change.state_id != STATE_ID_UNKNOWN && !is_in && voters->count < MEMBERS_MAX)
 		insert(voters, change.member, change.state_id);
-	else if (change.kind == CHANGE_REMOVE && change.state_id == 0 && is_in && voters->count > 1)
+	else if (change.kind == CHANGE_REMOVE && is_in && voters->count > 1)
 		take_out(voters, change.member);
 	else
 		return false;

@@ -35,12 +35,13 @@ struct generation_id {
 	uint32_t number; /* changes since */
 };
 
-/* The last time that an operator forced the voters; all zero: never. */
+/* The last time that the voters were replaced without a majority; all zero: never. */
 struct forcing {
 	uint64_t maker;             /* the node where it was typed */
 	bool others_are_off;        /* no other member ran, or there is none */
 	struct generation_id basis; /* else: the generation that it replaced */
 	char reason[FORCE_REASON_BYTES];
+	uint32_t recovery; /* the id of the last unclean recovery since that force, or 0 */
 };
 
 enum change_kind {
@@ -53,8 +54,10 @@ enum { CHANGE_KINDS = CHANGE_REMOVE + 1 };
 /* How a successor differs from its generation. */
 struct change {
 	enum change_kind kind;
-	uint64_t member;   /* id; 0 unless one is added or removed */
-	uint32_t state_id; /* of a member that is added; else 0 */
+	uint64_t member; /* id; 0 unless one is added or removed */
+	/* The state id of a member that is added. A removal has 0, or the id of the unclean
+	 * recovery that it is; see proposal.c. */
+	uint32_t state_id;
 };
 
 /* What a member has on disk about its voters, beside their set. */
@@ -92,6 +95,9 @@ bool generation_same_force(struct generation_id a, struct generation_id b);
 uint64_t generation_epoch(struct generation_id id);
 /* Returns the number by which every page names a generation, with its cluster and voters. */
 uint64_t generation_digest(const struct succession *succession, const struct voters *voters);
+/* Returns a number that changes whenever committed records may have been lost: with a forced
+ * quorum, and with an unclean recovery. It is 0 until then. */
+uint32_t succession_lineage(const struct succession *succession);
 /* Whether the voters have never changed, nor begun to. */
 bool succession_is_blank(const struct succession *succession);
 /* Whether a member can have stored or said this. */

@@ -31,7 +31,7 @@ void in_sync_put(struct writer *writer, const struct in_sync_set *set)
 	if (count == 0)
 		return;
 	writer_put(writer, set->data, 4);
-	writer_put(writer, set->force, 4);
+	writer_put(writer, set->lineage, 4);
 	writer_put(writer, set->shrunk_s, 4);
 	writer_put(writer, set->floor, 8);
 	for (uint8_t i = 0; i < count; i++)
@@ -46,7 +46,7 @@ bool in_sync_get(struct reader *reader, struct in_sync_set *set)
 	if (count == 0 || count > IN_SYNC_MAX)
 		return count == 0;
 	set->data = (uint32_t)reader_take(reader, 4);
-	set->force = (uint32_t)reader_take(reader, 4);
+	set->lineage = (uint32_t)reader_take(reader, 4);
 	set->shrunk_s = (uint32_t)reader_take(reader, 4);
 	set->floor = reader_take(reader, 8);
 	for (uint8_t i = 0; i < count; i++) {

@@ -16,7 +16,7 @@ struct writer;
 struct in_sync_set {
 	uint32_t version;              /* counts the changes */
 	uint32_t data;                 /* the id that its copies have; never 0 with members */
-	uint32_t force;                /* the forced quorum under which it was written */
+	uint32_t lineage;              /* succession_lineage when the set was written */
 	uint32_t shrunk_s;             /* when it last lost a member, since 1970; for people */
 	uint64_t floor;                /* a position that each member has on disk */
 	uint64_t members[IN_SYNC_MAX]; /* ids; the unused are 0, and come last */

@@ -143,7 +143,7 @@ static enum copy_condition condition_of(const struct sources *from, const struct
 		               set_size(view->last_set) >= role->copies
 		           ? CONDITION_FOLLOWING
 		           : CONDITION_CATCHING_UP;
-	/* After a forced quorum the set does not count, but its members may well be current. */
+	/* A void set does not count, but its members may well be current. */
 	return set_has(view->last_set, copy->member) && !has_lost_data ? CONDITION_UNKNOWN
 	                                                               : CONDITION_STALE;
 }
@@ -216,7 +216,8 @@ bool member_view_copies(const struct member *m, uint8_t r, struct instant now,
 	view->has_quorum = self.quorum;
 	in_sync_fill_report(m, r, now, &from.own);
 	view->data = set->data;
-	view->is_forced = set->data != 0 && set->force != m->membership.stored.id.force;
+	view->is_void = set->data != 0 && set->lineage != succession_lineage(&m->membership.stored);
+	view->was_recovered = m->membership.stored.forcing.recovery != 0;
 	view->shrunk_s = set->shrunk_s;
 	view_primary(&from, view);
 	for (uint8_t i = 0; i < in_sync_count(set); i++)

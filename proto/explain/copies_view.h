@@ -59,8 +59,9 @@ struct copy_view {
 
 /* Sets have a bit for each index in setup.members. */
 struct copies_view {
-	uint32_t data;  /* its id; 0: the role is not seeded */
-	bool is_forced; /* a forced quorum may have lost a later set, so this one does not count */
+	uint32_t data;      /* its id; 0: the role is not seeded */
+	bool is_void;       /* a forced quorum or an unclean recovery may have lost a later set */
+	bool was_recovered; /* the later of those two was the recovery */
 	bool is_async;
 	bool has_quorum;
 	/* A node that is not heard renews its lease at a witness, so it may be the primary. */

@@ -150,7 +150,7 @@ static void take_rewindable(const struct member *m, struct role *role, const str
 	*proof = (struct rewind_proof){.epoch = kept->claim_epoch,
 	                               .primary = m->setup->self,
 	                               .needed = quorum_of(m->voters.count),
-	                               .force = m->membership.stored.id.force};
+	                               .lineage = succession_lineage(&m->membership.stored)};
 	for (uint8_t i = 0; i < COPIES_MAX && kept->rewindable[i] != 0; i++)
 		proof->nodes |= member_bit(member_index(m, kept->rewindable[i]));
 }

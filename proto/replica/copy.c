@@ -26,7 +26,7 @@ uint16_t copy_set_members(const struct member *m, uint8_t r)
 {
 	const struct in_sync_set *set = &m->roles[r].record.in_sync;
 	uint16_t members = 0;
-	if (set->force != m->membership.stored.id.force)
+	if (set->lineage != succession_lineage(&m->membership.stored))
 		return 0;
 	for (uint8_t i = 0; i < in_sync_count(set); i++)
 		members |= member_bit(member_index(m, set->members[i]));

@@ -164,7 +164,7 @@ static void propose(struct step *step, uint8_t r, struct in_sync_set set, uint16
 			set.members[count++] = m->setup->members[p].id;
 	while (count < IN_SYNC_MAX)
 		set.members[count++] = 0;
-	set.force = m->membership.stored.id.force;
+	set.lineage = succession_lineage(&m->membership.stored);
 	own->lead.excluded &= (uint16_t)~members;
 	record_write_set(step, r, &set);
 }
@@ -483,8 +483,9 @@ static void lead_update(struct step *step, uint8_t r)
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	struct leadership *lead = &role->replication.lead;
-	/* An owner that has kept its lease through a force has missed no set. */
-	if (lead->has_committed && role->record.in_sync.force != m->membership.stored.id.force)
+	/* An owner that has kept its lease through a force or a recovery has missed no set. */
+	if (lead->has_committed &&
+	    role->record.in_sync.lineage != succession_lineage(&m->membership.stored))
 		propose(step, r, role->record.in_sync, member_bit(m->setup->self));
 	if (!leads(m, r, step->now))
 		return;

@@ -47,7 +47,8 @@ static bool is_interrupted(const struct member *m, uint8_t r)
 	    state != COPY_UNKNOWN && state != COPY_REPLICA && state != COPY_PRIMARY;
 	const bool had_other_owner = proof->epoch != role->record.epoch && !owns(role);
 	return has_stopped || had_other_owner || role->claim.is_held || copy_is_rolled_back(m, r) ||
-	       role->replication.lead.seed != 0 || proof->force != m->membership.stored.id.force;
+	       role->replication.lead.seed != 0 ||
+	       proof->lineage != succession_lineage(&m->membership.stored);
 }
 
 static void drop_interrupted_voters(const struct step *step, struct rewind_proof *proof)
@@ -66,7 +67,7 @@ static void establish(struct step *step, uint8_t r, uint8_t primary, uint16_t no
 	*proof = (struct rewind_proof){.nodes = nodes & (uint16_t)~member_bit(m->setup->self),
 	                               .epoch = m->roles[r].record.epoch,
 	                               .primary = primary,
-	                               .force = m->membership.stored.id.force};
+	                               .lineage = succession_lineage(&m->membership.stored)};
 	/* One node of a pair can change the set alone only after it has fenced the other. */
 	proof->needed = m->setup->is_pair ? 1 : quorum_of(m->voters.count);
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {

@@ -113,7 +113,7 @@ struct rewind_proof {
 	/* The primary under which that was established, which may be this node. */
 	uint64_t epoch;
 	uint8_t primary;
-	uint32_t force;
+	uint32_t lineage;
 	/* The voters that have been heard ever since, each in one incarnation. */
 	uint16_t voters;
 	uint8_t needed; /* of those, for a majority of the voters of that time */

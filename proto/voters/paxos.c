@@ -61,11 +61,14 @@ static void enter(struct step *step, struct change change)
 {
 	const struct member *m = step->m;
 	struct generation_id id = m->membership.stored.id;
+	struct forcing forcing = m->membership.stored.forcing;
 	struct voters voters = m->voters;
 	if (id.number >= UINT32_MAX - 2 || !change_apply(change, &voters))
 		return;
 	id.number += voters.count == 1 ? 2 : 1;
-	membership_enter(step, member_cluster_id(m), id, &m->membership.stored.forcing, &voters);
+	if (change.kind == CHANGE_REMOVE && change.state_id != 0)
+		forcing.recovery = change.state_id;
+	membership_enter(step, member_cluster_id(m), id, &forcing, &voters);
 }
 
 /* The acceptors that desire the same as this member. */

@@ -3,7 +3,7 @@
  * The next change of the voters: one that may be decided already; else the removal of a voter that
  * lost its state; else one step towards the voters of the file, additions first. With
  * `drop_voter_after`, a voter that has long been silent is removed, too, and added again when it is
- * back. Members that see the same desire the same. No safety rests on any of this.
+ * back. Members that see the same desire the same. The safety of leases rests on none of this.
  */
 #include "proto/voters/proposal.h"
 
@@ -100,13 +100,34 @@ static void finish(struct scene *scene, struct change accepted)
 		scene->desired.change = accepted;
 }
 
+/* Whether the voters that still have their state know every committed record. A node of a pair that
+ * is current has been part of every majority (two_node.c). */
+static bool survivors_know_all(const struct scene *scene)
+{
+	const struct member *m = scene->m;
+	const uint8_t w = setup_passive(m->setup);
+	uint16_t survivors = scene->present;
+	if (w != NO_MEMBER && peer_counts(m, w, scene->now))
+		survivors |= member_bit(w);
+	return voters_among(m, survivors, &m->voters) >= quorum_of(m->voters.count) ||
+	       two_node_may_continue(m);
+}
+
+/*
+ * The survivors of a lost majority may have been away while it committed a smaller in-sync set. So
+ * their removal of a lost voter is an unclean recovery, which voids every in-sync set as a forced
+ * quorum does. All survivors have to propose the same id for it, and no earlier recovery may have
+ * had that id, so it is made from the random state id that the lost voter has now.
+ */
 static void remove_lost(struct scene *scene)
 {
 	const struct member *m = scene->m;
 	for (uint8_t i = 0; i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
-		if (p != NO_MEMBER && peer_has_lost_vote(m, p) && peer_is_fresh(m, p, scene->now))
-			consider_removal(scene, m->voters.ids[i]);
+		if (p == NO_MEMBER || !peer_has_lost_vote(m, p) || !peer_is_fresh(m, p, scene->now))
+			continue;
+		const uint32_t recovery = survivors_know_all(scene) ? 0 : peer_state_id(m, p) + 1;
+		consider(scene, (struct change){CHANGE_REMOVE, m->voters.ids[i], recovery});
 	}
 }
 

@@ -293,7 +293,12 @@ static enum code get_dropouts(struct reader *reader, struct heartbeat *heartbeat
 
 /* The sender's generation, and the choice of the next one. */
 
-enum { BIT_UNSETTLED = 1 << 0, BIT_OTHERS_OFF = 1 << 2, BIT_CONTESTED = 1 << 3 };
+enum {
+	BIT_UNSETTLED = 1 << 0,
+	BIT_RECOVERED = 1 << 1,
+	BIT_OTHERS_OFF = 1 << 2,
+	BIT_CONTESTED = 1 << 3,
+};
 
 static void put_id(struct writer *writer, struct generation_id id)
 {
@@ -337,6 +342,7 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	writer_put(writer,
 	           (succession->is_unsettled ? BIT_UNSETTLED : 0u) |
 	               (succession->is_contested ? BIT_CONTESTED : 0u) |
+	               (forcing->recovery != 0 ? BIT_RECOVERED : 0u) |
 	               (forcing->others_are_off ? BIT_OTHERS_OFF : 0u),
 	           1);
 	writer_put(writer, report->voters.count, 1);
@@ -353,6 +359,8 @@ static void put_generation(struct writer *writer, const struct heartbeat *heartb
 	put_change(writer, report->stance.proposal);
 	writer_put(writer, forcing->maker, 8);
 	put_id(writer, forcing->basis);
+	if (forcing->recovery != 0)
+		writer_put(writer, forcing->recovery, 4);
 	wire_put_text(writer, forcing->reason, sizeof forcing->reason);
 }
 
@@ -386,6 +394,7 @@ static enum code get_generation(struct reader *reader, struct heartbeat *heartbe
 	report->stance.proposal = get_change(reader);
 	forcing->maker = reader_take(reader, 8);
 	forcing->basis = get_id(reader);
+	forcing->recovery = (bits & BIT_RECOVERED) != 0 ? (uint32_t)reader_take(reader, 4) : 0;
 	wire_get_text(reader, forcing->reason, sizeof forcing->reason);
 	if (!reader->truncated && !generation_report_is_sound(report, heartbeat->voters))
 		return error_set(error, CODE_INVALID, "none that the sender can be in");

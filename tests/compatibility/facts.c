@@ -38,7 +38,7 @@ static void print_record(unsigned number, const struct record *record)
 	                             {"wanted", record->wanted},
 	                             {"set", set->version},
 	                             {"data", set->data},
-	                             {"force", set->force},
+	                             {"force", set->lineage},
 	                             {"shrunk", set->shrunk_s},
 	                             {"floor", set->floor},
 	                             {0}});

@@ -76,7 +76,7 @@ static void lie_of_a_set(struct game *g, struct in_sync_set *set)
 	set->version += set->version == 0;
 	set->data = take_data(g);
 	set->data += set->data == 0;
-	set->force = bits / 32 == 6;
+	set->lineage = bits / 32 == 6;
 	set->floor = take_position(g);
 }
 

@@ -72,8 +72,13 @@ REPLICAS = [
         "rolled-back-follows", ORDER, "if (copy_is_rolled_back(m, r)) {", "if (false) {",
         "it does not pass the floor while it is in the set", REPLICA),
     Mutant(
-        "set-outlasts-force", COPY, "if (set->force != m->membership.stored.id.force)",
+        "set-outlasts-force", COPY,
+        "if (set->lineage != succession_lineage(&m->membership.stored))",
         "if (false)", "a forced quorum may have lost a later set", REPLICA),
+    Mutant(
+        "set-outlasts-lost-majority", "proto/voters/proposal.c",
+        "survivors_know_all(scene) ? 0", "survivors_know_all(scene) || true ? 0",
+        "the survivors of a lost majority may lack a later set", ("proto/proposal", "sim:replicas")),
     Mutant(
         "promoted-while-behind", COPY, "other->position > own->position", "false",
         "of asynchronous copies the one with the highest position goes first", REPLICA),

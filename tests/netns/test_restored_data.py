@@ -195,6 +195,29 @@ def test_the_setup_script_on_reinstalled_hosts_starts_no_empty_database(cluster)
     assert not (cluster.data("alpha") / "failoverd.id").exists()
 
 
+@pytest.mark.parametrize("data", ["intact", "lost"])
+def test_a_stale_survivor_is_not_promoted_when_most_voters_have_lost_their_state(cluster, data):
+    """Only beta's state is left, and it still lists beta as in sync."""
+    cluster.power_off("beta")
+    cluster.commit(100)
+    cluster.power_off("alpha")
+    reinstall(cluster, "w1")
+    lose_state(cluster, "alpha")
+    if data == "lost":
+        shutil.rmtree(cluster.disk("alpha"))
+    for name in cluster.members:
+        cluster.power_on(name)
+    cluster.wait_admitted()
+
+    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
+    wait_problem(cluster, "because too many voters lost their state", *cluster.members)
+    wait_problem(cluster, "beta is at position", "alpha")
+    assert "move db NODE --accept-data-loss" in cluster.must("alpha", "seed", ROLE, "alpha")
+    best, rows = ("alpha", 100) if data == "intact" else ("beta", 0)
+    cluster.must("w1", "move", ROLE, best, "--accept-data-loss")
+    assert cluster.wait_in_sync() == best and cluster.count() == rows
+
+
 def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
     cluster.commit(100)
     cluster.power_off("beta")

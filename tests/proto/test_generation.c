@@ -22,7 +22,7 @@ static struct heartbeat largest(void)
 	for (; report->voters.count < MEMBERS_MAX; report->voters.count++)
 		report->voters.ids[report->voters.count] = 10u + report->voters.count;
 	report->succession = (struct succession){
-	    CLUSTER_ID_LEGACY,     {1, 2, 3}, {10, true, {4, 5, 6}, ""}, true, true, 8, 7,
+	    CLUSTER_ID_LEGACY,     {1, 2, 3}, {10, true, {4, 5, 6}, "", 14}, true, true, 8, 7,
 	    {CHANGE_REMOVE, 11, 0}};
 	memset(report->succession.forcing.reason, 'x', FORCE_REASON_BYTES - 1);
 	report->stance = (struct stance){9, {CHANGE_REMOVE, 12, 0}, 13, {CHANGE_REMOVE, 13, 0}};
@@ -157,9 +157,8 @@ START_TEST(a_succession_that_contradicts_itself_is_not_sound)
 {
 	const struct voters voters = {1, {3}, {0}};
 	const struct succession rows[] = {
-	    {.is_unsettled = true},
-	    {.id.force = 1, .forcing.maker = 3, .is_contested = true},
-	    {.id.tag = 1},
+	    {.is_unsettled = true},  {.id.force = 1, .forcing.maker = 3, .is_contested = true},
+	    {.forcing.recovery = 1}, {.id.tag = 1},
 	    {.forcing.maker = 3},
 	};
 	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++)
@@ -185,12 +184,11 @@ START_TEST(changes_differ_by_kind_member_or_state)
 }
 END_TEST
 
-START_TEST(an_addition_needs_a_member_its_state_and_room_and_a_removal_names_no_state)
+START_TEST(an_addition_needs_a_member_its_state_and_room)
 {
 	struct voters voters = largest().generation.voters;
 	ck_assert(!change_apply((struct change){CHANGE_ADD, 5, 9}, &voters));
-	ck_assert(!change_apply((struct change){CHANGE_REMOVE, 10, 9}, &voters));
-	ck_assert(change_apply((struct change){CHANGE_REMOVE, 10, 0}, &voters));
+	ck_assert(change_apply((struct change){CHANGE_REMOVE, 10, 9}, &voters));
 	ck_assert(!change_apply((struct change){CHANGE_ADD, 0, 9}, &voters));
 	ck_assert(!change_apply((struct change){CHANGE_ADD, 5, STATE_ID_UNKNOWN}, &voters));
 	ck_assert(change_apply((struct change){CHANGE_ADD, 5, 9}, &voters));
@@ -222,7 +220,7 @@ int main(void)
 	    a_succession_that_contradicts_itself_is_not_sound,
 	    a_reason_without_an_end_is_not_sound,
 	    changes_differ_by_kind_member_or_state,
-	    an_addition_needs_a_member_its_state_and_room_and_a_removal_names_no_state,
+	    an_addition_needs_a_member_its_state_and_room,
 	    no_single_change_gives_a_voter_another_state_or_moves_two,
 	};
 	return suite_run(&(struct suite){.name = "generation"}, tests);

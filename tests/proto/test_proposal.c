@@ -181,6 +181,40 @@ START_TEST(a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_men
 	END_TEST
 }
 
+START_TEST(a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_record)
+{
+	enum { NEW_STATE = 7, UNCLEAN = NEW_STATE + 1 };
+	enum third { HOSTS, STORE, EMPTY_STORE, CURRENT_PAIR };
+	const struct {
+		const char *voters, *lost;
+		enum third third;
+		uint32_t recovery;
+	} rows[] = {
+	    {"ABC", "B", HOSTS, 0},       {"ABC", "BC", HOSTS, UNCLEAN},
+	    {"ABCDE", "BC", HOSTS, 0},    {"ABCD", "BC", HOSTS, UNCLEAN},
+	    {"ABE", "B", STORE, 0},       {"ABE", "B", EMPTY_STORE, UNCLEAN},
+	    {"AB", "B", CURRENT_PAIR, 0}, {"AB", "B", HOSTS, UNCLEAN},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		const bool has_store = rows[i].third == STORE || rows[i].third == EMPTY_STORE;
+		struct solo *s =
+		    running(rows[i].voters, rows[i].voters, has_store ? "BCD" : "BCDE");
+		if (has_store)
+			solo_hear_passive(s);
+		s->m.passive.is_known = rows[i].third == STORE;
+		s->m.pair.is_current = rows[i].third == CURRENT_PAIR;
+		for (const char *lost = rows[i].lost; *lost != '\0'; lost++) {
+			s->m.peers[*lost - 'A'].relearning = true;
+			s->m.peers[*lost - 'A'].state_id = NEW_STATE;
+		}
+		const struct change expected = {CHANGE_REMOVE, MEMBER_ID + B, rows[i].recovery};
+		const struct proposal proposal = proposal_of(&s->m, (struct change){0}, s->now);
+		ck_assert_msg(change_equal(proposal.change, expected), "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(only_a_member_that_is_being_added_may_have_another_file)
 {
 	struct solo *s = running("A", "AB", "B");
@@ -208,6 +242,7 @@ int main(void)
 	    a_member_that_waits_for_its_own_vote_sees_no_hindrance,
 	    a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quorum,
 	    a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_mend_that,
+	    a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_record,
 	    only_a_member_that_is_being_added_may_have_another_file,
 	};
 	return suite_run(&(struct suite){.name = "proposal"}, tests);

@@ -81,12 +81,22 @@ static bool was_dropped(const struct world *world, uint8_t h)
 	       !voters_contain(&newest->voters, world->setup.members[h].id);
 }
 
-static bool counts_for_core(const struct world *world, uint8_t h)
+/* A store that has lost its votes, or holds those of an earlier cluster, has no vote until a
+ * majority of the members has reset it. */
+static bool store_has_state(struct world *world)
+{
+	const bool is_whole = store_is_whole(world);
+	if (!is_whole)
+		assumption_count(world, ASSUMPTION_STATES_SURVIVE);
+	return is_whole;
+}
+
+static bool counts_for_core(struct world *world, uint8_t h)
 {
 	if (was_dropped(world, h))
 		return false;
 	if (world->plan.members[h].is_passive)
-		return world->plan.members[h].votes && store_is_whole(world);
+		return world->plan.members[h].votes && store_has_state(world);
 	return world->plan.members[h].votes && !world->check.lost[h] &&
 	       !has_not_learned(world, h) && !has_old_copy(world, h) &&
 	       !world->plan.members[h].has_other_file;
@@ -521,7 +531,7 @@ bool heal_core(struct run *run)
 
 bool heal_is_majority_without(const struct run *run, uint8_t lost)
 {
-	const struct world *world = run->world;
+	struct world *world = run->world;
 	unsigned voters = 0, left = 0;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		voters += world->plan.members[h].votes;

@@ -51,7 +51,7 @@ static bool is_whole(const struct world *world, int64_t since)
 static bool has_current_copy(const struct world *world)
 {
 	const struct in_sync_set set = check_newest_record(world).in_sync;
-	if (set.force != voters_newest(world)->succession.id.force)
+	if (set.lineage != succession_lineage(&voters_newest(world)->succession))
 		return false;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];

@@ -34,6 +34,8 @@ static const struct restore_plot plots[] = {
     {"the primary's state is lost too", .absent = REPLICA, .state_restored = REST,
      .state_lost = PRIMARY, .late = PRIMARY},
     {"only a stale set survives", .absent = REPLICA, .state_lost = PRIMARY | REST, .late = PRIMARY},
+    {"a stale replica meets a reinstalled majority", .absent = REPLICA,
+     .state_lost = PRIMARY | REST, .data_lost = PRIMARY | REST},
     {"a majority is reinstalled", .state_lost = PRIMARY | REST, .data_lost = PRIMARY | REST,
      .late = REPLICA},
     {"only the data of a replica survives", .state_lost = EVERYBODY, .data_lost = PRIMARY | REST},

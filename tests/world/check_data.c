@@ -159,7 +159,7 @@ static bool must_have_all(const struct world *world, uint8_t h)
 {
 	const struct data_check *data = &world->check.data;
 	return !world->plan.is_async && !set_has(data->unnoticed, h) && !was_split(world) &&
-	       !check_has_forgotten(world);
+	       !world->check.is_rolled_back;
 }
 
 void check_data_start(struct world *world, uint8_t h)
@@ -185,7 +185,7 @@ static void check_loss(struct world *world, uint8_t h)
 	data->excused += !world->plan.is_async;
 	if (world->plan.is_async)
 		assumption_count(world, ASSUMPTION_COPY_SURVIVES);
-	else if (!check_may_forget(world))
+	else
 		assumption_count(world,
 		                 was_split(world) ? ASSUMPTION_FORCE : ASSUMPTION_RESTORE_NOTICED);
 }

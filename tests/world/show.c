@@ -108,7 +108,7 @@ static void show_copy(const struct world *world, uint8_t h, char line[SHOW_LINE_
 	         copy_word(db->state), db->id, db->log.branch, db->log.position,
 	         world->plan.is_async ? " (async)" : "", story_host(world, db->follows),
 	         db->waits_for, record.epoch, record.in_sync.version, members, record.in_sync.data,
-	         record.in_sync.floor, record.in_sync.force);
+	         record.in_sync.floor, record.in_sync.lineage);
 }
 
 void show_host(const struct world *world, uint8_t h, void (*print)(void *context, const char *line),

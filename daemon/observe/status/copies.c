@@ -55,7 +55,7 @@ static const char *driver_detail(const struct dataset *s, const struct copy_view
 
 static bool has_left_set(const struct dataset *s, const struct copy_view *copy)
 {
-	return s->view.shrunk_s != 0 && !s->view.is_forced && !copy->is_in_set &&
+	return s->view.shrunk_s != 0 && !s->view.is_void && !copy->is_in_set &&
 	       copy->condition != CONDITION_UNKNOWN;
 }
 
@@ -180,6 +180,23 @@ static void append_names(const struct dataset *s, uint16_t members, const char *
 	}
 }
 
+/* "; alpha is empty; beta is at position 4096", for an operator who has to choose a copy. */
+static void append_positions(const struct dataset *s, char out[COPIES_TEXT_BYTES])
+{
+	for (uint8_t i = 0; i < s->view.count; i++) {
+		const struct copy_view *copy = &s->view.copies[i];
+		const char *name = s->setup->members[copy->member].name;
+
+		if (copy->fault == FAULT_EMPTY)
+			text_append(out, COPIES_TEXT_BYTES, "; %s is empty", name);
+		else if (copy->fault == FAULT_FOREIGN)
+			text_append(out, COPIES_TEXT_BYTES, "; %s has other data", name);
+		else if (copy_is_seen(copy) && copy->position != 0)
+			text_append(out, COPIES_TEXT_BYTES, "; %s is at position %" PRIu64, name,
+			            copy->position);
+	}
+}
+
 /* The members of the set that only have to come back. */
 static uint16_t find_absent(const struct dataset *s)
 {
@@ -235,6 +252,7 @@ static void write_seed_advice(const struct dataset *s, char out[COPIES_TEXT_BYTE
 			            ": name the last primary in `failoverd seed %s NODE "
 			            "--accept-data-loss`; the other copies are kept aside",
 			            s->role->name);
+		append_positions(s, out);
 	}
 }
 
@@ -248,11 +266,14 @@ static void write_outage(const struct dataset *s, char out[COPIES_TEXT_BYTES])
 		return;
 	if (s->view.data == 0) {
 		write_seed_advice(s, out);
-	} else if (s->view.is_forced) {
+	} else if (s->view.is_void) {
 		text_append(out, COPIES_TEXT_BYTES,
-		            "has no copy that is known to be current, because quorum was forced; "
-		            "last known to be in sync: ");
+		            "has no copy that is known to be current, because %s; "
+		            "last known to be in sync: ",
+		            s->view.was_recovered ? "too many voters lost their state"
+		                                  : "quorum was forced");
 		append_names(s, s->view.last_set, ", ", out);
+		append_positions(s, out);
 	} else if (absent != 0) {
 		text_append(out, COPIES_TEXT_BYTES, "waits for ");
 		append_names(s, absent, " or ", out);
