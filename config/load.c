@@ -303,7 +303,7 @@ static void complete_config(struct config *config)
 	struct setup *setup = &config->setup;
 	const struct config_member *self =
 	    setup->self == NO_MEMBER ? NULL : &config->members[setup->self];
-	setup->cluster_id = name_id(config->cluster);
+	setup->name_hash = name_id(config->cluster);
 	setup->min_voters = (uint8_t)config->min_voters;
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		setup->members[i].id = witness_member_id(config, i);

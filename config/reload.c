@@ -78,7 +78,7 @@ bool cut_off_loses_state(const struct config *before, const struct config *after
 {
 	const struct setup *setup = &after->setup;
 
-	if (before->setup.cluster_id != setup->cluster_id) {
+	if (before->setup.name_hash != setup->name_hash) {
 		(void)snprintf(
 		    why, CUT_OFF_WHY_BYTES,
 		    "the cluster is renamed from %s to %s, and its members cannot keep their state "

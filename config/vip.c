@@ -40,7 +40,7 @@ static void give_station(struct config *config, uint8_t index)
 {
 	struct config_resource *resource = &config->resources[index];
 	if (resource->mac_is_virtual)
-		digest_station(config->setup.cluster_id, resource, resource->station);
+		digest_station(config->setup.name_hash, resource, resource->station);
 }
 
 /* Only the first address has probes; they check the whole resource. */

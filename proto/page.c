@@ -162,7 +162,7 @@ static bool has_stray(const struct member *m)
 static void fill_sender(const struct member *m, struct instant now, struct heartbeat *page)
 {
 	page->minor = WIRE_MINOR;
-	page->cluster = m->setup->cluster_id;
+	page->cluster = m->setup->name_hash;
 	page->cluster_id = m->membership.stored.cluster_id;
 	page->sender = m->self_id;
 	page->stamp = (struct stamp){m->incarnation, m->seq};

@@ -286,7 +286,7 @@ void check_directories(struct check *check)
 void check_state(struct check *check)
 {
 	const struct setup *setup = &check->config->setup;
-	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
+	const struct state_owner owner = {setup->name_hash, setup->members[setup->self].id};
 	struct durable durable = {0};
 	enum store_origin origin = STORE_NONE;
 	struct error text, error;

@@ -250,7 +250,7 @@ void member_keys_load(struct admission *admission, const struct config *config,
 	const struct setup *setup = &config->setup;
 	const struct public_key own = auth_public_key(secret);
 
-	admission->cluster = setup->cluster_id;
+	admission->cluster = setup->name_hash;
 	admission->pseudonym = envelope_pseudonym(&own, config->cluster);
 	admission->member_count = setup->member_count;
 	for (uint8_t i = 0; i < setup->member_count; i++) {

@@ -31,7 +31,7 @@ static void write_head(const struct config *config, uint8_t witness, uint64_t wr
 {
 	memcpy(head, purpose, PURPOSE_BYTES);
 	memcpy(head + PURPOSE_BYTES, config->members[witness].store.id, ID_BYTES);
-	put_number(head + PURPOSE_BYTES + ID_BYTES, config->setup.cluster_id);
+	put_number(head + PURPOSE_BYTES + ID_BYTES, config->setup.name_hash);
 	put_number(head + PURPOSE_BYTES + ID_BYTES + NUMBER_BYTES, writer);
 	put_number(head + NUMBER_AT, number);
 }

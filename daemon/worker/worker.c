@@ -63,7 +63,7 @@ static const struct kept *find_kept(struct daemon *daemon)
 
 	if (layers->memory == NULL)
 		return NULL;
-	shared_memory_claim(layers->memory, (struct memory_owner){setup->cluster_id,
+	shared_memory_claim(layers->memory, (struct memory_owner){setup->name_hash,
 	                                                          setup->members[setup->self].id});
 	if (!shared_memory_kept(layers->memory, &layers->kept))
 		return NULL;
@@ -231,7 +231,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 static enum code open_member(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
-	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
+	const struct state_owner owner = {setup->name_hash, setup->members[setup->self].id};
 	const struct store_hooks hooks = events_store_hooks(daemon);
 	const bool joins = join_flag_is_set(daemon->state_dir);
 	bool remembered = false;

@@ -101,7 +101,7 @@ struct setup_role {
 };
 
 struct setup {
-	uint64_t cluster_id;
+	uint64_t name_hash;     /* of the name of the cluster */
 	uint64_t config_digest; /* of the whole file's meaning */
 	struct timing timing;
 	struct span boot_wait; /* after its start a member waits so long for better ones */

@@ -133,7 +133,7 @@ static bool describe_config(struct work *work)
 
 	if (!read_config(work, work->operands[0], NULL))
 		return false;
-	printf("cluster %016" PRIx64 " has the digest %016" PRIx64 "\n", setup->cluster_id,
+	printf("cluster %016" PRIx64 " has the digest %016" PRIx64 "\n", setup->name_hash,
 	       setup->config_digest);
 	for (uint8_t i = 0; i < setup->role_count; i++)
 		printf("role %s has the digest %08" PRIx32 "\n", setup->roles[i].name,
@@ -148,7 +148,7 @@ static bool describe_config(struct work *work)
 		}
 		printf("resource %s is %08" PRIx32 ", and runs %016" PRIx64 "\n", resource->name,
 		       digest_identity(resource), digest_program(resource));
-		digest_station(setup->cluster_id, resource, station);
+		digest_station(setup->name_hash, resource, station);
 		if (resource->type == RESOURCE_VIP)
 			printf("resource %s would have the MAC address %s\n", resource->name,
 			       sodium_bin2hex(hex, sizeof hex, station, sizeof station));

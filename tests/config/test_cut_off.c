@@ -146,7 +146,7 @@ START_TEST(neither_a_member_nor_the_cluster_gets_another_name)
 
 	(void)snprintf(before->cluster, NAME_BYTES, "old");
 	(void)snprintf(after->cluster, NAME_BYTES, "new");
-	after->setup.cluster_id = name_id("new");
+	after->setup.name_hash = name_id("new");
 	ck_assert(cut_off_loses_state(before, after, "beta", why));
 	ck_assert_str_eq(why, "the cluster is renamed from old to new, and its members cannot keep "
 	                      "their state under another name: see RENAME THE CLUSTER OR A MEMBER "

@@ -80,7 +80,7 @@ START_TEST(references_become_indexes_and_names_become_ids)
 {
 	struct load *load = load_parts(members, role);
 	const struct setup *setup = &load->config.setup;
-	ck_assert_uint_eq(setup->cluster_id, name_id("ledger"));
+	ck_assert_uint_eq(setup->name_hash, name_id("ledger"));
 	ck_assert_uint_eq(setup->member_count, 3);
 	ck_assert_uint_eq(setup->members[2].id, name_id("w1"));
 	ck_assert(setup->members[1].is_node && !setup->members[2].is_node);

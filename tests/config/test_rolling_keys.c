@@ -275,7 +275,7 @@ static unsigned difference(const struct setup *a, const struct setup *b)
 	return (r->definition != s->definition ? DEFINITION : 0U) | (same ? 0U : IDENTITY) |
 	       (voters_digest(&x) != voters_digest(&y) ? VOTERS : 0U) |
 	       (memcmp(&a->timing, &b->timing, sizeof a->timing) != 0 ? TIMING : 0U) |
-	       (a->cluster_id != b->cluster_id ? CLUSTER : 0U);
+	       (a->name_hash != b->name_hash ? CLUSTER : 0U);
 }
 
 START_TEST(a_rolling_edit_of_a_key_is_what_its_row_says)

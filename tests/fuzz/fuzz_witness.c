@@ -20,7 +20,7 @@ static void fill(struct config *config, struct secret_key *secret)
 	static const uint8_t seed[crypto_sign_SEEDBYTES] = {1};
 
 	memset(config->members[WITNESS].store.id, '0', CONFIG_WITNESS_ID_BYTES - 1);
-	config->setup.cluster_id = 5;
+	config->setup.name_hash = 5;
 	config->setup.member_count = 2;
 	config->setup.members[WRITER].id = 11;
 	config->setup.members[WITNESS].id = 12;

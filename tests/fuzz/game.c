@@ -106,7 +106,7 @@ void game_speak(struct game *g, uint8_t sender, struct heartbeat *page)
 	stamp->seq++;
 	*page = (struct heartbeat){
 	    .minor = its->minor,
-	    .cluster = g->setup.cluster_id,
+	    .cluster = g->setup.name_hash,
 	    .sender = g->setup.members[sender].id,
 	    .stamp = *stamp,
 	    .timing = g->setup.timing,

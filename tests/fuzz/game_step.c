@@ -26,7 +26,7 @@ void game_tell(uint64_t count, const char *of_what)
 
 void game_setup(struct setup *setup, uint8_t bits)
 {
-	setup->cluster_id = 1;
+	setup->name_hash = 1;
 	setup->config_digest = 1;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
 	setup->drop_voter_after = span_ms(bits >= 192 ? 3000 : 0);

@@ -14,7 +14,7 @@ static const char *const names[CLUSTER_MEMBERS] = {"alpha", "beta", "w1"};
 
 static void fill_setup(struct setup *setup, uint8_t self, bool third_is_node)
 {
-	setup->cluster_id = name_id("test");
+	setup->name_hash = name_id("test");
 	setup->config_digest = 1;
 	setup->timing = (struct timing){span_ms(200), span_ms(2000), span_ms(500)};
 	setup->self = self;

@@ -41,7 +41,7 @@ struct succession succession_forced(uint8_t maker, bool others_are_off)
 
 static void fill_setup(struct setup *setup, uint8_t self, unsigned file)
 {
-	*setup = (struct setup){.cluster_id = 1,
+	*setup = (struct setup){.name_hash = 1,
 	                        .timing = {span_ms(200), span_ms(2000), span_ms(500)},
 	                        .self = self,
 	                        .member_count = PUPPETS,

@@ -17,7 +17,7 @@ static struct solo *configured(uint8_t members, uint8_t roles)
 	struct solo *s = calloc(1, sizeof *s);
 	ck_assert_ptr_nonnull(s);
 	s->setup = (struct setup){
-	    .cluster_id = 1,
+	    .name_hash = 1,
 	    .config_digest = 1,
 	    .timing = {span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(RELEASE_MS)},
 	    .member_count = members,

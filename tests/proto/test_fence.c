@@ -258,7 +258,7 @@ static void hear_off(struct cluster *c, uint8_t from, uint8_t to, int64_t ago_ms
 	static struct heartbeat page;
 	struct member *teller = &c->members[from], *m = &c->members[to];
 	memset(&page, 0, sizeof page);
-	page.cluster = m->setup->cluster_id;
+	page.cluster = m->setup->name_hash;
 	page.cluster_id = member_cluster_id(m);
 	page.sender = teller->self_id;
 	page.stamp = (struct stamp){teller->incarnation, ++teller->seq};

@@ -18,7 +18,7 @@ static uint8_t bytes[IMAGE_BYTES_MAX];
 
 static size_t write_image(void)
 {
-	setup = (struct setup){.cluster_id = 7, .config_digest = 8, .member_count = 1};
+	setup = (struct setup){.name_hash = 7, .config_digest = 8, .member_count = 1};
 	member.setup = &setup;
 	member.wake = INSTANT_NEVER;
 	member.roles[ROLES_MAX - 1].id = 9;
@@ -41,7 +41,7 @@ START_TEST(a_copy_equals_the_original)
 	ck_assert_int_eq(read_image(write_image()), CODE_OK);
 	member_read.setup = &setup;
 	ck_assert_int_eq(memcmp(&member_read, &member, sizeof member), 0);
-	ck_assert_uint_eq(setup_read.cluster_id, 7);
+	ck_assert_uint_eq(setup_read.name_hash, 7);
 }
 END_TEST
 
@@ -51,7 +51,7 @@ START_TEST(an_unknown_field_is_skipped_and_a_missing_one_is_zero)
 
 	bytes[FIRST_TAG_AT] ^= 1;
 	ck_assert_int_eq(read_image(length), CODE_OK);
-	ck_assert_uint_eq(setup_read.cluster_id, 0);
+	ck_assert_uint_eq(setup_read.name_hash, 0);
 	ck_assert_uint_eq(setup_read.config_digest, 8);
 	ck_assert_uint_eq(member_read.roles[ROLES_MAX - 1].id, 9);
 }

@@ -65,7 +65,7 @@ START_TEST(a_page_says_who_sends_it)
 	s->m.stray = true;
 	const struct heartbeat page = first_page(s);
 	ck_assert_uint_eq(page.minor, WIRE_MINOR);
-	ck_assert_uint_eq(page.cluster, s->setup.cluster_id);
+	ck_assert_uint_eq(page.cluster, s->setup.name_hash);
 	ck_assert_uint_eq(page.roles_id, roles_digest(&s->setup));
 	ck_assert(page.stray);
 	free(s);

@@ -104,7 +104,7 @@ static void hear_none(struct cluster *c, uint64_t seq, uint64_t heard)
 	const struct member *alpha = &c->members[ALPHA];
 	struct member *m = &c->members[THIRD];
 	memset(&page, 0, sizeof page);
-	page.cluster = m->setup->cluster_id;
+	page.cluster = m->setup->name_hash;
 	page.cluster_id = member_cluster_id(m);
 	page.sender = alpha->self_id;
 	page.stamp = (struct stamp){alpha->incarnation, seq};

@@ -24,7 +24,7 @@ static struct lab *lab_new(void)
 {
 	struct lab *lab = calloc(1, sizeof *lab);
 	ck_assert_ptr_nonnull(lab);
-	lab->setup = (struct setup){.cluster_id = 1,
+	lab->setup = (struct setup){.name_hash = 1,
 	                            .timing = {span_ms(200), span_ms(2000), span_ms(500)},
 	                            .self = ALPHA,
 	                            .member_count = MEMBERS,

@@ -80,7 +80,7 @@ START_TEST(an_owner_that_hears_a_later_decision_writes_none_and_gives_up)
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	page = (struct heartbeat){
 	    .minor = 1,
-	    .cluster = c->setups[ALPHA].cluster_id,
+	    .cluster = c->setups[ALPHA].name_hash,
 	    .cluster_id = member_cluster_id(&c->members[ALPHA]),
 	    .sender = c->members[THIRD].self_id,
 	    .stamp = {c->members[THIRD].incarnation, c->members[THIRD].seq + 1},

@@ -84,7 +84,7 @@ static struct endpoint *endpoint_of(struct world *world, uint8_t h)
 	memset(&end->original, 0, sizeof end->original);
 	end->sent_full_at = INSTANT_PAST;
 	memset(admission, 0, sizeof *admission);
-	admission->cluster = setup->cluster_id;
+	admission->cluster = setup->name_hash;
 	admission->pseudonym = envelope_pseudonym(&end->public, CLUSTER);
 	admission->member_count = setup->member_count;
 	for (uint8_t i = 0; i < setup->member_count; i++)

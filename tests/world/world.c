@@ -114,7 +114,7 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 {
 	const struct plan_member *member = &plan->members[self];
 	memset(setup, 0, sizeof *setup);
-	setup->cluster_id = name_id("world");
+	setup->name_hash = name_id("world");
 	setup->config_digest = 1u + member->has_other_file + 2u * member->other_definition;
 	setup->timing = member->timing;
 	setup->boot_wait = plan->boot_wait;

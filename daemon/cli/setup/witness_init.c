@@ -104,7 +104,7 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 	if (option_text(options, &user_option) != NULL)
 		(void)snprintf(member->user, sizeof member->user, "%s",
 		               option_text(options, &user_option));
-	config->setup.cluster_id = name_id(config->cluster);
+	config->setup.name_hash = name_id(config->cluster);
 	config->setup.member_count = 1;
 	account_fill(config);
 	return take_login(options, plan);
@@ -172,7 +172,7 @@ static enum exit_code try_store(const struct config *config)
 /* Whether this host was a member of the cluster before. */
 static bool has_state(const struct options *options, const struct setup *setup)
 {
-	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
+	const struct state_owner owner = {setup->name_hash, setup->members[setup->self].id};
 	enum store_origin origin = STORE_NONE;
 	struct durable durable;
 	struct error why, error;

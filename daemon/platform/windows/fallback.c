@@ -59,7 +59,7 @@ static struct network_address spare_for(const struct config *config,
                                         const struct config_resource *beside)
 {
 	const uint8_t last =
-	    (uint8_t)(1 + (config->setup.cluster_id % 254 + config->setup.self) % 254);
+	    (uint8_t)(1 + (config->setup.name_hash % 254 + config->setup.self) % 254);
 	const uint8_t four[ADDRESS_BYTES] = {169, 254, 255, last};
 	const uint8_t six[ADDRESS_BYTES] = {0xfd, 0x6b, 0x1c, 0xc0, 0x73, 0x60, [15] = last};
 	const bool is_four = beside->address.family == ADDRESS_IPV4;

@@ -160,7 +160,7 @@ static enum code compare_clocks(struct merge *merge, const char *const *paths, s
 	for (unsigned i = 0; code == CODE_OK && i < merge->count; i++) {
 		code = read_through(merge->players[i], clocks, error);
 		members[i] = merge->players[i]->member.self_id;
-		clusters[i] = merge->players[i]->setup.cluster_id;
+		clusters[i] = merge->players[i]->setup.name_hash;
 		if (code == CODE_OK && clusters[i] != clusters[0])
 			code = error_set(error, CODE_INVALID,
 			                 "%s and %s are recordings of different clusters", paths[0],

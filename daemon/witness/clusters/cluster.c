@@ -434,7 +434,7 @@ static enum code load_state(const struct cluster *cluster, const struct incarnat
 	char directory[FILE_PATH_BYTES], head[NAME_BYTES + 2];
 	const struct state_source source = {
 	    .directory = directory,
-	    .owner = {incarnation->setup.cluster_id,
+	    .owner = {incarnation->setup.name_hash,
 	              incarnation->setup.members[incarnation->setup.self].id},
 	    .log = cluster->site->log,
 	    .head = head,
@@ -514,7 +514,7 @@ static void use_ports(struct cluster *cluster, const struct config *config,
 static enum code open_store(struct cluster *cluster, const struct incarnation *incarnation,
                             struct error *error)
 {
-	const struct state_owner owner = {incarnation->setup.cluster_id,
+	const struct state_owner owner = {incarnation->setup.name_hash,
 	                                  incarnation->setup.members[incarnation->setup.self].id};
 	const struct store_hooks hooks = cluster_store_hooks(cluster);
 	char directory[FILE_PATH_BYTES];

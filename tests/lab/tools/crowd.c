@@ -155,7 +155,7 @@ static void make_group(struct group *group, unsigned number, const char *key, un
 	const struct setup *setup = &config.setup;
 	const struct voters voters = setup_voters(setup);
 	*group = (struct group){
-	    .id = setup->cluster_id,
+	    .id = setup->name_hash,
 	    .config = setup->config_digest,
 	    .generation = {.voters = voters, .succession.cluster_id = CLUSTER_ID_NONE},
 	    .role = setup->roles[0].id,
