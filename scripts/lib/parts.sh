@@ -56,7 +56,7 @@ packages_of() {
 		"${packages_test[@]}") ;;
 	agents) list=("${packages_machines[@]}" "${packages_test[@]}") ;;
 	drivers) list=("${packages_drivers[@]}") ;;
-	netns | mutants)
+	netns | mutants | versions)
 		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
 		;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;

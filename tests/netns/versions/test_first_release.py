@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster of 0.9.0 is upgraded: as the changelog says, and as an operator who has not read it."""
 
+import shutil
 import signal
 import subprocess
 import time
 
 import pytest
 
-from earlier import FIRST_RELEASE, build
-from lab import Role
+from earlier import FIRST_RELEASE, build, git
+from lab import Role, paths
+from lab.postgresql import PATIENCE, ROLE, PostgresCluster
 
 
 @pytest.fixture(scope="module", name="first_release")
@@ -61,3 +63,23 @@ def test_a_backup_from_before_the_upgrade_is_recognized(cluster):
     cluster.start("w1")
 
     cluster.wait_log("w1", "restored from a backup")
+
+
+def test_postgresql_keeps_its_rows_and_sets_nothing_aside(make, first_release, tmp_path):
+    subprocess.run(["tar", "-xC", tmp_path], check=True,
+                   input=git("archive", FIRST_RELEASE, "drivers").stdout)
+    cluster = make(PostgresCluster, drivers=tmp_path / "drivers")
+    for member in cluster.members.values():
+        member.install(first_release)
+        member.is_honest = False
+    cluster.boot().seed().commit(100)
+    kept = list(map(cluster.kept, cluster.nodes))
+    stop_and_upgrade(cluster)
+    shutil.copytree(paths.DRIVERS, cluster.lab.directory / "drivers", dirs_exist_ok=True)
+
+    cluster.start_all()
+
+    replica, = set(cluster.nodes) - {cluster.wait_in_sync()}
+    cluster.must(replica, "move", ROLE, replica, "--wait", timeout=PATIENCE)
+    assert cluster.wait_in_sync() == replica and cluster.count() == 100
+    assert list(map(cluster.kept, cluster.nodes)) == kept
