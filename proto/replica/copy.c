@@ -313,8 +313,10 @@ void copy_update(struct step *step, uint8_t r)
 	struct member *m = step->m;
 	struct replication *own = &m->roles[r].replication;
 	comparison_update(step, r);
-	if (another_may_write(m, r, step->now))
-		own->primary_at = step->now;
+	/* The other copy may have written until this node heard of its demotion. */
+	own->primary_at = another_may_write(m, r, step->now)
+	                      ? INSTANT_NEVER
+	                      : instant_earlier(own->primary_at, step->now);
 	if (copy_primary(m, r, step->now) == NO_MEMBER)
 		own->followed_epoch = 0;
 	if (!set_has(copy_set_members(m, r), m->setup->self) || own->lead.seed != 0)

@@ -197,6 +197,27 @@ START_TEST(an_asynchronous_copy_waits_for_one_that_is_ahead_and_can_take_over)
 }
 END_TEST
 
+START_TEST(a_status_from_before_the_news_of_a_demotion_makes_no_copy_unfit)
+{
+	struct solo *s = replicated_new("AB");
+	struct copy_status *own = &s->role->replication.status;
+	struct copy_report *other = &replicated_report(s, B)->copy;
+	own->is_async = true;
+	other->state = COPY_PRIMARY;
+	other->position = own->position + 1;
+	copy_update(solo_step(s), CLAIM_ROLE);
+	own->asked_at = instant_plus(s->now, span_ms(1));
+	s->now = instant_plus(s->now, span_ms(2));
+	other->state = COPY_REPLICA;
+	copy_update(solo_step(s), CLAIM_ROLE);
+	ck_assert(!copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	own->asked_at = s->now = instant_plus(s->now, span_ms(1));
+	copy_update(solo_step(s), CLAIM_ROLE);
+	ck_assert(copy_is_unfit(&s->m, CLAIM_ROLE, s->now));
+	free(s);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -207,6 +228,7 @@ int main(void)
 	    a_copy_below_what_it_had_on_disk_is_not_promoted,
 	    what_it_had_on_disk_outlasts_the_process,
 	    a_set_from_before_a_force_makes_no_copy_current,
+	    a_status_from_before_the_news_of_a_demotion_makes_no_copy_unfit,
 	};
 	const struct suite suite = {
 	    .name = "copy",
