@@ -100,6 +100,9 @@ struct passive {
 	uint64_t writes; /* roles whose votes the request writes, as a set */
 	bool completes;  /* it declares the record complete */
 	uint64_t needed; /* roles whose lease here rests on its vote */
+	/* The last two writes in this member's name that another process has made count as recent
+	 * until then; the newer one first. */
+	struct instant clone_write_until[2];
 };
 
 /* How the lease clock goes beside the oscillator of the host; see clock_correction.c. */

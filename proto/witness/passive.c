@@ -48,6 +48,8 @@
 
 /* Reads and renewals in a lease while its vote is needed. */
 enum { TIMES_PER_LEASE = 3 };
+/* A write of a clone is remembered for this many leases and reads. */
+enum { CLONE_RECENT_LEASES = 3 };
 
 bool passive_is_missing(const struct member *m, uint8_t r)
 {
@@ -66,6 +68,7 @@ void passive_begin(struct member *m, uint64_t version)
 	m->passive.highest = version;
 	m->passive.older_since = INSTANT_NEVER;
 	m->passive.asked_at = INSTANT_PAST;
+	m->passive.clone_write_until[0] = m->passive.clone_write_until[1] = INSTANT_PAST;
 	/* Unlike those of an earlier incarnation, if the incarnation was lost with the disk. */
 	m->passive.requests = m->random >> 1;
 }
@@ -550,6 +553,29 @@ static void vouch(struct step *step, uint8_t w, struct instant asked_at)
 	peer->vouches_late |= !instant_before(asked_at, m->abstain_until);
 }
 
+/* A clone that reaches the store but no member shows only by its writes. A single write proves
+ * nothing, because a request of an earlier process may land late. */
+static void note_writer(struct step *step, const struct witness_mark *mark)
+{
+	struct member *m = step->m;
+	struct passive *passive = &m->passive;
+	const struct span recent =
+	    span_times(span_plus(m->timing.lease, span_ms(WITNESS_READ_MS)), CLONE_RECENT_LEASES);
+	/* Each process counts its requests from a random number. */
+	const bool is_own = mark->by.incarnation == m->incarnation &&
+	                    passive->requests - mark->by.seq <= UINT32_MAX;
+	if (!passive->is_known || mark->version == passive->highest || mark->writer != m->self_id ||
+	    is_own)
+		return;
+	passive->clone_write_until[1] = passive->clone_write_until[0];
+	passive->clone_write_until[0] = instant_plus(step->now, recent);
+}
+
+bool passive_suspects_clone(const struct member *m, struct instant now)
+{
+	return instant_before(now, m->passive.clone_write_until[1]);
+}
+
 static void hear_newest(struct step *step, uint8_t w, const struct witness_votes *votes)
 {
 	struct member *m = step->m;
@@ -557,6 +583,7 @@ static void hear_newest(struct step *step, uint8_t w, const struct witness_votes
 	bool is_news = !only_renews(&passive->votes, votes);
 	if (votes->voters != 0 && votes->voters != force_mark(m))
 		m->peers[w].voters = votes->voters;
+	note_writer(step, &votes->mark);
 	passive->is_known = true;
 	passive->highest = votes->mark.version;
 	passive->votes = *votes;

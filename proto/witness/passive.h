@@ -16,6 +16,8 @@ void passive_begin(struct member *m, uint64_t version);
 uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);
 /* Whether the newest votes say nothing of the role that can be meant. */
 bool passive_is_missing(const struct member *m, uint8_t role);
+/* Whether another machine keeps writing to the store with this member's key. */
+bool passive_suspects_clone(const struct member *m, struct instant now);
 /* EVENT_WITNESS. */
 void passive_hear(struct step *step, const struct event *event);
 /* The sender of `page` has no claim to the role, so that nothing of it is up there. */

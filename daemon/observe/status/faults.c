@@ -10,6 +10,7 @@
 #include "daemon/base/json.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
+#include "proto/witness/passive.h"
 
 enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
 
@@ -130,6 +131,18 @@ static void add_peer(const struct status_health *health, const struct status_sou
 			              path + 1u, name, DATAGRAM_BYTES);
 }
 
+static void add_store(cJSON *problems, const struct member *member, struct instant now)
+{
+	const struct setup *setup = member->setup;
+	const uint8_t witness = setup_passive(setup);
+
+	if (witness != NO_MEMBER && passive_suspects_clone(member, now))
+		json_sentence(
+		    problems,
+		    "another machine writes to %s as %s, so roles may run twice: stop the clone",
+		    setup->members[witness].name, setup->members[setup->self].name);
+}
+
 /* Uses only the lists `problems`, `risks` and `warnings`. */
 static void add_own(const struct status_health *health, const struct status_sources *from,
                     struct instant now)
@@ -137,6 +150,7 @@ static void add_own(const struct status_health *health, const struct status_sour
 	const struct config *config = from->config;
 
 	add_findings(health, &from->self_check->reported);
+	add_store(health->problems, from->member, now);
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		add_peer(health, from, i, now);
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
