@@ -256,7 +256,8 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 		return explain(member, &error);
 	if (configured[0] != '\0' && strcmp(member->store.id, configured) != 0)
 		result = fail("the store has a different identity from the configuration: another "
-		              "directory is mounted there, or it was emptied");
+		              "directory is mounted there, or it was emptied; if its votes "
+		              "are lost, remove `id` from its section and run this again");
 	if (result == EXIT_DONE) {
 		(void)printf("%s has the vote of a witness in cluster %s.\n",
 		             witness_place(&member->store), config->cluster);
