@@ -118,6 +118,8 @@ class Files:
         self.manifest = f"{self.log_directory}/{self.log_name}.manifest"
         #: A copy of the manifest of an outdated log. It ceases to match when a rewrite succeeds.
         self.outdated_manifest = f"{self.log_directory}/failoverd-outdated"
+        #: See position.py.
+        self.position_note = f"{self.log_directory}/failoverd-position"
 
     def log(self):
         """The append-only files that a start would load, the base first."""

@@ -14,9 +14,11 @@ TICKET = "failoverd:"
 confirmed_tickets = set()
 
 
-def new_ticket(data_id, history):
-    """It tells replicas the id of the data, and up to where the primary shares their history."""
-    return f"{TICKET}{data_id}:{history[0]}:{history[1]}:{os.urandom(8).hex()}"
+def new_ticket(data_id, base, *histories):
+    """It tells replicas the id of the data, the base of its positions, and up to which offset the
+    primary shares each of these histories."""
+    ends = ",".join(f"{name}={end}" for name, end in filter(None, histories))
+    return f"{TICKET}{data_id}:{ends}:{base}:{os.urandom(8).hex()}"
 
 
 def ticket_id(ticket):
@@ -73,14 +75,19 @@ class Primary:
         if self.info["role"] != "master" or len(tickets) != 1:
             raise Failure(f"the server on {node} has not been promoted: nothing is copied from it")
         self.ticket = tickets[0]
+        if "=" not in self.ticket:
+            raise Failure(f"an older driver has promoted the server on {node}: restart the role")
         if ticket_id(self.ticket) != driver.variable("DATA_ID"):
             raise Failure(f"the server on {node} has other data: nothing is copied from it")
         confirmed_tickets.add(self.ticket)
 
+    def base(self):
+        return int(self.ticket.split(":")[3])
+
     def contains(self, history):
-        _, _, former, end, _ = self.ticket.split(":")
-        ends = {former: int(end), self.info["master_replid"]: int(self.info["master_repl_offset"])}
-        return history[1] <= ends.get(history[0], -1)
+        ends = dict(each.split("=") for each in self.ticket.split(":")[2].split(","))
+        ends[self.info["master_replid"]] = self.info["master_repl_offset"]
+        return history[1] <= int(ends.get(history[0], -1))
 
     def check_version(self, own):
         """A replica empties itself before it finds that it cannot read the primary's snapshot."""

@@ -11,7 +11,7 @@ import time
 import driver
 from driver import Failure
 
-from . import tls
+from . import position, tls
 from .files import DIRTY, OWN
 from .resp import Connection
 
@@ -115,6 +115,7 @@ class Server:
         self.files.note_outdated()
         driver.remove(self.files.pending_log)  # left by a crash
         head = self.files.head()
+        position.set_base(position.base_at_start(self.files, head) if head else 0)
         record = {"password": os.urandom(16).hex(), "id": head and head.id or "",
                   "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
                   "private": "yes" * is_private, "manifest": self.files.manifest}

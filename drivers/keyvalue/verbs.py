@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs of failoverd-driver(7)."""
 import os
+import sys
 import time
 
 import aside
 import driver
 from driver import Failure
 
-from . import peers, tls
+from . import peers, position, tls
 from .files import DIRTY, LIBRARY, OWN, TRANSIENT, TWINS, Files, library
 from .resp import Connection, Refusal
 from .server import NOBODY, PEER, Server, peer_password, peer_user, wait
@@ -52,6 +53,11 @@ def cannot_begin_log(info):
     """Only the first rewrite of a log stays scheduled after a failure."""
     return (info["aof_rewrite_scheduled"] == "1" and info["aof_last_bgrewrite_status"] != "ok"
             and info["rdb_bgsave_in_progress"] == "0")
+
+
+def is_log_current(info):
+    return (info["aof_enabled"] == "1" and info["aof_last_write_status"] == "ok"
+            and not cannot_begin_log(info))
 
 
 def follow_nobody(link, why=""):
@@ -158,7 +164,7 @@ class Copy:
         if head and self.files.is_outdated():  # without an id it is rebuilt, and never promoted
             return {"state": "stopped", "detail": OUTDATED}
         return {"state": "stopped" if head else "empty", "id": head and head.id,
-                "position": head and head.position,
+                "position": head and position.base_at_start(self.files, head) + head.position,
                 "detail": None if self.settings.persists else NO_PERSISTENCE}
 
     def status(self):
@@ -191,8 +197,9 @@ class Copy:
             return {"state": "starting", "id": self.data_id(link)}
         if user.startswith(PROMOTED) and driver.variable("SECRET"):
             self.offer(link, info, user[len(PROMOTED):])
-        facts = {"id": self.data_id(link), "position": history(info)[1],
-                 "durable": self.durable(), "detail": self.trouble(info)}
+        base = position.base()
+        facts = {"id": self.data_id(link), "position": base + history(info)[1],
+                 "durable": self.durable(info, base), "detail": self.trouble(info)}
         if facts["id"] and driver.variable("SECRET"):
             renew_secret(link)
             try:
@@ -206,7 +213,7 @@ class Copy:
         facts.update({"ready": "no"} if facts["detail"] else {"detail": self.warning()})
         if is_primary:
             return {"state": "primary", **facts, **{
-                f"replica.{node}": offset for node, offset in peers.replicas(info).items()}}
+                f"replica.{node}": base + end for node, end in peers.replicas(info).items()}}
         if self.server.record()["private"]:  # left by a verb that was killed
             return self.stopped_status(self.files.head())
         return {"state": "diverged" if user == DIVERGED else "replica", **facts,
@@ -221,10 +228,16 @@ class Copy:
         self.files.note_outdated(
             lambda: cannot_begin_log(info := link.info()) or self.was_log_turned_off(info))
 
-    def durable(self):
-        if self.settings.appends or not self.settings.persists:
+    def durable(self, info, base):
+        if not self.settings.persists:
             return None
-        return (head := self.files.head()) and head.position
+        if not self.settings.appends:
+            return (head := self.files.head()) and base + head.position
+        reached = base + history(info)[1]
+        # The other verbs are part of a takeover, which must not wait for the disk.
+        if sys.argv[1] == "status" and is_log_current(info):
+            position.note(self.files, reached)
+        return min(reached, position.noted(self.files))
 
     def trouble(self, info):
         if cannot_begin_log(info) or "err" in (info["rdb_last_bgsave_status"],
@@ -339,6 +352,7 @@ class Copy:
         if self.server.runs():
             link = self.server.connect()
             info = self.server.wait_info(link, has_no_rewrite)
+            position.note_ancestor(info)
             saves = is_loaded(info) and (saves or self.settings.appends)
             has_saved = self.server.shut_down(link, *["SAVE"] * saves)
             if has_saved and info["aof_last_write_status"] == "ok":
@@ -373,6 +387,7 @@ class Copy:
     # --- Replicas
 
     def receive(self, link, primary):
+        position.set_base(primary.base())
         tls.renew(link)
         link.batch(("ACL", "SETUSER", *peer_user()),
                    ("CONFIG", "SET", "masteruser", primary.ticket, "masterauth", peer_password()),
@@ -445,9 +460,10 @@ class Copy:
             raise Failure(f"the server does not have the data {data_id}: it is not promoted")
         self.settle(link)
         period = self.settings.get("repl-ping-replica-period", 10)
+        ticket = peers.new_ticket(data_id, position.base(), history(info), position.ancestor(info))
         # The status that follows every verb does the rest.
         link.batch(("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser",
-                    PROMOTED + peers.new_ticket(data_id, history(info))),
+                    PROMOTED + ticket),
                    ("REPLICAOF", "NO", "ONE"))
 
     def drain(self, link):

@@ -513,6 +513,24 @@ def test_a_backup_has_less_than_was_durable(make):
     assert int(beta.restart()["position"]) < durable
 
 
+def test_positions_outlast_crashes_and_show_a_restored_append_only_file(make):
+    alpha, beta = pair(make, PERSISTENCE["log"])
+    log = alpha.data / "appendonlydir"
+    subprocess.run(["cp", "-a", log, alpha.top / "backup"], check=True)
+    for turn in range(2):
+        position = int(alpha.status()["position"])
+        alpha.put(f"key{turn}")
+        for node in (alpha, beta):
+            until(lambda: int(node.status()["durable"]) > position, "the write is noted")
+        assert int(alpha.restart()["position"]) > position
+        alpha.run("promote")
+        beta.join(alpha)
+    alpha.crash()
+    shutil.rmtree(log)
+    (alpha.top / "backup").rename(log)
+    assert int(alpha.restart()["position"]) < position
+
+
 def test_foreign_data_is_kept_aside(make):
     alpha, beta = make("alpha"), make("beta")
     alpha.seed()
