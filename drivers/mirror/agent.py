@@ -13,8 +13,9 @@ import time
 import driver
 from driver import Failure
 
-from . import mark, programs, replica
+from . import inventory, mark, programs, replica
 from .mark import CONTROL, MARK, NONE, PEERS, Mark
+from .watch import Watch
 
 RETRY_S = 1
 #: How long `demote` waits for a replica, beyond three times its last pass.
@@ -89,19 +90,23 @@ class Agent:
         self.term = self.follows = self.puller = self.tunnel = self.tunnel_made = None
         self.trouble, self.is_diverged = None, False
         self.connections = set()
+        self.watch = Watch()
         programs.offer_files(NONE)
 
     def check_place(self):
-        """Ends the agent, and so its children, if the directory was replaced or restored."""
+        """Ends the agent, and so its children, if the directory was replaced, restored or emptied.
+        """
         with contextlib.suppress(OSError):
             if (os.path.samefile(self.path, ".") and os.stat(CONTROL).st_ino == self.inode
-                    and driver.read(MARK) == self.mark.text()):
+                    and driver.read(MARK) == self.mark.text()
+                    and not inventory.was_emptied(self.watch.expected)):
                 return
         os._exit(0)
 
     def present(self):
         """The mark, with the passes that changed nothing and so were not stored."""
-        return Mark(self.mark.id, self.mark.term, self.position, self.mark.is_dirty)
+        return Mark(self.mark.id, self.mark.term, self.position,
+                    self.mark.is_dirty or self.watch.has_changed)
 
     async def store(self, term, position, is_dirty):
         self.check_place()
@@ -112,6 +117,7 @@ class Agent:
         self.durable = position
 
     async def run(self):
+        self.watch.begin(self.mark)
         await asyncio.start_unix_server(self.obey, sock=self.control)
         accepting = asyncio.create_task(self.accept())
         while not accepting.done():
@@ -135,7 +141,8 @@ class Agent:
         self.check_place()
         try:
             adopt(dict(variable.split("=", 1) for variable in variables))
-            verbs = {"follow": self.follow, "promote": self.promote, "demote": self.demote}
+            verbs = {"follow": self.follow, "promote": self.promote, "demote": self.demote,
+                     "stop": self.stop}
             if verb in verbs:
                 await verbs[verb]()
             facts = await self.status()
@@ -152,6 +159,9 @@ class Agent:
         except Failure as failure:
             detail = failure
         facts = {"id": self.mark.id, "durable": self.durable, "detail": detail}
+        if self.watch.has_changed:
+            return {"state": "diverged", **facts, "position": self.position, "ready": "no",
+                    "detail": inventory.CHANGED}
         if not self.term:
             return {"state": "diverged" if self.is_diverged else "replica", **facts,
                     "position": self.position, "follows": self.follows}
@@ -173,8 +183,10 @@ class Agent:
         if self.term and not self.term.last:
             return
         await self.retire()
+        self.watch.check()
         term = Term(self.present())
         programs.offer_files(term.name)
+        self.watch.end()
         await self.store(term.name, term.position(), is_dirty=True)
         self.term, self.is_diverged = term, False
 
@@ -189,6 +201,12 @@ class Agent:
                                        timeout=PATIENCE_S + 3 * max(f.pass_s for f in followers))
         if self.term is term:
             await self.retire()
+            self.watch.begin(self.mark)
+
+    async def stop(self):
+        """Prepares the agent for being killed."""
+        await self.demote()
+        await self.watch.is_listed.wait()
 
     async def retire(self):
         term, self.term = self.term, None
@@ -205,11 +223,19 @@ class Agent:
                     if self.is_diverged:
                         self.follows = self.trouble = None
                         return
-                    while True:
-                        await self.make_pass(source)
+                    await self.receive(source)
             except (Failure, OSError, ValueError) as error:
                 self.trouble = " ".join(str(error).split())
             await asyncio.sleep(RETRY_S)
+
+    async def receive(self, source):
+        self.watch.end()
+        try:
+            driver.remove(inventory.FILE)
+            while True:
+                await self.make_pass(source)
+        finally:
+            self.watch.begin(self.mark)
 
     async def make_pass(self, source):
         position = await source.next_pass()
@@ -295,6 +321,7 @@ def launch():
         for descriptor in range(3):
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
         agent = Agent()  # here, because the socket tells who made it
+        agent.watch.resume(agent.mark)
         os.close(done)
         asyncio.run(agent.run())
     except OSError as error:

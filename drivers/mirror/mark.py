@@ -6,6 +6,8 @@ import driver
 
 OWN = ".failoverd"
 MARK, CONTROL, PEERS, TEMPORARY = (f"{OWN}/{name}" for name in ("mark", "control", "peers", "tmp"))
+#: The names at the top of the directory that are not copied.
+IGNORED = (OWN, "lost+found")
 #: In place of an id while a copy is not whole, and of a term where there is none.
 NONE = "-"
 LENGTH = 80
@@ -40,4 +42,4 @@ def read():
 
 def has_files():
     with os.scandir() as entries:
-        return any(entry.name not in (OWN, "lost+found") for entry in entries)
+        return any(entry.name not in IGNORED for entry in entries)

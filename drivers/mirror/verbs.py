@@ -8,7 +8,7 @@ import aside
 import driver
 from driver import Failure
 
-from . import mark
+from . import inventory, mark
 from .mark import CONTROL, NONE, OWN, Mark
 
 URGENT_S, ANSWER_S = 0.5, 5
@@ -84,6 +84,8 @@ def status():
     except TimeoutError:
         raise Failure("the agent of the directory does not answer") from None
     found = mark.read()
+    if found and inventory.was_emptied(inventory.read(found)):
+        return {"state": "empty", "detail": inventory.EMPTIED}
     if found and found.id != NONE:
         return {"state": "stopped", "id": found.id, "position": found.position,
                 "durable": found.position}
@@ -95,15 +97,15 @@ def order(verb):
         raise Failure("the copy is not started")
 
 
-def demote():
+def demote(verb="demote"):
     try:
-        ask("demote", URGENT_S if driver.variable("REASON") == "lease-over" else None)
+        ask(verb, URGENT_S if driver.variable("REASON") == "lease-over" else None)
     except (TimeoutError, Failure):
         kill()
 
 
 def stop():
-    demote()
+    demote("stop")
     kill()
 
 
@@ -111,7 +113,8 @@ def start():
     if ask("demote"):
         return
     driver.check_writable(os.getcwd())
-    if not (found := mark.read()) or found.id == NONE:
+    found = mark.read()
+    if not found or found.id == NONE or inventory.was_emptied(inventory.read(found)):
         raise Failure("the directory has no copy to start")
     from . import agent
     agent.launch()
@@ -120,6 +123,7 @@ def start():
 def create():
     driver.check_writable(os.getcwd())
     stop()
+    driver.remove(inventory.FILE)
     Mark(driver.variable("DATA_ID")).create()
 
 

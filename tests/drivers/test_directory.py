@@ -336,3 +336,32 @@ def test_copies_from_takeovers_are_reported_when_they_pile_up_and_deleted_by_cle
         beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="yes")
     assert beta.status()["kept"] == "yes" and len(beta.aside()) == 6
     assert "kept" not in beta.run("clear") and beta.aside() == [{"lost": "5"}]
+
+
+@pytest.mark.parametrize("who", ["old primary", "replica"])
+def test_a_copy_that_is_emptied_while_it_is_idle_has_no_data(make, who):
+    alpha, beta = pair(make)
+    node = beta if who == "replica" else alpha
+    alpha.run("demote")
+    until((node.data / ".failoverd/inventory").exists, "the files are listed")
+    (node.data / "first").unlink()
+    assert node.status()["state"] == "empty"
+    node.refuses("start", "has no copy")
+    assert node.run("create")["state"] == "stopped"
+
+
+@pytest.mark.ci
+def test_what_an_idle_copy_has_lost_is_not_deleted_for_good_on_the_others(make):
+    alpha, beta = pair(make, interval=NEVER)
+    alpha.put(second="2")
+    alpha.run("demote", REASON="move")
+    beta.run("stop")
+    assert beta.run("start")["state"] == "replica"
+    (beta.data / "second").unlink()
+    beta.refuses("promote", "its files were changed")
+    assert beta.status()["ready"] == "no"
+    assert "ready" not in beta.run("promote")
+    alpha.run("follow", PRIMARY="beta")
+    alpha.reaches("diverged")
+    alpha.join(beta)
+    assert alpha.aside() == [{"second": "2"}]

@@ -68,6 +68,11 @@ DRIVERS = [
         "directory-of-any-owner", "drivers/mirror/verbs.py", "facts.st_uid != 0 or ", "",
         "root works in no directory of another user", ROOT),
     Mutant(
+        "changed-directory-is-believed", "drivers/mirror/agent.py",
+        "self.mark.is_dirty or self.watch.has_changed", "self.mark.is_dirty",
+        "a directory that was changed while idle replaces nothing for good",
+        by("directory", "what_an_idle_copy_has_lost_is_not_deleted_for_good_on_the_others")),
+    Mutant(
         "directory-serves-any-address", "drivers/mirror/programs.py",
         "return any(ip_address(", "return True or any(ip_address(",
         "only the nodes of the role get the files",

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compares an idle copy with its inventory, in the background of the agent."""
+import asyncio
+
+from driver import Failure
+
+from . import inventory, replica
+
+#: A promotion compares at most so many entries, which takes a few milliseconds. A larger copy
+#: relies on the last comparison in the background.
+MAX_AT_PROMOTION = 500
+
+
+class Watch:
+    def __init__(self):
+        self.expected = self.task = self.is_listed = None
+        self.has_changed = False
+
+    def resume(self, mark):
+        """Compares the files with the inventory of an earlier agent. It blocks."""
+        self.expected = inventory.read(mark)
+        self.has_changed = bool(self.expected) and inventory.take() != self.expected
+
+    def begin(self, mark):
+        """Starts to watch a copy with this mark, unless it is watched already."""
+        if not self.task:
+            self.is_listed = asyncio.Event()
+            self.task = asyncio.create_task(self._run(mark))
+
+    def end(self):
+        """Forgets the inventory, because the files may change from now on."""
+        if self.task:
+            self.task.cancel()
+        self.expected, self.task, self.has_changed = None, None, False
+
+    def check(self):
+        """Raises Failure for a change that is new, so that the daemon can choose another copy."""
+        if self.expected and self.expected[0] <= MAX_AT_PROMOTION and not self.has_changed:
+            self.has_changed = inventory.take() != self.expected
+            if self.has_changed:
+                raise Failure(inventory.CHANGED)
+
+    async def _run(self, mark):
+        if not self.expected:
+            self.expected = await asyncio.to_thread(inventory.take)
+            inventory.store(mark, self.expected)
+        self.is_listed.set()
+        while True:
+            await asyncio.sleep(replica.interval())
+            self.has_changed = await asyncio.to_thread(inventory.take) != self.expected
