@@ -3,6 +3,7 @@
 after it, a failure costs at most max_lag, and no copy is made from an empty or a stale side."""
 import os
 import shutil
+import signal
 import subprocess
 import threading
 
@@ -305,6 +306,8 @@ def test_a_directory_that_was_restored_from_a_backup_is_not_promoted(make):
     subprocess.run(["cp", "-a", store.disk("alpha"), backup], check=True)
     assert store.put("alpha", 1)
     store.wait_copied("beta", 1)
+    position = int((backup / ".failoverd/mark").read_text().split()[2])
+    cluster.wait_for(lambda: store.copy("beta", "beta")["position"] > position, "the pass is over")
     cluster.power_off("alpha")
     shutil.rmtree(store.disk("alpha"))
     backup.rename(store.disk("alpha"))
@@ -332,3 +335,68 @@ def test_the_data_of_a_stopped_role_moves_to_another_directory(make):
     cluster.must("alpha", "start", ROLE)
     assert store.wait_in_sync() == "alpha"
     assert store.items("alpha") == store.items("beta") == {0, 1}
+
+
+def stop_and_delete(store, name, *items):
+    """Deletes files while the role and the daemons of its nodes are stopped."""
+    assert store.put("alpha", 1)
+    store.cluster.must("alpha", "stop", ROLE)
+    store.wait_copied("beta", 1)
+    for node in store.cluster.nodes:
+        store.cluster.end_daemon(node, signal.SIGTERM)
+    for item in items:
+        (store.disk(name) / f"item-{item}").unlink()
+
+
+@pytest.mark.parametrize("items", [(1,), (0, 1)], ids=["one", "all"])
+def test_a_directory_that_has_lost_files_while_it_was_idle_gets_them_back(make, items):
+    store = Directory(make).seed()
+    stop_and_delete(store, "alpha", *items)
+    store.cluster.start(*store.cluster.nodes)
+    store.cluster.wait_for(lambda: store.cluster.status("w1").is_ready(ROLE, "beta"), "beta is up")
+    store.cluster.must("w1", "start", ROLE)
+    assert store.wait_in_sync() == "beta"
+    store.wait_copied("alpha", 1)
+    assert store.items("alpha") == store.items("beta") == {0, 1}
+
+
+def test_files_that_the_only_available_directory_has_lost_are_kept_and_reported(make):
+    store = Directory(make).seed()
+    stop_and_delete(store, "beta", 1)
+    store.cluster.start("beta")
+    store.cluster.wait_all_agree()
+    store.cluster.must("w1", "start", ROLE)
+    store.cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    store.cluster.start("alpha")
+    assert store.wait_in_sync() == "beta"
+    assert store.has_aside("alpha", 1) and store.copy("alpha", "beta")["kept_aside"]
+
+
+def test_a_restored_append_only_file_gives_way_to_the_newer_copy_after_a_cold_start(make):
+    store = Redis(make).seed()
+    cluster, backup = store.cluster, store.cluster.lab.directory / "backup"
+    log = store.disk("alpha") / "appendonlydir"
+    shutil.copytree(log, backup, ignore=shutil.ignore_patterns("*.new"))
+    assert store.put("alpha", 1)
+    cluster.pass_time(MAX_LAG_S)    # a younger write may be lost
+    for name in cluster.members:
+        cluster.power_off(name)
+    shutil.rmtree(log)
+    backup.rename(log)
+    cluster.power_on("w1")
+    for name in cluster.nodes:
+        store.power_on(name)
+    assert store.wait_in_sync() == "beta"
+    store.wait_copied("alpha", 1)
+
+
+def test_an_orderly_shutdown_of_one_node_after_the_other_keeps_nothing_aside(store):
+    cluster = store.cluster
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
+    assert store.put("beta", 1)
+    cluster.end_daemon("beta", signal.SIGTERM)
+    cluster.start(*cluster.nodes)
+    assert store.wait_in_sync() == "beta"
+    store.wait_copied("alpha", 1)
+    assert not store.copy("alpha", "beta")["kept_aside"]
