@@ -56,9 +56,15 @@ def is_unexpected(data_id):
     return bool(data_id) and (data_id != driver.variable("DATA_ID") or not driver.may_rewind())
 
 
-def report(parent):
-    """Notes durably that acknowledged writes may be among what is kept aside."""
-    driver.write(os.path.join(parent, REPORT), "")
+def report(parent, cause=""):
+    """Notes durably that acknowledged writes may be among what is kept aside. `cause` names the
+    copy for which the report is made."""
+    driver.write(os.path.join(parent, REPORT), cause)
+
+
+def report_cause(parent):
+    """None if there is no report."""
+    return driver.read(os.path.join(parent, REPORT))
 
 
 def is_reported(parent):

@@ -26,6 +26,12 @@ def milliseconds():
     return time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 10**6
 
 
+def is_disk_full():
+    """A file system that reports no size is never full. Root may use the reserved blocks."""
+    disk = os.statvfs(".")
+    return disk.f_blocks > 0 and (disk.f_bavail if os.geteuid() else disk.f_bfree) == 0
+
+
 def listening(path):
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path)
@@ -159,6 +165,8 @@ class Agent:
         except Failure as failure:
             detail = failure
         facts = {"id": self.mark.id, "durable": self.durable, "detail": detail}
+        if is_disk_full():
+            facts.update(ready="no", detail=detail or "the disk of the directory is full")
         if self.watch.has_changed:
             return {"state": "diverged", **facts, "position": self.position, "ready": "no",
                     "detail": inventory.CHANGED}

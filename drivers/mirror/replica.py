@@ -112,10 +112,9 @@ async def rebuild(node, data_id, former, stop):
         else:
             partial = Mark(NONE, os.path.basename(aside.name_for(OWN, former and former.id)))
         # The report comes first, because a later attempt no longer knows the former id.
-        is_new_report = (former and former.id != NONE and aside.is_unexpected(former.id)
-                         and not aside.is_reported(OWN))
-        if is_new_report:
-            aside.report(OWN)
+        if (former and former.id != NONE and aside.is_unexpected(former.id)
+                and not aside.is_reported(OWN)):
+            aside.report(OWN, partial.term)
         partial.create()
         place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
         os.makedirs(place, exist_ok=True)
@@ -127,6 +126,6 @@ async def rebuild(node, data_id, former, stop):
             driver.say(f"what the copy has replaced is kept in {place}")
         else:
             os.rmdir(place)
-            if is_new_report:
+            if aside.report_cause(OWN) == partial.term:
                 aside.withdraw_report(OWN)
         Mark(data_id, source.term, position).create()

@@ -365,3 +365,23 @@ def test_what_an_idle_copy_has_lost_is_not_deleted_for_good_on_the_others(make):
     alpha.reaches("diverged")
     alpha.join(beta)
     assert alpha.aside() == [{"second": "2"}]
+
+
+def test_a_primary_with_a_full_disk_is_not_ready(make):
+    alpha = make("alpha")
+    alpha.mount("size=1m,mode=777")
+    give(alpha.data, alpha.user)
+    alpha.seed()
+    assert "ready" not in alpha.status()
+    alpha.fill_disk()
+    facts = alpha.status()
+    assert (facts["state"], facts["ready"]) == ("primary", "no") and "full" in facts["detail"]
+
+
+def test_a_rebuild_that_takes_two_attempts_and_keeps_nothing_reports_nothing(make):
+    alpha, beta = pair(make, interval=NEVER)
+    alpha.put(secret="2")
+    (alpha.data / "secret").chmod(0)
+    beta.refuses("rebuild", "Permission denied", PRIMARY="alpha")
+    (alpha.data / "secret").chmod(0o600)
+    assert "kept" not in beta.run("rebuild", PRIMARY="alpha") and beta.aside() == []
