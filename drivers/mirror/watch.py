@@ -14,7 +14,7 @@ MAX_AT_PROMOTION = 500
 class Watch:
     def __init__(self):
         self.expected = self.task = self.is_listed = None
-        self.has_changed = False
+        self.has_changed = self.has_refused = False
 
     def resume(self, mark):
         """Compares the files with the inventory of an earlier agent. It blocks."""
@@ -31,14 +31,17 @@ class Watch:
         """Forgets the inventory, because the files may change from now on."""
         if self.task:
             self.task.cancel()
-        self.expected, self.task, self.has_changed = None, None, False
+        self.expected = self.task = None
+        self.has_changed = self.has_refused = False
 
     def check(self):
-        """Raises Failure for a change that is new, so that the daemon can choose another copy."""
+        """Refuses the first promotion of a changed copy, so that the daemon tries the others.
+        `ready=no` is not enough for that while the role has no owner."""
         if self.expected and self.expected[0] <= MAX_AT_PROMOTION and not self.has_changed:
             self.has_changed = inventory.take() != self.expected
-            if self.has_changed:
-                raise Failure(inventory.CHANGED)
+        if self.has_changed and not self.has_refused:
+            self.has_refused = True
+            raise Failure(inventory.CHANGED)
 
     async def _run(self, mark):
         if not self.expected:

@@ -354,6 +354,8 @@ def test_a_directory_that_has_lost_files_while_it_was_idle_gets_them_back(make, 
     stop_and_delete(store, "alpha", *items)
     store.cluster.start(*store.cluster.nodes)
     store.cluster.wait_for(lambda: store.cluster.status("w1").is_ready(ROLE, "beta"), "beta is up")
+    store.cluster.wait_for(lambda: store.copy("alpha", "w1")["driver_state"] in (
+        "replica", "diverged", "empty"), "alpha has looked at its copy")
     store.cluster.must("w1", "start", ROLE)
     assert store.wait_in_sync() == "beta"
     store.wait_copied("alpha", 1)
