@@ -48,6 +48,7 @@ proto_sources = files(
   'policy/failback.c',
   'policy/fitness.c',
   'policy/flapping.c',
+  'policy/leftover.c',
   'policy/maintenance.c',
   'policy/pace.c',
   'policy/penalty.c',

@@ -51,8 +51,8 @@ static void note_refusal(struct step *step, uint8_t r, const struct bid *bid,
 }
 
 /* A witness has a claim only to a role of which an earlier daemon left something on its host. The
- * other members believe no claim of a witness, so they do not wait for it to end. The witness must
- * therefore not complete the majority that starts a second copy. It still renews for an owner. */
+ * nodes wait for that claim only once they hear of it (policy/leftover.h), so the witness must
+ * not complete the majority that starts a second copy. It still renews for an owner. */
 static bool has_leftover_of(const struct member *m, uint8_t r, const struct identities *what)
 {
 	if (m->setup->members[m->setup->self].is_node)

@@ -11,6 +11,7 @@
 #include "proto/lease/sharing.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
+#include "proto/policy/leftover.h"
 #include "proto/policy/penalty.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
@@ -336,6 +337,8 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	if (sharing_hinders(step, r))
 		return OBSTACLE_SHARED;
 	enum obstacle obstacle = own_vote(step, r);
+	if (obstacle == OBSTACLE_NONE && leftover_hinders(step, r))
+		return OBSTACLE_CLAIMED;
 	if (obstacle == OBSTACLE_NONE)
 		obstacle = votes_of_others(step, r);
 	if (runs_it_if_it_can(step, r))

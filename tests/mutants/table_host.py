@@ -89,6 +89,12 @@ HOST = [
         "what is decided beside a blocked loop is carried out afterwards",
         killers=("netns/test_blocked_loop.py::test_the_network_lock_costs_no_lease",)),
     Mutant(
+        "nodes-ignore-leftover", "proto/policy/leftover.c",
+        "report->phase == PHASE_STOPPING", "report->phase == PHASE_STARTING",
+        "the nodes wait for a leftover on a member that cannot own its role",
+        killers=("netns/test_remains.py::"
+                 "test_an_owner_that_becomes_a_witness_is_awaited_until_it_has_stopped",)),
+    Mutant(
         "nothing-cleaned-up", "daemon/worker/worker.c",
         "\tcode = clean_up(daemon, kept, error);\n", "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",

@@ -248,3 +248,52 @@ def test_a_node_without_room_starts_no_leftover_again_under_a_new_role(scene):
     wait_problem(cluster, "shop may still run on alpha", "alpha", "w1")
     scene.stays()
     assert scene.events() == ["alpha data start 1"]
+
+
+def test_no_node_starts_a_role_of_which_a_witness_has_a_leftover(scene):
+    cluster = scene.boot(Role("web", resources={"data": scene.process("data")}))
+    cluster.end_daemon("w1", signal.SIGTERM)
+    (cluster.members["w1"].directory / "run" / "left.process.data").write_text("what")
+    cluster.start("w1")
+    wait_problem(cluster, "web may still run on w1", "alpha", "beta")
+    cluster.must("alpha", "move", "web", "beta")
+    scene.wait("beta data start 1")
+    cluster.must("alpha", "stop", "web")
+    scene.wait("beta data end 1")
+    scene.seen += len(scene.events())
+    cluster.command("alpha", "start", "web", "--timeout", "2s")
+    scene.stays(1)
+    assert scene.events() == []
+    cluster.must("beta", "clear", "web", "w1")
+    cluster.must("alpha", "start", "web")
+
+
+@pytest.mark.parametrize("name", ["web", "shop"])
+def test_an_owner_that_becomes_a_witness_is_awaited_until_it_has_stopped(scene, name):
+    web = Role("web", resources={"data": scene.script("data")})
+    cluster = scene.boot(web)
+    scene.hold("data")
+    web.name, web.nodes = name, ["beta"]
+    cluster.members["alpha"].kind = "witness"
+    scene.reload("alpha", "beta", "w1")
+    scene.wait("alpha data stop 1")
+    assert cluster.holds_for(2 * cluster.promise, lambda: "beta data start 1" not in scene.events())
+    wait_problem(cluster, "may still run on alpha", "alpha", "beta", "w1")
+    scene.let_go("data")
+    scene.wait("beta data start 1")
+
+
+def test_no_node_starts_a_role_of_which_one_without_room_has_a_leftover(scene):
+    web = Role("web", resources={"data": unstoppable(scene, "data")})
+    cluster, run = boot_without_room(scene, web)
+    (scene.place / "stuck").touch()
+    cluster.roles[0] = Role("mail", nodes=["beta"], resources={"mta": scene.process("mta")})
+    cluster.write_configuration("alpha")
+    cluster.members["alpha"].daemon.kill_both()
+    cluster.start("alpha")
+    wait_problem(cluster, "alpha runs a resource of a role that it does not own", "beta")
+    scene.stays()
+    assert scene.events() == ["alpha data start 1"]
+    (run / "left.unknown.data").unlink()
+    cluster.must("alpha", "reload", "--force")
+    scene.wait("beta data start 1")
