@@ -24,7 +24,7 @@ extern const struct subcommand command_status, command_why, command_history, com
     command_service_install, command_service_uninstall, command_service_start, command_service_stop,
     command_service_fix, command_certificate, command_unit, command_dns, command_probe, command_spn,
     command_reserve_ports, command_health_port, command_witness_store, command_directory,
-    command_seed;
+    command_seed, command_reload_for_signal;
 
 enum { NAME_WIDTH = 14, CONFIG_BYTES_MAX = 256 * 1024 };
 
@@ -88,6 +88,7 @@ static const struct subcommand *const internal_commands[] = {&command_certificat
                                                              &command_probe,
                                                              &command_health_port,
                                                              &command_reserve_ports,
+                                                             &command_reload_for_signal,
                                                              &command_witness_store,
                                                              &command_directory,
                                                              &command_config_receive,

@@ -49,11 +49,9 @@ static void add_words(struct words *words, const char *option, const char *value
 	words->items[words->count++] = value;
 }
 
-/* The command `name` with the files of this daemon. */
-static char *const *make_words(const struct options *options, const char *name, struct words *words)
+/* Adds the files of this daemon to the command in `words`, and returns the arguments. */
+static char *const *add_files(const struct options *options, struct words *words)
 {
-	*words = (struct words){.count = 0};
-	add_words(words, "failoverd", name);
 	if (option_is_set(options, &clusters_option))
 		add_words(words, "--clusters", option_text(options, &clusters_option));
 	else
@@ -171,14 +169,13 @@ static void keep_configuration(const struct options *options)
 static enum exit_code run_guard(struct host *host, const struct options *options,
                                 char *const argv[])
 {
-	struct words reload;
+	struct words reload = {{"failoverd", "internal", "reload"}, 3};
 	const struct guard_settings settings = {
 	    .run_dir = options->run_dir,
 	    .state_dir = options->state_dir,
 	    .argv = argv,
-	    .reload_argv = !option_is_set(options, &clusters_option)
-	                       ? make_words(options, "reload", &reload)
-	                       : NULL,
+	    .reload_argv =
+		!option_is_set(options, &clusters_option) ? add_files(options, &reload) : NULL,
 	};
 	char path[FILE_PATH_BYTES];
 	struct error error;
@@ -217,13 +214,13 @@ static bool is_to_clean_up(const struct options *options)
 
 static enum exit_code run(const struct options *options)
 {
-	struct words words;
+	struct words words = {{"failoverd", "run"}, 2};
 	struct host *host = NULL;
 	struct daemon_settings settings = {
 	    .state_dir = options->state_dir,
 	    .run_dir = options->run_dir,
 	    .log_level = options_log_level(options),
-	    .argv = make_words(options, "run", &words),
+	    .argv = add_files(options, &words),
 	};
 	bool is_worker;
 	struct options quiet = *options;

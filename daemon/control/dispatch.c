@@ -367,6 +367,12 @@ static void add_watcher(struct dispatcher *dispatcher, const struct call *call)
 	watchers_add(&dispatcher->watchers, call->client);
 }
 
+static void note_refused_reload(struct dispatcher *dispatcher, const struct call *call)
+{
+	dispatcher->is_reload_refused = true;
+	control_done(call->client, "noted");
+}
+
 /* --- the table */
 
 enum { NEEDS_ADMIN = 1, NEEDS_ROLE = 2, NEEDS_NODE = 4 };
@@ -378,7 +384,7 @@ static const struct route {
 	enum request_kind kind;
 	void (*handle)(const struct call *call); /* replies at once */
 	void (*keep)(struct dispatcher *dispatcher,
-	             const struct call *call); /* replies later, or repeatedly */
+	             const struct call *call); /* changes the dispatcher; may reply later */
 } table[] = {
     {.name = "status", .handle = handle_status},
     {.name = "watch", .keep = add_watcher},
@@ -395,6 +401,7 @@ static const struct route {
     {.name = "plan-force", .handle = handle_plan_force},
     {.name = "force-quorum", .needs = NEEDS_ADMIN, .handle = handle_force_quorum},
     {.name = "reload-binary", .needs = NEEDS_ADMIN, .handle = handle_reload},
+    {.name = "reload-refused", .needs = NEEDS_ADMIN, .keep = note_refused_reload},
     {.name = "maintenance", .needs = NEEDS_ADMIN | NEEDS_ROLE, .keep = submit_maintenance},
     {.name = "rehearsed", .needs = NEEDS_ADMIN | NEEDS_ROLE, .handle = handle_rehearsed},
     {.name = "disarm", .needs = NEEDS_ADMIN, .handle = handle_disarm},

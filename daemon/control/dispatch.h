@@ -29,6 +29,7 @@ struct dispatcher {
 	struct timer *withdrawal;   /* owned; may be NULL */
 	struct followers followers; /* updated after each step */
 	struct watchers watchers;
+	bool is_reload_refused; /* a SIGHUP has failed to replace this worker */
 };
 
 /* Returns the hooks for control_open. */

@@ -80,6 +80,7 @@ static struct status_sources status_sources(void *context)
 	    .guard_link = &daemon->guard_link,
 	    .state_dir = daemon->state_dir,
 	    .started = daemon->started,
+	    .is_reload_refused = daemon->dispatcher.is_reload_refused,
 	};
 }
 

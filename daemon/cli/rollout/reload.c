@@ -174,3 +174,23 @@ const struct subcommand command_reload = {
 	       "replace the daemon. It keeps its roles, and services keep running. With --dry-run, "
 	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
 };
+
+/* The sender of a signal gets no exit code, so the daemon is told of a refusal. */
+static enum exit_code run_reload_for_signal(const struct options *options)
+{
+	const enum exit_code result = run_reload(options);
+	cJSON *answer = NULL;
+
+	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
+		(void)ask(options, "reload-refused", &answer, &(struct error){0});
+	cJSON_Delete(answer);
+	return result;
+}
+
+const struct subcommand command_reload_for_signal = {
+    .name = "internal reload",
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_reload_for_signal,
+    .summary = "reload, and show a refusal in the status",
+    .details = "The daemon runs this command when it gets SIGHUP.",
+};

@@ -149,6 +149,11 @@ static void add_own(const struct status_health *health, const struct status_sour
 {
 	const struct config *config = from->config;
 
+	if (from->is_reload_refused)
+		json_sentence(health->problems,
+		              "a reload by SIGHUP was refused, so the earlier configuration still "
+		              "applies: run `failoverd reload` on %s",
+		              config->setup.members[config->setup.self].name);
 	add_findings(health, &from->self_check->reported);
 	add_store(health->problems, from->member, now);
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
