@@ -2,6 +2,10 @@
 /*
  * Exchanges fault reports in heartbeats, so that a fault which only one member can observe shows in
  * the status of all. A member without faults sends nothing. No rule reads these reports.
+ *
+ * Most findings of the status follow from the heartbeats, so all members have them at the same
+ * time. In case they do not, each member also sends its first such finding, in a report that counts
+ * no faults. Another member shows it only if the two disagree for longer than news takes to arrive.
  */
 #pragma once
 
@@ -11,6 +15,8 @@
 struct fault_news {
 	struct fault_report own;
 	struct instant changed_at, send_at;
+	char finding[FAULT_TEXT_BYTES]; /* the first of this member's status; "": it has none */
+	struct instant finding_since;   /* since when it has had some, or none; 0: not known yet */
 	struct faults_heard {
 		struct stamp stamp; /* of the page that had the report */
 		struct instant until;
@@ -18,6 +24,12 @@ struct fault_news {
 	} heard[MEMBERS_MAX];
 };
 
+enum { FAULT_NEWS_FINDING_MS = 1000 };
+
+/* Sets the first finding of this member's status, or "". Call it every FAULT_NEWS_FINDING_MS. */
+void fault_news_set_finding(struct fault_news *news, const char *finding, struct instant now);
+/* Call this instead while the status is not evaluated. */
+void fault_news_forget_finding(struct fault_news *news);
 /* Sets the report of this member. */
 void fault_news_set(struct fault_news *news, const struct fault_report *own, struct instant now);
 /* Adds that report to the page if it is due. The text is cut to the room that the page has. */
@@ -28,3 +40,7 @@ void fault_news_hear(struct fault_news *news, const struct heartbeat *page, uint
 /* Returns the recent report of another member, which is borrowed, or NULL if it has no faults. */
 const struct fault_report *fault_news_find(const struct fault_news *news, uint8_t member,
                                            struct instant now);
+/* Returns a lasting finding of another member, which is borrowed, if this member has had none for
+ * so long that the other must have caught up. Otherwise returns NULL. */
+const char *fault_news_disagreement(const struct fault_news *news, uint8_t member,
+                                    struct span lease, struct instant now);

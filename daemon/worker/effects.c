@@ -340,6 +340,21 @@ static void add_reports(struct daemon *daemon, struct instant now)
 	}
 }
 
+/* This takes as long as a request for the status, so it waits while a takeover is expected. */
+static void observe_status(struct daemon *daemon, const struct status_sources *sources,
+                           struct instant now)
+{
+	char finding[FAULT_TEXT_BYTES];
+
+	if (instant_before(now, daemon->self_check.calm_at))
+		fault_news_forget_finding(&daemon->fault_news);
+	if (instant_before(now, instant_later(daemon->finding_at, daemon->self_check.calm_at)))
+		return;
+	status_first_finding(sources, now, finding);
+	fault_news_set_finding(&daemon->fault_news, finding, now);
+	daemon->finding_at = instant_plus(now, span_ms(FAULT_NEWS_FINDING_MS));
+}
+
 void effects_observe(struct daemon *daemon)
 {
 	const struct dispatcher_hooks *hooks = &daemon->dispatcher.settings.hooks;
@@ -351,6 +366,7 @@ void effects_observe(struct daemon *daemon)
 	const struct fault_report faults = status_fault_report(&sources, now);
 
 	daemon->observe_at = instant_plus(now, span_ms(MTU_RETRY_MS));
+	observe_status(daemon, &sources, now);
 	fault_news_set(&daemon->fault_news, &faults, now);
 	mtu_prober_send(&daemon->mtu_prober, now);
 	self_check_turn(&daemon->self_check, now);

@@ -153,6 +153,7 @@ struct daemon {
 	struct hosts hosts;
 	struct fault_news fault_news;
 	struct mtu_prober mtu_prober;
+	struct instant finding_at; /* when the status is next evaluated for the other members */
 	struct instant observe_at; /* see effects_observe */
 	struct copies *copies;     /* owned; NULL: this node has none */
 	struct runner *runner;     /* owned */

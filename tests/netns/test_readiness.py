@@ -496,3 +496,15 @@ def test_the_status_names_the_command_that_gives_a_role_an_owner(make):
     wait_shown(cluster, UNHEALTHY, "to give web an owner, run `failoverd resume alpha`")
     cluster.must("beta", "resume", "alpha")
     assert cluster.wait_up("web") == "alpha"
+
+
+def test_any_lasting_finding_of_one_member_degrades_the_others(make):
+    """No heartbeat says which voters a witness hears."""
+    cluster = make(nodes=2, witnesses=3, timing="lan", roles=[Role("web", VIP)]).boot()
+    wait_shown(cluster, 0)
+    cut(cluster, "w1", "w2")
+    cut(cluster, "w1", "w3")
+    wait_shown(cluster, DEGRADED, names=["w1"])
+    wait_shown(cluster, DEGRADED, "w1 reports: ", cluster.nodes)
+    cluster.heal()
+    wait_shown(cluster, 0)

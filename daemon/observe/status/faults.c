@@ -180,8 +180,18 @@ static void add_reported(const struct status_health *health, const struct status
 	struct peer_view view;
 
 	member_view_peer(from->member, member, now, &view);
-	if (report == NULL || !view.heard)
+	if (!view.heard)
 		return;
+	if (report == NULL) {
+		const char *finding = fault_news_disagreement(
+		    from->fault_news, member, from->config->setup.timing.lease, now);
+
+		if (finding != NULL)
+			json_sentence(health->risks,
+			              "%s reports: %s (see `failoverd status` there)", name,
+			              finding);
+		return;
+	}
 	cJSON *list = report->problems > 0 ? health->problems : health->risks;
 	const int more = report->problems + report->risks - 1;
 

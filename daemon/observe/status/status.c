@@ -118,6 +118,39 @@ static void add_self(cJSON *json, const struct status_health *health,
 	status_voters(json, health, from->member, now);
 }
 
+/* Adds everything but the faults of faults.c. The caller has to close the result. */
+static struct status_health add_sections(cJSON *json, const struct status_sources *from,
+                                         struct instant now)
+{
+	const struct status_health health = health_open(json);
+
+	add_self(json, &health, from, now);
+	status_members(json, &health, from, now);
+	status_roles(json, &health, from, now);
+	status_member_faults(&health, from, now);
+	status_resources(json, health.warnings, from, now);
+	status_host(json, &health, from, now);
+	return health;
+}
+
+void status_first_finding(const struct status_sources *from, struct instant now,
+                          char out[FAULT_TEXT_BYTES])
+{
+	struct status_sources overview = *from;
+	cJSON *json = cJSON_CreateObject();
+
+	overview.is_overview = true;
+	const struct status_health health = add_sections(json, &overview, now);
+
+	health_close(&health, json);
+	const cJSON *list =
+	    cJSON_GetArraySize(health.problems) > 0 ? health.problems : health.risks;
+	const char *first = cJSON_GetStringValue(cJSON_GetArrayItem(list, 0));
+
+	(void)snprintf(out, FAULT_TEXT_BYTES, "%s", first != NULL ? first : "");
+	cJSON_Delete(json);
+}
+
 cJSON *status_json(const struct status_sources *from, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -131,13 +164,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	json_ms(json, "uptime_ms", instant_since(now, from->started));
 	json_bool(json, "starting", member_is_starting(from->member, now));
 	json_ms(json, "clock_ms", instant_since(now, (struct instant){0}));
-	health = health_open(json);
-	add_self(json, &health, from, now);
-	status_members(json, &health, from, now);
-	status_roles(json, &health, from, now);
-	status_member_faults(&health, from, now);
-	status_resources(json, health.warnings, from, now);
-	status_host(json, &health, from, now);
+	health = add_sections(json, from, now);
 	status_faults(&health, from, now);
 	health_close(&health, json);
 	return json;

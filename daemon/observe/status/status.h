@@ -85,6 +85,11 @@ cJSON *status_json(const struct status_sources *from, struct instant now);
 /* Summarizes the faults that only this member can observe, for its heartbeats. */
 struct fault_report status_fault_report(const struct status_sources *from, struct instant now);
 
+/* Writes the first problem of the status, or else its first risk, or "". Faults that members
+ * report to each other are left out, or two members would keep repeating each other's report. */
+void status_first_finding(const struct status_sources *from, struct instant now,
+                          char out[FAULT_TEXT_BYTES]);
+
 /* The "document" of a request that sets status_sources.is_overview. */
 #define STATUS_OVERVIEW "overview"
 
