@@ -12,7 +12,9 @@
 #include <uv.h>
 
 #include "config/digest.h"
+#include "daemon/base/buffer.h"
 #include "daemon/io/file.h"
+#include "daemon/platform/child.h"
 
 enum { POLL_NS = 1000 * 1000 * 1000, STACK_BYTES = 64 * 1024 };
 
@@ -23,6 +25,7 @@ struct file_watch {
 	bool is_sleeping, is_closed;
 	bool is_abandoned; /* the thread frees the watch, because nobody waits for its end */
 	atomic_bool has_changed;
+	struct buffer interpreters; /* paths, as below; only the thread uses them */
 	size_t length;
 	char paths[];
 };
@@ -71,7 +74,39 @@ static uint64_t hash_all(const struct file_watch *watch, bool *is_any_missing)
 
 	for (size_t at = 0; at < watch->length; at += strlen(watch->paths + at) + 1)
 		hash = hash_file(hash, watch->paths + at, is_any_missing);
+	for (size_t at = 0; at < watch->interpreters.length;
+	     at += strlen(watch->interpreters.text + at) + 1)
+		hash = hash_file(hash, watch->interpreters.text + at, &(bool){false});
 	return hash;
+}
+
+/* Adds the program in the #! line of a script, and the one that env(1) would find for it. */
+static void add_interpreters(struct buffer *paths, const char *script)
+{
+	enum { ANY_EXECUTES = 0111 };
+	char line[256] = "", program[sizeof line], operand[sizeof line], found[CONFIG_PATH_BYTES];
+	uv_stat_t metadata;
+
+	if (read_metadata(script, &metadata) != 0 || (metadata.st_mode & ANY_EXECUTES) == 0)
+		return;
+	/* A longer file is an error, but its beginning has been read. */
+	(void)file_read(script, (uint8_t *)line, sizeof line - 1, &(size_t){0}, NULL);
+	line[strcspn(line, "\n")] = '\0';
+	const int words = sscanf(line, "#!%255s %255s", program, operand);
+
+	if (words >= 1)
+		buffer_add_bytes(paths, program, strlen(program) + 1);
+	if (words == 2 && strcmp(program, "/usr/bin/env") == 0 &&
+	    platform_find_program(NULL, operand, found))
+		buffer_add_bytes(paths, found, strlen(found) + 1);
+}
+
+/* Scripts are read only after a change, because an open file keeps its file system busy. */
+static void find_interpreters(struct file_watch *watch)
+{
+	buffer_clear(&watch->interpreters);
+	for (size_t at = 0; at < watch->length; at += strlen(watch->paths + at) + 1)
+		add_interpreters(&watch->interpreters, watch->paths + at);
 }
 
 /* Returns false when the watch is closed. */
@@ -92,6 +127,7 @@ static void free_watch(struct file_watch *watch)
 {
 	uv_cond_destroy(&watch->wake);
 	uv_mutex_destroy(&watch->mutex);
+	buffer_clear(&watch->interpreters);
 	free(watch);
 }
 
@@ -99,6 +135,8 @@ static void poll_files(void *context)
 {
 	struct file_watch *watch = context;
 	bool is_any_missing = false;
+
+	find_interpreters(watch);
 	uint64_t last = hash_all(watch, &is_any_missing);
 	bool is_changing = false;
 
@@ -110,6 +148,8 @@ static void poll_files(void *context)
 			atomic_store(&watch->has_changed, true);
 		is_changing = hash != last;
 		last = hash;
+		if (is_changing)
+			find_interpreters(watch);
 	}
 	if (watch->is_abandoned)
 		free_watch(watch);

@@ -3,6 +3,7 @@
  * Notices when any of a set of files appears, vanishes, or gets other contents or permissions. It
  * polls in a thread of its own, because a file system that hangs must hold up neither the loop, nor
  * the threads that write the state, nor the exit of the process. No function here blocks on a file.
+ * The interpreter of a script that this process can read is watched along with the script.
  */
 #pragma once
 

@@ -15,6 +15,7 @@
 #include "daemon/base/buffer.h"
 #include "daemon/base/timer.h"
 #include "daemon/observe/file_watch.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/kinds/table.h"
 #include "daemon/run/program.h"
@@ -434,6 +435,8 @@ static enum code watch_files(struct self_check *check, struct error *error)
 	for (char *const *word = check->settings.argv + 2; word[0] != NULL; word += 2)
 		if (strcmp(word[0], "--config") == 0 || strcmp(word[0], "--key") == 0)
 			buffer_add_bytes(&paths, word[1], strlen(word[1]) + 1);
+	add_path(&paths, platform_places()->users);
+	add_path(&paths, platform_places()->groups);
 	add_configured_files(&paths, check->settings.config);
 	const enum code code = paths.length > 0
 	                           ? file_watch_open(&check->files, paths.text, paths.length, error)

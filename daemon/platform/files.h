@@ -19,6 +19,7 @@
 struct platform_places {
 	const char *config, *key;        /* files */
 	const char *state_dir, *run_dir; /* directories */
+	const char *users, *groups; /* the files with the local accounts; NULL: there are none */
 	bool boot_empties_run_dir;
 };
 const struct platform_places *platform_places(void);

@@ -508,3 +508,22 @@ def test_any_lasting_finding_of_one_member_degrades_the_others(make):
     wait_shown(cluster, DEGRADED, "w1 reports: ", cluster.nodes)
     cluster.heal()
     wait_shown(cluster, 0)
+
+
+@pytest.mark.parametrize("header, file, words", [
+    ("/bin/bash", "/bin/bash", "interpreter"), ("/usr/bin/env bash", "/bin/bash", "interpreter"),
+    ("/bin/sh", "/etc/passwd", "games")], ids=["interpreter", "env", "user"])
+def test_what_a_script_needs_is_missed_on_a_standby_within_seconds(make, header, file, words):
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
+        "type": "process", "user": "games", "command": "/mnt/app"}})])
+    for name in cluster.nodes:
+        cluster.inside(name, ["sh", "-ec", f"""mount -t tmpfs -o mode=755 none /mnt; cd /mnt
+            printf '#!{header}\\nexec sleep infinity\\n' >app; chmod 755 app
+            grep -v ^games: /etc/passwd >other"""])
+    cluster.boot()
+    cluster.command("alpha", "check", "--all")     # the next periodic check is minutes away
+    wait_shown(cluster, 0)
+    cluster.inside("beta", ["mount", "--bind", "/mnt/other", file])
+    wait_reason(cluster, "beta", "resource-unfit", words)
+    cluster.inside("beta", ["umount", file])
+    wait_shown(cluster, 0)

@@ -164,6 +164,8 @@ const struct platform_places *platform_places(void)
 	    .key = "/etc/failoverd/node.key",
 	    .state_dir = "/var/lib/failoverd",
 	    .run_dir = "/run/failoverd",
+	    .users = "/etc/passwd",
+	    .groups = "/etc/group",
 	    .boot_empties_run_dir = true, /* file-hierarchy(7) */
 	};
 	return &places;

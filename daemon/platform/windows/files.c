@@ -67,7 +67,8 @@ static BOOL CALLBACK find_places(PINIT_ONCE once, void *context, void **unused)
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
 		(void)snprintf(all[i].path, FILE_PATH_BYTES, "%s\\failoverd\\%s", data,
 		               all[i].name);
-	own->places = (struct platform_places){own->config, own->key, own->state, own->run, false};
+	own->places = (struct platform_places){
+	    .config = own->config, .key = own->key, .state_dir = own->state, .run_dir = own->run};
 	return TRUE;
 }
 
