@@ -9,15 +9,17 @@ from lab import Role
 VIP = "10.77.0.100/24"
 STRANGER_INDEX = 66
 
-# One frame of gratuitous ARP for the address, from the interface it leaves by.
+# Two frames of gratuitous ARP for the address. One process sends both, because the daemon rightly
+# logs a claim again if it comes more than a second after the first.
 CLAIM = """
 import socket
 link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
 link.bind(("eth0", 0x0806))
 station = link.getsockname()[4]
 address = socket.inet_aton("10.77.0.100")
-link.send(b"\\xff" * 6 + station + bytes.fromhex("0806" "0001" "0800" "06" "04" "0001")
-          + station + address + b"\\0" * 6 + address)
+for _ in range(2):
+    link.send(b"\\xff" * 6 + station + bytes.fromhex("0806" "0001" "0800" "06" "04" "0001")
+              + station + address + b"\\0" * 6 + address)
 print(station.hex(":"))
 """
 
@@ -68,12 +70,11 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     cluster.switch.connect(stranger, STRANGER_INDEX)
     none = {"signs": 0, "station": None, "ago_ms": None}
     assert cluster.status("alpha").resource("web-ip")["conflicts"] == none
-    for sign in (1, 2):
-        code, station = stranger.run([sys.executable, "-c", CLAIM])
-        assert code == 0
-        conflicts = cluster.wait_for(
-            lambda n=sign: (c := cluster.status("alpha").resource("web-ip")["conflicts"])
-            and c["signs"] == n and c, "alpha has noticed it")
+    code, station = stranger.run([sys.executable, "-c", CLAIM])
+    assert code == 0
+    conflicts = cluster.wait_for(
+        lambda: (c := cluster.status("alpha").resource("web-ip")["conflicts"])
+        and c["signs"] == 2 and c, "alpha has noticed both")
     assert conflicts["station"] == station.strip()
     assert any(station.strip() in warning for warning in cluster.status("alpha").json["warnings"])
     assert f"web-ip is not free: station {station.strip()}" in cluster.command("alpha", "check")[1]
