@@ -279,3 +279,44 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
 	keep_old(path);
 	return file_rename(fresh, path, error);
 }
+
+/* Replaces the content of an existing file without giving up its first blocks, and syncs it. */
+static enum code rewrite(const char *path, const uint8_t *bytes, size_t length, struct error *error)
+{
+	const int fd = file_keep_regular(platform_file_open(path, O_WRONLY));
+	uv_fs_t request;
+
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
+	int failed = uv_fs_ftruncate(NULL, &request, fd, (int64_t)length, NULL);
+
+	uv_fs_req_cleanup(&request);
+	if (failed == 0)
+		failed = write_all(fd, 0, bytes, length);
+	file_close(fd);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "write", failed);
+}
+
+enum code file_replace_reusing(const char *path, const uint8_t *bytes, size_t length,
+                               struct error *error)
+{
+	char old[FILE_PATH_BYTES + 4], fresh[FILE_PATH_BYTES + 4];
+	uv_stat_t facts;
+
+	(void)snprintf(old, sizeof old, "%s.old", path);
+	(void)snprintf(fresh, sizeof fresh, "%s.new", path);
+	/* After a crash in keep_old, path.old may be a second name of the current file. */
+	if (file_stat(old, &facts) != 0 || facts.st_nlink != 1)
+		return file_replace(path, bytes, length, error);
+	/* This syncs the directory, so no power cut can make that file the current one again. */
+	enum code code = file_rename(old, fresh, error);
+
+	if (code == CODE_OK)
+		code = rewrite(fresh, bytes, length, error);
+	if (code != CODE_OK) {
+		(void)platform_file_rename(fresh, old);
+		return code;
+	}
+	keep_old(path);
+	return file_rename(fresh, path, error);
+}

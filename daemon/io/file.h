@@ -46,6 +46,10 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 /* Replaces path by way of path.new. A whole file of that name exists at every moment, and on return
  * the new one survives a power cut. The previous one is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
+/* The same, but it reuses the blocks of path.old, so that it usually works on a full disk. After a
+ * failure, path.old may be damaged or have the new content. */
+enum code file_replace_reusing(const char *path, const uint8_t *bytes, size_t length,
+                               struct error *error);
 
 /* Writes into an existing file of the run or state directory at `offset`, and syncs it. A power cut
  * during the call may leave any bytes in the blocks that it touches. */

@@ -91,6 +91,19 @@ static enum code sync_name(const char *path, struct error *error)
 	return failed == 0 ? CODE_OK : file_failure(error, path, "sync its directory", failed);
 }
 
+/* A file of version 1 stays without slots while the disk has no room for them. slot_file_holds is
+ * false for it, so the store keeps trying to convert it. `bytes` is scratch space. */
+static enum code write_without_slots(const char *path, const struct slot *slot,
+                                     uint8_t bytes[SLOT_FILE_BYTES], struct error *error)
+{
+	size_t size;
+
+	(void)read_slots(path, bytes, &size);
+	if (size == slot->length && memcmp(bytes, slot->state, size) == 0)
+		return sync_name(path, error);
+	return file_replace_reusing(path, slot->state, slot->length, error);
+}
+
 enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
                           uint64_t vm_generation, struct error *error)
 {
@@ -107,7 +120,12 @@ enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
 	if (slot.provenance.serial < noted->serial)
 		slot.provenance.serial = noted->serial;
 	slot.provenance.serial++;
-	if (size != SLOT_FILE_BYTES) {
+	/* Beside a higher serial, a file without slots would count as restored. */
+	if (size != SLOT_FILE_BYTES && size > 0 && slot.provenance.serial == 1) {
+		code = create(path, slot, bytes, &(struct error){0});
+		if (code != CODE_OK)
+			return write_without_slots(path, &slot, bytes, error);
+	} else if (size != SLOT_FILE_BYTES) {
 		code = create(path, slot, bytes, error);
 	} else {
 		code = is_name_synced ? CODE_OK : sync_name(path, error);

@@ -3,6 +3,7 @@
 
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -11,6 +12,15 @@ from lab.state_file import damage_slots
 from lab.wants import why_not
 
 VIP = "10.77.0.100/24"
+# Leaves the files that 0.9.0 had, each with the state from the first slot.
+REMOVE_SLOTS = """
+import pathlib, sys
+path = pathlib.Path(sys.argv[1])
+slot = path.read_bytes()
+for name in "state", "state.old":
+    path.with_name(name).write_bytes(slot[50:50 + int.from_bytes(slot[48:50], "big")])
+next(path.parent.glob("serial.*")).unlink()
+"""
 
 
 def cluster_with_disk(make, name, **wishes):
@@ -177,6 +187,28 @@ def test_members_start_and_take_commands_on_full_disks(make):
 
     assert [cluster.status(name).json["state_error"] for name in cluster.members] == [None] * 3
     assert "the journal cannot be written" in cluster.command(owner, "status")[1]
+
+
+def test_a_state_without_slots_is_used_on_a_full_disk_and_converted_later(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_disk("beta")
+    cluster.boot()
+    cluster.end_daemon("beta")
+    state = cluster.members["beta"].directory / "state" / "state"
+    cluster.inside("beta", [sys.executable, "-c", REMOVE_SLOTS, state])
+    cluster.fill_disk("beta")
+    cluster.start("beta")
+    cluster.wait_all_agree()
+    cluster.must("beta", "drain", "beta")
+    cluster.end_daemon("beta")
+    cluster.start("beta")
+    cluster.wait_all_agree()
+    status = cluster.status("beta").json
+    assert status["paused"] and status["state_error"] is None
+    assert "restored" not in cluster.log("beta")
+    cluster.empty_disk("beta")
+    cluster.wait_for(lambda: cluster.members["beta"].run(["stat", "-c%s", state])[1] == "36864\n",
+                     "the state has slots")
 
 
 def cluster_with_stalling_disk(make, name):

@@ -264,7 +264,10 @@ START_TEST(a_file_without_slots_is_believed_until_it_is_converted)
 
 	open_bench(&bench);
 	write_two_without_slots(&bench);
-	tear_write(&bench, 3, SLOT_BYTES);
+	tear_write(&bench, 3, STATE_FILE_HEAD_BYTES);
+	expect_state(&bench, 2);
+	shell(&bench, "ln -f state state.old"); /* as after a crash of version 1 */
+	tear_write(&bench, 3, STATE_FILE_HEAD_BYTES);
 	expect_state(&bench, 2);
 	shell(&bench, "cp state $B");
 	write_state(&bench, 3);
