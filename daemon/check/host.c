@@ -277,9 +277,25 @@ static void check_directory(struct check *check, const char *option, const char 
 	check_missing(check, option, "%s is not writable: %s", path, uv_strerror(failed));
 }
 
+static void check_copy_on_write(struct check *check)
+{
+	const char *directory = check->options->state_dir;
+	char path[FILE_PATH_BYTES];
+
+	if (platform_file_copies_on_write(directory) ||
+	    (file_path(path, directory, "state", NULL) == CODE_OK &&
+	     platform_file_copies_on_write(path)))
+		check_warning(
+		    check, "--state-dir",
+		    "the file system copies the state on each write, so the daemon cannot "
+		    "start on a full disk: reserve space for %s",
+		    directory);
+}
+
 void check_directories(struct check *check)
 {
 	check_directory(check, "--state-dir", check->options->state_dir);
+	check_copy_on_write(check);
 	check_directory(check, "--run-dir", check->run_dir);
 }
 

@@ -50,6 +50,11 @@ struct file_identity {
 };
 /* Follows no link. A field is 0 if the file is missing or its file system lacks the value. */
 struct file_identity platform_file_identity(const char *path);
+/* Asks the file system to overwrite this file in place. It must be empty. May do nothing. */
+void platform_file_avoid_copy_on_write(const char *path);
+/* Whether overwriting this file, or a new one in this directory, is known to need free space in
+ * spite of that. */
+bool platform_file_copies_on_write(const char *path);
 /* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
 int platform_file_rename(const char *from, const char *to);
 int platform_file_link(const char *from, const char *to);

@@ -45,6 +45,25 @@ static enum code overwrite(const char *path, const struct slot *slot, unsigned n
 	return code;
 }
 
+/* Makes a file with all its space, or leaves none. `bytes` is scratch space. */
+static enum code allocate(const char *path, uint8_t bytes[SLOT_FILE_BYTES], struct error *error)
+{
+	file_remove(path);
+	const int fd = platform_file_make(path, 0600);
+
+	if (fd < 0)
+		return file_failure(error, path, "create", fd);
+	file_keep_owner(fd, path);
+	file_close(fd);
+	platform_file_avoid_copy_on_write(path);
+	memset(bytes, PADDING, SLOT_FILE_BYTES);
+	const enum code code = file_overwrite(path, 0, bytes, SLOT_FILE_BYTES, error);
+
+	if (code != CODE_OK)
+		file_remove(path);
+	return code;
+}
+
 /* The file gets its name only when it is complete, so that a crash leaves what was there before,
  * such as a state of version 1. The previous copy that version 1 kept is outdated afterwards. */
 static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_FILE_BYTES],
@@ -54,9 +73,7 @@ static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_F
 
 	(void)snprintf(fresh, sizeof fresh, "%s.new", path);
 	(void)snprintf(old, sizeof old, "%s.old", path);
-	memset(bytes, PADDING, SLOT_FILE_BYTES);
-	file_remove(fresh);
-	enum code code = file_create(fresh, 0600, bytes, SLOT_FILE_BYTES, error);
+	enum code code = allocate(fresh, bytes, error);
 
 	if (code != CODE_OK)
 		return code;

@@ -58,6 +58,7 @@ packages_of() {
 	drivers) list=("${packages_drivers[@]}") ;;
 	netns | mutants | versions)
 		list=("${packages_test[@]}" "${packages_drivers[@]}" "${packages_writers[@]}")
+		list+=(btrfs-progs)
 		;;
 	stores) list=("${packages_stores[@]}" "${packages_test[@]}") ;;
 	*) list=("${packages_test[@]}") ;;

@@ -70,6 +70,10 @@ def lacks_loop_devices():
     return not os.access("/dev/loop-control", os.W_OK)
 
 
+def lacks_btrfs():
+    return "btrfs" not in Path("/proc/filesystems").read_text()
+
+
 def lacks_groups():
     """Whether no memory control group can be made, of either version."""
     root = Path("/sys/fs/cgroup")
@@ -107,6 +111,7 @@ EXCUSES = [
     (r"only root", lacks_root),
     (r"freezer", lacks_freezer),
     (r"loop device", lacks_loop_devices),
+    (r"no Btrfs", lacks_btrfs),
     (r"VLAN", lacks_vlans),
     (r"version 2 control groups", lacks_groups_2),
     (r"control group", lacks_groups),

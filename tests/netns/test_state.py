@@ -211,6 +211,27 @@ def test_a_state_without_slots_is_used_on_a_full_disk_and_converted_later(make):
                      "the state has slots")
 
 
+def test_btrfs_does_not_copy_the_state_on_write(make):
+    if (reason := why_not("disk")) is not None:
+        pytest.skip(reason)
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    beta = cluster.members["beta"]
+    def shell(script):
+        return beta.host.run(["sh", "-ec", f"cd {beta.directory}; {script}"])[0] == 0
+    assert shell("truncate -s 128M disk; mkfs.btrfs -q disk")
+    if not shell("mount -o loop disk state"):
+        pytest.skip("the kernel has no Btrfs")
+    cluster.boot()
+    has_attribute = "lsattr state/state | grep -q C"
+    assert shell(has_attribute) and shell("rm state/state")
+    cluster.wait_for(lambda: shell(has_attribute), "the confined worker has made the file again")
+    warns = (f"{beta.binary} check --config failoverd.ini --key node.key --state-dir $PWD/state "
+             "--run-dir $PWD/run | grep 'on each write'")
+    assert not shell(warns)
+    assert shell("cat state/state >state/copy; mv state/copy state/state")
+    assert shell(warns)
+
+
 def cluster_with_stalling_disk(make, name):
     if (reason := why_not("disk")) is not None:
         pytest.skip(reason)

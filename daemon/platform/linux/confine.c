@@ -14,6 +14,7 @@
 #include <linux/bpf.h>
 #include <linux/capability.h>
 #include <linux/filter.h>
+#include <linux/fs.h>
 #include <linux/seccomp.h>
 #include <linux/sockios.h>
 #include <linux/watchdog.h>
@@ -95,6 +96,8 @@ static const struct rule rules[] = {
     {SYS_ioctl, 1, ~0U, FIONBIO},
     {SYS_ioctl, 1, ~0U, FIONREAD},
     {SYS_ioctl, 1, ~0U, FIOCLEX},
+    {SYS_ioctl, 1, ~0U, FS_IOC_GETFLAGS},
+    {SYS_ioctl, 1, ~0U, FS_IOC_SETFLAGS},
     {SYS_ioctl, 1, IOCTL_TYPE, SOCK_IOC_TYPE << 8},
     {SYS_ioctl, 1, IOCTL_TYPE, IOCTL_EPOLL},
     {SYS_ioctl, 1, IOCTL_TYPE, WATCHDOG_IOCTL_BASE << 8},

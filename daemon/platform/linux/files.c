@@ -7,12 +7,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/fs.h>
 #include <linux/magic.h>
 #include <linux/openat2.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -252,6 +254,39 @@ struct file_identity platform_file_identity(const char *path)
 		identity.birth_ns =
 		    (uint64_t)facts.stx_btime.tv_sec * 1000000000 + facts.stx_btime.tv_nsec;
 	return identity;
+}
+
+/* Returns 0 if the type is unknown. */
+static uint32_t file_system_of(const char *path)
+{
+	struct statfs facts;
+	return statfs(path, &facts) == 0 ? (uint32_t)facts.f_type : 0;
+}
+
+void platform_file_avoid_copy_on_write(const char *path)
+{
+	int flags = 0;
+	const int fd =
+	    file_system_of(path) == BTRFS_SUPER_MAGIC ? platform_file_open(path, O_RDONLY) : -1;
+	if (fd < 0)
+		return;
+	if (ioctl(fd, FS_IOC_GETFLAGS, &flags) == 0)
+		(void)ioctl(fd, FS_IOC_SETFLAGS, &(int){flags | FS_NOCOW_FL});
+	(void)close(fd);
+}
+
+bool platform_file_copies_on_write(const char *path)
+{
+	const uint32_t zfs = 0x2fc12fc1, bcachefs = 0xca451a4e, type = file_system_of(path);
+	struct stat facts;
+	int flags = FS_NOCOW_FL;
+	const int fd = type == BTRFS_SUPER_MAGIC ? platform_file_open(path, O_RDONLY) : -1;
+	if (fd < 0)
+		return type == zfs || type == bcachefs || type == NILFS_SUPER_MAGIC;
+	if (fstat(fd, &facts) == 0 && S_ISREG(facts.st_mode))
+		(void)ioctl(fd, FS_IOC_GETFLAGS, &flags);
+	(void)close(fd);
+	return (flags & FS_NOCOW_FL) == 0;
 }
 
 int platform_file_rename(const char *from, const char *to)

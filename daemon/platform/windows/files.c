@@ -192,6 +192,18 @@ static int move(const char *from, const char *to, DWORD how)
 	return 0;
 }
 
+/* NTFS overwrites in place. */
+void platform_file_avoid_copy_on_write(const char *path)
+{
+	(void)path;
+}
+
+bool platform_file_copies_on_write(const char *path)
+{
+	(void)path;
+	return false;
+}
+
 int platform_file_rename(const char *from, const char *to)
 {
 	return move(from, to, MOVEFILE_REPLACE_EXISTING);
