@@ -84,7 +84,9 @@ struct child_options {
 	bool listens; /* there is no `input`; what platform_child_write gives takes its place, and
 	               * ends when this process does */
 	struct child_limits limits; /* as far as platform_child_can_limit */
-	bool keeps_rights;          /* of the daemon; only for COMMAND_SELF without a `user` */
+	/* It has the rights of the daemon; only for COMMAND_SELF without a `user`. No later worker
+	 * adopts such a child, so the system kills it when this process ends. */
+	bool keeps_rights;
 };
 
 enum { CHILD_VARIABLES_MAX = 128, CHILD_SECRET_BYTES = 4096 + 2 /* a line, its end and a zero */ };
@@ -187,7 +189,8 @@ bool platform_child_is_gone(struct child *child);
 /* Kills the child and everything that can be found of it; true when nothing is left. Killing takes
  * a moment, and what is killed may start more: call again until true. */
 bool platform_child_kill(struct child *child);
-/* No more events; the object is freed in the loop. The processes stay as they are. */
+/* No more events; the object is freed in the loop. The processes stay as they are. Only
+ * Windows kills a child with `keeps_rights` here, and blocks for up to 200 ms until it ends. */
 void platform_child_close(struct child *child); /* accepts NULL */
 
 /*

@@ -527,3 +527,19 @@ def test_what_a_script_needs_is_missed_on_a_standby_within_seconds(make, header,
     wait_reason(cluster, "beta", "resource-unfit", words)
     cluster.inside("beta", ["umount", file])
     wait_shown(cluster, 0)
+
+
+def test_a_check_that_hangs_ends_with_its_worker(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
+        "type": "process", "user": "games", "command": "/bin/sleep infinity"}})]).boot()
+    beta = cluster.members["beta"]
+    def checks():
+        return set(cluster.inside("beta", [
+            "sh", "-c", f"pgrep -f '[c]heck --config {beta.directory}/' || true"]).split())
+    cluster.inside("beta", ["sh", "-ec", f"cd {beta.directory}; mkfifo pipe; "
+                                         "mount --bind pipe /etc/passwd"])
+    hung = cluster.wait_for(checks, "the check runs", 30)
+    assert cluster.holds_for(1, lambda: hung & checks())
+    cluster.inside("beta", ["umount", "--lazy", "/etc/passwd"])
+    beta.daemon.kill_worker()
+    cluster.wait_for(lambda: not hung & checks(), "the check has ended")

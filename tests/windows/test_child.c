@@ -356,15 +356,43 @@ START_TEST(what_a_dead_child_left_is_adopted)
 }
 END_TEST
 
+START_TEST(a_child_with_the_rights_of_the_daemon_ends_when_it_is_closed)
+{
+	const struct command command = actor("sleep");
+	const struct child_options options = {.command = &command,
+	                                      .environment = environment,
+	                                      .directory = "",
+	                                      .name = "test",
+	                                      .keeps_rights = true};
+	struct act *act = calloc(1, sizeof *act);
+	const struct child_events events = events_of(act);
+	loop_fixture_open(&act->loop);
+	ck_assert_int_eq(
+	    platform_child_start(&act->child, &act->loop.loop, &options, &events, NULL), CODE_OK);
+	platform_child_go(act->child);
+	HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, (DWORD)platform_child_id(act->child)->pid);
+	until(act, &act->has_said);
+	close_act(act);
+	ck_assert_uint_eq(WaitForSingleObject(process, PATIENCE_MS), WAIT_OBJECT_0);
+	CloseHandle(process);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    a_program_gets_its_words_as_they_are,       a_program_finds_no_slash_in_its_own_path,
-	    a_batch_file_gets_words_and_no_commands,    a_child_is_held_until_it_may_go,
-	    a_child_that_does_not_read_holds_nobody_up, a_program_that_is_not_there_is_named,
-	    what_is_killed_is_reported_as_killed,       a_child_is_asked_as_by_a_console,
-	    what_a_child_leaves_behind_is_found,        a_child_goes_on_and_is_adopted,
+	    a_program_gets_its_words_as_they_are,
+	    a_program_finds_no_slash_in_its_own_path,
+	    a_batch_file_gets_words_and_no_commands,
+	    a_child_is_held_until_it_may_go,
+	    a_child_that_does_not_read_holds_nobody_up,
+	    a_program_that_is_not_there_is_named,
+	    what_is_killed_is_reported_as_killed,
+	    a_child_is_asked_as_by_a_console,
+	    what_a_child_leaves_behind_is_found,
+	    a_child_goes_on_and_is_adopted,
 	    what_a_dead_child_left_is_adopted,
+	    a_child_with_the_rights_of_the_daemon_ends_when_it_is_closed,
 	};
 	return suite_run(&(struct suite){.name = "children of Windows"}, tests);
 }

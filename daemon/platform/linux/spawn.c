@@ -247,6 +247,8 @@ _Noreturn void launch_run(const struct launch *launch)
 	/* Without the group it is found by its session all the same. */
 	cgroup_join(launch->group);
 	connect_standard(&moved);
+	if (launch->keeps_rights)
+		(void)prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
 	wait_for_go(&moved);
 	errno = EPERM;
 	if (launch->is_refused)

@@ -19,7 +19,7 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-enum { END_PAUSE_MS = 2 };
+enum { END_PAUSE_MS = 2, TIED_END_MS = 200 };
 
 struct child *child_new(const struct child_events *events)
 {
@@ -101,7 +101,7 @@ static void pass_on(const struct child *child)
 		                             FALSE, (DWORD)pids[i]);
 		if (process == NULL)
 			continue;
-		if (child->kept == NULL)
+		if (child->kept == NULL && !child->is_tied)
 			(void)job_give(child->job, process);
 		output_give(child->output, process);
 		CloseHandle(process);
@@ -111,7 +111,7 @@ static void pass_on(const struct child *child)
 static void leave_with_guard(struct child *child)
 {
 	HANDLE handles[GUARD_HANDLES];
-	if (child->job == NULL || !guard_channel_handles(handles))
+	if (child->job == NULL || child->is_tied || !guard_channel_handles(handles))
 		return;
 	child->guard = handles[GUARD_PROCESS];
 	child->kept = job_give(child->job, child->guard);
@@ -288,6 +288,14 @@ void platform_child_close(struct child *child)
 	child->is_closing = true;
 	output_close(child->output);
 	take_from_guard(child);
+	/* A killed process has its program open until it has ended, and an installer may replace
+	 * that file as soon as the service has stopped. */
+	if (child->is_tied && !has_ended(child->process)) {
+		job_kill(child->job);
+		blocking_begin();
+		(void)WaitForSingleObject(child->process, TIED_END_MS);
+		blocking_end();
+	}
 	HANDLE handles[] = {child->job, child->process, child->thread, child->input};
 	/* Waits no longer for the process before that is closed. */
 	watch_close(child->end, child);
@@ -558,6 +566,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 		free(start);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
+	made->is_tied = options->keeps_rights;
 	start->input = start->output = INVALID_HANDLE_VALUE;
 	enum code code = prepare(start, made, loop, options, error);
 	if (code == CODE_OK)

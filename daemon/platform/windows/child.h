@@ -22,6 +22,7 @@ struct child {
 	struct watch *end;
 	struct output *output; /* NULL: nothing is heard of it */
 	bool may_go;           /* `began` follows, or was called */
+	bool is_tied;          /* only this process keeps the job, so the child ends with it */
 	bool has_begun;
 	bool has_ended;
 	bool is_closing;
