@@ -377,5 +377,5 @@ void net_close(struct net *net, void (*closed)(void *context), void *context)
 		return;
 	}
 	for (uint8_t i = 0; i < net->socket_count; i++)
-		uv_close((uv_handle_t *)&net->sockets[i].reader.udp, socket_closed);
+		platform_udp_close(&net->sockets[i].reader.udp, socket_closed);
 }

@@ -23,8 +23,7 @@ struct guard_channel;
  * after a failure. CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other
  * reason.
  *
- * No other process can share the port. Where a socket can pass from one loop to another, `guard`,
- * unless NULL, keeps it for the next worker.
+ * No other process can share the port. `guard`, unless NULL, keeps it for the next worker.
  */
 enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
                             const struct address *address, uint16_t port, uint8_t dscp,
@@ -75,6 +74,8 @@ struct udp_reader {
 /* As uv_udp_recv_start, but in this system's cheapest way for single datagrams. May be called again
  * after reading has stopped. A datagram need not be in the buffer from `lend`. */
 int platform_udp_read(struct udp_reader *reader);
+/* Takes the place of uv_close for a socket that a guard may keep. */
+void platform_udp_close(uv_udp_t *udp, uv_close_cb closed);
 /* From the callback of uv_close: until then the system may write to the inbox. */
 void platform_udp_closed(struct udp_reader *reader);
 

@@ -11,12 +11,14 @@ import json
 import os
 import re
 import shutil
+import signal
+import socket
 import subprocess
 import sys
 from pathlib import Path
 
-from event_log import start, stop, wait_until
-from service import copy_to_drive, prepare, run
+from event_log import kill_worker, start, stop, wait_until
+from service import NOT_RUNNING, copy_to_drive, prepare, run
 
 PREFIX = Path(os.environ["WINEPREFIX"])
 DRIVE, LOG = PREFIX / "drive_c", PREFIX / "roles"
@@ -76,7 +78,7 @@ def role_up(program, resources, sections):
     daemon = start(program, LOG)
     try:
         wait_until(lambda: "app: up" in read_log(), LOG)
-        yield
+        yield daemon
     finally:
         stop(daemon)
 
@@ -118,6 +120,28 @@ def a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor):
         run(program, "drain", "alpha", "--keep-roles")     # which is answered once it is stored
         run(program, "resume", "alpha")
         assert read_log().count("app: releas") == releases, read_log()
+
+
+def is_free(port):
+    with socket.socket(type=socket.SOCK_DGRAM) as other, contextlib.suppress(OSError):
+        other.bind(("127.0.0.1", port))
+        return True
+    return False
+
+
+def the_guard_keeps_the_port_while_no_worker_runs(program, guard):
+    config = (DRIVE / "ProgramData/failoverd/failoverd.ini").read_text()
+    port = int(re.search(r"port = (\d+)", config)[1])
+    joins = read_log().count("joined as incarnation")
+    guard.send_signal(signal.SIGSTOP)
+    try:
+        kill_worker()
+        run(program, "status", expected=NOT_RUNNING)
+        assert not is_free(port)
+    finally:
+        guard.send_signal(signal.SIGCONT)
+    wait_until(lambda: read_log().count("joined as incarnation") > joins, LOG)
+    assert "in use by another process" not in read_log(), read_log()
 
 
 def may_vote(program):
@@ -167,11 +191,12 @@ def main(program, actor, example):
     run("sc", "create", "probed", "start=", "demand", "binPath=",
         f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang")
     try:
-        with role_up(program, "file, registry, beacon", settings + PROBED):
+        with role_up(program, "file, registry, beacon", settings + PROBED) as guard:
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
             a_service_that_comes_back_without_its_role_is_stopped(program)
             a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor)
+            the_guard_keeps_the_port_while_no_worker_runs(program, guard)
         expect_settings(settings, "standby")
     finally:
         run("sc", "delete", "probed")

@@ -423,6 +423,11 @@ int platform_udp_read(struct udp_reader *reader)
 	return uv_udp_recv_start(&reader->udp, reader->lend, reader->received);
 }
 
+void platform_udp_close(uv_udp_t *udp, uv_close_cb closed)
+{
+	uv_close((uv_handle_t *)udp, closed);
+}
+
 void platform_udp_closed(struct udp_reader *reader)
 {
 	(void)reader;

@@ -11,6 +11,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/loop.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/kept_ports.h"
 #include "daemon/platform/windows/loop.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
@@ -93,6 +94,7 @@ void guard_channel_close(struct guard_channel *channel)
 
 void guard_channel_ready(struct guard_channel *channel)
 {
+	kept_ports_release_earlier(channel->handles);
 	(void)SetEvent(channel->handles[GUARD_READY]);
 }
 

@@ -16,6 +16,7 @@ enum guard_handle {
 	GUARD_REPLACE, /* it ends for the program in the file to take over */
 	GUARD_LOOK,    /* the guard looks again at what is up */
 	GUARD_PROCESS, /* the guard itself, which keeps jobs: job.h */
+	GUARD_PORTS,   /* the list of the UDP ports that it keeps: kept_ports.h */
 	GUARD_HANDLES
 };
 enum { GUARD_EVENTS = GUARD_PROCESS, GUARD_VARIABLE_UNITS = 17 * GUARD_HANDLES };

@@ -16,6 +16,7 @@
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/kept_ports.h"
 #include "daemon/platform/windows/service_main.h"
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
@@ -113,6 +114,8 @@ static bool open_handles(struct guard_host *host)
 		host->shared[i] = CreateEventW(&inherited, i == GUARD_GO, FALSE, NULL);
 		is_done = is_done && host->shared[i] != NULL;
 	}
+	host->shared[GUARD_PORTS] = kept_ports_create();
+	is_done = is_done && host->shared[GUARD_PORTS] != NULL;
 	host->timer = CreateWaitableTimerW(NULL, FALSE, NULL);
 	the_asked = host->asked = CreateEventW(NULL, FALSE, FALSE, NULL);
 	host->arguments = calloc(1, sizeof *host->arguments);
@@ -146,6 +149,7 @@ void guard_host_close(struct guard_host *host)
 {
 	if (host == NULL)
 		return;
+	kept_ports_release_earlier(host->shared); /* before the service counts as stopped */
 	host_log_finish();
 	manager_close(host->manager);
 	terminal_close(host->terminal);

@@ -31,6 +31,7 @@ platform_sources = files(
   'installation.c',
   'interface.c',
   'job.c',
+  'kept_ports.c',
   'kerberos.c',
   'library.c',
   'logon.c',

@@ -21,6 +21,8 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/port_reservation.h"
 #include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/guard_channel.h"
+#include "daemon/platform/windows/kept_ports.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
 
@@ -126,7 +128,8 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
                             struct error *error)
 {
 	SOCKADDR_INET at;
-	(void)guard; /* a socket stays tied to the completion port of its first loop */
+	HANDLE keeper[GUARD_HANDLES];
+	const bool is_kept = guard != NULL && guard_channel_handles(keeper);
 	const int length = sockaddr_fill(address, port, &at);
 	const SOCKET made = WSASocketW(at.si_family, SOCK_DGRAM, IPPROTO_UDP, NULL, 0,
 	                               WSA_FLAG_OVERLAPPED | WSA_FLAG_NO_HANDLE_INHERIT);
@@ -136,14 +139,29 @@ enum code platform_udp_open(uv_udp_t *udp, struct guard_channel *guard,
 			(void)closesocket(made);
 		return system_failure(error, (uint32_t)reason, "cannot create a UDP socket");
 	}
+	if (is_kept)
+		kept_ports_release(keeper, &at);
 	const int reason = bind_patiently(made, &at, length);
 	const int failed = reason == 0 ? uv_udp_open(udp, made) : 0;
-	if (reason == 0 && failed == 0)
+	if (reason == 0 && failed == 0) {
+		if (is_kept)
+			kept_ports_add(keeper, made, &at);
 		return CODE_OK;
+	}
 	(void)closesocket(made);
 	return reason != 0
 	           ? bind_error(address, port, reason, error)
 	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
+}
+
+/* libuv expects that closing a socket ends its pending read. That holds only for the last HANDLE,
+ * and the guard has another. */
+void platform_udp_close(uv_udp_t *udp, uv_close_cb closed)
+{
+	uv_os_fd_t handle;
+	if (uv_fileno((const uv_handle_t *)udp, &handle) == 0)
+		(void)CancelIoEx(handle, &udp->recv_req.u.io.overlapped);
+	uv_close((uv_handle_t *)udp, closed);
 }
 
 /* libuv has made the socket non-blocking. Its pending read keeps one datagram for the loop. */

@@ -111,7 +111,7 @@ static enum code make_port(struct ports *ports, const struct port *like, uint8_t
 	made->udp.data = made;
 	code = listen_at(made, dscp, error);
 	if (code != CODE_OK) {
-		uv_close((uv_handle_t *)&made->udp, port_closed);
+		platform_udp_close(&made->udp, port_closed);
 		return code;
 	}
 	made->next = ports->first;
@@ -147,7 +147,7 @@ void ports_leave(struct port *port)
 	while (*place != port)
 		place = &(*place)->next;
 	*place = port->next;
-	uv_close((uv_handle_t *)&port->udp, port_closed);
+	platform_udp_close(&port->udp, port_closed);
 }
 
 void port_send(struct port *port, const struct address *to, uint16_t number, const uint8_t *bytes,

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keeps the list of the guard's sockets in unnamed memory. It needs no lock, because there is
+ * one worker at a time, and the guard uses the list only after the last one.
+ */
+#include "daemon/platform/windows/kept_ports.h"
+
+#include <string.h>
+
+#include "daemon/platform/windows/child.h"
+#include "daemon/platform/windows/guard_channel.h"
+
+/* A member needs eight at most; a witness of many clusters, one for each address and port. */
+enum { PORTS_MAX = 64 };
+
+struct kept_port {
+	HANDLE socket; /* valid in the guard; NULL: this entry is free */
+	uint64_t worker_started;
+	SOCKADDR_INET at;
+};
+
+HANDLE kept_ports_create(void)
+{
+	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
+	return CreateFileMappingW(INVALID_HANDLE_VALUE, &inherited, PAGE_READWRITE, 0,
+	                          sizeof(struct kept_port[PORTS_MAX]), NULL);
+}
+
+static struct kept_port *map_list(const HANDLE *guard)
+{
+	return MapViewOfFile(guard[GUARD_PORTS], FILE_MAP_WRITE, 0, 0,
+	                     sizeof(struct kept_port[PORTS_MAX]));
+}
+
+void kept_ports_add(const HANDLE *guard, SOCKET socket, const SOCKADDR_INET *at)
+{
+	struct kept_port *ports = map_list(guard);
+	if (ports == NULL)
+		return;
+	for (struct kept_port *port = ports; port < ports + PORTS_MAX; port++) {
+		if (port->socket != NULL)
+			continue;
+		memcpy(&port->at, at, sizeof *at);
+		port->worker_started = child_time_of(GetCurrentProcess());
+		(void)DuplicateHandle(GetCurrentProcess(), (HANDLE)socket, guard[GUARD_PROCESS],
+		                      &port->socket, 0, FALSE, DUPLICATE_SAME_ACCESS);
+		break;
+	}
+	(void)UnmapViewOfFile(ports);
+}
+
+/* Removes the entry for `at`, or with NULL one of another process. Returns its socket, or NULL. */
+static HANDLE take_entry(const HANDLE *guard, const SOCKADDR_INET *at)
+{
+	const uint64_t started = child_time_of(GetCurrentProcess());
+	struct kept_port *ports = map_list(guard);
+	HANDLE socket = NULL;
+	if (ports == NULL)
+		return NULL;
+	for (struct kept_port *port = ports; socket == NULL && port < ports + PORTS_MAX; port++) {
+		if (at != NULL ? memcmp(&port->at, at, sizeof *at) != 0
+		               : port->worker_started == started)
+			continue;
+		socket = port->socket;
+		port->socket = NULL;
+	}
+	(void)UnmapViewOfFile(ports);
+	return socket;
+}
+
+/* The entry goes first: its number may soon name another object of the guard. */
+static bool release_one(const HANDLE *guard, const SOCKADDR_INET *at)
+{
+	HANDLE socket = take_entry(guard, at), ours;
+	if (socket != NULL &&
+	    DuplicateHandle(guard[GUARD_PROCESS], socket, GetCurrentProcess(), &ours, 0, FALSE,
+	                    DUPLICATE_SAME_ACCESS | DUPLICATE_CLOSE_SOURCE))
+		CloseHandle(ours);
+	return socket != NULL;
+}
+
+void kept_ports_release(const HANDLE *guard, const SOCKADDR_INET *at)
+{
+	(void)release_one(guard, at);
+}
+
+void kept_ports_release_earlier(const HANDLE *guard)
+{
+	while (release_one(guard, NULL))
+		;
+}
