@@ -157,7 +157,11 @@ enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
 enum code slot_file_try(const char *path, struct error *error)
 {
 	const uint8_t byte = PADDING;
+	uv_stat_t facts;
 
+	/* A file without slots has no block for trials, and would be damaged by getting one. */
+	if (file_stat(path, &facts) == 0 && facts.st_size != SLOT_FILE_BYTES)
+		return sync_name(path, error);
 	return file_overwrite(path, SLOT_FILE_BYTES - 1, &byte, 1, error);
 }
 

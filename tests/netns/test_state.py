@@ -207,7 +207,7 @@ def test_a_state_without_slots_is_used_on_a_full_disk_and_converted_later(make):
     assert status["paused"] and status["state_error"] is None
     assert "restored" not in cluster.log("beta")
     cluster.empty_disk("beta")
-    cluster.wait_for(lambda: cluster.members["beta"].run(["stat", "-c%s", state])[1] == "36864\n",
+    cluster.wait_for(lambda: int(cluster.inside("beta", ["stat", "-c%s", state])) == 36864,
                      "the state has slots")
 
 
