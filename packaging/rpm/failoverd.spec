@@ -134,6 +134,7 @@ fi
 %{_unitdir}/failoverd.service \
 %{_unitdir}/failoverd-port.service \
 %{_sysusersdir}/failoverd.conf \
+%{_tmpfilesdir}/failoverd.conf \
 %{_datadir}/bash-completion/completions/failoverd \
 %{_datadir}/fish/vendor_completions.d/failoverd.fish \
 %{_datadir}/zsh/site-functions/_failoverd \
@@ -146,7 +147,6 @@ fi
 %license LICENSE
 %common_files
 %{_unitdir}/failoverd-order@.target
-%{_tmpfilesdir}/failoverd.conf
 %{_datadir}/failoverd/*
 
 %files witness

@@ -8,6 +8,8 @@ def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):
     witness, node = files_of(unpacked["failoverd-witness"]), files_of(unpacked["failoverd"])
     assert witness - node == {"usr/lib/systemd/system/failoverd.service.d/witness.conf"}
     assert {"usr/sbin/failoverd", "usr/sbin/failoverd-tools"} <= witness
+    assert {"usr/lib/systemd/system/failoverd-port.service",
+            "usr/lib/tmpfiles.d/failoverd.conf"} <= witness
     assert len(witness) < len(node)
 
 
