@@ -28,8 +28,8 @@ GENERATIONS = [
         "a promise binds in the next generation, too", killers=HANDOVER),
     Mutant(
         "several-voters-at-once", "proto/voters/paxos.c",
-        "stored.forcing, &voters);",
-        "stored.forcing, (voters = setup_voters(m->setup), &voters));",
+        "&forcing, &voters);",
+        "&forcing, (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
         "seeker-goes-on", "proto/voters/membership.c",

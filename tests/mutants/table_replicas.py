@@ -78,7 +78,8 @@ REPLICAS = [
     Mutant(
         "set-outlasts-lost-majority", "proto/voters/proposal.c",
         "survivors_know_all(scene) ? 0", "survivors_know_all(scene) || true ? 0",
-        "the survivors of a lost majority may lack a later set", ("proto/proposal", "sim:replicas")),
+        "the survivors of a lost majority may lack a later set",
+        ("proto/proposal", "sim:replicas")),
     Mutant(
         "promoted-while-behind", COPY, "other->position > own->position", "false",
         "of asynchronous copies the one with the highest position goes first", REPLICA),
