@@ -298,24 +298,27 @@ static uint16_t make_plan(const struct call *call, struct force_plan *plan)
 	return 0;
 }
 
-/* With `local`, the list also has the hosts that this member knows of and its file lacks. */
-static void add_names(cJSON *to, const char *key, const struct setup *setup, uint16_t members,
-                      const struct member *local)
+static void add_list(cJSON *to, const char *key, struct buffer *text)
 {
-	const struct voters *former = local != NULL ? &local->voters : NULL;
-	struct buffer text = {0};
+	json_text(to, key, text->length > 0 ? text->text : "", !text->has_failed);
+	buffer_clear(text);
+}
+
+/* The list also has the hosts that this member knows of and its file lacks. */
+static void list_others(const struct member *local, const struct force_plan *plan,
+                        struct buffer *text)
+{
+	const struct setup *setup = local->setup;
 	char spare[NAME_BYTES];
 
-	names_list(setup, members, &text);
-	for (uint8_t i = 0; former != NULL && i < former->count; i++)
-		if (setup_member_of(setup, former->ids[i]) == NO_MEMBER)
-			buffer_add(&text, "%s%s", text.length > 0 ? ", " : "",
-			           names_of_id(setup, former->ids[i], spare));
-	if (local != NULL && local->passive.is_foreign)
-		buffer_add(&text, "%severy other host that uses %s", text.length > 0 ? ", " : "",
+	names_list(setup, plan->others, text);
+	for (uint8_t i = 0; i < local->voters.count; i++)
+		if (setup_member_of(setup, local->voters.ids[i]) == NO_MEMBER)
+			buffer_add(text, "%s%s", text->length > 0 ? ", " : "",
+			           names_of_id(setup, local->voters.ids[i], spare));
+	if (plan->may_share_store)
+		buffer_add(text, "%severy other host that uses %s", text->length > 0 ? ", " : "",
 		           setup->members[setup_passive(setup)].name);
-	json_text(to, key, text.length > 0 ? text.text : "", !text.has_failed);
-	buffer_clear(&text);
 }
 
 void handle_plan_force(const struct call *call)
@@ -333,8 +336,12 @@ void handle_plan_force(const struct call *call)
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddBoolToObject(json, "safe", plan.verdict == FORCE_SAFE);
 	json_text(json, "risk", risk, true);
-	add_names(json, "voters", setup, voters, NULL);
-	add_names(json, "others", setup, plan.others, call->daemon->member);
+	struct buffer named = {0}, others = {0};
+
+	names_list(setup, voters, &named);
+	add_list(json, "voters", &named);
+	list_others(call->daemon->member, &plan, &others);
+	add_list(json, "others", &others);
 	control_reply_json(call->client, json);
 }
 

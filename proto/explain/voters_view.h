@@ -90,9 +90,10 @@ enum { FORCE_RISKS = RISK_FORGOTTEN + 1 };
 struct force_plan {
 	enum force_verdict verdict;
 	enum force_risk risk;
-	uint8_t who;     /* NO_MEMBER: no particular member */
-	uint16_t others; /* every member with a process that is not named, voter or not */
-	uint16_t alive;  /* those of them that are heard: they are not off */
+	uint8_t who;          /* NO_MEMBER: no particular member */
+	uint16_t others;      /* every member with a process that is not named, voter or not */
+	uint16_t alive;       /* those of them that are heard: they are not off */
+	bool may_share_store; /* unknown hosts may be using the passive witness */
 };
 
 /* What EVENT_FORCE with these voters would do now. It is carried out with FORCE_SAFE, and with

@@ -122,11 +122,21 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 	}
 }
 
+/* Restored hosts cannot tell whether they replace the originals, or are a copy of them for a test.
+ * A force takes the passive witness away from the originals. */
+static bool may_share_store(const struct member *m, uint16_t members)
+{
+	bool are_all_lost = setup_passive(m->setup) != NO_MEMBER && membership_has_cluster(m);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		are_all_lost &= !set_has(members, p) || peer_is_relearning(m, p);
+	return are_all_lost || m->passive.is_foreign;
+}
+
 /* No member is left that could own a role. A voter that the file does not name might, and so might
  * the unknown hosts whose votes are in the store of the passive witness. */
 static bool names_all(const struct member *m, const struct force_plan *plan)
 {
-	return plan->others == 0 && !m->passive.is_foreign &&
+	return plan->others == 0 && !plan->may_share_store &&
 	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
@@ -168,6 +178,7 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 	if (plan.verdict != FORCE_SAFE)
 		return plan;
 	weigh(m, voters, &plan);
+	plan.may_share_store = may_share_store(m, voters);
 	if (plan.risk != RISK_NONE && !names_all(m, &plan))
 		plan.verdict = FORCE_IF_OFF;
 	return plan;

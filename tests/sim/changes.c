@@ -234,7 +234,8 @@ static bool rescue(struct run *run)
 			maker = h;
 	}
 	return maker != NO_MEMBER && world->check.has_lost && run->rescues++ == 0 &&
-	       voters_force(world, maker, all, world->hosts[maker].member->passive.is_foreign);
+	       voters_force(world, maker, all,
+	                    voters_plan_force(world, maker, all).may_share_store);
 }
 
 /* Two clusters never merge, so the operator empties the states of all but one, as `status` says. */
