@@ -11,6 +11,8 @@
 #include <uv.h>
 
 #include "daemon/io/file.h"
+#include "daemon/platform/firmware.h"
+#include "proto/base/setup.h"
 
 static const char PREFIX[] = "serial.";
 enum { SERIAL_NAME_BYTES = sizeof PREFIX + 20 };
@@ -64,10 +66,29 @@ static struct serials find_serials(const char *directory)
 	return found;
 }
 
-struct provenance provenance_read(const char *path, uint64_t vm_generation)
+/* The digest ignores the order of the bytes, which an upgrade of the firmware can change (DMTF
+ * DSP0134, section 7.2.1). */
+static uint64_t system_uuid_digest(void)
+{
+	uint8_t uuid[FIRMWARE_UUID_BYTES];
+	uint64_t digest = 0;
+
+	if (!platform_system_uuid(uuid))
+		return 0;
+	for (size_t i = 0; i < sizeof uuid; i++)
+		digest += hash_id(&uuid[i], 1);
+	return digest;
+}
+
+struct machine_identity provenance_machine(void)
+{
+	return (struct machine_identity){platform_vm_generation(), system_uuid_digest()};
+}
+
+struct provenance provenance_read(const char *path, struct machine_identity machine)
 {
 	struct provenance present = {.state_file = platform_file_identity(path),
-	                             .vm_generation = vm_generation};
+	                             .machine = machine};
 	char directory[FILE_PATH_BYTES], serial_file[FILE_PATH_BYTES];
 
 	file_directory_of(path, directory);
@@ -95,8 +116,10 @@ const char *provenance_mismatch(const struct provenance *noted, const struct pro
 		return "the daemon has written a newer state to this directory";
 	if (is_another_file(noted->serial_file, present->serial_file))
 		return "the serial file beside it is a copy";
-	if (differs(noted->vm_generation, present->vm_generation))
+	if (differs(noted->machine.vm_generation, present->machine.vm_generation))
 		return "the generation id of this virtual machine has changed";
+	if (differs(noted->machine.system_uuid, present->machine.system_uuid))
+		return "it was written on a machine with another system UUID";
 	return NULL;
 }
 

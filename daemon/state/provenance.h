@@ -7,7 +7,7 @@
  * over the existing file does not. For that case an empty *serial file*, "serial.N", has the number
  * of the last write in its name. Such a restore either leaves a serial file that is ahead of the
  * state, or deletes it and recreates the old one with another identity. A restore of a whole
- * virtual machine changes only its generation id.
+ * virtual machine changes only its generation id, and a disk image in another machine meets another system UUID.
  *
  * A false alarm on all members would stop the cluster. So modification and change times, owners and
  * device numbers are not used, no time is compared with a clock, and a fact that is unknown on
@@ -19,15 +19,23 @@
 
 #include "daemon/platform/files.h"
 
+/* Digests of what the firmware says. A value of 0 is unknown. */
+struct machine_identity {
+	uint64_t vm_generation, system_uuid;
+};
+
 /* A value of 0 is unknown. */
 struct provenance {
 	uint64_t serial;
 	struct file_identity state_file, serial_file;
-	uint64_t vm_generation;
+	struct machine_identity machine;
 };
 
-/* Returns the present facts of the state file at `path`, with `vm_generation` as given. Blocks. */
-struct provenance provenance_read(const char *path, uint64_t vm_generation);
+/* Returns the identity of this machine. May block briefly. */
+struct machine_identity provenance_machine(void);
+
+/* Returns the present facts of the state file at `path`, with `machine` as given. Blocks. */
+struct provenance provenance_read(const char *path, struct machine_identity machine);
 
 /* Returns a static sentence that says what shows a restore, or NULL if nothing does. */
 const char *provenance_mismatch(const struct provenance *noted, const struct provenance *present);

@@ -23,7 +23,8 @@ size_t slot_encode(const struct slot *slot, uint8_t bytes[SLOT_BYTES])
 	writer_put(&out, slot->provenance.serial, 8);
 	put_identity(&out, slot->provenance.state_file);
 	put_identity(&out, slot->provenance.serial_file);
-	writer_put(&out, slot->provenance.vm_generation, 8);
+	writer_put(&out, slot->provenance.machine.vm_generation, 8);
+	writer_put(&out, slot->provenance.machine.system_uuid, 8);
 	writer_put(&out, slot->length, 2);
 	assert(out.used == SLOT_HEAD_BYTES);
 	writer_append(&out, slot->state, slot->length);
@@ -46,7 +47,8 @@ bool slot_decode(const uint8_t *bytes, size_t length, struct slot *slot)
 	found.provenance.serial = reader_take(&in, 8);
 	get_identity(&in, &found.provenance.state_file);
 	get_identity(&in, &found.provenance.serial_file);
-	found.provenance.vm_generation = reader_take(&in, 8);
+	found.provenance.machine.vm_generation = reader_take(&in, 8);
+	found.provenance.machine.system_uuid = reader_take(&in, 8);
 	found.length = (size_t)reader_take(&in, 2);
 	found.state = in.bytes;
 	if (in.truncated || in.left < found.length + sizeof sum)

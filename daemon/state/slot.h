@@ -7,8 +7,9 @@
  *   8 16  number and birth time of the state file
  *  24 16  number and birth time of the serial file
  *  40  8  generation id of the virtual machine
- *  48  2  length of the state
- *  50  -  the state, as state_file.h describes it, with its version
+ *  48  8  digest of the system UUID
+ *  56  2  length of the state
+ *  58  -  the state, as state_file.h describes it, with its version
  *   -  32 BLAKE2b-256 of everything before
  * The rest of the slot has no meaning.
  */
@@ -23,7 +24,7 @@
 enum {
 	/* A multiple of the block size, so that a torn write reaches only one slot. */
 	SLOT_BYTES = 16384,
-	SLOT_HEAD_BYTES = 50,
+	SLOT_HEAD_BYTES = 58,
 	SLOT_SUM_BYTES = 32,
 	SLOT_STATE_BYTES = SLOT_BYTES - SLOT_HEAD_BYTES - SLOT_SUM_BYTES,
 };

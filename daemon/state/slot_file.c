@@ -79,7 +79,8 @@ static enum code create(const char *path, struct slot slot, uint8_t bytes[SLOT_F
 		return code;
 	if (slot.provenance.serial == 1) { /* so that even the first state notes a serial file */
 		provenance_set_serial(path, 0);
-		slot.provenance.serial_file = provenance_read(path, 0).serial_file;
+		slot.provenance.serial_file =
+		    provenance_read(path, (struct machine_identity){0}).serial_file;
 	}
 	slot.provenance.state_file = platform_file_identity(fresh);
 	code = overwrite(fresh, &slot, SLOT_COUNT - 1, bytes, error);
@@ -122,13 +123,13 @@ static enum code write_without_slots(const char *path, const struct slot *slot,
 }
 
 enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
-                          uint64_t vm_generation, struct error *error)
+                          struct machine_identity machine, struct error *error)
 {
 	uint8_t bytes[SLOT_FILE_BYTES];
 	size_t size;
 	const struct slot_choice before = read_slots(path, bytes, &size);
 	const struct provenance *noted = &before.slot.provenance;
-	struct slot slot = {provenance_read(path, vm_generation), state, length};
+	struct slot slot = {provenance_read(path, machine), state, length};
 	/* Otherwise the file was put here by a restore, or by a write that did not finish. */
 	const bool is_name_synced = slot.provenance.serial == noted->serial &&
 	                            provenance_mismatch(noted, &slot.provenance) == NULL;
@@ -170,7 +171,7 @@ bool slot_file_holds(const char *path, const uint8_t *state, size_t length)
 	uint8_t bytes[SLOT_FILE_BYTES];
 	size_t size;
 	const struct slot_choice found = read_slots(path, bytes, &size);
-	const struct provenance present = provenance_read(path, 0);
+	const struct provenance present = provenance_read(path, (struct machine_identity){0});
 
 	return size == SLOT_FILE_BYTES && found.intact == SLOT_COUNT &&
 	       found.slot.length == length && memcmp(found.slot.state, state, length) == 0 &&

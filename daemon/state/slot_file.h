@@ -38,7 +38,7 @@ struct slot_choice slot_file_choose(const uint8_t *bytes, size_t length);
 /* Stores an encoded state, which survives a power cut when this returns CODE_OK. A file that is
  * missing or has the wrong size is recreated, and only that needs free space. */
 enum code slot_file_write(const char *path, const uint8_t *state, size_t length,
-                          uint64_t vm_generation, struct error *error);
+                          struct machine_identity machine, struct error *error);
 
 /* Writes and syncs the block for trials, to learn whether the disk takes writes. */
 enum code slot_file_try(const char *path, struct error *error);

@@ -15,7 +15,6 @@
 
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
-#include "daemon/platform/firmware.h"
 #include "daemon/state/slot_file.h"
 
 static_assert((size_t)STATE_FILE_BYTES <= SLOT_STATE_BYTES, "the largest state fits into a slot");
@@ -32,7 +31,7 @@ enum {
 struct store {
 	char directory[FILE_PATH_BYTES], path[FILE_PATH_BYTES];
 	struct state_owner owner;
-	uint64_t vm_generation;
+	struct machine_identity machine;
 	struct store_hooks hooks; /* context borrowed */
 	uv_loop_t *loop;          /* borrowed */
 	uv_timer_t timer;
@@ -177,7 +176,7 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 	if (code != CODE_OK)
 		return code;
 	/* This comes first, or a daemon that writes meanwhile would seem ahead of its file. */
-	const struct provenance present = provenance_read(path, platform_vm_generation());
+	const struct provenance present = provenance_read(path, provenance_machine());
 
 	newest = read_copy(path, owner, durable, &copy, error);
 	if (newest == CODE_OK) {
@@ -225,7 +224,7 @@ enum code store_open(struct store **store, uv_loop_t *loop, const char *director
 	}
 	(void)snprintf(made->directory, sizeof made->directory, "%s", directory);
 	made->owner = *owner;
-	made->vm_generation = platform_vm_generation();
+	made->machine = provenance_machine();
 	made->hooks = *hooks;
 	made->loop = loop;
 	made->work.data = made;
@@ -251,7 +250,7 @@ static enum code write_timed(struct store *store, struct error *error)
 {
 	const uint64_t began_ns = uv_hrtime();
 	const enum code code =
-	    slot_file_write(store->path, store->bytes, store->length, store->vm_generation, error);
+	    slot_file_write(store->path, store->bytes, store->length, store->machine, error);
 
 	store->took = since(began_ns);
 	return code;

@@ -4,8 +4,20 @@
  */
 #include "daemon/platform/firmware.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
+
+/* Leaves `text` empty if the file cannot be read. */
+static void read_line(const char *path, char text[FIRMWARE_TEXT_BYTES])
+{
+	FILE *file = fopen(path, "re");
+	if (file == NULL || fgets(text, FIRMWARE_TEXT_BYTES, file) == NULL)
+		text[0] = '\0';
+	text[strcspn(text, "\n")] = '\0';
+	if (file != NULL)
+		(void)fclose(file);
+}
 
 void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES])
 {
@@ -15,12 +27,17 @@ void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES]
 	    [FIRMWARE_PRODUCT] = "/sys/class/dmi/id/product_name",
 	    [FIRMWARE_ASSET_TAG] = "/sys/class/dmi/id/chassis_asset_tag",
 	};
-	FILE *file = fopen(paths[field], "re");
-	if (file == NULL || fgets(text, FIRMWARE_TEXT_BYTES, file) == NULL)
-		text[0] = '\0';
-	text[strcspn(text, "\n")] = '\0';
-	if (file != NULL)
-		(void)fclose(file);
+	read_line(paths[field], text);
+}
+
+bool platform_system_uuid(uint8_t uuid[FIRMWARE_UUID_BYTES])
+{
+	char text[FIRMWARE_TEXT_BYTES];
+	size_t length = 0;
+	read_line("/sys/class/dmi/id/product_uuid", text);
+	const int failed =
+	    sodium_hex2bin(uuid, FIRMWARE_UUID_BYTES, text, strlen(text), "-", &length, NULL);
+	return failed == 0 && length == FIRMWARE_UUID_BYTES;
 }
 
 /* The kernel's own driver does not show the id. QEMU also offers it as a firmware file. */

@@ -28,34 +28,63 @@ static const struct place {
     [FIRMWARE_ASSET_TAG] = {3, 8},
 };
 
-static const char *find(const uint8_t *table, size_t size, struct place place)
+/* Returns the table, which the caller frees. *size is 0 if there is none. */
+static uint8_t *read_table(size_t *size)
+{
+	const UINT room = GetSystemFirmwareTable(PROVIDER, 0, NULL, 0);
+	uint8_t *table = calloc(1, (size_t)room + SPARE_BYTES);
+	const UINT got = table == NULL ? 0 : GetSystemFirmwareTable(PROVIDER, 0, table, room);
+	*size = got <= room ? got : 0;
+	return table;
+}
+
+/* Returns the first structure of the type that reaches beyond the offset, or NULL. */
+static const uint8_t *find_structure(const uint8_t *table, size_t size, struct place place)
 {
 	size_t at = PREFIX_BYTES;
 	while (at + HEAD_BYTES <= size && table[at + 1] >= HEAD_BYTES &&
 	       at + table[at + 1] <= size) {
-		const uint8_t *head = table + at;
-		const unsigned wanted =
-		    head[0] == place.type && place.offset < head[1] ? head[place.offset] : 0;
-		unsigned number = 0;
-		at += head[1];
-		do {
-			if (++number == wanted)
-				return (const char *)table + at;
-			at += strlen((const char *)table + at) + 1;
-		} while (table[at] != 0);
-		at++;
+		if (table[at] == place.type && place.offset < table[at + 1])
+			return table + at;
+		at += table[at + 1];
+		while (table[at] != 0 || table[at + 1] != 0)
+			at++;
+		at += 2;
 	}
-	return "";
+	return NULL;
+}
+
+static const char *string_of(const uint8_t *structure, uint8_t offset)
+{
+	if (structure == NULL || structure[offset] == 0)
+		return "";
+	const char *text = (const char *)structure + structure[1];
+	for (unsigned number = 1; number < structure[offset] && *text != '\0'; number++)
+		text += strlen(text) + 1;
+	return text;
 }
 
 void platform_firmware(enum firmware_field field, char text[FIRMWARE_TEXT_BYTES])
 {
-	const UINT size = GetSystemFirmwareTable(PROVIDER, 0, NULL, 0);
-	uint8_t *table = calloc(1, (size_t)size + SPARE_BYTES);
-	const UINT got = table == NULL ? 0 : GetSystemFirmwareTable(PROVIDER, 0, table, size);
-	(void)snprintf(text, FIRMWARE_TEXT_BYTES, "%s",
-	               got > 0 && got <= size ? find(table, got, places[field]) : "");
+	size_t size;
+	uint8_t *table = read_table(&size);
+	const uint8_t *structure = find_structure(table, size, places[field]);
+	(void)snprintf(text, FIRMWARE_TEXT_BYTES, "%s", string_of(structure, places[field].offset));
 	free(table);
+}
+
+bool platform_system_uuid(uint8_t uuid[FIRMWARE_UUID_BYTES])
+{
+	enum { SYSTEM_TYPE = 1, UUID_OFFSET = 8 };
+	const struct place last_byte = {SYSTEM_TYPE, UUID_OFFSET + FIRMWARE_UUID_BYTES - 1};
+	size_t size;
+	uint8_t *table = read_table(&size);
+	const uint8_t *structure = find_structure(table, size, last_byte);
+	const bool is_found = structure != NULL;
+	if (is_found)
+		memcpy(uuid, structure + UUID_OFFSET, FIRMWARE_UUID_BYTES);
+	free(table);
+	return is_found;
 }
 
 uint64_t platform_vm_generation(void)
