@@ -19,6 +19,7 @@
 
 struct work {
 	const struct options *options;
+	const struct setup *setup;
 	uint8_t bytes[CONFIG_FILE_BYTES];
 	size_t length;
 	struct join_guest guest; /* the last one added */
@@ -30,6 +31,13 @@ static enum code compose(void *context, const struct inviter_guests *guests, str
 	struct work *work = context;
 	buffer_add(text, "%.*s", (int)work->length, (const char *)work->bytes);
 	for (size_t i = 0; i < guests->count; i++) {
+		const char *name = guests->items[i].name;
+		if (setup_member_of(work->setup, name_id(name)) != NO_MEMBER)
+			return error_set(
+			    error, CODE_INVALID,
+			    "%s is a member already; for a reinstalled host, see REPLACE "
+			    "A DEAD MEMBER in failoverd-cookbook(7)",
+			    name);
 		compose_member(text, &guests->items[i], guests->items[i].is_witness);
 		work->guest = guests->items[i];
 	}
@@ -92,6 +100,7 @@ static enum exit_code invite(const struct options *options, struct host *host)
 		(void)fprintf(stderr, "failoverd: %s: %s\n", command, error.text);
 	else {
 		work->options = options;
+		work->setup = &config->setup;
 		result = invitation_run(&invitation);
 	}
 	if (result == EXIT_DONE)

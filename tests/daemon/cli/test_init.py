@@ -77,6 +77,8 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
     before = (tmp_path / "alpha/failoverd.ini").read_text()
     process, (line,) = invite("invite", *first)
+    reinstalled = failoverd(*line, *files(tmp_path / "beta"), "--name", "alpha")
+    assert reinstalled.code == REFUSED and "REPLACE A DEAD MEMBER" in reinstalled.err
     assert failoverd(*line, *files(tmp_path / "beta"), "--name", "beta",
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
