@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "1bea191d1f84b0af44aab70635f641a6aa7b6c8c"
+COMMIT = "dd0f7062aeba3b77a60e5dd4991d3f91d9e6ae45"
 #: 0.9.0, whose datagrams are no longer understood, but whose state must be.
 FIRST_RELEASE = "09ac20f24c0c010d83088719e68344ee06a4839f"
 #: A program that was built from it before, to save the time.
