@@ -7,7 +7,8 @@
  * over the existing file does not. For that case an empty *serial file*, "serial.N", has the number
  * of the last write in its name. Such a restore either leaves a serial file that is ahead of the
  * state, or deletes it and recreates the old one with another identity. A restore of a whole
- * virtual machine changes only its generation id, and a disk image in another machine meets another system UUID.
+ * virtual machine changes only its generation id, and a disk image in another machine meets
+ * another system UUID.
  *
  * A false alarm on all members would stop the cluster. So modification and change times, owners and
  * device numbers are not used, no time is compared with a clock, and a fact that is unknown on
