@@ -6,7 +6,6 @@ would look like the newest data. Therefore the driver notes the position beside 
 backup includes it, and reports the server's offset plus a base. Replicas get the base with their
 first copy, so positions can be compared and do not fall.
 """
-import contextlib
 import os
 import time
 
@@ -48,11 +47,13 @@ def note(files, position):
     """Notes one less than `position`, so that a copy that has not crashed goes first. If the disk
     is full, the older note stays true."""
     path = files.position_note
-    with contextlib.suppress(OSError):
+    try:  # importing contextlib would slow down every verb
         is_recent = os.path.exists(path) and (
             0 <= time.time() - os.path.getmtime(path) < NOTE_INTERVAL_S)
         if position - 1 > noted(files) and not is_recent:
             driver.write(path, str(position - 1))
+    except OSError:
+        pass
 
 
 def ancestor(info):
@@ -66,6 +67,8 @@ def ancestor(info):
 def note_ancestor(info):
     """A snapshot lacks the ancestor. Without it, a former primary that was shut down before this
     server would count as diverged."""
-    with contextlib.suppress(OSError):
+    try:
         if found := ancestor(info):
             driver.write(ANCESTOR, f"{info['master_replid']} {found[0]} {found[1]}")
+    except OSError:
+        pass

@@ -257,9 +257,11 @@ class Copy:
         return None if self.settings.persists else NO_PERSISTENCE
 
     def follows(self, info, ticket):
-        """A ticket ends with the promotion for which it was made."""
+        """A ticket ends with the promotion for which it was made. The node is asked about that only
+        while it is the primary, because a takeover would wait for the TLS handshake."""
         node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
-        if node and info["master_link_status"] != "up" and ticket not in peers.confirmed_tickets:
+        if (node == driver.variable("PRIMARY") and info["master_link_status"] != "up"
+                and ticket not in peers.confirmed_tickets):
             try:
                 return node if peers.Primary(self.settings, node, 0.2).ticket == ticket else None
             except (OSError, Failure):

@@ -451,7 +451,7 @@ def test_a_primary_that_returns_with_less_does_not_take_the_rest_from_its_replic
     assert int(alpha.restart()["position"]) < int(beta.status()["position"])
     alpha.run("promote")
     alpha.wait_refusals()
-    assert "follows" not in beta.status()
+    assert "follows" not in beta.run("status", PRIMARY="alpha")
     assert beta.run("follow", PRIMARY="alpha")["state"] == "diverged"
     assert beta.keys() == {"first", "unsaved"}
 
