@@ -31,17 +31,24 @@ static void add_nodes(struct task_environment *environment, const char *variable
 	task_environment_add(environment, "%s=%s", variable, names);
 }
 
+/* The id 0 leaves the variable empty. */
+static void add_id(struct task_environment *environment, const char *variable, uint32_t id)
+{
+	char text[sizeof "0123abcd"] = "";
+	if (id != 0)
+		(void)snprintf(text, sizeof text, "%08" PRIx32, id);
+	task_environment_add(environment, "%s=%s", variable, text);
+}
+
 void driver_add_variables(struct task_environment *environment,
                           const struct config_resource *resource, const struct setup *setup,
                           const struct copy_order *order)
 {
 	const struct copy_order none = {.primary = NO_MEMBER};
 	const char *name = NULL, *value;
-	char id[sizeof "0123abcd"] = "";
 	order = order != NULL ? order : &none;
-	if (order->data != 0)
-		(void)snprintf(id, sizeof id, "%08" PRIx32, order->data);
-	task_environment_add(environment, "FAILOVERD_DATA_ID=%s", id);
+	add_id(environment, "FAILOVERD_DATA_ID", order->data);
+	add_id(environment, "FAILOVERD_STATE_ID", order->state_id);
 	task_environment_add(environment, "FAILOVERD_MAY_REWIND=%s",
 	                     order->may_rewind ? "yes" : "no");
 	add_nodes(environment, "FAILOVERD_PRIMARY", setup, member_bit(order->primary));

@@ -107,6 +107,7 @@ struct copy_order member_copy_order(const struct member *m, uint8_t r, struct in
 	struct copy_order order = {
 	    .primary = NO_MEMBER,
 	    .data = role->record.in_sync.data,
+	    .state_id = m->next_state_id + 1,
 	    .is_urgent = state == COPY_UNKNOWN || state == COPY_STARTING,
 	};
 	if (!copy_is_here(m, r))

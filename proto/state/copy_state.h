@@ -36,8 +36,9 @@ struct copy_order {
 	bool may_rewind;     /* a rebuild may discard what the primary lacks; see rewind.c */
 	uint8_t primary;     /* to follow or copy from; NO_MEMBER: none */
 	uint16_t wait_for;
-	uint32_t data;  /* the id that the copy has to have; 0: there is none */
-	uint64_t epoch; /* of the primary, which may be this node; 0: there is none */
+	uint32_t data;     /* the id that the copy has to have; 0: there is none */
+	uint64_t epoch;    /* of the primary, which may be this node; 0: there is none */
+	uint32_t state_id; /* of this member, plus one; 0: it is not known */
 };
 
 /* What the driver said after a verb; see EVENT_COPY. */

@@ -44,6 +44,15 @@ def test_a_restored_snapshot_is_not_reported_as_the_data(copy, tmp_path, file, c
         assert "id" not in facts and "snapshot" in facts["detail"]
 
 
+def test_a_disk_counts_as_restored_if_the_daemon_has_lost_its_state(copy):
+    copy.run("start", STATE_ID="1")
+    copy.run("start")
+    assert copy.run("status", STATE_ID="1")["id"] == ID
+    for verb in "status", "start":
+        assert "id" not in copy.run(verb, STATE_ID="2")
+    assert copy.run("status", STATE_ID="2", DATA_ID="")["id"] == ID
+
+
 def test_a_disk_starts_although_the_host_cannot_record_that(copy, tmp_path):
     copy.run("start")
     (tmp_path / f"lib/drbd/failoverd-{ID}.serial.new").symlink_to("missing/file")

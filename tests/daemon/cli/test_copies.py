@@ -2,6 +2,7 @@
 """What the commands say and do about replicated data; see OPERATION in failoverd-replication(7)."""
 import json
 import os
+import pathlib
 import re
 import shlex
 import signal
@@ -429,3 +430,21 @@ def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, los
         assert forecast.returncode != DONE and says in forecast.stdout, forecast
     (cluster.path / "away").rename(state)
     until(lambda: pair.alpha.ask("what-if", lost).returncode == DONE, "the disk works again")
+
+
+def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
+    driver, seen = pair.root / "driver", pair.file(pair.beta, "states")
+    driver.write_text(driver.read_text().replace(
+        './example "$1"', 'echo "$FAILOVERD_STATE_ID" >>"$it.states"; ./example "$1"'))
+    pair.cluster.start()
+    pair.shows(pair.beta, "web is not seeded", "status")
+
+    def id_after_restart(loses_state):
+        pair.beta.kill()
+        seen.write_text("")
+        if loses_state:
+            (pathlib.Path(pair.beta.options("state-dir")[1]) / "state").unlink()
+        pair.beta.start()
+        return until(lambda: seen.read_text().split(), "the driver runs")[0]
+
+    assert id_after_restart(False) == id_after_restart(False) != id_after_restart(True)
