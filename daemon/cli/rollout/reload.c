@@ -175,7 +175,7 @@ const struct subcommand command_reload = {
 	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
 };
 
-/* The sender of a signal gets no exit code, so the daemon is told of a refusal. */
+/* A signal returns no exit code, so this command reports a refused reload to the daemon. */
 static enum exit_code run_reload_for_signal(const struct options *options)
 {
 	const enum exit_code result = run_reload(options);

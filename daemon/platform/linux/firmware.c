@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The strings of SMBIOS and the generation id of a virtual machine, from sysfs.
+ * Reads the SMBIOS strings, the system UUID and the VM generation id from sysfs.
  */
 #include "daemon/platform/firmware.h"
 
