@@ -419,6 +419,24 @@ static void warn_of_waiting(cJSON *problems, const struct dataset *s)
 
 /* An unreachable member has its own sentence, unless its copy is missed. What a driver says of a
  * copy that is in order otherwise may be the only sign that the next failover will fail. */
+/* A driver that cannot move data aside keeps it in the copy, which then stays unusable. The command
+ * `clear` does not help there, and the driver says what does. */
+static void warn_of_kept_writes(cJSON *problems, const struct dataset *s,
+                                const struct copy_view *copy)
+{
+	const char *node = s->setup->members[copy->member].name;
+	const bool is_unusable = copy->fault == FAULT_DIVERGED || copy->fault == FAULT_FOREIGN;
+
+	if (is_unusable && driver_detail(s, copy)[0] != '\0')
+		json_sentence(problems, "%s may lack acknowledged writes that are kept on %s: %s",
+		              s->role->name, node, driver_detail(s, copy));
+	else
+		json_sentence(problems,
+		              "%s may lack acknowledged writes that are kept aside on %s, whose "
+		              "log says where: recover them, then run `failoverd clear %s %s`",
+		              s->role->name, node, s->role->name, node);
+}
+
 static void warn_of_copy(const struct status_health *health, const struct dataset *s,
                          const struct copy_view *copy)
 {
@@ -431,10 +449,7 @@ static void warn_of_copy(const struct status_health *health, const struct datase
 
 	append_copy(s, copy, text);
 	if (copy->has_kept)
-		json_sentence(health->problems,
-		              "%s may lack acknowledged writes that are kept aside on %s, whose "
-		              "log says where: recover them, then run `failoverd clear %s %s`",
-		              s->role->name, node, s->role->name, node);
+		warn_of_kept_writes(health->problems, s, copy);
 	if (copy->fault == FAULT_WRITABLE && s->view.primary != NO_MEMBER)
 		json_sentence(health->problems, "%s has a second primary on %s", s->role->name,
 		              node);

@@ -121,6 +121,14 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     assert pair.calls(beta, "create") == [], "with a primary it is an ordinary move"
 
 
+def test_status_gives_the_drivers_advice_for_writes_that_are_kept_in_the_copy(pair):
+    pair.start().seed()
+    pair.fault(pair.beta, "rebuild", "echo wipe the disk; exit 1")
+    pair.says(pair.beta, "s/state=.*/state=diverged\\nkept=yes/")
+    shown = pair.shows(pair.w1, "may lack acknowledged writes.*wipe the disk", "status")
+    assert "failoverd clear" not in shown.stdout
+
+
 def test_a_terminal_asks_before_an_empty_copy_replaces_data(pair, tmp_path):
     pair.file(pair.beta, "id").write_text("\n")
     pair.start()
