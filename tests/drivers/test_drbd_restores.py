@@ -14,13 +14,16 @@ SUPERBLOCK = (bytes(40) + b"fovd" + bytes.fromhex(ID) + bytes(11)
               + b"\x03\x83\x74\x02\x6c").ljust(4096, b"\0")
 DRBDMETA = """[ "$6" = write-dev-uuid ] || exit 0
 echo "$7" | tr a-f A-F | basenc -d --base16 | dd of="$4" bs=1 seek=40 conv=notrunc"""
+#: It notes its command, and prints UUIDs of which the second says that there is no bitmap.
+DRBDADM = """shift $(($# - 2)); echo "$1" >>"$0.calls"; echo 1234:0:0:0"""
 GENERATION = "firmware/qemu_fw_cfg/by_name/etc/vmgenid_guid/raw"
 
 
 @pytest.fixture(name="copy")
 def make_copy(tmp_path):
-    for name in "drbdadm", "drbdsetup", "drbdmeta", "modprobe":
-        (tmp_path / name).write_text("#!/bin/sh\n" + DRBDMETA * (name == "drbdmeta"))
+    scripts = {"drbdadm": DRBDADM, "drbdmeta": DRBDMETA, "drbdsetup": "", "modprobe": ""}
+    for name, script in scripts.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}")
         (tmp_path / name).chmod(0o755)
     (tmp_path / "disk").write_bytes(SUPERBLOCK)
     (tmp_path / "lib").mkdir()
@@ -57,6 +60,14 @@ def test_a_disk_starts_although_the_host_cannot_record_that(copy, tmp_path):
     copy.run("start")
     (tmp_path / f"lib/drbd/failoverd-{ID}.serial.new").symlink_to("missing/file")
     assert copy.run("start")["id"] == ID and "may go unnoticed" in copy.output
+
+
+@pytest.mark.parametrize("snapshots, is_replaced", [("yes", True), ("no", False)])
+def test_a_crashed_disk_is_promoted_with_another_uuid(copy, tmp_path, snapshots, is_replaced):
+    copy.run("start")
+    copy.attempt("promote", PARAM_snapshots=snapshots)
+    calls = (tmp_path / "drbdadm.calls").read_text().split()
+    assert ("set-gi" in calls[:calls.index("primary")]) == is_replaced
 
 
 def test_a_disk_stays_kept_after_a_reboot_and_with_a_later_proof(copy):

@@ -90,6 +90,10 @@ DRIVERS = [
         "a restored snapshot is not promoted",
         by("drbd_restores", "a_restored_snapshot_is_not_reported_as_the_data")),
     Mutant(
+        "drbd-crash-believed", "drivers/drbd", "if disk.is_dirty or ", "if ",
+        "a disk that may be a snapshot overwrites no newer replica",
+        by("drbd_restores", "a_crashed_disk_is_promoted_with_another_uuid")),
+    Mutant(
         "drbd-kept-disk-rewound", "drivers/drbd", " and not disk.is_kept()", "",
         "a disk that is kept is not overwritten",
         by("drbd_restores", "a_disk_stays_kept_after_a_reboot_and_with_a_later_proof")),

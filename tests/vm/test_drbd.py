@@ -62,6 +62,7 @@ class Node:
 
     def run(self, verb, **variables):
         assert self.attempt(verb, **variables) == 0, f"{self.name}: {verb}: {self.output}"
+        assert "may go unnoticed" not in self.output
         return dict(line.split("=", 1) for line in self.output.splitlines() if "=" in line)
 
     def until(self, script):
@@ -85,6 +86,18 @@ class Node:
         self.run("stop")
         self.guest.run("umount /mnt")
         self.must(f"blkdiscard -fz {DISK}; rm -f /var/lib/drbd/failoverd-*")
+
+    def store(self, number):
+        self.must(f"mount /dev/drbd0 /mnt; echo {number} >/mnt/blocks; umount /mnt")
+
+    def take_snapshot(self):
+        self.must(f"dd if={DISK} of=/snapshot bs=1M iflag=direct; tar -cPf /records /var/lib/drbd")
+
+    def revert(self):
+        """Restores the disk and the host's records together, so that no sign is left."""
+        self.run("stop")
+        self.must(f"dd if=/snapshot of={DISK} bs=1M oflag=direct; tar -xPf /records\n"
+                  "rm -rf /snapshot /run/drbd/failoverd-*")
 
     def wipe_as_advised(self):
         self.must(self.run("status")["detail"].split("`")[1])
@@ -213,6 +226,27 @@ def test_primary_that_is_cut_off_acknowledges_nothing_and_returns(pair):
     join(alpha, beta)
 
 
+def test_primary_that_was_cut_off_leads_again_without_a_full_copy(pair):
+    alpha, beta = pair
+    alpha.switch.unplug("alpha")
+    alpha.freezes()
+    alpha.must("umount -l /mnt")
+    alpha.run("demote", REASON="lease-over")
+    alpha.switch.plug("alpha")
+    lead(alpha)
+    join(beta, alpha, MAY_REWIND="no")
+    assert "in full" not in beta.output
+
+
+def test_running_machine_that_is_reverted_is_not_reported_as_the_data(pair):
+    alpha, beta = pair
+    beta.must("echo 'random: crng reseeded due to virtual machine fork' >/dev/kmsg")
+    assert "id" not in beta.run("status")
+    alpha.run("wait-for")
+    join(beta, alpha)
+    assert beta.run("status")["id"] == ID
+
+
 def test_old_primary_that_meets_the_new_one_stays_frozen(pair):
     alpha, beta = pair
     assert "waits-for" not in beta.run("promote")
@@ -301,6 +335,43 @@ def test_restored_snapshot_is_not_promoted_and_is_copied_in_full(pair):
     beta.run("promote", WAIT_FOR="alpha")
     assert beta.stored() == 9999999
     assert "id" not in facts and "snapshot" in facts["detail"]
+
+
+def test_replica_that_is_reverted_without_a_sign_gets_every_block(pair):
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    beta.take_snapshot()
+    alpha.store(9999999)
+    beta.revert()
+    alpha.run("wait-for")
+    beta.run("start")
+    beta.run("stop")
+    join(beta, alpha, MAY_REWIND="no")
+    alpha.run("demote")
+    beta.run("promote", WAIT_FOR="alpha")
+    assert beta.stored() == 9999999
+
+
+@pytest.mark.parametrize("taken", ["running", "stopped"])
+def test_primary_that_is_reverted_without_a_sign_overwrites_no_newer_replica(pair, taken):
+    alpha, beta = pair
+    alpha.must("fuser -skMm /mnt; while ! umount /mnt; do sleep 0.1; done")
+    if taken == "stopped":
+        beta.run("stop")
+        alpha.run("wait-for")
+        alpha.run("stop")
+    alpha.take_snapshot()
+    if taken == "stopped":
+        lead(alpha)
+        assert beta.run("rebuild", PRIMARY="alpha", MAY_REWIND="no")["state"] == "replica"
+        assert "in full" not in beta.output, "a clean restart needs only the changed blocks"
+    alpha.store(9999999)
+    alpha.revert()
+    beta.run("stop")
+    lead(alpha)
+    assert beta.attempt("rebuild", PRIMARY="alpha", MAY_REWIND="no") != 0
+    assert beta.run("status")["kept"] == "yes"
+    assert int(beta.must(f"mount -rt ext4 {DISK} /mnt; cat /mnt/blocks; umount /mnt")) == 9999999
 
 
 def test_part_of_a_copy_is_never_promoted(blank):
