@@ -123,13 +123,22 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 }
 
 /* Restored hosts cannot tell whether they replace the originals, or are a copy of them for a test.
- * A force takes the passive witness away from the originals. */
+ * A force takes the passive witness away from the originals. Only a voter that still has its state
+ * shows that the hosts are no copy, because a member without a vote never counts as relearning.
+ * New hosts have to read the store to know that it is unused. */
 static bool may_share_store(const struct member *m, uint16_t members)
 {
-	bool are_all_lost = setup_passive(m->setup) != NO_MEMBER && membership_has_cluster(m);
+	const uint8_t w = setup_passive(m->setup);
+	if (w == NO_MEMBER)
+		return false;
+	if (m->passive.is_foreign)
+		return true;
+	if (!membership_has_cluster(m))
+		return !instant_before(INSTANT_PAST, m->peers[w].heard_at);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		are_all_lost &= !set_has(members, p) || peer_is_relearning(m, p);
-	return are_all_lost || m->passive.is_foreign;
+		if (set_has(members, p) && voters_include(m, p) && !peer_is_relearning(m, p))
+			return false;
+	return true;
 }
 
 /* No member is left that could own a role. A voter that the file does not name might, and so might

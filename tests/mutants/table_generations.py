@@ -170,6 +170,10 @@ GENERATIONS = [
         "opens-without-records", "proto/voters/handover.c", "m->peers[p].is_learned &&", "",
         "it opens with what all its voters know", killers=FORCE),
     Mutant(
+        "store-taken-by-non-voter", "proto/voters/force.c",
+        "voters_include(m, p) && !peer_is_relearning(m, p)", "!peer_is_relearning(m, p)",
+        "only a voter with its state shows that hosts are no copy", killers=("proto/force_rules",)),
+    Mutant(
         "contest-unheard", "proto/voters/handover.c", "m->membership.peers[p].is_contested ||", "",
         "one voter that contests it keeps all closed", killers=FORCE),
     Mutant(

@@ -25,6 +25,14 @@ def wait_reported(cluster, name, kind, words):
                      lambda: cluster.command(name, "status")[1], 30)
 
 
+def assert_force_is_refused(clone):
+    force = ("force-quorum", "--voters", ",".join(clone.nodes), "--reason", "staging")
+    clone.wait_for(lambda: clone.command("alpha", *force, "--others-are-off", "--dry-run")[0] == 0,
+                   "alpha hears all nodes")
+    code, out, _ = clone.command("alpha", *force)
+    assert code == 1 and "every other host that uses share" in out, out
+
+
 def give_firmware(cluster, firmware):
     """Shows alpha one file below /sys, given as a path and a text."""
     path, text = firmware
@@ -89,3 +97,25 @@ def test_a_store_that_a_forced_copy_of_the_cluster_uses_is_a_problem(make, tmp_p
     clone.must("alpha", *force, "--others-are-off")
 
     wait_reported(cluster, "beta", "problems", "another machine writes to share")
+
+
+def test_a_restored_node_without_a_vote_does_not_make_a_force_safe(make, tmp_path):
+    cluster = Share(make, tmp_path / "share", Directory, voteless=["gamma"]).cluster
+    clone = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)])
+    for name in cluster.nodes:
+        copy_files(cluster, clone, name, "state/state")
+    clone.start_all()
+    wait_reported(clone, "gamma", "warnings", "every voter has lost its state")
+
+    assert_force_is_refused(clone)
+
+
+def test_new_hosts_that_have_not_read_the_store_do_not_take_it_for_unused(make, tmp_path):
+    share, clone = Share(make, tmp_path / "share", Directory), two_nodes(make)
+    for name in clone.nodes:
+        copy_files(share.cluster, clone, name)
+        clone.inside(name, ["mount", "-t", "tmpfs", "tmpfs", share.store.path])
+    clone.start_all()
+    wait_reported(clone, "alpha", "warnings", "waiting for share;")
+
+    assert_force_is_refused(clone)

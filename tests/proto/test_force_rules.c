@@ -144,6 +144,37 @@ START_TEST(naming_every_member_is_safe_unless_the_file_lacks_a_voter)
 	END_TEST
 }
 
+START_TEST(a_store_may_be_shared_unless_a_named_voter_has_its_state_or_the_store_is_unused)
+{
+	const struct {
+		const char *voters;
+		uint16_t named;
+		bool is_new, is_unread, is_foreign, may_share;
+	} rows[] = {
+	    {"ABE", SET_AB, .may_share = false},
+	    {"ABE", SET_A, .may_share = true},
+	    {"ACE", SET_AB, .may_share = true},
+	    {"ABE", SET_AB, .is_foreign = true, .may_share = true},
+	    {"ABE", SET_A, .is_new = true, .may_share = false},
+	    {"ABE", SET_A, .is_new = true, .is_unread = true, .may_share = true},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = in_generation(first, rows[i].voters, "B");
+		s->m.relearning = true;
+		ck_assert(!plan_of(s, rows[i].named).may_share_store);
+		solo_hear_passive(s);
+		s->m.passive.is_foreign = rows[i].is_foreign;
+		if (rows[i].is_new)
+			s->m.membership.stored.cluster_id = CLUSTER_ID_NONE;
+		if (rows[i].is_unread)
+			s->m.peers[E].heard_at = INSTANT_PAST;
+		const struct force_plan plan = plan_of(s, rows[i].named);
+		ck_assert_msg(plan.may_share_store == rows[i].may_share, "row %u", i);
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(each_voter_is_named_with_its_present_state)
 {
 	struct solo *s = in_generation(first, "CDE", "B");
@@ -283,6 +314,7 @@ int main(void)
 	    a_node_that_renews_any_role_at_the_passive_witness_is_alive,
 	    a_member_that_has_just_shut_down_is_not_alive,
 	    naming_every_member_is_safe_unless_the_file_lacks_a_voter,
+	    a_store_may_be_shared_unless_a_named_voter_has_its_state_or_the_store_is_unused,
 	    each_voter_is_named_with_its_present_state,
 	    a_force_is_numbered_by_the_wall_clock_and_above_all_that_is_known,
 	    a_long_reason_is_cut,
