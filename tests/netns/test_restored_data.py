@@ -232,3 +232,18 @@ def test_a_role_continues_from_its_data_when_all_states_are_lost(cluster):
     assert cluster.seed("beta").count() == 100
     assert "already seeded" in cluster.must("alpha", "seed", ROLE, "alpha", "--accept-data-loss")
     wait_healthy(cluster)
+
+
+def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster):
+    cluster.commit(100)
+    cluster.must("beta", "stop", ROLE)
+    reinstall(cluster, "alpha", "w1")
+    for name in ("alpha", "w1"):
+        cluster.power_on(name)
+    cluster.wait_admitted()
+
+    cluster.wait_for(lambda: "db is stopped, and has no copy that is known to be current" in str(
+        cluster.status("beta").json["risks"]), lambda: cluster.command("beta", "status")[1])
+    cluster.must("beta", "start", ROLE)
+    cluster.must("beta", "move", ROLE, "beta", "--accept-data-loss")
+    assert cluster.wait_in_sync() == "beta" and cluster.count() == 100

@@ -480,6 +480,15 @@ static void warn_of_disks(cJSON *outages, const struct dataset *s, uint8_t repli
 	              text);
 }
 
+static void warn_of_next_start(cJSON *risks, const struct dataset *s)
+{
+	char outage[COPIES_TEXT_BYTES];
+
+	write_outage(s, outage);
+	if (outage[0] != '\0')
+		json_sentence(risks, "%s is stopped, and %s", s->role->name, outage);
+}
+
 void status_judge_copies(const struct status_health *health, const struct status_sources *from,
                          const struct role_view *role, struct instant now)
 {
@@ -492,6 +501,8 @@ void status_judge_copies(const struct status_health *health, const struct status
 		warn_of_copy(health, &s, &s.view.copies[i]);
 		warn_of_disks(health->outages, &s, s.view.copies[i].member);
 	}
+	if (s.view.is_void && role->wanted != WANTED_STARTED)
+		warn_of_next_start(health->risks, &s);
 	if (s.view.data != 0 && role->wanted == WANTED_STARTED && copies_lack_current(&s.view))
 		json_sentence(health->warnings,
 		              "%s: as a last resort, `failoverd move %s NODE --accept-data-loss` "
