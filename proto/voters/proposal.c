@@ -113,6 +113,20 @@ static bool survivors_know_all(const struct scene *scene)
 	       two_node_may_continue(m);
 }
 
+/* Whether only the silence of the passive witness would make a removal unclean. Waiting costs
+ * nothing if the survivors are too few to settle without it afterwards (handover.c). */
+static bool awaits_store(const struct scene *scene)
+{
+	const struct member *m = scene->m;
+	const uint8_t w = setup_passive(m->setup);
+	const uint8_t survivors = voters_among(m, scene->present, &m->voters);
+	if (w == NO_MEMBER || !voters_include(m, w) || m->voters.count != 2 * survivors + 1)
+		return false;
+	if (m->passive.is_known)
+		return !passive_answers(m, w, scene->now);
+	return m->passive.is_silent || !instant_before(INSTANT_PAST, m->peers[w].heard_at);
+}
+
 /*
  * The survivors of a lost majority may have been away while it committed a smaller in-sync set. So
  * their removal of a lost voter is an unclean recovery, which voids every in-sync set as a forced
@@ -198,7 +212,7 @@ uint8_t proposal_dissenter(const struct member *m, struct instant now)
 	return NO_MEMBER;
 }
 
-static void look_around(struct scene *scene)
+static void look_around(struct scene *scene, struct change accepted)
 {
 	const struct member *m = scene->m;
 	const struct succession *own = &m->membership.stored;
@@ -206,6 +220,8 @@ static void look_around(struct scene *scene)
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
 	if (!membership_is_closed(m) && !membership_is_quorum(m, scene->present, scene->now))
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
+	if (!own->is_unsettled && accepted.kind == CHANGE_NONE && awaits_store(scene))
+		hinder(scene, HINDRANCE_INCOMPLETE, setup_passive(m->setup));
 	if (own->is_unsettled || m->relearning)
 		hinder(scene, HINDRANCE_UNSETTLED, NO_MEMBER);
 }
@@ -213,7 +229,7 @@ static void look_around(struct scene *scene)
 struct proposal proposal_of(const struct member *m, struct change accepted, struct instant now)
 {
 	struct scene scene = {m, now, membership_present(m, now), {.who = NO_MEMBER}};
-	look_around(&scene);
+	look_around(&scene, accepted);
 	if (scene.desired.hindrance != HINDRANCE_NONE)
 		return scene.desired;
 	if (accepted.kind != CHANGE_NONE) {

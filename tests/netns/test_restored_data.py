@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from lab.postgresql import PATIENCE, ROLE, PostgresCluster
+from lab.shares import Directory, add_witness
 
 KEPT = "db may lack acknowledged writes that are kept aside on"
 
@@ -247,3 +248,23 @@ def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster)
     cluster.must("beta", "start", ROLE)
     cluster.must("beta", "move", ROLE, "beta", "--accept-data-loss")
     assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
+
+
+def test_one_reinstalled_node_needs_no_operator_although_the_store_is_late(make, tmp_path):
+    cluster = make(PostgresCluster, witnesses=0)
+    store = Directory(cluster, tmp_path / "share")
+    add_witness(cluster, store.section)
+    cluster.boot().seed().commit(100)
+    store.take_away()
+    reinstall(cluster, "beta")
+    cluster.power_on("beta")
+    for name in cluster.nodes:
+        cluster.wait_for(lambda: (status := cluster.status(name))
+                         and "waiting for share; if" in str(status.json["warnings"]),
+                         lambda: cluster.command(name, "status")[1])
+
+    store.bring_back()
+
+    cluster.wait_admitted()
+    assert "too many voters" not in problems(cluster, "alpha")
+    assert cluster.wait_in_sync() == "alpha" and cluster.count() == 100

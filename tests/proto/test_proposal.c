@@ -215,6 +215,36 @@ START_TEST(a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_reco
 }
 END_TEST
 
+START_TEST(a_removal_waits_for_a_silent_store_if_the_survivors_cannot_do_without_it)
+{
+	const struct {
+		const char *voters;
+		bool is_known, is_unread, waits;
+	} rows[] = {
+	    {"ABE", .is_known = true, .waits = true},
+	    {"ABE", .is_unread = true, .waits = true},
+	    {"ABE", .waits = true},
+	    {"ABCE", .waits = false},
+	    {"ABCDE", .waits = false},
+	};
+	for (unsigned i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct solo *s = running(rows[i].voters, rows[i].voters, "BCD");
+		solo_hear_passive(s);
+		s->m.passive.is_known = rows[i].is_known;
+		s->m.passive.is_silent = !rows[i].is_unread;
+		if (rows[i].is_unread)
+			s->m.peers[E].heard_at = INSTANT_PAST;
+		s->m.peers[B].relearning = true;
+		s->m.peers[B].state_id = 7;
+		const bool waits = desires_nothing(s, HINDRANCE_INCOMPLETE, E);
+		ck_assert_msg(waits == rows[i].waits, "row %u", i);
+		const struct change accepted = {CHANGE_REMOVE, MEMBER_ID + B, 0};
+		ck_assert(change_equal(proposal_of(&s->m, accepted, s->now).change, accepted));
+		free(s);
+	}
+}
+END_TEST
+
 START_TEST(only_a_member_that_is_being_added_may_have_another_file)
 {
 	struct solo *s = running("A", "AB", "B");
@@ -243,6 +273,7 @@ int main(void)
 	    a_closed_member_says_why_it_is_closed_rather_than_that_it_has_no_quorum,
 	    a_change_that_leaves_no_majority_is_finished_only_if_the_rest_can_mend_that,
 	    a_removal_is_an_unclean_recovery_unless_the_survivors_know_every_record,
+	    a_removal_waits_for_a_silent_store_if_the_survivors_cannot_do_without_it,
 	    only_a_member_that_is_being_added_may_have_another_file,
 	};
 	return suite_run(&(struct suite){.name = "proposal"}, tests);
