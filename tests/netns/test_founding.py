@@ -101,6 +101,25 @@ def test_a_reinstalled_majority_joins_the_survivor_and_a_stop_holds(make):
     cluster.wait_up("web")
 
 
+def test_status_says_that_a_reinstalled_node_needs_the_voter_that_an_edit_removed(make):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    cluster.power_off("w1")
+    empty_state(cluster, "beta")
+    cluster.power_off("alpha")
+    cluster.unlisted.add("w1")
+    cluster.write_configuration()
+    for name in cluster.nodes:
+        cluster.power_on(name)
+
+    wait_status(cluster, "alpha", "the configuration lacks another: add that one again")
+    cluster.unlisted.clear()
+    cluster.write_configuration()
+    cluster.power_on("w1")
+    reload(cluster, *cluster.nodes)
+    cluster.wait_admitted()
+    cluster.wait_up("web")
+
+
 def test_hosts_that_are_reinstalled_beside_a_forced_node_wait_for_it(make):
     cluster = make(roles=[Role("web", VIP)]).boot()
     cluster.isolate("alpha")

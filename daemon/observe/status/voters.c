@@ -137,6 +137,14 @@ static void add_cluster_id(cJSON *to, uint64_t id)
 	json_text(to, "cluster_id", text, id != CLUSTER_ID_NONE);
 }
 
+static bool has_unlisted_voter(const struct setup *setup, const struct voters *voters)
+{
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (setup_member_of(setup, voters->ids[i]) == NO_MEMBER)
+			return true;
+	return false;
+}
+
 /* Adds nothing while no change is pending. */
 static void describe_state(const struct setup *setup, const struct membership_view *view,
                            struct buffer *out)
@@ -149,6 +157,10 @@ static void describe_state(const struct setup *setup, const struct membership_vi
 		describe_founding(setup, view, out);
 	else if (is_under_way(view))
 		describe_change(setup, view, out);
+	else if (view->hindrance == HINDRANCE_INCOMPLETE && view->awaited == 0 &&
+	         has_unlisted_voter(setup, view->voters))
+		buffer_add(out, "a voter has lost its state, and the configuration lacks another: "
+		                "add that one again, or see `failoverd help force-quorum`");
 	else if (view->hindrance == HINDRANCE_INCOMPLETE)
 		describe_wait(setup, view, hindrances[view->hindrance].text, out);
 	else if (view->hindrance == HINDRANCE_UNSETTLED && view->awaited != 0)
