@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-# Suites: unit (one module), program (failoverd on loopback), scenario (text with narration), sim
-# (seeds), golden (config), tidy (style and layering), timing (milliseconds).
-# Two more are marks. `pure`: a unit test that waits for no clock and needs nothing of the host;
-# scripts/test runs these by default. `realtime`: it has limits in real time, so a failure during a
-# stall of the machine is repeated (scripts/lib/repeats.py). No test of a race or a promise has it.
+# Suites: unit (one module), scenario (text with narration), sim (seeds), search, golden (config),
+# tidy (style and layering), lint, timing (milliseconds). Further suites serve as marks:
+#   pure     a unit test that waits for no clock and needs nothing of the host
+#   smoke    a simulation that the default set of scripts/test runs
+#   release  a test that is too slow for the set ci, or depends on the speed of the machine
+#   long     a test that runs only in the set long, or with `meson test --setup all`
+add_test_setup('ci', exclude_suites: ['release', 'long'])
+add_test_setup('release', exclude_suites: 'long', is_default: true)
+add_test_setup('all')
 
 # Each program made with Check begins with suite_run.
-check = declare_dependency(dependencies: dependency('check'),
+check = declare_dependency(dependencies: dependency('check'), link_args: '-Wl,--wrap=_mark_point',
   link_with: static_library('suite', 'suite.c', include_directories: root,
     dependencies: dependency('check')))
 
@@ -16,8 +20,7 @@ in_one_process = ['CK_FORK=no']
 
 parts = ['proto', 'config', 'daemon', 'certificates', 'import', 'world', 'sim', 'scenario']
 if host_machine.system() == 'linux'
-  parts += ['chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy',
-    'witness']
+  parts += ['chaos', 'compatibility', 'fuzz', 'lab/tools', 'linux', 'recorded', 'search', 'tidy']
   if get_option('b_sanitize') == 'none'
     parts += 'scripts'
   endif

@@ -9,6 +9,22 @@
 
 enum { EXIT_SKIPPED = 77 }; /* for meson */
 
+enum { MARKS_MAX = 1000 };
+
+void __real__mark_point(const char *file, int line);
+void __wrap__mark_point(const char *file, int line);
+
+/* Check writes the place of each passed assertion to a file, to report where a test has crashed.
+ * That takes most of the time of a test with millions of assertions, so the marks are limited. */
+void __wrap__mark_point(const char *file, int line)
+{
+	static _Thread_local unsigned marks;
+	if (marks < MARKS_MAX) {
+		marks++;
+		__real__mark_point(file, line);
+	}
+}
+
 static TCase *create_case(const struct suite *suite, const TTest *const tests[SUITE_TESTS_MAX])
 {
 	TCase *all = tcase_create("all");

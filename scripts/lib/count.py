@@ -2,12 +2,10 @@
 """Counts the tests of one part: `count.py KIND WHERE [KIND WHERE]...`.
 
 KIND says who wrote WHERE: meson (a log of meson's, testlog.json), junit (a file of pytest's),
-part (why a whole part could not run), reports (a directory for those of the sanitizers), or fuzz,
-sim, model, contracts, mutants (what these programs printed).
-Prints "PASSED FAILED SKIPPED" and, for each test that failed, was skipped or had to be repeated, a
-line with its name and further ones with what it said. A program made with Check or pytest counts
-each of its tests; any other program is one test. The same program or test in a later log is a
-repetition: its last result counts. A test that was skipped although it could run here has failed
+part (why a whole part could not run) or reports (a directory for those of the sanitizers).
+Prints "PASSED FAILED SKIPPED" and, for each test that failed or was skipped, a line with its name
+and further ones with what it said. A program made with Check or pytest counts each of its tests;
+any other program is one test. A test that was skipped although it could run here has failed
 (skips.py).
 """
 
@@ -64,124 +62,50 @@ def words_of(output):
             [line for line in lines if CHECK_FAILURE.search(line)] or lines[-LAST_WORDS:]]
 
 
-def read_meson(file):
-    """What meson logged of each program. Several may have the same name."""
-    return [json.loads(line) for line in Path(file).read_text().splitlines()]
-
-
-def output_of(test):
-    return (test.get("stdout") or "") + (test.get("stderr") or "")
-
-
-def read_junit(file):
-    """(name, the element) of each test."""
-    for case in ElementTree.parse(file).iter("testcase"):
-        yield f"{case.get('classname')}.{case.get('name')}", case
-
-
-def has_failed(case):
-    return case.find("failure") is not None or case.find("error") is not None
-
-
-class Counts:
-    """[passed, failed, skipped] of all, and of each test by its name, so that it counts once."""
-
-    def __init__(self):
-        self.total, self.names, self._tests = [0, 0, 0], [], {}
-
-    def add(self, name, counts, words=(), command=None):
-        """`words`: what to tell of it if it failed. `command` tells it from its namesakes."""
-        earlier = self._tests.get((name, command), (0, 0, 0))
-        self._tests[name, command] = counts
-        self.total = [a + b - c for a, b, c in zip(self.total, counts, earlier)]
-        if counts[1]:
-            self.names += words
-        elif earlier[1]:
-            self.names.append(f"passed when it was repeated: {name}")
-
-
-def count_meson(file, counts):
-    for test in read_meson(file):
-        name, command, output = test["name"], tuple(test["command"]), output_of(test)
+def count_meson(file, names):
+    for test in map(json.loads, Path(file).read_text().splitlines()):
+        output = (test.get("stdout") or "") + (test.get("stderr") or "")
         passed, bad, why = count_program(test["result"], output)
-        refused, excused = settle(name, why, counts.names)
-        counts.add(name, (passed, bad + refused, excused),
-                   [f"failed: {name}", *words_of(output)] if bad else [], command)
+        refused, excused = settle(test["name"], why, names)
+        if bad:
+            names += [f"failed: {test['name']}", *words_of(output)]
+        yield passed, bad + refused, excused
 
 
-def count_junit(file, counts):
-    for name, case in read_junit(file):
-        skipped = case.find("skipped")
-        if has_failed(case):
-            counts.add(name, (0, 1, 0), [f"failed: {name}"])
+def count_junit(file, names):
+    for case in ElementTree.parse(file).iter("testcase"):
+        name, skipped = f"{case.get('classname')}.{case.get('name')}", case.find("skipped")
+        if case.find("failure") is not None or case.find("error") is not None:
+            names.append(f"failed: {name}")
+            yield 0, 1, 0
         elif skipped is not None:
-            why = [skipped.get("message", WHY_NOT)]
-            counts.add(name, (0, *settle(name, why, counts.names)))
+            yield 0, *settle(name, [skipped.get("message", WHY_NOT)], names)
         else:
-            counts.add(name, (1, 0, 0))
+            yield 1, 0, 0
 
 
-def count_part(file):
+def count_part(file, names):
     """One line, as `skip` of scripts/test writes it: the part and why it could not run."""
-    names = []
     _, part, reason = Path(file).read_text().rstrip().split(": ", 2)
-    return [0, *settle(part, [reason], names)], names
+    yield 0, *settle(part, [reason], names)
 
 
-def count_fuzz(file):
-    lines = re.findall(r"^(fuzz_\w+) .*\b(ok|FAILED.*)$", Path(file).read_text(), re.MULTILINE)
-    bad = [f"failed: {name}" for name, verdict in lines if verdict != "ok"]
-    return [len(lines) - len(bad), len(bad), 0], bad
-
-
-def count_sim(file):
-    """A whole run is one test: a run that found nothing has also told so."""
-    text = Path(file).read_text()
-    found = re.search(r"^sim: .*?(\d+) takeovers, .*\b0 violations", text, re.MULTILINE)
-    if found:
-        return [1, 0, 0], [f"{found[1]} takeovers without a violation"]
-    return [0, 1, 0], [f"failed: see {file}"]
-
-
-def count_model(file):
-    text = Path(file).read_text()
-    found = re.search(r"^\w+: (\d+) of (\d+) as they should be", text, re.MULTILINE)
-    if not found:
-        return [0, 1, 0], []
-    bad = [f"failed: {line}" for line in re.findall(r"^BAD: (.*)", text, re.MULTILINE)]
-    return [int(found[1]), int(found[2]) - int(found[1]), 0], bad
-
-
-def count_mutants(file):
-    found = re.search(r"^mutants: (\d+) of (\d+) found", Path(file).read_text(), re.MULTILINE)
-    if not found:
-        return [0, 1, 0], []
-    return [int(found[1]), int(found[2]) - int(found[1]), 0], []
-
-
-def count_reports(directory):
+def count_reports(directory, names):
     """Each file there is a report of a sanitizer, whether or not a test noticed it."""
-    files = sorted(Path(directory).iterdir())
-    return [0, len(files), 0], [
-        line for file in files
-        for line in [f"failed: a sanitizer reported in {file}",
-                     *(f"    {said}" for said in
-                       file.read_text(errors="replace").splitlines()[:LAST_WORDS])]]
+    for file in sorted(Path(directory).iterdir()):
+        lines = file.read_text(errors="replace").splitlines()[:LAST_WORDS]
+        names += [f"failed: a sanitizer reported in {file}", *(f"    {line}" for line in lines)]
+        yield 0, 1, 0
+
+
+#: Each yields (passed, failed, skipped) for its tests, and adds the lines about them to `names`.
+KINDS = {"meson": count_meson, "junit": count_junit, "part": count_part, "reports": count_reports}
 
 
 def count_all(pairs):
-    kinds = {"meson": count_meson, "junit": count_junit}
-    others = {"part": count_part, "fuzz": count_fuzz, "sim": count_sim, "model": count_model,
-              "contracts": count_model, "mutants": count_mutants, "reports": count_reports}
-    counts = Counts()
-    for kind, where in pairs:
-        if kind in kinds:
-            kinds[kind](where, counts)
-            continue
-        total, names = others[kind](where)
-        counts.total = [a + b for a, b in zip(counts.total, total)]
-        counts.names += names
-    return [" ".join(map(str, counts.total)), *counts.names]
+    names = []
+    rows = [row for kind, where in pairs for row in KINDS[kind](where, names)]
+    return [" ".join(str(sum(column)) for column in zip((0, 0, 0), *rows)), *names]
 
 
 if __name__ == "__main__":

@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Shared by scripts/test: runs parts beside each other, each in a process group of its own, and adds
 # up what they report. To be sourced with $logs set to a directory and $passed, $failed and $skipped
-# set to 0. A part is a function part_NAME. It leaves its counts in $logs/NAME.counts, or in
-# $logs/NAME.again what it is to repeat: then it is called once more, with nothing beside it.
+# set to 0. A part is a function part_NAME. It leaves its counts in $logs/NAME.counts.
 # shellcheck shell=bash disable=SC2034,SC2154
 
 declare -A pids=() # of the parts that run
-repeated=()        # the parts that were called once more
 #: The line of CHANGELOG.md with the result of the set release.
 figures_pattern='^Tested: [0-9]+ passed, [0-9]+ skipped$'
 
@@ -71,13 +69,12 @@ add() {
 	skipped=$((skipped + $3))
 }
 
-# ended PART: prints its report and adds its counts to the sums; none yet when it is to be repeated.
+# ended PART: prints its report and adds its counts to the sums.
 ended() {
 	local -a counts
 	unset "pids[$1]"
 	cat "$logs/$1.report"
 	end_leftovers "$1"
-	[ ! -s "$logs/$1.again" ] || return 0
 	if ! read -r -a counts 2>/dev/null <"$logs/$1.counts"; then
 		printf '%-15s did not come to its end\n' "$1"
 		counts=(0 1 0)
@@ -98,26 +95,18 @@ await_one() {
 	done
 }
 
-# lanes COUNT PART...: in the order given, so many at a time; then the repeats, one at a time.
+# lanes COUNT PART...: in the order given, so many at a time.
 lanes() {
 	local count=$1 part
 	shift
 	for part in "$@"; do
 		[ ${#pids[@]} -lt "$count" ] || await_one
-		rm -f "$logs/$part".{counts,again,skipped}
+		rm -f "$logs/$part".{counts,skipped}
 		: >"$logs/$part.log"
 		launch "$part"
 	done
 	while [ ${#pids[@]} -gt 0 ]; do
 		await_one
-	done
-	for part in "$@"; do
-		[ -s "$logs/$part.again" ] || continue
-		repeated+=("$part")
-		launch "$part"
-		wait "${pids[$part]}"
-		rm -f "$logs/$part.again"
-		ended "$part"
 	done
 }
 
@@ -148,34 +137,4 @@ state_of_sources() {
 		done < <(git ls-files -z --cached --others --exclude-standard | LC_ALL=C sort -zu)
 		printf '%s\0' "${files[@]}" | xargs -0 sha256sum --
 	} | sha256sum | cut -d ' ' -f 1
-}
-
-# passed_with STATE PART: prints "PASSED FAILED SKIPPED SECONDS" if the part has passed in this
-# state of the sources, and fails otherwise. An empty STATE matches nothing.
-passed_with() {
-	local known result
-	[ -n "$1" ] && read -r known result 2>/dev/null <"$logs/$2.passed" && [ "$known" = "$1" ] &&
-		printf '%s\n' "$result"
-}
-
-# resume STATE PART...: one at a time, but for those that have passed in this state of the sources.
-# A part that needed a repeat is not remembered.
-resume() {
-	local state=$1 part before began result
-	shift
-	for part in "$@"; do
-		if result=$(passed_with "$state" "$part"); then
-			printf '%-15s passed earlier with these sources, in %d s\n' "$part" "${result##* }"
-			# shellcheck disable=SC2086 # numbers
-			add $result
-			continue
-		fi
-		before="$failed ${#repeated[@]}"
-		began=$SECONDS
-		lanes 1 "$part"
-		[ "$failed ${#repeated[@]}" != "$before" ] ||
-			echo "$state $(cat "$logs/$part.counts") $((SECONDS - began))" >"$logs/$part.passed"
-	done
-	[ ${#repeated[@]} -eq 0 ] ||
-		echo "Run this again before a release; it repeated a test in: ${repeated[*]}"
 }

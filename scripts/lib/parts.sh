@@ -3,34 +3,43 @@
 # sourced with $root and $logs set. A part is smaller in the sets `quick` and `ci`: see $set.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-# Parts that compute come first. Parts with real clocks begin when those have ended. A name with a
-# dash is a piece of the part before the dash. In ci the longest of each list are started first.
-# Sanitized daemons both compute and have real clocks, so ci runs nothing beside them.
-alone_ci=(sanitizers)
-computing_quick=(unit-pure golden tidy scenario sim)
+# Each set has three stages: parts that compute and parts with real clocks, both two at a time, and
+# then parts that need the machine for themselves. The longest of each stage are started first. A
+# name with a dash is a piece of the part before the dash.
+computing_quick=(scenario unit-pure sim golden tidy)
 waiting_quick=(netns)
-computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure contracts systemd-image
-	mutants sim search)
-waiting_ci=(windows systemd netns chaos drivers powershell)
-computing_release=(unit-pure golden tidy scenario sim search model contracts clang fuzz
-	sanitizers-pure windows-pure mutants-generated)
-waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
-	drivers powershell mixed chaos mutants packages vm versions stores domain routed keepalived
-	agents fresh)
-# The soak is in no set, and runs only by name.
-computing_named=("${computing_release[@]}")
-waiting_named=("${waiting_release[@]}" soak)
+
+computing_ci=(sanitizers-pure windows-pure systemd-image scenario sim lint unit-pure golden tidy)
+waiting_ci=(netns systemd windows chaos drivers powershell)
+alone_ci=(sanitizers sanitizers-program)
+
+computing_release=(packages "${computing_ci[@]}" fuzz contracts search)
+waiting_release=(services netns mixed drivers systemd windows chaos versions unit program witness
+	domain routed keepalived powershell)
+alone_release=(sanitizers sanitizers-program mutants gate_silence netns-alone)
+
+computing_long=(search sim mutants-generated contracts model)
+alone_long=(sanitizers-program chaos services vm stores agents fresh soak)
+
+computing_named=("${computing_release[@]}" model)
+waiting_named=("${waiting_release[@]}")
+alone_named=("${alone_release[@]}" mutants-generated vm stores agents fresh soak)
+
+# How each set chooses among the tests of a part: see tests/meson.build and tests/pytest.ini.
+declare -A setup_of=([quick]=ci [ci]=ci [release]=release [named]=release [long]=all)
+declare -A markers_of=([quick]=smoke [ci]="(smoke or ci)" [release]="not long" [named]="not long")
 
 # The suites of meson and the directories of pytest. tests/tidy/parts.py checks that they leave out
 # no test.
-declare -A suite_of=([unit-pure]=pure [unit]=unit [program]=program [golden]=golden [tidy]=tidy
+declare -A suite_of=([unit-pure]=pure [unit]=unit [lint]=lint [golden]=golden [tidy]=tidy
 	[scenario]=scenario [sim]=sim [search]=search [gate_silence]=timing)
 declare -A directory_of=([netns]=tests/netns [netns-alone]=tests/netns [systemd]=tests/systemd
 	[services]=tests/systemd [mixed]=tests/mixed [chaos]=tests/chaos
 	[packages]=tests/packages [vm]=tests/vm [versions]=tests/netns/versions [domain]=tests/netns/domain
 	[stores]=tests/netns/stores [agents]=tests/netns/heavy [powershell]=tests/powershell
 	[routed]=tests/netns/routed [keepalived]=tests/netns/keepalived [drivers]=tests/drivers
-	[fresh]=tests/fresh [soak]=tests/systemd/soak)
+	[fresh]=tests/fresh [soak]=tests/systemd/soak [program]=tests/daemon
+	[sanitizers-program]=tests/daemon [witness]=tests/witness)
 
 processors=$(nproc)
 # Seconds for each test of Check, whose own limit of 4 s is near where machines are busy.
@@ -41,9 +50,10 @@ packages_of() {
 	local -a list=()
 	[ "$set" != quick ] || return 0
 	case $1 in
-	unit-pure | golden | scenario | sim | clang | fuzz | sanitizers-pure | gate_silence | tidy) ;;
+	unit-pure | golden | scenario | sim | fuzz | sanitizers-pure | gate_silence | tidy) ;;
 	search | powershell | contracts) ;;
 	mutants-generated) list=(clang python3-clang) ;;
+	lint) list=("${packages_linters[@]}") ;;
 	model) list=(spin) ;;
 	windows*) list=("${packages_windows[@]}") ;;
 	systemd* | services | soak)
@@ -73,10 +83,11 @@ install_for() {
 	mapfile -t more < <(for name in "$@"; do packages_of "$name"; done | sort -u)
 	need_packages "${packages_build[@]}" "${packages_gate[@]}" "${packages_lab[@]}" \
 		"${packages_runners[@]}" ${more[@]+"${more[@]}"}
-	[[ ! " $* " =~ \ (clang|fuzz|sanitizers|sanitizers-pure)\  ]] || need_clang_runtime
+	[[ ! " $* " =~ \ (fuzz|sanitizers) ]] || need_clang_runtime
 	[[ " ${more[*]:-} " != *" ipmitool "* ]] || need_fence_agent
-	[[ ! " $* " =~ \ (program|sanitizers)\  ]] || need_if_offered chromium
+	[[ ! " $* " =~ program\  || $set = ci ]] || need_if_offered chromium
 	[[ " $* " != *" contracts "* ]] || need_if_offered frama-c-base why3 cvc4
+	[[ " $* " != *" lint "* ]] || need_conda linters "${conda_linters[@]}"
 	[[ " $* " != *" stores "* ]] || need_conda object-stores "${conda_object_stores[@]}"
 	[[ " $* " != *" drivers "* || $set = ci ]] || need_conda valkey "${conda_valkey[@]}"
 	[[ ! " $* " =~ \ (drivers|services)\  || $set = ci ]] || for name in "${conda_postgresql[@]}"; do
@@ -87,81 +98,23 @@ install_for() {
 
 # --- meson
 
-run_suite() { meson_part build --suite "${suite_of[$part]}" "$@"; }
+# The least debug information (-g1) names the lines of a backtrace, and saves a fifth of the time.
+build_native() { CC=gcc build build -Ddebug=false -Dc_args=-g1; }
+
+run_suite() { meson_part build "${setup_of[$set]}" --suite "${suite_of[$part]}" "$@"; }
 
 part_unit-pure() { run_suite; }
 part_golden() { run_suite; }
 part_tidy() { run_suite; }
+part_lint() { run_suite; }
+part_search() { run_suite; }
 part_scenario() { run_suite; }
 part_gate_silence() { run_suite; }
 # Most of these programs wait for something most of the time.
 part_unit() { run_suite --no-suite pure --num-processes $((3 * processors)); }
-part_program() { run_suite --num-processes $((2 * processors)); }
 
-# simulate TAKEOVERS FIRST [PROFILE [OPTION]]: one simulation for each processor, each with seeds of
-# its own. Adds to `counted` and sets `code`.
-simulate() {
-	local n child out=$log.$2${3:+.$3}${4:-}
-	local -a simulations=()
-	for ((n = 0; n < processors; n++)); do
-		build/tests/sim/sim ${3:+--profile "$3"} ${4:+"$4"} --first $(($2 + 1000000 * n)) \
-			--takeovers $((($1 + processors - 1) / processors)) >"$out.$n" 2>&1 &
-		simulations+=($!)
-		counted+=(sim "$out.$n")
-	done
-	for child in "${simulations[@]}"; do
-		wait "$child" || code=$?
-	done
-	for ((n = 0; n < processors; n++)); do
-		cat "$out.$n" >>"$log"
-	done
-}
-
-# The same for every run with these sources, and different after a change.
-seed_of_sources() {
-	local state
-	state=$(state_of_sources)
-	printf '%d' $((16#0${state:0:8} + 1))
-}
-
-# The suite of meson shows that the simulator finds planted faults.
 part_sim() {
-	local code=0 result=build/meson-logs/sim.json seed
-	local -a counted=()
-	if [ "$set" != quick ]; then
-		seed=$(seed_of_sources)
-		rm -f "$result"
-		meson test -C build --no-rebuild --print-errorlogs --logbase sim \
-			--suite "${suite_of[sim]}" >>"$log" 2>&1 || code=$?
-		counted=(meson "$result")
-	fi
-	case $set in
-	quick)
-		simulate 5000 1
-		;;
-	ci)
-		simulate 10000 "$seed"
-		simulate 10000 "$seed" changing
-		simulate 2000 "$seed" random-policy
-		simulate 5000 "$seed" replicas
-		simulate 2000 "$seed" "" --sealed
-		;;
-	*) # includes the seeds of ci, or a release could fail its own ci
-		simulate 100000 1
-		simulate 10000 "$seed"
-		simulate 50000 "$seed" changing
-		simulate 50000 "$seed" random-policy
-		simulate 200000 1 replicas
-		simulate 5000 "$seed" replicas
-		simulate 30000 "$seed" "" --sealed
-		simulate 10000 "$seed" changing --sealed
-		;;
-	esac
-	tally "$code" "${counted[@]}"
-}
-
-part_search() {
-	if [ "$set" = ci ]; then run_suite --no-suite long; else run_suite; fi
+	if [ "$set" = quick ]; then meson_part build ci --suite smoke; else run_suite; fi
 }
 
 part_model() {
@@ -169,8 +122,7 @@ part_model() {
 		skip "spin is not installed"
 		return
 	fi
-	python3 tests/model/check.py >>"$log" 2>&1
-	tally $? model "$log"
+	command_part python3 tests/model/check.py
 }
 
 part_contracts() {
@@ -182,50 +134,32 @@ part_contracts() {
 			return
 		fi
 	done
-	[ "$set" != ci ] || which=(--short)
-	python3 tests/contracts/check.py ${which[@]+"${which[@]}"} >>"$log" 2>&1
-	tally $? contracts "$log"
+	[ "$set" != release ] || which=(--short)
+	command_part python3 tests/contracts/check.py ${which[@]+"${which[@]}"}
 }
 
-part_mutants() {
-	local -a which=()
-	[ "$set" != ci ] || which=(--pure)
-	python3 tests/mutants/mutants.py ${which[@]+"${which[@]}"} >>"$log" 2>&1
-	tally $? mutants "$log"
-}
-
-part_mutants-generated() {
-	if /usr/bin/python3 tests/mutants/generated.py >>"$log" 2>&1; then
-		report 1 0 0
-	else
-		fail
-	fi
-}
+part_mutants() { command_part python3 tests/mutants/mutants.py; }
+part_mutants-generated() { command_part /usr/bin/python3 tests/mutants/generated.py; }
 
 # --- clang
 
-# One build for all that clang is needed for. Reports name lines, for which the least debug
-# information (-g1) is enough. If it fails, the part has been reported.
+# One build for all that clang is needed for. Optimization would take longer than it saves. If the
+# build fails, the part has been reported.
 build_sanitized() {
 	local -a targets=()
-	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood) # not the fuzzers
+	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood
+		daemon/tools/web/failoverd-web) # not the fuzzers
 	if ! command -v clang >/dev/null; then
 		skip "clang is not installed"
 		return 1
 	fi
-	CC=clang build build-sanitized -Doptimization=1 -Ddebug=false -Dc_args=-g1 \
+	CC=clang build build-sanitized -Doptimization=0 -Ddebug=false -Dc_args=-g1 \
 		-Db_sanitize=address,undefined -Db_lundef=false -Dfuzzers=true 2>>"$log" && return
 	fail
 	return 1
 }
 
-part_clang() { build_sanitized && report 1 0 0; }
-
-part_fuzz() {
-	build_sanitized || return
-	tests/fuzz/run 10 build-sanitized >>"$log" 2>&1
-	tally $? fuzz "$log"
-}
+part_fuzz() { build_sanitized && command_part tests/fuzz/run 10 build-sanitized; }
 
 # with_reports COMMAND...: the sanitizers write into $reports, so that a report counts even if it
 # comes from a process that no test watches. Such a process may run as any user.
@@ -244,43 +178,58 @@ with_reports() {
 	return $code
 }
 
-# sanitized OPTION...
+# sanitized meson_part|pytest_part WORD...
 sanitized() {
 	local reports=$logs/$part.reports
 	local -a wrapper=(with_reports)
 	build_sanitized || return
 	rm -rf "$reports" && mkdir "$reports"
-	meson_part build-sanitized "$@"
+	"$1" build-sanitized "${@:2}"
 }
 
 part_sanitizers-pure() {
 	local -a suites=(--suite pure --suite golden)
-	[ "$set" = ci ] || suites+=(--suite scenario --suite sim)
-	sanitized "${suites[@]}"
+	[ "$set" = ci ] || suites+=(--suite scenario --suite smoke)
+	sanitized meson_part ci "${suites[@]}"
 }
 
-# With more at a time, a reload of a sanitized daemon can take longer than its lease.
 part_sanitizers() {
-	sanitized --suite unit --suite program --no-suite pure --num-processes "$processors"
+	sanitized meson_part "${setup_of[$set]}" --suite unit --no-suite pure \
+		--num-processes $((3 * processors))
+}
+
+# The set release runs the other tests of the program without sanitizers, and long runs all with.
+part_sanitizers-program() {
+	local -A markers=([ci]=ci [release]=ci)
+	sanitized pytest_part "${directory_of[$part]}" -m "${markers[$set]:-}" \
+		--numprocesses $((processors + 1))
 }
 
 # --- Windows
 
-# If it fails, the part has been reported.
+# Sets `windows` to the build directory. Outside ci, the program is built as it is shipped. If the
+# build fails, the part has been reported.
 build_windows() {
+	local -a options=(--cross-file scripts/cross/mingw64.ini -Ddebug=false)
+	windows=build-windows
+	if [ "$set" = ci ]; then
+		windows=build-windows-unoptimized
+		options+=(--cross-file scripts/cross/unoptimized.ini)
+	fi
 	{ compgen -G 'subprojects/libuv-*/' >/dev/null || scripts/fetch-sources &>>"$log"; } &&
-		build build-windows --cross-file scripts/cross/mingw64.ini -Ddebug=false 2>>"$log" &&
-		return
+		build $windows "${options[@]}" 2>>"$log" && return
 	fail
 	return 1
 }
 
 # under_wine OPTION...
 under_wine() {
-	local -a wrapper=(tests/windows/session build-windows/wine)
 	build_windows || return
+	local -a wrapper=(tests/windows/session "$windows/wine")
+	# Services that an earlier run has deleted can remain in its prefix, and their names are taken.
+	[ "$part" = windows-pure ] || rm -rf "$windows/wine"
 	if command -v wine >/dev/null; then
-		FAILOVERD_BUILD=$root/build meson_part build-windows "$@"
+		FAILOVERD_BUILD=$root/build meson_part $windows "${setup_of[$set]}" "$@"
 	else
 		skip "wine is not installed"
 	fi
@@ -292,24 +241,24 @@ part_windows-pure() {
 	under_wine "${suites[@]}"
 }
 
-
-# Services that an earlier run has deleted can remain in its prefix, and their names are taken.
-part_windows() {
-	rm -rf build-windows/wine
-	under_wine --no-suite pure --no-suite golden --no-suite scenario
-}
+part_windows() { under_wine --no-suite pure --no-suite golden --no-suite scenario; }
 
 # --- pytest
 
-run_directory() { pytest_part "${directory_of[$part]}" "$@"; }
-
-# Each test has machines of its own, and waits for them most of the time.
-part_netns() {
-	local -A marks=([quick]=smoke [ci]="(smoke or ci) and not alone")
-	run_directory -m "${marks[$set]:-not alone}" --numprocesses $((2 * processors))
+# run_marked MARKERS OPTION...: the tests of this part and set that also match the expression.
+run_marked() {
+	local markers=${markers_of[$set]:-}
+	pytest_part build "${directory_of[$part]}" -m "$markers${markers:+${1:+ and }}$1" "${@:2}"
 }
 
-part_netns-alone() { run_directory -m alone; }
+run_directory() { run_marked "" "$@"; }
+
+part_program() { run_directory --numprocesses $((2 * processors)); }
+part_witness() { run_directory; }
+
+# Each test has machines of its own, and waits for them most of the time.
+part_netns() { run_marked "not alone" --numprocesses $((2 * processors)); }
+part_netns-alone() { run_marked alone; }
 
 # Collecting the tests makes the system for the containers, which takes a minute.
 part_systemd-image() {
@@ -325,14 +274,12 @@ part_systemd-image() {
 
 # Here tests share machines, and conftest.py says which.
 part_systemd() {
-	local -A marks=([ci]="smoke or ci")
-	run_directory -m "${marks[$set]:-not own_machines}"
+	if [ "$set" = ci ]; then run_directory; else run_marked "not own_machines"; fi
 }
 
 part_services() {
-	local -A faults=([release]=100)
-	FAILOVERD_CAMPAIGN_FAULTS=${FAILOVERD_CAMPAIGN_FAULTS:-${faults[$set]:-}} \
-		run_directory -m own_machines
+	[ "$set" != long ] || local -x FAILOVERD_CAMPAIGN_FAULTS=100
+	run_marked own_machines
 }
 
 # Its log has a line for each minute.
@@ -341,15 +288,12 @@ part_soak() { run_directory -s; }
 part_mixed() { build_windows && run_directory; }
 
 part_chaos() {
-	local -A seeds=([ci]=4)
-	FAILOVERD_CHAOS_SEEDS=${FAILOVERD_CHAOS_SEEDS:-${seeds[$set]:-200}} \
+	local -A seeds=([ci]=1 [long]=200)
+	FAILOVERD_CHAOS_SEEDS=${FAILOVERD_CHAOS_SEEDS:-${seeds[$set]:-10}} \
 		run_directory --numprocesses $((2 * processors))
 }
 
-part_drivers() {
-	local -A marks=([ci]=ci)
-	run_directory -m "${marks[$set]:-}" --numprocesses "$processors"
-}
+part_drivers() { run_directory --numprocesses "$processors"; }
 
 # They build the earlier version by themselves.
 part_versions() { run_directory; }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by the parts of scripts/test: how meson and pytest are run, what is repeated, and what a
+# Shared by the parts of scripts/test: how meson and pytest are run, and what a
 # part reports. To be sourced with $root and $logs set. The functions are called within a part, for
 # which lanes.sh has set $part, $log and $start.
 # shellcheck shell=bash disable=SC2154
@@ -55,53 +55,25 @@ tally() {
 	[ "$bad" -eq 0 ] || show_log
 }
 
-# watched COMMAND...: runs it while the stalls of the machine are written down. The tool ends when
-# the pipe is closed.
-watched() {
-	{
-		"$@" >>"$log" 2>&1
-		exit $?
-	} | "$stalls" >"$logs/$part.stalls"
-	return "${PIPESTATUS[0]}"
+# command_part COMMAND...: a program that is one test, and whose last line is its summary.
+command_part() {
+	if "$@" >>"$log" 2>&1; then
+		report 1 0 0
+		tail -n 1 "$log" | sed 's/^/  /'
+	else
+		fail
+	fi
 }
 
-# repeat_later KIND RESULT: whether repeats.py allows a second run of any test that failed.
-repeat_later() {
-	python3 -B "$root/scripts/lib/repeats.py" "$1" "$2" "$logs/$part.stalls" \
-		>"$logs/$part.again" 2>>"$log"
-	[ -s "$logs/$part.again" ] || return 1
-	sed "s/\t/: /; s/^/$(printf '%-15s' "$part") to be repeated alone: /" "$logs/$part.again"
-	cost "$part" $((SECONDS - start)) "the first run"
-}
-
-# Whether this is the second call of the part; if so, fills `again` with the names of the tests.
-is_repeat() {
-	[ -s "$logs/$part.again" ] || return 1
-	mapfile -t again < <(cut -f 1 "$logs/$part.again")
-	printf '\nrepeated: %s\n' "${again[*]}" >>"$log"
-}
-
-# meson_part BUILD OPTION...: the tests that the options choose. The caller may set `wrapper`, which
-# comes before meson, and `reports`, a directory in which each file is a failure.
+# meson_part BUILD SETUP OPTION...: the tests that the setup and the options choose. The caller may
+# set `wrapper`, which comes before meson, and `reports`, a directory in which each file is a
+# failure.
 meson_part() {
-	local build=$1 code again
-	local first=$build/meson-logs/$part.json second=$build/meson-logs/$part-again.json
-	local -a meson=(${wrapper[@]+"${wrapper[@]}"} meson test -C "$build" --no-rebuild
-		--print-errorlogs --timeout-multiplier 5)
-	shift
-	if is_repeat; then
-		rm -f "$second"
-		"${meson[@]}" --logbase "$part-again" --num-processes 1 --suite realtime "${again[@]}" \
-			>>"$log" 2>&1
-		tally $? meson "$first" meson "$second" ${reports:+reports "$reports"}
-		return
-	fi
-	rm -f "$first"
-	watched "${meson[@]}" --logbase "$part" "$@"
-	code=$?
-	if [[ -n ${reports:-} && -n $(ls -A "$reports") ]] || ! repeat_later meson "$first"; then
-		tally $code meson "$first" ${reports:+reports "$reports"}
-	fi
+	local result=$1/meson-logs/$part-$2.json
+	rm -f "$result"
+	${wrapper[@]+"${wrapper[@]}"} meson test -C "$1" --setup "$2" --no-rebuild --print-errorlogs \
+		--timeout-multiplier 5 --logbase "$part" "${@:3}" >>"$log" 2>&1
+	tally $? meson "$result" ${reports:+reports "$reports"}
 }
 
 # The distribution's own one first: another python3 may stand before it in PATH.
@@ -113,24 +85,17 @@ python_with_pytest() {
 	return 1
 }
 
-# pytest_part DIRECTORY OPTION...: the tests there that the options choose.
+# pytest_part BUILD DIRECTORY OPTION...: the tests in the directory that the options choose, with the
+# programs of that build. The caller may set `wrapper` and `reports`, as for meson_part.
 pytest_part() {
-	local place=$1 first=$logs/$part.xml second=$logs/$part-again.xml python code again
-	local -x FAILOVERD_BUILD=$root/build PYTHONDONTWRITEBYTECODE=1
-	shift
+	local result=$logs/$part.xml python
+	local -x FAILOVERD_BUILD=$root/$1 PYTHONDONTWRITEBYTECODE=1
 	if ! python=$(python_with_pytest); then
 		skip "python3 with pytest and pytest-xdist is not installed"
-	elif is_repeat; then
-		rm -f "$second"
-		"$python" -m pytest -q --junitxml "$second" "${again[@]/#/$place/}" >>"$log" 2>&1
-		tally $? junit "$first" junit "$second"
-	else
-		rm -f "$first"
-		watched "$python" -m pytest -q --durations 20 --junitxml "$first" "$@" "$place"
-		code=$?
-		# With any other code pytest has not run all tests.
-		if [ $code -ne 1 ] || ! repeat_later junit "$first"; then
-			tally $code junit "$first"
-		fi
+		return
 	fi
+	rm -f "$result"
+	${wrapper[@]+"${wrapper[@]}"} "$python" -m pytest -q --durations 20 --junitxml "$result" \
+		"${@:2}" >>"$log" 2>&1
+	tally $? junit "$result" ${reports:+reports "$reports"}
 }

@@ -10,7 +10,6 @@ import os
 import pytest
 
 from driver import Driver
-from lab import stalls
 from plan import Plan
 
 FIRST = int(os.environ.get("FAILOVERD_CHAOS_FIRST", "1"))
@@ -23,6 +22,6 @@ def test_one_copy_runs_and_stops_in_order_whatever_happens(place, make, seed):
     found = driver.run()
     if found:
         print(driver.story())
-        pytest.fail("\n".join([f"{stalls.NEVER_REPEATED}:", *found[:20], "again with: "
+        pytest.fail("\n".join([*found[:20], "again with: "
                                f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
                     pytrace=False)

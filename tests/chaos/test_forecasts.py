@@ -4,7 +4,6 @@
 import pytest
 
 from forecasts import Plan, Trials
-from lab import stalls
 from test_chaos import SEEDS
 
 
@@ -14,6 +13,6 @@ def test_every_forecast_of_every_member_comes_true(place, make, seed):
     found = trials.run()
     print("\n".join([*trials.diary, f"{trials.compared} forecasts were compared"]))
     if found:
-        pytest.fail("\n".join([f"{stalls.NEVER_REPEATED}:", *found[:20], "again with: "
+        pytest.fail("\n".join([*found[:20], "again with: "
                                f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
                     pytrace=False)

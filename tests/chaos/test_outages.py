@@ -4,7 +4,6 @@
 import pytest
 
 import outages
-from lab import stalls
 from test_chaos import SEEDS
 
 STORY = """web went from alpha to beta: it failed on alpha: resource db: exited
@@ -20,7 +19,6 @@ def test_why_tells_what_was_planted_and_measured(place, make, seed):
     found = tester.run()
     if found:
         print(tester.story())
-        found += [stalls.NEVER_REPEATED] if tester.violations() else []
         pytest.fail("\n".join([*found, f"again with: FAILOVERD_CHAOS_FIRST={seed} "
                                "FAILOVERD_CHAOS_SEEDS=1"]), pytrace=False)
 

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+HERE = Path(__file__).resolve().parent
+sys.path += [str(HERE / "resource"), str(HERE.parent)]
 
-from lab import hide_installation, stalls, verdict  # noqa: E402
+from lab import hide_installation, verdict  # noqa: E402
 from lab.loopback import Cluster  # noqa: E402
 
 OPEN_CLUSTERS = []
@@ -17,13 +18,6 @@ OPEN_CLUSTERS = []
 def pytest_configure(config):
     verdict.end_in_order()
     hide_installation()
-    stalls.register(config)
-
-
-def pytest_collection_modifyitems(items):
-    for item in items:
-        if {"cluster", "shared"} & set(item.fixturenames):
-            item.add_marker("realtime")
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -41,7 +35,7 @@ def lent(cluster):
         OPEN_CLUSTERS.remove(cluster)
         cluster.close()
     if violations := cluster.violations():
-        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(violations), pytrace=False)
+        pytest.fail("\n".join(violations), pytrace=False)
 
 
 @pytest.fixture(name="cluster")

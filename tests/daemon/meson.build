@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The folders are those of daemon/. Each FOLDER/test_NAME.c is the test NAME. Linking takes longer
 # than most tests, so those of a folder share one program: `test_daemon_FOLDER NAME`. Marks:
-#   pure, realtime  suites: see tests/meson.build
+#   pure, release   suites: see tests/meson.build
 #   timing          a matter of milliseconds: measured alone, by `scripts/test gate_silence`
 #   portable        also runs on Windows
 #   slow            gets more time, and begins first
@@ -9,15 +9,16 @@
 #   gate, web       only where the build has the packet gate, or the web server
 #   own             replaces functions of the daemon or takes arguments, so it has a program of its
 #                   own: test_daemon_FOLDER_NAME
-# Tests that need a network create one, or are skipped.
+# Tests that need a network create one, or are skipped. Each FOLDER/test_NAME.py runs failoverd
+# itself on loopback, and belongs to pytest.
 daemon_tests = {
   'base': {
     'log_throttle': ['pure', 'portable'],
     'request': ['pure', 'portable'],
   },
   'io': {
-    'log': ['realtime'],
-    'net': ['realtime'],
+    'log': [],
+    'net': [],
     'writer': [],
   },
   'replica': {
@@ -28,12 +29,12 @@ daemon_tests = {
     'output_lines': ['pure', 'portable'],
   },
   'platform': {
-    'child': ['realtime'],
-    'child_adopt': ['realtime'],
+    'child': [],
+    'child_adopt': [],
     'contract': ['portable'],
     'gate': ['gate', 'slow'],
     'gate_frames': ['gate', 'slow'],
-    'network': ['realtime'],
+    'network': [],
     'platform': [],
     'reboot': ['own'],
     'wakeup': ['portable'],
@@ -41,7 +42,7 @@ daemon_tests = {
   },
   'state': {
     'state_file': ['pure', 'portable'],
-    'store': ['realtime'],
+    'store': [],
   },
   'enforce': {
     'address_lifetime': ['slow'],
@@ -53,7 +54,7 @@ daemon_tests = {
     'gate_moves': ['own'],
     'gate_silence': ['gate', 'slow', 'timing'],
     'gatekeeper': ['gate', 'slow'],
-    'guard': ['realtime', 'own'],
+    'guard': ['own'],
     'guard_link': ['own'],
     'ledger': [],
     'ledger_race': ['pure', 'traced'],
@@ -64,48 +65,48 @@ daemon_tests = {
     'watchdog_rules': ['pure', 'portable'],
   },
   'resource': {
-    'address': ['realtime', 'own'],
+    'address': ['own'],
     'address_conflict': ['pure', 'portable'],
-    'adopt': ['realtime'],
-    'apart': ['realtime'],
-    'clean': ['realtime'],
+    'adopt': [],
+    'apart': [],
+    'clean': [],
     'consequence': ['pure', 'portable'],
     'dropped': [],
-    'follow': ['realtime'],
+    'follow': [],
     'group': ['pure', 'portable'],
     'group_needs': ['pure', 'portable'],
     'group_restarts': ['pure', 'portable'],
-    'hook': ['realtime'],
+    'hook': [],
     'kinds': ['pure', 'portable'],
-    'maintenance': ['realtime'],
-    'ocf': ['realtime'],
+    'maintenance': [],
+    'ocf': [],
     'probe_count': ['pure', 'portable'],
-    'probing': ['realtime', 'own'],
-    'process': ['realtime', 'own'],
+    'probing': ['own'],
+    'process': ['own'],
     'reannounce': ['pure', 'portable'],
     'repairs': ['pure', 'portable'],
-    'run_records': ['realtime'],
-    'run_tracking': ['realtime'],
-    'runner': ['realtime'],
-    'script': ['realtime'],
-    'service': ['realtime', 'own'],
+    'run_records': [],
+    'run_tracking': [],
+    'runner': [],
+    'script': [],
+    'service': ['own'],
     'service_judge': ['pure', 'portable'],
-    'shared': ['realtime'],
+    'shared': [],
     'task_environment': [],
-    'vip': ['realtime'],
-    'vip_apart': ['realtime'],
-    'vip_link': ['realtime'],
+    'vip': [],
+    'vip_apart': [],
+    'vip_link': [],
   },
   'fence': {
-    'fence': ['realtime', 'slow'],
-    'fence_command': ['realtime', 'slow'],
-    'fence_ipmilan': ['realtime', 'slow'],
-    'redact': ['realtime', 'slow'],
+    'fence': ['slow'],
+    'fence_command': ['slow'],
+    'fence_ipmilan': ['slow'],
+    'redact': ['slow'],
   },
   'witness': {
     'agenda': [],
     'vote_store': ['own'],
-    'witness': ['realtime', 'own'],
+    'witness': ['own'],
     'witness_caches': ['own'],
     'witness_directory': [],
     'witness_seal': [],
@@ -115,7 +116,7 @@ daemon_tests = {
     'hosts': [],
     'journal': [],
     'match_look': [],
-    'match_looker': ['realtime'],
+    'match_looker': [],
     'remote': [],
     'resource_news': [],
     'status_verdict': ['pure', 'portable'],
@@ -126,7 +127,7 @@ daemon_tests = {
     'findings_all': ['pure', 'portable'],
   },
   'control': {
-    'control': ['realtime'],
+    'control': [],
   },
   'tools': {
     'acknowledged': ['pure', 'portable'],
@@ -135,24 +136,9 @@ daemon_tests = {
   },
   'cli': {
     'config_versions': [],
-    'join': ['realtime'],
+    'join': [],
     'role_order': ['pure', 'portable'],
   },
-}
-# Each FOLDER/test_NAME.py runs failoverd itself, without privileges, on loopback.
-program_tests = {
-  'enforce': ['cleanup', 'guard_process', 'owner', 'self_fencing'],
-  'resource': ['dns', 'everywhere', 'in_maintenance', 'probe', 'replicated', 'restart',
-    'secret_exchange'],
-  'privsep': ['separation'],
-  'standby': ['strays'],
-  'witness': ['clusters'],
-  'observe': ['history', 'long_history', 'notify', 'private'],
-  'check': ['check', 'check_html', 'check_ocf'],
-  'control': ['local', 'local_users', 'placing', 'watch'],
-  'worker': ['durability', 'ends', 'life'],
-  'tools': ['bundle', 'check_driver', 'replay', 'screens_agree', 'web'],
-  'cli': ['cli', 'complete', 'copies', 'init', 'rollout', 'screen', 'status'],
 }
 
 on_linux = host_machine.system() == 'linux'
@@ -174,7 +160,6 @@ daemon_fixtures = static_library('daemon_fixtures', fixture_sources, include_dir
 own_link_args = {'address': ['-Wl,--wrap=mnl_socket_sendto'],
   'witness_caches': ['-Wl,--wrap=uv_fs_stat,--wrap=uv_fs_open,--wrap=uv_fs_scandir_next']}
 
-store_tests = [] # run again by tests/witness
 foreach folder, tests : daemon_tests
   programs = {}
   names = []
@@ -212,7 +197,7 @@ foreach folder, tests : daemon_tests
   foreach name : names + programs.keys()
     marks = tests[name]
     suites = 'timing' in marks ? ['timing'] : ['unit']
-    foreach mark : ['pure', 'realtime']
+    foreach mark : ['pure', 'release']
       suites += mark in marks ? [mark] : []
     endforeach
     test(name, name in names ? shared_program : programs[name], args: name in names ? [name] : [],
@@ -220,30 +205,5 @@ foreach folder, tests : daemon_tests
         + ('pure' in marks and 'traced' not in marks ? in_one_process : []),
       suite: suites, protocol: 'exitcode', timeout: 'slow' in marks ? 180 : 60,
       priority: 'slow' in marks ? 1 : 0)
-    store_tests += name in ['vote_store', 'witness'] ? [programs[name]] : []
-  endforeach
-endforeach
-if not on_linux
-  subdir_done()
-endif
-
-# Some distributions have another python3 first in PATH, without pytest.
-daemon_python = find_program('/usr/bin/python3', 'python3')
-foreach folder, names : program_tests
-  foreach name : names
-    needs_web = name in ['screens_agree', 'web']
-    if needs_web and not has_web
-      continue
-    endif
-    # These wait longest, so several of their tests run at a time.
-    is_long = name in ['dns', 'everywhere', 'guard_process', 'local', 'replicated']
-    at_once = is_long ? ['-n', '3'] : []
-    test(name, daemon_python,
-      args: ['-m', 'pytest', '-q', at_once, files(folder / 'test_' + name + '.py')],
-      env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
-        'FLOOD=' + meson.project_build_root() / 'tests/lab/tools/flood']
-        + (needs_web ? ['FAILOVERD_WEB=' + web_exe.full_path()] : []),
-      depends: [failoverd_exe] + (needs_web ? [web_exe] : []),
-      suite: ['program', 'realtime'], timeout: 300, priority: 1)
   endforeach
 endforeach

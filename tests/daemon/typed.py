@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The binary typed on a host where no daemon runs. FAILOVERD: the binary."""
+"""The binary typed on a host where no daemon runs."""
 import os
 import subprocess
 
+from lab import paths
 from lab.loopback import USER
 
-BINARY = os.environ["FAILOVERD"]
+BINARY = str(paths.FAILOVERD)
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG = range(6)
 
 

@@ -13,6 +13,14 @@ from .status import faults_of
 
 CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
 DIGEST_KEY = "5f1c0e7a9b3d48e2a6c4d0f8b7e19a35"
+#: A crash in the log of a daemon. The signals are ILL, ABRT, BUS, FPE, SEGV and SYS.
+CRASH = re.compile(r"^.*(?:Sanitizer|runtime error: |Assertion .* failed|code=dumped"
+                   r"|the worker was killed by signal (?:4|6|7|8|11|31)\b).*$", re.MULTILINE)
+
+
+def crashes(log):
+    """The lines of a daemon's log that report a crash."""
+    return CRASH.findall(log)
 
 
 def without_roles(configuration):

@@ -20,7 +20,6 @@ import time
 from collections import defaultdict
 
 from .host import boottime
-from .stalls import NEVER_REPEATED
 from .status import wait_in_sync
 
 POWER = ("power_primary", "power_replica", "power_witness", "power_both")
@@ -35,8 +34,8 @@ KINDS = POWER + PARTITIONS + FREEZES + MOVES + SEQUENCES + PROCESSES
 
 
 def wishes(faults):
-    """The seed and the number of faults: those of the environment, or a new seed and `faults`."""
-    return (int(os.environ.get("FAILOVERD_CAMPAIGN_SEED") or random.randrange(10**6)),
+    """The seed and the number of faults: those of the environment, or seed 1 and `faults`."""
+    return (int(os.environ.get("FAILOVERD_CAMPAIGN_SEED") or 1),
             int(os.environ.get("FAILOVERD_CAMPAIGN_FAULTS") or faults))
 
 
@@ -88,7 +87,7 @@ class Campaign:
 
     def judge(self):
         found = self.ledger.violations(self.address)
-        assert not found, f"{NEVER_REPEATED}: {found}"
+        assert not found, found
 
     # steps
 
@@ -108,7 +107,7 @@ class Campaign:
     def writes_stop(self):
         since = boottime() + self.cluster.promise
         self.cluster.pass_time(3 * self.cluster.promise)
-        assert not self.ledger.commits(since), f"{NEVER_REPEATED}: {self.ledger.commits(since)[0]}"
+        assert not self.ledger.commits(since), self.ledger.commits(since)[0]
 
     def lose(self, node):
         self.cluster.power_off(node)

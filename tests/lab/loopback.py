@@ -12,7 +12,7 @@ import pytest
 
 from ports import free_port
 
-from . import base, paths, stalls
+from . import base, paths
 from .daemon import has_ended, read
 from .status import Status
 
@@ -233,7 +233,7 @@ command = /bin/sleep 1000
 
     def violations(self):
         logs = "\n".join(self.log(member.name) for member in self.members)
-        return ([] if self.is_sabotaged else stalls.crashes(logs)) + super().violations()
+        return ([] if self.is_sabotaged else base.crashes(logs)) + super().violations()
 
 
 def owner_of(cluster):

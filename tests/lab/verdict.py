@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from . import paths, stalls
+from . import base, paths
 
 
 def end_in_order():
@@ -27,6 +27,6 @@ def keep_report(item, report, clusters):
     file = directory / f"{item.name.replace('/', '-')}.txt"
     text = "\n".join(cluster.report() for cluster in clusters)
     file.write_text(text)
-    if crashes := stalls.crashes(text):
-        stalls.add_to_failure(report, stalls.NEVER_REPEATED, "\n".join(crashes))
+    if crashes := base.crashes(text):
+        report.sections.append(("crashes", "\n".join(crashes)))
     report.sections.append(("everything the machines said", str(file)))

@@ -16,7 +16,7 @@ ALLOWANCE_MS = 100
 TESTS = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS), str(TESTS / "systemd")]
 
-from lab import Lab, stalls, verdict  # noqa: E402
+from lab import Lab, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
 from nodes import make_base, make_product, why_impossible  # noqa: E402
 
@@ -26,13 +26,11 @@ from windows import why_impossible as why_no_windows  # noqa: E402
 
 def pytest_configure(config):
     verdict.end_in_order()
-    stalls.register(config)
 
 
 def pytest_collection_modifyitems(items):
     reason = why_no_machine() or why_impossible() or why_no_windows()
     for item in items:
-        item.add_marker("realtime")
         if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
 

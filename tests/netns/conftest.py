@@ -14,7 +14,7 @@ import pytest
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from lab import (Cluster, Lab, boottime, claims, enter_user_namespace,  # noqa: E402
-                 hide_installation, stalls, verdict, why_impossible)
+                 hide_installation, verdict, why_impossible)
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500
@@ -28,14 +28,11 @@ def pytest_configure(config):
     enter_user_namespace([sys.executable, "-m", "pytest", *config.invocation_params.args],
                          config.pluginmanager.getplugin("capturemanager").stop_global_capturing)
     hide_installation()
-    stalls.register(config)
 
 
 def pytest_collection_modifyitems(items):
     reason = why_impossible()
     for item in items:
-        if Path(__file__).parent in item.path.parents:      # not the random tests of tests/chaos
-            item.add_marker("realtime")
         if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
 
@@ -114,7 +111,7 @@ def pytest_pyfunc_call(pyfuncitem):
     found = [violation for cluster in OPEN_CLUSTERS if not cluster.is_sabotaged
              for violation in cluster.violations()]
     if found:
-        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(found[:20]), pytrace=False)
+        pytest.fail("\n".join(found[:20]), pytrace=False)
     if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, OPEN_CLUSTERS)):
         pytest.fail("\n".join(unfounded), pytrace=False)
 

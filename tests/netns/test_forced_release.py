@@ -15,7 +15,7 @@ import subprocess
 
 import pytest
 
-from lab import Role, stalls
+from lab import Role
 from lab.host import name_of
 from lab.wants import DISK_MIB, why_not
 
@@ -92,7 +92,7 @@ class Ledger:
         released = [line for life in self.cluster.members["alpha"].lives
                     for line in life.said("released epoch")]
         if released and self.runs("alpha"):
-            pytest.fail(f"{stalls.NEVER_REPEATED}: the service runs, and: {released[0]}")
+            pytest.fail(f"the service runs, and: {released[0]}")
 
     def is_told(self, member):
         self.check_released()

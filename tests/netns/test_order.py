@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from lab import Role, stalls
+from lab import Role
 from services import PATIENCE, Services
 
 FILESYSTEM = Path("/usr/lib/ocf/resource.d/heartbeat/Filesystem")
@@ -55,13 +55,13 @@ exec {real} "$@"
     cluster.wait_log("alpha", "resource data: status took longer than 2s", timeout=PATIENCE)
     (tmp_path / "monitors").write_text("")
     cluster.wait_for(lambda: (tmp_path / "monitors").stat().st_size >= 2, "two monitors", PATIENCE)
-    assert not (mount / "rows").exists(), f"{stalls.NEVER_REPEATED}: rows beneath the mount point"
+    assert not (mount / "rows").exists(), "rows beneath the mount point"
     assert services.story() == ""
 
     for name in "123":
         (late / name).touch()
     services.wait(cluster, "-app -db -data +data +db +app")
-    assert not (mount / "rows").exists(), f"{stalls.NEVER_REPEATED}: rows beneath the mount point"
+    assert not (mount / "rows").exists(), "rows beneath the mount point"
     assert (disk / "rows").exists() and cluster.wait_up("web") == "alpha"
 
 
@@ -101,7 +101,7 @@ def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path
     else:
         cluster.isolate("alpha")
     cluster.wait_for((tmp_path / "helper-beta").exists, "the start on beta", PATIENCE)
-    assert not (tmp_path / "helper-alpha").exists(), f"{stalls.NEVER_REPEATED}: two copies"
+    assert not (tmp_path / "helper-alpha").exists(), "two copies"
 
 
 def test_roles_that_follow_stop_before_their_leader_restarts_and_start_after_it(make, services):

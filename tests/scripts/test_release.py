@@ -3,7 +3,6 @@
 The real scripts/package-all is tested in tests/packages."""
 
 import os
-import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -30,15 +29,9 @@ computing_release=(sim)
 waiting_release=(netns)
 declare -A suite_of=() directory_of=()
 install_for() { :; }
-build() { :; }
+build_native() { :; }
 part_sim() { echo 3 0 0 >"$logs/sim.counts"; }
-part_netns() {
-    if [[ -n ${NETNS_STALLS:-} && ! -e $logs/netns.again ]]; then
-        echo test_timed >"$logs/netns.again"
-    else
-        echo 4 "${NETNS_FAILURES:-0}" 1 >"$logs/netns.counts"
-    fi
-}
+part_netns() { echo 4 "${NETNS_FAILURES:-0}" 1 >"$logs/netns.counts"; }
 """,
 }
 pytestmark = pytest.mark.skipif(not shutil.which("git"), reason="git is not installed")
@@ -107,7 +100,6 @@ def test_a_tested_commit_is_tagged_once_and_nothing_is_pushed(repository, tmp_pa
     message = repository.git("cat-file", "tag", "v1.2.0")
     assert TESTED in message
     assert (repository.path / "build/failoverd-1.2.0/SHA256SUMS").read_text() in message
-    assert re.search(r"^netns +4 passed, 1 skipped +\d+ s$", done.stdout, re.MULTILINE)
     assert repository.git("ls-remote", "origin") == ""
     assert "v1.2.0 exists already" in repository.refusal()
 
@@ -131,10 +123,13 @@ def test_all_files_must_name_the_version(repository, name, old, new):
     assert name in repository.refusal()
 
 
-def test_every_part_must_have_passed_with_these_sources(repository):
-    assert "sources: sim netns;" in repository.refusal()
+def test_every_part_must_have_passed_in_the_last_whole_run(repository):
+    for part in "sim", "netns":
+        assert repository.run("scripts/test", "release", part).returncode == 0
+    assert "have not passed" in repository.refusal()
+    repository.pass_tests()
     assert repository.run("scripts/test", "release", NETNS_FAILURES="1").returncode == 1
-    assert "sources: netns;" in repository.refusal()
+    assert "have not passed" in repository.refusal()
 
 
 @pytest.mark.parametrize("change", [
@@ -145,7 +140,7 @@ def test_any_other_change_needs_new_tests(repository, change):
     repository.pass_tests()
     assert repository.run("sh", "-c", change).returncode == 0
     repository.commit("Later")
-    assert "sources: sim netns;" in repository.refusal()
+    assert "have not passed" in repository.refusal()
 
 
 def test_the_figures_and_the_date_are_written_after_the_tests(repository):
@@ -162,31 +157,10 @@ def test_the_figures_and_the_date_are_written_after_the_tests(repository):
     assert repository.run("scripts/release").returncode == 0
 
 
-def test_a_part_that_repeated_a_test_has_to_run_again(repository):
-    done = repository.run("scripts/test", "release", NETNS_STALLS="1")
-    assert done.stdout.endswith("7 passed, 0 failed\n")
-    assert "sources: netns;" in repository.refusal()
-    assert "repeated a test in: netns\n" in done.stdout
-    done = repository.run("scripts/test", "release")
-    assert re.findall(r"(\w+) +passed earlier with these sources, in \d+ s", done.stdout) == ["sim"]
-    assert repository.run("scripts/release").returncode == 0
-
-
 def test_there_is_no_tag_without_the_artifacts(repository):
     repository.pass_tests()
     assert repository.run("scripts/release", BUILD_FAILS="1").returncode == 2
     assert repository.git("tag") == ""
-
-
-def test_the_seeds_change_with_the_sources_and_not_with_the_figures(repository):
-    def seed():
-        return int(repository.run("bash", "-c", f". scripts/lib/lanes.sh; "
-                                  f". '{ROOT}/scripts/lib/parts.sh'; seed_of_sources").stdout)
-    first = seed()
-    repository.edit("CHANGELOG.md", "7 passed", "8 passed")
-    assert seed() == first
-    repository.edit("CHANGELOG.md", "New", "Old")
-    assert seed() != first
 
 
 def test_the_draft_lists_the_commits_since_the_last_release(repository):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Random worlds with random faults. `sim --help` lists what it can do; scripts/test runs it longer.
+# Random worlds with random faults. `sim --help` lists what it can do.
 simulation_lib = static_library('simulation',
   'careless.c',
   'changes.c',
@@ -30,35 +30,47 @@ sim = executable('sim', 'sim.c', 'signatures.c', dependencies: [simulation, depe
 if host_machine.system() != 'linux'
   subdir_done() # Elsewhere the same seeds must tell the same: see ../windows/same.py.
 endif
-test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
-test('sealed', sim, args: ['--sealed', '--takeovers', '1000'], suite: 'sim', timeout: 600)
-test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
-  timeout: 600)
-foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing',
-  'random-policy', 'ranking', 'replicas']
+
+# The options of each campaign, and its takeovers in the sets ci, release and long. The first two
+# begin at fixed seeds, so a change is never blamed for an old fault. The set long draws fresh ones.
+foreach name, row : {
+  'sim': [[], 2000, 20000, 100000],
+  'changing': [['--profile', 'changing'], 1000, 10000, 50000],
+  'replicas': [['--profile', 'replicas'], 2000, 20000, 200000],
+  'random-policy': [['--profile', 'random-policy'], 1000, 5000, 50000],
+  'sealed': [['--sealed'], 300, 2000, 30000],
+  'sealed-changing': [['--sealed', '--profile', 'changing'], 100, 1000, 10000],
+}
+  test(name, sim, args: row[0] + ['--takeovers', row[1].to_string()], timeout: 600, priority: 1,
+    suite: name in ['sim', 'changing', 'replicas'] ? ['sim', 'smoke'] : 'sim')
+  test(name + '-more', sim, args: row[0] + ['--first', '1001', '--takeovers', row[2].to_string()],
+    suite: ['sim', 'release'], timeout: 600, priority: 2)
+  test(name + '-fresh', find_program('campaign'),
+    args: [sim] + row[0] + ['--takeovers', row[3].to_string()], suite: ['sim', 'long'], timeout: 0)
+endforeach
+foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-turns', 'pair-changing', 'ranking']
   test(profile, sim, args: ['--profile', profile, '--takeovers', '1000'], suite: 'sim',
     timeout: 600)
 endforeach
 
-# With its first seed a guard ended a role that its worker went on to hold.
-test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds', '20'],
-  suite: 'sim', timeout: 600)
-
-# A member that had missed the first start was counted towards the healed majority.
-test('late', sim, args: ['--seed', '482438130'], suite: 'sim', timeout: 600)
-
-# A new worker asked for the start of a follower whose leader the guard had just killed.
-test('follower', sim, args: ['--seed', '800597831'], suite: 'sim', timeout: 600)
-
-# A link held back the pages of a second, and the receiver refused the last of them as too many.
-test('backlog', sim, args: ['--seed', '3936992176', '--sealed'], suite: 'sim', timeout: 600)
-
-# The store of an earlier cluster was counted towards the majority of the one that replaced it.
-test('refounded', sim, args: ['--profile', 'replicas', '--seed', '10104'], suite: 'sim',
-  timeout: 600)
+# Each seed that has ever failed gets a row here, together with the mend.
+foreach name, options : {
+  # A guard ended a role that its worker went on to hold.
+  'slewed': '--profile slewed --first 13001 --seeds 20',
+  # A member that had missed the first start was counted towards the healed majority.
+  'late': '--seed 482438130',
+  # A new worker asked for the start of a follower whose leader the guard had just killed.
+  'follower': '--seed 800597831',
+  # A link held back the pages of a second, and the receiver refused the last of them as too many.
+  'backlog': '--seed 3936992176 --sealed',
+  # The store of an earlier cluster was counted towards the majority of the one that replaced it.
+  'refounded': '--profile replicas --seed 10104',
+}
+  test(name, sim, args: options.split(), suite: 'sim', timeout: 600)
+endforeach
 
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
-  suite: 'sim', timeout: 600)
+  suite: ['sim', 'release'], timeout: 600, priority: 2)
 
 test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
@@ -74,6 +86,6 @@ test('rolling', executable('test_rolling', 'test_rolling.c', 'edit.c',
   suite: 'sim', timeout: 300)
 
 test('forecast', executable('test_forecast', 'test_forecast.c', dependencies: [simulation, check]),
-  suite: 'sim', timeout: 600)
+  suite: ['sim', 'release'], timeout: 600)
 
 executable('step_cost', 'step_cost.c', dependencies: world, link_args: '-Wl,--wrap=member_step')

@@ -12,7 +12,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from lab import Lab, LabError, Role, boottime, claims, stalls, verdict  # noqa: E402
+from lab import Lab, LabError, Role, boottime, claims, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
 from nodes import (UNIT, DatabaseCluster, EquippedCluster, UnitCluster, make_base,  # noqa: E402
                    make_database, make_product, make_services, why_impossible)
@@ -50,8 +50,6 @@ def _open_clusters():
 
 def pytest_configure(config):
     verdict.end_in_order()
-    stalls.register(config)
-    config.addinivalue_line("markers", "own_machines: shares no cluster with other files")
 
 
 def _why():
@@ -85,7 +83,6 @@ def pytest_xdist_make_scheduler(config, log):
 def pytest_collection_modifyitems(items):
     items.sort(key=lambda item: _own_machines(item.nodeid))
     for item in items:
-        item.add_marker("realtime")
         if _own_machines(item.nodeid) >= 0:
             item.add_marker("own_machines")
     reason = _why() if items else None
@@ -161,7 +158,7 @@ def pytest_pyfunc_call(pyfuncitem):
         return
     found = [violation for cluster in _open_clusters() for violation in cluster.violations(since)]
     if found:
-        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(found[:20]), pytrace=False)
+        pytest.fail("\n".join(found[:20]), pytrace=False)
     if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, _open_clusters())):
         pytest.fail("\n".join(unfounded), pytrace=False)
 

@@ -8,7 +8,7 @@ import signal
 import pytest
 
 from conftest import open_lab
-from lab import boottime, paths, stalls
+from lab import boottime, paths
 from nodes import PATIENCE, EquippedCluster, Manual, make_product
 from nodes.fresh import make_installed
 
@@ -78,7 +78,7 @@ def wiki(shared_wiki):
     since = boottime()
     yield shared_wiki
     wait_well(shared_wiki)
-    assert not shared_wiki.meetings("wiki", since), f"{stalls.NEVER_REPEATED}: it ran twice"
+    assert not shared_wiki.meetings("wiki", since), "it ran twice"
 
 
 def test_a_container_is_stopped_in_order_and_moves(wiki):

@@ -7,7 +7,7 @@ Each unit notes in /srv/events when it has started, and when its stop begins and
 import pytest
 
 from conftest import open_lab
-from lab import Role, stalls
+from lab import Role
 from nodes import PATIENCE, UNIT, UnitCluster, make_base
 
 FILE = "/etc/failoverd/failoverd.ini"
@@ -175,11 +175,11 @@ def test_a_unit_that_was_edited_does_not_start_the_database_of_another_role(edit
     edited.edit("beta", {"front.service": "Requires=db.service"})
     try:
         code = edited.command("alpha", "move", "front", "beta", "--wait")[0]
-        assert "start db" not in edited.events("beta")[before:], stalls.NEVER_REPEATED
+        assert "start db" not in edited.events("beta")[before:]
         assert code != 0
         edited.wait_for(lambda: reason in edited.log("beta"), "beta gives the reason", PATIENCE)
         edited.wait_for(lambda: edited.owner("front") == "alpha", "front is up", PATIENCE)
-        assert "start db" not in edited.events("beta")[before:], stalls.NEVER_REPEATED
+        assert "start db" not in edited.events("beta")[before:]
     finally:
         edited.command("alpha", "clear", "front")
 

@@ -9,7 +9,7 @@ import time
 import pytest
 
 from conftest import open_lab
-from lab import Role, paths, stalls
+from lab import Role, paths
 from nodes import PATIENCE, UNIT, Beacons, UnitCluster, make_base
 
 WORK = """#!/bin/sh
@@ -77,7 +77,7 @@ class Guests(Beacons, UnitCluster):
         """Every member reports it, and no other node starts it."""
         self.wait_reported(role)
         assert self.holds_for(2 * self.promise, lambda: self.where(role) == ["alpha"]), \
-            f"{stalls.NEVER_REPEATED}: {role} runs on {self.where(role)}"
+            f"{role} runs on {self.where(role)}"
         assert all(self.reports(member, role) for member in self.members)
 
     def stop_by_hand(self, role):

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Every test belongs to a part of `scripts/test release`, or to the soak.
+"""Every test belongs to a part of `scripts/test release` or of `scripts/test long`.
 
 usage: parts.py ROOT BUILD
 
@@ -37,7 +37,9 @@ def violations(root, selected, tests, targets):
     known = files_run_by(tests, targets)
     for file in sorted(file for pattern in FILES for file in (root / "tests").glob(pattern)):
         name = file.relative_to(root)
-        if file in known or file.suffix == ".py" and name.parent.as_posix() in selected:
+        # pytest descends into the folders of tests/daemon; those of the other parts are parts.
+        directory = "tests/daemon" if name.parts[1] == "daemon" else name.parent.as_posix()
+        if file in known or file.suffix == ".py" and directory in selected:
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
                 rf"'({file.stem.removeprefix('test_')}|{file.name})'",
@@ -49,7 +51,7 @@ def violations(root, selected, tests, targets):
 def main(root, build):
     listed = "".join(subprocess.run([root / "scripts/test", name, "--list"], check=True,
                                     capture_output=True, text=True).stdout
-                     for name in ("release", "soak"))
+                     for name in ("release", "long"))
     tests, targets = (json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
                       for what in ("tests", "targets"))
     found = list(violations(root, {line.split()[1] for line in listed.splitlines()}, tests,

@@ -6,9 +6,9 @@ test('one_file', python, args: [files('one_file.py'), find_program('objdump').fu
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],
-  suite: ['unit', 'realtime'], timeout: 120)
+  suite: 'unit', timeout: 120)
 test('operating', python, args: [files('operating.py'), failoverd_exe],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('same', python, args: [files('same.py'), meson.project_source_root(), sim, failoverd_exe],
   suite: ['unit', 'pure'], timeout: 120)
 
@@ -21,7 +21,7 @@ foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'g
   test(name, executable('test_windows_' + name, 'test_' + name + '.c',
       '../daemon/fixtures/loop_fixture.c', '../daemon/fixtures/place.c',
       include_directories: root, dependencies: [daemon, check]),
-    depends: actor, suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120)
+    depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)
 endforeach
 if has_curl
   test('search', python, suite: 'unit', timeout: 120,
@@ -36,23 +36,23 @@ test('firewall', python, suite: 'unit', is_parallel: false, timeout: 120,
   args: [files('firewall.py'), failoverd_exe, shared_module('fake_firewall', 'fake_firewall.c')])
 if has_msi
   test('installer', python, args: [files('installer.py'), actor, msi_words],
-    suite: ['unit', 'realtime'], is_parallel: false, timeout: 480)
+    suite: 'unit', is_parallel: false, timeout: 480)
 endif
 test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('matches', python, args: [files('matches.py'), failoverd_exe],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 with_fake_lsa = executable('with_fake_lsa', '../../daemon/main.c', 'fake_lsa.c',
   dependencies: daemon)
 test('share', python, args: [files('share.py'), with_fake_lsa],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('accounts', python, args: [files('accounts.py'), with_fake_lsa, actor, failoverd_exe],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
-  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+  suite: 'unit', is_parallel: false, timeout: 240)
 test('dependencies', python, args: [files('dependencies.py'), failoverd_exe, actor],
   suite: 'unit', is_parallel: false, timeout: 240)
 executable('product', 'product.c', link_args: '-lws2_32') # for tests/mixed

@@ -12,8 +12,9 @@ import pytest
 
 import servers
 
-FAILOVERD = os.environ["FAILOVERD"]
-PROGRAMS = pathlib.Path(os.environ["FAILOVERD_BUILD"]) / "tests" / "daemon"
+BUILD = pathlib.Path(os.environ.get("FAILOVERD_BUILD", "build")).resolve()
+FAILOVERD = os.environ.get("FAILOVERD", str(BUILD / "daemon" / "failoverd"))
+PROGRAMS = BUILD / "tests" / "daemon"
 LIMIT_S = 100
 VOID_TOKENS = 3
 NO_ETCD = pytest.mark.skipif(not servers.has_etcd(), reason="etcd is not installed")

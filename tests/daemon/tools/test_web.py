@@ -17,9 +17,10 @@ import pytest
 from chromium import PROGRAM, browse
 from test_everywhere import Farm
 from test_replicated import Pair
+from lab import paths
 from lab.loopback import DONE, USER, free_port, until
 
-WEB = os.environ["FAILOVERD_WEB"]
+WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
 ROOT = pathlib.Path(__file__).parents[3]
 MANUAL = ROOT / "man/failoverd-web.8"
 EXAMPLES = ROOT / "examples/monitoring"

@@ -10,6 +10,7 @@ import time
 
 import pytest
 
+from lab import paths
 from lab.capture import PAGE_BYTES, envelope_head
 from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, Cluster, Member, free_port, until
 
@@ -173,13 +174,11 @@ def test_a_tenant_cannot_take_the_name_of_another(witness, pair):
 @pytest.fixture(name="flood")
 def _flood(witness):
     """From the address of a node: some hundred times what the nodes of two clusters send."""
-    if not os.path.exists(os.environ.get("FLOOD", "")):
-        pytest.skip("the flood is not built")
     processes = []
 
     def start(template):
         processes.append(subprocess.Popen(
-            [os.environ["FLOOD"], "20000", "60", template, "own",
+            [paths.tool("flood"), "20000", "60", template, "own",
              f"{witness.address}:{witness.port}"], stdout=subprocess.DEVNULL))
     yield start
     for process in processes:

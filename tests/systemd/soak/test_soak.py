@@ -21,7 +21,7 @@ import pytest
 
 import usage
 from conftest import open_lab
-from lab import boottime, stalls
+from lab import base, boottime
 from lab.campaign import FREEZES, PARTITIONS, Campaign, plan
 from machines import PATIENCE, SERVICES, WEB, SoakCluster, make_layers
 from nodes import UNIT
@@ -76,8 +76,8 @@ class Soak(Campaign):
         table, grown = usage.compare(first, self.measure())
         print(self.summary(), f"{len(self.cluster.pages.commits())} pages", table, sep="\n")
         self.audit(boottime() - began)
-        self.faults += grown + stalls.crashes("".join(map(self.cluster.log, self.cluster.members)))
-        assert not self.faults, "\n".join([stalls.NEVER_REPEATED, *self.faults])
+        self.faults += grown + base.crashes("".join(map(self.cluster.log, self.cluster.members)))
+        assert not self.faults, "\n".join(self.faults)
 
     def step(self, number, kind, details):
         print(f"{time.strftime('%T', time.gmtime())} {number:3} {kind:23}", end=" ", flush=True)
@@ -143,7 +143,7 @@ class Soak(Campaign):
     def settle(self, may_end=()):
         self.wait_well()
         found = self.cluster.second_copies()
-        assert not found, f"{stalls.NEVER_REPEATED}: {found}"
+        assert not found, found
         self.cluster.keep_recordings()
         for name in self.cluster.members:
             daemon = self.cluster.wait_for(lambda: usage.daemon_of(self.cluster, name),
