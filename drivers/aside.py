@@ -4,6 +4,7 @@
 Only an operator's command removes writes that the primary may lack. In all functions, `parent` is a
 directory of the driver that is not replicated.
 """
+
 import os
 import time
 
@@ -42,6 +43,7 @@ def copies(parent, kind):
 def prune(parent, kind, count):
     """Deletes all but the newest `count` copies of a kind."""
     import shutil
+
     for path in copies(parent, kind)[:-count]:
         for directory, names, _ in os.walk(path):  # a read-only directory cannot be emptied
             for below in (f"{directory}/{each}" for each in names):

@@ -4,6 +4,7 @@
 The cryptography is that of the libcrypto which Python itself uses. The program openssl may be
 missing, and dates a certificate by the clock, so that a node with an earlier clock would refuse it.
 """
+
 import _hashlib
 import binascii
 import ctypes
@@ -32,7 +33,7 @@ def oid(content):
 
 
 def pem(label, data):
-    lines = b"".join(binascii.b2a_base64(data[at:at + 48]) for at in range(0, len(data), 48))
+    lines = b"".join(binascii.b2a_base64(data[at : at + 48]) for at in range(0, len(data), 48))
     return f"-----BEGIN {label}-----\n{lines.decode()}-----END {label}-----\n"
 
 
@@ -42,8 +43,9 @@ class Key:
     def __init__(self, algorithm, private):
         self.library = ctypes.CDLL(getattr(_hashlib, "__file__", None))
         self.pkcs8 = der(SEQUENCE, der(INTEGER, b"\0"), algorithm, der(OCTET_STRING, private))
-        self.handle = self._new("d2i_AutoPrivateKey", None, byref(c_char_p(self.pkcs8)),
-                                c_long(len(self.pkcs8)))
+        self.handle = self._new(
+            "d2i_AutoPrivateKey", None, byref(c_char_p(self.pkcs8)), c_long(len(self.pkcs8))
+        )
 
     def _call(self, name, *arguments, returns=ctypes.c_int):
         function = self.library[name]
@@ -63,21 +65,33 @@ class Key:
     def sign(self, message, digest):
         buffer, length = ctypes.create_string_buffer(BUFFER_BYTES), c_size_t(BUFFER_BYTES)
         context = self._new("EVP_MD_CTX_new")
-        self._call("EVP_DigestSignInit", context, None, digest and self._new(digest), None,
-                   self.handle)
-        self._call("EVP_DigestSign", context, buffer, byref(length), message,
-                   c_size_t(len(message)))
-        return buffer[:length.value]
+        self._call(
+            "EVP_DigestSignInit", context, None, digest and self._new(digest), None, self.handle
+        )
+        self._call(
+            "EVP_DigestSign", context, buffer, byref(length), message, c_size_t(len(message))
+        )
+        return buffer[: length.value]
 
 
 def self_signed(key, algorithm, digest):
     """The key and a certificate that is valid at any time, as the text of one PEM file."""
     name = der(SEQUENCE, der(SET, der(SEQUENCE, oid(COMMON_NAME), der(UTF8_STRING, b"failoverd"))))
-    validity = der(SEQUENCE, der(UTC_TIME, b"700101000000Z"),
-                   der(GENERALIZED_TIME, b"99991231235959Z"))
+    validity = der(
+        SEQUENCE, der(UTC_TIME, b"700101000000Z"), der(GENERALIZED_TIME, b"99991231235959Z")
+    )
     no_authority = der(SEQUENCE, oid(BASIC_CONSTRAINTS), der(OCTET_STRING, der(SEQUENCE)))
-    body = der(SEQUENCE, der(VERSION, der(INTEGER, b"\2")), der(INTEGER, b"\1"), algorithm, name,
-               validity, name, key.public(), der(EXTENSIONS, der(SEQUENCE, no_authority)))
+    body = der(
+        SEQUENCE,
+        der(VERSION, der(INTEGER, b"\2")),
+        der(INTEGER, b"\1"),
+        algorithm,
+        name,
+        validity,
+        name,
+        key.public(),
+        der(EXTENSIONS, der(SEQUENCE, no_authority)),
+    )
     signed = der(SEQUENCE, body, algorithm, der(BIT_STRING, b"\0", key.sign(body, digest)))
     return pem("CERTIFICATE", signed) + pem("PRIVATE KEY", key.pkcs8)
 
@@ -90,6 +104,8 @@ def ed25519(private):
 
 def ecdsa(private):
     """A PEM file for this key of 32 bytes. Unlike Ed25519, ECDSA allows channel binding."""
-    key = Key(der(SEQUENCE, oid(EC_PUBLIC_KEY), oid(P_256)),
-              der(SEQUENCE, der(INTEGER, b"\1"), der(OCTET_STRING, private)))
+    key = Key(
+        der(SEQUENCE, oid(EC_PUBLIC_KEY), oid(P_256)),
+        der(SEQUENCE, der(INTEGER, b"\1"), der(OCTET_STRING, private)),
+    )
     return self_signed(key, der(SEQUENCE, oid(ECDSA_WITH_SHA256)), "EVP_sha256")

@@ -5,6 +5,7 @@ failoverd-driver(7) is the contract. A driver begins with `#!/usr/bin/python3 -E
 little, because its start is part of every takeover: `re`, `subprocess` and `socket` each cost as
 much as the interpreter.
 """
+
 import os
 import sys
 
@@ -94,8 +95,13 @@ def write(path, text, mode=0o600):
         return False
     temporary = path + ".new"
     try:
-        with open(temporary, "w", encoding="utf-8", errors="surrogateescape",
-                  opener=lambda name, flags: os.open(name, flags, mode)) as file:
+        with open(
+            temporary,
+            "w",
+            encoding="utf-8",
+            errors="surrogateescape",
+            opener=lambda name, flags: os.open(name, flags, mode),
+        ) as file:
             os.fchmod(file.fileno(), mode)
             file.write(text)
             file.flush()
@@ -127,6 +133,7 @@ class Heartbeat:
 
     def __init__(self, text):
         import threading
+
         self.text, self.is_over = text, threading.Event()
         self.thread = threading.Thread(target=self._beat)
 
@@ -163,7 +170,12 @@ def main(verbs, status):
     except OSError as error:
         say(f"{error.filename}: {error.strerror}" if error.filename else error)
         sys.exit(1)
-    sys.stdout.write("".join(f"{key}={' '.join(str(value).split())}\n"
-                             for key, value in facts.items() if value is not None))
+    sys.stdout.write(
+        "".join(
+            f"{key}={' '.join(str(value).split())}\n"
+            for key, value in facts.items()
+            if value is not None
+        )
+    )
     sys.stdout.flush()
     os._exit(0)  # the interpreter's own ending takes milliseconds

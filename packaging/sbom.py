@@ -9,6 +9,7 @@ TARGET is the program in the build directory, PROGRAM the file that is shipped. 
 program for Linux, INPUTS is what the linker wrote with --dependency-file. SOURCE_DATE_EPOCH is the
 time of the document. Only for Debian and its relatives, whose packages it names.
 """
+
 import datetime
 import hashlib
 import json
@@ -88,8 +89,13 @@ def archives_for_windows(build, target):
     """The same. The DLLs that it uses are all part of Windows, and are not listed."""
     command = output("ninja", "-C", build, "-t", "commands", "-s", target)
     compiler = re.search(r"\S*-mingw32-gcc\S*", command)[0]
-    return ({os.path.realpath(output(compiler, f"-print-file-name={name}").strip())
-             for name in MINGW_ARCHIVES}, subprojects(command))
+    return (
+        {
+            os.path.realpath(output(compiler, f"-print-file-name={name}").strip())
+            for name in MINGW_ARCHIVES
+        },
+        subprojects(command),
+    )
 
 
 def headers(build, target):
@@ -142,12 +148,23 @@ def describe_package(name):
     package, version, source, source_version, architecture = (field.strip() for field in fields)
     # gcc-12 and llvm-toolchain-14 have their version in the name.
     license_of = LICENSES.get(source, LICENSES.get(re.sub(r"-[0-9.]+$", "", source)))
-    locator = (f"pkg:deb/{platform.freedesktop_os_release()['ID']}/{package}@"
-               f"{version.replace(':', '%3A')}?arch={architecture}")
-    return describe(package, version, license_of,
-                    sourceInfo=f"source package {source} {source_version}",
-                    externalRefs=[{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl",
-                                   "referenceLocator": locator}])
+    locator = (
+        f"pkg:deb/{platform.freedesktop_os_release()['ID']}/{package}@"
+        f"{version.replace(':', '%3A')}?arch={architecture}"
+    )
+    return describe(
+        package,
+        version,
+        license_of,
+        sourceInfo=f"source package {source} {source_version}",
+        externalRefs=[
+            {
+                "referenceCategory": "PACKAGE-MANAGER",
+                "referenceType": "purl",
+                "referenceLocator": locator,
+            }
+        ],
+    )
 
 
 def document(version, build, target, program, inputs=None):
@@ -164,12 +181,19 @@ def document(version, build, target, program, inputs=None):
     linked = packages(files)
     loaded = {package for name, package in LOADED.items() if name in content}
     included = packages(headers(build, target)) - linked - loaded
-    created = datetime.datetime.fromtimestamp(int(os.environ["SOURCE_DATE_EPOCH"]),
-                                              datetime.timezone.utc)
-    itself = describe(name, version, "Apache-2.0", primaryPackagePurpose="APPLICATION",
-                      checksums=[{"algorithm": "SHA256", "checksumValue": digest}])
-    within = [describe(source, number, LICENSES.get(source.lower()))
-              for source, number in sorted(sources)] + list(map(describe_package, sorted(linked)))
+    created = datetime.datetime.fromtimestamp(
+        int(os.environ["SOURCE_DATE_EPOCH"]), datetime.timezone.utc
+    )
+    itself = describe(
+        name,
+        version,
+        "Apache-2.0",
+        primaryPackagePurpose="APPLICATION",
+        checksums=[{"algorithm": "SHA256", "checksumValue": digest}],
+    )
+    within = [
+        describe(source, number, LICENSES.get(source.lower())) for source, number in sorted(sources)
+    ] + list(map(describe_package, sorted(linked)))
     later = list(map(describe_package, sorted(loaded)))
     read = list(map(describe_package, sorted(included)))
     relations = [("SPDXRef-DOCUMENT", "DESCRIBES", itself["SPDXID"])]
@@ -182,11 +206,15 @@ def document(version, build, target, program, inputs=None):
         "SPDXID": "SPDXRef-DOCUMENT",
         "name": f"{name}-{version}",
         "documentNamespace": f"urn:uuid:{uuid.uuid5(uuid.NAMESPACE_OID, digest)}",
-        "creationInfo": {"created": created.strftime("%Y-%m-%dT%H:%M:%SZ"),
-                         "creators": ["Tool: failoverd-sbom"]},
+        "creationInfo": {
+            "created": created.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "creators": ["Tool: failoverd-sbom"],
+        },
         "packages": [itself, *within, *later, *read],
-        "relationships": [{"spdxElementId": one, "relationshipType": what,
-                           "relatedSpdxElement": other} for one, what, other in relations],
+        "relationships": [
+            {"spdxElementId": one, "relationshipType": what, "relatedSpdxElement": other}
+            for one, what, other in relations
+        ],
     }
 
 

@@ -42,5 +42,6 @@ def free_port():
     for port in candidates[first:] + candidates[:first]:
         if reserve(port):
             return port
-    raise RuntimeError(f"no free port above {PORTS.start} outside {EPHEMERAL_RANGE}; "
-                       "narrow that range")
+    raise RuntimeError(
+        f"no free port above {PORTS.start} outside {EPHEMERAL_RANGE}; narrow that range"
+    )

@@ -4,6 +4,7 @@
 The mark is the name of a library of functions. Unlike a key, no client meets it, and neither
 FLUSHALL nor eviction removes it; and it stands at the head of a snapshot, before the keys.
 """
+
 import os
 
 import aside
@@ -24,8 +25,10 @@ FUNCTION, MODULE, AUXILIARY, END = 245, 247, 250, 255
 
 
 def library(data_id):
-    return (f"{SHEBANG}{data_id}\nredis.register_function{{function_name='{LIBRARY}id', "
-            f"callback=function() return '{data_id}' end, flags={{'no-writes'}}}}")
+    return (
+        f"{SHEBANG}{data_id}\nredis.register_function{{function_name='{LIBRARY}id', "
+        f"callback=function() return '{data_id}' end, flags={{'no-writes'}}}}"
+    )
 
 
 def expand(packed, wanted):
@@ -34,7 +37,7 @@ def expand(packed, wanted):
     while at < len(packed) and len(plain) < wanted:
         control, count = packed[at], packed[at] >> 5
         if count == 0:
-            plain += packed[at + 1:at + 2 + control]
+            plain += packed[at + 1 : at + 2 + control]
             at += control + 2
             continue
         if count == 7:
@@ -68,7 +71,7 @@ class Head:
             elif code == FUNCTION:
                 has_functions = True
                 if (text := self._string()).startswith(SHEBANG):
-                    self.id = text[len(SHEBANG):][:8]
+                    self.id = text[len(SHEBANG) :][:8]
             else:
                 name, value = self._string(), self._string()
                 self.position = int(value) if name == "repl-offset" else self.position
@@ -136,9 +139,13 @@ class Files:
         if not self._log():
             return os.path.exists(DIRTY) and os.path.exists(self.snapshot)
         manifest = driver.read(self.manifest)
-        return bool(manifest and (
-            os.path.exists(self.pending_log) or driver.read(self.outdated_manifest) == manifest
-        ) and not self._has_twins())
+        return bool(
+            manifest
+            and (
+                os.path.exists(self.pending_log) or driver.read(self.outdated_manifest) == manifest
+            )
+            and not self._has_twins()
+        )
 
     def note_outdated(self, is_log_off=lambda: False):
         """Records it if the log is outdated: the pending log is gone once its rewrite fails.
@@ -161,7 +168,8 @@ class Files:
 
     def _has_newer_snapshot(self):
         return os.path.exists(self.snapshot) and all(
-            os.path.getmtime(name) <= os.path.getmtime(self.snapshot) for name in self._log())
+            os.path.getmtime(name) <= os.path.getmtime(self.snapshot) for name in self._log()
+        )
 
     def _log(self):
         if not self.settings.appends:
@@ -169,10 +177,15 @@ class Files:
         manifest = driver.read(self.manifest)
         if manifest is None:
             return [self.log_name] if os.path.exists(self.log_name) else []
-        entries = [dict(zip(words[::2], words[1::2]))
-                   for words in map(str.split, manifest.splitlines())]
-        return [f"{self.log_directory}/{entry.get('file')}" for kind in "bi" for entry in entries
-                if entry.get("type") == kind]
+        entries = [
+            dict(zip(words[::2], words[1::2])) for words in map(str.split, manifest.splitlines())
+        ]
+        return [
+            f"{self.log_directory}/{entry.get('file')}"
+            for kind in "bi"
+            for entry in entries
+            if entry.get("type") == kind
+        ]
 
     def ignored_log(self, former):
         """The manifest of a log from earlier settings, which a start would not load.
@@ -186,8 +199,10 @@ class Files:
         if self._log():
             return None
         import glob
-        return min((path for path in glob.glob("*/*.manifest") if "/temp-" not in path),
-                   default=None)
+
+        return min(
+            (path for path in glob.glob("*/*.manifest") if "/temp-" not in path), default=None
+        )
 
     def head(self):
         """Of the data that a start would load; None if there is none."""
@@ -219,7 +234,7 @@ class Files:
         """Leaves no data. What a start would load goes last."""
         driver.remove(TWINS)
         names = [self.snapshot, self.log_name, self.log_directory]
-        names = [name for name in names[::1 if self.log() else -1] if os.path.lexists(name)]
+        names = [name for name in names[:: 1 if self.log() else -1] if os.path.lexists(name)]
         if names == [self.snapshot] and Head(self.snapshot).is_empty:
             os.unlink(self.snapshot)
         elif names:

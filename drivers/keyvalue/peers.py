@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The servers of other nodes, and the ticket with which a replica logs in to its primary."""
+
 import os
 
 import driver
@@ -31,19 +32,30 @@ def node_at(address):
 
 def replicas(info):
     """What each node that receives from a primary has confirmed."""
-    entries = [dict(field.split("=", 1) for field in value.split(","))
-               for key, value in info.items() if key.startswith("slave") and key[5:].isdecimal()]
-    return {node_at(entry["ip"]): int(entry["offset"]) for entry in entries
-            if entry["state"] == "online" and node_at(entry["ip"])}
+    entries = [
+        dict(field.split("=", 1) for field in value.split(","))
+        for key, value in info.items()
+        if key.startswith("slave") and key[5:].isdecimal()
+    ]
+    return {
+        node_at(entry["ip"]): int(entry["offset"])
+        for entry in entries
+        if entry["state"] == "online" and node_at(entry["ip"])
+    }
 
 
 def foreign_sessions(link):
     """The ids of the clients that have logged in with a secret, but not from a node's address."""
-    clients = [dict(field.partition("=")[::2] for field in line.split())
-               for line in link.call("CLIENT", "LIST").splitlines()]
-    return [client["id"] for client in clients
-            if (client["user"] == PEER or client["user"].startswith(TICKET))
-            and not node_at(client["addr"].rpartition(":")[0].strip("[]"))]
+    clients = [
+        dict(field.partition("=")[::2] for field in line.split())
+        for line in link.call("CLIENT", "LIST").splitlines()
+    ]
+    return [
+        client["id"]
+        for client in clients
+        if (client["user"] == PEER or client["user"].startswith(TICKET))
+        and not node_at(client["addr"].rpartition(":")[0].strip("[]"))
+    ]
 
 
 def reach(settings, node, timeout):
@@ -95,5 +107,7 @@ class Primary:
         # Valkey began as Redis 7.2.
         readable = own[1] if own[0] == theirs[0] else (7, 2) if own[0] == "valkey" else (0, 0)
         if theirs[1] > readable:
-            raise Failure("%s has %s %d.%d, whose data %s %d.%d cannot read: install the same here"
-                          % (self.node, theirs[0], *theirs[1], own[0], *own[1]))
+            raise Failure(
+                "%s has %s %d.%d, whose data %s %d.%d cannot read: install the same here"
+                % (self.node, theirs[0], *theirs[1], own[0], *own[1])
+            )

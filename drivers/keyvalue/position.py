@@ -6,6 +6,7 @@ would look like the newest data. Therefore the driver notes the position beside 
 backup includes it, and reports the server's offset plus a base. Replicas get the base with their
 first copy, so positions can be compared and do not fall.
 """
+
 import os
 import time
 
@@ -49,7 +50,8 @@ def note(files, position):
     path = files.position_note
     try:  # importing contextlib would slow down every verb
         is_recent = os.path.exists(path) and (
-            0 <= time.time() - os.path.getmtime(path) < NOTE_INTERVAL_S)
+            0 <= time.time() - os.path.getmtime(path) < NOTE_INTERVAL_S
+        )
         if position - 1 > noted(files) and not is_recent:
             driver.write(path, str(position - 1))
     except OSError:

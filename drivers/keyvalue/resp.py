@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A client for version 2 of Redis's protocol."""
+
 import _socket  # `socket` costs as much as all the rest of a status
 import io
 
@@ -31,10 +32,11 @@ class TlsSocket(_socket.socket):
 
     def sendall(self, data):
         while data:
-            data = data[self.session.write(data):]
+            data = data[self.session.write(data) :]
 
     def recv_into(self, buffer):
         import _ssl
+
         try:
             return self.session.read(len(buffer), buffer)
         except _ssl.SSLEOFError:

@@ -4,6 +4,7 @@
 The server inherits a lock on a file, which says how to reach it. So whether it runs is known
 without asking it, and a number of a process is never used after that has ended.
 """
+
 import fcntl
 import os
 import time
@@ -41,8 +42,14 @@ def peer_user():
 
 
 def quote(word):
-    return '"' + "".join(f"\\x{byte:02x}" if byte in b'"\\' or not 31 < byte < 127 else chr(byte)
-                         for byte in os.fsencode(str(word))) + '"'
+    return (
+        '"'
+        + "".join(
+            f"\\x{byte:02x}" if byte in b'"\\' or not 31 < byte < 127 else chr(byte)
+            for byte in os.fsencode(str(word))
+        )
+        + '"'
+    )
 
 
 class Server:
@@ -84,12 +91,19 @@ class Server:
 
     def _overrides(self, is_private):
         settings = self.settings
-        yield from (("dir", settings.directory), ("daemonize", "no"), ("supervised", "no"),
-                    ("pidfile", ""), ("replicaof", *NOBODY), ("masteruser", ""),
-                    ("replica-read-only", "yes"), ("repl-diskless-sync-delay", 0),
-                    ("aof-use-rdb-preamble", "yes"),
-                    ("repl-backlog-ttl", 0),  # without a backlog the offset stands still
-                    ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]))
+        yield from (
+            ("dir", settings.directory),
+            ("daemonize", "no"),
+            ("supervised", "no"),
+            ("pidfile", ""),
+            ("replicaof", *NOBODY),
+            ("masteruser", ""),
+            ("replica-read-only", "yes"),
+            ("repl-diskless-sync-delay", 0),
+            ("aof-use-rdb-preamble", "yes"),
+            ("repl-backlog-ttl", 0),  # without a backlog the offset stands still
+            ("replica-announce-ip", driver.nodes()[driver.variable("NODE")][0]),
+        )
         if not self.files.log():
             yield "appendonly", "no"  # or it would ignore the snapshot, and start empty
         if not settings.persists:
@@ -107,20 +121,28 @@ class Server:
             yield "protected-mode", "yes"
 
     def launch(self, is_private=False):
-        """Starts a replica of nobody, which may still be loading. No client reaches a private one.
-        """
+        """Starts a replica of nobody, which may still be loading. No client reaches a private one."""
         import subprocess
+
         self.settings.check()
         os.makedirs(OWN, 0o700, exist_ok=True)
         self.files.note_outdated()
         driver.remove(self.files.pending_log)  # left by a crash
         head = self.files.head()
         position.set_base(position.base_at_start(self.files, head) if head else 0)
-        record = {"password": os.urandom(16).hex(), "id": head and head.id or "",
-                  "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
-                  "private": "yes" * is_private, "manifest": self.files.manifest}
-        lines = [("include", self.settings.path), *self._overrides(is_private),
-                 ("unixsocket", record["socket"]), *self._users(record["password"])]
+        record = {
+            "password": os.urandom(16).hex(),
+            "id": head and head.id or "",
+            "socket": not is_private and self.settings.get("unixsocket") or SOCKET,
+            "private": "yes" * is_private,
+            "manifest": self.files.manifest,
+        }
+        lines = [
+            ("include", self.settings.path),
+            *self._overrides(is_private),
+            ("unixsocket", record["socket"]),
+            *self._users(record["password"]),
+        ]
         # Not in a file: CONFIG REWRITE would make the present role permanent.
         with open(os.memfd_create("settings"), "w+", encoding="ascii") as text:
             text.writelines(f"{name} {' '.join(map(quote, values))}\n" for name, *values in lines)
@@ -129,9 +151,14 @@ class Server:
             with open(RECORD, "a", encoding="ascii") as lock, open(OUTPUT, "wb") as output:
                 fcntl.flock(lock, fcntl.LOCK_EX)
                 child = subprocess.Popen(
-                    [self.settings.program, "-"], stdin=text, stdout=output, stderr=output,
-                    pass_fds=[lock.fileno()], start_new_session=True,
-                    preexec_fn=lambda: os.write(lock.fileno(), b"pid=%d\n" % os.getpid()))
+                    [self.settings.program, "-"],
+                    stdin=text,
+                    stdout=output,
+                    stderr=output,
+                    pass_fds=[lock.fileno()],
+                    start_new_session=True,
+                    preexec_fn=lambda: os.write(lock.fileno(), b"pid=%d\n" % os.getpid()),
+                )
         return wait(lambda: self._greet(child, is_private))
 
     def _greet(self, child, is_private):
@@ -152,8 +179,9 @@ class Server:
         lines = [line.partition(" # ")[2] for line in lines[-3:] if " # " in line] or lines[-2:]
         if self.settings.tls == tls.DERIVED and "tls" in " ".join(lines).lower():
             lines.append("a server that is built without TLS needs `param.tls = no`")
-        return Failure(f"{self.settings.program} {how}: {'; '.join(lines)} "
-                       f"(see {os.path.abspath(log)})")
+        return Failure(
+            f"{self.settings.program} {how}: {'; '.join(lines)} (see {os.path.abspath(log)})"
+        )
 
     def wait_info(self, link, condition):
         try:
@@ -171,8 +199,10 @@ class Server:
         except ConnectionError:
             wait(lambda: not self.runs())
         except Failure:
-            raise Failure(f"the server cannot save its data in {self.settings.directory}, and "
-                          "keeps it in memory: is the disk full?") from None
+            raise Failure(
+                f"the server cannot save its data in {self.settings.directory}, and "
+                "keeps it in memory: is the disk full?"
+            ) from None
         has_saved = "SAVE" in how and self.files.snapshot_version() != before
         if has_saved:
             driver.remove(DIRTY)

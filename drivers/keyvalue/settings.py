@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The administrator's configuration of the server, as far as the driver has to know it."""
+
 import os
 
 import driver
@@ -10,15 +11,30 @@ from . import tls
 MAX_INCLUDE_DEPTH = 8
 #: The default distance of param.tls_port from the port for clients, as for a cluster's bus.
 TLS_PORT_OFFSET = 10000
-NEEDED_COMMANDS = {"acl", "auth", "bgrewriteaof", "client", "config", "function", "info", "psync",
-                   "replconf", "replicaof", "shutdown"}
+NEEDED_COMMANDS = {
+    "acl",
+    "auth",
+    "bgrewriteaof",
+    "client",
+    "config",
+    "function",
+    "info",
+    "psync",
+    "replconf",
+    "replicaof",
+    "shutdown",
+}
 
 
 def split(line):
     if "'" not in line and "\\" not in line:
-        return [word for index, part in enumerate(line.split('"'))
-                for word in ([part] if index % 2 else part.split())]
+        return [
+            word
+            for index, part in enumerate(line.split('"'))
+            for word in ([part] if index % 2 else part.split())
+        ]
     import shlex
+
     try:
         return shlex.split(line)
     except ValueError:
@@ -29,8 +45,9 @@ def directives(path, depth=MAX_INCLUDE_DEPTH):
     """The words of each line, also of the files that are included."""
     text = driver.read(path)
     if text is None or depth == 0:
-        raise Failure(f"{path} is missing, or includes itself: install the server, "
-                      "or set param.config")
+        raise Failure(
+            f"{path} is missing, or includes itself: install the server, or set param.config"
+        )
     for line in text.splitlines():
         line = line.strip()
         if not line or line[0] == "#":
@@ -40,6 +57,7 @@ def directives(path, depth=MAX_INCLUDE_DEPTH):
             yield name.lower(), values
             continue
         import glob
+
         for other in sorted(glob.glob(values[0])):
             yield from directives(other, depth - 1)
 
@@ -62,8 +80,10 @@ class Settings:
         self.port_name = "tls-port" if self.tls == tls.CONFIGURED else "port"
         port = driver.param("port", self.get(self.port_name, "6379"))
         if not port.isdecimal() or not 0 < int(port) < 65536:
-            raise Failure(f"replicas cannot connect to port {port}: set `{self.port_name}` in "
-                          f"{self.name}, or param.port")
+            raise Failure(
+                f"replicas cannot connect to port {port}: set `{self.port_name}` in "
+                f"{self.name}, or param.port"
+            )
         self.port = int(port)
         self.appends = self.get("appendonly") == "yes"
         self.persists = self.appends or self.get("save", "by default") != ""
@@ -83,13 +103,19 @@ class Settings:
     def unbound(self):
         """The addresses of this node at which the server would not listen."""
         bound = {address.lstrip("-") for address in self.bind}
-        return [address for address in driver.nodes().get(driver.variable("NODE"), [])
-                if not bound & {address, *(("::*", "::") if ":" in address else ("*", "0.0.0.0"))}]
+        return [
+            address
+            for address in driver.nodes().get(driver.variable("NODE"), [])
+            if not bound & {address, *(("::*", "::") if ":" in address else ("*", "0.0.0.0"))}
+        ]
 
     def has_password(self):
         acl_file = self.get("aclfile")
-        rules = [values for name, values in (directives(acl_file) if acl_file else self.lines)
-                 if name == "user" and values[:1] == ["default"]]
+        rules = [
+            values
+            for name, values in (directives(acl_file) if acl_file else self.lines)
+            if name == "user" and values[:1] == ["default"]
+        ]
         return "nopass" not in rules[-1] if rules else not acl_file and self.get("requirepass")
 
     def check(self):
@@ -100,12 +126,17 @@ class Settings:
             raise Failure(f"a node of a Redis Cluster fails over by itself: see {self.name}")
         for name, values in self.lines:
             if name == "rename-command" and values and values[0].lower() in NEEDED_COMMANDS:
-                raise Failure(f"the driver needs the command {values[0]}, which {self.name} "
-                              "renames: deny it to clients with an ACL instead")
+                raise Failure(
+                    f"the driver needs the command {values[0]}, which {self.name} "
+                    "renames: deny it to clients with an ACL instead"
+                )
         # The manifest of the log would quote such a name, and the driver would miss the files.
-        if not all(" " < each <= "~" and each not in "\"'\\"
-                   for each in self.get("appendfilename", "")):
-            raise Failure(f"change `appendfilename` in {self.name} to printable ASCII without "
-                          "spaces, quotes or backslashes, as failoverd-replication(7) describes")
+        if not all(
+            " " < each <= "~" and each not in "\"'\\" for each in self.get("appendfilename", "")
+        ):
+            raise Failure(
+                f"change `appendfilename` in {self.name} to printable ASCII without "
+                "spaces, quotes or backslashes, as failoverd-replication(7) describes"
+            )
         if not self.has_password() and (self.unbound() or self.get("protected-mode") != "no"):
             raise Failure(f"replication needs a password: set `requirepass` in {self.name}")

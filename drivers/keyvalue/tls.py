@@ -6,6 +6,7 @@ when it reconnects by itself, and loads what it gets. Only TLS prevents it. Unle
 has set up TLS, all nodes derive one key and certificate from the secret, trust no other, and
 replicate on a port of their own.
 """
+
 import os
 
 import driver
@@ -38,14 +39,17 @@ def check(settings):
     """Raises Failure if the replication lacks the TLS that the administrator expects."""
     if settings.tls == NONE and driver.wants_tls():
         raise Failure(NEEDS_TLS_REPLICATION)
-    if settings.tls == CONFIGURED and not (any(authority(settings))
-                                           and settings.get("tls-cert-file")):
-        raise Failure(f"TLS needs `tls-cert-file` in {settings.name}, and `tls-ca-cert-file` or "
-                      "param.ca")
+    if settings.tls == CONFIGURED and not (
+        any(authority(settings)) and settings.get("tls-cert-file")
+    ):
+        raise Failure(
+            f"TLS needs `tls-cert-file` in {settings.name}, and `tls-ca-cert-file` or param.ca"
+        )
 
 
 def derived_pem():
     import certificate
+
     return certificate.ed25519(bytes.fromhex(driver.derived_secret("redis key")))
 
 
@@ -68,9 +72,14 @@ def server_settings(settings):
     """The settings with which a server is started, except for its ports."""
     required = [("tls-replication", "yes"), ("tls-ca-cert-dir", "")]
     if settings.tls == DERIVED:
-        return [*required, *store_derived(), ("tls-client-cert-file", ""),
-                ("tls-client-key-file", ""), ("tls-auth-clients", "yes"),
-                ("tls-protocols", "TLSv1.3")]
+        return [
+            *required,
+            *store_derived(),
+            ("tls-client-cert-file", ""),
+            ("tls-client-key-file", ""),
+            ("tls-auth-clients", "yes"),
+            ("tls-protocols", "TLSv1.3"),
+        ]
     return [*required, ("tls-ca-cert-file", driver.param("ca"))] if driver.param("ca") else []
 
 
@@ -88,6 +97,7 @@ def context(settings):
     if settings.tls == NONE:
         return None
     import _ssl as ssl  # see TlsSocket
+
     made = ssl._SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     made.check_hostname = False
     if settings.tls == DERIVED:
@@ -98,6 +108,9 @@ def context(settings):
         return made
     prefix = "tls-client" if settings.get("tls-client-cert-file") else "tls"
     made.load_verify_locations(*authority(settings))
-    made.load_cert_chain(settings.get(f"{prefix}-cert-file"), settings.get(f"{prefix}-key-file"),
-                         settings.get(f"{prefix}-key-file-pass", ""))
+    made.load_cert_chain(
+        settings.get(f"{prefix}-cert-file"),
+        settings.get(f"{prefix}-key-file"),
+        settings.get(f"{prefix}-key-file-pass", ""),
+    )
     return made

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs of failoverd-driver(7)."""
+
 import os
 import sys
 import time
@@ -51,13 +52,19 @@ def has_no_rewrite(info):
 
 def cannot_begin_log(info):
     """Only the first rewrite of a log stays scheduled after a failure."""
-    return (info["aof_rewrite_scheduled"] == "1" and info["aof_last_bgrewrite_status"] != "ok"
-            and info["rdb_bgsave_in_progress"] == "0")
+    return (
+        info["aof_rewrite_scheduled"] == "1"
+        and info["aof_last_bgrewrite_status"] != "ok"
+        and info["rdb_bgsave_in_progress"] == "0"
+    )
 
 
 def is_log_current(info):
-    return (info["aof_enabled"] == "1" and info["aof_last_write_status"] == "ok"
-            and not cannot_begin_log(info))
+    return (
+        info["aof_enabled"] == "1"
+        and info["aof_last_write_status"] == "ok"
+        and not cannot_begin_log(info)
+    )
 
 
 def follow_nobody(link, why=""):
@@ -75,8 +82,12 @@ def request_confirmations(link):
     if all(offset >= history(info)[1] for offset in confirmed):
         return None
     try:
-        answers = link.batch(("CLIENT", "UNPAUSE"), ("PUBLISH", "__failoverd__", "move"),
-                             ("ROLE",), ("WAIT", len(confirmed), CONFIRM_MS))
+        answers = link.batch(
+            ("CLIENT", "UNPAUSE"),
+            ("PUBLISH", "__failoverd__", "move"),
+            ("ROLE",),
+            ("WAIT", len(confirmed), CONFIRM_MS),
+        )
     except Refusal:
         return None
     return answers[2][1]
@@ -106,7 +117,7 @@ class Copy:
 
     def data_id(self, link):
         try:
-            return next((name[len(LIBRARY):] for name in marks(link)), None)
+            return next((name[len(LIBRARY) :] for name in marks(link)), None)
         except Refusal:  # it is loading, or serves no stale data
             return self.server.record()["id"] or None
 
@@ -115,8 +126,10 @@ class Copy:
         is made as to another node, so that the server is authenticated."""
         port = self.settings.replication_port() if as_peer else self.settings.port
         uses_tls = as_peer or self.settings.tls == tls.CONFIGURED
-        for address in [*(word.lstrip("-") for word in self.settings.bind),
-                        *self.settings.unbound()]:
+        for address in [
+            *(word.lstrip("-") for word in self.settings.bind),
+            *self.settings.unbound(),
+        ]:
             address = {"*": "127.0.0.1", "::*": "::1"}.get(address, address)
             try:
                 return Connection((address, port), 2, uses_tls and tls.context(self.settings))
@@ -132,8 +145,11 @@ class Copy:
     def has_orphan(self):
         """Whether the stranger is the driver's own server, whose files somebody has removed."""
         try:
-            return (self.stranger() and (link := self.stranger(as_peer=True))
-                    and link.call("AUTH", PEER, peer_password()))
+            return (
+                self.stranger()
+                and (link := self.stranger(as_peer=True))
+                and link.call("AUTH", PEER, peer_password())
+            )
         except (OSError, Failure):
             return False
 
@@ -141,8 +157,10 @@ class Copy:
         try:
             self.server.shut_down(self.log_in(self.stranger()), "SAVE")
         except Failure:
-            raise Failure(f"the server on port {self.settings.port} has lost its files, and cannot "
-                          "save: end it by hand") from None
+            raise Failure(
+                f"the server on port {self.settings.port} has lost its files, and cannot "
+                "save: end it by hand"
+            ) from None
         wait(lambda: not self.stranger())
 
     def advice(self):
@@ -156,16 +174,21 @@ class Copy:
             raise Failure(self.advice())
         self.settings.check()
         if log := self.files.ignored_log(self.server.record().get("manifest")):
-            raise Failure(f"the server would ignore {log}: restore the append settings of "
-                          f"{self.settings.name}, or see failoverd-replication(7)")
+            raise Failure(
+                f"the server would ignore {log}: restore the append settings of "
+                f"{self.settings.name}, or see failoverd-replication(7)"
+            )
         driver.check_writable(self.settings.directory)
 
     def stopped_status(self, head):
         if head and self.files.is_outdated():  # without an id it is rebuilt, and never promoted
             return {"state": "stopped", "detail": OUTDATED}
-        return {"state": "stopped" if head else "empty", "id": head and head.id,
-                "position": head and position.base_at_start(self.files, head) + head.position,
-                "detail": None if self.settings.persists else NO_PERSISTENCE}
+        return {
+            "state": "stopped" if head else "empty",
+            "id": head and head.id,
+            "position": head and position.base_at_start(self.files, head) + head.position,
+            "detail": None if self.settings.persists else NO_PERSISTENCE,
+        }
 
     def status(self):
         if self.server.runs():
@@ -176,8 +199,10 @@ class Copy:
             self.check()
         except Failure as failure:
             if self.has_orphan():
-                return {"state": "primary" if self.stranger_writes() else "empty",
-                        "detail": f"the files in {self.settings.directory} have been removed"}
+                return {
+                    "state": "primary" if self.stranger_writes() else "empty",
+                    "detail": f"the files in {self.settings.directory} have been removed",
+                }
             # A server that somebody else runs is a copy only if its data has been marked.
             is_primary = head and head.id and self.stranger_writes()
             return {**facts, "state": "primary" if is_primary else "broken", "detail": failure}
@@ -196,10 +221,14 @@ class Copy:
         if not is_primary and not is_loaded(info):
             return {"state": "starting", "id": self.data_id(link)}
         if user.startswith(PROMOTED) and driver.variable("SECRET"):
-            self.offer(link, info, user[len(PROMOTED):])
+            self.offer(link, info, user[len(PROMOTED) :])
         base = position.base()
-        facts = {"id": self.data_id(link), "position": base + history(info)[1],
-                 "durable": self.durable(info, base), "detail": self.trouble(info)}
+        facts = {
+            "id": self.data_id(link),
+            "position": base + history(info)[1],
+            "durable": self.durable(info, base),
+            "detail": self.trouble(info),
+        }
         if facts["id"] and driver.variable("SECRET"):
             renew_secret(link)
             try:
@@ -212,21 +241,32 @@ class Copy:
                 facts["detail"] = f"cannot put the new secret in force: {error}"
         facts.update({"ready": "no"} if facts["detail"] else {"detail": self.warning()})
         if is_primary:
-            return {"state": "primary", **facts, **{
-                f"replica.{node}": base + end for node, end in peers.replicas(info).items()}}
+            return {
+                "state": "primary",
+                **facts,
+                **{f"replica.{node}": base + end for node, end in peers.replicas(info).items()},
+            }
         if self.server.record()["private"]:  # left by a verb that was killed
             return self.stopped_status(self.files.head())
-        return {"state": "diverged" if user == DIVERGED else "replica", **facts,
-                "follows": self.follows(info, user)}
+        return {
+            "state": "diverged" if user == DIVERGED else "replica",
+            **facts,
+            "follows": self.follows(info, user),
+        }
 
     def was_log_turned_off(self, info):
         """By a client. The driver itself leaves it off only until the data first changes."""
-        return (self.settings.appends and info["aof_enabled"] == "0" and os.path.exists(DIRTY)
-                and not self.server.record()["private"])
+        return (
+            self.settings.appends
+            and info["aof_enabled"] == "0"
+            and os.path.exists(DIRTY)
+            and not self.server.record()["private"]
+        )
 
     def note_outdated(self, link):
         self.files.note_outdated(
-            lambda: cannot_begin_log(info := link.info()) or self.was_log_turned_off(info))
+            lambda: cannot_begin_log(info := link.info()) or self.was_log_turned_off(info)
+        )
 
     def durable(self, info, base):
         if not self.settings.persists:
@@ -240,8 +280,10 @@ class Copy:
         return min(reached, position.noted(self.files))
 
     def trouble(self, info):
-        if cannot_begin_log(info) or "err" in (info["rdb_last_bgsave_status"],
-                                               info["aof_last_write_status"]):
+        if cannot_begin_log(info) or "err" in (
+            info["rdb_last_bgsave_status"],
+            info["aof_last_write_status"],
+        ):
             return f"the server cannot save to {self.settings.directory}: is the disk full?"
         if self.was_log_turned_off(info):
             return "the append-only file is off: run `CONFIG SET appendonly yes`"
@@ -260,8 +302,11 @@ class Copy:
         """A ticket ends with the promotion for which it was made. The node is asked about that only
         while it is the primary, because a takeover would wait for the TLS handshake."""
         node = peers.node_at(info["master_host"]) if ticket.startswith(peers.TICKET) else None
-        if (node == driver.variable("PRIMARY") and info["master_link_status"] != "up"
-                and ticket not in peers.confirmed_tickets):
+        if (
+            node == driver.variable("PRIMARY")
+            and info["master_link_status"] != "up"
+            and ticket not in peers.confirmed_tickets
+        ):
             try:
                 return node if peers.Primary(self.settings, node, 0.2).ticket == ticket else None
             except (OSError, Failure):
@@ -285,9 +330,21 @@ class Copy:
             other.close()
         if not marks(link):
             link.call("FUNCTION", "LOAD", library(peers.ticket_id(ticket)))
-        link.batch(("ACL", "SETUSER", *peer_user()),
-                   ("ACL", "SETUSER", ticket, "reset", "on", ">" + peer_password(), "+ping",
-                    "+replconf", "+psync", "+sync"))
+        link.batch(
+            ("ACL", "SETUSER", *peer_user()),
+            (
+                "ACL",
+                "SETUSER",
+                ticket,
+                "reset",
+                "on",
+                ">" + peer_password(),
+                "+ping",
+                "+replconf",
+                "+psync",
+                "+sync",
+            ),
+        )
 
     # --- Starting and stopping
 
@@ -372,8 +429,10 @@ class Copy:
             if peers.version(info)[1] < (7, 0):
                 raise Failure("the driver needs Redis 7.0 or newer")
             link.call("REPLICAOF", "NO", "ONE")
-            link.batch(*(("FUNCTION", "DELETE", name) for name in marks(link)),
-                       ("FUNCTION", "LOAD", library(driver.variable("DATA_ID"))))
+            link.batch(
+                *(("FUNCTION", "DELETE", name) for name in marks(link)),
+                ("FUNCTION", "LOAD", library(driver.variable("DATA_ID"))),
+            )
             if self.files.log():
                 self.server.wait_info(link, has_no_rewrite)
                 link.call("BGREWRITEAOF")
@@ -391,9 +450,11 @@ class Copy:
     def receive(self, link, primary):
         position.set_base(primary.base())
         tls.renew(link)
-        link.batch(("ACL", "SETUSER", *peer_user()),
-                   ("CONFIG", "SET", "masteruser", primary.ticket, "masterauth", peer_password()),
-                   ("REPLICAOF", primary.address, self.settings.replication_port()))
+        link.batch(
+            ("ACL", "SETUSER", *peer_user()),
+            ("CONFIG", "SET", "masteruser", primary.ticket, "masterauth", peer_password()),
+            ("REPLICAOF", primary.address, self.settings.replication_port()),
+        )
 
     def follow(self):
         link, node = self.server.connect(), driver.variable("PRIMARY")
@@ -415,8 +476,10 @@ class Copy:
 
     def own_version(self):
         import subprocess
-        text = subprocess.run([self.settings.program, "--version"], check=False, text=True,
-                              stdout=subprocess.PIPE).stdout
+
+        text = subprocess.run(
+            [self.settings.program, "--version"], check=False, text=True, stdout=subprocess.PIPE
+        ).stdout
         product = "redis" if text.startswith("Redis") else "valkey"
         return peers.version({f"{product}_version": text.partition("v=")[2] or "0.0"})
 
@@ -464,9 +527,10 @@ class Copy:
         period = self.settings.get("repl-ping-replica-period", 10)
         ticket = peers.new_ticket(data_id, position.base(), history(info), position.ancestor(info))
         # The status that follows every verb does the rest.
-        link.batch(("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser",
-                    PROMOTED + ticket),
-                   ("REPLICAOF", "NO", "ONE"))
+        link.batch(
+            ("CONFIG", "SET", "repl-ping-replica-period", period, "masteruser", PROMOTED + ticket),
+            ("REPLICAOF", "NO", "ONE"),
+        )
 
     def drain(self, link):
         """Holds writes back, and waits until the replicas have the rest."""
@@ -493,6 +557,7 @@ class Copy:
             if time.monotonic() > first_seen.setdefault(offset, time.monotonic()) + STALLED_S:
                 raise Failure("it receives nothing")
             return offset >= end
+
         wait(has_arrived)
 
     def demote(self):
@@ -510,10 +575,15 @@ class Copy:
             if is_primary and not is_urgent:
                 self.drain(link)
             # Clients would stay, and get errors, when the address has moved.
-            farewell = [("ACL", "DELUSER", user[len(PROMOTED):])] * user.startswith(PROMOTED) + [
-                ("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")]
-            link.batch(("REPLICAOF", *NOBODY), ("CONFIG", "SET", "masteruser", ""),
-                       *farewell * is_primary, ("CLIENT", "UNPAUSE"))
+            farewell = [("ACL", "DELUSER", user[len(PROMOTED) :])] * user.startswith(PROMOTED) + [
+                ("CLIENT", "KILL", "TYPE", kind) for kind in ("normal", "pubsub", "replica")
+            ]
+            link.batch(
+                ("REPLICAOF", *NOBODY),
+                ("CONFIG", "SET", "masteruser", ""),
+                *farewell * is_primary,
+                ("CLIENT", "UNPAUSE"),
+            )
         except (OSError, Failure) as error:
             driver.say(f"killing the server: {error}")
             self.server.kill()
@@ -536,8 +606,18 @@ def main(product):
     def verb(method):
         return lambda: method(Copy(product))
 
-    driver.main({"create": verb(Copy.create), "start": verb(Copy.start), "stop": verb(Copy.halt),
-                 "follow": verb(Copy.follow), "rebuild": verb(Copy.rebuild),
-                 "promote": verb(Copy.promote), "demote": verb(Copy.demote),
-                 "clear": verb(lambda _: aside.clear(OWN)),
-                 "wait-for": lambda: None, "checkpoint": lambda: None}, status)
+    driver.main(
+        {
+            "create": verb(Copy.create),
+            "start": verb(Copy.start),
+            "stop": verb(Copy.halt),
+            "follow": verb(Copy.follow),
+            "rebuild": verb(Copy.rebuild),
+            "promote": verb(Copy.promote),
+            "demote": verb(Copy.demote),
+            "clear": verb(lambda _: aside.clear(OWN)),
+            "wait-for": lambda: None,
+            "checkpoint": lambda: None,
+        },
+        status,
+    )

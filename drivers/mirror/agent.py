@@ -4,6 +4,7 @@
 Only its memory says that the copy is the primary, so nothing is served after a restart. It ends
 when the directory is no longer the one in which it started.
 """
+
 import asyncio
 import contextlib
 import os
@@ -100,19 +101,25 @@ class Agent:
         programs.offer_files(NONE)
 
     def check_place(self):
-        """Ends the agent, and so its children, if the directory was replaced, restored or emptied.
-        """
+        """Ends the agent, and so its children, if the directory was replaced, restored or emptied."""
         with contextlib.suppress(OSError):
-            if (os.path.samefile(self.path, ".") and os.stat(CONTROL).st_ino == self.inode
-                    and driver.read(MARK) == self.mark.text()
-                    and not inventory.was_emptied(self.watch.expected)):
+            if (
+                os.path.samefile(self.path, ".")
+                and os.stat(CONTROL).st_ino == self.inode
+                and driver.read(MARK) == self.mark.text()
+                and not inventory.was_emptied(self.watch.expected)
+            ):
                 return
         os._exit(0)
 
     def present(self):
         """The mark, with the passes that changed nothing and so were not stored."""
-        return Mark(self.mark.id, self.mark.term, self.position,
-                    self.mark.is_dirty or self.watch.has_changed)
+        return Mark(
+            self.mark.id,
+            self.mark.term,
+            self.position,
+            self.mark.is_dirty or self.watch.has_changed,
+        )
 
     async def store(self, term, position, is_dirty):
         self.check_place()
@@ -147,15 +154,22 @@ class Agent:
         self.check_place()
         try:
             adopt(dict(variable.split("=", 1) for variable in variables))
-            verbs = {"follow": self.follow, "promote": self.promote, "demote": self.demote,
-                     "stop": self.stop}
+            verbs = {
+                "follow": self.follow,
+                "promote": self.promote,
+                "demote": self.demote,
+                "stop": self.stop,
+            }
             if verb in verbs:
                 await verbs[verb]()
             facts = await self.status()
         except (Failure, OSError) as error:
             facts = {"failure": error}
-        writer.write(os.fsencode("".join(f"{key}={value}\n" for key, value in facts.items()
-                                         if value is not None)))
+        writer.write(
+            os.fsencode(
+                "".join(f"{key}={value}\n" for key, value in facts.items() if value is not None)
+            )
+        )
         writer.close()
 
     async def status(self):
@@ -168,13 +182,26 @@ class Agent:
         if is_disk_full():
             facts.update(ready="no", detail=detail or "the disk of the directory is full")
         if self.watch.has_changed:
-            return {"state": "diverged", **facts, "position": self.position, "ready": "no",
-                    "detail": inventory.CHANGED}
+            return {
+                "state": "diverged",
+                **facts,
+                "position": self.position,
+                "ready": "no",
+                "detail": inventory.CHANGED,
+            }
         if not self.term:
-            return {"state": "diverged" if self.is_diverged else "replica", **facts,
-                    "position": self.position, "follows": self.follows}
-        return {"state": "primary", "position": self.term.position(), **facts, **{
-            f"replica.{node}": each.confirmed for node, each in self.term.followers.items()}}
+            return {
+                "state": "diverged" if self.is_diverged else "replica",
+                **facts,
+                "position": self.position,
+                "follows": self.follows,
+            }
+        return {
+            "state": "primary",
+            "position": self.term.position(),
+            **facts,
+            **{f"replica.{node}": each.confirmed for node, each in self.term.followers.items()},
+        }
 
     async def follow(self, node=None):
         node = driver.variable("PRIMARY") if node is None else node
@@ -205,8 +232,10 @@ class Agent:
             if driver.variable("REASON") != "lease-over":
                 await self.store(term.name, term.last, is_dirty=False)
                 if followers := list(term.followers.values()):
-                    await asyncio.wait([each.task for each in followers],
-                                       timeout=PATIENCE_S + 3 * max(f.pass_s for f in followers))
+                    await asyncio.wait(
+                        [each.task for each in followers],
+                        timeout=PATIENCE_S + 3 * max(f.pass_s for f in followers),
+                    )
         if self.term is term:
             await self.retire()
             self.watch.begin(self.mark)
@@ -286,9 +315,13 @@ class Agent:
     async def greet(self, term, reader, writer):
         node, data_id = await replica.expect(reader, "hello", 2, replica.ANSWER_S)
         if not term or data_id != self.mark.id or node not in driver.nodes():
-            writer.write(b"refused it is not the primary\n" if not term else
-                         b"refused it has other data\n" if data_id != self.mark.id else
-                         b"refused its role does not have this node\n")
+            writer.write(
+                b"refused it is not the primary\n"
+                if not term
+                else b"refused it has other data\n"
+                if data_id != self.mark.id
+                else b"refused its role does not have this node\n"
+            )
             return
         writer.write(f"primary {term.name} {term.former}\n".encode())
         if node in term.followers:

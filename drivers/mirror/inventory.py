@@ -5,6 +5,7 @@ A copy is idle while it neither is the primary nor receives from one. No pass un
 and `rm -r *` leaves the mark in place. If such a copy were promoted on the word of its mark, the
 other copies would delete the same files for good. So the files are listed when a copy becomes idle.
 """
+
 import contextlib
 import os
 import stat
@@ -34,6 +35,7 @@ def describe(directory, device):
 def take():
     """The number of entries and their digest. It blocks while it reads all directories."""
     import hashlib
+
     digest, count = hashlib.sha256(), 0
     for count, entry in enumerate(describe(".", os.stat(".").st_dev), 1):
         digest.update(ascii(entry).encode())

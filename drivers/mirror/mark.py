@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a directory says about itself, in the one part of it that is not copied."""
+
 import os
 
 import driver

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """How rsync and stunnel are run. The key is never in a file or an argument."""
+
 import asyncio
 import contextlib
 import errno
@@ -57,14 +58,17 @@ def tunnel(stack, settings):
     """The command for stunnel, and the descriptors that it needs."""
     secrets = memory_file(stack, f"failoverd:{key()}\n")
     # The version counts: in TLS 1.2 the cipher suite makes the key the only way to authenticate.
-    text = memory_file(stack, f"""syslog = no
+    text = memory_file(
+        stack,
+        f"""syslog = no
 PSKsecrets = /proc/self/fd/{secrets}
 sslVersion = TLSv1.2
 ciphers = ECDHE-PSK-CHACHA20-POLY1305
 TIMEOUTconnect = 2
 TIMEOUTbusy = {STALLED_S}
 TIMEOUTclose = 0
-{settings}""")
+{settings}""",
+    )
     return [stunnel(), "-fd", str(text)], [secrets, text]
 
 
@@ -87,8 +91,11 @@ def is_from_node(connection):
     while not line.endswith(b"\n") and len(line) < PROXY_BYTES and (byte := connection.recv(1)):
         line += byte
     _, _, source, *_ = line.decode("ascii").split()
-    return any(ip_address(source.partition("%")[0]) == ip_address(address.partition("%")[0])
-               for own in driver.nodes().values() for address in own)
+    return any(
+        ip_address(source.partition("%")[0]) == ip_address(address.partition("%")[0])
+        for own in driver.nodes().values()
+        for address in own
+    )
 
 
 def can_bind(address, number):
@@ -98,32 +105,46 @@ def can_bind(address, number):
             trial.bind((address, number))
         except OSError as error:
             if error.errno != errno.EADDRNOTAVAIL:
-                raise Failure(f"cannot listen on port {number} of {address}: {error.strerror}; "
-                              "give each directory its own param.port") from None
+                raise Failure(
+                    f"cannot listen on port {number} of {address}: {error.strerror}; "
+                    "give each directory its own param.port"
+                ) from None
             return False
     return True
 
 
 def own_addresses(number=0):
     """Those that this node has now."""
-    return [address for address in driver.nodes()[driver.variable("NODE")]
-            if can_bind(address, number)]
+    return [
+        address for address in driver.nodes()[driver.variable("NODE")] if can_bind(address, number)
+    ]
 
 
 def server_settings():
     return "foreground = quiet\n" + "".join(
         f"[{index}]\naccept = {address}:{port()}\nconnect = /proc/self/cwd/{PEERS}\n"
-        "protocol = proxy\n" for index, address in enumerate(own_addresses()))
+        "protocol = proxy\n"
+        for index, address in enumerate(own_addresses())
+    )
 
 
 @contextlib.asynccontextmanager
 async def running(command, descriptors, **options):
     """The program and its children end with the block, and also if this process is killed."""
     child = await asyncio.create_subprocess_exec(
-        find("setpriv"), "--pdeathsig", "TERM", "/bin/sh", "-c", UNLESS_ORPHANED, str(os.getpid()),
-        *command, pass_fds=descriptors,
-        start_new_session=True, env={"PATH": os.environ["PATH"]},
-        **{"stdin": DEVNULL, "stdout": DEVNULL, "stderr": DEVNULL, **options})
+        find("setpriv"),
+        "--pdeathsig",
+        "TERM",
+        "/bin/sh",
+        "-c",
+        UNLESS_ORPHANED,
+        str(os.getpid()),
+        *command,
+        pass_fds=descriptors,
+        start_new_session=True,
+        env={"PATH": os.environ["PATH"]},
+        **{"stdin": DEVNULL, "stdout": DEVNULL, "stderr": DEVNULL, **options},
+    )
     try:
         yield child
     finally:
@@ -169,18 +190,39 @@ timeout = {STALLED_S}
 
 
 async def send_files(connection):
-    async with running([find("rsync"), "--daemon", f"--config={os.path.abspath(SETTINGS)}"], [],
-                       stdin=connection) as child:
+    async with running(
+        [find("rsync"), "--daemon", f"--config={os.path.abspath(SETTINGS)}"], [], stdin=connection
+    ) as child:
         await child.wait()
 
 
 def pass_options(replaced, suffix, is_thorough):
-    yield from ("--recursive", "--links", "--perms", "--times", "--owner", "--group", "--acls",
-                "--xattrs", "--hard-links", "--one-file-system", "--delete-delay", "--force",
-                "--fsync", f"--exclude=/{OWN}", "--exclude=/lost+found", f"--temp-dir={TEMPORARY}",
-                "--modify-window=-1",  # or a second change within a second is missed for good
-                f"--timeout={STALLED_S}", "--info=nonreg0", "--out-format=%i %n", "-8",
-                "--backup", f"--backup-dir={replaced}", f"--suffix={suffix}")
+    yield from (
+        "--recursive",
+        "--links",
+        "--perms",
+        "--times",
+        "--owner",
+        "--group",
+        "--acls",
+        "--xattrs",
+        "--hard-links",
+        "--one-file-system",
+        "--delete-delay",
+        "--force",
+        "--fsync",
+        f"--exclude=/{OWN}",
+        "--exclude=/lost+found",
+        f"--temp-dir={TEMPORARY}",
+        "--modify-window=-1",  # or a second change within a second is missed for good
+        f"--timeout={STALLED_S}",
+        "--info=nonreg0",
+        "--out-format=%i %n",
+        "-8",
+        "--backup",
+        f"--backup-dir={replaced}",
+        f"--suffix={suffix}",
+    )
     if is_thorough or driver.param("checksum") == "yes":
         yield "--checksum"
 
@@ -217,10 +259,15 @@ async def fetch_files(source, replaced, suffix="", is_thorough=False):
         command, descriptors = tunnel(stack, client_settings(source.path))
         shell = f"--rsh=/bin/sh -c 'exec {' '.join(command)}'"  # drops rsync's arguments
         options = pass_options(replaced, suffix, is_thorough)
-        async with running([find("rsync"), shell, *options, f"{node}::{term}/", "."], descriptors,
-                           stdout=PIPE, stderr=PIPE) as child:
+        async with running(
+            [find("rsync"), shell, *options, f"{node}::{term}/", "."],
+            descriptors,
+            stdout=PIPE,
+            stderr=PIPE,
+        ) as child:
             changed, error, code = await asyncio.gather(
-                changed_directories(child.stdout), first_line(child.stderr), child.wait())
+                changed_directories(child.stdout), first_line(child.stderr), child.wait()
+            )
     await asyncio.to_thread(sync_all, changed)  # rsync syncs files, but not their names
     if code not in (0, VANISHED):
         raise Failure(f"cannot copy from {node}: {error or f'rsync exited with {code}'}")

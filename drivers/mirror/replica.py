@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """A replica's side of the conversation with the primary, a line each:
 
-    hello NODE ID
-                        primary TERM FORMER_TERM END_OF_FORMER_TERM     or: refused REASON
-                        pass POSITION
-    have POSITION CHANGED
-                        pass ...
+hello NODE ID
+                    primary TERM FORMER_TERM END_OF_FORMER_TERM     or: refused REASON
+                    pass POSITION
+have POSITION CHANGED
+                    pass ...
 """
+
 import asyncio
 import contextlib
 import os
@@ -112,16 +113,21 @@ async def rebuild(node, data_id, former, stop):
         else:
             partial = Mark(NONE, os.path.basename(aside.name_for(OWN, former and former.id)))
         # The report comes first, because a later attempt no longer knows the former id.
-        if (former and former.id != NONE and aside.is_unexpected(former.id)
-                and not aside.is_reported(OWN)):
+        if (
+            former
+            and former.id != NONE
+            and aside.is_unexpected(former.id)
+            and not aside.is_reported(OWN)
+        ):
             aside.report(OWN, partial.term)
         partial.create()
         place, suffix = f"{OWN}/aside/{partial.term}", f"~{partial.position}"
         os.makedirs(place, exist_ok=True)
         position = await source.next_pass()
         # After a power cut, the size and the time of a file do not vouch for its contents.
-        await programs.fetch_files(source, place, suffix if partial.position else "",
-                                   is_thorough=True)
+        await programs.fetch_files(
+            source, place, suffix if partial.position else "", is_thorough=True
+        )
         if os.listdir(place):
             driver.say(f"what the copy has replaced is kept in {place}")
         else:

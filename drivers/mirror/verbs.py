@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs of failoverd-driver(7). Most of them are passed on to the agent."""
+
 import _socket  # `socket` costs as much as all the rest of a status
 import os
 import sys
@@ -21,8 +22,9 @@ def enter():
     try:
         os.chdir(path)
     except OSError as error:
-        raise Failure(f"param.path: {error.strerror}; make it a directory of the resource's user"
-                      ) from None
+        raise Failure(
+            f"param.path: {error.strerror}; make it a directory of the resource's user"
+        ) from None
     facts = os.stat(".")
     # Whoever can replace the driver's own files in it can run commands as the driver's user.
     if os.geteuid() == 0 and (facts.st_uid != 0 or facts.st_mode & 0o022):
@@ -44,8 +46,9 @@ def ask(verb, timeout=None):
     """The status after the verb; None if no agent runs, or it has ended rather than answer."""
     if not (link := connect(timeout)):
         return None
-    variables = [f"{name}={value}" for name, value in os.environ.items()
-                 if name.startswith("FAILOVERD_")]
+    variables = [
+        f"{name}={value}" for name, value in os.environ.items() if name.startswith("FAILOVERD_")
+    ]
     try:
         link.sendall(os.fsencode("\0".join([verb, *variables])))
         link.shutdown(_socket.SHUT_WR)
@@ -62,8 +65,10 @@ def kill():
     if not (link := connect(ANSWER_S)):
         return
     import select
-    process = int.from_bytes(link.getsockopt(_socket.SOL_SOCKET, _socket.SO_PEERCRED, 12)[:4],
-                             sys.byteorder)
+
+    process = int.from_bytes(
+        link.getsockopt(_socket.SOL_SOCKET, _socket.SO_PEERCRED, 12)[:4], sys.byteorder
+    )
     try:
         handle = os.pidfd_open(process)
         os.kill(process, 9)
@@ -87,8 +92,12 @@ def status():
     if found and inventory.was_emptied(inventory.read(found)):
         return {"state": "empty", "detail": inventory.EMPTIED}
     if found and found.id != NONE:
-        return {"state": "stopped", "id": found.id, "position": found.position,
-                "durable": found.position}
+        return {
+            "state": "stopped",
+            "id": found.id,
+            "position": found.position,
+            "durable": found.position,
+        }
     return {"state": "stopped" if not found and mark.has_files() else "empty"}
 
 
@@ -117,6 +126,7 @@ def start():
     if not found or found.id == NONE or inventory.was_emptied(inventory.read(found)):
         raise Failure("the directory has no copy to start")
     from . import agent
+
     agent.launch()
 
 
@@ -131,6 +141,7 @@ def rebuild():
     import asyncio
 
     from . import replica
+
     driver.check_writable(os.getcwd())
     node = driver.variable("PRIMARY")
     with driver.Heartbeat(f"copying from {node}"):
@@ -141,9 +152,18 @@ def main():
     def inside(function, *arguments):
         return lambda: (enter(), function(*arguments))
 
-    driver.main({"create": inside(create), "start": inside(start), "stop": inside(stop),
-                 "follow": inside(order, "follow"), "rebuild": inside(rebuild),
-                 "promote": inside(order, "promote"), "demote": inside(demote),
-                 "clear": inside(aside.clear, OWN),
-                 "wait-for": lambda: None, "checkpoint": lambda: None},
-                lambda: {**status(), **aside.status(OWN), "mode": "async"})
+    driver.main(
+        {
+            "create": inside(create),
+            "start": inside(start),
+            "stop": inside(stop),
+            "follow": inside(order, "follow"),
+            "rebuild": inside(rebuild),
+            "promote": inside(order, "promote"),
+            "demote": inside(demote),
+            "clear": inside(aside.clear, OWN),
+            "wait-for": lambda: None,
+            "checkpoint": lambda: None,
+        },
+        lambda: {**status(), **aside.status(OWN), "mode": "async"},
+    )

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares an idle copy with its inventory, in the background of the agent."""
+
 import asyncio
 
 from driver import Failure

@@ -5,6 +5,7 @@ A replica cannot change the role's password, and may never receive the WAL with 
 rejects that role unless its data is known to have the present secret. Nothing needs to log in to a
 replica, and each promotion sets the password before it admits the nodes again.
 """
+
 import os
 
 import driver
@@ -56,7 +57,8 @@ def admit_nodes(server):
 def end_sessions(server, but=()):
     """Ends the sessions of the role, except those from the addresses in `but`."""
     for pid, address in server.sql.query(
-            f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"):
+        f"SELECT pid, host(client_addr) FROM pg_stat_activity WHERE usename = '{ROLE}'"
+    ):
         if address not in but:
             server.sql.query(f"SELECT pg_terminate_backend({pid})")
 

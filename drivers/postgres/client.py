@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Connections through libpq, each step with a time limit. A run of psql for each query, or the
 import of psycopg2, would take longer than most verbs may."""
+
 import ctypes
 import os
 import select
@@ -11,14 +12,24 @@ from driver import Failure, param
 LIBRARY = "libpq.so.5"
 #: The result and the arguments of each function, without PQ.
 FUNCTIONS = {
-    "connectStartParams": (c_void_p, c_void_p, c_void_p, c_int), "connectPoll": (c_int, c_void_p),
-    "status": (c_int, c_void_p), "socket": (c_int, c_void_p), "finish": (None, c_void_p),
-    "errorMessage": (c_char_p, c_void_p), "setErrorVerbosity": (c_int, c_void_p, c_int),
-    "connectionNeedsPassword": (c_int, c_void_p), "sendQuery": (c_int, c_void_p, c_char_p),
-    "consumeInput": (c_int, c_void_p), "isBusy": (c_int, c_void_p),
-    "getResult": (c_void_p, c_void_p), "resultErrorMessage": (c_char_p, c_void_p),
-    "ntuples": (c_int, c_void_p), "nfields": (c_int, c_void_p), "clear": (None, c_void_p),
-    "getvalue": (c_char_p, c_void_p, c_int, c_int), "getisnull": (c_int, c_void_p, c_int, c_int),
+    "connectStartParams": (c_void_p, c_void_p, c_void_p, c_int),
+    "connectPoll": (c_int, c_void_p),
+    "status": (c_int, c_void_p),
+    "socket": (c_int, c_void_p),
+    "finish": (None, c_void_p),
+    "errorMessage": (c_char_p, c_void_p),
+    "setErrorVerbosity": (c_int, c_void_p, c_int),
+    "connectionNeedsPassword": (c_int, c_void_p),
+    "sendQuery": (c_int, c_void_p, c_char_p),
+    "consumeInput": (c_int, c_void_p),
+    "isBusy": (c_int, c_void_p),
+    "getResult": (c_void_p, c_void_p),
+    "resultErrorMessage": (c_char_p, c_void_p),
+    "ntuples": (c_int, c_void_p),
+    "nfields": (c_int, c_void_p),
+    "clear": (None, c_void_p),
+    "getvalue": (c_char_p, c_void_p, c_int, c_int),
+    "getisnull": (c_int, c_void_p, c_int, c_int),
     "encryptPasswordConn": (c_char_p, c_void_p, c_char_p, c_char_p, c_char_p),
 }
 CONNECTION_BAD, CONNECTION_STARTED = 1, 2
@@ -27,12 +38,14 @@ ERRORS_TERSE, ERRORS_VERBOSE = 0, 2
 CANNOT_CONNECT_NOW = "57P03"
 #: Whatever the defaults of the database are. Connections to other nodes add those of tls.py.
 SESSION = {
-    "dbname": "postgres", "application_name": "failoverd driver", "client_encoding": "SQL_ASCII",
+    "dbname": "postgres",
+    "application_name": "failoverd driver",
+    "client_encoding": "SQL_ASCII",
     "gssencmode": "disable",
     "options": r"-c search_path=pg_catalog -c standard_conforming_strings=on -c jit=off "
-               r"-c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error "
-               r"-c default_transaction_read_only=off "
-               r"-c default_transaction_isolation=read\ committed",
+    r"-c statement_timeout=0 -c idle_session_timeout=0 -c client_min_messages=error "
+    r"-c default_transaction_read_only=off "
+    r"-c default_transaction_isolation=read\ committed",
 }
 
 
@@ -95,8 +108,10 @@ class Connection:
 
     def refusal(self, user):
         if self.pq.PQconnectionNeedsPassword(self.handle):
-            return Failure(f"{self.who} asks {user} for a password: "
-                           f"add 'local postgres {user} peer' to pg_hba.conf")
+            return Failure(
+                f"{self.who} asks {user} for a password: "
+                f"add 'local postgres {user} peer' to pg_hba.conf"
+            )
         return (NotOpen if CANNOT_CONNECT_NOW in self.error() else Failure)(self.error())
 
     def is_ready(self, seconds, event=select.POLLIN):
@@ -124,10 +139,15 @@ class Connection:
         pq, rows, error = self.pq, [], None
         while result := self.next_result():
             error = error or pq.PQresultErrorMessage(result)
-            rows += ([None if pq.PQgetisnull(result, row, column)
-                      else os.fsdecode(pq.PQgetvalue(result, row, column))
-                      for column in range(pq.PQnfields(result))]
-                     for row in range(pq.PQntuples(result)))
+            rows += (
+                [
+                    None
+                    if pq.PQgetisnull(result, row, column)
+                    else os.fsdecode(pq.PQgetvalue(result, row, column))
+                    for column in range(pq.PQnfields(result))
+                ]
+                for row in range(pq.PQntuples(result))
+            )
             pq.PQclear(result)
         if error:
             raise Failure(self.error(error))
@@ -149,8 +169,9 @@ class Connection:
 
     def verifier(self, user, password):
         """What the server stores in place of the password."""
-        verifier = self.pq.PQencryptPasswordConn(self.handle, os.fsencode(password), user.encode(),
-                                                 b"scram-sha-256")
+        verifier = self.pq.PQencryptPasswordConn(
+            self.handle, os.fsencode(password), user.encode(), b"scram-sha-256"
+        )
         if not verifier:
             raise Failure(self.error())
         return verifier.decode()

@@ -4,6 +4,7 @@
 New data grows in the directory beside the data, as NEW. It is renamed to WHOLE when it is on disk,
 and only then takes the place of the old.
 """
+
 import fcntl
 import os
 import shutil
@@ -32,8 +33,10 @@ def begin(server):
     """Refuses a place where data cannot be exchanged, and clears up after a run that was killed.
     Returns a lock, which programs that outlive this one keep."""
     if os.path.ismount(server.data):
-        raise Failure(f"{server.data} is a mount point, so a new copy cannot take its place: "
-                      "move the data into a directory below it")
+        raise Failure(
+            f"{server.data} is a mount point, so a new copy cannot take its place: "
+            "move the data into a directory below it"
+        )
     driver.check_writable(os.path.dirname(server.data))
     server.store_password()
     lock = os.open(server.beside(), os.O_RDONLY)
@@ -89,25 +92,38 @@ def take_over(server):
     """From the distribution, which is not to start the server again."""
     start_conf = os.path.dirname(server.config) + "/start.conf"
     if text := driver.read(start_conf):
-        lines = ("manual" if line.partition("#")[0].strip() == "auto" else line
-                 for line in text.split("\n"))
+        lines = (
+            "manual" if line.partition("#")[0].strip() == "auto" else line
+            for line in text.split("\n")
+        )
         driver.write(start_conf, "\n".join(lines), 0o644)
     server.stop(SHUTDOWN)
     server.remove_locks()
 
 
 def initialize(server):
-    server.output_of("initdb", "-D", server.beside(NEW), "--auth-local=peer", "--data-checksums",
-                     "--auth-host=scram-sha-256", "--encoding=UTF8", "--locale=C.UTF-8",
-                     *driver.param("initdb", "").split())
+    server.output_of(
+        "initdb",
+        "-D",
+        server.beside(NEW),
+        "--auth-local=peer",
+        "--data-checksums",
+        "--auth-host=scram-sha-256",
+        "--encoding=UTF8",
+        "--locale=C.UTF-8",
+        *driver.param("initdb", "").split(),
+    )
     exchange(server, keep=True)
 
 
 def for_replication(server):
     """The settings that rule replication out, with values that do not."""
     settings = server.settings()
-    changes = {name: str(SENDERS_LEAST) for name in ("max_wal_senders", "max_replication_slots")
-               if settings.get(name, "").isdigit() and int(settings[name]) < SENDERS_LEAST}
+    changes = {
+        name: str(SENDERS_LEAST)
+        for name in ("max_wal_senders", "max_replication_slots")
+        if settings.get(name, "").isdigit() and int(settings[name]) < SENDERS_LEAST
+    }
     if settings.get("wal_level") == "minimal":
         changes["wal_level"] = "replica"
     return changes
@@ -119,8 +135,10 @@ def create(server):
     if server.has_tablespaces():
         raise Failure(f"{server.data} has tablespaces, which this driver cannot copy")
     if not server.is_whole() and layout.entries(server.data):
-        raise Failure(f"{server.data} has only part of a database: move it away to start over, "
-                      f"or restore it and remove {server.beside(layout.REWINDING)}")
+        raise Failure(
+            f"{server.data} has only part of a database: move it away to start over, "
+            f"or restore it and remove {server.beside(layout.REWINDING)}"
+        )
     take_over(server)
     if not server.is_whole():
         initialize(server)
@@ -138,10 +156,16 @@ def run(server, lock, program, *arguments):
     """Passes on what it prints, but no line twice: one that hangs must fall silent. Returns whether
     it has succeeded, and the lines that are no report of progress."""
     lines, last = [], None
-    with subprocess.Popen([server.program(program), "--progress", *arguments], text=True,
-                          errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, pass_fds=[lock],
-                          env={**environment(), "LC_ALL": "C"}) as child:
+    with subprocess.Popen(
+        [server.program(program), "--progress", *arguments],
+        text=True,
+        errors="replace",
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        pass_fds=[lock],
+        env={**environment(), "LC_ALL": "C"},
+    ) as child:
         for line in child.stdout:
             if line != last:
                 say(last := line)
@@ -162,8 +186,9 @@ def sync_tree(top):
 
 
 def copy(server, primary, lock, keep):
-    if primary.sql.holds("EXISTS (SELECT FROM pg_tablespace "
-                         "WHERE pg_tablespace_location(oid) LIKE '/%')"):
+    if primary.sql.holds(
+        "EXISTS (SELECT FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%')"
+    ):
         raise Failure(f"{primary.node} has tablespaces, which this driver cannot copy")
     new, options = server.beside(NEW), []
     if os.path.islink(server.file("pg_wal")):
@@ -171,9 +196,23 @@ def copy(server, primary, lock, keep):
         options = ["--waldir", unused(place + "/pg_wal")]
     primary.claim_slot(anew=True)
     try:
-        is_done, lines = run(server, lock, "pg_basebackup", "-D", new, "-d", primary.conninfo(),
-                             "--no-password", "--checkpoint=fast", "--no-manifest", "--no-sync",
-                             "--no-clean", "--slot", primary.slot, *options)
+        is_done, lines = run(
+            server,
+            lock,
+            "pg_basebackup",
+            "-D",
+            new,
+            "-d",
+            primary.conninfo(),
+            "--no-password",
+            "--checkpoint=fast",
+            "--no-manifest",
+            "--no-sync",
+            "--no-clean",
+            "--slot",
+            primary.slot,
+            *options,
+        )
         if not is_done:
             errors = [line for line in lines if "error:" in line] or lines or ["it was killed"]
             raise Failure(f"cannot copy from {primary.node}: {errors[0]}")
@@ -239,8 +278,16 @@ def rewind(server, primary, lock):
     if primary.sql.holds(f"timeline_id < {primary.timeline} FROM pg_control_checkpoint()"):
         primary.sql.query("CHECKPOINT")  # pg_rewind 15 takes the timeline from the last one
     driver.write(server.beside(layout.REWINDING), "")
-    is_done, lines = run(server, lock, "pg_rewind", "-D", server.data, "--no-ensure-shutdown",
-                         "--source-server", primary.conninfo() + " dbname=postgres")
+    is_done, lines = run(
+        server,
+        lock,
+        "pg_rewind",
+        "-D",
+        server.data,
+        "--no-ensure-shutdown",
+        "--source-server",
+        primary.conninfo() + " dbname=postgres",
+    )
     has_begun = any("need to copy" in line for line in lines)
     if not has_begun and any("error:" in line or "no rewind" in line for line in lines):
         driver.remove(server.beside(layout.REWINDING))
@@ -265,11 +312,21 @@ def has_own_commits(server, primary):
         if end <= start:
             return False
         with driver.Heartbeat("reading the WAL that the primary lacks"):
-            return bool(server.output_of(
-                "pg_waldump", "--path", server.file("pg_wal"), "--timeline", str(both[-1]),
-                "--start", f"{start >> 32:X}/{start & 0xFFFFFFFF:X}",
-                "--end", f"{end >> 32:X}/{end & 0xFFFFFFFF:X}",
-                "--rmgr=Transaction", "--limit=1").count("rmgr:"))
+            return bool(
+                server.output_of(
+                    "pg_waldump",
+                    "--path",
+                    server.file("pg_wal"),
+                    "--timeline",
+                    str(both[-1]),
+                    "--start",
+                    f"{start >> 32:X}/{start & 0xFFFFFFFF:X}",
+                    "--end",
+                    f"{end >> 32:X}/{end & 0xFFFFFFFF:X}",
+                    "--rmgr=Transaction",
+                    "--limit=1",
+                ).count("rmgr:")
+            )
     except (Failure, OSError) as failure:
         say(f"cannot tell whether it has commits of its own: {failure}")
         return True
@@ -293,8 +350,10 @@ def rebuild(server):
     # "postgres (PostgreSQL) 15.4 (Debian 15.4-1)"
     version = server.output_of("postgres", "--version").split()[2].partition(".")[0]
     if version != primary.version:
-        raise Failure(f"{primary.node} runs PostgreSQL {primary.version}, but this node has "
-                      f"{version}: install the same major version")
+        raise Failure(
+            f"{primary.node} runs PostgreSQL {primary.version}, but this node has "
+            f"{version}: install the same major version"
+        )
     lock = begin(server)
     take_over(server)
     is_rewinding = os.path.exists(server.beside(layout.REWINDING))

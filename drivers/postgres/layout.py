@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where the data, the configuration and the programs are, and the settings that the driver owns."""
+
 import os
 
 import driver
@@ -29,9 +30,15 @@ REWINDING = "rewinding"
 
 #: Also given on the command line, where ALTER SYSTEM cannot override them.
 REQUIRED = {
-    "synchronous_commit": "on", "fsync": "on", "full_page_writes": "on", "wal_log_hints": "on",
-    "hot_standby": "on", "recovery_target_timeline": "latest", "recovery_min_apply_delay": "0",
-    "wal_retrieve_retry_interval": "1s", "wal_receiver_status_interval": "1s",
+    "synchronous_commit": "on",
+    "fsync": "on",
+    "full_page_writes": "on",
+    "wal_log_hints": "on",
+    "hot_standby": "on",
+    "recovery_target_timeline": "latest",
+    "recovery_min_apply_delay": "0",
+    "wal_retrieve_retry_interval": "1s",
+    "wal_receiver_status_interval": "1s",
     "wal_receiver_timeout": "10s",
 }
 #: Left over from a restore, they would end the recovery.
@@ -53,7 +60,7 @@ def assignment(line):
     if not line or line[0] == "#":
         return "", ""
     name = (line.replace("=", " ").replace("'", " ").split() or [""])[0]
-    value = line[len(name):].lstrip("= \t")
+    value = line[len(name) :].lstrip("= \t")
     if value.startswith("'"):
         value = value[1:].replace("''", "\0").partition("'")[0].replace("\0", "'")
     else:
@@ -87,15 +94,17 @@ def read_settings(path, depth=0, is_strict=False):
 
 def debian_clusters():
     """The configuration file of each cluster that pg_lsclusters would list."""
-    files = (cluster + "/postgresql.conf" for version in entries(DEBIAN)
-             for cluster in entries(version))
+    files = (
+        cluster + "/postgresql.conf" for version in entries(DEBIAN) for cluster in entries(version)
+    )
     return [file for file in files if os.access(file, os.R_OK)]
 
 
 def data_of(config):
     """The default holds only if no unreadable file can have named another directory."""
-    data = (read_settings(config).get("data_directory")
-            or read_settings(config, is_strict=True).get("data_directory"))
+    data = read_settings(config).get("data_directory") or read_settings(config, is_strict=True).get(
+        "data_directory"
+    )
     return os.path.realpath(data or os.path.dirname(config))
 
 
@@ -114,11 +123,13 @@ def discover():
     if not found:
         homes = ["/var/lib/pgsql", *entries("/var/lib/pgsql")]
         found = [home + "/data/postgresql.conf" for home in homes if os.path.isdir(home + "/data")]
-    if len(found) > 1:   # one may have been created beside ours
+    if len(found) > 1:  # one may have been created beside ours
         found = [file for file in found if os.path.isdir(data_of(file) + ".failoverd")] or found
     if len(found) != 1:
-        raise Failure(f"found {' and '.join(found) or 'no PostgreSQL cluster'}: "
-                      "set param.data to the data directory")
+        raise Failure(
+            f"found {' and '.join(found) or 'no PostgreSQL cluster'}: "
+            "set param.data to the data directory"
+        )
     return data_of(found[0]), found[0]
 
 
@@ -160,8 +171,11 @@ class Layout:
         return any(map(os.path.islink, entries(self.file("pg_tblspc"))))
 
     def is_whole(self):
-        return (self.has("PG_VERSION") and self.has("global/pg_control")
-                and not os.path.exists(self.beside(REWINDING)))
+        return (
+            self.has("PG_VERSION")
+            and self.has("global/pg_control")
+            and not os.path.exists(self.beside(REWINDING))
+        )
 
     def debian_name(self):
         """The version and name of the cluster, if it is one of Debian's."""
@@ -172,8 +186,11 @@ class Layout:
         if param("bin"):
             return f"{param('bin')}/{name}"
         version = (self.debian_name() or [driver.read(self.file("PG_VERSION"), "").strip()])[0]
-        places = [place % number for number in ([version] if version else range(18, 14, -1))
-                  for place in ("/usr/lib/postgresql/%s/bin", "/usr/pgsql-%s/bin")]
+        places = [
+            place % number
+            for number in ([version] if version else range(18, 14, -1))
+            for place in ("/usr/lib/postgresql/%s/bin", "/usr/pgsql-%s/bin")
+        ]
         for place in [*places, "/usr/local/pgsql/bin", "/usr/bin"]:
             if os.path.exists(place + "/postgres"):
                 return f"{place}/{name}"
@@ -181,8 +198,11 @@ class Layout:
 
     def log(self):
         debian = self.debian_name()
-        return param("log") or (debian and "/var/log/postgresql/postgresql-%s-%s.log" % (*debian,)
-                                or self.beside("server.log"))
+        return param("log") or (
+            debian
+            and "/var/log/postgresql/postgresql-%s-%s.log" % (*debian,)
+            or self.beside("server.log")
+        )
 
     def settings(self):
         """As the files have them."""
@@ -199,14 +219,18 @@ class Layout:
 
     def configure(self, changes, data=None):
         """Puts settings into postgresql.auto.conf, which overrides all other files."""
-        path, own_port = (f"{data or self.data}/{name}"
-                          for name in ("postgresql.auto.conf", OWN_PORT))
+        path, own_port = (
+            f"{data or self.data}/{name}" for name in ("postgresql.auto.conf", OWN_PORT)
+        )
         changes = {**self.required(), **changes}
         if param("port"):
             driver.write(own_port, "")
         removed = TARGETS + ["port"] * os.path.exists(own_port)
-        lines = [line for line in driver.read(path, "").splitlines()
-                 if assignment(line)[0] not in (*changes, *removed)]
+        lines = [
+            line
+            for line in driver.read(path, "").splitlines()
+            if assignment(line)[0] not in (*changes, *removed)
+        ]
         lines += [setting_line(*change) for change in sorted(changes.items())]
         driver.write(path, "\n".join(lines) + "\n")
         if not param("port"):

@@ -5,6 +5,7 @@ Only a reload ends the wait for a lost replica, and the server would not start a
 verb that needs a reload turns such lines into comments. That must not reset a setting to its
 default, so the values that are in force and no longer in their files are added to the main file.
 """
+
 import os
 
 import driver
@@ -48,8 +49,13 @@ def disable_line(server, path, number):
     elif number < len(lines):
         lines[number - 1] = MARK + lines[number - 1]
         rewrite(path, "\n".join(lines))
-        append(server, [f"{NOTE}{os.path.basename(path)}:{number}, which blocked a reload. Correct "
-                        "it, and remove the lines that failoverd has added here."])
+        append(
+            server,
+            [
+                f"{NOTE}{os.path.basename(path)}:{number}, which blocked a reload. Correct "
+                "it, and remove the lines that failoverd has added here."
+            ],
+        )
         driver.say(f"disabled line {number} of {path}, which blocked a reload")
 
 
@@ -63,6 +69,8 @@ def disable(server):
             break
         disable_line(server, found[0][0], int(found[0][1]))
     if not found:
-        append(server, [f"{layout.setting_line(*row)}  # added by failoverd"
-                        for row in sql.query(ORPHANED)])
+        append(
+            server,
+            [f"{layout.setting_line(*row)}  # added by failoverd" for row in sql.query(ORPHANED)],
+        )
     return True

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `promote`, `wait-for` and `checkpoint`."""
+
 import os
 import time
 
@@ -10,11 +11,15 @@ from postgres.layout import ROLE
 from postgres.server import ANSWER, until
 
 #: What pg_rewind calls.
-FUNCTIONS = ("pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
-             "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean)")
+FUNCTIONS = (
+    "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
+    "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean)"
+)
 #: The commit needs no replica, and the log gets no password.
-PRIVATELY = ("SET synchronous_commit = local; SET log_statement = none; "
-             "SET log_min_error_statement = panic; SET log_min_duration_statement = -1")
+PRIVATELY = (
+    "SET synchronous_commit = local; SET log_statement = none; "
+    "SET log_min_error_statement = panic; SET log_min_duration_statement = -1"
+)
 #: The least write that a commit waits for.
 TOUCH = f"COMMENT ON ROLE {ROLE} IS 'maintained by failoverd'"
 CATCH_UP = 0.5  # seconds
@@ -26,19 +31,26 @@ def new_tag():
 
 def keep_slots(server, tag):
     """One for each other node, which takes over what an earlier promotion has kept for it."""
-    usable = [name for name, in server.sql.query(
-        "SELECT slot_name FROM pg_replication_slots WHERE restart_lsn IS NOT NULL "
-        "AND wal_status <> 'lost'")]
-    existing = [name for name, in server.sql.query("SELECT slot_name FROM pg_replication_slots")]
-    stems = [timelines.slot_stem(node) for node in driver.nodes()
-             if node != driver.variable("NODE")]
+    usable = [
+        name
+        for (name,) in server.sql.query(
+            "SELECT slot_name FROM pg_replication_slots WHERE restart_lsn IS NOT NULL "
+            "AND wal_status <> 'lost'"
+        )
+    ]
+    existing = [name for (name,) in server.sql.query("SELECT slot_name FROM pg_replication_slots")]
+    stems = [
+        timelines.slot_stem(node) for node in driver.nodes() if node != driver.variable("NODE")
+    ]
     for stem in stems:
         if stem + tag in existing:
             continue
-        earlier = [name for name in usable if name[:-len(tag)] == stem]
+        earlier = [name for name in usable if name[: -len(tag)] == stem]
         server.sql.query(
-            f"SELECT pg_copy_physical_replication_slot('{earlier[0]}', '{stem}{tag}')" if earlier
-            else f"SELECT pg_create_physical_replication_slot('{stem}{tag}', true)")
+            f"SELECT pg_copy_physical_replication_slot('{earlier[0]}', '{stem}{tag}')"
+            if earlier
+            else f"SELECT pg_create_physical_replication_slot('{stem}{tag}', true)"
+        )
     if existing:
         timelines.drop_slots(server.sql, but=[stem + tag for stem in stems])
 
@@ -51,7 +63,7 @@ def keep_role(server, verifier):
     verifier = verifier or server.sql.verifier(ROLE, driver.variable("SECRET"))
     server.sql.query(PRIVATELY)
     server.sql.query(f"""
-        {'ALTER' if exists else 'CREATE'} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}';
+        {"ALTER" if exists else "CREATE"} ROLE {ROLE} LOGIN REPLICATION PASSWORD '{verifier}';
         GRANT CONNECT ON DATABASE postgres TO {ROLE};
         GRANT EXECUTE ON FUNCTION {FUNCTIONS} TO {ROLE};
         GRANT pg_checkpoint TO {ROLE}""")
@@ -71,14 +83,21 @@ def admit_replicas(server, verifier=None):
         # A node that was removed would otherwise receive WAL until it disconnects.
         access.end_sessions(server, but=access.addresses())
     server.store_password()
-    for path in (server.file(layout.BY_HAND), server.file(layout.DIVERGED),
-                 server.file(layout.WAS_KEPT), server.beside(layout.PROMOTING)):
+    for path in (
+        server.file(layout.BY_HAND),
+        server.file(layout.DIVERGED),
+        server.file(layout.WAS_KEPT),
+        server.beside(layout.PROMOTING),
+    ):
         driver.remove(path)
 
 
 def as_primary(server):
-    return {**layout.FOLLOW_NOBODY, "max_slot_wal_keep_size": server.slot_limit(),
-            "synchronous_standby_names": status.standby_names(driver.wait_for())}
+    return {
+        **layout.FOLLOW_NOBODY,
+        "max_slot_wal_keep_size": server.slot_limit(),
+        "synchronous_standby_names": status.standby_names(driver.wait_for()),
+    }
 
 
 def has_promoted(server):
@@ -98,15 +117,17 @@ def has_promoted(server):
 
 def promote(server):
     is_replica, names = server.sql.row(
-        "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')")
+        "SELECT pg_is_in_recovery(), current_setting('synchronous_standby_names')"
+    )
     if is_replica != "t":
         wait_for(server)
         return
     server.store_password()
     tag, known = new_tag(), timelines.newest(server)
     # `follow` may have stored the tag of a timeline whose history it did not get to store.
-    timelines.write_tags(server, {n: old for n, old in timelines.read_tags(server).items()
-                                  if n <= known})
+    timelines.write_tags(
+        server, {n: old for n, old in timelines.read_tags(server).items() if n <= known}
+    )
     driver.write(server.beside(layout.PROMOTING), tag)
     server.reload(as_primary(server))
     if not names:
@@ -171,6 +192,13 @@ def checkpoint(server):
         sql.query("SELECT pg_switch_wal()")
         end = sql.value("SELECT pg_current_wal_flush_lsn()")
         # So that this checkpoint removes the old segments, and not that of the shutdown.
-        until(lambda: not sql.holds("EXISTS (SELECT FROM pg_replication_slots "
-                                    f"WHERE active AND restart_lsn < '{end}')"), CATCH_UP)
+        until(
+            lambda: (
+                not sql.holds(
+                    "EXISTS (SELECT FROM pg_replication_slots "
+                    f"WHERE active AND restart_lsn < '{end}')"
+                )
+            ),
+            CATCH_UP,
+        )
         sql.query("CHECKPOINT")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verbs `start` and `follow`."""
+
 import time
 
 import driver
@@ -45,16 +46,19 @@ def start(server):
 
 
 def disconnect(server):
-    if server.sql.holds("current_setting('primary_conninfo') <> '' OR current_setting("
-                        f"'synchronous_standby_names') <> '{layout.NOBODY}'"):
+    if server.sql.holds(
+        "current_setting('primary_conninfo') <> '' OR current_setting("
+        f"'synchronous_standby_names') <> '{layout.NOBODY}'"
+    ):
         server.reload(AS_REPLICA)
     if not until(lambda: server.sql.holds("(pg_stat_get_wal_receiver()).pid IS NULL"), REPLAY):
         raise Failure("the WAL receiver does not end")
 
 
 def obstacle(server, primary):
-    if not primary.obstacle(int(server.sql.value("SELECT " + status.RECEIVED))) \
-            and server.sql.holds(status.HAS_REPLAYED):
+    if not primary.obstacle(
+        int(server.sql.value("SELECT " + status.RECEIVED))
+    ) and server.sql.holds(status.HAS_REPLAYED):
         return None
     # What it has received may end with part of a record, which does not count.
     server.sql.query("SELECT pg_wal_replay_resume()")
@@ -65,14 +69,16 @@ def obstacle(server, primary):
 
 def wake_startup(server):
     """It looks for new timelines, which it would else do only after a failed connection."""
-    pid = server.sql.value("SELECT pid FROM pg_stat_get_activity(NULL) "
-                           "WHERE backend_type = 'startup'")
+    pid = server.sql.value(
+        "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'"
+    )
     if pid:
         send(int(pid), signal.SIGHUP)
 
 
 def follow(server):
     from postgres import timelines
+
     node = driver.variable("PRIMARY")
     is_replica, conninfo, slot, is_streaming = server.sql.row(f"""
         SELECT pg_is_in_recovery(), current_setting('primary_conninfo'),
@@ -90,8 +96,13 @@ def follow(server):
         return
     server.store_password()
     primary = timelines.Primary(server, node, timelines.LOGIN)
-    if (status.followed(conninfo) == node and slot == primary.slot and is_streaming == "t"
-            and primary.slot_state() == "active" and not status.unsafe_setting(server)):
+    if (
+        status.followed(conninfo) == node
+        and slot == primary.slot
+        and is_streaming == "t"
+        and primary.slot_state() == "active"
+        and not status.unsafe_setting(server)
+    ):
         return
     disconnect(server)
     if reason := obstacle(server, primary):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processes of the server on this node. pg_ctl is not used: it looks only every 100 ms."""
+
 import _signal as signal  # `signal` takes 5 ms to import
 import os
 import sys
@@ -20,9 +21,13 @@ LAST_WAL = 1
 IMMEDIATE_SHUTDOWN = 0.1
 
 #: A replica does not start with less of these than its primary had. By their names in pg_control.
-AT_LEAST = {"max_connections": "max_connections", "max_worker_processes": "max_worker_processes",
-            "max_wal_senders": "max_wal_senders", "max_prepared_xacts": "max_prepared_transactions",
-            "max_locks_per_xact": "max_locks_per_transaction"}
+AT_LEAST = {
+    "max_connections": "max_connections",
+    "max_worker_processes": "max_worker_processes",
+    "max_wal_senders": "max_wal_senders",
+    "max_prepared_xacts": "max_prepared_transactions",
+    "max_locks_per_xact": "max_locks_per_transaction",
+}
 
 
 def until(condition, seconds=float("inf")):
@@ -47,6 +52,7 @@ def literal(text):
 def can_compile():
     """Whether the sandbox lets the just-in-time compiler work."""
     import mmap
+
     try:
         mmap.mmap(-1, 1, mmap.MAP_PRIVATE, mmap.PROT_WRITE | mmap.PROT_EXEC).close()
     except PermissionError:
@@ -77,8 +83,11 @@ class Server(layout.Layout):
         try:
             place = os.stat(f"/proc/{pid}/cwd")
             if place.st_nlink == 0:
-                is_here = (os.readlink(f"/proc/{pid}/cwd") == self.data + " (deleted)"
-                           and os.path.samefile(f"/proc/{pid}/ns/net", "/proc/self/ns/net"))
+                is_here = os.readlink(
+                    f"/proc/{pid}/cwd"
+                ) == self.data + " (deleted)" and os.path.samefile(
+                    f"/proc/{pid}/ns/net", "/proc/self/ns/net"
+                )
             else:
                 is_here = os.path.samestat(place, os.stat(self.data))
             return is_here and driver.read(f"/proc/{pid}/comm") in ("postgres\n", "postmaster\n")
@@ -91,8 +100,11 @@ class Server(layout.Layout):
             os.stat(f"/proc/{pid}/cwd")
         except PermissionError:
             status = driver.read(f"/proc/{pid}/status", "")
-            return (status.startswith(("Name:\tpostgres\n", "Name:\tpostmaster\n"))
-                    and f"\nUid:\t{os.getuid()}\t" in status and "\nState:\tZ" not in status)
+            return (
+                status.startswith(("Name:\tpostgres\n", "Name:\tpostmaster\n"))
+                and f"\nUid:\t{os.getuid()}\t" in status
+                and "\nState:\tZ" not in status
+            )
         except OSError:
             pass
         return False
@@ -120,12 +132,18 @@ class Server(layout.Layout):
                 head = file.read(20)
         except FileNotFoundError:
             return None, None
-        return (int.from_bytes(head[:8], sys.byteorder, signed=True),
-                int.from_bytes(head[16:], sys.byteorder))
+        return (
+            int.from_bytes(head[:8], sys.byteorder, signed=True),
+            int.from_bytes(head[16:], sys.byteorder),
+        )
 
     def port(self):
-        return (param("port") or self.postmaster() and self.lock_file()[3]
-                or self.settings().get("port", "5432"))
+        return (
+            param("port")
+            or self.postmaster()
+            and self.lock_file()[3]
+            or self.settings().get("port", "5432")
+        )
 
     def connect(self, seconds=ANSWER, **keywords):
         if not self.postmaster():
@@ -137,9 +155,11 @@ class Server(layout.Layout):
             raise Failure("the server has no local socket: see unix_socket_directories")
         import pwd
         from postgres import client  # `demote` does not need it
+
         user = param("superuser") or pwd.getpwuid(os.getuid()).pw_name
-        return client.Connection("the server", seconds, ANSWER, host=directory, port=port,
-                                 user=user, **keywords)
+        return client.Connection(
+            "the server", seconds, ANSWER, host=directory, port=port, user=user, **keywords
+        )
 
     @property
     def sql(self):
@@ -159,32 +179,50 @@ class Server(layout.Layout):
         self.configure(changes)
         self.signal(signal.SIGHUP)
         condition = " AND ".join(
-            f"current_setting('{name}') = {literal(changes[name])}" for name in changes
-            if name.startswith(("primary_", "synchronous_")))
+            f"current_setting('{name}') = {literal(changes[name])}"
+            for name in changes
+            if name.startswith(("primary_", "synchronous_"))
+        )
         if until(lambda: self.sql.holds(condition), USUAL_RELOAD):
             return
         if mistakes.disable(self):
             self.signal(signal.SIGHUP)
         if not until(lambda: self.sql.holds(condition), ANSWER):
-            raise Failure("the server does not take new settings: "
-                          + (mistakes.describe(self) or "see its command line"))
+            raise Failure(
+                "the server does not take new settings: "
+                + (mistakes.describe(self) or "see its command line")
+            )
 
     def output_of(self, program, *arguments):
         import subprocess
-        done = subprocess.run([self.program(program), *arguments], stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, errors="replace", check=False,
-                              env={**environment(), "LC_MESSAGES": "C"})
+
+        done = subprocess.run(
+            [self.program(program), *arguments],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            errors="replace",
+            check=False,
+            env={**environment(), "LC_MESSAGES": "C"},
+        )
         if done.returncode != 0:
             raise Failure(f"{program} failed: {done.stderr[-400:]}")
         return done.stdout
 
     def arguments(self, more=()):
-        settings = {"config_file": self.config, **self.required(),
-                    **dict.fromkeys(layout.TARGETS, "")}
+        settings = {
+            "config_file": self.config,
+            **self.required(),
+            **dict.fromkeys(layout.TARGETS, ""),
+        }
         if not can_compile():
             settings["jit"] = "off"
-        return ["-D", self.data, *param("options", "").split(),
-                *(f"--{name}={value}" for name, value in {**settings, **dict(more)}.items())]
+        return [
+            "-D",
+            self.data,
+            *param("options", "").split(),
+            *(f"--{name}={value}" for name, value in {**settings, **dict(more)}.items()),
+        ]
 
     def too_low(self):
         """The settings that are lower than the data needs, with the values that it needs."""
@@ -192,7 +230,8 @@ class Server(layout.Layout):
         for line in self.output_of("pg_controldata", self.data).splitlines():
             name, _, value = line.partition(" setting:")
             if name in AT_LEAST and int(value) > int(
-                    self.output_of("postgres", "-C", AT_LEAST[name], *self.arguments())):
+                self.output_of("postgres", "-C", AT_LEAST[name], *self.arguments())
+            ):
                 needed[AT_LEAST[name]] = value.strip()
         return needed
 
@@ -210,19 +249,28 @@ class Server(layout.Layout):
         program = self.program("postgres")
         log = os.open(self.log(), os.O_RDWR | os.O_APPEND | os.O_CREAT, 0o640)
         begin = os.fstat(log).st_size
-        pid = os.posix_spawn(program, [program, *self.arguments(more)], environment(), setsid=True,
-                             file_actions=[(os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
-                                           (os.POSIX_SPAWN_DUP2, log, 1),
-                                           (os.POSIX_SPAWN_DUP2, log, 2)])
+        pid = os.posix_spawn(
+            program,
+            [program, *self.arguments(more)],
+            environment(),
+            setsid=True,
+            file_actions=[
+                (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
+                (os.POSIX_SPAWN_DUP2, log, 1),
+                (os.POSIX_SPAWN_DUP2, log, 2),
+            ],
+        )
         from postgres import client
+
         client.load()  # while the server starts
 
         def is_up():
             if os.waitpid(pid, os.WNOHANG)[0]:
                 lines = os.pread(log, 65536, begin).decode(errors="replace").splitlines()
                 grave = [line for line in lines if "FATAL:" in line or "PANIC:" in line]
-                raise Failure(f"the server has ended: {(grave or lines or ['?'])[0]} "
-                              f"(see {self.log()})")
+                raise Failure(
+                    f"the server has ended: {(grave or lines or ['?'])[0]} (see {self.log()})"
+                )
             return self.lock_file()[0] == str(pid) and has_started()
 
         until(is_up)
@@ -233,13 +281,16 @@ class Server(layout.Layout):
     def shut_down(self, pid, patience):
         """A fast shutdown: commits that wait lose their connection, and replicas get the rest of
         the WAL. A silent replica would hold it up for wal_sender_timeout."""
+
         def has_ended():
             return self.postmaster() != pid
 
         send(pid, signal.SIGINT)
         if until(lambda: has_ended() or self.lock_file()[7] == "stopping", LAST_WAL):
-            until(lambda: has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY),
-                  patience)
+            until(
+                lambda: has_ended() or self.control()[1] in (SHUT_DOWN, SHUT_DOWN_IN_RECOVERY),
+                patience,
+            )
             until(has_ended, LAST_WAL)
 
     def kill(self):

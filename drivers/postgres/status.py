@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verb `status`."""
+
 import os
 
 import aside
@@ -61,6 +62,7 @@ def renew_access(server):
     try:
         if server.is_promoting() or not server.has_password():
             from postgres import primary
+
             primary.admit_replicas(server)
         else:
             access.admit_nodes(server)
@@ -88,9 +90,12 @@ def awaited(server, names):
     filed = layout.read_settings(server.file("postgresql.auto.conf"))
     if not server.has(layout.SIGNAL):
         problem = "it was made writable by hand"
-    elif (names != standby_names(nodes) or not set(nodes) <= set(driver.nodes())
-          or names != filed.get("synchronous_standby_names")
-          or bool(nodes) != os.path.exists(server.beside(layout.WAITING))):
+    elif (
+        names != standby_names(nodes)
+        or not set(nodes) <= set(driver.nodes())
+        or names != filed.get("synchronous_standby_names")
+        or bool(nodes) != os.path.exists(server.beside(layout.WAITING))
+    ):
         problem = "synchronous_standby_names is not what failoverd has put in force"
     else:
         problem = unsafe_setting(server)
@@ -105,9 +110,13 @@ def of_primary(server):
     nodes, problem = awaited(server, names)
     if server.has_tablespaces():
         detail = detail or "it has tablespaces, so no new copy can be made of it"
-    facts = {"state": "primary", "position": position, "waits-for": ",".join(nodes),
-             # At the end of a page, the flushed WAL may end within a record.
-             "durable": position if int(position) % int(page) else None}
+    facts = {
+        "state": "primary",
+        "position": position,
+        "waits-for": ",".join(nodes),
+        # At the end of a page, the flushed WAL may end within a record.
+        "durable": position if int(position) % int(page) else None,
+    }
     for node, flushed in server.sql.query(f"""
             SELECT application_name, flush_lsn - '0/0' FROM pg_stat_replication
             WHERE usename = '{layout.ROLE}' AND state = 'streaming' AND flush_lsn IS NOT NULL"""):
@@ -119,6 +128,7 @@ def of_primary(server):
 def why_not_streaming(server, node, slot, position):
     """Only the primary knows. Without `follows`, the daemon runs `follow` again."""
     from postgres.timelines import Primary
+
     try:
         primary = Primary(server, node)
         if primary.slot != slot:
@@ -155,8 +165,13 @@ def of_replica(server):
         SELECT {RECEIVED}, {REPLAYED}, {IS_STREAMING}, pg_is_wal_replay_paused(),
             current_setting('primary_conninfo'), current_setting('primary_slot_name')""")
     node = followed(conninfo)
-    facts = {"state": "replica", "position": position, "durable": replayed, "follows": node,
-             **renew_access_of_replica(server)}
+    facts = {
+        "state": "replica",
+        "position": position,
+        "durable": replayed,
+        "follows": node,
+        **renew_access_of_replica(server),
+    }
     if server.has(layout.BY_HAND):
         return {**facts, "state": "diverged", "detail": "it was made writable by hand"}
     if reason := driver.read(server.file(layout.DIVERGED)):
@@ -166,21 +181,31 @@ def of_replica(server):
     if is_paused == "t":
         return {**facts, "follows": None, "detail": "its replay is paused"}
     if node and is_streaming != "t":
-        return {**facts, **why_not_streaming(server, node, slot, int(position)),
-                **wal_space_facts(server), **blocked_settings(server)}
+        return {
+            **facts,
+            **why_not_streaming(server, node, slot, int(position)),
+            **wal_space_facts(server),
+            **blocked_settings(server),
+        }
     return {**facts, **blocked_settings(server)}
 
 
 def is_recovering(server):
     """Whether a server that cannot be asked is sure to accept no writes."""
-    return server.has(layout.SIGNAL) and not server.is_promoting() and (
-        server.lock_file()[7] == "starting"
-        or server.control()[1] in (IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY))
+    return (
+        server.has(layout.SIGNAL)
+        and not server.is_promoting()
+        and (
+            server.lock_file()[7] == "starting"
+            or server.control()[1] in (IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY)
+        )
+    )
 
 
 def is_stuck(server):
     """Whether it has replayed all that it has, and still accepts no connections: as while a
     transaction with very many subtransactions is open in its WAL."""
+
     def is_open_or_busy():
         return server.is_ready() or "poll" not in server.of_startup("wchan")
 
@@ -201,6 +226,7 @@ def renew_tls(server):
 
 def of_running(server):
     from postgres.client import NotOpen
+
     try:
         is_replica = server.sql.holds("pg_is_in_recovery()")
     except NotOpen:

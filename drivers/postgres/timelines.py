@@ -5,6 +5,7 @@ PostgreSQL gives a new timeline the next number that it does not know. So two no
 promoted one after the other can both begin timeline 2, even at the same position, and neither a
 replica nor pg_rewind tells the two apart. The tags of the promotions do.
 """
+
 import os
 
 import driver
@@ -59,9 +60,14 @@ def own(server):
     """The ancestry without timelines of which a receiver has fetched only the history. It does so
     before it finds that its slot is gone."""
     timelines = ancestry(server)
-    known = {*read_tags(server),
-             *(int(name[:8], 16) for name in os.listdir(server.file("pg_wal"))
-               if len(name) == 24 and name.isalnum())}
+    known = {
+        *read_tags(server),
+        *(
+            int(name[:8], 16)
+            for name in os.listdir(server.file("pg_wal"))
+            if len(name) == 24 and name.isalnum()
+        ),
+    }
     while timelines[1:] and timelines[-1] not in known:
         timelines.pop()
     return timelines
@@ -72,6 +78,7 @@ def slot_stem(node):
     plain = "".join(letter if letter.isalnum() else "_" for letter in node.lower())[:32]
     if plain != node:
         import binascii
+
         plain += f"_{binascii.crc32(node.encode()):08x}"
     return f"{SLOT_PREFIX}{plain}_"
 
@@ -79,14 +86,18 @@ def slot_stem(node):
 def drop_slots(sql, but=()):
     """Drops the driver's slots, in use or not. A receiver whose sender has ended may take its slot
     again at once, but after a second loss it pauses."""
-    others = (f"FROM pg_replication_slots WHERE starts_with(slot_name, '{SLOT_PREFIX}') "
-              f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')")
+    others = (
+        f"FROM pg_replication_slots WHERE starts_with(slot_name, '{SLOT_PREFIX}') "
+        f"AND slot_type = 'physical' AND slot_name <> ALL ('{{{','.join(but)}}}')"
+    )
 
     def are_gone():
         if not sql.query(f"SELECT pg_terminate_backend(active_pid) {others}"):
             return True
-        sql.query(f"DO $$ BEGIN PERFORM pg_drop_replication_slot(slot_name) {others} "
-                  "AND NOT active; EXCEPTION WHEN object_in_use THEN NULL; END $$")
+        sql.query(
+            f"DO $$ BEGIN PERFORM pg_drop_replication_slot(slot_name) {others} "
+            "AND NOT active; EXCEPTION WHEN object_in_use THEN NULL; END $$"
+        )
         return False
 
     if not until(are_gone, LOGIN):
@@ -132,33 +143,48 @@ class Primary:
         for address in addresses:
             self.addresses = sorted(addresses, key=address.__ne__)
             try:
-                return client.Connection(f"PostgreSQL on {self.node}", seconds, REACH,
-                                         host=address, port=self.port, user=layout.ROLE,
-                                         password=driver.variable("SECRET"),
-                                         **tls.client_options(client.version()))
+                return client.Connection(
+                    f"PostgreSQL on {self.node}",
+                    seconds,
+                    REACH,
+                    host=address,
+                    port=self.port,
+                    user=layout.ROLE,
+                    password=driver.variable("SECRET"),
+                    **tls.client_options(client.version()),
+                )
             except client.Unreachable as failure:
                 last = failure
         raise last
 
     def read(self, *names):
         """Files in its data directory. One that is missing is empty."""
-        calls = (f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')"
-                 for name in names)
-        return [bytes.fromhex(text or "").decode(errors="surrogateescape")
-                for text in self.sql.row("SELECT " + ", ".join(calls))]
+        calls = (
+            f"encode(pg_read_binary_file('{name}', 0, 1000000, true), 'hex')" for name in names
+        )
+        return [
+            bytes.fromhex(text or "").decode(errors="surrogateescape")
+            for text in self.sql.row("SELECT " + ", ".join(calls))
+        ]
 
     def conninfo(self):
         """For the WAL receiver, pg_basebackup and pg_rewind."""
-        options = {"passfile": self.server.beside(layout.PASSWORD),
-                   **tls.client_options(int(self.version))}
-        return (f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
-                f"connect_timeout={LOGIN} gssencmode=disable "
-                + " ".join(f"{name}={quoted(value)}" for name, value in options.items()))
+        options = {
+            "passfile": self.server.beside(layout.PASSWORD),
+            **tls.client_options(int(self.version)),
+        }
+        return (
+            f"host={','.join(self.addresses)} port={self.port} user={layout.ROLE} "
+            f"connect_timeout={LOGIN} gssencmode=disable "
+            + " ".join(f"{name}={quoted(value)}" for name, value in options.items())
+        )
 
     def receiver_settings(self):
-        return {"primary_slot_name": self.slot,
-                "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
-                                    "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'"}
+        return {
+            "primary_slot_name": self.slot,
+            "primary_conninfo": f"{self.conninfo()} application_name={driver.variable('NODE')} "
+            "options='-c wal_sender_timeout=10s -c tcp_user_timeout=10s'",
+        }
 
     def slot_state(self):
         """'active', 'idle', 'lost', or None."""
@@ -171,8 +197,10 @@ class Primary:
         """Makes the slot usable. A connection that this node has lost may still hold it."""
         state = self.slot_state()
         if state == "active":
-            self.sql.query("SELECT pg_terminate_backend(active_pid, 1000) "
-                           f"FROM pg_replication_slots WHERE slot_name = '{self.slot}'")
+            self.sql.query(
+                "SELECT pg_terminate_backend(active_pid, 1000) "
+                f"FROM pg_replication_slots WHERE slot_name = '{self.slot}'"
+            )
         if state == "lost" or state and anew:
             self.sql.query(f"SELECT pg_drop_replication_slot('{self.slot}')")
         if state in (None, "lost") or anew:

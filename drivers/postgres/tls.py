@@ -5,6 +5,7 @@ With channel_binding=require, libpq never sends the password, and accepts a serv
 has proved to know the password's verifier. The proof covers the server's certificate, so it cannot
 be relayed, and the certificate needs no authority. A server without one gets a self-signed one.
 """
+
 import os
 
 import driver
@@ -24,8 +25,12 @@ def client_options(version):
     if not driver.wants_tls():
         scram = {"require_auth": "scram-sha-256"} if version >= REQUIRE_AUTH_SINCE else {}
         return {"sslmode": "prefer", "channel_binding": "disable", **scram}
-    return {"sslmode": "verify-ca" if param("ca") else "require", "channel_binding": "require",
-            "sslrootcert": param("ca", NO_FILE), "sslcert": NO_FILE}
+    return {
+        "sslmode": "verify-ca" if param("ca") else "require",
+        "channel_binding": "require",
+        "sslrootcert": param("ca", NO_FILE),
+        "sslcert": NO_FILE,
+    }
 
 
 def is_on(value):
@@ -33,15 +38,19 @@ def is_on(value):
 
 
 def is_set_by_options():
-    return any(word == "-l" or word.startswith(("ssl=", "-cssl=", "--ssl="))
-               for word in param("options", "").split())
+    return any(
+        word == "-l" or word.startswith(("ssl=", "-cssl=", "--ssl="))
+        for word in param("options", "").split()
+    )
 
 
 def keep_certificate(server):
     if not server.has(CERTIFICATE):
         from postgres import client
+
         client.load()  # libpq may come with a newer libcrypto than Python, and only one is loaded
         import certificate
+
         driver.write(server.file(CERTIFICATE), certificate.ecdsa(os.urandom(32)))
     # A copy of a cluster with group access has a mode that the server refuses for a key.
     if os.stat(server.file(CERTIFICATE)).st_mode & 0o077:
@@ -68,5 +77,6 @@ def provide(server):
 
 def may_need_change(server):
     """Whether a running server has no certificate of the administrator in force."""
-    return server.sql.holds("current_setting('ssl') = 'off' OR "
-                            f"current_setting('ssl_cert_file') = '{CERTIFICATE}'")
+    return server.sql.holds(
+        f"current_setting('ssl') = 'off' OR current_setting('ssl_cert_file') = '{CERTIFICATE}'"
+    )

@@ -32,8 +32,10 @@ QUERIES = [
     "PRIMARY KEY `Environment`)",
     "INSERT INTO `Environment` (`Environment`, `Name`, `Value`, `Component_`) "
     "VALUES ('path', '=-*PATH', '[~];[INSTALLDIR]', 'location')",
-    *(f"INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES {row}"
-      for row in (("RemoveEnvironmentStrings", 3300), ("WriteEnvironmentStrings", 5200))),
+    *(
+        f"INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES {row}"
+        for row in (("RemoveEnvironmentStrings", 3300), ("WriteEnvironmentStrings", 5200))
+    ),
     # Others do not reach the privileged part from a console that is not elevated.
     "UPDATE `Property` SET `Value` = 'PREVIOUS;NEWER;INSTALLDIR;DASHBOARD;PURGE' "
     "WHERE `Property` = 'SecureCustomProperties'",
@@ -73,30 +75,47 @@ def contents(options):
     found = {PROGRAMS / program.name: program for program in options.programs}
     found |= {PROGRAMS / "manuals" / f"{page.name}.html": page for page in options.manuals}
     found |= {PROGRAMS / "examples" / path: examples / path for path in files_below(examples)}
-    found |= {(MODULE.parent if path.parts[0] == MODULE.name else PROGRAMS) / path: scripts / path
-              for path in files_below(scripts) if path.suffix not in (".build", ".c")}
+    found |= {
+        (MODULE.parent if path.parts[0] == MODULE.name else PROGRAMS) / path: scripts / path
+        for path in files_below(scripts)
+        if path.suffix not in (".build", ".c")
+    }
     # As failoverd.ps1, PowerShell would run it in place of the program.
     found[PROGRAMS / "completion.ps1"] = ROOT / "scripts/completion/failoverd.ps1"
     found[PROGRAMS / "manuals/manual.css"] = HERE / "manual.css"
     found[PROGRAMS / "licenses/failoverd.txt"] = ROOT / "LICENSE"
     for name in "LICENSE", "LICENSE.txt", "COPYING":
-        found |= {PROGRAMS / "licenses" / f"{library}.txt": path
-                  for library in ("cJSON", "inih", "libmicrohttpd", "libsodium", "libuv")
-                  for path in ROOT.glob(f"subprojects/{library}-*/{name}")}
+        found |= {
+            PROGRAMS / "licenses" / f"{library}.txt": path
+            for library in ("cJSON", "inih", "libmicrohttpd", "libsodium", "libuv")
+            for path in ROOT.glob(f"subprojects/{library}-*/{name}")
+        }
     return found
 
 
 def as_html(page):
-    text = output("mandoc", "-Thtml", "-Ios=failoverd", "-Oman=%N.%S.html,style=manual.css,toc",
-                  page)
+    text = output(
+        "mandoc", "-Thtml", "-Ios=failoverd", "-Oman=%N.%S.html,style=manual.css,toc", page
+    )
     return re.sub(rb'(<a class="Xr")\s+href="(?!failoverd)[^"]*"', rb"\1", text)
 
 
 def sign(options, path):
     if options.sign:
         signed = path.with_stem("signed")
-        output("osslsigncode", "sign", "-h", "sha256", "-n", "failoverd", *options.sign,
-               "-in", path, "-out", signed)
+        output(
+            "osslsigncode",
+            "sign",
+            "-h",
+            "sha256",
+            "-n",
+            "failoverd",
+            *options.sign,
+            "-in",
+            path,
+            "-out",
+            signed,
+        )
         signed.replace(path)
 
 
@@ -122,22 +141,28 @@ def add(parent, tag, **attributes):
 def add_files(product, paths, version):
     """Returns the queries that complete them."""
     _, top, programs = product.getElementsByTagName("Directory")
-    feature, = product.getElementsByTagName("Feature")
+    (feature,) = product.getElementsByTagName("Feature")
     directories = {Path(): top, PROGRAMS: programs}
     for path in paths:
         for above in reversed(path.parents):
             if above not in directories:
-                directories[above] = add(directories[above.parent], "Directory",
-                                         Id=identifier(above), Name=above.name)
+                directories[above] = add(
+                    directories[above.parent], "Directory", Id=identifier(above), Name=above.name
+                )
         name = identifier(path)
-        component = add(directories[path.parent], "Component", Id=name, Guid=code(name),
-                        Win64="yes")
+        component = add(
+            directories[path.parent], "Component", Id=name, Guid=code(name), Win64="yes"
+        )
         add(component, "File", Id=name, Name=path.name, Source=path, KeyPath="yes")
         add(feature, "ComponentRef", Id=name)
     # wixl records no versions, and to Windows Installer any version is newer than none. That of
     # the programs ends in 0, so another build replaces them whatever REINSTALLMODE says.
-    return [f"UPDATE `File` SET `Version` = '{version}.1', `Language` = '1033' "
-            f"WHERE `File` = '{identifier(path)}'" for path in paths if path.suffix == ".exe"]
+    return [
+        f"UPDATE `File` SET `Version` = '{version}.1', `Language` = '1033' "
+        f"WHERE `File` = '{identifier(path)}'"
+        for path in paths
+        if path.suffix == ".exe"
+    ]
 
 
 def add_actions(product):
@@ -148,41 +173,80 @@ def add_actions(product):
         if not name.islower():
             continue
         function = name.removeprefix("rollback.")
-        add(product, "CustomAction", Id=name, BinaryKey="actions", DllEntry="msi_action",
-            Execute="deferred", Impersonate="no")
+        add(
+            product,
+            "CustomAction",
+            Id=name,
+            BinaryKey="actions",
+            DllEntry="msi_action",
+            Execute="deferred",
+            Impersonate="no",
+        )
         # A deferred action sees only the property that has its name.
-        add(product, "CustomAction", Id=f"data.{name}", Property=name, Impersonate="yes",
-            Value=f"{function}|[INSTALLDIR]|[DASHBOARD]")
-        add(step.parentNode, "Custom", Action=f"data.{name}",
-            Sequence=int(step.getAttribute("Sequence")) - 1)
+        add(
+            product,
+            "CustomAction",
+            Id=f"data.{name}",
+            Property=name,
+            Impersonate="yes",
+            Value=f"{function}|[INSTALLDIR]|[DASHBOARD]",
+        )
+        add(
+            step.parentNode,
+            "Custom",
+            Action=f"data.{name}",
+            Sequence=int(step.getAttribute("Sequence")) - 1,
+        )
         if function != name:
-            queries.append(f"UPDATE `CustomAction` SET `Type` = {ROLLBACK} "
-                           f"WHERE `Action` = '{name}'")
+            queries.append(
+                f"UPDATE `CustomAction` SET `Type` = {ROLLBACK} WHERE `Action` = '{name}'"
+            )
     return queries
 
 
 def summary(package, seconds):
     """A table that replaces the random package code and the times of wixl."""
     when = time.strftime("%Y/%m/%d %H:%M:%S", time.gmtime(seconds))
-    return ("PropertyId\tValue\r\ni2\tl255\r\n_SummaryInformation\tPropertyId\r\n"
-            f"9\t{{{package}}}\r\n12\t{when}\r\n13\t{when}\r\n")
+    return (
+        "PropertyId\tValue\r\ni2\tl255\r\n_SummaryInformation\tPropertyId\r\n"
+        f"9\t{{{package}}}\r\n12\t{when}\r\n13\t{when}\r\n"
+    )
 
 
 def build(options, files, work):
     for path, source in (files | {Path("actions.dll"): options.actions}).items():
         stage(options, source, work / path)
     document = minidom.parse(str(HERE / "failoverd.wxs"))
-    product, = document.getElementsByTagName("Product")
+    (product,) = document.getElementsByTagName("Product")
     queries = QUERIES + add_files(product, sorted(files), options.version) + add_actions(product)
     (work / "whole.wxs").write_text(document.toxml())
-    digest = hashlib.sha256(repr(queries).encode() + b"".join(
-        (work / path).read_bytes() for path in files_below(work))).hexdigest()
+    digest = hashlib.sha256(
+        repr(queries).encode() + b"".join((work / path).read_bytes() for path in files_below(work))
+    ).hexdigest()
     (work / "summary.idt").write_text(summary(code(f"package {digest}"), options.time))
-    output("wixl", "--arch", "x64", "-D", f"version={options.version}",
-           "-D", f"family={str(FAMILY).upper()}", "-D", f"product={code(f'product {digest}')}",
-           "-o", "made.msi", "whole.wxs", cwd=work)
-    output("msibuild", "made.msi", "-i", "summary.idt",
-           *(word for query in queries for word in ("-q", query)), cwd=work)
+    output(
+        "wixl",
+        "--arch",
+        "x64",
+        "-D",
+        f"version={options.version}",
+        "-D",
+        f"family={str(FAMILY).upper()}",
+        "-D",
+        f"product={code(f'product {digest}')}",
+        "-o",
+        "made.msi",
+        "whole.wxs",
+        cwd=work,
+    )
+    output(
+        "msibuild",
+        "made.msi",
+        "-i",
+        "summary.idt",
+        *(word for query in queries for word in ("-q", query)),
+        cwd=work,
+    )
     sign(options, work / "made.msi")
     shutil.copyfile(work / "made.msi", options.output)
 
@@ -205,8 +269,10 @@ def main():
         build(options, files, Path(work))
     if options.depfile:
         # With the directories, so that a new file counts.
-        read = {*files.values(), *(path.parent for path in files.values()
-                                   if "windows" in path.parts)}
+        read = {
+            *files.values(),
+            *(path.parent for path in files.values() if "windows" in path.parts),
+        }
         names = " ".join(str(path).replace(" ", r"\ ") for path in sorted(read))
         options.depfile.write_text(f"{options.output}: {names}\n")
 

@@ -11,8 +11,18 @@ import subprocess
 import sys
 from pathlib import Path
 
-from measure import (PORT, PROBE_US, ROOT, Row, move_once, new_cluster, processor_seconds,
-                     record_one, resident_mib, verdict_of)
+from measure import (
+    PORT,
+    PROBE_US,
+    ROOT,
+    Row,
+    move_once,
+    new_cluster,
+    processor_seconds,
+    record_one,
+    resident_mib,
+    verdict_of,
+)
 from beside import BESIDE_MEASUREMENTS
 from cost import measure_crowd, measure_floor, measure_large
 from database import measure_database
@@ -42,27 +52,43 @@ def measure_moves(options):
         verdict_of(cluster)
     details = {"runs": len(outages), "least_ms": min(outages)}
     name = "planned move of an address"
-    return [Row(f"{name}: median", statistics.median(outages), "ms", 1.5, details),
-            Row(f"{name}: worst", max(outages), "ms", 3, details)]
+    return [
+        Row(f"{name}: median", statistics.median(outages), "ms", 1.5, details),
+        Row(f"{name}: worst", max(outages), "ms", 3, details),
+    ]
 
 
 def measure_cost(timing, bound_percent, options):
     with Lab() as lab:
         cluster = new_cluster(lab, timing)
-        cluster.pass_time(2)    # the first announcements and the last of the start
+        cluster.pass_time(2)  # the first announcements and the last of the start
         pids = {name: member.daemon.with_starter() for name, member in cluster.members.items()}
         before = {name: sum(map(processor_seconds, both)) for name, both in pids.items()}
         start = boottime()
         cluster.pass_time(options.seconds)
         passed = boottime() - start
-        used = {name: (sum(map(processor_seconds, both)) - before[name]) / passed * 100
-                for name, both in pids.items()}
+        used = {
+            name: (sum(map(processor_seconds, both)) - before[name]) / passed * 100
+            for name, both in pids.items()
+        }
         resident = {name: sum(map(resident_mib, both)) for name, both in pids.items()}
         verdict_of(cluster)
-    return [Row(f"resident memory, {timing}: largest member", max(resident.values()), "MiB", 8,
-                {name: round(value, 2) for name, value in resident.items()}),
-            Row(f"processor, {timing}: busiest member", max(used.values()), "% core", bound_percent,
-                {name: round(value, 4) for name, value in used.items()})]
+    return [
+        Row(
+            f"resident memory, {timing}: largest member",
+            max(resident.values()),
+            "MiB",
+            8,
+            {name: round(value, 2) for name, value in resident.items()},
+        ),
+        Row(
+            f"processor, {timing}: busiest member",
+            max(used.values()),
+            "% core",
+            bound_percent,
+            {name: round(value, 4) for name, value in used.items()},
+        ),
+    ]
 
 
 def disturb(cluster, seconds, begin):
@@ -73,8 +99,12 @@ def disturb(cluster, seconds, begin):
     cluster.pass_time(max(0.0, seconds - (boottime() - since)))
     changes = len(prober.changes(since))
     # By the words of proto/explain/decision.c.
-    ended = sum(line.count("lease expired at epoch") for name in cluster.members
-                for when, line in cluster.members[name].daemon.lines if when >= since)
+    ended = sum(
+        line.count("lease expired at epoch")
+        for name in cluster.members
+        for when, line in cluster.members[name].daemon.lines
+        if when >= since
+    )
     longest = max([o["ms"] for o in prober.outages(since)], default=0.0)
     return changes, ended, longest
 
@@ -93,17 +123,31 @@ def measure_flood(options):
             told = {}
 
             def flood():
-                program = attacker.start("flood", [
-                    paths.tool("flood"), FLOOD_RATE, options.flood_seconds, template, source,
-                    target])
+                program = attacker.start(
+                    "flood",
+                    [
+                        paths.tool("flood"),
+                        FLOOD_RATE,
+                        options.flood_seconds,
+                        template,
+                        source,
+                        target,
+                    ],
+                )
                 program.wait_end(options.flood_seconds * 10)
                 told.update(json.loads(program.text()))
+
             changes, ended, longest = disturb(cluster, options.flood_seconds, flood)
             verdict_of(cluster)
-        details = {"per_second": told["per_second"], "seconds": told["seconds"],
-                   "longest_silence_ms": longest}
-        rows += [Row(f"flood, {kind}: takeovers", changes, "", 0, details),
-                 Row(f"flood, {kind}: ended leases", ended, "", 0, details)]
+        details = {
+            "per_second": told["per_second"],
+            "seconds": told["seconds"],
+            "longest_silence_ms": longest,
+        }
+        rows += [
+            Row(f"flood, {kind}: takeovers", changes, "", 0, details),
+            Row(f"flood, {kind}: ended leases", ended, "", 0, details),
+        ]
     return rows
 
 
@@ -127,8 +171,11 @@ def measure_calm(options):
         changes, ended, longest = disturb(cluster, options.calm_seconds, lambda: None)
         verdict_of(cluster)
     name = f"undisturbed, {options.calm_seconds} s, {options.timing}"
-    return [Row(f"{name}: takeovers", changes, "", 0), Row(f"{name}: ended leases", ended, "", 0),
-            Row(f"{name}: longest silence", longest, "ms")]
+    return [
+        Row(f"{name}: takeovers", changes, "", 0),
+        Row(f"{name}: ended leases", ended, "", 0),
+        Row(f"{name}: longest silence", longest, "ms"),
+    ]
 
 
 MEASUREMENTS = {
@@ -164,42 +211,71 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 #: Likewise; they need --other.
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
-ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows,
-        "replicated-move": measure_replicated_moves,
-        "windows-move": measure_windows_move, "calm": measure_calm, "clients": measure_clients,
-        "database": measure_database}
+ROWS = {
+    **MEASUREMENTS,
+    **PEERS,
+    **BESIDE,
+    "death": measure_death,
+    "windows": measure_windows,
+    "replicated-move": measure_replicated_moves,
+    "windows-move": measure_windows_move,
+    "calm": measure_calm,
+    "clients": measure_clients,
+    "database": measure_database,
+}
 
 
 def parse():
     parser = argparse.ArgumentParser(prog="scripts/bench", description=__doc__.split("\n\n")[0])
-    parser.add_argument("rows", nargs="*", metavar="ROW", help=", ".join(MEASUREMENTS) +
-                        "; and only if asked for: peers (failoverd beside keepalived, ucarp and "
-                        "Pacemaker), or some of it: " + ", ".join(PEERS) +
-                        "; beside (this build beside another), or some of it: " +
-                        ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
-                        "clients (that wait on a TCP connection, beside keepalived; as root); "
-                        "database (PostgreSQL, beside Patroni; boots containers, as root); "
-                        "replicated-move (PostgreSQL and Redis, beside another build; as root); "
-                        "windows (under wine); windows-move (likewise, beside another "
-                        "failoverd.exe); calm (half an hour without a fault)")
-    parser.add_argument("--other", type=Path, metavar="PROGRAM",
-                        help="the failoverd of beside, replicated-move or windows-move")
+    parser.add_argument(
+        "rows",
+        nargs="*",
+        metavar="ROW",
+        help=", ".join(MEASUREMENTS)
+        + "; and only if asked for: peers (failoverd beside keepalived, ucarp and "
+        "Pacemaker), or some of it: "
+        + ", ".join(PEERS)
+        + "; beside (this build beside another), or some of it: "
+        + ", ".join(BESIDE)
+        + "; death (of a unit; boots a container, as root); "
+        "clients (that wait on a TCP connection, beside keepalived; as root); "
+        "database (PostgreSQL, beside Patroni; boots containers, as root); "
+        "replicated-move (PostgreSQL and Redis, beside another build; as root); "
+        "windows (under wine); windows-move (likewise, beside another "
+        "failoverd.exe); calm (half an hour without a fault)",
+    )
+    parser.add_argument(
+        "--other",
+        type=Path,
+        metavar="PROGRAM",
+        help="the failoverd of beside, replicated-move or windows-move",
+    )
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
-    parser.add_argument("--runs", type=int,
-                        help="of what is done again and again (takeovers and moves 30, faults 20, "
-                        "restarts 50, peers 10)")
-    parser.add_argument("--timing", choices=("lan", "fast", "ultra"), default="lan",
-                        help="of the rows about faults, restarts, losses and calm (lan)")
-    parser.add_argument("--gate", choices=("auto", "off"), default="auto",
-                        help="the packet gate in the rows about faults (auto)")
+    parser.add_argument(
+        "--runs",
+        type=int,
+        help="of what is done again and again (takeovers and moves 30, faults 20, "
+        "restarts 50, peers 10)",
+    )
+    parser.add_argument(
+        "--timing",
+        choices=("lan", "fast", "ultra"),
+        default="lan",
+        help="of the rows about faults, restarts, losses and calm (lan)",
+    )
+    parser.add_argument(
+        "--gate",
+        choices=("auto", "off"),
+        default="auto",
+        help="the packet gate in the rows about faults (auto)",
+    )
     parser.add_argument("--starve-seconds", type=int, default=60, help="of each want (60)")
     parser.add_argument("--seconds", type=int, default=30, help="of memory and processor (30)")
     parser.add_argument("--flood-seconds", type=int, default=20, help="of each flood (20)")
     parser.add_argument("--loss-seconds", type=int, default=60, help="of each loss (60)")
     parser.add_argument("--calm-seconds", type=int, default=1800, help="of calm (1800)")
     options = parser.parse_args()
-    options.rows = [name for row in options.rows or MEASUREMENTS
-                    for name in GROUPS.get(row, [row])]
+    options.rows = [name for row in options.rows or MEASUREMENTS for name in GROUPS.get(row, [row])]
     if options.other is None and {*BESIDE, "replicated-move", "windows-move"} & set(options.rows):
         parser.error("that row needs --other with the program of another build")
     unknown = [row for row in options.rows if row not in ROWS]
@@ -209,8 +285,9 @@ def parse():
 
 
 def commit():
-    done = subprocess.run(["git", "-C", str(ROOT), "describe", "--always", "--dirty"],
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        ["git", "-C", str(ROOT), "describe", "--always", "--dirty"], capture_output=True, text=True
+    )
     return done.stdout.strip() or "unknown"
 
 
@@ -233,8 +310,17 @@ def main():
         if not options.json:
             print("\n".join(row.as_text() for row in found), flush=True)
     if options.json:
-        print(json.dumps({"commit": commit(), "machine": platform.platform(),
-                          "rows": [row.as_json() for row in rows], "failures": failures}, indent=2))
+        print(
+            json.dumps(
+                {
+                    "commit": commit(),
+                    "machine": platform.platform(),
+                    "rows": [row.as_json() for row in rows],
+                    "failures": failures,
+                },
+                indent=2,
+            )
+        )
     sys.exit(0 if not failures and all(row.holds for row in rows) else 1)
 
 

@@ -9,8 +9,17 @@ from pathlib import Path
 
 from cost import SETTLE_S, SHAPES, floor, traffic
 from many import ROLES, gathered, many_cluster, outage_once
-from measure import (PORT, PROBE_US, VIP, Row, move_once, processor_seconds, record_one,
-                     resident_mib, verdict_of)
+from measure import (
+    PORT,
+    PROBE_US,
+    VIP,
+    Row,
+    move_once,
+    processor_seconds,
+    record_one,
+    resident_mib,
+    verdict_of,
+)
 from takeovers import Failures
 
 from lab import Cluster, Lab, Role, boottime, paths
@@ -51,16 +60,25 @@ def compared(name, pairs, unit, percent=BOUND_PERCENT):
     """Two rows with the medians of (other, this) pairs."""
     other, this = zip(*pairs)
     bound = round(statistics.median(other) * (1 + percent / 100), 3)
-    return [Row(f"{name}: {build}", statistics.median(values), unit, limit,
-                {"runs": len(values), "worst": round(max(values), 3)})
-            for build, values, limit in (("other build", other, None), ("this one", this, bound))]
+    return [
+        Row(
+            f"{name}: {build}",
+            statistics.median(values),
+            unit,
+            limit,
+            {"runs": len(values), "worst": round(max(values), 3)},
+        )
+        for build, values, limit in (("other build", other, None), ("this one", this, bound))
+    ]
 
 
 def measure_moves(options):
     """A host on which anything listens has to look for connections before the address goes."""
+
     def moves(name, clusters):
-        return compared(name, [list(map(move_once, clusters)) for _ in range(options.runs or 30)],
-                        "ms")
+        return compared(
+            name, [list(map(move_once, clusters)) for _ in range(options.runs or 30)], "ms"
+        )
 
     with both(options, "lan") as clusters:
         for cluster in clusters:
@@ -84,8 +102,10 @@ def measure_takeovers(options):
 
 def of_members(clusters, read):
     """For each cluster and member, its processes together."""
-    return [[sum(map(read, member.daemon.with_starter())) for member in cluster.members.values()]
-            for cluster in clusters]
+    return [
+        [sum(map(read, member.daemon.with_starter())) for member in cluster.members.values()]
+        for cluster in clusters
+    ]
 
 
 def busiest_percent(clusters, meanwhile):
@@ -96,8 +116,10 @@ def busiest_percent(clusters, meanwhile):
 
 
 def idle_percent(clusters, options):
-    return [busiest_percent(clusters, lambda: clusters[0].pass_time(options.seconds / 5))
-            for _ in range(5)]
+    return [
+        busiest_percent(clusters, lambda: clusters[0].pass_time(options.seconds / 5))
+        for _ in range(5)
+    ]
 
 
 def measure_cost(options):
@@ -122,6 +144,7 @@ def one_by_one(options, measure, *shape):
     """For clusters so large that the machine has no room for two. Pairs up what `measure` lists
     for each build; the order is such that a drift of the machine hits both alike. `shape` is for
     many_cluster."""
+
     def of(program):
         with Lab(is_in_memory=True) as lab:
             cluster = many_cluster(lab, *shape, program=program)
@@ -129,6 +152,7 @@ def one_by_one(options, measure, *shape):
             if program == paths.FAILOVERD:
                 verdict_of(cluster)
             return found
+
     first, second = of(options.other), of(paths.FAILOVERD)
     third, fourth = of(paths.FAILOVERD), of(options.other)
     return list(zip(first + fourth, second + third))
@@ -139,7 +163,7 @@ def measure_scale(options):
         (before, _), since = traffic(cluster), boottime()
         percents = idle_percent([cluster], options)
         rate = (traffic(cluster)[0] - before) / (boottime() - since) / 1000
-        return [(used, rate) for used, in percents]
+        return [(used, rate) for (used,) in percents]
 
     def at_rest(cluster):
         cluster.pass_time(SETTLE_S)
@@ -149,8 +173,9 @@ def measure_scale(options):
     for shape in SHAPES:
         pairs = one_by_one(options, at_rest, *shape)
         for place, (what, unit) in enumerate([("processor", "% core"), ("traffic", "kB/s")]):
-            rows += compared(f"{what}, {shape}",
-                             [(other[place], this[place]) for other, this in pairs], unit)
+            rows += compared(
+                f"{what}, {shape}", [(other[place], this[place]) for other, this in pairs], unit
+            )
         rows += floor(options, shape)
     return rows
 
@@ -158,8 +183,10 @@ def measure_scale(options):
 def measure_storm(options):
     def outages(cluster):
         return [outage_once(gathered(cluster), ROLES)[0] for _ in range(options.runs or 5)]
-    return compared(f"power-off, {ROLES} roles, fast", one_by_one(options, outages, ROLES, "fast"),
-                    "ms")
+
+    return compared(
+        f"power-off, {ROLES} roles, fast", one_by_one(options, outages, ROLES, "fast"), "ms"
+    )
 
 
 def flooder(cluster):
@@ -174,14 +201,19 @@ def flooder(cluster):
         sent = json.loads(attacker.run(words)[1])["sent"]
         used = of_members([cluster], processor_seconds)[0][0] - before
         return used / (sent / BAD_TAGS_PER_S) * 100
+
     return flood
 
 
 def measure_flood(options):
     with both(options, "lan") as clusters:
         floods = list(map(flooder, clusters))
-        return compared(f"{BAD_TAGS_PER_S} wrong tags a second",
-                        [[flood() for flood in floods] for _ in range(5)], "% core", 0)
+        return compared(
+            f"{BAD_TAGS_PER_S} wrong tags a second",
+            [[flood() for flood in floods] for _ in range(5)],
+            "% core",
+            0,
+        )
 
 
 BESIDE_MEASUREMENTS = {

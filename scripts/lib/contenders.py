@@ -22,8 +22,11 @@ from lab.programs import equip, unpack
 
 ADDRESS = VIP.split("/", maxsplit=1)[0]
 NODES = {"alpha": 11, "beta": 12}
-PACKAGES = ("keepalived", "ucarp",
-            "corosync pacemaker pacemaker-cli-utils pacemaker-resource-agents resource-agents")
+PACKAGES = (
+    "keepalived",
+    "ucarp",
+    "corosync pacemaker pacemaker-cli-utils pacemaker-resource-agents resource-agents",
+)
 #: Of what is to be ready again after a fault, on a busy machine.
 READY_S = 60
 
@@ -177,13 +180,30 @@ class Pair:
 
     def wait_ready(self):
         """Until one node has the address and the other could take it."""
-        self.lab.wait_for(self.is_ready, READY_S, lambda: "one owner and one standby: " + "\n".join(
-            f"{name}: {daemon.text()[-1500:]}" for name, daemon in self.daemons.items()))
+        self.lab.wait_for(
+            self.is_ready,
+            READY_S,
+            lambda: (
+                "one owner and one standby: "
+                + "\n".join(
+                    f"{name}: {daemon.text()[-1500:]}" for name, daemon in self.daemons.items()
+                )
+            ),
+        )
 
     def states(self, mark):
         """What each daemon has last said after this mark."""
-        return {name: next((line.split(mark)[1].split()[0] for _, line in reversed(daemon.lines)
-                            if mark in line), None) for name, daemon in self.daemons.items()}
+        return {
+            name: next(
+                (
+                    line.split(mark)[1].split()[0]
+                    for _, line in reversed(daemon.lines)
+                    if mark in line
+                ),
+                None,
+            )
+            for name, daemon in self.daemons.items()
+        }
 
     def verify(self):
         """That nothing happened which must never happen; these promise nothing about that."""
@@ -192,10 +212,13 @@ class Pair:
 class Keepalived(Pair):
     def start(self, host):
         file = self.lab.directory / f"{host.name}.conf"
-        file.write_text(KEEPALIVED.format(address=VIP, priority=PRIORITIES[host.name],
-                                          **self.settings))
-        return host.start("keepalived", ["keepalived", "--dont-fork", "--log-console", "--vrrp",
-                                         "--use-file", file])
+        file.write_text(
+            KEEPALIVED.format(address=VIP, priority=PRIORITIES[host.name], **self.settings)
+        )
+        return host.start(
+            "keepalived",
+            ["keepalived", "--dont-fork", "--log-console", "--vrrp", "--use-file", file],
+        )
 
     def move(self, owner, _other):
         must(self.hosts[owner], "echo -50 >/run/lowered")
@@ -214,13 +237,27 @@ class Ucarp(Pair):
 
     def start(self, host):
         for name, verb in (("up", "add"), ("down", "del")):
-            must(host, f'echo "#!/bin/sh\nexec ip addr {verb} {VIP} dev eth0" >/etc/vip-{name}; '
-                 f"chmod +x /etc/vip-{name}")
-        return host.start("ucarp", [
-            "ucarp", "--interface=eth0", f"--srcip=10.77.0.{NODES[host.name]}", "--vhid=51",
-            "--pass=lab", f"--addr={ADDRESS}", "--upscript=/etc/vip-up",
-            "--downscript=/etc/vip-down", "--neutral", "--shutdown",
-            *(f"--{name}={value}" for name, value in self.settings.items())])
+            must(
+                host,
+                f'echo "#!/bin/sh\nexec ip addr {verb} {VIP} dev eth0" >/etc/vip-{name}; '
+                f"chmod +x /etc/vip-{name}",
+            )
+        return host.start(
+            "ucarp",
+            [
+                "ucarp",
+                "--interface=eth0",
+                f"--srcip=10.77.0.{NODES[host.name]}",
+                "--vhid=51",
+                "--pass=lab",
+                f"--addr={ADDRESS}",
+                "--upscript=/etc/vip-up",
+                "--downscript=/etc/vip-down",
+                "--neutral",
+                "--shutdown",
+                *(f"--{name}={value}" for name, value in self.settings.items()),
+            ],
+        )
 
     def move(self, owner, _other):
         self.daemons[owner].kill(signal.SIGUSR2)
@@ -241,16 +278,22 @@ class Pacemaker(Pair):
         return host.start("pacemaker", ["sh", "-c", PACEMAKER])
 
     def kill_worker(self, name):
-        send([pid for pid in self.processes(name) if name_of(pid).startswith("pacemaker-contr")],
-             signal.SIGKILL)
+        send(
+            [pid for pid in self.processes(name) if name_of(pid).startswith("pacemaker-contr")],
+            signal.SIGKILL,
+        )
 
     def _wait_online(self):
         self.lab.wait_for(self._are_online, READY_S, "both nodes of pacemaker are online")
 
     def _are_online(self):
         views = [host.run(["crm_mon", "--one-shot", "--as-xml"])[1] for host in self.hosts.values()]
-        return all(view.count('online="true"') == 2 and 'with_quorum="true"' in view
-                   and 'pending="true"' not in view for view in views)
+        return all(
+            view.count('online="true"') == 2
+            and 'with_quorum="true"' in view
+            and 'pending="true"' not in view
+            for view in views
+        )
 
     def move(self, owner, other):
         must(self.hosts[owner], f"crm_resource --resource web --move --node {other}")
@@ -267,11 +310,12 @@ class Failoverd:
 
     def __init__(self, lab, timing, **vip_keys):
         self.lab = lab
-        self.cluster = Cluster(lab, nodes=2, witnesses=1, timing=timing,
-                               roles=[Role("web", VIP, vip_keys=vip_keys)])
+        self.cluster = Cluster(
+            lab, nodes=2, witnesses=1, timing=timing, roles=[Role("web", VIP, vip_keys=vip_keys)]
+        )
         self.switch = self.cluster.switch
         self.power_off, self.power_on = self.cluster.power_off, self.cluster.power_on
-        self.cluster.may_stand_in_silence = True    # only answers are compared
+        self.cluster.may_stand_in_silence = True  # only answers are compared
         self.cluster.start_all()
         self.cluster.wait_up("web")
 

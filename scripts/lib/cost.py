@@ -26,6 +26,7 @@ START_S = 25
 
 class Shape(NamedTuple):
     """The arguments of many_cluster."""
+
     roles: int
     timing: str
     witnesses: int
@@ -36,17 +37,24 @@ class Shape(NamedTuple):
         return f"{self.nodes + self.witnesses} members, {roles}{self.timing}"
 
 
-SHAPES = [Shape(ROLES, "lan", 0, 16), Shape(ROLES, "fast", 0, 5), Shape(1, "fast", 0, 5),
-          Shape(1, "fast", 11, 5), Shape(1, "fast", 1, 2)]
+SHAPES = [
+    Shape(ROLES, "lan", 0, 16),
+    Shape(ROLES, "fast", 0, 5),
+    Shape(1, "fast", 0, 5),
+    Shape(1, "fast", 11, 5),
+    Shape(1, "fast", 1, 2),
+]
 
 
 def busiest_percent(groups, wait, seconds):
     """Of each of some spans of time; `groups` has the processes of each member."""
+
     def once():
         before, since = [sum(map(processor_seconds, pids)) for pids in groups], boottime()
         wait(seconds / RUNS)
         used = [sum(map(processor_seconds, pids)) - was for pids, was in zip(groups, before)]
         return max(used) / (boottime() - since) * 100
+
     return [once() for _ in range(RUNS)]
 
 
@@ -83,9 +91,15 @@ def floor(options, shape):
         addresses = {name: cluster.switch.ports[name][0].ipv4 for name in cluster.members}
         for name in cluster.members:
             cluster.end_daemon(name)
-        groups = [[member.host.start("chatter", words + [
-            address for other, address in addresses.items() if other != name]).pid]
-            for name, member in cluster.members.items()]
+        groups = [
+            [
+                member.host.start(
+                    "chatter",
+                    words + [address for other, address in addresses.items() if other != name],
+                ).pid
+            ]
+            for name, member in cluster.members.items()
+        ]
         cluster.pass_time(5 * cluster.heartbeat)
         used = busiest_percent(groups, cluster.pass_time, options.seconds)
     return median_and_worst(f"datagrams alone, {shape}", used, "% core")
@@ -101,13 +115,30 @@ def start_witness(lab, host):
     public = host.run([paths.FAILOVERD, "keygen", "--out", key])[1].split()[0]
     clusters.mkdir()
     host.run([paths.tool("crowd"), "write", clusters, CLUSTERS, public, PORT])
-    daemon = Daemon(host, "witness", run, [
-        paths.FAILOVERD, "run", "--clusters", clusters, "--key", key, "--log-level", "warning",
-        "--state-dir", lab.directory / "state", "--run-dir", run])
+    daemon = Daemon(
+        host,
+        "witness",
+        run,
+        [
+            paths.FAILOVERD,
+            "run",
+            "--clusters",
+            clusters,
+            "--key",
+            key,
+            "--log-level",
+            "warning",
+            "--state-dir",
+            lab.directory / "state",
+            "--run-dir",
+            run,
+        ],
+    )
 
     def has_all():
         text = host.run([paths.FAILOVERD, "status", "--run-dir", run])[1]
         return f"witness of {CLUSTERS} clusters" in text
+
     host.news.wait_for(has_all, 120, "the witness has read all files")
     return daemon, public
 
@@ -119,12 +150,14 @@ def measure_crowd(options):
         daemon, public = start_witness(lab, host)
         pids = daemon.with_starter()
         seconds = START_S + options.seconds + 2
-        crowd = host.start("crowd", [paths.tool("crowd"), "run", CLUSTERS, public, PORT, seconds,
-                                     MOVES_PER_S])
+        crowd = host.start(
+            "crowd", [paths.tool("crowd"), "run", CLUSTERS, public, PORT, seconds, MOVES_PER_S]
+        )
 
         def wait(span):
             end = boottime() + span
             host.news.wait_for(lambda: boottime() >= end, span + 1, "time passes")
+
         crowd.wait_line("ready", 60)
         wait(START_S)
         used = busiest_percent([pids], wait, options.seconds)
@@ -133,8 +166,10 @@ def measure_crowd(options):
             raise LabError(crowd.text())
         told = json.loads(crowd.lines[-1][1])
     name = f"witness of {CLUSTERS} clusters, lan"
-    return [*median_and_worst(f"{name}: processor", used, "% core", worst=100),
-            Row(f"{name}: memory of each", each, "KiB", 64),
-            Row(f"{name}: without its vote", CLUSTERS - told["votes"], "", MOVES_PER_S, told),
-            Row(f"{name}: a vote, median", told["vote_median_ms"], "ms"),
-            Row(f"{name}: pages refused", told["stale"], "", 0)]
+    return [
+        *median_and_worst(f"{name}: processor", used, "% core", worst=100),
+        Row(f"{name}: memory of each", each, "KiB", 64),
+        Row(f"{name}: without its vote", CLUSTERS - told["votes"], "", MOVES_PER_S, told),
+        Row(f"{name}: a vote, median", told["vote_median_ms"], "ms"),
+        Row(f"{name}: pages refused", told["stale"], "", 0),
+    ]

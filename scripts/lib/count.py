@@ -32,8 +32,11 @@ def count_program(result, output):
     found = CHECK_SUMMARY.findall(output)
     checks = sum(int(f[0]) for f in found)
     bad = sum(int(f[1]) + int(f[2]) for f in found)
-    why = [reason or more for reason, times, more in SKIPPED.findall(output)
-           for _ in range(int(times or 1))]
+    why = [
+        reason or more
+        for reason, times, more in SKIPPED.findall(output)
+        for _ in range(int(times or 1))
+    ]
     summary = PYTEST_SUMMARY.search(output)
     if summary is not None:
         said = {word: int(number) for number, word in re.findall(r"(\d+) (\w+)", summary[0])}
@@ -42,15 +45,16 @@ def count_program(result, output):
     if result == "SKIP":
         return 0, 0, why or [WHY_NOT]
     if result not in ("OK", "EXPECTEDFAIL"):
-        bad = max(bad, 1)   # it crashed or ran out of time
+        bad = max(bad, 1)  # it crashed or ran out of time
     return max((checks or 1) - bad - len(why), 0), bad, why
 
 
 def settle(name, why, names):
     """(failed, skipped) of the tests of that name that were skipped for these reasons."""
     here = [reason for reason in why if not skips.excused(reason)]
-    names += [f"failed: {name}: skipped, though this machine can run it: {reason}"
-              for reason in here]
+    names += [
+        f"failed: {name}: skipped, though this machine can run it: {reason}" for reason in here
+    ]
     names += [f"skipped: {name}: {reason}" for reason in why if reason not in here]
     return len(here), len(why) - len(here)
 
@@ -58,8 +62,10 @@ def settle(name, why, names):
 def words_of(output):
     """What a program that failed said: the failures of Check, or its last words."""
     lines = output.splitlines()
-    return [f"    {line}" for line in
-            [line for line in lines if CHECK_FAILURE.search(line)] or lines[-LAST_WORDS:]]
+    return [
+        f"    {line}"
+        for line in [line for line in lines if CHECK_FAILURE.search(line)] or lines[-LAST_WORDS:]
+    ]
 
 
 def count_meson(file, names):

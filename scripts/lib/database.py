@@ -31,8 +31,13 @@ SPREAD_S = 1
 AFTER_S = 0.5
 PEER_UNITS = ("etcd.service", "patroni.service")
 #: The least values that Patroni's "Dynamic Configuration Settings" allow.
-PATRONI = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3, "synchronous_mode": True,
-           "postgresql": {"use_pg_rewind": True, "parameters": {"shared_buffers": "16MB"}}}
+PATRONI = {
+    "ttl": 20,
+    "loop_wait": 1,
+    "retry_timeout": 3,
+    "synchronous_mode": True,
+    "postgresql": {"use_pg_rewind": True, "parameters": {"shared_buffers": "16MB"}},
+}
 
 
 class Failoverd(DatabaseCluster):
@@ -57,8 +62,9 @@ class Patroni(DatabaseMachines):
             self.mask(name, "postgresql@.service")
             write(self.upper(name), "etc/patroni/config.yml", json.dumps(self._patroni(name)))
         self.start(*self.members)
-        self.ledger.start(self.address(self.wait_in_sync()), map(self.address, self.nodes),
-                          **WRITERS)
+        self.ledger.start(
+            self.address(self.wait_in_sync()), map(self.address, self.nodes), **WRITERS
+        )
 
     def _wait_booted(self, name):
         pass
@@ -66,47 +72,89 @@ class Patroni(DatabaseMachines):
     def _etcd(self, name):
         peers = {other: f"http://{self.address(other)}:2380" for other in self.members}
         clients = f"http://{self.address(name)}:2379"
-        return "".join(f"ETCD_{key}={value}\n" for key, value in {
-            "NAME": name, "INITIAL_CLUSTER": ",".join(map("=".join, peers.items())),
-            "LISTEN_PEER_URLS": peers[name], "INITIAL_ADVERTISE_PEER_URLS": peers[name],
-            "LISTEN_CLIENT_URLS": clients, "ADVERTISE_CLIENT_URLS": clients}.items())
+        return "".join(
+            f"ETCD_{key}={value}\n"
+            for key, value in {
+                "NAME": name,
+                "INITIAL_CLUSTER": ",".join(map("=".join, peers.items())),
+                "LISTEN_PEER_URLS": peers[name],
+                "INITIAL_ADVERTISE_PEER_URLS": peers[name],
+                "LISTEN_CLIENT_URLS": clients,
+                "ADVERTISE_CLIENT_URLS": clients,
+            }.items()
+        )
 
     def _patroni(self, name):
         own = self.address(name)
         return {
-            "scope": "lab", "name": name,
+            "scope": "lab",
+            "name": name,
             "restapi": {"listen": f"{own}:8008", "connect_address": f"{own}:8008"},
             # Its own member of etcd fails only together with it.
             "etcd3": {"hosts": [f"{own}:2379"], "use_proxies": True},
             "bootstrap": {"dcs": PATRONI},
             "postgresql": {
-                "listen": "*:5432", "connect_address": f"{own}:5432",
+                "listen": "*:5432",
+                "connect_address": f"{own}:5432",
                 "data_dir": f"/{HOME}/patroni",
                 "bin_dir": f"/usr/lib/postgresql/{self.layers.version}/bin",
                 "pg_hba": ["local all all trust", "host replication all samenet trust", TRUST],
-                "authentication": {"superuser": {"username": "postgres"},
-                                   "replication": {"username": "replicator"}}}}
+                "authentication": {
+                    "superuser": {"username": "postgres"},
+                    "replication": {"username": "replicator"},
+                },
+            },
+        }
 
     def _ask(self, name, path, *words):
         return subprocess.run(
-            ["nsenter", "-n", "-t", str(self.client.pid), "curl", "-s", "-m", "30", "--noproxy",
-             "*", *words, f"http://{self.address(name)}:8008/{path}"],
-            capture_output=True, text=True).stdout
+            [
+                "nsenter",
+                "-n",
+                "-t",
+                str(self.client.pid),
+                "curl",
+                "-s",
+                "-m",
+                "30",
+                "--noproxy",
+                "*",
+                *words,
+                f"http://{self.address(name)}:8008/{path}",
+            ],
+            capture_output=True,
+            text=True,
+        ).stdout
 
     def wait_in_sync(self):
         def look():
             self.pass_time(0.2)
             members = json.loads(self._ask("alpha", "cluster") or "{}").get("members", [])
             roles = {each["role"]: each["name"] for each in members if each.get("timeline")}
-            return "sync_standby" in roles and "leader" in roles and self.ledger.sql(
-                self.address(roles["leader"]), "SELECT sync_state FROM pg_stat_replication "
-                "WHERE state = 'streaming'") == ["sync"] and roles["leader"]
-        return self.wait_for(look, lambda: "Patroni has a synchronous standby:\n" + "".join(
-            self.log(name, "patroni")[-2000:] for name in self.nodes), 120)
+            return (
+                "sync_standby" in roles
+                and "leader" in roles
+                and self.ledger.sql(
+                    self.address(roles["leader"]),
+                    "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming'",
+                )
+                == ["sync"]
+                and roles["leader"]
+            )
+
+        return self.wait_for(
+            look,
+            lambda: (
+                "Patroni has a synchronous standby:\n"
+                + "".join(self.log(name, "patroni")[-2000:] for name in self.nodes)
+            ),
+            120,
+        )
 
     def switch_over(self, primary, standby):
-        said = self._ask(primary, "switchover", "-d",
-                         json.dumps({"leader": primary, "candidate": standby}))
+        said = self._ask(
+            primary, "switchover", "-d", json.dumps({"leader": primary, "candidate": standby})
+        )
         if "Successfully" not in said:
             raise LabError(f"Patroni: {said}")
 
@@ -132,7 +180,7 @@ FAULTS = {"switchover": switch_over, "power cut": lose_primary, "standby lost": 
 def silence_ms(cluster, fault):
     """`fault` returns the node that writes afterwards, and the one that is off."""
     primary = cluster.wait_in_sync()
-    standby, = set(cluster.nodes) - {primary}
+    (standby,) = set(cluster.nodes) - {primary}
     cluster.ledger.wait_commit(boottime() + random.uniform(0, SPREAD_S), primary)
     since = boottime()
     survivor, lost = fault(cluster, primary, standby)
@@ -148,8 +196,10 @@ def measure(make, runs):
     """For each fault its silences, and the lease."""
     with Lab() as lab, contextlib.closing(make(lab)) as cluster:
         cluster.begin()
-        times = {name: [silence_ms(cluster, fault) for _ in range(runs)]
-                 for name, fault in FAULTS.items()}
+        times = {
+            name: [silence_ms(cluster, fault) for _ in range(runs)]
+            for name, fault in FAULTS.items()
+        }
         if found := cluster.ledger.violations(cluster.address(cluster.wait_in_sync())):
             raise LabError(f"what must never happen: {found}")
     return times, 1000 * cluster.lease
@@ -159,17 +209,26 @@ def measure_database(options):
     if reason := why_impossible():
         raise LabError(reason)
     with Lab() as place:
-        layers = make_database(place.directory, "systemd-patroni",
-                               ("patroni", "python3-etcd", "etcd-server"))
-        own = {timing: measure(lambda lab: Failoverd(lab, layers, timing=timing),
-                               options.runs or RUNS) for timing in ("lan", "fast")}
+        layers = make_database(
+            place.directory, "systemd-patroni", ("patroni", "python3-etcd", "etcd-server")
+        )
+        own = {
+            timing: measure(lambda lab: Failoverd(lab, layers, timing=timing), options.runs or RUNS)
+            for timing in ("lan", "fast")
+        }
         peer, _ = measure(lambda lab: Patroni(lab, layers), options.runs or PEER_RUNS)
-    rows = [row for name, times in peer.items()
-            for row in median_and_worst(f"Patroni, {name}", times, "ms")]
+    rows = [
+        row
+        for name, times in peer.items()
+        for row in median_and_worst(f"Patroni, {name}", times, "ms")
+    ]
     for timing, (found, lease) in own.items():
         shares = {"switchover": 4, "power cut": {"lan": 6, "fast": 20}[timing]}
         for name, times in found.items():
-            bounds = [round(statistics.median(peer[name]) / shares[name])] if name in shares else [
-                lease + 200] * 2
+            bounds = (
+                [round(statistics.median(peer[name]) / shares[name])]
+                if name in shares
+                else [lease + 200] * 2
+            )
             rows += median_and_worst(f"failoverd, {timing}, {name}", times, "ms", *bounds)
     return rows

@@ -13,13 +13,22 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/systemd")]
 
 import nodes  # noqa: E402
-from lab import (SHORTEST_MS, Cluster, Lab, LabError, Role, boottime,  # noqa: E402
-                 enter_user_namespace, paths, why_impossible)
+from lab import (
+    SHORTEST_MS,
+    Cluster,
+    Lab,
+    LabError,
+    Role,
+    boottime,  # noqa: E402
+    enter_user_namespace,
+    paths,
+    why_impossible,
+)
 from nodes import database  # noqa: E402
 
 PAGE_PORT = 80
 ADDRESS = "10.77.0.100"
-TICK = 0.1      # one character of the picture
+TICK = 0.1  # one character of the picture
 IS_TERMINAL = sys.stdout.isatty()
 COLOURS = {"alpha": "32", "beta": "36", "bold": "1", "grey": "90", "red": "31"}
 
@@ -49,8 +58,9 @@ class Show:
             tick += TICK
             self.cluster.wait_for(lambda: boottime() >= tick, "a tenth of a second")
             names = self.answering()
-            sys.stdout.write(paint(names[-1][0], names[-1]) if names and None not in names
-                             else paint(".", "red"))
+            sys.stdout.write(
+                paint(names[-1][0], names[-1]) if names and None not in names else paint(".", "red")
+            )
             sys.stdout.flush()
         print(flush=True)
 
@@ -64,29 +74,35 @@ class Show:
 
 class WebShow(Show):
     def __init__(self, lab):
-        page = {"type": "process",
-                "command": f"{sys.executable} -S -E {ROOT}/scripts/lib/page.py {PAGE_PORT}"}
+        page = {
+            "type": "process",
+            "command": f"{sys.executable} -S -E {ROOT}/scripts/lib/page.py {PAGE_PORT}",
+        }
         self.lab = lab
         self.role = Role("web", f"{ADDRESS}/24", resources={"page": page})
         self.cluster = Cluster(lab, nodes=2, witnesses=1, timing="fast", roles=[self.role])
         self.browser = None
-        self.shown = 0      # loads that are in the picture already
+        self.shown = 0  # loads that are in the picture already
 
     def start(self):
         self.cluster.boot()
-        self.browser = self.cluster.client.start("browser", [
-            sys.executable, str(ROOT / "scripts/lib/browser.py"), ADDRESS, str(PAGE_PORT)])
+        self.browser = self.cluster.client.start(
+            "browser",
+            [sys.executable, str(ROOT / "scripts/lib/browser.py"), ADDRESS, str(PAGE_PORT)],
+        )
         self.wait_page("alpha")
 
     def wait_page(self, node):
         """Until the page comes from this node."""
+
         def loads():
             events = self.browser.events("load")
             return events and events[-1]["node"] == node
+
         self.lab.wait_for(loads, 20, f"the page comes from {node}")
 
     def answering(self):
-        loads = self.browser.events("load")[self.shown:]
+        loads = self.browser.events("load")[self.shown :]
         self.shown += len(loads)
         return [load["node"] for load in loads]
 
@@ -151,10 +167,10 @@ class WebShow(Show):
 class DatabaseShow(Show):
     def __init__(self, cluster):
         self.cluster, self.ledger = cluster, cluster.ledger
-        self.shown = 0      # commits that are in the picture already
+        self.shown = 0  # commits that are in the picture already
 
     def answering(self):
-        commits = self.ledger.commits()[self.shown:]
+        commits = self.ledger.commits()[self.shown :]
         self.shown += len(commits)
         return [commit.server for commit in commits]
 
@@ -172,8 +188,10 @@ class DatabaseShow(Show):
     def count(self, since):
         if found := self.ledger.violations(database.ADDRESS):
             raise LabError("; ".join(found))
-        tell(f"No commit for {self.ledger.longest_silence(since) * 1000:.0f} ms. "
-             f"Of {len(self.ledger.commits())} acknowledged commits, none is lost.")
+        tell(
+            f"No commit for {self.ledger.longest_silence(since) * 1000:.0f} ms. "
+            f"Of {len(self.ledger.commits())} acknowledged commits, none is lost."
+        )
 
     def lose_power(self):
         title("alpha loses its power")
@@ -221,8 +239,12 @@ def database_show():
         raise LabError(reason)
     title("Two nodes and a witness, one PostgreSQL")
     tell("Each is a container with systemd. Making their system takes minutes the first time.")
-    with Lab() as lab, contextlib.closing(nodes.DatabaseCluster(
-            lab, nodes.make_database(lab.directory), timing="lan")) as cluster:
+    with (
+        Lab() as lab,
+        contextlib.closing(
+            nodes.DatabaseCluster(lab, nodes.make_database(lab.directory), timing="lan")
+        ) as cluster,
+    ):
         yield DatabaseShow(cluster)
 
 

@@ -17,21 +17,25 @@ ADDRESS = VIP.split("/")[0]
 RUNS = 20
 SHORT_MS = 5
 NEAR_S = 0.005
-AFTER_S = 1.5   # a client could notice a disturbance: the daemon is back after a tenth of that
+AFTER_S = 1.5  # a client could notice a disturbance: the daemon is back after a tenth of that
 #: An idle address that was silent for so long says that the test machine stood still.
 STILL_MS = 30
-REPEATS = 2     # of as many runs as count: those that were spoilt are not done again for ever
+REPEATS = 2  # of as many runs as count: those that were spoilt are not done again for ever
 FLOOD_RATE = 5000
 APP = {"type": "process", "command": "/bin/sleep 100000"}
 
 
 def fault_cluster(lab, options, stalling=None):
-    cluster = Cluster(lab, timing=options.timing, settings={"gate": options.gate},
-                      roles=[Role("web", VIP, resources={"app": APP})])
+    cluster = Cluster(
+        lab,
+        timing=options.timing,
+        settings={"gate": options.gate},
+        roles=[Role("web", VIP, resources={"app": APP})],
+    )
     if stalling is not None:
         cluster.give_stalling_disk(stalling)
     cluster.boot()
-    cluster.may_stand_in_silence = True     # told of as a row, where it matters
+    cluster.may_stand_in_silence = True  # told of as a row, where it matters
     cluster.idle_prober()
     return cluster
 
@@ -63,8 +67,9 @@ class Stillness:
 
     def was_seen(self):
         silences = self._cluster.idle_prober().outages(self._since)
-        return (any(o["ms"] > STILL_MS for o in silences)
-                or self._count(self._cluster) != self._pauses)
+        return (
+            any(o["ms"] > STILL_MS for o in silences) or self._count(self._cluster) != self._pauses
+        )
 
 
 def repeat(cluster, runs, once):
@@ -84,8 +89,10 @@ def repeat(cluster, runs, once):
 
 def silence_of_takeover(cluster, since):
     """In milliseconds; one too short to be told of counts as the longest of those."""
-    return max([o["ms"] for o in cluster.probe("web").outages(since)
-                if o["before"] != o["after"]], default=SHORTEST_MS)
+    return max(
+        [o["ms"] for o in cluster.probe("web").outages(since) if o["before"] != o["after"]],
+        default=SHORTEST_MS,
+    )
 
 
 # What nobody should notice.
@@ -112,8 +119,10 @@ class Unnoticed:
         lost_before = silences_of_web_alone(cluster, calm)
         lost = silences_of_web_alone(cluster, since)
         # What is to be shown is measured with the idle address first.
-        is_spoilt = any(o["ms"] > SHORT_MS and o["start"] < since + AFTER_S
-                        for o in cluster.idle_prober().outages(since))
+        is_spoilt = any(
+            o["ms"] > SHORT_MS and o["start"] < since + AFTER_S
+            for o in cluster.idle_prober().outages(since)
+        )
 
         def count():
             self.back.append(back)
@@ -124,29 +133,38 @@ class Unnoticed:
             self.epochs += not same or after.epoch("web") != before.epoch("web")
             self.services += not same or after.process("app") != before.process("app")
             self.addresses += cluster.watch.intervals(ADDRESS)[-1][1] > since
+
         return count, is_spoilt
 
     def rows(self, name, repeated):
-        details = {"runs": len(self.back), "repeated": repeated,
-                   "longest_silence_ms": max(self.longest)}
-        return [Row(f"{name}: silences beyond 5 ms", self.lost, "", self.lost_before, details),
-                Row(f"{name}: as many as before, undisturbed", self.lost_before, ""),
-                Row(f"{name}: new epochs or owners", self.epochs, "", 0),
-                Row(f"{name}: services with another process id", self.services, "", 0),
-                Row(f"{name}: times the address left", self.addresses, "", 0),
-                Row(f"{name}: daemon answers again, median", statistics.median(self.back), "ms"),
-                Row(f"{name}: daemon answers again, worst", max(self.back), "ms"),
-                Row(f"{name}: runs repeated", repeated, "")]
+        details = {
+            "runs": len(self.back),
+            "repeated": repeated,
+            "longest_silence_ms": max(self.longest),
+        }
+        return [
+            Row(f"{name}: silences beyond 5 ms", self.lost, "", self.lost_before, details),
+            Row(f"{name}: as many as before, undisturbed", self.lost_before, ""),
+            Row(f"{name}: new epochs or owners", self.epochs, "", 0),
+            Row(f"{name}: services with another process id", self.services, "", 0),
+            Row(f"{name}: times the address left", self.addresses, "", 0),
+            Row(f"{name}: daemon answers again, median", statistics.median(self.back), "ms"),
+            Row(f"{name}: daemon answers again, worst", max(self.back), "ms"),
+            Row(f"{name}: runs repeated", repeated, ""),
+        ]
 
 
 def silences_of_web_alone(cluster, start):
     """In milliseconds, those beyond 5 ms in the time right after `start` which an idle address did
     not share, give or take what it takes to ask."""
     idle = cluster.idle_prober().outages(start)
-    return [o["ms"] for o in cluster.probe("web").outages(start)
-            if o["ms"] > SHORT_MS and o["start"] < start + AFTER_S
-            and not any(i["start"] - NEAR_S < o["end"] and o["start"] - NEAR_S < i["end"]
-                        for i in idle)]
+    return [
+        o["ms"]
+        for o in cluster.probe("web").outages(start)
+        if o["ms"] > SHORT_MS
+        and o["start"] < start + AFTER_S
+        and not any(i["start"] - NEAR_S < o["end"] and o["start"] - NEAR_S < i["end"] for i in idle)
+    ]
 
 
 def kill_worker(cluster, owner):
@@ -187,6 +205,7 @@ def measure_unnoticed(name, disturb, options):
             if disturb is kill_worker:
                 cluster.pass_time(12)
             return counts.run(cluster, disturb)
+
         repeated = repeat(cluster, options.runs or RUNS, once)
         complain(cluster)
     return counts.rows(f"{name}, {options.timing}", repeated)
@@ -219,8 +238,11 @@ def daemon_of(cluster, owner):
 STUCK = {
     "both-kill": (lambda c, o: daemon_of(c, o).kill_both(), lambda c, o: c.start(o), 4),
     "worker-stop": (lambda c, o: daemon_of(c, o).stop_worker(), cont_hung, 10),
-    "both-stop": (lambda c, o: daemon_of(c, o).stop_both(),
-                  lambda c, o: daemon_of(c, o).cont_both(), 10),
+    "both-stop": (
+        lambda c, o: daemon_of(c, o).stop_both(),
+        lambda c, o: daemon_of(c, o).cont_both(),
+        10,
+    ),
     "freeze": (lambda c, o: c.freeze(o), lambda c, o: c.thaw(o), 8),
     "isolated-hung": (isolate_hung, heal_hung, 10),
 }
@@ -256,6 +278,7 @@ class Stuck:
             self.twice += bool(duals)
             stood = [i for i in cluster.watch.intervals(ADDRESS) if i[0] == owner][-1]
             self.gone.append((stood[2] - since) * 1000)
+
         return count, False
 
     def rows(self, name, cluster, repeated):
@@ -264,15 +287,22 @@ class Stuck:
         slack = {"lan": 150, "fast": 40, "ultra": 10}[cluster.timing]
         # Without whole seconds the kernel cannot end an address: there the gate has to do.
         bound = promise if cluster.timing == "lan" else None
-        return [Row(f"{name}: two answered, longest", max(self.both), "ms",
-                    cluster.heartbeat * 1000 + 20, runs),
-                Row(f"{name}: runs in which two answered", self.twice, ""),
-                Row(f"{name}: address gone, median", statistics.median(self.gone), "ms"),
-                Row(f"{name}: address gone, worst", max(self.gone), "ms", bound),
-                Row(f"{name}: silence, least", min(self.outages), "ms"),
-                Row(f"{name}: silence, median", statistics.median(self.outages), "ms"),
-                Row(f"{name}: silence, worst", max(self.outages), "ms", round(promise + slack, 1)),
-                Row(f"{name}: runs repeated", repeated, "")]
+        return [
+            Row(
+                f"{name}: two answered, longest",
+                max(self.both),
+                "ms",
+                cluster.heartbeat * 1000 + 20,
+                runs,
+            ),
+            Row(f"{name}: runs in which two answered", self.twice, ""),
+            Row(f"{name}: address gone, median", statistics.median(self.gone), "ms"),
+            Row(f"{name}: address gone, worst", max(self.gone), "ms", bound),
+            Row(f"{name}: silence, least", min(self.outages), "ms"),
+            Row(f"{name}: silence, median", statistics.median(self.outages), "ms"),
+            Row(f"{name}: silence, worst", max(self.outages), "ms", round(promise + slack, 1)),
+            Row(f"{name}: runs repeated", repeated, ""),
+        ]
 
 
 def measure_stuck(name, options):
@@ -310,12 +340,17 @@ def measure_stop(options):
         complain(cluster)
     name = f"stop of the daemon, {options.timing}"
     worst = max(outages["move"])
-    details = {"runs": len(outages["stop"]), "move_median_ms": statistics.median(outages["move"]),
-               "move_worst_ms": worst}
-    return [Row(f"{name}: silence, least", min(outages["stop"]), "ms"),
-            Row(f"{name}: silence, median", statistics.median(outages["stop"]), "ms", 10, details),
-            Row(f"{name}: silence, worst", max(outages["stop"]), "ms", 25, details),
-            Row("move of the same role: silence, worst", worst, "ms")]
+    details = {
+        "runs": len(outages["stop"]),
+        "move_median_ms": statistics.median(outages["move"]),
+        "move_worst_ms": worst,
+    }
+    return [
+        Row(f"{name}: silence, least", min(outages["stop"]), "ms"),
+        Row(f"{name}: silence, median", statistics.median(outages["stop"]), "ms", 10, details),
+        Row(f"{name}: silence, worst", max(outages["stop"]), "ms", 25, details),
+        Row("move of the same role: silence, worst", worst, "ms"),
+    ]
 
 
 # Wants.
@@ -331,8 +366,9 @@ def measure_want(name, options):
                 # Something to write down, which is refused while it cannot be.
                 cluster.command("w1", "drain", "--keep-roles", "alpha", "--timeout", "2s")
                 cluster.command("w1", "resume", "alpha", "--timeout", "2s")
-        cluster.wait_for(lambda: cluster.command("w1", "resume", "alpha")[0] == 0, "it is resumed",
-                         60)
+        cluster.wait_for(
+            lambda: cluster.command("w1", "resume", "alpha")[0] == 0, "it is resumed", 60
+        )
         cluster.pass_time(cluster.promise)
         back_home(cluster)
         duals = [e for e in prober.program.events("dual") if e["t"] >= since]
@@ -341,10 +377,17 @@ def measure_want(name, options):
         complain(cluster)
     longest = max([o["ms"] for o in prober.outages(since)], default=0.0)
     title = f"{name}, {options.timing}, {options.starve_seconds} s"
-    return [Row(f"{title}: questions that two answered", len(duals), "", 0),
-            Row(f"{title}: takeovers", len(changes), "", None, {"longest_silence_ms": longest}),
-            Row(f"{title}: takeovers without an explained end",
-                max(0, len(changes) - len(ended)), "", 0, {"said": ended[:5]})]
+    return [
+        Row(f"{title}: questions that two answered", len(duals), "", 0),
+        Row(f"{title}: takeovers", len(changes), "", None, {"longest_silence_ms": longest}),
+        Row(
+            f"{title}: takeovers without an explained end",
+            max(0, len(changes) - len(ended)),
+            "",
+            0,
+            {"said": ended[:5]},
+        ),
+    ]
 
 
 FAULT_MEASUREMENTS = {
@@ -353,6 +396,8 @@ FAULT_MEASUREMENTS = {
     "upgrade": lambda o: measure_unnoticed("program replaced", upgrade, o),
     **{name: (lambda o, name=name: measure_stuck(name, o)) for name in STUCK},
     "stop": measure_stop,
-    **{name: (lambda o, name=name: measure_want(name, o))
-       for name in ("processor", "memory", "disk")},
+    **{
+        name: (lambda o, name=name: measure_want(name, o))
+        for name in ("processor", "memory", "disk")
+    },
 }

@@ -16,7 +16,7 @@ def knock_once(cluster, lab, how):
         neighbour = lab.host("neighbour")
         cluster.switch.connect(neighbour, 67)
     knocker = Knocker(neighbour, ADDRESS, cluster.members[owner].host, cluster.switch)
-    cluster.pass_time(2.1 * cluster.promise)    # a node that loses new leases backs off
+    cluster.pass_time(2.1 * cluster.promise)  # a node that loses new leases backs off
     daemon = daemon_of(cluster, owner)
     since = getattr(daemon, how)()
     end = daemon.lease_end()
@@ -43,6 +43,13 @@ def measure_gate(options):
                 found = [knock_once(cluster, lab, how) for _ in range(options.runs or RUNS)]
                 complain(cluster)
             worst = {kind: round(max(f[kind] for f in found), 3) for kind in found[0]}
-            rows.append(Row(f"gate, {timing}, both {words}: last answer after lease end",
-                            max(worst.values()), "ms", SHORT_MS, {"runs": len(found), **worst}))
+            rows.append(
+                Row(
+                    f"gate, {timing}, both {words}: last answer after lease end",
+                    max(worst.values()),
+                    "ms",
+                    SHORT_MS,
+                    {"runs": len(found), **worst},
+                )
+            )
     return rows

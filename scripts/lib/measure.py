@@ -37,8 +37,14 @@ class Row:
         return self.bound is None or self.value <= self.bound
 
     def as_json(self):
-        return {"name": self.name, "value": round(self.value, 3), "unit": self.unit,
-                "bound": self.bound, "holds": self.holds, **self.details}
+        return {
+            "name": self.name,
+            "value": round(self.value, 3),
+            "unit": self.unit,
+            "bound": self.bound,
+            "holds": self.holds,
+            **self.details,
+        }
 
     def as_text(self):
         bound = "" if self.bound is None else f"at most {self.bound:g} {self.unit}"
@@ -49,8 +55,10 @@ class Row:
 def median_and_worst(name, values, unit, median=None, worst=None):
     """Two rows; `median` and `worst` are their bounds."""
     details = {"runs": len(values)}
-    return [Row(f"{name}: median", statistics.median(values), unit, median, details),
-            Row(f"{name}: worst", max(values), unit, worst, details)]
+    return [
+        Row(f"{name}: median", statistics.median(values), unit, median, details),
+        Row(f"{name}: worst", max(values), unit, worst, details),
+    ]
 
 
 def processor_seconds(pid):
@@ -78,16 +86,19 @@ def verdict_of(cluster):
 
 
 def new_cluster(lab, timing, nodes=2, witnesses=1, probe_us=1000, **wishes):
-    cluster = Cluster(lab, nodes=nodes, witnesses=witnesses, timing=timing,
-                      roles=[Role("web", VIP, **wishes)])
+    cluster = Cluster(
+        lab, nodes=nodes, witnesses=witnesses, timing=timing, roles=[Role("web", VIP, **wishes)]
+    )
     cluster.probe_us = probe_us
     return cluster.boot()
 
 
 def wait_all_vote(cluster):
     cluster.wait_all_agree()
-    cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
-                                     for name in cluster.members), "everyone votes again")
+    cluster.wait_for(
+        lambda: not any(cluster.status(name).is_abstaining for name in cluster.members),
+        "everyone votes again",
+    )
 
 
 class Stopwatch:
@@ -97,10 +108,16 @@ class Stopwatch:
     def __init__(self, cluster, name, *words, runs=None):
         self.words = words
         self.output = (cluster.lab.directory / "stopwatch").open("w+")
-        argv = (paths.tool("stopwatch"), runs or RUNS_MAX, paths.FAILOVERD, *words,
-                *cluster.members[name].options("run-dir"))
-        self.process = subprocess.Popen([str(word) for word in argv], stdin=subprocess.PIPE,
-                                        stdout=self.output)
+        argv = (
+            paths.tool("stopwatch"),
+            runs or RUNS_MAX,
+            paths.FAILOVERD,
+            *words,
+            *cluster.members[name].options("run-dir"),
+        )
+        self.process = subprocess.Popen(
+            [str(word) for word in argv], stdin=subprocess.PIPE, stdout=self.output
+        )
 
     def stop(self):
         self.process.stdin.close()
@@ -131,6 +148,7 @@ def own_processor(cluster, name):
             for pid in cluster.members[member].daemon.wait_both():
                 for thread in os.listdir(f"/proc/{pid}/task"):
                     os.sched_setaffinity(int(thread), to_it if member == name else to_others)
+
     give(own, every - own or own)
     try:
         yield

@@ -37,22 +37,31 @@ def measure_commands(options):
         cluster = many_cluster(lab, ROLES, nodes=MEMBERS)
         with own_processor(cluster, "alpha"):
             status = Stopwatch(cluster, "alpha", "status", runs=options.runs or 500).times_ms()
-        check = [ms for name in cluster.members
-                 for ms in Stopwatch(cluster, name, "check", "--all", runs=1).times_ms()]
+        check = [
+            ms
+            for name in cluster.members
+            for ms in Stopwatch(cluster, name, "check", "--all", runs=1).times_ms()
+        ]
         verdict_of(cluster)
     name = f"status, {ROLES} roles, {MEMBERS} nodes"
-    return [*median_and_worst(name, status, "ms", median=10),
-            Row(f"{name}: 99 of 100", nearest_rank(status, 99), "ms"),
-            *median_and_worst(f"check --all, {MEMBERS} nodes", check, "ms", worst=3000)]
+    return [
+        *median_and_worst(name, status, "ms", median=10),
+        Row(f"{name}: 99 of 100", nearest_rank(status, 99), "ms"),
+        *median_and_worst(f"check --all, {MEMBERS} nodes", check, "ms", worst=3000),
+    ]
 
 
 def reported_ms(cluster, text, make_differ, repair):
     """From the end of `make_differ` until the status of every member has the text."""
+
     def reports():
         seen = [cluster.status(name) for name in cluster.members]
-        return [status is not None and
-                any(text in line for line in status.json["risks"] + status.json["warnings"])
-                for status in seen]
+        return [
+            status is not None
+            and any(text in line for line in status.json["risks"] + status.json["warnings"])
+            for status in seen
+        ]
+
     cluster.wait_for(lambda: not any(reports()), f"nobody says: {text}")
     cluster.pass_time(random.uniform(1, 2) * cluster.heartbeat)
     make_differ()
@@ -70,10 +79,19 @@ def measure_differences(options):
     with Lab() as lab:
         place = lab.directory / "etc"
         place.mkdir()
-        cluster = Cluster(lab, timing="lan", roles=[Role("web", VIP)], sections={
-            ("match", "keys"): {"role": "web", "file": place / "app.conf"},
-            ("match", "tls"): {"role": "web", "certificate": place / "app.pem",
-                               "compare": "subject"}})
+        cluster = Cluster(
+            lab,
+            timing="lan",
+            roles=[Role("web", VIP)],
+            sections={
+                ("match", "keys"): {"role": "web", "file": place / "app.conf"},
+                ("match", "tls"): {
+                    "role": "web",
+                    "certificate": place / "app.pem",
+                    "compare": "subject",
+                },
+            },
+        )
         give_place(cluster, place)
         cluster.give_wall_clock("beta")
         for name in cluster.nodes:
@@ -82,20 +100,33 @@ def measure_differences(options):
         cluster.boot()
         file = cluster.members["beta"].directory / "etc/app.conf"
         stories = {
-            "a file differs": ("match keys", lambda: file.write_text("other"),
-                               lambda: file.write_text("same")),
-            "a certificate ends": ("expires within", lambda: make_certificate(cluster, "beta", 5),
-                                   lambda: make_certificate(cluster, "beta", 90)),
-            "a clock is 90 s off": ("clock of beta", lambda: cluster.set_wall_clock("beta", 90),
-                                    lambda: cluster.set_wall_clock("beta", 0)),
-            "versions differ": ("runs failoverd",
-                                lambda: cluster.restart_with("beta", paths.tool("distant")),
-                                lambda: cluster.restart_with("beta", paths.FAILOVERD))}
+            "a file differs": (
+                "match keys",
+                lambda: file.write_text("other"),
+                lambda: file.write_text("same"),
+            ),
+            "a certificate ends": (
+                "expires within",
+                lambda: make_certificate(cluster, "beta", 5),
+                lambda: make_certificate(cluster, "beta", 90),
+            ),
+            "a clock is 90 s off": (
+                "clock of beta",
+                lambda: cluster.set_wall_clock("beta", 90),
+                lambda: cluster.set_wall_clock("beta", 0),
+            ),
+            "versions differ": (
+                "runs failoverd",
+                lambda: cluster.restart_with("beta", paths.tool("distant")),
+                lambda: cluster.restart_with("beta", paths.FAILOVERD),
+            ),
+        }
         rows = []
         for name, story in stories.items():
             times = [reported_ms(cluster, *story) for _ in range(options.runs or 20)]
-            rows += median_and_worst(f"all report that {name}, lan", times, "ms",
-                                     worst=2 * cluster.heartbeat * 1000)
+            rows += median_and_worst(
+                f"all report that {name}, lan", times, "ms", worst=2 * cluster.heartbeat * 1000
+            )
         verdict_of(cluster)
     return rows
 
@@ -121,8 +152,9 @@ def measure_web(options):
         cluster = Cluster(lab, timing=options.timing, roles=[Role("web", VIP)])
         cluster.start_all()
         owner = cluster.members[cluster.wait_up("web")]
-        owner.host.start("web", [paths.BUILD / "daemon/tools/web/failoverd-web",
-                                 *owner.options("run-dir")])
+        owner.host.start(
+            "web", [paths.BUILD / "daemon/tools/web/failoverd-web", *owner.options("run-dir")]
+        )
         cluster.wait_for(lambda: f":{WEB_PORT}" in owner.host.run(["ss", "-ltn"])[1], "it listens")
         owner.host.start("rude", [sys.executable, "-c", RUDE])
         load = owner.host.start("wrk", ["wrk", "-t1", "-c16", f"-d{options.seconds}s", url])
@@ -133,6 +165,12 @@ def measure_web(options):
     rate = float(re.search(r"Requests/sec: *([\d.]+)", load.text())[1])
     if rate < REQUESTS_PER_S or "Non-2xx" in load.text():
         raise LabError(f"fewer than {REQUESTS_PER_S} good answers a second:\n{load.text()}")
-    return [Row("web server beside rude clients: requests", rate, "/s"),
-            Row(f"longest answer of the daemon meanwhile, {options.timing}", gap, "ms",
-                cluster.heartbeat * 1000 / 4)]
+    return [
+        Row("web server beside rude clients: requests", rate, "/s"),
+        Row(
+            f"longest answer of the daemon meanwhile, {options.timing}",
+            gap,
+            "ms",
+            cluster.heartbeat * 1000 / 4,
+        ),
+    ]

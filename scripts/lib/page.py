@@ -7,8 +7,10 @@ import socket
 import sys
 
 TEXT = f"This page comes from {os.uname().nodename}.\n"
-ANSWER = ("HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\n"
-          f"Content-Length: {len(TEXT)}\r\nConnection: close\r\n\r\n{TEXT}").encode()
+ANSWER = (
+    "HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\n"
+    f"Content-Length: {len(TEXT)}\r\nConnection: close\r\n\r\n{TEXT}"
+).encode()
 
 with socket.create_server(("", int(sys.argv[1])), backlog=64) as server:
     print(f"page: serving on port {sys.argv[1]}", flush=True)
@@ -20,4 +22,4 @@ with socket.create_server(("", int(sys.argv[1])), backlog=64) as server:
                 connection.recv(4096)
                 connection.sendall(ANSWER)
             except OSError:
-                pass    # a client that went away is its own affair
+                pass  # a client that went away is its own affair

@@ -58,14 +58,26 @@ class Comparison(Row):
 
     def __init__(self, name, found, repeated):
         silences = [silence for silence, _ in found]
-        super().__init__(name, statistics.median(silences), "ms", None, {
-            "runs": len(found), "least_ms": min(silences), "worst_ms": max(silences),
-            "two_answered_ms": max(both for _, both in found), "repeated": repeated})
+        super().__init__(
+            name,
+            statistics.median(silences),
+            "ms",
+            None,
+            {
+                "runs": len(found),
+                "least_ms": min(silences),
+                "worst_ms": max(silences),
+                "two_answered_ms": max(both for _, both in found),
+                "repeated": repeated,
+            },
+        )
 
     def as_text(self):
         found = self.details
-        return (f"{self.name:<44} {found['least_ms']:>8.1f} {self.value:>8.1f} "
-                f"{found['worst_ms']:>8.1f} ms  two answered: {found['two_answered_ms']:.0f} ms")
+        return (
+            f"{self.name:<44} {found['least_ms']:>8.1f} {self.value:>8.1f} "
+            f"{found['worst_ms']:>8.1f} ms  two answered: {found['two_answered_ms']:.0f} ms"
+        )
 
 
 def lose_power(nodes, owner, _other, wait_taker):
@@ -84,20 +96,25 @@ def isolate(nodes, owner, _other, _wait_taker):
     """At the switch, from the other members only: the client still reaches all of them."""
     switch = nodes.switch
     ports = {name: f'"{ports[0].name}"' for name, ports in switch.ports.items() if name != "client"}
-    switch.host.plumb(["sh", "-ec", HEAL_AFTER, "sh", str(FAULT_S)], CUT.format(
-        owner=ports.pop(owner), others=", ".join(ports.values())))
+    switch.host.plumb(
+        ["sh", "-ec", HEAL_AFTER, "sh", str(FAULT_S)],
+        CUT.format(owner=ports.pop(owner), others=", ".join(ports.values())),
+    )
     return lambda: None
 
 
 def strike_daemon(method):
     """The machine and its network go on. Afterwards it is rebooted."""
+
     def begin(nodes, owner, _other, _wait_taker):
         def boot():
             nodes.power_off(owner)
             nodes.power_on(owner)
+
         getattr(nodes, method)(owner)
         pass_time(nodes.lab, FAULT_S)
         return boot
+
     return begin
 
 
@@ -132,8 +149,9 @@ def asking(client, switch):
 def watching_stalls():
     """Afterwards the list has (start, end) of each time in which a processor stood still."""
     stalls = []
-    with subprocess.Popen([paths.tool("stalls")], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE) as tool:
+    with subprocess.Popen(
+        [paths.tool("stalls")], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as tool:
         yield stalls
         for stall in map(json.loads, tool.communicate()[0].splitlines()):
             end = stall["t"] - time.time() + boottime()
@@ -150,15 +168,17 @@ def meet(nodes, client, fault):
         since = boottime()
         end = fault(nodes, owner, other, lambda: prober.wait_owner(other, TAKEOVER_S))
         pass_time(nodes.lab, AFTER_S)
-        prober.wait_owner(timeout=TAKEOVER_S)   # a silence is told of when it is over
+        prober.wait_owner(timeout=TAKEOVER_S)  # a silence is told of when it is over
         outages = prober.outages(since)
         both = len(prober.program.events("dual")) * QUESTION_MS
     end()
     stalled = [o for o in outages if any(o["start"] < to and at < o["end"] for at, to in stalls)]
     takeover = next((o for o in outages if o["before"] != o["after"]), None)
     # One too short to be told of counts as the longest of those.
-    silence = max([o["ms"] for o in outages if o is takeover or o not in stalled],
-                  default=SHORTEST_MS * PROBE_US / 1000)
+    silence = max(
+        [o["ms"] for o in outages if o is takeover or o not in stalled],
+        default=SHORTEST_MS * PROBE_US / 1000,
+    )
     return (silence, both), takeover in stalled
 
 
@@ -179,11 +199,14 @@ def measure_peer(name, options):
         nodes = make(lab)
         client = lab.host("client")
         nodes.switch.connect(client, CLIENT_INDEX)
-        found = {fault: meet_often(nodes, client, begin, options.runs or RUNS)
-                 for fault, begin in FAULTS.items()}
+        found = {
+            fault: meet_often(nodes, client, begin, options.runs or RUNS)
+            for fault, begin in FAULTS.items()
+        }
         nodes.verify()
     return [Comparison(f"{title}: {fault}", *runs) for fault, runs in found.items()]
 
 
-PEER_MEASUREMENTS = {name: (lambda options, name=name: measure_peer(name, options))
-                     for name in PEERS}
+PEER_MEASUREMENTS = {
+    name: (lambda options, name=name: measure_peer(name, options)) for name in PEERS
+}

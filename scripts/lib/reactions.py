@@ -32,7 +32,8 @@ class BeaconCluster(Beacons, UnitCluster):
             (upper / directory).mkdir(parents=True, exist_ok=True)
         shutil.copy(paths.tool("beacon"), upper / "usr/local/bin/beacon")
         (upper / "etc/systemd/system/app.service").write_text(
-            f"[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart={BEACON.format('app')}\n")
+            f"[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart={BEACON.format('app')}\n"
+        )
 
 
 def death_ms(cluster):
@@ -44,8 +45,9 @@ def death_ms(cluster):
     cluster.pass_time(0.1)  # looking would take a processor from what is measured
     cluster.wait_silence("app", since)
     told = re.findall(r"\[ *([\d.]+)\].* resource app: .*; restart", cluster.log("alpha"))
-    return (min(when for when in map(float, told) if when > since)
-            - cluster.end("app", since)) * 1000
+    return (
+        min(when for when in map(float, told) if when > since) - cluster.end("app", since)
+    ) * 1000
 
 
 def measure_death(options):
@@ -53,9 +55,21 @@ def measure_death(options):
         raise LabError(reason)
     with Lab() as lab:
         cluster = BeaconCluster(
-            lab, make_base(), make_product(lab.directory), nodes=1, witnesses=0, timing="lan",
-            roles=[Role("web", resources={
-                "app": {"type": "service", "unit": "app.service", "restart": RESTART}})])
+            lab,
+            make_base(),
+            make_product(lab.directory),
+            nodes=1,
+            witnesses=0,
+            timing="lan",
+            roles=[
+                Role(
+                    "web",
+                    resources={
+                        "app": {"type": "service", "unit": "app.service", "restart": RESTART}
+                    },
+                )
+            ],
+        )
         try:
             cluster.equip("alpha")
             cluster.boot()
@@ -68,16 +82,24 @@ def measure_death(options):
 
 def server_role(number):
     port = 8080 + number
-    return Role(f"web{number}", resources={f"app{number}": {
-        "type": "process", "command": f"{sys.executable} -m http.server -b 127.0.0.1 {port}",
-        "probe": f"http http://127.0.0.1:{port}/"}})
+    return Role(
+        f"web{number}",
+        resources={
+            f"app{number}": {
+                "type": "process",
+                "command": f"{sys.executable} -m http.server -b 127.0.0.1 {port}",
+                "probe": f"http http://127.0.0.1:{port}/",
+            }
+        },
+    )
 
 
 def measure_hang(_options):
     """Several servers stop, each at another moment of its interval. Their ports stay open."""
     with Lab() as lab:
-        cluster = Cluster(lab, nodes=1, witnesses=0, timing="lan",
-                          roles=map(server_role, range(SERVERS))).boot()
+        cluster = Cluster(
+            lab, nodes=1, witnesses=0, timing="lan", roles=map(server_role, range(SERVERS))
+        ).boot()
         daemon, stopped = cluster.members["alpha"].daemon, {}
         for name in (f"app{number}" for number in range(SERVERS)):
             cluster.pass_time(random.uniform(0.8, 1.2) * INTERVAL_S / SERVERS)
@@ -86,10 +108,20 @@ def measure_hang(_options):
             cluster.inside("alpha", ["kill", "-STOP", pid])
 
         def acted(name):
-            return next((when for when, line in daemon.lines
-                         if f"resource {name}: " in line and "; restart" in line), None)
+            return next(
+                (
+                    when
+                    for when, line in daemon.lines
+                    if f"resource {name}: " in line and "; restart" in line
+                ),
+                None,
+            )
+
         cluster.wait_for(lambda: all(map(acted, stopped)), "all restart", 3 * INTERVAL_S * FALL)
         verdict_of(cluster)
-    return median_and_worst("hung server to first action",
-                            [acted(name) - since for name, since in stopped.items()], "s",
-                            worst=INTERVAL_S * FALL)
+    return median_and_worst(
+        "hung server to first action",
+        [acted(name) - since for name, since in stopped.items()],
+        "s",
+        worst=INTERVAL_S * FALL,
+    )

@@ -25,8 +25,9 @@ def compare(cluster):
     nodes = [cluster.members[name] for name in cluster.nodes]
     before = [processor_seconds(node.daemon.worker) for node in nodes]
     cluster.pass_time(SLICE_SECONDS)
-    first, second = (processor_seconds(node.daemon.worker) - was
-                     for node, was in zip(nodes, before))
+    first, second = (
+        processor_seconds(node.daemon.worker) - was for node, was in zip(nodes, before)
+    )
     return first / second
 
 
@@ -34,8 +35,11 @@ def switch(cluster, words):
     for name, word in zip(cluster.nodes, words):
         member = cluster.members[name]
         file, worker = member.directory / "failoverd.ini", member.daemon.worker
-        file.write_text(file.read_text().replace("recording = yes", "recording = no")
-                        .replace("recording = no", f"recording = {word}"))
+        file.write_text(
+            file.read_text()
+            .replace("recording = yes", "recording = no")
+            .replace("recording = no", f"recording = {word}")
+        )
         cluster.must(name, "reload")
         member.daemon.wait_both(other_than=(worker,))
     cluster.wait_all_agree()
@@ -53,8 +57,9 @@ def median_between(values):
 def measure_recording(options):
     more = []
     with Lab() as lab:
-        cluster = Cluster(lab, timing="fast", roles=[Role("web", VIP)],
-                          settings={"recording": "yes"})
+        cluster = Cluster(
+            lab, timing="fast", roles=[Role("web", VIP)], settings={"recording": "yes"}
+        )
         cluster.start_all()
         cluster.wait_up("web")
         words = ["yes", "no"]
@@ -68,22 +73,37 @@ def measure_recording(options):
             more.append((math.sqrt(with_it / without) - 1) * 100)
         verdict_of(cluster)
     median, low, high = median_between(more)
-    return [Row("recording, fast: more processor time, median", median, "%", BOUND_PERCENT,
-                {"pairs": len(more), "from": round(low, 2), "to": round(high, 2),
-                 "each": [round(value, 2) for value in more]})]
+    return [
+        Row(
+            "recording, fast: more processor time, median",
+            median,
+            "%",
+            BOUND_PERCENT,
+            {
+                "pairs": len(more),
+                "from": round(low, 2),
+                "to": round(high, 2),
+                "each": [round(value, 2) for value in more],
+            },
+        )
+    ]
 
 
 def measure_recorded_takeover(options):
     """Two clusters take turns. Where in a heartbeat the power fails matters more than anything
     else, so it takes many runs."""
     with Lab() as one, Lab() as other:
-        clusters = [Cluster(lab, timing="fast", roles=[Role("web", VIP)],
-                            settings={"recording": word}).boot()
-                    for lab, word in ((one, "no"), (other, "yes"))]
+        clusters = [
+            Cluster(
+                lab, timing="fast", roles=[Role("web", VIP)], settings={"recording": word}
+            ).boot()
+            for lab, word in ((one, "no"), (other, "yes"))
+        ]
         pairs = [list(map(power_off_once, clusters)) for _ in range(options.runs or PAIRS)]
         for cluster in clusters:
             verdict_of(cluster)
     without, with_it = zip(*pairs)
     bound = round(statistics.median(without) * (1 + BOUND_PERCENT / 100), 1)
-    return (median_and_worst("takeover without recording, fast", without, "ms") +
-            median_and_worst("takeover with recording, fast", with_it, "ms", median=bound))
+    return median_and_worst("takeover without recording, fast", without, "ms") + median_and_worst(
+        "takeover with recording, fast", with_it, "ms", median=bound
+    )

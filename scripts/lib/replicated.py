@@ -52,8 +52,13 @@ def redis_cluster(lab, program, drivers):
     data.mkdir()
     config.write_text(f"dir {data}\nrequirepass secret\nbind *\n")
     resource = {"type": "replicated", "driver": drivers / "redis", "param.config": config}
-    cluster = Cluster(lab, timing="lan", program=program, settings=SETTINGS,
-                      roles=[AddressLastRole("web", VIP, resources={"data": resource})])
+    cluster = Cluster(
+        lab,
+        timing="lan",
+        program=program,
+        settings=SETTINGS,
+        roles=[AddressLastRole("web", VIP, resources={"data": resource})],
+    )
     cluster.probe_us = PROBE_US
     for name in cluster.nodes:
         cluster.inside(name, ["mount", "-t", "tmpfs", "none", data])
@@ -76,16 +81,26 @@ def move_redis(cluster):
 def measure_replicated_moves(options):
     if reason := PostgresCluster.why_impossible():
         raise LabError(reason)
-    drivers = next((top / "drivers" for top in options.other.resolve().parents
-                    if (top / "drivers/driver.py").exists()), None)
+    drivers = next(
+        (
+            top / "drivers"
+            for top in options.other.resolve().parents
+            if (top / "drivers/driver.py").exists()
+        ),
+        None,
+    )
     if not drivers:
         raise LabError(f"no directory above {options.other} has the drivers of that build")
     rows = []
-    for name, make, move in (("PostgreSQL", postgresql_cluster, move_postgresql),
-                             ("Redis", redis_cluster, move_redis)):
+    for name, make, move in (
+        ("PostgreSQL", postgresql_cluster, move_postgresql),
+        ("Redis", redis_cluster, move_redis),
+    ):
         with Lab() as one, Lab() as other:
-            clusters = [make(one, options.other, drivers),
-                        make(other, paths.FAILOVERD, paths.DRIVERS)]
+            clusters = [
+                make(one, options.other, drivers),
+                make(other, paths.FAILOVERD, paths.DRIVERS),
+            ]
             pairs = [list(map(move, clusters)) for _ in range(options.runs or RUNS)]
             verdict_of(clusters[1])
         rows += compared(f"move of {name}", pairs, "ms", BOUND_PERCENT)

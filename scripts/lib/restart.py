@@ -10,7 +10,7 @@ from measure import PORT, VIP, Row, median_and_worst
 from lab import Cluster, Lab, Role, boottime, paths
 
 RUNS = 50
-SPINNERS_EACH = 2   # of ordinary priority, for each processor
+SPINNERS_EACH = 2  # of ordinary priority, for each processor
 #: The guard takes one more within a minute for a fault of the program. A new guard counts anew.
 DEATHS_BORNE = 4
 RESTART_MS = 20
@@ -43,9 +43,12 @@ class Restarts:
         return status.epoch("web"), status.process("app")
 
     def rows(self, name):
-        return [*median_and_worst(f"{name}: gap in heartbeats", self.gaps, "ms"),
-                Row(f"{name}: owner, epoch or process lost", self.lost, "", 0,
-                    {"runs": len(self.gaps)})]
+        return [
+            *median_and_worst(f"{name}: gap in heartbeats", self.gaps, "ms"),
+            Row(
+                f"{name}: owner, epoch or process lost", self.lost, "", 0, {"runs": len(self.gaps)}
+            ),
+        ]
 
 
 def load(cluster):
@@ -67,12 +70,23 @@ def wait_for_usual_lease(cluster):
 def measure_restart(options):
     runs = options.runs or RUNS
     with Lab() as lab:
-        cluster = Cluster(lab, timing=options.timing, settings={"gate": options.gate},
-                          roles=[Role("web", VIP, resources={"app": APP})])
+        cluster = Cluster(
+            lab,
+            timing=options.timing,
+            settings={"gate": options.gate},
+            roles=[Role("web", VIP, resources={"app": APP})],
+        )
         witness = cluster.members["w1"]
-        pulse = witness.host.start("pulse", [
-            paths.tool("pulse"), cluster.switch.ports["alpha"][0].ipv4, cluster.keys["alpha"][0],
-            "lab", witness.directory / "node.key"])
+        pulse = witness.host.start(
+            "pulse",
+            [
+                paths.tool("pulse"),
+                cluster.switch.ports["alpha"][0].ipv4,
+                cluster.keys["alpha"][0],
+                "lab",
+                witness.directory / "node.key",
+            ],
+        )
         cluster.boot()
         pulse.wait_event("ready")
         load(cluster)
@@ -86,5 +100,8 @@ def measure_restart(options):
             upgrades.run()
         complain(cluster)
     name = f"worker killed, {options.timing}"
-    return [*median_and_worst(f"{name}: until it is heard", kills.delays, "ms", worst=RESTART_MS),
-            *kills.rows(name), *upgrades.rows(f"program replaced, {options.timing}")]
+    return [
+        *median_and_worst(f"{name}: until it is heard", kills.delays, "ms", worst=RESTART_MS),
+        *kills.rows(name),
+        *upgrades.rows(f"program replaced, {options.timing}"),
+    ]

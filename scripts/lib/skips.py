@@ -16,7 +16,7 @@ from pathlib import Path
 
 BPF_NUMBERS = {"x86_64": 321, "aarch64": 280}
 BPF_MAP_CREATE, BPF_MAP_TYPE_ARRAY = 0, 2
-NET_ADMIN, SYS_ADMIN = 12, 21   # capability numbers
+NET_ADMIN, SYS_ADMIN = 12, 21  # capability numbers
 ALL_USERS = ["0", "0", "4294967295"]
 
 
@@ -28,14 +28,15 @@ def has_capabilities(*numbers):
 
 def lacks_namespaces():
     """Neither root who may make network namespaces, nor user namespaces."""
-    return all(subprocess.run(["unshare", *options, "true"], capture_output=True).returncode != 0
-               for options in (["--net", "--mount"], ["--user", "--map-root-user", "--net"]))
+    return all(
+        subprocess.run(["unshare", *options, "true"], capture_output=True).returncode != 0
+        for options in (["--net", "--mount"], ["--user", "--map-root-user", "--net"])
+    )
 
 
 def lacks_root():
     users = Path("/proc/self/uid_map").read_text().split()
-    return os.geteuid() != 0 or users != ALL_USERS or \
-        not has_capabilities(NET_ADMIN, SYS_ADMIN)
+    return os.geteuid() != 0 or users != ALL_USERS or not has_capabilities(NET_ADMIN, SYS_ADMIN)
 
 
 def lacks_gate():
@@ -46,7 +47,8 @@ def lacks_gate():
         return True
     words = (ctypes.c_uint32 * 32)(BPF_MAP_TYPE_ARRAY, 4, 4, 1)
     map_fd = ctypes.CDLL(None, use_errno=True).syscall(
-        number, BPF_MAP_CREATE, ctypes.byref(words), ctypes.sizeof(words))
+        number, BPF_MAP_CREATE, ctypes.byref(words), ctypes.sizeof(words)
+    )
     if map_fd >= 0:
         os.close(map_fd)
     return map_fd < 0
@@ -58,8 +60,10 @@ def lacks_packages():
 
 
 def lacks_package(name):
-    return lacks_packages() or subprocess.run(["apt-cache", "show", name],
-                                              capture_output=True).returncode != 0
+    return (
+        lacks_packages()
+        or subprocess.run(["apt-cache", "show", name], capture_output=True).returncode != 0
+    )
 
 
 def lacks_freezer():
@@ -88,15 +92,43 @@ def lacks_groups_2():
 
 
 def lacks_vlans():
-    done = subprocess.run(["unshare", "--net", "ip", "link", "add", "link", "lo", "name", "v",
-                           "type", "vlan", "id", "5"], capture_output=True, text=True)
+    done = subprocess.run(
+        [
+            "unshare",
+            "--net",
+            "ip",
+            "link",
+            "add",
+            "link",
+            "lo",
+            "name",
+            "v",
+            "type",
+            "vlan",
+            "id",
+            "5",
+        ],
+        capture_output=True,
+        text=True,
+    )
     return "Unknown device type" in done.stderr
 
 
 def lacks_history():
     """No repository, or not all of it."""
-    done = subprocess.run(["git", "-c", "safe.directory=*", "-C", Path(__file__).parent,
-                           "rev-parse", "--is-shallow-repository"], capture_output=True, text=True)
+    done = subprocess.run(
+        [
+            "git",
+            "-c",
+            "safe.directory=*",
+            "-C",
+            Path(__file__).parent,
+            "rev-parse",
+            "--is-shallow-repository",
+        ],
+        capture_output=True,
+        text=True,
+    )
     return done.stdout.strip() != "false"
 
 

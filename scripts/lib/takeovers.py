@@ -47,11 +47,13 @@ def namespace(host, kind):
 
 def inside(host, call):
     """Runs `call` in the network of this machine. A socket that it opens stays there."""
+
     def enter_and_call():
         with namespace(host, "net") as network:
             if ctypes.CDLL(None, use_errno=True).setns(network.fileno(), CLONE_NEWNET) != 0:
                 raise LabError(f"the network of {host.name}: {os.strerror(ctypes.get_errno())}")
         return call()
+
     with ThreadPoolExecutor(1) as thread:
         return thread.submit(enter_and_call).result()
 
@@ -60,16 +62,21 @@ class Plug:
     """Unplugs a member at an exact moment. Switch.unplug needs milliseconds to start ip(8)."""
 
     def __init__(self, switch, name):
-        self.socket, index = inside(switch.host, lambda: (
-            socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE),
-            socket.if_nametoindex(switch.ports[name][0].name)))
-        self.request = SET_MASTER.pack(SET_MASTER.size, RTM_SETLINK, REQUEST_AND_ACK, index,
-                                       ATTRIBUTE_BYTES, IFLA_MASTER, 0)
+        self.socket, index = inside(
+            switch.host,
+            lambda: (
+                socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE),
+                socket.if_nametoindex(switch.ports[name][0].name),
+            ),
+        )
+        self.request = SET_MASTER.pack(
+            SET_MASTER.size, RTM_SETLINK, REQUEST_AND_ACK, index, ATTRIBUTE_BYTES, IFLA_MASTER, 0
+        )
 
     def pull(self):
         with self.socket:
             self.socket.send(self.request)
-            failed, = ACK.unpack(self.socket.recv(ACK.size))
+            (failed,) = ACK.unpack(self.socket.recv(ACK.size))
         if failed:
             raise LabError(f"unplugging a member: {os.strerror(-failed)}")
 
@@ -79,10 +86,13 @@ class Heartbeats:
     after the first socket has asked for them, so one socket serves all runs."""
 
     def __init__(self, cluster):
-        self.senders = {socket.inet_aton(cluster.switch.ports[name][0].ipv4): name
-                        for name in cluster.nodes}
-        self.socket = inside(cluster.members["w1"].host, lambda: socket.socket(
-            socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_IP)))
+        self.senders = {
+            socket.inet_aton(cluster.switch.ports[name][0].ipv4): name for name in cluster.nodes
+        }
+        self.socket = inside(
+            cluster.members["w1"].host,
+            lambda: socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_IP)),
+        )
         self.socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
         self.moments = {}
 
@@ -156,20 +166,36 @@ def measure_takeover(timing, options):
         late = cluster.probe("web").summary()["late_ms"]
     promise, heartbeat = cluster.promise * 1000, cluster.heartbeat * 1000
     name, outages = f"takeover after power-off, {timing}", found.outages_ms
-    details = {"runs": len(outages), "promise_ms": round(promise, 2), "prober_late_ms": late,
-               "least_ms": min(outages)}
-    return [Row(f"{name}: median", statistics.median(outages), "ms",
-                round(promise - heartbeat / 2 + 1.5, 1), details),
-            Row(f"{name}: worst", max(outages), "ms", round(promise + 3, 1), details),
-            *median_and_worst(f"{name}: past the promise",
-                              [wait - promise for wait in found.waits_ms], "ms", 1.5, 3)]
+    details = {
+        "runs": len(outages),
+        "promise_ms": round(promise, 2),
+        "prober_late_ms": late,
+        "least_ms": min(outages),
+    }
+    return [
+        Row(
+            f"{name}: median",
+            statistics.median(outages),
+            "ms",
+            round(promise - heartbeat / 2 + 1.5, 1),
+            details,
+        ),
+        Row(f"{name}: worst", max(outages), "ms", round(promise + 3, 1), details),
+        *median_and_worst(
+            f"{name}: past the promise", [wait - promise for wait in found.waits_ms], "ms", 1.5, 3
+        ),
+    ]
 
 
 def measure_gated_takeover(options):
     """The shortest lease, and a role whose release is left to the packet gate."""
     with Lab(is_in_memory=True) as lab:
-        cluster = Cluster(lab, timing="ultra", settings={"heartbeat": "2ms", "lease": "10ms"},
-                          roles=[Role("web", VIP, release_mode="gate")])
+        cluster = Cluster(
+            lab,
+            timing="ultra",
+            settings={"heartbeat": "2ms", "lease": "10ms"},
+            roles=[Role("web", VIP, release_mode="gate")],
+        )
         cluster.probe_us = PROBE_US
         if not cluster.boot().rely_on_gate():
             raise LabError(NO_GATE)

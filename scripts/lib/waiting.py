@@ -66,9 +66,14 @@ def meet(nodes, client, fault, start, count=1):
         pass_time(nodes.lab, LEARNING_S[count])
         since = boottime()
         end = fault(nodes, owner, other, lambda: prober.wait_owner(other, TAKEOVER_S))
-        nodes.lab.wait_for(lambda: boottime() > since + PATIENCE_S or all(
-            program.events("answered" if count == 1 else "told") for program in programs),
-            2 * PATIENCE_S, "the clients are back")
+        nodes.lab.wait_for(
+            lambda: (
+                boottime() > since + PATIENCE_S
+                or all(program.events("answered" if count == 1 else "told") for program in programs)
+            ),
+            2 * PATIENCE_S,
+            "the clients are back",
+        )
         outage = next(o for o in prober.outages(since) if o["after"] == other)
     for program in programs:
         program.stop()
@@ -91,16 +96,24 @@ def measure_waiting(title, make, runs, is_bound):
             outages, times = [], {kind: [] for kind in CLIENTS}
             for _ in range(runs):
                 equip(nodes, served)
-                silent_at, up_at, programs = meet(nodes, client, fault, lambda: [
-                    waiting(client, "ask", *words) for words in CLIENTS.values()])
+                silent_at, up_at, programs = meet(
+                    nodes,
+                    client,
+                    fault,
+                    lambda: [waiting(client, "ask", *words) for words in CLIENTS.values()],
+                )
                 outages.append(1000 * (up_at - silent_at))
                 for kind, program in zip(CLIENTS, programs):
                     times[kind].append(back_ms(program, silent_at))
             rows += median_and_worst(f"{title}, {name}: the address", outages, "ms")
             bounds = [round(row.value + margin, 1) for row in rows[-2:]]
             for kind, values in times.items():
-                rows += median_and_worst(f"{title}, {name}: {kind}", values, "ms",
-                                         *(bounds if is_bound and "plain" not in kind else ()))
+                rows += median_and_worst(
+                    f"{title}, {name}: {kind}",
+                    values,
+                    "ms",
+                    *(bounds if is_bound and "plain" not in kind else ()),
+                )
         nodes.verify()
     return rows
 
@@ -118,10 +131,17 @@ def measure_crowd(runs):
                 equip(nodes, served)
                 since = boottime()
                 silent_at, up_at, (program,) = meet(
-                    nodes, client, fault, lambda: [hold(client, ADDRESS, 10_000)], 10_000)
+                    nodes, client, fault, lambda: [hold(client, ADDRESS, 10_000)], 10_000
+                )
                 told = program.events("told")
-                times.append(1000 * (told[0]["t"] - (silent_at if fault is hand_over else up_at)
-                                     if told else PATIENCE_S))
+                times.append(
+                    1000
+                    * (
+                        told[0]["t"] - (silent_at if fault is hand_over else up_at)
+                        if told
+                        else PATIENCE_S
+                    )
+                )
                 expired += len(nodes.cluster.said_anywhere("lease expired", since))
             rows += median_and_worst(f"10,000 connections, {name}: all told", times, "ms", 200, 200)
         nodes.verify()
@@ -130,8 +150,8 @@ def measure_crowd(runs):
 
 def measure_clients(options):
     runs = options.runs or RUNS
-    return [*measure_waiting("failoverd", lambda lab: Failoverd(lab, "fast", tickle="yes"), runs,
-                             True),
-            *measure_waiting("keepalived", lambda lab: Keepalived(lab, advert_s=0.1), PEER_RUNS,
-                             False),
-            *measure_crowd((runs + 1) // 2)]
+    return [
+        *measure_waiting("failoverd", lambda lab: Failoverd(lab, "fast", tickle="yes"), runs, True),
+        *measure_waiting("keepalived", lambda lab: Keepalived(lab, advert_s=0.1), PEER_RUNS, False),
+        *measure_crowd((runs + 1) // 2),
+    ]

@@ -23,8 +23,11 @@ PATIENCE = 60
 FIRST_CHECK_S = 12
 ROLES = [
     Role("a", nodes=["alpha"], resources={"actor": {"type": "service", "unit": "actor"}}),
-    Role("b", nodes=["beta"],
-         resources={"sleep": {"type": "process", "command": "/bin/sleep infinity"}}),
+    Role(
+        "b",
+        nodes=["beta"],
+        resources={"sleep": {"type": "process", "command": "/bin/sleep infinity"}},
+    ),
 ]
 
 
@@ -34,7 +37,7 @@ class Pair(WindowsNodes, Cluster):
     def __init__(self, *arguments, **wishes):
         super().__init__(*arguments, **wishes)
         for machine in self._machines.values():
-            machine.leave_sending_to_wine()     # the shortcut of the tests would flatter us
+            machine.leave_sending_to_wine()  # the shortcut of the tests would flatter us
 
     def service_of(self, name):
         return "actor", ACTOR, "service"
@@ -42,7 +45,7 @@ class Pair(WindowsNodes, Cluster):
     def settle(self):
         self.wait_log("alpha", "a: up", timeout=PATIENCE)
         self.wait_log("beta", "b: up", timeout=PATIENCE)
-        self.pass_time(2)   # the last of the start
+        self.pass_time(2)  # the last of the start
 
 
 def private_mib(pid):
@@ -56,15 +59,19 @@ def measure_idle(cluster, seconds):
 
     def used():
         return [sum(map(processor_seconds, pids)) for pids in both]
+
     cluster.pass_time(FIRST_CHECK_S)
     before = used()
     cluster.pass_time(seconds)
     wine, linux = (100 * (new - old) / seconds for new, old in zip(used(), before))
-    return [Row("processor, lan: owner under wine", wine, "% core"),
-            Row("processor, lan: owner with Linux", linux, "% core"),
-            Row("processor, lan: wine against Linux", wine / linux, "times", 2),
-            Row("private memory under wine: guard and worker", sum(map(private_mib, both[0])),
-                "MiB", 24)]
+    return [
+        Row("processor, lan: owner under wine", wine, "% core"),
+        Row("processor, lan: owner with Linux", linux, "% core"),
+        Row("processor, lan: wine against Linux", wine / linux, "times", 2),
+        Row(
+            "private memory under wine: guard and worker", sum(map(private_mib, both[0])), "MiB", 24
+        ),
+    ]
 
 
 def notice_death(cluster):
@@ -103,32 +110,41 @@ class Movers(Pair):
     with_windows = ("alpha", "beta")
 
     def __init__(self, lab, program):
-        super().__init__(lab, witnesses=0, timing="wan", roles=[
-            Role("a", vip=VIP, resources=ROLES[0].resources)])
+        super().__init__(
+            lab, witnesses=0, timing="wan", roles=[Role("a", vip=VIP, resources=ROLES[0].resources)]
+        )
         self.windows_program = program
         self.start(*self.members)
         self.wait_for(lambda: self.said_anywhere("a: up"), "the role is up", PATIENCE)
 
     def logged_at(self, name, text, since):
         self.wait_log(name, text, since, PATIENCE)
-        return next(when for when, line in self.members[name].daemon.lines
-                    if when >= since and text in line)
+        return next(
+            when for when, line in self.members[name].daemon.lines if when >= since and text in line
+        )
 
     def move(self):
         """Milliseconds from the beginning of the release until the role is up."""
-        new, old = sorted(self.nodes, key=lambda name: max(
-            (when for when, line in self.members[name].daemon.lines if "a: up" in line), default=0))
-        self.pass_time(2)   # the last of the previous move
+        new, old = sorted(
+            self.nodes,
+            key=lambda name: max(
+                (when for when, line in self.members[name].daemon.lines if "a: up" in line),
+                default=0,
+            ),
+        )
+        self.pass_time(2)  # the last of the previous move
         since = boottime()
         self.must(old, "move", "a", new, "--wait")
-        return 1000 * (self.logged_at(new, "a: up", since)
-                       - self.logged_at(old, "a: releasing", since))
+        return 1000 * (
+            self.logged_at(new, "a: up", since) - self.logged_at(old, "a: releasing", since)
+        )
 
     def run_time(self, program, words):
         """Milliseconds that wine takes to run a program that prints one line."""
         line = " & ".join([f"Z:{program} {words}".replace("/", "\\")] * 3)
         shell = self.members["alpha"].host.start(
-            "cmd", self._machines["alpha"].command("cmd", "/c", line))
+            "cmd", self._machines["alpha"].command("cmd", "/c", line)
+        )
         shell.is_expected_to_end = True
         shell.wait_end(PATIENCE)
         return 1000 * (shell.lines[-1][0] - shell.lines[0][0]) / 2
@@ -139,9 +155,18 @@ def measure_windows_move(options):
     with Lab() as one, Lab() as two:
         other, this = Movers(one, options.other.resolve()), Movers(two, PROGRAM)
         this.pass_time(FIRST_CHECK_S)
-        runs = [(other.move(), this.move(), this.run_time(ACTOR, "say x"),
-                 this.run_time(PROGRAM, "version")) for _ in range(options.runs or 10)]
+        runs = [
+            (
+                other.move(),
+                this.move(),
+                this.run_time(ACTOR, "say x"),
+                this.run_time(PROGRAM, "version"),
+            )
+            for _ in range(options.runs or 10)
+        ]
     others, these, empty, own = zip(*runs)
-    return [*compared("move under wine", zip(others, these), "ms"),
-            Row("wine runs an empty program", statistics.median(empty), "ms"),
-            Row("wine runs failoverd.exe", statistics.median(own), "ms")]
+    return [
+        *compared("move under wine", zip(others, these), "ms"),
+        Row("wine runs an empty program", statistics.median(empty), "ms"),
+        Row("wine runs failoverd.exe", statistics.median(own), "ms"),
+    ]

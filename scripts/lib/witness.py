@@ -7,8 +7,14 @@ import functools
 import statistics
 import time
 
-from measure import (Row, median_and_worst, new_cluster, power_off_once, processor_seconds,
-                     verdict_of)
+from measure import (
+    Row,
+    median_and_worst,
+    new_cluster,
+    power_off_once,
+    processor_seconds,
+    verdict_of,
+)
 
 from lab import Cluster, Lab, LabError, boottime
 from lab.shares import Directory, Share, SlowDirectory
@@ -48,28 +54,42 @@ def power_off_isolated(cluster, phase):
 def takeovers(cluster, runs):
     heard = [power_off_heard(cluster) for _ in range(runs)]
     isolated = [power_off_isolated(cluster, run / runs) for run in range(runs)]
-    trip = max(cluster.status(name).member("share")["witness"]["took_99_ms"]
-               for name in cluster.nodes)
+    trip = max(
+        cluster.status(name).member("share")["witness"]["took_99_ms"] for name in cluster.nodes
+    )
     bound = round((cluster.promise + cluster.lease / POLLS_PER_LEASE) * 1000 + ROUND_TRIPS * trip)
-    return [*median_and_worst("takeover by a directory, lan", heard, "ms", worst=bound),
-            *median_and_worst("the same after a partition", isolated, "ms", worst=bound)]
+    return [
+        *median_and_worst("takeover by a directory, lan", heard, "ms", worst=bound),
+        *median_and_worst("the same after a partition", isolated, "ms", worst=bound),
+    ]
 
 
 def processor(share, other, seconds):
     """Of the two nodes, with the processes that read the store; the third member is left out."""
-    groups = [[pid for name in cluster.nodes for pid in cluster.members[name].daemon.wait_both()]
-              for cluster in (other, share.cluster)]
+    groups = [
+        [pid for name in cluster.nodes for pid in cluster.members[name].daemon.wait_both()]
+        for cluster in (other, share.cluster)
+    ]
     groups[1] += [pid for name in share.cluster.nodes for pid in share.helpers(name)]
 
     def percent():
         before, since = [sum(map(processor_seconds, pids)) for pids in groups], boottime()
         other.pass_time(seconds / RUNS)
-        return [(sum(map(processor_seconds, pids)) - was) / (boottime() - since) * 100
-                for pids, was in zip(groups, before)]
+        return [
+            (sum(map(processor_seconds, pids)) - was) / (boottime() - since) * 100
+            for pids, was in zip(groups, before)
+        ]
+
     member, directory = map(statistics.median, zip(*(percent() for _ in range(RUNS))))
-    return [Row("processor of two nodes, lan: a member as witness", member, "% core"),
-            Row("processor of two nodes, lan: a directory", directory, "% core",
-                round(member * (1 + PROCESSOR_PERCENT / 100), 3))]
+    return [
+        Row("processor of two nodes, lan: a member as witness", member, "% core"),
+        Row(
+            "processor of two nodes, lan: a directory",
+            directory,
+            "% core",
+            round(member * (1 + PROCESSOR_PERCENT / 100), 3),
+        ),
+    ]
 
 
 def answer_ms(cluster):
@@ -88,9 +108,16 @@ def loop_gap(share, other):
         pairs.append((answer_ms(other), answer_ms(share.cluster)))
     share.wait_health("unreachable")
     member, hung = map(max, zip(*pairs))
-    return [Row("slowest answer of the worker: a member as witness", member, "ms"),
-            Row("slowest answer of the worker: a hung directory", hung, "ms",
-                share.cluster.heartbeat * 1000 / 4, {"runs": len(pairs)})]
+    return [
+        Row("slowest answer of the worker: a member as witness", member, "ms"),
+        Row(
+            "slowest answer of the worker: a hung directory",
+            hung,
+            "ms",
+            share.cluster.heartbeat * 1000 / 4,
+            {"runs": len(pairs)},
+        ),
+    ]
 
 
 def measure_witness(options):

@@ -4,6 +4,7 @@
 
 They are kept in the tree, so that every system is tested against the same digests.
 """
+
 import datetime
 import pathlib
 
@@ -22,17 +23,23 @@ MAKERS = {
 def certify(file, key, issuer="ca", subject="app", names="ab", end="2049-12-31T23:59:59"):
     made = x509.CertificateBuilder(
         x509.Name.from_rfc4514_string(f"CN={issuer}"),
-        x509.Name.from_rfc4514_string(f"CN={subject}"), key.public_key(), 7,
-        datetime.datetime(1970, 1, 1), datetime.datetime.fromisoformat(end))
+        x509.Name.from_rfc4514_string(f"CN={subject}"),
+        key.public_key(),
+        7,
+        datetime.datetime(1970, 1, 1),
+        datetime.datetime.fromisoformat(end),
+    )
     if names:
         made = made.add_extension(x509.SubjectAlternativeName(map(x509.DNSName, names)), False)
     pathlib.Path(file + ".der").write_bytes(
-        made.sign(SIGNER, hashes.SHA256()).public_bytes(serialization.Encoding.DER))
+        made.sign(SIGNER, hashes.SHA256()).public_bytes(serialization.Encoding.DER)
+    )
 
 
 def der(key, form="PKCS8"):
-    return key.private_bytes(serialization.Encoding.DER, serialization.PrivateFormat[form],
-                             serialization.NoEncryption())
+    return key.private_bytes(
+        serialization.Encoding.DER, serialization.PrivateFormat[form], serialization.NoEncryption()
+    )
 
 
 def main():

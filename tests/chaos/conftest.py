@@ -11,8 +11,13 @@ NETNS = Path(__file__).resolve().parents[1] / "netns"
 _spec = importlib.util.spec_from_file_location("netns_conftest", NETNS / "conftest.py")
 _netns = importlib.util.module_from_spec(_spec)
 _spec.loader.exec_module(_netns)
-globals().update({name: value for name, value in vars(_netns).items()
-                  if name.startswith("pytest_") or name == "make"})
+globals().update(
+    {
+        name: value
+        for name, value in vars(_netns).items()
+        if name.startswith("pytest_") or name == "make"
+    }
+)
 
 
 @pytest.fixture

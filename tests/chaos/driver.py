@@ -37,8 +37,12 @@ class Driver:
         self._harmed = None
         (place / "copies").mkdir()
         (place / "events").touch()
-        self.cluster = make(nodes=len(plan.nodes), witnesses=len(plan.members) - len(plan.nodes),
-                            timing="lan", settings={"release": "1500ms", "notify_user": "root"})
+        self.cluster = make(
+            nodes=len(plan.nodes),
+            witnesses=len(plan.members) - len(plan.nodes),
+            timing="lan",
+            settings={"release": "1500ms", "notify_user": "root"},
+        )
         self._describe(plan.first)
         self.cluster.write_configuration()
         for name in plan.nodes:
@@ -48,12 +52,19 @@ class Driver:
 
     def _install_agent(self, node):
         (self.place / "agent").write_text(AGENT.format(service=SERVICE))
-        self.cluster.inside(node, ["sh", "-ec", f"""
+        self.cluster.inside(
+            node,
+            [
+                "sh",
+                "-ec",
+                f"""
             upper={self.place}/overlay; mkdir -p $upper; mount -t tmpfs agents $upper
             mkdir -p $upper/work $upper/lib/ocf/resource.d/lab
             install {self.place}/agent $upper/lib/ocf/resource.d/lab/service
             mount -t overlay -o lowerdir=/usr/lib,upperdir=$upper/lib,workdir=$upper/work \\
-                agents /usr/lib"""])
+                agents /usr/lib""",
+            ],
+        )
 
     def words(self, resource):
         number = int(signal.Signals["SIG" + resource.signal])
@@ -63,14 +74,24 @@ class Driver:
     def _keys(self, resource):
         words = self.words(resource)
         keys = {
-            "process": {"command": f"{SERVICE} run {words}", "stop_signal": resource.signal,
-                        "probe": f"exec {SERVICE} ready {words}"},
-            "script": {"status_interval": "1s", **{verb: f"{SERVICE} {verb} {words}"
-                                                   for verb in ("start", "stop", "status")}},
-            "ocf": {"agent": "ocf:lab:service", "param.words": words, "status_interval": "1s"}}
-        return {"type": resource.kind, **keys[resource.kind], "restart": "32/1m",
-                **({} if resource.is_critical else {"critical": "no"}),
-                **({"needs": "none"} if resource.is_independent else {})}
+            "process": {
+                "command": f"{SERVICE} run {words}",
+                "stop_signal": resource.signal,
+                "probe": f"exec {SERVICE} ready {words}",
+            },
+            "script": {
+                "status_interval": "1s",
+                **{verb: f"{SERVICE} {verb} {words}" for verb in ("start", "stop", "status")},
+            },
+            "ocf": {"agent": "ocf:lab:service", "param.words": words, "status_interval": "1s"},
+        }
+        return {
+            "type": resource.kind,
+            **keys[resource.kind],
+            "restart": "32/1m",
+            **({} if resource.is_critical else {"critical": "no"}),
+            **({"needs": "none"} if resource.is_independent else {}),
+        }
 
     def _describe(self, file):
         described, self.cluster.roles = set(), []
@@ -79,10 +100,19 @@ class Driver:
             settings = {**role.settings, **({"with": role.leader} if role.leader else {})}
             if role.has_hook:
                 settings |= {"hook": f"{SERVICE} hook {self.place} - 0 0", "hook_timeout": "30s"}
-            self.cluster.roles.append(Role(
-                role.name, role.address and f"10.77.0.{role.address}/24" or None, role.nodes,
-                {name: self._keys(file.resources[name])
-                 for name in role.resources if name not in described}, **settings))
+            self.cluster.roles.append(
+                Role(
+                    role.name,
+                    role.address and f"10.77.0.{role.address}/24" or None,
+                    role.nodes,
+                    {
+                        name: self._keys(file.resources[name])
+                        for name in role.resources
+                        if name not in described
+                    },
+                    **settings,
+                )
+            )
             self.cluster.roles[-1].settings["resources"] = ", ".join(address + role.resources)
             described |= set(role.resources)
 
@@ -110,9 +140,11 @@ class Driver:
 
     def story(self):
         """The steps and the events, in the order of their times."""
-        events = [(event.time, f"{event.kind} {event.copy} {event.detail}")
-                  for event in oracle.parse((self.place / "events").read_text())
-                  if event.kind != "note"]
+        events = [
+            (event.time, f"{event.kind} {event.copy} {event.detail}")
+            for event in oracle.parse((self.place / "events").read_text())
+            if event.kind != "note"
+        ]
         return "\n".join(f"{time:.3f} {text}" for time, text in sorted(self._diary + events))
 
     # Steps
@@ -157,8 +189,14 @@ class Driver:
         member = self.cluster.members[name]
         if member.daemon is not None and (step.words[0] != "reload" or not self._unloaded):
             options = ("config", "key", "run-dir") if step.words[0] == "reload" else ("run-dir",)
-            self._typed.append((step, member.host.start(
-                "operator", [member.binary, *step.words, *member.options(*options)])))
+            self._typed.append(
+                (
+                    step,
+                    member.host.start(
+                        "operator", [member.binary, *step.words, *member.options(*options)]
+                    ),
+                )
+            )
 
     def _reload(self, step, _, is_pushed=False):
         if self._unloaded:  # an operator finishes one edit before the next
@@ -193,8 +231,11 @@ class Driver:
         return not self._unloaded
 
     def _load_all(self):
-        self.cluster.wait_for(lambda: self._load() or self.cluster.pass_time(RETRY),
-                              lambda: f"{self._unloaded} take the valid file", REST)
+        self.cluster.wait_for(
+            lambda: self._load() or self.cluster.pass_time(RETRY),
+            lambda: f"{self._unloaded} take the valid file",
+            REST,
+        )
 
     def _crash(self, step, node):
         for copy in self.note("look"):
@@ -212,10 +253,16 @@ class Driver:
         """Started by hand on a standby. No daemon can know of a process that was, nor tell
         apart two resources with the same commands."""
         resource = self.files[-1].resources[step.words[0]]
-        standbys = [node for node in self.files[-1].roles[step.role].nodes
-                    if node not in (owner, self._harmed)]
-        has_twin = any((other.kind, other.tag) == (resource.kind, resource.tag)
-                       for other in self.files[-1].resources.values() if other is not resource)
+        standbys = [
+            node
+            for node in self.files[-1].roles[step.role].nodes
+            if node not in (owner, self._harmed)
+        ]
+        has_twin = any(
+            (other.kind, other.tag) == (resource.kind, resource.tag)
+            for other in self.files[-1].resources.values()
+            if other is not resource
+        )
         if resource.kind != "process" and not has_twin and standbys and not self._unloaded:
             copy = oracle.Copy(resource.name, standbys[0], resource.tag, "0")
             self.note(f"stray={copy}")
@@ -247,8 +294,12 @@ class Driver:
         self.note(f"harm={name}")
 
     def _power_off(self, _, name):
-        self._harm(name, lambda: self.cluster.power_on(name, start=False),
-                   lambda: self._install_agent(name), lambda: self.cluster.start(name))
+        self._harm(
+            name,
+            lambda: self.cluster.power_on(name, start=False),
+            lambda: self._install_agent(name),
+            lambda: self.cluster.start(name),
+        )
         # Scripts first: their work would outlive the machine for as long as this takes.
         self.cluster.members[name].daemon.stop_both()
         self._remove_copies(name)
@@ -287,12 +338,17 @@ class Driver:
             step, program = self._typed.pop(0)
             self.say(f"{step}: exit code {program.wait_end(2 * REST)}: {program.text()!r}")
         first = self.plan.members[0]
-        commands = [("maintenance", "--cluster", "--end"),
-                    *(("resume", node) for node in self.plan.nodes),
-                    *(("start", role) for role in self.files[-1].roles)]
+        commands = [
+            ("maintenance", "--cluster", "--end"),
+            *(("resume", node) for node in self.plan.nodes),
+            *(("start", role) for role in self.files[-1].roles),
+        ]
         for words in commands:
-            self.cluster.wait_for(lambda words=words: self.cluster.command(first, *words)[0] == 0,
-                                  f"{' '.join(words)} succeeds", REST)
+            self.cluster.wait_for(
+                lambda words=words: self.cluster.command(first, *words)[0] == 0,
+                f"{' '.join(words)} succeeds",
+                REST,
+            )
 
     def unrest(self):
         found = oracle.unrest(self.files[-1], self.note("look"))
@@ -308,6 +364,7 @@ class Driver:
         def count():
             text = (self.place / "events").read_text()
             return text.count("\n") - text.count(" note ")
+
         before = count()
         return self.cluster.holds_for(CALM, lambda: count() == before) and not self.unrest()
 

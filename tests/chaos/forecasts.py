@@ -27,7 +27,7 @@ DOWN, UNKNOWN = frozenset([None]), None
 
 @dataclasses.dataclass(frozen=True)
 class Round:
-    condition: tuple    # (), or a word and the members that it is about: see Trials._impose
+    condition: tuple  # (), or a word and the members that it is about: see Trials._impose
     # ("fail", MEMBER), ("reload", KEY, WHOSE, VALUE), or the words of another command.
     # A member may be "owner of ROLE".
     trial: tuple
@@ -38,7 +38,7 @@ class Plan:
 
     def __init__(self, seed):
         self._random = random.Random(f"forecasts {seed}")
-        self.nodes = ["alpha", "beta", "gamma", "delta"][:self._pick((2, 3, 3, 4))]
+        self.nodes = ["alpha", "beta", "gamma", "delta"][: self._pick((2, 3, 3, 4))]
         self.has_store = len(self.nodes) == 2 and self._chance(0.5)
         self.members = self.nodes + ["w1"] * (len(self.nodes) != 3 and not self.has_store)
         self.capacities = {node: self._pick((2, 3, 4)) for node in self.nodes if self._chance(0.3)}
@@ -61,56 +61,84 @@ class Plan:
             other, key = self._pick(self.roles), self._pick(("with", "with", "never_with", "avoid"))
             settings[key] = other.name
             if key == "with":
-                nodes = other.nodes[:self._random.randint(2, len(other.nodes))]
-        for key, value, probability in (("priority", self._pick((1, 2)), 0.3), ("load", 2, 0.2),
-                                        ("failover_limit", "1/1h", 0.1)):
+                nodes = other.nodes[: self._random.randint(2, len(other.nodes))]
+        for key, value, probability in (
+            ("priority", self._pick((1, 2)), 0.3),
+            ("load", 2, 0.2),
+            ("failover_limit", "1/1h", 0.1),
+        ):
             if "with" not in settings and self._chance(probability):
                 settings[key] = value
         return Role(f"role{number + 1}", f"10.77.0.{100 + number}/24", nodes, **settings)
 
     def _condition(self):
         one, other = self._random.sample(self.members, 2)
-        return self._pick(((), (), ("cut", one, other), ("one-way", one, other),
-                           ("failing disk", self.small_disk), ("pause", self._pick(self.nodes)),
-                           ("off", one), *[("read-only store", one)] * 3 * self.has_store))
+        return self._pick(
+            (
+                (),
+                (),
+                ("cut", one, other),
+                ("one-way", one, other),
+                ("failing disk", self.small_disk),
+                ("pause", self._pick(self.nodes)),
+                ("off", one),
+                *[("read-only store", one)] * 3 * self.has_store,
+            )
+        )
 
     def _edit(self, leaders):
         """A change of the file that may cost a role its node."""
         first, last = leaders[0], leaders[-1]
         is_free = first is not last and not {"never_with", "avoid"} & set(last.settings)
         is_alone = not any(last.name == role.settings.get("with") for role in self.roles)
-        return self._pick((("capacity", self._pick(self.nodes), "2"),
-                           *[("never_with", last.name, first.name)] * is_free,
-                           *[("nodes", last.name, ",".join(last.nodes[1:]))] * is_alone))
+        return self._pick(
+            (
+                ("capacity", self._pick(self.nodes), "2"),
+                *[("never_with", last.name, first.name)] * is_free,
+                *[("nodes", last.name, ",".join(last.nodes[1:]))] * is_alone,
+            )
+        )
 
     def _round(self):
         condition = self._condition()
         leaders = [role for role in self.roles if "with" not in role.settings]
         # A reload goes by the status of one member, and does not say when it cannot tell.
         # A member with a failing disk refuses it.
-        if (not set(condition) & {*PARTIAL, "read-only store"} and self._chance(0.15)
-                and "failing disk" not in condition):
+        if (
+            not set(condition) & {*PARTIAL, "read-only store"}
+            and self._chance(0.15)
+            and "failing disk" not in condition
+        ):
             return Round(condition, ("reload", *self._edit(leaders)))
         return Round(condition, self._trial(self._pick(leaders)))
 
     def _trial(self, role):
         owner, node = f"owner of {role.name}", self._pick(self.nodes)
-        return self._pick((*[("fail", self._pick(self.members))] * 2, *[("fail", owner)] * 3,
-                           ("move", role.name), ("move", role.name, self._pick(role.nodes)),
-                           ("drain", owner), ("drain", owner), ("drain", owner, node),
-                           ("roll",)))
+        return self._pick(
+            (
+                *[("fail", self._pick(self.members))] * 2,
+                *[("fail", owner)] * 3,
+                ("move", role.name),
+                ("move", role.name, self._pick(role.nodes)),
+                ("drain", owner),
+                ("drain", owner),
+                ("drain", owner, node),
+                ("roll",),
+            )
+        )
 
 
 # What the members say. Pure.
 
+
 @dataclasses.dataclass
 class Forecast:
-    source: str                 # who said it, and with which command
+    source: str  # who said it, and with which command
     text: str
-    places: dict                # role: the nodes where it may be, DOWN or UNKNOWN
-    is_safe: bool = False       # it promises that no role goes down
-    code: int = None            # of a dry run
-    is_exact: bool = True       # it has to name one node, unless members hear different things
+    places: dict  # role: the nodes where it may be, DOWN or UNKNOWN
+    is_safe: bool = False  # it promises that no role goes down
+    code: int = None  # of a dry run
+    is_exact: bool = True  # it has to name one node, unless members hear different things
 
 
 def place_of(words, owner):
@@ -127,20 +155,32 @@ def place_of(words, owner):
 def places_in(items, before):
     """A role that no item names stays where it is."""
     named = [re.match(r"(\S+): (.*)", item) for item in items]
-    return {**{role: frozenset([owner]) for role, owner in before.items()},
-            **{found[1]: place_of(found[2], before[found[1]])
-               for found in named if found and found[1] in before}}
+    return {
+        **{role: frozenset([owner]) for role, owner in before.items()},
+        **{
+            found[1]: place_of(found[2], before[found[1]])
+            for found in named
+            if found and found[1] in before
+        },
+    }
 
 
 def places_after_reload(text, before, nodes):
     """A reload names no next node, and says nothing of a role that is down."""
     said = dict(re.findall(r"^role (\w+)(?: on \w+)?: (.*)", text, re.M))
-    meanings = (("stopped: no node", lambda _: DOWN), ("stopped", lambda _: frozenset(nodes)),
-                ("moves away", lambda owner: frozenset(nodes) - {owner}),
-                ("", lambda owner: frozenset([owner])))
-    return {role: next(place(owner) for words, place in meanings
-                       if said.get(role, "").startswith(words))
-            for role, owner in before.items() if owner}
+    meanings = (
+        ("stopped: no node", lambda _: DOWN),
+        ("stopped", lambda _: frozenset(nodes)),
+        ("moves away", lambda owner: frozenset(nodes) - {owner}),
+        ("", lambda owner: frozenset([owner])),
+    )
+    return {
+        role: next(
+            place(owner) for words, place in meanings if said.get(role, "").startswith(words)
+        )
+        for role, owner in before.items()
+        if owner
+    }
 
 
 def judge(forecasts, before, after, is_partial):
@@ -161,13 +201,22 @@ def judge(forecasts, before, after, is_partial):
 
 def judge_command(forecasts, before, code, at_exit):
     """The exit code of the command, and the places of the roles at that moment."""
-    found = [f"exit code {code}, but {forecast.source} had {forecast.code}:\n{forecast.text}"
-             for forecast in forecasts
-             if forecast.code != code and UNKNOWN not in forecast.places.values()]
-    stopped = {role for forecast in forecasts for role, nodes in forecast.places.items()
-               if nodes is UNKNOWN or None in nodes}
-    return found + [f"exit code 0 while {role} is down" for role in before
-                    if code == 0 and before[role] and not at_exit[role] and role not in stopped]
+    found = [
+        f"exit code {code}, but {forecast.source} had {forecast.code}:\n{forecast.text}"
+        for forecast in forecasts
+        if forecast.code != code and UNKNOWN not in forecast.places.values()
+    ]
+    stopped = {
+        role
+        for forecast in forecasts
+        for role, nodes in forecast.places.items()
+        if nodes is UNKNOWN or None in nodes
+    }
+    return found + [
+        f"exit code 0 while {role} is down"
+        for role in before
+        if code == 0 and before[role] and not at_exit[role] and role not in stopped
+    ]
 
 
 class Trials:
@@ -177,8 +226,13 @@ class Trials:
         self.plan, self.diary, self.compared = plan, [], 0
         self._directory = directory
         self._seen, self._since = None, 0
-        self.cluster = make(nodes=len(plan.nodes), witnesses=len(plan.members) - len(plan.nodes),
-                            timing="lan", settings=TIMING, roles=plan.roles)
+        self.cluster = make(
+            nodes=len(plan.nodes),
+            witnesses=len(plan.members) - len(plan.nodes),
+            timing="lan",
+            settings=TIMING,
+            roles=plan.roles,
+        )
         self.cluster.capacities = plan.capacities
         self.cluster.write_configuration()
         if plan.has_store:
@@ -188,23 +242,31 @@ class Trials:
         self.cluster.wait_admitted()
 
     def places(self):
-        return {role.name: next(iter(self.cluster.watch.standing(role.address)), None)
-                for role in self.plan.roles}
+        return {
+            role.name: next(iter(self.cluster.watch.standing(role.address)), None)
+            for role in self.plan.roles
+        }
 
     def _state(self):
         """All that has to stay the same in a steady cluster."""
         statuses = [self.cluster.status(name) for name in self.cluster.running()]
-        return ([self.cluster.watch.intervals(role.address) for role in self.plan.roles],
-                [status and (status.heard(), status.is_abstaining, status.has_quorum)
-                 for status in statuses])
+        return (
+            [self.cluster.watch.intervals(role.address) for role in self.plan.roles],
+            [
+                status and (status.heard(), status.is_abstaining, status.has_quorum)
+                for status in statuses
+            ],
+        )
 
     def wait_steady(self, seconds=STEADY):
         """Counts from the last change that was seen, or from the tester's last act."""
+
         def is_steady():
             self.cluster.pass_time(0.1)
             if (now := self._state()) != self._seen:
                 self._seen, self._since = now, boottime()
             return boottime() - self._since >= seconds
+
         self.cluster.wait_for(is_steady, "the cluster is steady", REST)
         return self._seen
 
@@ -218,7 +280,7 @@ class Trials:
         if words[0] == "roll":
             state = self.cluster.members[name].options("state-dir")
             return ("roll", *map(str, state), *options, "true")
-        return (*words[:1 if words[0] == "reload" else None], *options)
+        return (*words[: 1 if words[0] == "reload" else None], *options)
 
     def _typist(self, words, before):
         """The node that is to give roles up, if that runs."""
@@ -229,13 +291,24 @@ class Trials:
     def _ask_of_failure(self, name, victim, before):
         code, source, text = self._ask(name, "status")
         roles = self.cluster.status(name).json["roles"]
-        yield Forecast(source, text + str({role["name"]: role["next"] for role in roles}),
-                       {role["name"]: frozenset([role["next"]]) for role in roles
-                        if role["owner"] == victim and role["next"]}, is_safe=code == 0)
+        yield Forecast(
+            source,
+            text + str({role["name"]: role["next"] for role in roles}),
+            {
+                role["name"]: frozenset([role["next"]])
+                for role in roles
+                if role["owner"] == victim and role["next"]
+            },
+            is_safe=code == 0,
+        )
         code, source, text = self._ask(name, "quorum")
         row = re.search(rf"^{victim} +\S+ +\S+ +(?:up|self) +(.*(?:\n +.*)*)", text, re.M)
-        yield Forecast(source, text, places_in(" ".join(row[1].split()).split(", "), before)
-                       if row else {}, is_safe=code == 0)
+        yield Forecast(
+            source,
+            text,
+            places_in(" ".join(row[1].split()).split(", "), before) if row else {},
+            is_safe=code == 0,
+        )
         code, source, text = self._ask(name, "what-if", victim)
         yield Forecast(source, text, places_in(text.splitlines(), before), is_safe=code == 0)
 
@@ -246,8 +319,11 @@ class Trials:
             yield Forecast(source, text, places, code=code, is_exact=False)
             return
         if words[0] == "roll":  # its turns depend on where it is typed
-            yield from [Forecast(source, text, places_in([], before) if code else {},
-                                 is_safe=True, code=code)] * (name == self._typist(words, before))
+            yield from [
+                Forecast(
+                    source, text, places_in([], before) if code else {}, is_safe=True, code=code
+                )
+            ] * (name == self._typist(words, before))
             return
         if "from here" in text and name != self._typist(words, before):
             return  # it is about the command as typed on this member
@@ -260,24 +336,36 @@ class Trials:
 
     def ask_all(self, trial):
         """(where the roles are, what every member says), of a cluster that stayed steady."""
+
         def ask():
             state, before = self.wait_steady(), self.places()
-            said = [forecast for name in self.cluster.running() for forecast in (
-                self._ask_of_failure(name, trial[1], before) if trial[0] == "fail" else
-                self._ask_of_command(name, trial, before))]
+            said = [
+                forecast
+                for name in self.cluster.running()
+                for forecast in (
+                    self._ask_of_failure(name, trial[1], before)
+                    if trial[0] == "fail"
+                    else self._ask_of_command(name, trial, before)
+                )
+            ]
             return self._state() == state and (before, said)
+
         return self.cluster.wait_for(ask, "nothing changes while all are asked", 2 * REST)
 
     # Doing
 
     def _paused(self):
-        return {name for name in self.cluster.running()
-                if self.cluster.status(name).member(name)["paused"]}
+        return {
+            name
+            for name in self.cluster.running()
+            if self.cluster.status(name).member(name)["paused"]
+        }
 
     def _type(self, words, before, said):
         name, paused = self._typist(words, before), self._paused()
-        code, source, text = self._ask(name, *self._spell(name, words),
-                                       *["--wait"] * (words[0] == "move"))
+        code, source, text = self._ask(
+            name, *self._spell(name, words), *["--wait"] * (words[0] == "move")
+        )
         found = judge_command(said, before, code, self.places())
         self.diary.append(f"{source}: exit code {code}:\n{text}")
         return found + [f"left paused: {name}" for name in self._paused() - paused if code != 0]
@@ -353,15 +441,18 @@ class Trials:
             self.diary.append(f"condition: {' '.join(each.condition) or 'none'}")
             self._impose(*each.condition)
             self.wait_steady()
-            owners = {f"owner of {role}": node or self.plan.nodes[0]
-                      for role, node in self.places().items()}
+            owners = {
+                f"owner of {role}": node or self.plan.nodes[0]
+                for role, node in self.places().items()
+            }
             trial = tuple(owners.get(word, word) for word in each.trial)
             if trial[0] == "reload":
                 self._edit(*trial[1:])
             if trial[0] != "fail" or trial[1] in self.cluster.running():
                 # Through a store, a node that is off looks like one that is cut off.
-                is_partial = (any(word in PARTIAL for word in each.condition) or
-                              (self.plan.has_store and "off" in each.condition))
+                is_partial = any(word in PARTIAL for word in each.condition) or (
+                    self.plan.has_store and "off" in each.condition
+                )
                 before, said = self.ask_all(trial)
                 if found := self.compare(trial, before, said, is_partial):
                     return found

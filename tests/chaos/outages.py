@@ -62,11 +62,12 @@ class Plan(plan.Plan):
         self._file.roles = dict(list(self._file.roles.items())[:ROLES])
         self._forget_unused()
         for role in self._file.roles.values():
-            role.settings.pop("failback", None)     # a second cause
+            role.settings.pop("failback", None)  # a second cause
             own = [name for name in role.resources if not name.startswith("shared")]
-            self._file.resources[own[-1]].is_critical = True    # or no client would miss the role
-        self.restarts = {name: self._pick(("none", "1/1m", "32/1m"))
-                         for name in self._file.resources}
+            self._file.resources[own[-1]].is_critical = True  # or no client would miss the role
+        self.restarts = {
+            name: self._pick(("none", "1/1m", "32/1m")) for name in self._file.resources
+        }
         # If its roles parted, a resource could not tell for which of them a start has failed.
         self.restarts |= {name: "32/1m" for name in self.restarts if name.startswith("shared")}
         self.first = copy.deepcopy(self._file)
@@ -85,14 +86,20 @@ class Plan(plan.Plan):
 
     def _cause(self):
         role, verb = self._pick(self._file.roles.values()), self._pick((*CAUSES, "crash", "crash"))
-        resource = self._pick(name for name in role.resources
-                              if self._file.resources[name].is_critical)
+        resource = self._pick(
+            name for name in role.resources if self._file.resources[name].is_critical
+        )
         if verb == "crash":
             return plan.Step(verb, (resource, self._pick("0123")), role=role.name)
         if verb == "reload":
             self._change_command(self._file.resources[resource])
-            return plan.Step(verb, (resource,), role=role.name, file=copy.deepcopy(self._file),
-                             order=tuple(self._random.sample(self.members, len(self.members))))
+            return plan.Step(
+                verb,
+                (resource,),
+                role=role.name,
+                file=copy.deepcopy(self._file),
+                order=tuple(self._random.sample(self.members, len(self.members))),
+            )
         if verb in ("power-off", "isolate", "shut-down"):
             pauses = (2.5, 5) if verb == "isolate" else (0, 1, 5)
             return plan.Step(verb, role=role.name, pause=self._pick(pauses))
@@ -103,6 +110,7 @@ class Plan(plan.Plan):
 
 # What the client measured, and what `why` says. Pure.
 
+
 def measure(events, blows, names):
     """The outages of the role whose critical resources have these names."""
     changes = [(event.time, event.kind, event.copy) for event in events]
@@ -110,8 +118,11 @@ def measure(events, blows, names):
     up, outages, began, failures, was_up = set(), [], None, collections.Counter(), False
     for moment, kind, which in sorted(changes, key=lambda change: change[0]):
         if kind == "blow":
-            up = {(name, node) for name, node in up
-                  if node != which.node or which.resource not in (None, name)}
+            up = {
+                (name, node)
+                for name, node in up
+                if node != which.node or which.resource not in (None, name)
+            }
         elif kind in ("up", "stop"):
             (up.add if kind == "up" else up.discard)((which.name, which.node))
         elif kind == "note" and which.name in names:
@@ -138,8 +149,10 @@ def disagreement(texts, cause, outage):
     """In words, what is wrong with these outputs of `why`, one of each member; None: nothing."""
     text = texts[0]
     summary = "".join(re.findall(r"^\d+ attempts? to start it failed:.*", text, re.M))
-    failures = {(name, node): int(times or 1) for name, node, times in re.findall(
-        r"(\w+) on (\w+)(?: \((\d+) times\))?", summary)}
+    failures = {
+        (name, node): int(times or 1)
+        for name, node, times in re.findall(r"(\w+) on (\w+)(?: \((\d+) times\))?", summary)
+    }
     if len(set(texts)) > 1:
         return "members tell different stories"
     if not re.search(cause, text.partition("\n")[0]):
@@ -175,17 +188,24 @@ class Tester(Driver):
         if step.verb in ("move", "drain"):  # a node holds back for a while after a short lease
             self.cluster.wait_for(
                 lambda: self.cluster.command(node, step.verb, *step.words, "--dry-run")[0] == 0,
-                "a node is ready for it", REST)
+                "a node is ready for it",
+                REST,
+            )
         self._planted = (boottime(), step, node)
         if step.member:
             self.say(step)
-            self.cluster.must(node, step.verb, *step.words, *["--wait"] * (step.verb == "move"),
-                              timeout=REST)
+            self.cluster.must(
+                node, step.verb, *step.words, *["--wait"] * (step.verb == "move"), timeout=REST
+            )
             if step.verb == "stop":
-                own = {name for name in self.files[-1].roles[step.role].resources
-                       if not name.startswith("shared")}
-                self.cluster.wait_for(lambda: not own & {one.name for one in self.note("look")},
-                                      "it is down", REST)
+                own = {
+                    name
+                    for name in self.files[-1].roles[step.role].resources
+                    if not name.startswith("shared")
+                }
+                self.cluster.wait_for(
+                    lambda: not own & {one.name for one in self.note("look")}, "it is down", REST
+                )
         else:
             super()._take(dataclasses.replace(step, member=node))
 
@@ -194,8 +214,11 @@ class Tester(Driver):
         (self.place / f"doomed-{name}").write_text("x" * int(failures))
         victim = next(one for one in self.note("look") if (one.name, one.node) == (name, node))
         self.note(f"crash={victim}")
-        pids = [pid for pid in self.cluster.members[node].host.pids()
-                if pid_in_namespace(pid) == victim.pid]
+        pids = [
+            pid
+            for pid in self.cluster.members[node].host.pids()
+            if pid_in_namespace(pid) == victim.pid
+        ]
         self._blows.append(Blow(boottime(), node, name))
         if victim.pid == "0":
             self.end_copy(victim)
@@ -233,7 +256,7 @@ class Tester(Driver):
     def _heal(self):
         super()._heal()
         if self._planted and self._planted[1].verb == "crash":
-            for role in self.files[-1].roles:   # or the next move finds no node
+            for role in self.files[-1].roles:  # or the next move finds no node
                 self.cluster.must(self.plan.members[0], "clear", role)
 
     def _ask(self, role, outage):
@@ -257,12 +280,14 @@ class Tester(Driver):
                 problem = disagreement(texts, cause, outage)
                 if step.verb == "isolate":  # and for a client that is not cut off
                     blows = [blow for blow in self._blows if blow.resource or blow.time < since]
-                    problem = problem or wrong_length(texts[0], "and waited",
-                                                      measure(events, blows, names)[-1])
+                    problem = problem or wrong_length(
+                        texts[0], "and waited", measure(events, blows, names)[-1]
+                    )
                 self.say(f"why {role.name}: {outage.ended - outage.began:.3f} s: {problem}")
                 if problem:
-                    found.append("\n".join([f"{step}: why {role.name}: {problem}",
-                                            *dict.fromkeys(texts)]))
+                    found.append(
+                        "\n".join([f"{step}: why {role.name}: {problem}", *dict.fromkeys(texts)])
+                    )
         return found if count else [f"{step}: the client saw no outage"]
 
 

@@ -11,7 +11,7 @@ import random
 
 ROUNDS = 4
 ROLES_MIN, ROLES_MAX = 3, 8
-RESOURCES_MAX = 4   # of a role
+RESOURCES_MAX = 4  # of a role
 #: The longest outlasts a lease.
 STOP_MS = (0, 0, 100, 100, 400, 2500)
 START_MS = (0, 0, 100, 600)
@@ -22,23 +22,23 @@ SIGNALS = ("TERM", "INT", "USR1")
 @dataclasses.dataclass
 class Resource:
     name: str
-    work: str       # its first name: what must not run twice, whatever it is called now
-    kind: str       # process, script or ocf
-    tag: str        # stands for its parameters
+    work: str  # its first name: what must not run twice, whatever it is called now
+    kind: str  # process, script or ocf
+    tag: str  # stands for its parameters
     start_ms: int
     stop_ms: int
     signal: str
     is_critical: bool = True
-    is_independent: bool = False    # needs = none
+    is_independent: bool = False  # needs = none
 
 
 @dataclasses.dataclass
 class Role:
     name: str
     nodes: list
-    resources: list     # their names, in order
-    address: int = 0    # the last byte; 0: none
-    leader: str = ""    # with
+    resources: list  # their names, in order
+    address: int = 0  # the last byte; 0: none
+    leader: str = ""  # with
     has_hook: bool = False
     settings: dict = dataclasses.field(default_factory=dict)
 
@@ -54,7 +54,7 @@ class File:
     def needs(self, role, name):
         """The critical resources that are up before this one starts, and stop after it."""
         role = self.roles[role]
-        before = role.resources[:role.resources.index(name)]
+        before = role.resources[: role.resources.index(name)]
         names = [] if self.resources[name].is_independent else before
         names = names + (self.roles[role.leader].resources if role.leader else [])
         return {other for other in names if self.resources[other].is_critical}
@@ -64,10 +64,10 @@ class File:
 class Step:
     verb: str
     words: tuple = ()
-    member: str = ""    # where it is typed, or whom it harms; "": the owner of `role`
+    member: str = ""  # where it is typed, or whom it harms; "": the owner of `role`
     role: str = ""
-    file: File = None   # after an edit
-    order: tuple = ()   # in which the members get the file
+    file: File = None  # after an edit
+    order: tuple = ()  # in which the members get the file
     pause: float = 0.0  # seconds before the next step
 
     def __str__(self):
@@ -79,7 +79,7 @@ class Plan:
     def __init__(self, seed):
         self._random = random.Random(seed)
         self._count = 0
-        self.nodes = ["alpha", "beta", "gamma"][:self._random.choice((2, 3))]
+        self.nodes = ["alpha", "beta", "gamma"][: self._random.choice((2, 3))]
         self.members = self.nodes + ["w1"] * (3 - len(self.nodes))
         self._file = File({}, {})
         for _ in range(self._random.randint(ROLES_MIN, ROLES_MAX)):
@@ -111,18 +111,29 @@ class Plan:
 
     def _unshared(self, spare=False):
         """A resource and its only role; `spare`: that role has another one."""
-        found = self._pick((self._file.resources[name], role) for role in self._file.roles.values()
-                           for name in role.resources
-                           if not name.startswith("shared") and len(role.resources) > spare)
+        found = self._pick(
+            (self._file.resources[name], role)
+            for role in self._file.roles.values()
+            for name in role.resources
+            if not name.startswith("shared") and len(role.resources) > spare
+        )
         return found or (None, None)
 
     def _new_resource(self, prefix="res"):
         name = self._name(prefix)
-        made = Resource(name, name, self._pick(("process", "process", "script", "ocf")),
-                        self._name("t"), self._pick(START_MS), self._pick(STOP_MS),
-                        self._pick(SIGNALS), not self._chance(0.1), self._chance(0.1))
+        made = Resource(
+            name,
+            name,
+            self._pick(("process", "process", "script", "ocf")),
+            self._name("t"),
+            self._pick(START_MS),
+            self._pick(STOP_MS),
+            self._pick(SIGNALS),
+            not self._chance(0.1),
+            self._chance(0.1),
+        )
         twin = self._pick(self._file.resources.values())
-        if twin and self._chance(0.15):     # the same commands, in other work
+        if twin and self._chance(0.15):  # the same commands, in other work
             made = dataclasses.replace(twin, name=name, work=name)
         self._file.resources[name] = made
         return name
@@ -136,8 +147,11 @@ class Plan:
                 role.resources.insert(0, name)
 
     def _forget_unused(self):
-        self._file.resources = {name: resource for name, resource in self._file.resources.items()
-                                if self._file.roles_of(name)}
+        self._file.resources = {
+            name: resource
+            for name, resource in self._file.resources.items()
+            if self._file.roles_of(name)
+        }
 
     # Edits. Each returns what it did in words, or None if the file has no place for it.
 
@@ -145,10 +159,13 @@ class Plan:
         if len(self._file.roles) == ROLES_MAX:
             return None
         other = self._pick(self._leaders())
-        role = Role(self._name("role"), self._some_nodes(),
-                    [self._new_resource() for _ in range(self._random.randint(1, 3))],
-                    address=20 + self._count if self._chance(0.3) else 0,
-                    has_hook=self._chance(0.25))
+        role = Role(
+            self._name("role"),
+            self._some_nodes(),
+            [self._new_resource() for _ in range(self._random.randint(1, 3))],
+            address=20 + self._count if self._chance(0.3) else 0,
+            has_hook=self._chance(0.25),
+        )
         if other and self._chance(0.2):
             role.leader, role.nodes = other.name, list(other.nodes)
         elif other and self._chance(0.2):
@@ -159,8 +176,11 @@ class Plan:
         return f"add {role.name}"
 
     def _remove_role(self):
-        named = {word for role in self._file.roles.values()
-                 for word in (role.leader, *role.settings.values())}
+        named = {
+            word
+            for role in self._file.roles.values()
+            for word in (role.leader, *role.settings.values())
+        }
         name = self._pick(name for name in self._file.roles if name not in named)
         if name is None or len(self._file.roles) == ROLES_MIN:
             return None
@@ -230,29 +250,58 @@ class Plan:
     # Steps
 
     def _edit(self):
-        edits = (self._add_role, self._remove_role, self._change_nodes, self._add_resource,
-                 self._remove_resource, self._change_command, self._change_command,
-                 self._change_type, self._rename_resource, self._give_away, self._give_away,
-                 self._reorder)
+        edits = (
+            self._add_role,
+            self._remove_role,
+            self._change_nodes,
+            self._add_resource,
+            self._remove_resource,
+            self._change_command,
+            self._change_command,
+            self._change_type,
+            self._rename_resource,
+            self._give_away,
+            self._give_away,
+            self._reorder,
+        )
         self._edited, done = set(), []
         while not done or (len(done) < 3 and self._chance(0.4)):
             done += filter(None, [self._pick(edits)()])
             self._forget_unused()
-        return Step("push" if self._chance(0.2) else "reload", (f"({'; '.join(done)})",),
-                    file=copy.deepcopy(self._file),
-                    order=tuple(self._random.sample(self.members, len(self.members))))
+        return Step(
+            "push" if self._chance(0.2) else "reload",
+            (f"({'; '.join(done)})",),
+            file=copy.deepcopy(self._file),
+            order=tuple(self._random.sample(self.members, len(self.members))),
+        )
 
     def _command(self):
         role, leader = self._pick(self._file.roles), self._pick(self._leaders()).name
         node, resource = self._pick(self.nodes), self._pick(self._file.resources)
-        words = self._pick((
-            ("move", leader), ("move", leader, node), ("stop", role), ("start", role),
-            ("drain", node), ("drain", node, "--keep-roles"), ("resume", node, "--failback"),
-            ("clear", role), ("restart", role), ("restart", resource),
-            ("maintenance", "--cluster"), ("maintenance", "--cluster", "--end"), ("reload",),
-            ("maintenance", role, "--for", "3s")))
-        return Step("type", words, role=role,
-                    member="" if words[:2] == ("maintenance", role) else self._pick(self.members))
+        words = self._pick(
+            (
+                ("move", leader),
+                ("move", leader, node),
+                ("stop", role),
+                ("start", role),
+                ("drain", node),
+                ("drain", node, "--keep-roles"),
+                ("resume", node, "--failback"),
+                ("clear", role),
+                ("restart", role),
+                ("restart", resource),
+                ("maintenance", "--cluster"),
+                ("maintenance", "--cluster", "--end"),
+                ("reload",),
+                ("maintenance", role, "--for", "3s"),
+            )
+        )
+        return Step(
+            "type",
+            words,
+            role=role,
+            member="" if words[:2] == ("maintenance", role) else self._pick(self.members),
+        )
 
     def _mishap(self):
         """What the cluster puts right without the loss of a lease."""
@@ -268,11 +317,15 @@ class Plan:
 
     def _round(self):
         """With one fault at most: a majority remains, so all other members must stay orderly."""
-        kinds = self._random.choices((self._edit, self._command, self._mishap), (4, 4, 2),
-                                     k=self._random.randint(1, 4))
+        kinds = self._random.choices(
+            (self._edit, self._command, self._mishap), (4, 4, 2), k=self._random.randint(1, 4)
+        )
         if self._chance(0.5):
             kinds.insert(self._random.randint(0, len(kinds)), self._fault)
         steps = [dataclasses.replace(kind(), pause=self._pick(PAUSES)) for kind in kinds]
         # No daemon can find a stray by commands that its file does not have any more.
-        return [step for i, step in enumerate(steps)
-                if step.verb != "stray" or not any(later.file for later in steps[i:])]
+        return [
+            step
+            for i, step in enumerate(steps)
+            if step.verb != "stray" or not any(later.file for later in steps[i:])
+        ]

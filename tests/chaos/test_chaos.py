@@ -22,6 +22,9 @@ def test_one_copy_runs_and_stops_in_order_whatever_happens(place, make, seed):
     found = driver.run()
     if found:
         print(driver.story())
-        pytest.fail("\n".join([*found[:20], "again with: "
-                               f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
-                    pytrace=False)
+        pytest.fail(
+            "\n".join(
+                [*found[:20], f"again with: FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]
+            ),
+            pytrace=False,
+        )

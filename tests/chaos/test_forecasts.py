@@ -13,6 +13,9 @@ def test_every_forecast_of_every_member_comes_true(place, make, seed):
     found = trials.run()
     print("\n".join([*trials.diary, f"{trials.compared} forecasts were compared"]))
     if found:
-        pytest.fail("\n".join([*found[:20], "again with: "
-                               f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
-                    pytrace=False)
+        pytest.fail(
+            "\n".join(
+                [*found[:20], f"again with: FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]
+            ),
+            pytrace=False,
+        )

@@ -19,17 +19,25 @@ def test_why_tells_what_was_planted_and_measured(place, make, seed):
     found = tester.run()
     if found:
         print(tester.story())
-        pytest.fail("\n".join([*found, f"again with: FAILOVERD_CHAOS_FIRST={seed} "
-                               "FAILOVERD_CHAOS_SEEDS=1"]), pytrace=False)
+        pytest.fail(
+            "\n".join(
+                [*found, f"again with: FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]
+            ),
+            pytrace=False,
+        )
 
 
-@pytest.mark.parametrize("words, texts, cause, outage", [
-    ("None", [STORY] * 3, "resource db: ", OUTAGE),
-    ("different stories", [STORY, STORY, STORY + "more"], "resource db: ", OUTAGE),
-    ("the cause", [STORY] * 3, "resource app: ", OUTAGE),
-    ("failed attempts", [STORY] * 3, "resource db: ", OUTAGE._replace(failures={})),
-    ("2300 ms", [STORY] * 3, "resource db: ", OUTAGE._replace(ended=12.3)),
-    ("2200 ms", [STORY.replace("for 2", "for at least 2")] * 3, "resource db: ", OUTAGE)],
-    ids=["true", "members", "cause", "attempts", "length", "vague"])
+@pytest.mark.parametrize(
+    "words, texts, cause, outage",
+    [
+        ("None", [STORY] * 3, "resource db: ", OUTAGE),
+        ("different stories", [STORY, STORY, STORY + "more"], "resource db: ", OUTAGE),
+        ("the cause", [STORY] * 3, "resource app: ", OUTAGE),
+        ("failed attempts", [STORY] * 3, "resource db: ", OUTAGE._replace(failures={})),
+        ("2300 ms", [STORY] * 3, "resource db: ", OUTAGE._replace(ended=12.3)),
+        ("2200 ms", [STORY.replace("for 2", "for at least 2")] * 3, "resource db: ", OUTAGE),
+    ],
+    ids=["true", "members", "cause", "attempts", "length", "vague"],
+)
 def test_a_wrong_story_is_found(words, texts, cause, outage):
     assert words in str(outages.disagreement(texts, cause, outage))

@@ -12,17 +12,29 @@ import lab
 from driver import SERVICE, Driver
 from plan import File, Plan, Resource, Role
 
-FILE = File({"web": Role("web", ["alpha", "beta"], ["disk", "db", "app"], has_hook=True)},
-            {name: Resource(name, name, kind, "t1", 0, 0, "INT")
-             for name, kind in (("disk", "script"), ("db", "process"), ("app", "process"))})
-PLAN = types.SimpleNamespace(nodes=["alpha", "beta"], members=["alpha", "beta", "w1"], first=FILE,
-                             rounds=[])
+FILE = File(
+    {"web": Role("web", ["alpha", "beta"], ["disk", "db", "app"], has_hook=True)},
+    {
+        name: Resource(name, name, kind, "t1", 0, 0, "INT")
+        for name, kind in (("disk", "script"), ("db", "process"), ("app", "process"))
+    },
+)
+PLAN = types.SimpleNamespace(
+    nodes=["alpha", "beta"], members=["alpha", "beta", "w1"], first=FILE, rounds=[]
+)
 
 
 def by_hand(driver, verb, node, **variables):
-    subprocess.run([SERVICE, verb, *driver.words(FILE.resources["disk"]).split()], check=True,
-                   env={"FAILOVERD_NODE": node, "FAILOVERD_ROLE": "web",
-                        "FAILOVERD_RESOURCE": "disk", **variables})
+    subprocess.run(
+        [SERVICE, verb, *driver.words(FILE.resources["disk"]).split()],
+        check=True,
+        env={
+            "FAILOVERD_NODE": node,
+            "FAILOVERD_ROLE": "web",
+            "FAILOVERD_RESOURCE": "disk",
+            **variables,
+        },
+    )
 
 
 def signal_db(number):
@@ -35,10 +47,12 @@ PLANTED = {
     "killed": signal_db(signal.SIGKILL),
     "another one than its stop signal": signal_db(signal.SIGTERM),
     "is stopped beneath app": signal_db(signal.SIGINT),
-    "starts beneath db": lambda driver, db, _: [by_hand(driver, verb, db.node)
-                                                for verb in ("stop", "start")],
+    "starts beneath db": lambda driver, db, _: [
+        by_hand(driver, verb, db.node) for verb in ("stop", "start")
+    ],
     "after-stop of web runs before": lambda driver, db, _: by_hand(
-        driver, "hook", db.node, FAILOVERD_EVENT="after-stop"),
+        driver, "hook", db.node, FAILOVERD_EVENT="after-stop"
+    ),
 }
 
 
@@ -85,14 +99,21 @@ def cut(cluster):
 #: What happens between the forecasts and the trial, and the words for it.
 BELIED = {
     "outage: web is down; wrong node: web is on none, but `status` on gamma": (
-        ("fail", "alpha"), cut),
+        ("fail", "alpha"),
+        cut,
+    ),
     "wrong node: web is on gamma, but `what-if alpha` on beta": (
-        ("fail", "alpha"), lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
+        ("fail", "alpha"),
+        lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta"),
+    ),
     "wrong node: web is on gamma, but `drain alpha --dry-run` on gamma": (
-        ("drain", "alpha"), lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
+        ("drain", "alpha"),
+        lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta"),
+    ),
     "exit code 1, but `move web beta --dry-run` on alpha had 0": (
         ("move", "web", "beta"),
-        lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
+        lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta"),
+    ),
 }
 
 
@@ -100,9 +121,18 @@ BELIED = {
 def test_a_forecast_that_does_not_come_true_is_found(place, make, monkeypatch, words):
     monkeypatch.setattr(forecasts, "FINAL", forecasts.STEADY)
     nodes = ["alpha", "beta", "gamma"]
-    trials = forecasts.Trials(make, types.SimpleNamespace(
-        nodes=nodes, members=nodes, capacities={}, small_disk="gamma", has_store=False,
-        roles=[lab.Role("web", "10.77.0.100/24")]), place)
+    trials = forecasts.Trials(
+        make,
+        types.SimpleNamespace(
+            nodes=nodes,
+            members=nodes,
+            capacities={},
+            small_disk="gamma",
+            has_store=False,
+            roles=[lab.Role("web", "10.77.0.100/24")],
+        ),
+        place,
+    )
     trials.cluster.wait_up("web", "alpha")
     trials.wait_voting()
     trial, belie = BELIED[words]
@@ -112,12 +142,16 @@ def test_a_forecast_that_does_not_come_true_is_found(place, make, monkeypatch, w
     assert words in "\n".join(trials.compare(trial, before, said))
 
 
-@pytest.mark.parametrize("line, is_partial, after, words", [
-    ("web: alpha -> beta or gamma", False, "beta", "vague about web"),
-    ("web: alpha -> beta or gamma", True, None, "wrong node"),
-    ("web: cannot tell", False, "beta", "vague about web"),
-    ("web: down: no quorum", True, "beta", "wrong node"),
-    ("db: beta", False, "beta", "wrong node")])
+@pytest.mark.parametrize(
+    "line, is_partial, after, words",
+    [
+        ("web: alpha -> beta or gamma", False, "beta", "vague about web"),
+        ("web: alpha -> beta or gamma", True, None, "wrong node"),
+        ("web: cannot tell", False, "beta", "vague about web"),
+        ("web: down: no quorum", True, "beta", "wrong node"),
+        ("db: beta", False, "beta", "wrong node"),
+    ],
+)
 def test_a_forecast_may_be_vague_only_in_a_partial_partition(line, is_partial, after, words):
     before = {"web": "alpha"}
     said = [forecasts.Forecast("it", line, forecasts.places_in([line], before))]

@@ -8,6 +8,7 @@ Each directory here has files that one release wrote, and in facts/ what they me
 it offered, one fact a line. This finds the facts again with the present code. There may be more,
 but none may be missing.
 """
+
 import gzip
 import hashlib
 import json
@@ -25,8 +26,19 @@ ROOT = HERE.parents[1]
 INTERNAL = {"receive", "switch", "discard", "unit", "dns"}
 #: The ledger is an image of memory, written on a 64-bit little-endian host.
 CAN_READ_MEMORY = struct.calcsize("P") == 8 and sys.byteorder == "little"
-UNITS = {"": 1, "us": 1, "ms": 10**3, "s": 10**6, "m": 60 * 10**6, "h": 3600 * 10**6,
-         "d": 86400 * 10**6, "K": 2**10, "M": 2**20, "G": 2**30, "T": 2**40}
+UNITS = {
+    "": 1,
+    "us": 1,
+    "ms": 10**3,
+    "s": 10**6,
+    "m": 60 * 10**6,
+    "h": 3600 * 10**6,
+    "d": 86400 * 10**6,
+    "K": 2**10,
+    "M": 2**20,
+    "G": 2**30,
+    "T": 2**40,
+}
 SHOWN = 10
 
 
@@ -39,15 +51,20 @@ def folded(lines):
     parts = {}
     for line in lines:
         parts.setdefault(line.split()[0], []).append(line)
-    return [f"{part}: {len(group)} lines, {hashlib.sha256(str(group).encode()).hexdigest()[:12]}"
-            for part, group in parts.items()]
+    return [
+        f"{part}: {len(group)} lines, {hashlib.sha256(str(group).encode()).hexdigest()[:12]}"
+        for part, group in parts.items()
+    ]
 
 
 def marked(text, macro):
     """The words that a manual marks with this macro. Alone on their line, some are commands."""
     text = re.sub(r"^\.Cm (status|history|why)( Fl .*| ,)?$", "", text, flags=re.M)
-    return [word for line in re.findall(rf"^\.(?:It )?{macro} (.*)", text, re.M)
-            for word in re.findall(r"[\w-]{2,}", re.split(r" (?:Ns|Fl|Ar|No) ", line)[0])]
+    return [
+        word
+        for line in re.findall(rf"^\.(?:It )?{macro} (.*)", text, re.M)
+        for word in re.findall(r"[\w-]{2,}", re.split(r" (?:Ns|Fl|Ar|No) ", line)[0])
+    ]
 
 
 def schema_facts(path, schema):
@@ -89,8 +106,21 @@ def command_facts(text):
 class Facts:
     """A method for each file in facts/. They read a copy of a release's directory."""
 
-    KINDS = ("commands", "configuration", "digests", "journal", "ledger", "metrics", "numbers",
-             "recordings", "run", "scripts", "state", "status", "wire")
+    KINDS = (
+        "commands",
+        "configuration",
+        "digests",
+        "journal",
+        "ledger",
+        "metrics",
+        "numbers",
+        "recordings",
+        "run",
+        "scripts",
+        "state",
+        "status",
+        "wire",
+    )
 
     def __init__(self, failoverd, describe, release, scratch, is_new=False):
         self.is_new = is_new
@@ -102,14 +132,17 @@ class Facts:
             path.with_suffix("").write_bytes(gzip.decompress(path.read_bytes()))
         self.config = self.place / "configurations" / "cluster.ini"
         self.literals = " ".join(
-            text for folder in ("proto", "config", "daemon")
+            text
+            for folder in ("proto", "config", "daemon")
             for path in (ROOT / folder).rglob("*.[ch]")
-            for text in re.findall(r'"(?:\\.|[^"\\\n])*"', path.read_text(encoding="utf-8")))
+            for text in re.findall(r'"(?:\\.|[^"\\\n])*"', path.read_text(encoding="utf-8"))
+        )
 
     def describe(self, verb, pattern, *more, edit=list):
         for path in sorted(self.place.glob(pattern)):
-            done = subprocess.run([self.program, verb, path, *more], capture_output=True,
-                                  text=True, check=False)
+            done = subprocess.run(
+                [self.program, verb, path, *more], capture_output=True, text=True, check=False
+            )
             if done.returncode != 0:
                 print(f"{path.name}: {done.stderr}", end="")
                 self.unread.append(path.name)
@@ -124,8 +157,11 @@ class Facts:
 
     def offered(self, what, words):
         """Words of a manual that the program contains, too."""
-        return (f"{what} {word}" for word in words
-                if re.search(rf'"{re.escape(word)}["=%.]', self.literals))
+        return (
+            f"{what} {word}"
+            for word in words
+            if re.search(rf'"{re.escape(word)}["=%.]', self.literals)
+        )
 
     def commands(self):
         offers = run(self.failoverd, "internal", "complete", "--", "").splitlines()
@@ -164,11 +200,12 @@ class Facts:
 
     def scripts(self):
         for caller, *place in (
-                ("resource", "failoverd.ini.5", r"(?=\.It Ev FAILOVERD_ROLE ,)", r"\.El"),
-                ("notify", "failoverd-notify.7", r"\.Sh NOTIFICATIONS"),
-                ("notify_state", "failoverd-notify.7", r"\.Ss States of a node"),
-                ("hook", "failoverd-notify.7", r"\.Ss Hooks"),
-                ("driver", "failoverd-driver.7", r"\.Sh VERBS", r"\.Sh TRYING")):
+            ("resource", "failoverd.ini.5", r"(?=\.It Ev FAILOVERD_ROLE ,)", r"\.El"),
+            ("notify", "failoverd-notify.7", r"\.Sh NOTIFICATIONS"),
+            ("notify_state", "failoverd-notify.7", r"\.Ss States of a node"),
+            ("hook", "failoverd-notify.7", r"\.Ss Hooks"),
+            ("driver", "failoverd-driver.7", r"\.Sh VERBS", r"\.Sh TRYING"),
+        ):
             text = self.manual(*place)
             yield from self.offered(f"{caller} has the variable", marked(text, "Ev"))
             yield from self.offered(f"{caller} has the word", marked(text, "Cm"))
@@ -185,13 +222,15 @@ class Facts:
         yield from self.offered("check has", marked(text, "Va"))
 
     def wire(self):
-        yield from self.describe("datagram", "wire/datagram", self.config, self.place / "keys/w1",
-                                 edit=folded)
+        yield from self.describe(
+            "datagram", "wire/datagram", self.config, self.place / "keys/w1", edit=folded
+        )
         yield from self.describe("pages", "wire/pages", edit=folded)
         # tests/proto/test_vectors.c compares these with the code.
         vectors = self.manual("failoverd-protocol.7", r"\.Ss Test vectors")
-        for name, digits in re.findall(r"^(\w+(?: key)?) +([\da-f]{16,}(?:\n +[\da-f]+)*)$",
-                                       vectors, re.M):
+        for name, digits in re.findall(
+            r"^(\w+(?: key)?) +([\da-f]{16,}(?:\n +[\da-f]+)*)$", vectors, re.M
+        ):
             yield f"vector {name}: {''.join(digits.split())}"
 
     def of(self, kind):
@@ -210,7 +249,8 @@ def missing(promised, found):
     for fact in promised:
         key, low, high = bounds(fact) or (None, 0, 0)
         if fact not in found and not (
-                key in ranges and ranges[key][0] <= low and high <= ranges[key][1]):
+            key in ranges and ranges[key][0] <= low and high <= ranges[key][1]
+        ):
             yield fact
 
 

@@ -7,6 +7,7 @@ usage: write.py
 Three daemons on the loopback interface produce its files. A version with a tag is refused: the
 directory of a release never changes.
 """
+
 import gzip
 import os
 import pathlib
@@ -53,9 +54,12 @@ def configure(cluster):
     driver.chmod(0o755)
     for name in "data", "store":
         (cluster.path / name).mkdir(mode=0o700)
-    text = re.sub(r"heartbeat = .*\nlease = .*\nrelease = .*", "timing = lan",
-                  cluster.configuration)
-    cluster.config.write_text(text.replace("resources = app", "resources = db, app, job") + f"""\
+    text = re.sub(
+        r"heartbeat = .*\nlease = .*\nrelease = .*", "timing = lan", cluster.configuration
+    )
+    cluster.config.write_text(
+        text.replace("resources = app", "resources = db, app, job")
+        + f"""\
 [resource db]
 type = replicated
 driver = {driver}
@@ -70,7 +74,8 @@ resources = night
 [resource night]
 type = process
 command = /bin/sleep 2000
-{USER}""")
+{USER}"""
+    )
 
 
 def add_passive_witness(cluster):
@@ -80,8 +85,13 @@ def add_passive_witness(cluster):
     cluster.config.write_text(cluster.configuration + re.search(r"^id +=.*\n", said, re.M)[0])
     for member in cluster.members:
         must(member, "reload", *member.options())
-    until(lambda: all(len(generation["voters"]) == 4 and generation["open"] for generation in (
-        member.status()["generation"] for member in cluster.members)), "the voters have changed")
+    until(
+        lambda: all(
+            len(generation["voters"]) == 4 and generation["open"]
+            for generation in (member.status()["generation"] for member in cluster.members)
+        ),
+        "the voters have changed",
+    )
 
 
 def datagram_for(cluster, member):
@@ -100,9 +110,15 @@ def operate(cluster, put):
     lease that needs the passive witness."""
     alpha, beta, w1 = cluster.members
     cluster.start()
-    until(lambda: role(w1, "batch").get("phase") == "up" and all(
-        copy["driver_state"] == "empty" for copy in role(w1, "web")["replication"]["copies"]),
-          "both drivers have answered")
+    until(
+        lambda: (
+            role(w1, "batch").get("phase") == "up"
+            and all(
+                copy["driver_state"] == "empty" for copy in role(w1, "web")["replication"]["copies"]
+            )
+        ),
+        "both drivers have answered",
+    )
     order(w1, "seed", "web", "alpha", "--wait")
     cluster.all_ready()
     order(w1, "move", "web", "beta", "--wait")
@@ -114,8 +130,10 @@ def operate(cluster, put):
     order(w1, "maintenance", "--cluster", "--reason", "new switches")
     w1.end()
     put("wire/datagram", datagram_for(cluster, w1))
-    until(lambda: "witness-needed" in (beta.path / "state" / "journal.jsonl").read_text(),
-          "the lease needs the passive witness")
+    until(
+        lambda: "witness-needed" in (beta.path / "state" / "journal.jsonl").read_text(),
+        "the lease needs the passive witness",
+    )
     until(lambda: beta.status() and beta.seen.member("w1")["state"] != "up", "w1 is missed")
     put("status.json", beta.ask("status", "--json").stdout.encode())
     put("run/memory.gz", (beta.path / "run" / "memory").read_bytes())
@@ -144,8 +162,10 @@ def write_cluster(put):
                     member.end()
         assert not cluster.violations(), cluster.violations()
         for member in cluster.members:
-            put(f"recordings/{member.name}.recording.gz",
-                (member.path / "state" / "recording").read_bytes())
+            put(
+                f"recordings/{member.name}.recording.gz",
+                (member.path / "state" / "recording").read_bytes(),
+            )
         put("state/journal.jsonl.gz", (cluster.beta.path / "state" / "journal.jsonl").read_bytes())
 
 
@@ -162,11 +182,17 @@ def keys_of(path):
 
 def write_configurations(put):
     """A few of the valid files in this tree that between them use every key."""
-    files = {path: keys_of(path)
-             for path in sorted([*ROOT.glob("tests/config/golden/*.ini"),
-                                 *ROOT.glob("tests/import/*/*.ini"),
-                                 *ROOT.glob("examples/*/*.ini")])
-             if subprocess.run([DESCRIBE, "config", path], capture_output=True).returncode == 0}
+    files = {
+        path: keys_of(path)
+        for path in sorted(
+            [
+                *ROOT.glob("tests/config/golden/*.ini"),
+                *ROOT.glob("tests/import/*/*.ini"),
+                *ROOT.glob("examples/*/*.ini"),
+            ]
+        )
+        if subprocess.run([DESCRIBE, "config", path], capture_output=True).returncode == 0
+    }
     wanted = set().union(*files.values())
     unused = set(re.findall(r"^\[(\w+).*?\] (\w+)", run(DESCRIBE, "schema"), re.M)) - wanted
     assert not unused, f"no valid file in tests/config/golden uses {sorted(unused)}"
@@ -186,7 +212,8 @@ def main():
         def put(name, content):
             (made / name).parent.mkdir(parents=True, exist_ok=True)
             (made / name).write_bytes(
-                gzip.compress(content, mtime=0) if name.endswith(".gz") else content)
+                gzip.compress(content, mtime=0) if name.endswith(".gz") else content
+            )
 
         write_configurations(put)
         write_cluster(put)

@@ -7,6 +7,7 @@ usage: test_agents.py METADATA
 METADATA is the program that prints what the daemon reads. Exits 1 when something differs, 77 where
 no agents are installed.
 """
+
 import concurrent.futures
 import os
 import pathlib
@@ -22,11 +23,21 @@ LEAST = 100
 
 
 def ask(agent):
-    environment = {"PATH": os.environ["PATH"], "OCF_ROOT": str(ROOT),
-                   "OCF_RESOURCE_INSTANCE": "it", "OCF_RESOURCE_TYPE": agent.name,
-                   "OCF_RESOURCE_PROVIDER": agent.parent.name}
-    return subprocess.run([agent, "meta-data"], env=environment, stdin=subprocess.DEVNULL,
-                          capture_output=True, timeout=60, check=False).stdout
+    environment = {
+        "PATH": os.environ["PATH"],
+        "OCF_ROOT": str(ROOT),
+        "OCF_RESOURCE_INSTANCE": "it",
+        "OCF_RESOURCE_TYPE": agent.name,
+        "OCF_RESOURCE_PROVIDER": agent.parent.name,
+    }
+    return subprocess.run(
+        [agent, "meta-data"],
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        timeout=60,
+        check=False,
+    ).stdout
 
 
 def milliseconds(text):
@@ -42,9 +53,13 @@ def expected(text):
         is_required = parameter.get("required") in ("1", "true") and not has_default
         yield f"parameter {parameter.get('name')} {'required' if is_required else 'optional'}"
     for name in ("start", "stop", "monitor"):
-        times = [milliseconds(action.get("timeout")) for action in root.iter("action")
-                 if action.get("name") == name and action.get("role") not in ("Promoted", "Master")
-                 and (name != "monitor" or action.get("depth", "0") == "0")]
+        times = [
+            milliseconds(action.get("timeout"))
+            for action in root.iter("action")
+            if action.get("name") == name
+            and action.get("role") not in ("Promoted", "Master")
+            and (name != "monitor" or action.get("depth", "0") == "0")
+        ]
         yield f"{name} {times[0] if times else 0}"
 
 
@@ -59,14 +74,18 @@ def compare(program, agent):
 
 
 def main():
-    agents = [path for path in sorted(ROOT.glob("resource.d/*/*"))
-              if path.is_file() and os.access(path, os.X_OK)]
+    agents = [
+        path
+        for path in sorted(ROOT.glob("resource.d/*/*"))
+        if path.is_file() and os.access(path, os.X_OK)
+    ]
     if not agents:
         print("skipped: resource-agents is not installed")
         return 77
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
-        wrong = [line for line in pool.map(lambda agent: compare(sys.argv[1], agent), agents)
-                 if line]
+        wrong = [
+            line for line in pool.map(lambda agent: compare(sys.argv[1], agent), agents) if line
+        ]
     print("\n".join(wrong) if wrong else f"{len(agents)} agents, all read alike")
     return 1 if wrong or len(agents) < LEAST else 0
 

@@ -8,6 +8,7 @@ KEYS is the program that prints the schema. In the manual a key is an item `.It 
 line is `.Pq FACTS`, below a heading that names its sections in brackets or the types of resource
 it is for. Exits 1 when something differs.
 """
+
 import re
 import subprocess
 import sys
@@ -47,13 +48,19 @@ def main():
     expected = dict(schema_keys(program))
     with open(manual, encoding="utf-8") as page:
         found = list(manual_keys(page))
-    wrong = [f"{name}: documented twice" for name in {name for name, _ in found}
-             if [other for other, _ in found].count(name) > 1]
+    wrong = [
+        f"{name}: documented twice"
+        for name in {name for name, _ in found}
+        if [other for other, _ in found].count(name) > 1
+    ]
     found = dict(found)
     wrong += [f"{name}: not in the manual" for name in expected.keys() - found.keys()]
     wrong += [f"{name}: not in the schema" for name in found.keys() - expected.keys()]
-    wrong += [f"{name}: the manual says '{found[name]}', the schema '{expected[name]}'"
-              for name in expected.keys() & found.keys() if found[name] != expected[name]]
+    wrong += [
+        f"{name}: the manual says '{found[name]}', the schema '{expected[name]}'"
+        for name in expected.keys() & found.keys()
+        if found[name] != expected[name]
+    ]
     for line in sorted(wrong):
         print(f"{manual}: {line}")
     if not expected:

@@ -5,6 +5,7 @@ failoverd.ini(5), and nothing in them is to be warned of.
 
 usage: test_roles.py TEST_EXAMPLES MAN
 """
+
 import pathlib
 import re
 import subprocess
@@ -55,8 +56,9 @@ def main(test, directory):
     directory = pathlib.Path(directory)
     with tempfile.TemporaryDirectory() as made:
         for page in PAGES:
-            found = [text for text in blocks(directory / page)
-                     if re.match(r"\[(role|fence) ", text)]
+            found = [
+                text for text in blocks(directory / page) if re.match(r"\[(role|fence) ", text)
+            ]
             for number, text in enumerate(found):
                 file = pathlib.Path(made, f"{page}-{number}.ini")
                 file.write_text(members(directory) + complete(text), encoding="utf-8")

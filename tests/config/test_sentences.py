@@ -8,19 +8,26 @@ Takes each sentence out of the sources, makes a pattern of it, and looks for it 
 files, or, for what no file of reasonable size can provoke, in the C tests. Exits 1 when one is
 not found.
 """
+
 import pathlib
 import re
 import sys
 
 LITERALS = re.compile(r"'(?:\\.|[^'\\])'|" r'"(?:[^"\\\n]|\\.)*"(?:\s*"(?:[^"\\\n]|\\.)*")*')
-OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};",
-                    re.S | re.M)
+OTHERS = re.compile(
+    r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);|kinds\[VALUES\] = .*?^\};", re.S | re.M
+)
 PLACE = re.compile(r"(?<!%)%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
 # Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
 # The last two are for the manual, see test_manual.py.
-ELSEWHERE = ["the printed configuration has", "the INI library failed", "not enough memory",
-             "as the agent advises", "as the unit allows"]
+ELSEWHERE = [
+    "the printed configuration has",
+    "the INI library failed",
+    "not enough memory",
+    "as the agent advises",
+    "as the unit allows",
+]
 SKIPPED = {"schema.c"}
 LEAST_WORDS = 3
 
@@ -41,8 +48,10 @@ def pattern(sentence):
 
 def main():
     root = pathlib.Path(sys.argv[1])
-    said = "\n".join(path.read_text(encoding="utf-8", errors="replace")
-                     for path in sorted((root / "tests/config/golden").glob("*.expect")))
+    said = "\n".join(
+        path.read_text(encoding="utf-8", errors="replace")
+        for path in sorted((root / "tests/config/golden").glob("*.expect"))
+    )
     for path in sorted((root / "tests/config").glob("test_*.c")):
         said += "\n" + re.sub(r'"\s*"', "", path.read_text(encoding="utf-8"))
     count, silent = 0, []

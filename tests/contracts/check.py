@@ -57,8 +57,10 @@ class Bad(Exception):
 
 def configure() -> None:
     """Gives Why3 a configuration of its own. A driver imports from the directory that it is in."""
-    places = {name: subprocess.check_output(["why3", f"--print-{name}"], text=True).strip()
-              for name in ("datadir", "libdir")}
+    places = {
+        name: subprocess.check_output(["why3", f"--print-{name}"], text=True).strip()
+        for name in ("datadir", "libdir")
+    }
     shutil.copytree(f"{places['datadir']}/drivers", OUT / "drivers", dirs_exist_ok=True)
     driver = shutil.copy(HERE / "cvc4.drv", OUT / "drivers/contracts.drv")
     (OUT / "why3.conf").write_text(WHY3_CONF.format(driver=driver, **places))
@@ -66,8 +68,11 @@ def configure() -> None:
 
 def functions_of(proof: str) -> list[str]:
     """Those with a contract in PROOF.c or PROOF*.h."""
-    return [name for file in sorted(HERE.glob(f"{proof}*.[ch]"))
-            for name in re.findall(r"\*/\s*\n\w[\w *]*?(\w+)\(", file.read_text())]
+    return [
+        name
+        for file in sorted(HERE.glob(f"{proof}*.[ch]"))
+        for name in re.findall(r"\*/\s*\n\w[\w *]*?(\w+)\(", file.read_text())
+    ]
 
 
 def body_of(function: str, text: str) -> re.Match | None:
@@ -81,8 +86,11 @@ def check_callees(proof: str) -> None:
     known = {"assert", "UINT64_C", *functions_of("common"), *functions_of(proof)}
     for header in re.findall(r'#include "tests/contracts/(\w+)\.h"', text):
         known.update(functions_of(header))
-    for file in ["proto/base/clock.h", "proto/base/setup.h",
-                 *re.findall(r'#include "(.*\.c)"', text)]:
+    for file in [
+        "proto/base/clock.h",
+        "proto/base/setup.h",
+        *re.findall(r'#include "(.*\.c)"', text),
+    ]:
         text += (ROOT / file).read_text()
     for function in functions_of(proof):
         body = body_of(function, text)
@@ -97,7 +105,8 @@ def copy_sources(to: pathlib.Path, mutant) -> None:
         shutil.copytree(ROOT / directory, to / directory)
     if mutant:
         (to / mutant.file).write_text(
-            (to / mutant.file).read_text().replace(mutant.old, mutant.new))
+            (to / mutant.file).read_text().replace(mutant.old, mutant.new)
+        )
     for (file, function), annotation in LOOPS.items():
         text = (to / file).read_text()
         body = body_of(function, text)
@@ -114,11 +123,27 @@ def wp(log: str, proof: str, functions: list[str], options: list[str], mutant=No
         copy_sources(pathlib.Path(place), mutant)
         # Frama-C finds files from $PWD. Fewer garbage collections save a tenth of its time.
         done = subprocess.run(
-            ["frama-c", *OPTIONS, *options, f"-wp-steps={STEPS}", "-wp-fct", ",".join(functions),
-             f"tests/contracts/{proof}.c"],
-            env={**os.environ, "WHY3CONFIG": str(OUT / "why3.conf"), "PWD": place,
-                 "OCAMLRUNPARAM": "o=400"},
-            cwd=place, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+            [
+                "frama-c",
+                *OPTIONS,
+                *options,
+                f"-wp-steps={STEPS}",
+                "-wp-fct",
+                ",".join(functions),
+                f"tests/contracts/{proof}.c",
+            ],
+            env={
+                **os.environ,
+                "WHY3CONFIG": str(OUT / "why3.conf"),
+                "PWD": place,
+                "OCAMLRUNPARAM": "o=400",
+            },
+            cwd=place,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
     (OUT / f"{log}.log").write_text(done.stdout)
     if done.returncode != 0:
         raise Bad(f"frama-c failed:\n{done.stdout}")

@@ -36,8 +36,13 @@ LARGE = {"lease", "passive"}
 
 #: In addition to those of tests/mutants.
 OWN_MUTANTS = [
-    Mutant("accepts-lower-ballot", "proto/voters/acceptor.c", "ballot < own->promised", "false",
-           "no ballot below the promised one is accepted"),
+    Mutant(
+        "accepts-lower-ballot",
+        "proto/voters/acceptor.c",
+        "ballot < own->promised",
+        "false",
+        "no ballot below the promised one is accepted",
+    )
 ]
 
 #: A mutant; then the proof, function and postcondition that it must leave open.

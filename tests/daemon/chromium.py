@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A page in a real browser without a screen, over the DevTools protocol
 (https://chromedevtools.github.io/devtools-protocol/) through a pair of pipes."""
+
 import base64
 import contextlib
 import fcntl
@@ -12,7 +13,7 @@ import subprocess
 import time
 
 PROGRAM = shutil.which("chromium")
-PATIENCE = 30.0 # s
+PATIENCE = 30.0  # s
 
 
 class Page:
@@ -33,8 +34,11 @@ class Page:
             self.rest += more
         text, self.rest = self.rest.split(b"\0", 1)
         message = json.loads(text)
-        if message.get("method") in ("Runtime.exceptionThrown", "Runtime.consoleAPICalled",
-                                     "Log.entryAdded"):
+        if message.get("method") in (
+            "Runtime.exceptionThrown",
+            "Runtime.consoleAPICalled",
+            "Log.entryAdded",
+        ):
             self.complaints.append(message["params"])
         return message
 
@@ -59,14 +63,22 @@ class Page:
         self.call("Page.navigate", url=address)
 
     def size(self, width, height, dark=False):
-        self.call("Emulation.setDeviceMetricsOverride", width=width, height=height,
-                  deviceScaleFactor=1, mobile=False)
-        self.call("Emulation.setEmulatedMedia", features=[
-            {"name": "prefers-color-scheme", "value": "dark" if dark else "light"}])
+        self.call(
+            "Emulation.setDeviceMetricsOverride",
+            width=width,
+            height=height,
+            deviceScaleFactor=1,
+            mobile=False,
+        )
+        self.call(
+            "Emulation.setEmulatedMedia",
+            features=[{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}],
+        )
 
     def value(self, expression):
-        result = self.call("Runtime.evaluate", expression=expression, returnByValue=True,
-                           awaitPromise=True)
+        result = self.call(
+            "Runtime.evaluate", expression=expression, returnByValue=True, awaitPromise=True
+        )
         assert "exceptionDetails" not in result, result
         return result["result"].get("value")
 
@@ -82,8 +94,14 @@ class Page:
     def press(self, key, code):
         text = {"Enter": "\r"}.get(key, "")
         for kind in ("keyDown", "keyUp"):
-            self.call("Input.dispatchKeyEvent", type=kind, key=key, code=key,
-                      windowsVirtualKeyCode=code, text=text if kind == "keyDown" else "")
+            self.call(
+                "Input.dispatchKeyEvent",
+                type=kind,
+                key=key,
+                code=key,
+                windowsVirtualKeyCode=code,
+                text=text if kind == "keyDown" else "",
+            )
 
     def picture(self, path):
         data = self.call("Page.captureScreenshot", format="png")["data"]
@@ -104,14 +122,31 @@ def browse(address, directory):
     """Yields the page; what the browser writes goes to `directory`."""
     command_out, command_in = high_pipe()
     event_out, event_in = high_pipe()
-    words = [PROGRAM, "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-             "--remote-debugging-pipe", f"--user-data-dir={directory}", "--no-first-run",
-             "--disable-background-networking", "--disable-component-update", "--disable-sync"]
+    words = [
+        PROGRAM,
+        "--headless=new",
+        "--no-sandbox",
+        "--disable-gpu",
+        "--disable-dev-shm-usage",
+        "--remote-debugging-pipe",
+        f"--user-data-dir={directory}",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+    ]
     # The protocol wants the numbers 3 and 4.
-    shell = ["bash", "-c", f"exec 3<&{command_out} 4>&{event_in} \"$@\"", "sh", *words]
-    with open(directory / "log", "wb") as log, \
-            subprocess.Popen(shell, pass_fds=(command_out, event_in), stdout=log, stderr=log,
-                             env={**os.environ, "HOME": str(directory)}) as process:
+    shell = ["bash", "-c", f'exec 3<&{command_out} 4>&{event_in} "$@"', "sh", *words]
+    with (
+        open(directory / "log", "wb") as log,
+        subprocess.Popen(
+            shell,
+            pass_fds=(command_out, event_in),
+            stdout=log,
+            stderr=log,
+            env={**os.environ, "HOME": str(directory)},
+        ) as process,
+    ):
         os.close(command_out)
         os.close(event_in)
         page = Page(command_in, event_out)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster for each test that asks for one; nothing of it is left afterwards."""
+
 import contextlib
 import sys
 from pathlib import Path

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A command at a terminal of the smallest size in use, whose picture can be read."""
+
 import os
 import subprocess
 
@@ -12,23 +13,47 @@ class Terminal:
     def __init__(self, path, words):
         self.done = path / "done"
         self.tmux = ["tmux", "-S", str(path / "tmux"), "-f", "/dev/null"]
-        self.environment = {"PATH": os.environ["PATH"], "HOME": str(path), "LC_ALL": "C.UTF-8",
-                            "SHELL": "/bin/sh", "TERM": "xterm"}
-        self.line = (f"stty -a > {path}/before; {' '.join(map(str, words))}; code=$?; "
-                     f"stty -a > {path}/after; echo $code > {self.done}.new; "
-                     f"mv {self.done}.new {self.done}; exec sleep 600")
+        self.environment = {
+            "PATH": os.environ["PATH"],
+            "HOME": str(path),
+            "LC_ALL": "C.UTF-8",
+            "SHELL": "/bin/sh",
+            "TERM": "xterm",
+        }
+        self.line = (
+            f"stty -a > {path}/before; {' '.join(map(str, words))}; code=$?; "
+            f"stty -a > {path}/after; echo $code > {self.done}.new; "
+            f"mv {self.done}.new {self.done}; exec sleep 600"
+        )
 
     def __enter__(self):
-        self.run("new-session", "-d", "-x", str(COLUMNS), "-y", str(ROWS), self.line, ";",
-                 "set", "status", "off")
+        self.run(
+            "new-session",
+            "-d",
+            "-x",
+            str(COLUMNS),
+            "-y",
+            str(ROWS),
+            self.line,
+            ";",
+            "set",
+            "status",
+            "off",
+        )
         return self
 
     def __exit__(self, *_):
         subprocess.run([*self.tmux, "kill-server"], check=False, timeout=20, env=self.environment)
 
     def run(self, *words):
-        return subprocess.run([*self.tmux, *words], check=True, timeout=20, capture_output=True,
-                              text=True, env=self.environment).stdout
+        return subprocess.run(
+            [*self.tmux, *words],
+            check=True,
+            timeout=20,
+            capture_output=True,
+            text=True,
+            env=self.environment,
+        ).stdout
 
     def shown(self, *more):
         return self.run("capture-pane", "-p", *more)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The binary typed on a host where no daemon runs."""
+
 import os
 import subprocess
 
@@ -17,8 +18,16 @@ class Result:
 
 
 def failoverd(*words, **options):
-    return Result(subprocess.run([BINARY, *map(str, words)], capture_output=True, text=True,
-                                 timeout=20, check=False, **options))
+    return Result(
+        subprocess.run(
+            [BINARY, *map(str, words)],
+            capture_output=True,
+            text=True,
+            timeout=20,
+            check=False,
+            **options,
+        )
+    )
 
 
 class Host:
@@ -28,8 +37,7 @@ class Host:
         self.path = path
         self.key = path / "node.key"
         self.public = failoverd("keygen", "--out", self.key).out.strip()
-        self.others = [failoverd("keygen", "--out", path / f"other{i}").out.strip()
-                       for i in (1, 2)]
+        self.others = [failoverd("keygen", "--out", path / f"other{i}").out.strip() for i in (1, 2)]
         self.config = path / "failoverd.ini"
         self.write(self.good())
 
@@ -59,8 +67,16 @@ command = /bin/sleep 4321
         self.config.write_text(text)
 
     def options(self):
-        return ["--config", self.config, "--key", self.key, "--state-dir", self.path / "state",
-                "--run-dir", self.path / "run"]
+        return [
+            "--config",
+            self.config,
+            "--key",
+            self.key,
+            "--state-dir",
+            self.path / "state",
+            "--run-dir",
+            self.path / "run",
+        ]
 
     def check(self, **options):
         return failoverd("check", *self.options(), **options)

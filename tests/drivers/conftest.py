@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """An interrupt does not reach the servers, so their tests have to end them."""
+
 import sys
 from pathlib import Path
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the settings that a driver has made with a file in settings/. With FAILOVERD_UPDATE=1
 in the environment the file is written instead."""
+
 import os
 import re
 from pathlib import Path

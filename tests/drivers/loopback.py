@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes that are a directory and an address of the loopback interface each."""
+
 import contextlib
 import os
 import random
@@ -27,8 +28,16 @@ class Node(Copy):
 
     def __init__(self, driver, top, network, name, user="nobody", **variables):
         addresses = {each: f"{network}.{11 + index}" for index, each in enumerate(NAMES)}
-        super().__init__(driver, user, NODE=name, RESOURCE="data", SECRET='a "secret"', DATA_ID=ID,
-                         NODES=" ".join(map("=".join, addresses.items())), **variables)
+        super().__init__(
+            driver,
+            user,
+            NODE=name,
+            RESOURCE="data",
+            SECRET='a "secret"',
+            DATA_ID=ID,
+            NODES=" ".join(map("=".join, addresses.items())),
+            **variables,
+        )
         self.name, self.address, self.top = name, addresses[name], top / name
         self.data = self.top / "data"
         self.data.mkdir(parents=True)
@@ -69,8 +78,10 @@ class Node(Copy):
     def catch_up(self, primary):
         """The daemon's rule: it has confirmed the position that the primary has now."""
         position = int(primary.status()["position"])
-        until(lambda: int(primary.status().get(f"replica.{self.name}", -1)) >= position,
-              f"{self.name} catches up")
+        until(
+            lambda: int(primary.status().get(f"replica.{self.name}", -1)) >= position,
+            f"{self.name} catches up",
+        )
 
     def refuses(self, verb, reason, **variables):
         assert self.attempt(verb, **variables) != 0, self.output
@@ -97,6 +108,7 @@ def making(kind):
     def make(name, *arguments, **keywords):
         made.append(kind(top, network, name, *arguments, **keywords))
         return made[-1]
+
     try:
         yield make
     finally:

@@ -4,6 +4,7 @@
 The version of the distribution has Debian's layout, and its driver gets no parameters. Those from
 conda-forge have the configuration in the data directory.
 """
+
 import contextlib
 import os
 import signal
@@ -36,15 +37,23 @@ def nodes(*names):
 class Namespace:
     def __init__(self):
         # It has to outlive an interrupt, as close() finds the servers through it.
-        self.holder = subprocess.Popen(["unshare", "-n", "-m", "sh", "-c", "echo; read x"],
-                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                       process_group=0)
+        self.holder = subprocess.Popen(
+            ["unshare", "-n", "-m", "sh", "-c", "echo; read x"],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            process_group=0,
+        )
         self.holder.stdout.readline()
         self.enter = ["nsenter", "-n", "-m", "-t", str(self.holder.pid)]
 
     def shell(self, script, user=()):
-        done = subprocess.run([*self.enter, *user, "sh", "-ec", script], capture_output=True,
-                              text=True, check=False, env=BARE)
+        done = subprocess.run(
+            [*self.enter, *user, "sh", "-ec", script],
+            capture_output=True,
+            text=True,
+            check=False,
+            env=BARE,
+        )
         assert done.returncode == 0, f"{script}: {done.stdout}{done.stderr}"
         return done.stdout.strip()
 
@@ -78,8 +87,10 @@ class Host(Namespace, Copy):
         Namespace.__init__(self)
         self.name, self.version = name, version
         link = f"port{list(ADDRESSES).index(name)}"
-        switch.shell(f"ip link add {link} type veth peer eth0 netns {self.holder.pid}; "
-                     f"ip link set {link} master switch up")
+        switch.shell(
+            f"ip link add {link} type veth peer eth0 netns {self.holder.pid}; "
+            f"ip link set {link} master switch up"
+        )
         self.plug = lambda state: switch.shell(f"ip link set {link} {state}")
         self.bin = programs_of(version)
         self.shell(f"""
@@ -87,7 +98,7 @@ class Host(Namespace, Copy):
             mount -t tmpfs none /mnt; mkdir {DRIVERS} {CONDA}; mount --bind {drivers} {DRIVERS}
             mount --bind {self.bin.parent} {CONDA}; mount -t tmpfs none /dev/shm
             mount -t tmpfs none /run; mkdir /run/postgresql
-            for place in {' '.join(PLACES)}; do
+            for place in {" ".join(PLACES)}; do
                 mount -t tmpfs -o mode=755,uid=$(id -u postgres) none $place
             done""")
         parameters = {}
@@ -97,11 +108,22 @@ class Host(Namespace, Copy):
         else:
             self.bin, self.data = f"{CONDA}/bin", "/var/lib/postgresql/data"
             self.config = self.data
-            parameters = {"PARAM_data": self.data, "PARAM_bin": self.bin,
-                          "PARAM_options": "-k /run/postgresql"}
-        Copy.__init__(self, f"{DRIVERS}/postgresql", prefix=[*self.enter, *AS_POSTGRES], NODE=name,
-                      NODES=nodes("alpha", "beta"), SECRET=SECRET, DATA_ID=ID, MAY_REWIND="yes",
-                      **parameters)
+            parameters = {
+                "PARAM_data": self.data,
+                "PARAM_bin": self.bin,
+                "PARAM_options": "-k /run/postgresql",
+            }
+        Copy.__init__(
+            self,
+            f"{DRIVERS}/postgresql",
+            prefix=[*self.enter, *AS_POSTGRES],
+            NODE=name,
+            NODES=nodes("alpha", "beta"),
+            SECRET=SECRET,
+            DATA_ID=ID,
+            MAY_REWIND="yes",
+            **parameters,
+        )
 
     def path(self, name):
         """As this process sees it. A relative name is in the data directory."""
@@ -118,8 +140,10 @@ class Host(Namespace, Copy):
         else:
             self.as_postgres(f"{self.bin}/initdb -D {self.data} {options} --auth-local=peer")
         with self.path(self.config + "/postgresql.conf").open("a") as file:
-            file.write("shared_buffers = 2MB\nmax_connections = 20\nmin_wal_size = 2MB\n"
-                       "unix_socket_directories = '/run/postgresql'\n")
+            file.write(
+                "shared_buffers = 2MB\nmax_connections = 20\nmin_wal_size = 2MB\n"
+                "unix_socket_directories = '/run/postgresql'\n"
+            )
 
     def start_by_hand(self):
         if self.version == DEBIAN:
@@ -129,9 +153,22 @@ class Host(Namespace, Copy):
 
     def submit(self, *statements):
         return subprocess.Popen(
-            [*self.enter, *AS_POSTGRES, f"{self.bin}/psql", "-XAt", "-h", "/run/postgresql",
-             "-v", "ON_ERROR_STOP=1", *(f"--command={statement}" for statement in statements)],
-            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env={"PATH": os.defpath})
+            [
+                *self.enter,
+                *AS_POSTGRES,
+                f"{self.bin}/psql",
+                "-XAt",
+                "-h",
+                "/run/postgresql",
+                "-v",
+                "ON_ERROR_STOP=1",
+                *(f"--command={statement}" for statement in statements),
+            ],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+            env={"PATH": os.defpath},
+        )
 
     def sql(self, *statements):
         """The last line of the output."""
@@ -148,8 +185,13 @@ class Host(Namespace, Copy):
 
     def insert_that_waits(self, number):
         client = self.submit(f"INSERT INTO t VALUES ({number})")
-        until(lambda: client.poll() is not None or self.sql(
-            "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") == "1")
+        until(
+            lambda: (
+                client.poll() is not None
+                or self.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                == "1"
+            )
+        )
         assert client.poll() is None, client.communicate()
         return client
 
@@ -185,6 +227,8 @@ class Host(Namespace, Copy):
 
     def logs(self):
         top = self.path("/var")
-        files = [*top.glob("log/postgresql/*log"),
-                 *top.glob("lib/postgresql/*.failoverd/server.log")]
+        files = [
+            *top.glob("log/postgresql/*log"),
+            *top.glob("lib/postgresql/*.failoverd/server.log"),
+        ]
         return "".join(file.read_text(errors="replace") for file in files)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The bundled drivers pass `failoverd check-driver`. DRBD needs two kernels, and so cannot."""
+
 import re
 import shutil
 import subprocess
@@ -26,41 +27,74 @@ def make_top():
 
 
 def passes(top, user, driver, parameters, write, read):
-    (top / "client").write_text(f'#!/bin/sh -e\ncase $1 in write) {write};; *) {read};; esac')
+    (top / "client").write_text(f"#!/bin/sh -e\ncase $1 in write) {write};; *) {read};; esac")
     (top / "client").chmod(0o755)
     give(top, user)
-    done = subprocess.run([top / "failoverd", "check-driver", top / "drivers" / driver,
-                           top / "trial", *parameters, "--client", top / "client"], cwd="/",
-                          capture_output=True, text=True, check=False, timeout=300, **as_user(user))
+    done = subprocess.run(
+        [
+            top / "failoverd",
+            "check-driver",
+            top / "drivers" / driver,
+            top / "trial",
+            *parameters,
+            "--client",
+            top / "client",
+        ],
+        cwd="/",
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=300,
+        **as_user(user),
+    )
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 
 
 def test_a_directory(top):
-    assert " directory /tmp/trial path=%d\n" in (
-        ROOT / "man/failoverd-driver.7").read_text()
+    assert " directory /tmp/trial path=%d\n" in (ROOT / "man/failoverd-driver.7").read_text()
     assert "passes as an asynchronous driver" in passes(
-        top, "nobody", "directory", ["path=%d"],
-        'echo x >"$FAILOVERD_PARAM_path/$2"', 'ls "$FAILOVERD_PARAM_path"')
+        top,
+        "nobody",
+        "directory",
+        ["path=%d"],
+        'echo x >"$FAILOVERD_PARAM_path/$2"',
+        'ls "$FAILOVERD_PARAM_path"',
+    )
 
 
 def test_redis(top):
     (top / "redis.conf").write_text("bind -192.0.2.1\nport 16398\nrequirepass pw\n")
     ask = "redis-cli -e --no-auth-warning -a pw -h $FAILOVERD_ADDRESS -p 16398"
     assert "passes as an asynchronous driver" in passes(
-        top, "nobody", "redis", [f"config={top}/redis.conf", "directory=%d"],
-        f"{ask} set $2 x", f"{ask} keys '*'")
+        top,
+        "nobody",
+        "redis",
+        [f"config={top}/redis.conf", "directory=%d"],
+        f"{ask} set $2 x",
+        f"{ask} keys '*'",
+    )
 
 
 def test_postgresql(top):
     """A replica connects from 127.0.0.1, which only the lines of initdb let in."""
     ask = 'psql -h "${FAILOVERD_PARAM_data%/data}" -p 15498 -XAtc'
     assert "passes as a synchronous driver" in passes(
-        top, "postgres", "postgresql",
-        ["data=%d/data", f"bin={programs_of(DEBIAN)}", "listen=%a", "port=15498", "log=%d/log",
-         "options=-k %d -c shared_buffers=8MB",
-         "initdb=--auth-host=scram-sha-256 --auth-local=peer --wal-segsize=1"],
-        f'{ask} "CREATE TABLE $2 ()" postgres', f'{ask} "SELECT tablename FROM pg_tables" postgres')
+        top,
+        "postgres",
+        "postgresql",
+        [
+            "data=%d/data",
+            f"bin={programs_of(DEBIAN)}",
+            "listen=%a",
+            "port=15498",
+            "log=%d/log",
+            "options=-k %d -c shared_buffers=8MB",
+            "initdb=--auth-host=scram-sha-256 --auth-local=peer --wal-segsize=1",
+        ],
+        f'{ask} "CREATE TABLE $2 ()" postgres',
+        f'{ask} "SELECT tablename FROM pg_tables" postgres',
+    )
 
 
 @pytest.mark.ci

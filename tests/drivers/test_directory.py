@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for a directory, with rsync and stunnel and without the daemon."""
+
 import os
 import shutil
 import signal
@@ -18,8 +19,15 @@ NEVER = 3600
 
 class Directory(Node):
     def __init__(self, top, network, name, interval=0.2, **keywords):
-        super().__init__("directory", top, network, name, PARAM_path=top / name / "data",
-                         PARAM_interval=interval, **keywords)
+        super().__init__(
+            "directory",
+            top,
+            network,
+            name,
+            PARAM_path=top / name / "data",
+            PARAM_interval=interval,
+            **keywords,
+        )
 
     def put(self, **files):
         for name, text in files.items():
@@ -28,8 +36,11 @@ class Directory(Node):
 
     def files(self, top=None):
         top = top or self.data
-        return {name: path.read_text() for path in top.rglob("*") if path.is_file()
-                and not (name := str(path.relative_to(top))).startswith(".failoverd/")}
+        return {
+            name: path.read_text()
+            for path in top.rglob("*")
+            if path.is_file() and not (name := str(path.relative_to(top))).startswith(".failoverd/")
+        }
 
     def aside(self):
         return [self.files(place) for place in sorted(self.data.glob(".failoverd/aside/*"))]
@@ -134,15 +145,32 @@ def test_what_is_preserved(make, user):
     if user == "root" and os.getuid() != 0:
         pytest.skip("needs root")
     alpha, beta = pair(make, user=user)
-    subprocess.run(["sh", "-ec", """mkdir -m 2750 sub; echo 1 >'sub/a\nb'; ln sub/a* hard
+    subprocess.run(
+        [
+            "sh",
+            "-ec",
+            """mkdir -m 2750 sub; echo 1 >'sub/a\nb'; ln sub/a* hard
         mkfifo pipe
         ln -s /etc/passwd absolute; ln -s ../.. sub/up; chmod 604 hard; setfacl -m u:1:r first
-        setfattr -n user.colour -v red first; [ $(id -u) != 0 ] || chown 1:2 hard"""],
-                   cwd=alpha.data, check=True, **as_user(user))
+        setfattr -n user.colour -v red first; [ $(id -u) != 0 ] || chown 1:2 hard""",
+        ],
+        cwd=alpha.data,
+        check=True,
+        **as_user(user),
+    )
     beta.catch_up(alpha)
-    listings = [subprocess.check_output(["sh", "-ec", """getfacl first; getfattr -d first
-        find * ! -type p -printf '%p %y %m %U %G %n %l %T@\n' | sort"""], cwd=node.data)
-                for node in (alpha, beta)]
+    listings = [
+        subprocess.check_output(
+            [
+                "sh",
+                "-ec",
+                """getfacl first; getfattr -d first
+        find * ! -type p -printf '%p %y %m %U %G %n %l %T@\n' | sort""",
+            ],
+            cwd=node.data,
+        )
+        for node in (alpha, beta)
+    ]
     assert listings[0] == listings[1]
 
 
@@ -272,8 +300,10 @@ def test_an_agent_that_does_not_answer_proves_nothing_and_is_killed(make):
 def test_a_program_that_is_just_starting_does_not_outlive_the_agent(make):
     alpha = make("alpha")
     gate, late = alpha.top / "gate", alpha.top / "setpriv"
-    late.write_text(f"#!/bin/sh\ntouch {gate}\nwhile test -e {gate}; do sleep 0.05; done\n"
-                    f'exec {shutil.which("setpriv")} "$@"\n')
+    late.write_text(
+        f"#!/bin/sh\ntouch {gate}\nwhile test -e {gate}; do sleep 0.05; done\n"
+        f'exec {shutil.which("setpriv")} "$@"\n'
+    )
     late.chmod(0o755)
     alpha.command[:0] = ["env", f"PATH={alpha.top}:/usr/bin:/bin"]
     Node.seed(alpha)
@@ -285,8 +315,9 @@ def test_a_program_that_is_just_starting_does_not_outlive_the_agent(make):
 
 def test_only_the_secret_opens_the_port_and_it_can_be_changed(make):
     alpha, beta = pair(make)
-    plain = subprocess.run(["rsync", f"rsync://{alpha.address}:{PORT}/"], capture_output=True,
-                           check=False)
+    plain = subprocess.run(
+        ["rsync", f"rsync://{alpha.address}:{PORT}/"], capture_output=True, check=False
+    )
     assert plain.returncode != 0 and b"@RSYNCD" not in plain.stdout + plain.stderr
     beta.variables["SECRET"] = "another"
     beta.complains("the secrets differ")
@@ -298,8 +329,24 @@ def test_only_the_secret_opens_the_port_and_it_can_be_changed(make):
 def test_a_certificate_is_no_substitute_for_the_secret(make):
     alpha, beta = make("alpha"), make("beta")
     key = alpha.top / "key"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=alpha",
-                    "-keyout", key, "-out", key], check=True, capture_output=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ed25519",
+            "-nodes",
+            "-subj",
+            "/CN=alpha",
+            "-keyout",
+            key,
+            "-out",
+            key,
+        ],
+        check=True,
+        capture_output=True,
+    )
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(key)
     with socket.create_server((alpha.address, PORT)) as server, open(os.devnull, "wb") as output:
@@ -312,8 +359,11 @@ def test_a_certificate_is_no_substitute_for_the_secret(make):
 
 def test_mistakes_are_named(make):
     alpha = make("alpha")
-    for path, reason in (("", "set param.path"), ("/nonexistent", "No such file"),
-                         ("/usr", "set `user`")):
+    for path, reason in (
+        ("", "set param.path"),
+        ("/nonexistent", "No such file"),
+        ("/usr", "set `user`"),
+    ):
         facts = alpha.run("status", PARAM_path=path)
         assert facts["state"] == "broken" and reason in facts["detail"]
     alpha.run("create")
@@ -321,8 +371,10 @@ def test_mistakes_are_named(make):
     with socket.create_server((alpha.address, PORT)):
         alpha.refuses("start", "its own param.port")
     alpha.mount("ro,mode=777")
-    assert "others than root can write" in make("beta", user="root").run(
-        "status", PARAM_path=alpha.data)["detail"]
+    assert (
+        "others than root can write"
+        in make("beta", user="root").run("status", PARAM_path=alpha.data)["detail"]
+    )
     assert "ReadWritePaths=" in alpha.status()["detail"]
     alpha.refuses("create", "ReadWritePaths=")
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Which disks the driver for DRBD distrusts or keeps. DRBD's programs are stand-ins here, and each
 verb gets an empty /run, as after a reboot. tests/vm has real DRBD."""
+
 import os
 
 import pytest
@@ -10,8 +11,9 @@ pytestmark = [pytest.mark.ci, pytest.mark.skipif(os.getuid() != 0, reason="only 
 
 ID = "0badcafe"
 #: The superblock of a crashed primary, with the device UUID that 0.9.0 wrote.
-SUPERBLOCK = (bytes(40) + b"fovd" + bytes.fromhex(ID) + bytes(11)
-              + b"\x03\x83\x74\x02\x6c").ljust(4096, b"\0")
+SUPERBLOCK = (bytes(40) + b"fovd" + bytes.fromhex(ID) + bytes(11) + b"\x03\x83\x74\x02\x6c").ljust(
+    4096, b"\0"
+)
 DRBDMETA = """[ "$6" = write-dev-uuid ] || exit 0
 echo "$7" | tr a-f A-F | basenc -d --base16 | dd of="$4" bs=1 seek=40 conv=notrunc"""
 #: It notes its command, and prints UUIDs of which the second says that there is no bitmap.
@@ -30,15 +32,25 @@ def make_copy(tmp_path):
     (tmp_path / GENERATION).parent.mkdir(parents=True)
     (tmp_path / GENERATION).write_bytes(bytes(40) + b"1" * 16)
     host = f"""mount -t tmpfs none /run; mount --bind {tmp_path}/lib /var/lib
-        mount --bind {tmp_path} /sys; PATH={tmp_path}:{BARE['PATH']} exec "$0" "$@" """
-    return Copy("drbd", prefix=["unshare", "--mount", "sh", "-ec", host], NODE="alpha", DATA_ID=ID,
-                NODES="alpha=10.0.0.1 beta=10.0.0.2", RESOURCE="data", SECRET="secret",
-                PRIMARY="beta", PARAM_disk=tmp_path / "disk")
+        mount --bind {tmp_path} /sys; PATH={tmp_path}:{BARE["PATH"]} exec "$0" "$@" """
+    return Copy(
+        "drbd",
+        prefix=["unshare", "--mount", "sh", "-ec", host],
+        NODE="alpha",
+        DATA_ID=ID,
+        NODES="alpha=10.0.0.1 beta=10.0.0.2",
+        RESOURCE="data",
+        SECRET="secret",
+        PRIMARY="beta",
+        PARAM_disk=tmp_path / "disk",
+    )
 
 
-@pytest.mark.parametrize("file, content",
-                         [("disk", SUPERBLOCK), (GENERATION, bytes(40) + b"2" * 16)],
-                         ids=["disk", "machine"])
+@pytest.mark.parametrize(
+    "file, content",
+    [("disk", SUPERBLOCK), (GENERATION, bytes(40) + b"2" * 16)],
+    ids=["disk", "machine"],
+)
 def test_a_restored_snapshot_is_not_reported_as_the_data(copy, tmp_path, file, content):
     assert copy.run("start")["id"] == ID
     (tmp_path / file).write_bytes(content)
@@ -67,7 +79,7 @@ def test_a_crashed_disk_is_promoted_with_another_uuid(copy, tmp_path, snapshots,
     copy.run("start")
     copy.attempt("promote", PARAM_snapshots=snapshots)
     calls = (tmp_path / "drbdadm.calls").read_text().split()
-    assert ("set-gi" in calls[:calls.index("primary")]) == is_replaced
+    assert ("set-gi" in calls[: calls.index("primary")]) == is_replaced
 
 
 def test_a_disk_stays_kept_after_a_reboot_and_with_a_later_proof(copy):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for PostgreSQL, with real servers."""
+
 import compileall
 import os
 import shutil
@@ -14,7 +15,8 @@ from verbs import until
 
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="needs root")
 every_version = pytest.mark.parametrize(
-    "version", [pytest.param(DEBIAN, marks=pytest.mark.ci), "16", "17", "18"])
+    "version", [pytest.param(DEBIAN, marks=pytest.mark.ci), "16", "17", "18"]
+)
 both_ends = pytest.mark.parametrize("version", [DEBIAN, "18"])
 only_debian = pytest.mark.parametrize("version", [DEBIAN])
 REWOUND = "pg_rewind: Done!"
@@ -92,8 +94,9 @@ def diverge(alpha, beta):
 
 def churn(primary, segments=6):
     for _ in range(segments):
-        primary.sql("SET synchronous_commit = local", "UPDATE t SET n = n",
-                    "SELECT pg_switch_wal()")
+        primary.sql(
+            "SET synchronous_commit = local", "UPDATE t SET n = n", "SELECT pg_switch_wal()"
+        )
     primary.sql("CHECKPOINT")
 
 
@@ -172,8 +175,9 @@ def test_a_commit_waits_for_all_and_continues_when_one_is_dropped(host, alpha, b
 
 @both_ends
 def test_a_node_is_not_listed_before_commits_wait_for_it(alpha):
-    checkpointer = int(alpha.sql(
-        "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"))
+    checkpointer = int(
+        alpha.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+    )
     os.kill(checkpointer, signal.SIGSTOP)
     assert alpha.attempt("wait-for", WAIT_FOR="beta") != 0 and "do not wait yet" in alpha.output
     alpha.insert(2)
@@ -419,8 +423,15 @@ def test_a_former_primary_is_promoted_while_its_replica_receives_from_it(alpha, 
     for _ in range(3):
         alpha.run("demote")
         alpha.run("start")
-        until(lambda: alpha.sql("SELECT count(*) FROM pg_stat_replication "
-                                "WHERE backend_start < now() - interval '1.5s'") == "1")
+        until(
+            lambda: (
+                alpha.sql(
+                    "SELECT count(*) FROM pg_stat_replication "
+                    "WHERE backend_start < now() - interval '1.5s'"
+                )
+                == "1"
+            )
+        )
         assert alpha.run("promote")["state"] == "primary", alpha.output
         beta.follow(alpha)
         until(lambda: alpha.has_reached(beta))
@@ -439,8 +450,12 @@ def test_lines_of_pg_hba_conf_come_back(alpha, beta):
 def test_an_upgrade_as_in_the_manual(alpha, beta):
     if not (programs_of("18") / "postgres").exists() or alpha.bin.parent.name == "18":
         pytest.skip("no newer PostgreSQL is installed")
-    new = {"PARAM_bin": "/mnt/new/bin", "PARAM_data": "/var/lib/postgresql/new",
-           "PARAM_options": "-k /run/postgresql", "DATA_ID": "00000002"}
+    new = {
+        "PARAM_bin": "/mnt/new/bin",
+        "PARAM_data": "/var/lib/postgresql/new",
+        "PARAM_options": "-k /run/postgresql",
+        "DATA_ID": "00000002",
+    }
     for each in alpha, beta:
         each.run("stop")
         each.shell(f"mkdir /mnt/new; mount --bind {programs_of('18').parent} /mnt/new")
@@ -513,8 +528,11 @@ def test_a_promotion_that_is_killed_goes_on(alpha, beta):
 
 @both_ends
 def test_a_query_does_not_hold_up_the_promotion(alpha, beta):
-    beta.sql("ALTER SYSTEM SET max_standby_streaming_delay = -1",
-             "ALTER SYSTEM SET max_standby_archive_delay = -1", "SELECT pg_reload_conf()")
+    beta.sql(
+        "ALTER SYSTEM SET max_standby_streaming_delay = -1",
+        "ALTER SYSTEM SET max_standby_archive_delay = -1",
+        "SELECT pg_reload_conf()",
+    )
     reader = beta.submit("SELECT pg_sleep(1000) FROM t")
     until(lambda: beta.sql("SELECT count(*) FROM pg_locks WHERE relation = 't'::regclass") == "1")
     alpha.sql("TRUNCATE t", "INSERT INTO t VALUES (2)")
@@ -526,8 +544,11 @@ def test_a_query_does_not_hold_up_the_promotion(alpha, beta):
 @both_ends
 def test_a_server_that_cannot_open_without_more_wal_is_rebuilt(alpha, beta):
     alpha.submit("BEGIN", *["SAVEPOINT s; INSERT INTO t VALUES (2)"] * 70, "SELECT pg_sleep(1000)")
-    until(lambda: alpha.sql("SELECT count(*) FROM pg_stat_activity "
-                            "WHERE wait_event = 'PgSleep'") == "1")
+    until(
+        lambda: (
+            alpha.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") == "1"
+        )
+    )
     alpha.sql("CHECKPOINT")
     alpha.crash()
     beta.run("promote")
@@ -550,8 +571,10 @@ def test_a_full_disk_costs_no_data(host, alpha):
     assert shutil.disk_usage(beta.path("")).used < used + (1 << 20)
 
     fill = "! cat /dev/zero >>/var/lib/postgresql/ballast"
-    alpha.shell(f"mount -o remount,size={shutil.disk_usage(alpha.path('')).used + (1 << 20)} "
-                f"/var/lib/postgresql; {fill}")
+    alpha.shell(
+        f"mount -o remount,size={shutil.disk_usage(alpha.path('')).used + (1 << 20)} "
+        f"/var/lib/postgresql; {fill}"
+    )
     assert alpha.attempt("wait-for", WAIT_FOR="beta") != 0 and "No space left" in alpha.output
     assert alpha.run("demote")["state"] == "stopped"
     alpha.shell(fill)
@@ -565,9 +588,11 @@ def test_a_full_disk_costs_no_data(host, alpha):
 @only_debian
 def test_a_full_disk_is_named_when_the_server_does_not_name_it(alpha):
     """After a crash, each connection fails on writing the cache of the catalog."""
-    alpha.shell(f"mount -o remount,size={shutil.disk_usage(alpha.path('')).used + (1 << 20)} "
-                f"/var/lib/postgresql; rm {alpha.data}/global/pg_internal.init; "
-                "! cat /dev/zero >>/var/lib/postgresql/ballast")
+    alpha.shell(
+        f"mount -o remount,size={shutil.disk_usage(alpha.path('')).used + (1 << 20)} "
+        f"/var/lib/postgresql; rm {alpha.data}/global/pg_internal.init; "
+        "! cat /dev/zero >>/var/lib/postgresql/ballast"
+    )
     assert alpha.attempt("status") != 0
     assert "could not write init file" in alpha.output and "No space left" in alpha.output
 
@@ -587,8 +612,10 @@ def test_another_major_version(host, alpha):
 @both_ends
 def test_wal_in_another_place_stays_there(alpha, beta):
     beta.run("stop")
-    beta.as_postgres(f"mv {beta.data}/pg_wal /var/log/postgresql; "
-                     f"ln -s /var/log/postgresql/pg_wal {beta.data}; rm {beta.data}/failoverd.id")
+    beta.as_postgres(
+        f"mv {beta.data}/pg_wal /var/log/postgresql; "
+        f"ln -s /var/log/postgresql/pg_wal {beta.data}; rm {beta.data}/failoverd.id"
+    )
     beta.join(alpha)
     assert os.readlink(beta.path("pg_wal")).startswith("/var/log/postgresql/pg_wal-")
     assert any(beta.path("/var/log/postgresql/pg_wal").glob("0*"))
@@ -618,9 +645,11 @@ def test_settings_with_which_a_replica_would_not_start(host):
         file.write("wal_level = minimal\nmax_wal_senders = 0\n")
     alpha.start_by_hand()
     alpha.lead()
-    alpha.sql("ALTER SYSTEM SET max_connections = 15",
-              "ALTER SYSTEM SET recovery_target = immediate",
-              "ALTER SYSTEM SET recovery_target_action = promote")
+    alpha.sql(
+        "ALTER SYSTEM SET max_connections = 15",
+        "ALTER SYSTEM SET recovery_target = immediate",
+        "ALTER SYSTEM SET recovery_target_action = promote",
+    )
     alpha.run("demote")
     alpha.run("start")
     alpha.reaches("replica")
@@ -655,7 +684,7 @@ def test_a_replica_that_pauses_for_a_higher_setting_of_its_primary_is_restarted(
 def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_needed(alpha, beta):
     for each in alpha, beta:
         file = each.path(each.config + "/postgresql.conf")
-        text = file.read_text() + "shared_buffers = 3MB\n"   # it only waits for a restart
+        text = file.read_text() + "shared_buffers = 3MB\n"  # it only waits for a restart
         for line in "shared_bufers = 1GB", "work_mem 1 MB", "include 'missing.conf'":
             file.write_text(f"{text}{line}\n")
             assert "reloads fail" in each.status().get("detail", ""), line
@@ -665,13 +694,21 @@ def test_a_mistake_that_blocks_all_new_settings_is_reported_before_they_are_need
 
 
 @both_ends
-@pytest.mark.parametrize("mistake", ["echo 'work_mem 5 MB\nwork_men = 1' >more.conf",
-                                     "printf 'work_mem = 5MB\nport =' >more.conf",
-                                     "chmod 0 more.conf"], ids=["typos", "cut-off", "unreadable"])
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        "echo 'work_mem 5 MB\nwork_men = 1' >more.conf",
+        "printf 'work_mem = 5MB\nport =' >more.conf",
+        "chmod 0 more.conf",
+    ],
+    ids=["typos", "cut-off", "unreadable"],
+)
 def test_a_mistake_in_the_settings_holds_up_neither_commits_nor_a_promotion(alpha, beta, mistake):
     for each in alpha, beta:
-        each.as_postgres(f"cd {each.config}; echo 'work_mem = 5MB' >more.conf\n"
-                         "echo \"include 'more.conf'\" >>postgresql.conf")
+        each.as_postgres(
+            f"cd {each.config}; echo 'work_mem = 5MB' >more.conf\n"
+            "echo \"include 'more.conf'\" >>postgresql.conf"
+        )
         each.sql("SELECT pg_reload_conf()")
         until(lambda: each.sql("SHOW work_mem") == "5MB")
         each.as_postgres(f"cd {each.config}; {mistake}")

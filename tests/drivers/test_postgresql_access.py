@@ -4,6 +4,7 @@
 A real server plays the false primary: it is told to let a replica in without proving that it knows
 the password.
 """
+
 import shutil
 import subprocess
 
@@ -11,9 +12,18 @@ import golden
 import pytest
 from authorities import issue
 from postgresql_hosts import DEBIAN
-from test_postgresql import (diverge, every_version, install_drivers,  # noqa: F401
-                             make_hosts, make_primary, make_synchronous_replica, only_debian,
-                             pytestmark, switch_over, wrap)
+from test_postgresql import (
+    diverge,
+    every_version,
+    install_drivers,  # noqa: F401
+    make_hosts,
+    make_primary,
+    make_synchronous_replica,
+    only_debian,
+    pytestmark,
+    switch_over,
+    wrap,
+)
 from verbs import until
 
 UNPROVED = "channel binding required"
@@ -33,7 +43,8 @@ def reload(host):
 def admit_by(host, method, database="all,replication"):
     """It lasts until the driver next runs on that host."""
     host.path(host.config + "/pg_hba.conf").write_text(
-        f"local all all peer\nhost {database} all all {method}\nhost all all all scram-sha-256\n")
+        f"local all all peer\nhost {database} all all {method}\nhost all all all scram-sha-256\n"
+    )
     reload(host)
 
 
@@ -73,8 +84,12 @@ def test_a_false_primary_gets_no_password_and_feeds_no_data(alpha, beta):
 def test_a_primary_that_is_replaced_during_a_rebuild_feeds_no_data(alpha, beta):
     diverge(alpha, beta)
     gate = "/run/postgresql/gate"
-    held = wrap(alpha, "pg_rewind", f'touch {gate}; while test -e {gate}; do sleep 0.05; done\n'
-                                    f'$real "$@" 2>{gate}.log; kill -KILL $PPID')
+    held = wrap(
+        alpha,
+        "pg_rewind",
+        f"touch {gate}; while test -e {gate}; do sleep 0.05; done\n"
+        f'$real "$@" 2>{gate}.log; kill -KILL $PPID',
+    )
     rebuild = alpha.spawn("rebuild", subprocess.DEVNULL, PRIMARY="beta", **held)
     until(alpha.path(gate).exists, "pg_rewind")
     admit_by(beta, "password")
@@ -94,7 +109,8 @@ def test_a_wrong_secret_is_refused(host, alpha):
     for kind in "dbname=postgres", "replication=yes":
         assert "password authentication failed" in beta.as_postgres(
             f"{beta.bin}/psql -Xc 'SHOW port' "
-            f"'host=10.33.0.1 user=failoverd_replication password=wrong {kind}' 2>&1 || true")
+            f"'host=10.33.0.1 user=failoverd_replication password=wrong {kind}' 2>&1 || true"
+        )
     assert beta.attempt("rebuild", PRIMARY="alpha", SECRET="wrong") != 0
     assert beta.status() == {"state": "empty"}
 
@@ -104,8 +120,14 @@ def test_a_wrong_secret_is_refused(host, alpha):
 def test_commits_are_synced_whatever_the_configuration_says(host):
     alpha, beta = pair(host, "fsync = off")
     alpha.sql("SELECT pg_stat_reset_shared('wal')")
-    assert alpha.sql("INSERT INTO t VALUES (2)", "SELECT pg_stat_force_next_flush()",
-                     "SELECT wal_sync > 0 FROM pg_stat_wal") == "t"
+    assert (
+        alpha.sql(
+            "INSERT INTO t VALUES (2)",
+            "SELECT pg_stat_force_next_flush()",
+            "SELECT wal_sync > 0 FROM pg_stat_wal",
+        )
+        == "t"
+    )
     assert beta.sql("SHOW fsync") == "on"
 
 
@@ -114,14 +136,22 @@ def test_commits_are_synced_whatever_the_configuration_says(host):
 def test_the_settings_are_those_of_the_golden_file(host):
     alpha, beta = pair(host, "ssl = off", PARAM_slot_limit="1GB")
     alpha.run("wait-for", WAIT_FOR="beta")
-    golden.check("postgresql", {
-        "arguments": alpha.path("postmaster.opts").read_text().replace(" ", "\n"),
-        "pg_hba.conf": alpha.shell(f"sed '/^# End of/q' {alpha.config}/pg_hba.conf"),
-        "role": alpha.sql("SELECT row_to_json(r) FROM (SELECT rolsuper, rolcreaterole, "
-                          "rolreplication FROM pg_roles WHERE rolname ~ 'failoverd') r"),
-        **{name: each.shell(f"grep -v '^#' {each.data}/postgresql.auto.conf | sort")
-           for name, each in (("primary", alpha), ("replica", beta))},
-    }, {r"postgresql/\d+": "postgresql/VERSION", r"beta_\w{8}": "beta_TAG"})
+    golden.check(
+        "postgresql",
+        {
+            "arguments": alpha.path("postmaster.opts").read_text().replace(" ", "\n"),
+            "pg_hba.conf": alpha.shell(f"sed '/^# End of/q' {alpha.config}/pg_hba.conf"),
+            "role": alpha.sql(
+                "SELECT row_to_json(r) FROM (SELECT rolsuper, rolcreaterole, "
+                "rolreplication FROM pg_roles WHERE rolname ~ 'failoverd') r"
+            ),
+            **{
+                name: each.shell(f"grep -v '^#' {each.data}/postgresql.auto.conf | sort")
+                for name, each in (("primary", alpha), ("replica", beta))
+            },
+        },
+        {r"postgresql/\d+": "postgresql/VERSION", r"beta_\w{8}": "beta_TAG"},
+    )
 
 
 @pytest.mark.parametrize("version", [DEBIAN, "18"])
@@ -134,8 +164,11 @@ def test_the_administrators_certificate_replaces_the_drivers_and_is_verified(hos
         each.shell("chown -R postgres /run/tls")
 
     def is_refused(authority):
-        return (beta.attempt("follow", PRIMARY="alpha", PARAM_ca=f"/run/tls/{authority}") != 0
-                and "certificate verify failed" in beta.output)
+        return (
+            beta.attempt("follow", PRIMARY="alpha", PARAM_ca=f"/run/tls/{authority}") != 0
+            and "certificate verify failed" in beta.output
+        )
+
     assert is_refused("ca")
     append(alpha, "ssl = on\nssl_cert_file = '/run/tls/server'\nssl_key_file = '/run/tls/server'")
     alpha.status()
@@ -174,10 +207,15 @@ def test_a_replica_without_the_new_secret_does_not_accept_the_old_one(host):
     alpha.run("stop")
 
     def admits(secret):
-        return {"5432" == alpha.as_postgres(
-            f"{alpha.bin}/psql -XAtc 'SHOW port' "
-            f"'host=10.33.0.2 user=failoverd_replication password={secret} {kind}' || true")
-            for kind in ("dbname=postgres", "dbname=template1", "replication=yes")}
+        return {
+            "5432"
+            == alpha.as_postgres(
+                f"{alpha.bin}/psql -XAtc 'SHOW port' "
+                f"'host=10.33.0.2 user=failoverd_replication password={secret} {kind}' || true"
+            )
+            for kind in ("dbname=postgres", "dbname=template1", "replication=yes")
+        }
+
     for verbs in ["status"], ["stop", "start"]:
         admit_by(beta, "scram-sha-256")
         assert admits("old") == {True}

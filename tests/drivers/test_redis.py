@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The driver for Redis and Valkey, with real servers and without the daemon."""
+
 import os
 import shutil
 import signal
@@ -13,8 +14,10 @@ from loopback import ID, OTHER_ID, Node, give, making
 from verbs import ROOT, as_user, until
 
 BUILD = Path(os.environ.get("FAILOVERD_BUILD", ROOT / "build"))
-PROGRAMS = {"redis": shutil.which("redis-server"),
-            "valkey": shutil.which("valkey-server", path=BUILD / "valkey/bin")}
+PROGRAMS = {
+    "redis": shutil.which("redis-server"),
+    "valkey": shutil.which("valkey-server", path=BUILD / "valkey/bin"),
+}
 PERSISTENCE = {"snapshots": "", "log": "appendonly yes\nappendfsync always", "none": 'save ""'}
 #: Each key takes a second to save, as a large data set does.
 SLOW_SAVES = ("config", "set", "rdb-key-save-delay", "1000000")
@@ -29,16 +32,23 @@ class Server(Node):
         if not PROGRAMS[product]:
             pytest.skip(f"{product} is not installed")
         self.config = top / name / "server.conf"
-        super().__init__(product, top, network, name, PARAM_config=self.config,
-                         PARAM_program=PROGRAMS[product])
+        super().__init__(
+            product, top, network, name, PARAM_config=self.config, PARAM_program=PROGRAMS[product]
+        )
         self.local = self.address.replace(f"{network}.", f"{network}.1")
-        self.config.write_text(f"bind {self.local}\nprotected-mode yes\nport {PORT}\n"
-                               f"daemonize yes\ndir {self.data}\n{password}\n{settings}\n")
+        self.config.write_text(
+            f"bind {self.local}\nprotected-mode yes\nport {PORT}\n"
+            f"daemonize yes\ndir {self.data}\n{password}\n{settings}\n"
+        )
 
     def ask(self, *command, login=("-a", "pw")):
-        return subprocess.run(["redis-cli", "--no-auth-warning", *login, "-h", self.local, "-p",
-                               str(PORT), *command], capture_output=True, text=True, check=False,
-                              timeout=60).stdout.strip()
+        return subprocess.run(
+            ["redis-cli", "--no-auth-warning", *login, "-h", self.local, "-p", str(PORT), *command],
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=60,
+        ).stdout.strip()
 
     def keys(self):
         return set(self.ask("keys", "*").split())
@@ -48,9 +58,21 @@ class Server(Node):
             assert self.ask("set", key, "value") == "OK"
 
     def run_by_hand(self, *options):
-        subprocess.run([self.variables["PARAM_program"], self.config, "--bind", self.local,
-                        self.address, "--pidfile", self.top / "pid", *options], check=True,
-                       stdout=subprocess.DEVNULL, **as_user(self.user))
+        subprocess.run(
+            [
+                self.variables["PARAM_program"],
+                self.config,
+                "--bind",
+                self.local,
+                self.address,
+                "--pidfile",
+                self.top / "pid",
+                *options,
+            ],
+            check=True,
+            stdout=subprocess.DEVNULL,
+            **as_user(self.user),
+        )
         until(lambda: self.ask("ping") == "PONG")
 
     def restart(self):
@@ -60,8 +82,10 @@ class Server(Node):
 
     def fail_rewrites(self):
         """Kills each child, until the server pauses its attempts: it does after the third."""
+
         def fact(name):
             return int(self.ask("info").partition(f"\n{name}:")[2].split()[0])
+
         server = fact("process_id")
         for count in (1, 2, 3):
             [child] = until(lambda: set(self.processes()) - {server})
@@ -72,8 +96,11 @@ class Server(Node):
         """Kills the server while it writes a snapshot for `verb`. Returns the exit status."""
         with open(os.devnull, "wb") as output:
             process = self.spawn(verb, output, **variables)
-            [server] = until(lambda: [pid for pid in self.processes()
-                                      if (self.data / f"temp-{pid}.rdb").exists()])
+            [server] = until(
+                lambda: [
+                    pid for pid in self.processes() if (self.data / f"temp-{pid}.rdb").exists()
+                ]
+            )
             os.kill(server, signal.SIGKILL)
             return process.wait()
 
@@ -120,16 +147,22 @@ class Writer(threading.Thread):
             answers.readline()
             try:
                 while not self.link.sendall(b"incr count\r\n") and (
-                        answer := answers.readline()).startswith(b":"):
+                    answer := answers.readline()
+                ).startswith(b":"):
                     self.acknowledged = int(answer[1:])
                     threading.Event().wait(0.001)
             except ConnectionError:
                 pass
 
 
-@pytest.mark.parametrize("product, persistence", [
-    pytest.param(product, persistence, marks=[pytest.mark.ci] * (product == "redis"))
-    for product in PROGRAMS for persistence in PERSISTENCE])
+@pytest.mark.parametrize(
+    "product, persistence",
+    [
+        pytest.param(product, persistence, marks=[pytest.mark.ci] * (product == "redis"))
+        for product in PROGRAMS
+        for persistence in PERSISTENCE
+    ],
+)
 def test_planned_moves_lose_nothing_and_copy_nothing(make, product, persistence):
     old, new = pair(make, PERSISTENCE[persistence], product)
     for _ in range(3):
@@ -244,9 +277,14 @@ def test_the_first_write_after_a_full_resynchronization_survives_a_crash(make, p
     assert beta.keys() == {"first", "large", "second"}
 
 
-@pytest.mark.parametrize("product, load", [
-    pytest.param("redis", "disabled", marks=pytest.mark.ci), ("redis", "swapdb"),
-    ("valkey", "swapdb")])
+@pytest.mark.parametrize(
+    "product, load",
+    [
+        pytest.param("redis", "disabled", marks=pytest.mark.ci),
+        ("redis", "swapdb"),
+        ("valkey", "swapdb"),
+    ],
+)
 @pytest.mark.parametrize("rewrite", ["runs", "failed"])
 def test_a_log_from_before_a_full_resynchronization_is_no_copy(make, product, load, rewrite):
     alpha, beta = resynchronized_pair(make, product, ENDLESS_SAVES, f"repl-diskless-load {load}")
@@ -358,8 +396,14 @@ def test_a_crash_in_the_rewrite_after_a_clean_stop_costs_nothing(make):
     assert alpha.restart()["id"] == ID and alpha.keys() == {"first"}
 
 
-@pytest.mark.parametrize("change", [pytest.param("appendfilename new.aof", marks=pytest.mark.ci),
-                                    "appenddirname new", "appendonly no"])
+@pytest.mark.parametrize(
+    "change",
+    [
+        pytest.param("appendfilename new.aof", marks=pytest.mark.ci),
+        "appenddirname new",
+        "appendonly no",
+    ],
+)
 def test_a_log_that_the_settings_no_longer_name_is_not_ignored(make, change):
     alpha = make("alpha", PERSISTENCE["log"])
     alpha.seed()
@@ -418,9 +462,15 @@ def test_a_primary_that_restarts_empty_does_not_empty_its_replica(make):
     alpha.crash()
     facts = alpha.status()
     assert facts["state"] == "empty" and "persistence is off" in facts["detail"]
-    alpha.run_by_hand("--tls-port", str(PORT + 10000), *(
-        word for name in ("cert", "key", "ca-cert")
-        for word in (f"--tls-{name}-file", *alpha.data.glob("failoverd/*.pem"))))
+    alpha.run_by_hand(
+        "--tls-port",
+        str(PORT + 10000),
+        *(
+            word
+            for name in ("cert", "key", "ca-cert")
+            for word in (f"--tls-{name}-file", *alpha.data.glob("failoverd/*.pem"))
+        ),
+    )
     alpha.wait_refusals()
     beta.refuses("follow", "cannot log in", PRIMARY="alpha")
     beta.refuses("rebuild", "cannot log in", PRIMARY="alpha")
@@ -582,8 +632,10 @@ def test_a_server_that_is_loading_is_starting_and_is_left_to_it(make):
     alpha.seed()
     alpha.ask("eval", "for i = 1, 2000 do redis.call('set', i, string.rep(i, 99)) end", "0")
     alpha.run("stop")
-    alpha.config.write_text(f"{alpha.config.read_text()}key-load-delay 10000\n"
-                            "loading-process-events-interval-bytes 1024\n")
+    alpha.config.write_text(
+        f"{alpha.config.read_text()}key-load-delay 10000\n"
+        "loading-process-events-interval-bytes 1024\n"
+    )
     for verb in ("start", "start", "demote"):
         assert alpha.run(verb) == {"state": "starting", "id": ID, "mode": "async"}
     alpha.config.write_text(alpha.config.read_text() + "key-load-delay 0")
@@ -638,14 +690,18 @@ def test_a_newer_server_follows_an_older_one_but_not_the_reverse(make):
     assert alpha.keys() == beta.keys() == {"first"}
 
 
-@pytest.mark.parametrize("settings, password, reason", [
-    ("", "", "set `requirepass`"),
-    ("user default on nopass ~* +@all", "requirepass pw", "set `requirepass`"),
-    ('rename-command CONFIG ""', "requirepass pw", "needs the command CONFIG"),
-    ("cluster-enabled yes", "requirepass pw", "Redis Cluster"),
-    ('appendfilename "my log"', "requirepass pw", "change `appendfilename`"),
-    ("appendfilename journ\xe9e", "requirepass pw", "change `appendfilename`"),
-    ("port 0", "requirepass pw", "cannot connect to port 0")])
+@pytest.mark.parametrize(
+    "settings, password, reason",
+    [
+        ("", "", "set `requirepass`"),
+        ("user default on nopass ~* +@all", "requirepass pw", "set `requirepass`"),
+        ('rename-command CONFIG ""', "requirepass pw", "needs the command CONFIG"),
+        ("cluster-enabled yes", "requirepass pw", "Redis Cluster"),
+        ('appendfilename "my log"', "requirepass pw", "change `appendfilename`"),
+        ("appendfilename journ\xe9e", "requirepass pw", "change `appendfilename`"),
+        ("port 0", "requirepass pw", "cannot connect to port 0"),
+    ],
+)
 def test_settings_that_cannot_work_are_named_before_anything_runs(make, settings, password, reason):
     alpha = make("alpha", settings, password=password)
     facts = alpha.status()
@@ -678,8 +734,24 @@ def test_users_of_an_acl_file_stay_and_strangers_stay_out(make):
 def test_replication_over_tls(make):
     alpha, beta = make("alpha"), make("beta")
     key, certificate = alpha.top / "key", alpha.top / "certificate"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=redis",
-                    "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ed25519",
+            "-nodes",
+            "-subj",
+            "/CN=redis",
+            "-keyout",
+            key,
+            "-out",
+            certificate,
+        ],
+        check=True,
+        capture_output=True,
+    )
     give(alpha.top, alpha.user)
     for node in (alpha, beta):
         node.config.write_text(f"""{node.config.read_text()}tls-port {PORT + 1}

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Whom the driver for Redis and Valkey believes and admits, and the settings that it makes."""
+
 import re
 import socket
 import ssl
@@ -12,7 +13,8 @@ from loopback import give
 from test_redis import PORT, make, pair  # noqa: F401
 
 both_products = pytest.mark.parametrize(
-    "product", [pytest.param("redis", marks=pytest.mark.ci), "valkey"])
+    "product", [pytest.param("redis", marks=pytest.mark.ci), "valkey"]
+)
 
 
 def setting(node, name):
@@ -97,13 +99,18 @@ def test_the_users_of_other_nodes_can_change_nothing(make, product):
 def test_the_settings_are_those_of_the_golden_file(make):
     alpha = make("alpha")
     program = alpha.top / "server"
-    program.write_text(f"#!/bin/sh\ncat /dev/stdin >{alpha.top}/input\n"
-                       f'exec {alpha.variables["PARAM_program"]} "$@"\n')
+    program.write_text(
+        f"#!/bin/sh\ncat /dev/stdin >{alpha.top}/input\n"
+        f'exec {alpha.variables["PARAM_program"]} "$@"\n'
+    )
     program.chmod(0o755)
     alpha.variables["PARAM_program"] = program
     alpha.seed()
-    golden.check("redis", {"start": (alpha.top / "input").read_text()}, {
-        re.escape(str(alpha.top)): "", r"127\.[1-9]\d*\.\d+": "NETWORK", r'>\w{32}"': '>RANDOM"'})
+    golden.check(
+        "redis",
+        {"start": (alpha.top / "input").read_text()},
+        {re.escape(str(alpha.top)): "", r"127\.[1-9]\d*\.\d+": "NETWORK", r'>\w{32}"': '>RANDOM"'},
+    )
 
 
 def test_the_administrators_certificates_are_verified_with_the_authority(make):
@@ -114,8 +121,10 @@ def test_the_administrators_certificates_are_verified_with_the_authority(make):
         facts = node.status()
         assert facts["state"] == "broken" and "needs `tls-cert-file`" in facts["detail"]
         own = issue(alpha.top / node.name, authority)
-        node.config.write_text(f"{node.config.read_text()}tls-port {PORT + 1}\n"
-                               f"tls-cert-file {own}\ntls-key-file {own}\n")
+        node.config.write_text(
+            f"{node.config.read_text()}tls-port {PORT + 1}\n"
+            f"tls-cert-file {own}\ntls-key-file {own}\n"
+        )
     give(alpha.top, alpha.user)
     alpha.seed()
     beta.refuses("rebuild", "certificate verify failed", PRIMARY="alpha", PARAM_ca=other)
@@ -125,8 +134,10 @@ def test_the_administrators_certificates_are_verified_with_the_authority(make):
 
 def serve_clients_by_tls(node):
     give(own := issue(node.top / "own"), node.user)
-    node.config.write_text(f"{node.config.read_text()}tls-port {PORT + 1}\n"
-                           f"tls-cert-file {own}\ntls-key-file {own}\ntls-auth-clients no\n")
+    node.config.write_text(
+        f"{node.config.read_text()}tls-port {PORT + 1}\n"
+        f"tls-cert-file {own}\ntls-key-file {own}\ntls-auth-clients no\n"
+    )
 
 
 @pytest.mark.ci

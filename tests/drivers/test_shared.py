@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What all drivers share: durable files, derived secrets and certificates."""
+
 import hmac
 import re
 import subprocess
@@ -12,17 +13,35 @@ pytestmark = pytest.mark.ci
 
 
 def run(code, *prefix, **variables):
-    return subprocess.check_output([*prefix, sys.executable, "-BS", "-c", "import driver\n" + code],
-                                   env={**BARE, "PYTHONPATH": DRIVERS, **variables}, text=True)
+    return subprocess.check_output(
+        [*prefix, sys.executable, "-BS", "-c", "import driver\n" + code],
+        env={**BARE, "PYTHONPATH": DRIVERS, **variables},
+        text=True,
+    )
 
 
 def test_a_file_is_on_disk_before_its_name_and_the_name_before_the_driver_goes_on(tmp_path):
-    run(f"driver.write('{tmp_path}/file', 'text'); driver.remove('{tmp_path}/file')",
-        "strace", "-yo", tmp_path / "trace", "-e", "trace=/^(write|fsync|rename|unlink)")
-    calls = re.findall(rf"^(write|fsync|rename|unlink).*?{re.escape(str(tmp_path))}([/\w.]*)",
-                       (tmp_path / "trace").read_text(), re.MULTILINE)
-    assert calls == [("write", "/file.new"), ("fsync", "/file.new"), ("rename", "/file.new"),
-                     ("fsync", ""), ("unlink", "/file"), ("fsync", "")]
+    run(
+        f"driver.write('{tmp_path}/file', 'text'); driver.remove('{tmp_path}/file')",
+        "strace",
+        "-yo",
+        tmp_path / "trace",
+        "-e",
+        "trace=/^(write|fsync|rename|unlink)",
+    )
+    calls = re.findall(
+        rf"^(write|fsync|rename|unlink).*?{re.escape(str(tmp_path))}([/\w.]*)",
+        (tmp_path / "trace").read_text(),
+        re.MULTILINE,
+    )
+    assert calls == [
+        ("write", "/file.new"),
+        ("fsync", "/file.new"),
+        ("rename", "/file.new"),
+        ("fsync", ""),
+        ("unlink", "/file"),
+        ("fsync", ""),
+    ]
 
 
 def test_a_derived_secret_depends_on_the_secret_and_on_its_purpose():
@@ -42,5 +61,7 @@ def test_a_certificate_is_valid_whatever_the_clock_says(tmp_path, algorithm):
     file = tmp_path / "pem"
     file.write_text(run(f"import certificate; print(certificate.{algorithm}(bytes(range(32))))"))
     for seconds in 1, 2**31 - 1:
-        subprocess.run(["openssl", "verify", "-check_ss_sig", "-attime", str(seconds), "-CAfile",
-                        file, file], check=True)
+        subprocess.run(
+            ["openssl", "verify", "-check_ss_sig", "-attime", str(seconds), "-CAfile", file, file],
+            check=True,
+        )

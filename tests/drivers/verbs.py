@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the verbs of a driver as the daemon does: as the resource's user, in a bare environment."""
+
 import os
 import pwd
 import subprocess
@@ -28,8 +29,11 @@ def as_user(name):
     if not name or os.getuid() != 0:
         return {}
     entry = pwd.getpwnam(name)
-    return {"user": entry.pw_uid, "group": entry.pw_gid,
-            "extra_groups": os.getgrouplist(name, entry.pw_gid)}
+    return {
+        "user": entry.pw_uid,
+        "group": entry.pw_gid,
+        "extra_groups": os.getgrouplist(name, entry.pw_gid),
+    }
 
 
 class Copy:
@@ -42,12 +46,21 @@ class Copy:
         self.output = ""
 
     def spawn(self, verb, output, **variables):
-        environment = {f"FAILOVERD_{name}": str(value)
-                       for name, value in {**self.variables, **variables}.items()}
-        return subprocess.Popen([*self.command, verb], cwd="/", umask=0o077,
-                                env={**BARE, **environment},
-                                stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                process_group=0, **as_user(self.user))
+        environment = {
+            f"FAILOVERD_{name}": str(value)
+            for name, value in {**self.variables, **variables}.items()
+        }
+        return subprocess.Popen(
+            [*self.command, verb],
+            cwd="/",
+            umask=0o077,
+            env={**BARE, **environment},
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            process_group=0,
+            **as_user(self.user),
+        )
 
     def attempt(self, verb, **variables):
         """The exit code. What it printed is in `output`."""

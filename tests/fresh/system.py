@@ -50,8 +50,19 @@ class Typed(NamedTuple):
 def _mirror():
     """Where this host gets Debian from; if it does not, mmdebstrap chooses."""
     out = subprocess.run(
-        ["apt-get", "indextargets", "--format", "$(REPO_URI)", "Created-By: Packages",
-         "Label: Debian", "Component: main"], capture_output=True, text=True, check=True).stdout
+        [
+            "apt-get",
+            "indextargets",
+            "--format",
+            "$(REPO_URI)",
+            "Created-By: Packages",
+            "Label: Debian",
+            "Component: main",
+        ],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     return out.split()[:1]
 
 
@@ -75,8 +86,21 @@ class System:
         self.root.parent.mkdir(parents=True, exist_ok=True)
         more = [] if self.user == "root" else ["--include=sudo"]
         # If it is killed, none of this host's directories stays mounted where remove() deletes.
-        subprocess.run(["unshare", "--mount", "mmdebstrap", "--quiet", "--mode=root",
-                        "--variant=minbase", *more, suite, self.root, *_mirror()], check=True)
+        subprocess.run(
+            [
+                "unshare",
+                "--mount",
+                "mmdebstrap",
+                "--quiet",
+                "--mode=root",
+                "--variant=minbase",
+                *more,
+                suite,
+                self.root,
+                *_mirror(),
+            ],
+            check=True,
+        )
         shutil.copy("/etc/hosts", self.root / "etc")
         if self.user != "root":
             self._inside("useradd", "--create-home", "--shell", "/bin/bash", self.user)
@@ -89,10 +113,12 @@ class System:
 
     def take(self, sources):
         """Copies them to ~/failoverd, without history and without what was built or fetched."""
+
         def ignored(directory, names):
             if directory == str(sources / "subprojects"):
                 return [name for name in names if not name.endswith((".wrap", "packagefiles"))]
             return shutil.ignore_patterns(".git", "build*", "__pycache__")(directory, names)
+
         shutil.copytree(sources, self.sources, symlinks=True, ignore=ignored, dirs_exist_ok=True)
         self._inside("chown", "-R", f"{self.user}:", f"/{self.sources.relative_to(self.root)}")
 
@@ -105,8 +131,22 @@ class System:
             # Python ignores the one, and a job in the background the other.
             for number in (signal.SIGPIPE, signal.SIGINT):
                 signal.signal(number, signal.SIG_DFL)
-            os.execvp("unshare", ["unshare", "--mount", "--pid", "--ipc", "--kill-child",
-                                  "sh", "-c", ENTER, "sh", self.root, self.user])
+            os.execvp(
+                "unshare",
+                [
+                    "unshare",
+                    "--mount",
+                    "--pid",
+                    "--ipc",
+                    "--kill-child",
+                    "sh",
+                    "-c",
+                    ENTER,
+                    "sh",
+                    self.root,
+                    self.user,
+                ],
+            )
         try:
             os.write(terminal, f"cd failoverd; {PROMPT}\n".encode())
             self._watch(terminal, {})

@@ -21,8 +21,10 @@ RELEASES = {"12": "bookworm", "13": "trixie"}
 README = (paths.ROOT / "README.md").read_text()
 ANSWERS = {"[y/N]": "y\n", "[Y/n]": "y\n", "press Ctrl-C": "\x03"}
 
-pytestmark = [pytest.mark.skipif(why_impossible() is not None, reason=str(why_impossible())),
-              pytest.mark.parametrize("release", RELEASES)]
+pytestmark = [
+    pytest.mark.skipif(why_impossible() is not None, reason=str(why_impossible())),
+    pytest.mark.parametrize("release", RELEASES),
+]
 
 
 def printed(start):
@@ -54,8 +56,10 @@ def test_the_demonstration_and_the_quick_tests_need_nothing_but_the_sources(rele
     for script, success in (("scripts/demo", "Cleaned up"), ("scripts/test", "passed, 0 failed")):
         typed = must(system, printed(script))
         assert success in typed.screen
-        print(f"\ntime: Debian {release}, {user}, {script}: {typed.seconds:.0f} s, "
-              f"processor {typed.processor:.0f} s")
+        print(
+            f"\ntime: Debian {release}, {user}, {script}: {typed.seconds:.0f} s, "
+            f"processor {typed.processor:.0f} s"
+        )
     # scripts/test excuses what a machine cannot do, and this one has to have namespaces.
     assert re.search(r"^netns +[1-9]\d* passed", typed.screen, re.M), typed.screen
     shutil.rmtree(system.sources / "build")
@@ -65,8 +69,13 @@ def test_the_demonstration_and_the_quick_tests_need_nothing_but_the_sources(rele
 
 def test_the_packages_are_built_with_what_the_readme_lists_and_can_be_installed(release):
     system = make(release, "root", "package")
-    for command in ("apt-get update", printed("apt-get install"), printed("scripts/package"),
-                    "apt-get install /tmp/failoverd_*.deb /tmp/failoverd-{web,drivers}_*.deb",
-                    "failoverd version", "apt-get install --simulate /tmp/failoverd-witness_*.deb"):
+    for command in (
+        "apt-get update",
+        printed("apt-get install"),
+        printed("scripts/package"),
+        "apt-get install /tmp/failoverd_*.deb /tmp/failoverd-{web,drivers}_*.deb",
+        "failoverd version",
+        "apt-get install --simulate /tmp/failoverd-witness_*.deb",
+    ):
         must(system, command)
     system.remove()

@@ -12,6 +12,20 @@ from .observe import Knocker, Prober, SHORTEST_MS
 from .privilege import enter_user_namespace, hide_installation, why_impossible
 from .status import Status
 
-__all__ = ["Cluster", "Daemon", "Knocker", "Lab", "LabError", "NO_GATE", "Prober", "Role",
-           "SHORTEST_MS", "Status", "WAIT", "boottime", "enter_user_namespace", "hide_installation",
-           "why_impossible"]
+__all__ = [
+    "Cluster",
+    "Daemon",
+    "Knocker",
+    "Lab",
+    "LabError",
+    "NO_GATE",
+    "Prober",
+    "Role",
+    "SHORTEST_MS",
+    "Status",
+    "WAIT",
+    "boottime",
+    "enter_user_namespace",
+    "hide_installation",
+    "why_impossible",
+]

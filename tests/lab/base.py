@@ -14,8 +14,11 @@ from .status import faults_of
 CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
 DIGEST_KEY = "5f1c0e7a9b3d48e2a6c4d0f8b7e19a35"
 #: A crash in the log of a daemon. The signals are ILL, ABRT, BUS, FPE, SEGV and SYS.
-CRASH = re.compile(r"^.*(?:Sanitizer|runtime error: |Assertion .* failed|code=dumped"
-                   r"|the worker was killed by signal (?:4|6|7|8|11|31)\b).*$", re.MULTILINE)
+CRASH = re.compile(
+    r"^.*(?:Sanitizer|runtime error: |Assertion .* failed|code=dumped"
+    r"|the worker was killed by signal (?:4|6|7|8|11|31)\b).*$",
+    re.MULTILINE,
+)
 
 
 def crashes(log):
@@ -25,32 +28,47 @@ def crashes(log):
 
 def without_roles(configuration):
     """Returns only the sections of the cluster and of its members."""
-    return "".join(section for section in re.split(r"(?m)^(?=\[)", configuration)
-                   if re.match(r"\[(cluster|node|witness)\b", section))
+    return "".join(
+        section
+        for section in re.split(r"(?m)^(?=\[)", configuration)
+        if re.match(r"\[(cluster|node|witness)\b", section)
+    )
 
 
 class Member:
     def __init__(self, name, kind, directory, config, key):
         self.name, self.kind, self.directory = name, kind, directory
         #: The value of each option that names a file or directory.
-        self.places = {"config": config, "key": key, "state-dir": directory / "state",
-                       "run-dir": directory / "run"}
-        self.seen = None    # its last status
-        self.crashes = []   # of its commands; those of its daemon are in the log
+        self.places = {
+            "config": config,
+            "key": key,
+            "state-dir": directory / "state",
+            "run-dir": directory / "run",
+        }
+        self.seen = None  # its last status
+        self.crashes = []  # of its commands; those of its daemon are in the log
         directory.mkdir(parents=True, exist_ok=True)
 
     def options(self, *names):
         """These options with their values; all if none is named."""
-        return [word for name in names or self.places
-                for word in (f"--{name}", str(self.places[name]))]
+        return [
+            word for name in names or self.places for word in (f"--{name}", str(self.places[name]))
+        ]
 
     def command(self, *words, timeout=60):
         """Runs `failoverd WORDS` to its end and returns the CompletedProcess."""
-        done = subprocess.run([paths.FAILOVERD, *map(str, words)], capture_output=True, text=True,
-                              timeout=timeout, check=False)
+        done = subprocess.run(
+            [paths.FAILOVERD, *map(str, words)],
+            capture_output=True,
+            text=True,
+            timeout=timeout,
+            check=False,
+        )
         if -done.returncode in CRASH_SIGNALS:
-            self.crashes.append(f"{self.name}: failoverd {' '.join(done.args[1:])} ended by signal "
-                                f"{-done.returncode}")
+            self.crashes.append(
+                f"{self.name}: failoverd {' '.join(done.args[1:])} ended by signal "
+                f"{-done.returncode}"
+            )
         return done
 
     def make_key(self, file):
@@ -69,7 +87,7 @@ class Cluster:
 
     def __init__(self, members):
         self._members = list(members)
-        self.is_sabotaged = False   # the test causes a violation on purpose
+        self.is_sabotaged = False  # the test causes a violation on purpose
 
     def violations(self):
         """In words, everything that must never happen; a test that finds any fails."""
@@ -77,5 +95,9 @@ class Cluster:
 
     def report(self):
         """Everything that helps to understand a failure."""
-        return "\n".join(["== configuration\n" + self.configuration, *(
-            f"== log of {member.name}\n{self.log(member.name)}" for member in self._members)])
+        return "\n".join(
+            [
+                "== configuration\n" + self.configuration,
+                *(f"== log of {member.name}\n{self.log(member.name)}" for member in self._members),
+            ]
+        )

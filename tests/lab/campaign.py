@@ -23,20 +23,34 @@ from .host import boottime
 from .status import wait_in_sync
 
 POWER = ("power_primary", "power_replica", "power_witness", "power_both")
-PARTITIONS = ("isolate_primary", "isolate_replica", "part_nodes", "part_all", "part_witness",
-              "deafen_primary", "one_way", "flap")
+PARTITIONS = (
+    "isolate_primary",
+    "isolate_replica",
+    "part_nodes",
+    "part_all",
+    "part_witness",
+    "deafen_primary",
+    "one_way",
+    "flap",
+)
 FREEZES = ("freeze_primary", "freeze_replica", "freeze_briefly")
 MOVES = ("move", "power_during_move")
-SEQUENCES = ("replica_then_primary", "primary_then_successor", "power_during_rejoin",
-             "partition_during_rejoin")
+SEQUENCES = (
+    "replica_then_primary",
+    "primary_then_successor",
+    "power_during_rejoin",
+    "partition_during_rejoin",
+)
 PROCESSES = ("kill_postmaster", "kill_daemon", "reload")
 KINDS = POWER + PARTITIONS + FREEZES + MOVES + SEQUENCES + PROCESSES
 
 
 def wishes(faults):
     """The seed and the number of faults: those of the environment, or seed 1 and `faults`."""
-    return (int(os.environ.get("FAILOVERD_CAMPAIGN_SEED") or 1),
-            int(os.environ.get("FAILOVERD_CAMPAIGN_FAULTS") or faults))
+    return (
+        int(os.environ.get("FAILOVERD_CAMPAIGN_SEED") or 1),
+        int(os.environ.get("FAILOVERD_CAMPAIGN_FAULTS") or faults),
+    )
 
 
 def plan(seed, count, kinds=KINDS):
@@ -54,7 +68,7 @@ class Campaign:
     def __init__(self, cluster, ledger, role, address, rejoin=3.0):
         self.cluster, self.ledger, self.role, self.address = cluster, ledger, role, address
         self.rejoin = rejoin
-        self.silences = defaultdict(list)   # for each kind, the longest one of each fault
+        self.silences = defaultdict(list)  # for each kind, the longest one of each fault
         self.dice = self.primary = self.replica = None
 
     def run(self, seed, count, kinds=KINDS):
@@ -63,8 +77,11 @@ class Campaign:
             self.settle()
             for number, (kind, details) in enumerate(plan(seed, count, kinds), 1):
                 since, self.dice = boottime(), random.Random(details)
-                print(f"{time.strftime('%T', time.gmtime())} ({since:.3f}): fault {number}, "
-                      f"{kind}, primary {self.primary}", flush=True)
+                print(
+                    f"{time.strftime('%T', time.gmtime())} ({since:.3f}): fault {number}, "
+                    f"{kind}, primary {self.primary}",
+                    flush=True,
+                )
                 getattr(self, kind)()
                 self.settle()
                 self.silences[kind].append(self.ledger.longest_silence(since))
@@ -72,16 +89,19 @@ class Campaign:
             print(self.summary(), flush=True)
 
     def summary(self):
-        return "".join(f"{len(times):4} {kind:24} no commit for at most {max(times):.2f} s\n"
-                       for kind, times in sorted(self.silences.items())) + (
+        return "".join(
+            f"{len(times):4} {kind:24} no commit for at most {max(times):.2f} s\n"
+            for kind, times in sorted(self.silences.items())
+        ) + (
             f"{sum(map(len, self.silences.values())):4} faults, "
-            f"{len(self.ledger.commits())} commits")
+            f"{len(self.ledger.commits())} commits"
+        )
 
     def settle(self):
         nodes = self.cluster.nodes
         self.ledger.wait_commit()
         self.primary = wait_in_sync(self.cluster, self.role, nodes, self.ledger.patience)
-        self.replica, = set(nodes) - {self.primary}
+        (self.replica,) = set(nodes) - {self.primary}
         self.ledger.wait_commit(server=self.primary)
         self.judge()
 
@@ -123,8 +143,11 @@ class Campaign:
 
     def wait_stale(self, node):
         """It has booted, and votes. Its data lacks commits, so it must not become the primary."""
-        self.cluster.wait_for(lambda: (status := self.cluster.status(node)) and status.may_vote,
-                              f"{node} votes", self.ledger.patience)
+        self.cluster.wait_for(
+            lambda: (status := self.cluster.status(node)) and status.may_vote,
+            f"{node} votes",
+            self.ledger.patience,
+        )
         self.writes_stop()
 
     # power cuts
@@ -186,7 +209,7 @@ class Campaign:
 
     def one_way(self):
         node = self.either()
-        others = [self.other(node), self.cluster.witness][:self.dice.randint(1, 2)]
+        others = [self.other(node), self.cluster.witness][: self.dice.randint(1, 2)]
         if self.dice.getrandbits(1):
             self.cluster.deafen(node, *others)
         else:
@@ -224,8 +247,9 @@ class Campaign:
     # moves
 
     def order_move(self, *words):
-        code, out, err = self.cluster.command(self.either(), "move", self.role, self.replica,
-                                              *words)
+        code, out, err = self.cluster.command(
+            self.either(), "move", self.role, self.replica, *words
+        )
         assert code == 0, out + err
 
     def move(self):
@@ -289,5 +313,6 @@ class Campaign:
             code, out, err = self.cluster.command(node, "reload")
             assert code == 0, out + err
         self.writes_go_on()
-        assert {(commit.server, commit.timeline) for commit in self.ledger.commits(before.sent)} \
-            == {(before.server, before.timeline)}
+        assert {
+            (commit.server, commit.timeline) for commit in self.ledger.commits(before.sent)
+        } == {(before.server, before.timeline)}

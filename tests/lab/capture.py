@@ -21,9 +21,14 @@ PAGE_BYTES = 49 + 19 + 64 + 33 + 19 + 28 + 11
 
 def envelope_head(receiver_key, cluster, sender):
     """What comes before the nonce; anybody who has the configuration can make it."""
+
     def pseudonym(name):
-        return hashlib.blake2b(b"failoverd pseudonym\0" + name.encode(), digest_size=32,
-                               key=base64.b64decode(receiver_key)).digest()[:8]
+        return hashlib.blake2b(
+            b"failoverd pseudonym\0" + name.encode(),
+            digest_size=32,
+            key=base64.b64decode(receiver_key),
+        ).digest()[:8]
+
     return b"FOVD\2" + pseudonym(cluster) + pseudonym(sender)[4:]
 
 
@@ -31,11 +36,14 @@ class Capture:
     """Records what a member sends and receives on its first network, into the file `path`."""
 
     def __init__(self, cluster, name):
-        self._names = {socket.inet_aton(cluster.switch.ports[member][0].ipv4): member
-                       for member in cluster.members}
+        self._names = {
+            socket.inet_aton(cluster.switch.ports[member][0].ipv4): member
+            for member in cluster.members
+        }
         self.path = cluster.lab.directory / f"tape-{name}"
         self._recorder = cluster.members[name].host.start(
-            "tape", [paths.tool("tape"), "record", "eth0", PORT, self.path])
+            "tape", [paths.tool("tape"), "record", "eth0", PORT, self.path]
+        )
         self._recorder.wait_event("ready")
 
     def stop(self):
@@ -45,9 +53,9 @@ class Capture:
         """Their bytes, so far."""
         data, found, at = self.path.read_bytes(), [], 0
         while at + 4 <= len(data):
-            length, = struct.unpack_from("=I", data, at)
-            frame, at = data[at + 4:at + 4 + length], at + 4 + length
-            if len(frame) < length:     # it is being written
+            (length,) = struct.unpack_from("=I", data, at)
+            frame, at = data[at + 4 : at + 4 + length], at + 4 + length
+            if len(frame) < length:  # it is being written
                 break
             source, target = map(self._names.get, struct.unpack_from("4s4s", frame, ADDRESSES_AT))
             if sender in (None, source) and receiver in (None, target):

@@ -25,15 +25,22 @@ def keys_that_ran(text, log):
     found = sections(text)
     up = [dict(pairs) for kind, name, pairs in found if kind == "role" and f"{name}: up" in log]
     resources = {word for role in up for word in re.findall(r"[\w-]+", role["resources"])}
-    return {(kind, "param.NAME" if key.startswith("param.") else key.split(".")[0])
-            for kind, name, pairs in found for key, _ in pairs
-            if up and (kind != "resource" or name in resources)}
+    return {
+        (kind, "param.NAME" if key.startswith("param.") else key.split(".")[0])
+        for kind, name, pairs in found
+        for key, _ in pairs
+        if up and (kind != "resource" or name in resources)
+    }
 
 
 def unfounded(item, clusters):
     """In words, what the test claims and none of its clusters ran."""
-    claimed = {(kind, key) for mark in item.iter_markers("keys")
-               for kind, keys in mark.kwargs.items() for key in keys.split()}
+    claimed = {
+        (kind, key)
+        for mark in item.iter_markers("keys")
+        for kind, keys in mark.kwargs.items()
+        for key in keys.split()
+    }
     for cluster in clusters if claimed else ():
         log = "\n".join(map(cluster.log, cluster.members))
         for text in cluster.started_with:

@@ -19,8 +19,24 @@ from .network import Switch
 from .observe import PERIOD_US, Prober, RESPONDER_PORT, Watch
 from .status import ask
 
-NODE_NAMES = ("alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa",
-              "lambda", "mu", "nu", "xi", "omicron", "pi")
+NODE_NAMES = (
+    "alpha",
+    "beta",
+    "gamma",
+    "delta",
+    "epsilon",
+    "zeta",
+    "eta",
+    "theta",
+    "iota",
+    "kappa",
+    "lambda",
+    "mu",
+    "nu",
+    "xi",
+    "omicron",
+    "pi",
+)
 CLIENT_INDEX = 200
 IDLE_INDEX = 201
 #: Long enough for anything that should happen at once, on a busy machine.
@@ -29,8 +45,12 @@ WAIT = 15
 NO_GATE = "this host can have no packet gate"
 
 #: heartbeat, lease, release in seconds
-TIMINGS = {"ultra": (0.005, 0.036, 0.008), "fast": (0.02, 0.2, 0.05),
-           "lan": (0.2, 2.0, 0.5), "wan": (1.0, 10.0, 2.0)}
+TIMINGS = {
+    "ultra": (0.005, 0.036, 0.008),
+    "fast": (0.02, 0.2, 0.05),
+    "lan": (0.2, 2.0, 0.5),
+    "wan": (1.0, 10.0, 2.0),
+}
 DRIFT = 0.01
 #: What stands for the release of a role with `release_mode = gate`.
 GATED_RELEASE = 0.001
@@ -39,12 +59,13 @@ GATED_RELEASE = 0.001
 class Role:
     """One role of the configuration: a virtual address, if any, and then further resources."""
 
-    def __init__(self, name, vip=None, nodes=None, resources=None, others=(), vip_keys=None,
-                 **settings):
+    def __init__(
+        self, name, vip=None, nodes=None, resources=None, others=(), vip_keys=None, **settings
+    ):
         self.name, self.vip, self.nodes, self.settings = name, vip, nodes, settings
-        self.others = others    # resources that another role describes
+        self.others = others  # resources that another role describes
         self.vip_keys = vip_keys or {}
-        self.resources = dict(resources or {})   # name: {key: value}
+        self.resources = dict(resources or {})  # name: {key: value}
 
     @property
     def addresses(self):
@@ -57,16 +78,21 @@ class Role:
     def text(self, all_nodes):
         parts = dict(self.resources)
         if self.vip:
-            address = {"type": "vip", "address": self.vip, "interface": "eth0",
-                       **self.vip_keys}
+            address = {"type": "vip", "address": self.vip, "interface": "eth0", **self.vip_keys}
             parts = {f"{self.name}-ip": address, **parts}
         # These daemons run as root, and what they run writes where only root may.
-        parts = {name: values if values["type"] == "vip" else {"user": "root", **values}
-                 for name, values in parts.items()}
-        role = {"nodes": ", ".join(self.nodes or all_nodes),
-                "resources": ", ".join([*parts, *self.others]), **self.settings}
+        parts = {
+            name: values if values["type"] == "vip" else {"user": "root", **values}
+            for name, values in parts.items()
+        }
+        role = {
+            "nodes": ", ".join(self.nodes or all_nodes),
+            "resources": ", ".join([*parts, *self.others]),
+            **self.settings,
+        }
         return section("role", self.name, role) + "".join(
-            section("resource", name, values) for name, values in parts.items())
+            section("resource", name, values) for name, values in parts.items()
+        )
 
 
 def section(kind, name, values):
@@ -80,11 +106,11 @@ class Member(base.Member):
         self.index = index
         self.host = None
         self.daemon = None
-        self.lives = []     # every daemon that ever ran
-        self.binary = directory / "failoverd"   # its own, so that it can be replaced
+        self.lives = []  # every daemon that ever ran
+        self.binary = directory / "failoverd"  # its own, so that it can be replaced
         self.freezer = None
-        self.settings = {}      # in the environment of its next daemon
-        self.is_honest = True   # what it recorded counts
+        self.settings = {}  # in the environment of its next daemon
+        self.is_honest = True  # what it recorded counts
         self.is_current = True  # its status follows the schema of this version
         for part in ("state", "run"):
             (directory / part).mkdir()
@@ -107,35 +133,47 @@ class Cluster(Faults, base.Cluster):
         """What this kind of cluster needs beyond machines, if this host lacks it."""
         return None
 
-    def __init__(self, lab, nodes=2, witnesses=1, networks=1, timing="fast", roles=(),
-                 settings=None, sections=None, program=paths.FAILOVERD):
+    def __init__(
+        self,
+        lab,
+        nodes=2,
+        witnesses=1,
+        networks=1,
+        timing="fast",
+        roles=(),
+        settings=None,
+        sections=None,
+        program=paths.FAILOVERD,
+    ):
         self.lab, self.timing, self.roles = lab, timing, list(roles)
         self._settings = settings or {}
         # An earlier program may not know this key.
         self._defaults = {"digest_key": base.DIGEST_KEY} if program == paths.FAILOVERD else {}
-        self._sections = sections or {}     # further ones: {(kind, name): {key: value}}
+        self._sections = sections or {}  # further ones: {(kind, name): {key: value}}
         self.heartbeat, self.lease, self.release = TIMINGS[timing]
         self.promise = (self.lease + self.release) * (1 + DRIFT) / (1 - DRIFT)
         self.switch = Switch(lab, networks)
         self.watch = Watch(self.switch)
         self.probers = {}
-        self.probe_us = PERIOD_US   # how often those of the next probe() ask
-        self.started_with = set()   # the text of each file with which a daemon was started
+        self.probe_us = PERIOD_US  # how often those of the next probe() ask
+        self.started_with = set()  # the text of each file with which a daemon was started
         self.client = None
         self._idle = None
         # A gate keeps an address silent where nothing is left that could remove it.
         self.may_stand_in_silence = False
         names = [(name, "node") for name in NODE_NAMES[:nodes]]
         names += [(f"w{i + 1}", "witness") for i in range(witnesses)]
-        self.members = {name: Member(name, kind, 11 + i, lab.directory / name, program)
-                        for i, (name, kind) in enumerate(names)}
+        self.members = {
+            name: Member(name, kind, 11 + i, lab.directory / name, program)
+            for i, (name, kind) in enumerate(names)
+        }
         super().__init__(self.members.values())
         self.nodes = [name for name, kind in names if kind == "node"]
         for member in self.members.values():
             self._power_on(member)
-        self.unlisted = set()   # members that the next file does not have
-        self.voteless = set()   # and those to which it gives no vote
-        self.capacities = {}    # of nodes, in the next file
+        self.unlisted = set()  # members that the next file does not have
+        self.voteless = set()  # and those to which it gives no vote
+        self.capacities = {}  # of nodes, in the next file
         self.keys = {name: [self.make_key(name)] for name in self.members}
         self.write_configuration()
         lab.clusters.append(self)
@@ -145,20 +183,34 @@ class Cluster(Faults, base.Cluster):
     def write_configuration(self, *names, keys=None, file="failoverd.ini"):
         """Into the files of these members, of all if none is named; `keys`: more than the first of
         each."""
-        text = section("cluster", "", {"name": "lab", "timing": self.timing, **self._defaults,
-                                       **self._settings})
+        text = section(
+            "cluster",
+            "",
+            {"name": "lab", "timing": self.timing, **self._defaults, **self._settings},
+        )
         for member in self.members.values():
             if member.name in self.unlisted:
                 continue
             ports = self.switch.ports[member.name]
-            text += section(member.kind, member.name, {
-                "address": ", ".join(port.ipv4 for port in ports),
-                "key": ", ".join((keys or self.keys)[member.name]),
-                **({"capacity": self.capacities[member.name]}
-                   if member.name in self.capacities else {}),
-                **({"votes": 0} if member.name in self.voteless else {})})
-        text += "".join(section(*head, values) for head, values in self._sections.items()
-                        if head[0] != "fence" or head[1] not in self.unlisted)
+            text += section(
+                member.kind,
+                member.name,
+                {
+                    "address": ", ".join(port.ipv4 for port in ports),
+                    "key": ", ".join((keys or self.keys)[member.name]),
+                    **(
+                        {"capacity": self.capacities[member.name]}
+                        if member.name in self.capacities
+                        else {}
+                    ),
+                    **({"votes": 0} if member.name in self.voteless else {}),
+                },
+            )
+        text += "".join(
+            section(*head, values)
+            for head, values in self._sections.items()
+            if head[0] != "fence" or head[1] not in self.unlisted
+        )
         nodes = [name for name in self.nodes if name not in self.unlisted]
         self.configuration = text + "".join(role.text(nodes) for role in self.roles)
         for name in names or self.members:
@@ -189,8 +241,9 @@ class Cluster(Faults, base.Cluster):
         name = f"{role_name}, address {index + 1}" if index > 0 else role_name
         if name not in self.probers:
             role = next(role for role in self.roles if role.name == role_name)
-            self.probers[name] = Prober(self.client, role.addresses[index], self.switch,
-                                         period_us=self.probe_us)
+            self.probers[name] = Prober(
+                self.client, role.addresses[index], self.switch, period_us=self.probe_us
+            )
         return self.probers[name]
 
     def idle_prober(self):
@@ -208,7 +261,7 @@ class Cluster(Faults, base.Cluster):
         member = self.members[name]
         # First the cable: the kernel of a machine answers a little longer than its processes live.
         moment = boottime()
-        if member.host.is_on():   # one that has rebooted itself took its cable along
+        if member.host.is_on():  # one that has rebooted itself took its cable along
             self.switch.unplug(name)
         self.watch.powered_off(name, boottime())
         for daemon in member.lives:
@@ -241,9 +294,13 @@ class Cluster(Faults, base.Cluster):
         for name in names:
             member = self.members[name]
             self.started_with.add((member.directory / "failoverd.ini").read_text())
-            member.daemon = Daemon(member.host, name, member.directory / "run", [
-                member.binary, "run", "--log-level", "debug", *words, *member.options()],
-                member.settings)
+            member.daemon = Daemon(
+                member.host,
+                name,
+                member.directory / "run",
+                [member.binary, "run", "--log-level", "debug", *words, *member.options()],
+                member.settings,
+            )
             member.lives.append(member.daemon)
 
     def found(self):
@@ -271,17 +328,22 @@ class Cluster(Faults, base.Cluster):
             if role.vip:
                 self.probe(role.name).wait_owner(self.owner(role.name), WAIT)
         # One that started last would refuse a move for some milliseconds more.
-        self.wait_for(lambda: not any(self.status(name).is_abstaining for name in self.nodes),
-                      "all nodes may vote")
+        self.wait_for(
+            lambda: not any(self.status(name).is_abstaining for name in self.nodes),
+            "all nodes may vote",
+        )
         self.wait_all_agree()
         return self
 
     def wait_admitted(self, timeout=2 * WAIT):
         """A member that has lost its state, or is new, has its vote a promise later."""
+
         def is_admitted(name):
             status = self.status(name)
-            return status and not status.json["relearning"] \
-                and not status.json["file_voters_differ"]
+            return (
+                status and not status.json["relearning"] and not status.json["file_voters_differ"]
+            )
+
         self.wait_for(lambda: all(map(is_admitted, self.running())), "all are admitted", timeout)
 
     def wait_up_on_best(self, role, best):
@@ -298,8 +360,11 @@ class Cluster(Faults, base.Cluster):
     def give_key_to_thief(self, name, lie, rate=None, **settings):
         """From now on the member tells this lie (thief.c), with so many pages a second."""
         self.members[name].is_honest = False
-        self.restart_with(name, paths.tool("thief"), {
-            "THIEF_LIE": lie, **({"THIEF_RATE": str(rate)} if rate else {}), **settings})
+        self.restart_with(
+            name,
+            paths.tool("thief"),
+            {"THIEF_LIE": lie, **({"THIEF_RATE": str(rate)} if rate else {}), **settings},
+        )
 
     def take_key_back(self, name):
         self.restart_with(name, paths.FAILOVERD)
@@ -322,10 +387,12 @@ class Cluster(Faults, base.Cluster):
     def command(self, name, *words, timeout=60):
         """Runs `failoverd WORDS` at a member: (exit code, standard output, standard error)."""
         member = self.members[name]
-        accepted = {"check": ("config", "key", "state-dir", "run-dir"),
-                    "reload": ("config", "key", "run-dir"),
-                    "key": ("config", "key", "run-dir"),
-                    "why": ("state-dir", "run-dir")}.get(words[0], ("run-dir",))
+        accepted = {
+            "check": ("config", "key", "state-dir", "run-dir"),
+            "reload": ("config", "key", "run-dir"),
+            "key": ("config", "key", "run-dir"),
+            "why": ("state-dir", "run-dir"),
+        }.get(words[0], ("run-dir",))
         done = member.command(*words, *member.options(*accepted), timeout=timeout)
         return done.returncode, done.stdout, done.stderr
 
@@ -352,8 +419,11 @@ class Cluster(Faults, base.Cluster):
     # waiting
 
     def running(self):
-        return [name for name, member in self.members.items()
-                if member.daemon is not None and member.daemon.is_running()]
+        return [
+            name
+            for name, member in self.members.items()
+            if member.daemon is not None and member.daemon.is_running()
+        ]
 
     def owner(self, role, seen_by=None):
         """Who owns the role and has it up, as `seen_by` or any running member sees it."""
@@ -378,41 +448,66 @@ class Cluster(Faults, base.Cluster):
     def wait_up(self, role, node=None, timeout=WAIT, seen_by=None, after=None):
         """Until the role is up, on `node` if given, on another one than `after` if that is given;
         the name of the node."""
+
         def find():
             owner = self.owner(role, seen_by)
             return owner if node in (None, owner) and owner != after else None
-        return self.wait_for(find, lambda: f"role {role} is up on {node or 'a node'}, but "
-                             f"{self.owner(role) or 'nobody'} has it", timeout)
+
+        return self.wait_for(
+            find,
+            lambda: (
+                f"role {role} is up on {node or 'a node'}, but "
+                f"{self.owner(role) or 'nobody'} has it"
+            ),
+            timeout,
+        )
 
     def wait_all_agree(self, timeout=WAIT):
         """Until every running member sees every other one and the same owners, at the same epochs:
         a member that has missed a release and a new acquisition still names the right owner."""
+
         def owners(status):
-            return [status.owner(r.name) and (status.owner(r.name), status.epoch(r.name))
-                    for r in self.roles]
+            return [
+                status.owner(r.name) and (status.owner(r.name), status.epoch(r.name))
+                for r in self.roles
+            ]
 
         def agree():
             running = self.running()
             seen = [self.status(name) for name in running]
             return None not in seen and all(
                 s.has_quorum and set(running) <= s.heard() and owners(s) == owners(seen[0])
-                for s in seen)
+                for s in seen
+            )
+
         self.wait_for(agree, "all members agree", timeout)
 
     def wait_voters(self, *names, timeout=2 * WAIT):
         """Until these are the voters for every running member, and all that run may vote."""
+
         def seen():
-            return {name: (status := self.status(name)) and not status.is_abstaining
-                    and status.json["generation"]["open"] and status.voters
-                    for name in self.running()}
-        self.wait_for(lambda: all(voters == set(names) for voters in seen().values()),
-                      lambda: f"the voters are {names}, but members say {seen()}", timeout)
+            return {
+                name: (status := self.status(name))
+                and not status.is_abstaining
+                and status.json["generation"]["open"]
+                and status.voters
+                for name in self.running()
+            }
+
+        self.wait_for(
+            lambda: all(voters == set(names) for voters in seen().values()),
+            lambda: f"the voters are {names}, but members say {seen()}",
+            timeout,
+        )
 
     def journal(self, name):
         """The entries that the member has written so far."""
-        done = subprocess.run([paths.FAILOVERD, "history", "--json",
-                               *self.members[name].options("state-dir")],
-                              capture_output=True, text=True, check=True)
+        done = subprocess.run(
+            [paths.FAILOVERD, "history", "--json", *self.members[name].options("state-dir")],
+            capture_output=True,
+            text=True,
+            check=True,
+        )
         return [json.loads(line) for line in done.stdout.splitlines()]
 
     def log(self, name):
@@ -431,9 +526,13 @@ class Cluster(Faults, base.Cluster):
         return "packet gate: active" in self.log(name)
 
     def said_anywhere(self, text, after=0.0):
-        """"MEMBER: LINE" for each line of any log since then that contains the text."""
-        return [f"{name}: {line}" for name, member in self.members.items()
-                for daemon in member.lives for line in daemon.said(text, after)]
+        """ "MEMBER: LINE" for each line of any log since then that contains the text."""
+        return [
+            f"{name}: {line}"
+            for name, member in self.members.items()
+            for daemon in member.lives
+            for line in daemon.said(text, after)
+        ]
 
     def wait_log(self, name, text, after=0.0, timeout=WAIT):
         return self.members[name].daemon.program.wait_line(text, timeout, after)
@@ -447,16 +546,24 @@ class Cluster(Faults, base.Cluster):
     def violations(self):
         found = [dual for prober in self.probers.values() for dual in prober.duals()]
         silenced = [name for name in self.nodes if self._is_gated(name)]
-        found += [overlap for role in self.roles if not self.may_stand_in_silence
-                  for address in role.addresses
-                  for overlap in self.watch.overlaps(address, silenced)]
+        found += [
+            overlap
+            for role in self.roles
+            if not self.may_stand_in_silence
+            for address in role.addresses
+            for overlap in self.watch.overlaps(address, silenced)
+        ]
         found += recordings.violations(self.audited())
         return found + super().violations() + self.complaints()
 
     def complaints(self):
         """The part of it that no measurement can be about."""
-        found = [words for member in self.members.values() for daemon in member.lives
-                 for words in daemon.complaints()]
+        found = [
+            words
+            for member in self.members.values()
+            for daemon in member.lives
+            for words in daemon.complaints()
+        ]
         for prober in self.probers.values():
             if not prober.program.is_running() and not prober.program.is_expected_to_end:
                 found.append("a prober ended by itself: nobody watched")
@@ -464,11 +571,17 @@ class Cluster(Faults, base.Cluster):
 
     def report(self):
         parts = [super().report()]
-        parts += [f"== prober of {role}\n" + prober.program.text()
-                  for role, prober in self.probers.items()]
+        parts += [
+            f"== prober of {role}\n" + prober.program.text()
+            for role, prober in self.probers.items()
+        ]
         for role in self.roles:
             for address in role.addresses:
-                parts.append(f"== where {address} stood\n" + "\n".join(
-                    f"{name}: {start:.6f} to {'now' if math.isinf(end) else f'{end:.6f}'}"
-                    for name, start, end in self.watch.intervals(address)))
+                parts.append(
+                    f"== where {address} stood\n"
+                    + "\n".join(
+                        f"{name}: {start:.6f} to {'now' if math.isinf(end) else f'{end:.6f}'}"
+                        for name, start, end in self.watch.intervals(address)
+                    )
+                )
         return "\n".join(parts)

@@ -47,7 +47,7 @@ def has_ended(pid):
 class Daemon:
     def __init__(self, host, name, run_dir, command, settings=None):
         self.host, self.name, self.run_dir = host, name, run_dir
-        self.deaths_caused = 0          # of workers, by the test
+        self.deaths_caused = 0  # of workers, by the test
         self.guard_deaths_caused = 0
         self.is_expected_to_end = False
         self.program = host.start(f"failoverd of {name}", command, settings)
@@ -94,9 +94,11 @@ class Daemon:
 
     def wait_both(self, timeout=10, other_than=()):
         """Until guard and worker run, neither of them one of those: (guard, worker)."""
+
         def find():
             found = self.processes()
             return found if None not in found and not set(found) & set(other_than) else None
+
         return self.news.wait_for(find, timeout, f"{self.name}: guard and worker run")
 
     def with_starter(self):
@@ -107,8 +109,9 @@ class Daemon:
     def recall(self):
         """What their common memory says: {"guard_pid", "worker_pid", "roles": [...]}; process ids
         as the machine itself counts."""
-        done = subprocess.run([paths.tool("recall"), str(self.run_dir)], capture_output=True,
-                              text=True)
+        done = subprocess.run(
+            [paths.tool("recall"), str(self.run_dir)], capture_output=True, text=True
+        )
         if done.returncode != 0:
             raise LabError(f"{self.name}: {done.stderr.strip()}")
         return json.loads(done.stdout)
@@ -140,6 +143,7 @@ class Daemon:
             killed.update(left)
             self._send(signal.SIGKILL, *left)
             return all(map(has_ended, killed)) and not self._own()
+
         self.news.wait_for(is_over, 10, f"{self.name}: guard and worker are gone")
         return moment
 
@@ -214,5 +218,7 @@ class Daemon:
 def starter_of(worker):
     """Its first child; None: that is no starter."""
     first = map(int, read(f"/proc/{worker}/task/{worker}/children").split()[:1])
-    return next((pid for pid in first
-                 if read(f"/proc/{pid}/cmdline").startswith(b"failoverd: starter")), None)
+    return next(
+        (pid for pid in first if read(f"/proc/{pid}/cmdline").startswith(b"failoverd: starter")),
+        None,
+    )

@@ -20,8 +20,9 @@ class Faults:
         """The state of this member lies on a small file system of its own from its next start
         on, which is a machine's: it goes with the power."""
         member = self.members[name]
-        self.inside(name, ["mount", "-t", "tmpfs", "-o", f"size={kib}k", "disk",
-                           member.directory / "state"])
+        self.inside(
+            name, ["mount", "-t", "tmpfs", "-o", f"size={kib}k", "disk", member.directory / "state"]
+        )
 
     def want(self, what, name):
         """A context in which the machine lacks it: processor, memory or disk."""
@@ -62,8 +63,10 @@ class Faults:
         on."""
         file = self.members[name].directory / "wall-clock"
         file.write_bytes(bytes(8))
-        self.members[name].settings = {"LD_PRELOAD": paths.tool("libwallclock.so"),
-                                       "WALL_CLOCK_FILE": str(file)}
+        self.members[name].settings = {
+            "LD_PRELOAD": paths.tool("libwallclock.so"),
+            "WALL_CLOCK_FILE": str(file),
+        }
 
     def set_wall_clock(self, name, seconds):
         with open(self.members[name].directory / "wall-clock", "r+b") as file:
@@ -71,8 +74,10 @@ class Faults:
 
     def alive(self, name):
         """Names of the programs that run in the machine."""
-        words = [line.split() for line in self.inside(name, ["ps", "-e", "-o", "stat=,comm="])
-                 .splitlines()]
+        words = [
+            line.split()
+            for line in self.inside(name, ["ps", "-e", "-o", "stat=,comm="]).splitlines()
+        ]
         return [comm for state, comm in words if not state.startswith("Z")]
 
     def isolate(self, name):

@@ -19,16 +19,25 @@ def mounts():
 
 def offers(place, controller):
     """Whether the newer kind of hierarchy has it; stopping needs no controller."""
-    return (controller == "freezer" or controller in
-            (place / "cgroup.subtree_control").read_text().split())
+    return (
+        controller == "freezer"
+        or controller in (place / "cgroup.subtree_control").read_text().split()
+    )
 
 
 def find_root(controller):
     """(directory, whether it is of the newer kind); None where no such group may be made."""
-    found = [(place, kind == "cgroup2") for place, kind, options in mounts()
-             if os.access(place, os.W_OK)
-             and (kind == "cgroup" and controller in options
-                  or kind == "cgroup2" and offers(place, controller))]
+    found = [
+        (place, kind == "cgroup2")
+        for place, kind, options in mounts()
+        if os.access(place, os.W_OK)
+        and (
+            kind == "cgroup"
+            and controller in options
+            or kind == "cgroup2"
+            and offers(place, controller)
+        )
+    ]
     return min(found, key=lambda pair: not pair[1], default=None)
 
 
@@ -61,8 +70,11 @@ class Group:
 
     def close(self):
         if self.directory.exists():
-            self._lab.wait_for(lambda: not self.get("cgroup.procs").strip(), 10,
-                               "the processes of the group are gone")
+            self._lab.wait_for(
+                lambda: not self.get("cgroup.procs").strip(),
+                10,
+                "the processes of the group are gone",
+            )
             self.directory.rmdir()
 
 
@@ -116,13 +128,20 @@ class Delegation(Group):
         """For a machine, which sees no groups otherwise. The options count for the whole host."""
         root = self.directory.parent
         options = next(options for place, _, options in mounts() if place == root)
-        return ["sh", "-ec", f"mount -t tmpfs none /sys/fs/cgroup; mkdir -p {root}; "
-                             f"mount -t cgroup2 -o {','.join(options)} none {root}"]
+        return [
+            "sh",
+            "-ec",
+            f"mount -t tmpfs none /sys/fs/cgroup; mkdir -p {root}; "
+            f"mount -t cgroup2 -o {','.join(options)} none {root}",
+        ]
 
     def close(self):
         if self.directory.exists():
-            self._lab.wait_for(lambda: "populated 0" in self.get("cgroup.events"), 10,
-                               "the processes below the group are gone")
+            self._lab.wait_for(
+                lambda: "populated 0" in self.get("cgroup.events"),
+                10,
+                "the processes below the group are gone",
+            )
             for below in filter(Path.is_dir, self.directory.iterdir()):
                 below.rmdir()
         super().close()

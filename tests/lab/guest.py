@@ -56,8 +56,22 @@ def _pack(packages, place):
     version = kernel.name.removeprefix("vmlinuz-")
     if not (root / "lib/modules" / version / "modules.dep").exists():
         subprocess.run(["depmod", "-b", root, version], check=True)
-    needed = subprocess.check_output(["modprobe", "-d", root, "-S", version, "--show-depends", "-a",
-                                      "virtio_pci", "9pnet_virtio", "9p", "overlay"], text=True)
+    needed = subprocess.check_output(
+        [
+            "modprobe",
+            "-d",
+            root,
+            "-S",
+            version,
+            "--show-depends",
+            "-a",
+            "virtio_pci",
+            "9pnet_virtio",
+            "9p",
+            "overlay",
+        ],
+        text=True,
+    )
     tree = place / "tree"
     tree.mkdir()
     for number, module in enumerate(dict.fromkeys(re.findall(r"insmod (\S+)", needed))):
@@ -74,14 +88,36 @@ class Guest:
 
     def __init__(self, packages, place):
         share = "local,security_model=none,readonly=on,multidevs=remap"
-        self.process = subprocess.Popen([
-            "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none",
-            "-accel", "tcg", "-m", "2048", "-no-reboot", "-serial", "stdio",
-            "-kernel", _pack(packages, place), "-initrd", place / "initrd",
-            "-append", "console=ttyS0 loglevel=1 panic=-1 mitigations=off apparmor=0 norandmaps",
-            "-virtfs", f"{share},mount_tag=host,path=/",
-            "-virtfs", f"{share},mount_tag=packages,path={packages}"],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
+        self.process = subprocess.Popen(
+            [
+                "qemu-system-x86_64",
+                "-nodefaults",
+                "-no-user-config",
+                "-display",
+                "none",
+                "-accel",
+                "tcg",
+                "-m",
+                "2048",
+                "-no-reboot",
+                "-serial",
+                "stdio",
+                "-kernel",
+                _pack(packages, place),
+                "-initrd",
+                place / "initrd",
+                "-append",
+                "console=ttyS0 loglevel=1 panic=-1 mitigations=off apparmor=0 norandmaps",
+                "-virtfs",
+                f"{share},mount_tag=host,path=/",
+                "-virtfs",
+                f"{share},mount_tag=packages,path={packages}",
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            bufsize=0,
+        )
 
     def boot(self):
         self._answer()
@@ -94,7 +130,7 @@ class Guest:
             if not more:
                 raise LabError(f"the virtual machine does not answer: {text}")
             text += more.decode(errors="replace")
-        return int(end.group(1)), text[:end.start()]
+        return int(end.group(1)), text[: end.start()]
 
     def run(self, script):
         """Exit code and output. A line of the console has room for 3000 bytes of script."""

@@ -71,12 +71,16 @@ class Program:
         self._lock = threading.Lock()
         self._popen = subprocess.Popen(
             [paths.tool("host"), "enter", str(host.pid), *map(str, command)],
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0,
-            env={**os.environ, **(settings or {})})
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            bufsize=0,
+            env={**os.environ, **(settings or {})},
+        )
         first = self._popen.stdout.readline().decode(errors="replace").strip()
         if not first.isdigit():
             raise LabError(f"{host.name}: {name} did not start: {first}")
-        self.pid = int(first)   # as seen from outside the machine
+        self.pid = int(first)  # as seen from outside the machine
         os.set_blocking(self._popen.stdout.fileno(), False)
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
@@ -123,8 +127,11 @@ class Program:
         return self._popen.poll()
 
     def wait_end(self, timeout):
-        self.news.wait_for(lambda: not self.is_running() and not self._reader.is_alive(), timeout,
-                           f"{self.host.name}: end of {self.name}")
+        self.news.wait_for(
+            lambda: not self.is_running() and not self._reader.is_alive(),
+            timeout,
+            f"{self.host.name}: end of {self.name}",
+        )
         return self.exit_code
 
     def stop(self, number=signal.SIGTERM, timeout=10):
@@ -144,13 +151,15 @@ class Program:
     def wait_event(self, kind, timeout=10, after=0.0):
         def find():
             return next((e for e in self.events(kind) if e["t"] >= after), None)
+
         return self.news.wait_for(find, timeout, f"{self.host.name}: {self.name}: event {kind}")
 
     def wait_line(self, text, timeout=10, after=0.0):
         """The first line since `after` that contains the text."""
+
         def find():
-            return next((line for when, line in self.lines if when >= after and text in line),
-                        None)
+            return next((line for when, line in self.lines if when >= after and text in line), None)
+
         return self.news.wait_for(find, timeout, f"{self.host.name}: {self.name}: line '{text}'")
 
     def text(self):
@@ -177,8 +186,12 @@ class Host:
     def __init__(self, name, news):
         self.name, self.news = name, news
         self.programs = []
-        self._holder = subprocess.Popen([paths.tool("host"), "hold", name], stdin=subprocess.PIPE,
-                                        stdout=subprocess.PIPE, text=True)
+        self._holder = subprocess.Popen(
+            [paths.tool("host"), "hold", name],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         words = {self._holder.stdout.readline().strip(), self._holder.stdout.readline().strip()}
         number = words - {"up"}
         if "up" not in words or len(number) != 1:
@@ -196,13 +209,20 @@ class Host:
             own = os.stat(f"/proc/{self.pid}/ns/pid").st_ino
         except OSError:
             return []
-        return [pid for pid in map(int, filter(str.isdigit, os.listdir("/proc")))
-                if is_in(pid, own) and name_of(pid) not in without]
+        return [
+            pid
+            for pid in map(int, filter(str.isdigit, os.listdir("/proc")))
+            if is_in(pid, own) and name_of(pid) not in without
+        ]
 
     def plumb(self, command, text=None):
         """Runs a program of this host on the network of the machine; it must succeed."""
-        done = subprocess.run([paths.tool("host"), "plumb", str(self.pid), *command], input=text,
-                              capture_output=True, text=True)
+        done = subprocess.run(
+            [paths.tool("host"), "plumb", str(self.pid), *command],
+            input=text,
+            capture_output=True,
+            text=True,
+        )
         if done.returncode != 0:
             raise LabError(f"{self.name}: {' '.join(command)}: {done.stderr.strip()}\n{text or ''}")
         return done.stdout
@@ -218,8 +238,9 @@ class Host:
 
     def set_kernel(self, **values):
         """Settings of the network, such as net__ipv6__conf__all__accept_dad=0."""
-        script = "\n".join(f"echo {value} > /proc/sys/{key.replace('__', '/')}"
-                           for key, value in values.items())
+        script = "\n".join(
+            f"echo {value} > /proc/sys/{key.replace('__', '/')}" for key, value in values.items()
+        )
         self.plumb(["sh", "-e", "-c", script])
 
     def is_on(self):
@@ -245,15 +266,21 @@ MEMORY_NEEDED = 1 << 30
 
 def is_memory_usable():
     """In a container it is often small, and mounted noexec."""
-    return (os.access(MEMORY, os.W_OK) and not os.statvfs(MEMORY).f_flag & os.ST_NOEXEC
-            and shutil.disk_usage(MEMORY).free >= MEMORY_NEEDED)
+    return (
+        os.access(MEMORY, os.W_OK)
+        and not os.statvfs(MEMORY).f_flag & os.ST_NOEXEC
+        and shutil.disk_usage(MEMORY).free >= MEMORY_NEEDED
+    )
 
 
 def remove_leftovers():
     """Directories of labs whose process was killed; their machines ended with it."""
-    for directory in [found for place in (tempfile.gettempdir(), MEMORY)
-                      for found in Path(place).glob(f"{PREFIX}*-*")]:
-        pid = directory.name[len(PREFIX):].split("-")[0]
+    for directory in [
+        found
+        for place in (tempfile.gettempdir(), MEMORY)
+        for found in Path(place).glob(f"{PREFIX}*-*")
+    ]:
+        pid = directory.name[len(PREFIX) :].split("-")[0]
         if pid.isdigit() and not Path("/proc", pid).exists():
             shutil.rmtree(directory, ignore_errors=True)
 
@@ -269,9 +296,12 @@ class Lab:
         self.hosts = []
         self.clusters = []
         self._closers = []
-        self.directory = Path(tempfile.mkdtemp(
-            prefix=f"{PREFIX}{os.getpid()}-",
-            dir=MEMORY if is_in_memory and is_memory_usable() else None))
+        self.directory = Path(
+            tempfile.mkdtemp(
+                prefix=f"{PREFIX}{os.getpid()}-",
+                dir=MEMORY if is_in_memory and is_memory_usable() else None,
+            )
+        )
 
     def host(self, name):
         self.hosts.append(Host(name, self.news))

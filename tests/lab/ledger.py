@@ -32,8 +32,9 @@ class Commit(NamedTuple):
 
     @classmethod
     def parse(cls, line):
-        return cls(*(kind(word) for kind, word in zip((int, int, float, float, str, int),
-                                                      line.split())))
+        return cls(
+            *(kind(word) for kind, word in zip((int, int, float, float, str, int), line.split()))
+        )
 
 
 def rival_primaries(commits):
@@ -45,10 +46,12 @@ def rival_primaries(commits):
         primary = commit.server, commit.timeline
         first[primary] = min(first.get(primary, commit.acknowledged), commit.acknowledged)
         last[primary] = max(last.get(primary, commit.sent), commit.sent)
-    return [f"two primaries acknowledged from {max(first[a], first[b]):.3f} to "
-            f"{min(last[a], last[b]):.3f}: {a[0]} on timeline {a[1]}, {b[0]} on timeline {b[1]}"
-            for a, b in itertools.combinations(first, 2)
-            if first[a] < last[b] and first[b] < last[a]]
+    return [
+        f"two primaries acknowledged from {max(first[a], first[b]):.3f} to "
+        f"{min(last[a], last[b]):.3f}: {a[0]} on timeline {a[1]}, {b[0]} on timeline {b[1]}"
+        for a, b in itertools.combinations(first, 2)
+        if first[a] < last[b] and first[b] < last[a]
+    ]
 
 
 class Ledger:
@@ -63,9 +66,25 @@ class Ledger:
     def sql(self, address, statement):
         """The rows, as text with | between the columns."""
         done = subprocess.run(
-            ["nsenter", "-n", "-t", str(self.client.pid), "timeout", str(self.patience), "psql",
-             "-XAtqw", "-h", address, "-U", "postgres", "-c", statement],
-            capture_output=True, text=True)
+            [
+                "nsenter",
+                "-n",
+                "-t",
+                str(self.client.pid),
+                "timeout",
+                str(self.patience),
+                "psql",
+                "-XAtqw",
+                "-h",
+                address,
+                "-U",
+                "postgres",
+                "-c",
+                statement,
+            ],
+            capture_output=True,
+            text=True,
+        )
         if done.returncode != 0:
             raise LabError(f"{address}: {statement}: {done.stderr.strip() or 'no answer'}")
         return done.stdout.splitlines()
@@ -73,9 +92,17 @@ class Ledger:
     def start(self, address, own_addresses, period=0.05, at_address=2, impatient=IMPATIENT):
         """Creates the table. Then some writers use `address`, and one each of the others."""
         self.sql(address, "CREATE TABLE entries (writer int, number int)")
-        self.program = self.client.start("writers", [
-            sys.executable, WRITER, self.file, period, *[f"{address}:{impatient}"] * at_address,
-            *(f"{own}:{PATIENT}" for own in own_addresses)])
+        self.program = self.client.start(
+            "writers",
+            [
+                sys.executable,
+                WRITER,
+                self.file,
+                period,
+                *[f"{address}:{impatient}"] * at_address,
+                *(f"{own}:{PATIENT}" for own in own_addresses),
+            ],
+        )
         self.wait_commit(0)
 
     def commits(self, sent_after=0.0):
@@ -88,8 +115,9 @@ class Ledger:
         self._place += len(whole + newline)
         self._commits += map(Commit.parse, whole.decode().splitlines())
         # Lines are in the order of acknowledgement, but for the writers' race to the file.
-        recent = itertools.takewhile(lambda commit: commit.acknowledged > sent_after - 5,
-                                     reversed(self._commits))
+        recent = itertools.takewhile(
+            lambda commit: commit.acknowledged > sent_after - 5, reversed(self._commits)
+        )
         return [commit for commit in recent if commit.sent > sent_after][::-1]
 
     def wait_commit(self, sent_after=None, server=None):
@@ -97,7 +125,9 @@ class Ledger:
         since = boottime() if sent_after is None else sent_after
         return self.client.news.wait_for(
             lambda: next((c for c in self.commits(since) if server in (None, c.server)), None),
-            self.patience, f"a commit on {server or 'any server'}")
+            self.patience,
+            f"a commit on {server or 'any server'}",
+        )
 
     def longest_silence(self, since):
         """The longest time without a commit that has ended since then, in seconds."""
@@ -107,16 +137,21 @@ class Ledger:
 
     def lost(self, address):
         """The acknowledged commits that the server lacks."""
-        promised = self.commits()   # first, for more are written meanwhile
+        promised = self.commits()  # first, for more are written meanwhile
         present = {}
-        for row in self.sql(address, "SELECT writer, range_agg(int4range(number, number + 1)) "
-                                     "FROM entries GROUP BY writer"):
-            present[int(row.partition("|")[0])] = set().union(*(
-                range(int(low), int(high)) for low, high in re.findall(r"(\d+),(\d+)", row)))
+        for row in self.sql(
+            address,
+            "SELECT writer, range_agg(int4range(number, number + 1)) FROM entries GROUP BY writer",
+        ):
+            present[int(row.partition("|")[0])] = set().union(
+                *(range(int(low), int(high)) for low, high in re.findall(r"(\d+),(\d+)", row))
+            )
         return [c for c in promised if c.number not in present.get(c.writer, ())]
 
     def violations(self, address):
         """In words; the primary is at that address."""
         lost = self.lost(address)
-        return [f"{len(lost)} acknowledged commits are lost, from {lost[0]} to {lost[-1]}"
-                for _ in lost[:1]] + rival_primaries(self.commits())
+        return [
+            f"{len(lost)} acknowledged commits are lost, from {lost[0]} to {lost[-1]}"
+            for _ in lost[:1]
+        ] + rival_primaries(self.commits())

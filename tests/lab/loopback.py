@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Three real daemons on the loopback interface. Nothing here needs privileges."""
+
 import contextlib
 import os
 import pathlib
@@ -20,7 +21,7 @@ BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
 USER = "user = root\n" if os.geteuid() == 0 else ""
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG, DEGRADED = range(7)
-PATIENCE = 20.0 # s; only a failing test waits that long
+PATIENCE = 20.0  # s; only a failing test waits that long
 #: Between two looks, of what a look takes: it starts a program, which must not cost more than the
 #: daemons that it asks.
 REST = 4
@@ -77,7 +78,10 @@ class Member(base.Member):
         with open(self.path / "log", "a", encoding="utf-8") as log:
             self.process = subprocess.Popen(
                 [*wrapper, paths.FAILOVERD, "run", *self.options(), "--log-level", "debug"],
-                stderr=log, stdout=log, start_new_session=True)
+                stderr=log,
+                stdout=log,
+                start_new_session=True,
+            )
         return self
 
     def ready(self):
@@ -89,15 +93,21 @@ class Member(base.Member):
         if not result.stdout:
             return None
         self.seen = Status(result.stdout)
-        return Status(result.stdout).json   # a copy, which the test may change
+        return Status(result.stdout).json  # a copy, which the test may change
 
     @property
     def worker(self):
         """Process id of the guard's child; 0 when there is none."""
         pid = self.process.pid
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-        return next((int(child) for child in children
-                     if read(f"/proc/{child}/cmdline").startswith(b"failoverd\0run\0")), 0)
+        return next(
+            (
+                int(child)
+                for child in children
+                if read(f"/proc/{child}/cmdline").startswith(b"failoverd\0run\0")
+            ),
+            0,
+        )
 
     def kill(self):
         """Guard and worker at once; the worker must not find the time to start another guard."""
@@ -169,8 +179,12 @@ command = /bin/sleep 1000
         self.config.write_text(base.without_roles(configuration))
         for member in self.members:
             member.start()
-        until(lambda: all((status := member.status()) and not status["relearning"]
-                          for member in self.members), "the cluster is founded")
+        until(
+            lambda: all(
+                (status := member.status()) and not status["relearning"] for member in self.members
+            ),
+            "the cluster is founded",
+        )
         for member in self.members:
             member.end()
         self.config.write_text(configuration)
@@ -178,24 +192,34 @@ command = /bin/sleep 1000
 
     def leave_out_beta(self):
         """Takes beta out of the configuration, so that alpha and w1 found the cluster."""
-        self.config.write_text(self.configuration.replace(self.beta.section(), "")
-                               .replace("nodes = alpha, beta", "nodes = alpha"))
+        self.config.write_text(
+            self.configuration.replace(self.beta.section(), "").replace(
+                "nodes = alpha, beta", "nodes = alpha"
+            )
+        )
 
     def _all_vote(self):
         """Whether each member that runs knows that none of them abstains."""
         running = [member for member in self.members if member.process is not None]
         names = {member.name for member in running}
-        return all((status := member.status()) and
-                   all(peer["state"] in ("self", "up") and not peer["abstaining"]
-                       for peer in status["members"] if peer["name"] in names)
-                   for member in running)
+        return all(
+            (status := member.status())
+            and all(
+                peer["state"] in ("self", "up") and not peer["abstaining"]
+                for peer in status["members"]
+                if peer["name"] in names
+            )
+            for member in running
+        )
 
     def owned(self, by=None):
         """After start(), also waits for the slowest member: two are enough to elect an owner, and a
         move to the third is refused while it abstains."""
+
         def owner():
             role = (self.w1.status() or {"roles": [{}]})["roles"][0]
             return role.get("phase") == "up" and role["owner"] == (by or role["owner"])
+
         until(owner, f"web is up on {by or 'some node'}")
         if self._is_starting:
             until(self._all_vote, "no member abstains")
@@ -204,8 +228,10 @@ command = /bin/sleep 1000
 
     def all_ready(self):
         """Waits until each node could take the first role."""
-        until(lambda: all(node["ready"] for node in self.w1.status()["roles"][0]["nodes"]),
-              "every node is ready")
+        until(
+            lambda: all(node["ready"] for node in self.w1.status()["roles"][0]["nodes"]),
+            "every node is ready",
+        )
         return self
 
     def close(self):

@@ -20,8 +20,8 @@ class Port:
 
     def __init__(self, host, network, index, ipv4):
         self.host, self.network, self.index = host, network, index
-        self.name = f"p{network}x{index}"   # at the switch
-        self.interface = f"eth{network}"    # in the machine
+        self.name = f"p{network}x{index}"  # at the switch
+        self.interface = f"eth{network}"  # in the machine
         self.mac = MAC.format(network=network, index=index)
         self.ipv4 = f"{ipv4[network]}.{index}"
         self.ipv6 = f"{IPV6[network]}{index:x}"
@@ -31,12 +31,19 @@ class Switch:
     def __init__(self, lab, networks=1, ipv4=IPV4):
         self.host = lab.host("switch")
         self.networks, self._ipv4 = networks, ipv4
-        self.ports = {}     # machine name: its ports
-        self._losses = {}   # machine name: {(direction, other machine): percent}
+        self.ports = {}  # machine name: its ports
+        self._losses = {}  # machine name: {(direction, other machine): percent}
         self.host.set_kernel(net__ipv6__conf__default__disable_ipv6=1)
-        self.host.ip(*(line for n in range(networks) for line in (
-            f"link add br{n} type bridge forward_delay 0 mcast_snooping 0",
-            f"link set br{n} up")))
+        self.host.ip(
+            *(
+                line
+                for n in range(networks)
+                for line in (
+                    f"link add br{n} type bridge forward_delay 0 mcast_snooping 0",
+                    f"link set br{n} up",
+                )
+            )
+        )
 
     def connect(self, host, index):
         """Gives the machine an interface and addresses on every network."""
@@ -44,19 +51,32 @@ class Switch:
         self.ports[host.name] = ports
         self._losses[host.name] = {}
         # An address is needed at once, not after two seconds of asking whether anybody has it.
-        host.set_kernel(net__ipv6__conf__all__accept_dad=0, net__ipv6__conf__default__accept_dad=0,
-                        net__ipv6__conf__all__accept_ra=0, net__ipv6__conf__default__accept_ra=0)
+        host.set_kernel(
+            net__ipv6__conf__all__accept_dad=0,
+            net__ipv6__conf__default__accept_dad=0,
+            net__ipv6__conf__all__accept_ra=0,
+            net__ipv6__conf__default__accept_ra=0,
+        )
         for port in ports:
             # What an earlier life of this machine had is gone with it, but perhaps not yet.
             self.host.plumb(["sh", "-c", f"ip link delete {port.name} 2>/dev/null || true"])
             self.host.ip(
                 f"link add {port.name} type veth peer name {port.interface} address {port.mac} "
                 f"netns {host.pid}",
-                f"link set {port.name} master br{port.network} up")
-        host.ip("link set lo up", *(line for port in ports for line in (
-            f"link set {port.interface} up",
-            f"addr add {port.ipv4}/24 dev {port.interface}",
-            f"addr add {port.ipv6}/64 dev {port.interface} nodad")))
+                f"link set {port.name} master br{port.network} up",
+            )
+        host.ip(
+            "link set lo up",
+            *(
+                line
+                for port in ports
+                for line in (
+                    f"link set {port.interface} up",
+                    f"addr add {port.ipv4}/24 dev {port.interface}",
+                    f"addr add {port.ipv6}/64 dev {port.interface} nodad",
+                )
+            ),
+        )
         return ports
 
     def network_number(self, name):
@@ -73,8 +93,9 @@ class Switch:
     def _at_switch(self, name, network, what):
         ports = self.ports[name]
         chosen = ports if network is None else [ports[network]]
-        self.host.ip(*(f"link set {port.name} {what.format(network=port.network)}"
-                       for port in chosen))
+        self.host.ip(
+            *(f"link set {port.name} {what.format(network=port.network)}" for port in chosen)
+        )
 
     def unplug(self, name, network=None):
         """Nothing passes any more; the machine still sees a carrier."""
@@ -95,9 +116,14 @@ class Switch:
     def throttle(self, name, per_second):
         """The machine sends only so many packets, and the others queue up; None: no limit."""
         for port in self.ports[name]:
-            words = f"delete dev {port.interface} root" if per_second is None else (
-                f"add dev {port.interface} root tbf rate {per_second * FRAME_BYTES}bps "
-                f"mpu {FRAME_BYTES} burst {2 * FRAME_BYTES} limit 1m")
+            words = (
+                f"delete dev {port.interface} root"
+                if per_second is None
+                else (
+                    f"add dev {port.interface} root tbf rate {per_second * FRAME_BYTES}bps "
+                    f"mpu {FRAME_BYTES} burst {2 * FRAME_BYTES} limit 1m"
+                )
+            )
             port.host.plumb(["tc", "qdisc", *words.split()])
 
     def heal(self, name):
@@ -117,8 +143,10 @@ class Switch:
     def _apply(self, name):
         chains = "".join(
             f"chain {chain} {{ type filter hook {hook} priority 0; policy accept;\n"
-            + "\n".join(self._rules(name, way)) + "\n}\n"
-            for chain, hook, way in (("losses_in", "input", "in"), ("losses_out", "output", "out")))
+            + "\n".join(self._rules(name, way))
+            + "\n}\n"
+            for chain, hook, way in (("losses_in", "input", "in"), ("losses_out", "output", "out"))
+        )
         # One transaction: never a moment with half of the rules.
         text = f"table inet lab\ndelete table inet lab\ntable inet lab {{\n{chains}}}\n"
         self.ports[name][0].host.plumb(["nft", "-f", "-"], text)

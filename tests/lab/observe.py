@@ -22,8 +22,10 @@ class Prober:
     def __init__(self, host, address, switch, interface="eth0", period_us=PERIOD_US):
         self.address = address.split("/")[0]
         self._switch = switch
-        self.program = host.start(f"prober of {self.address}", [
-            paths.tool("prober"), self.address, RESPONDER_PORT, interface, period_us])
+        self.program = host.start(
+            f"prober of {self.address}",
+            [paths.tool("prober"), self.address, RESPONDER_PORT, interface, period_us],
+        )
 
     @property
     def owner(self):
@@ -35,14 +37,21 @@ class Prober:
 
     def wait_owner(self, name=None, timeout=10, after=0.0):
         """Until `name` (None: anybody) answers; the event if the owner changed."""
+
         def find():
             owner = self.owner
             if owner is None or name not in (None, owner):
                 return None
             return next(e for e in reversed(self.program.events("owner")) if e["node"] == owner)
+
         return self.program.news.wait_for(
-            find, timeout, lambda: f"{name or 'any node'} answers for {self.address}, "
-            f"but {self.owner or 'nobody'} does")
+            find,
+            timeout,
+            lambda: (
+                f"{name or 'any node'} answers for {self.address}, "
+                f"but {self.owner or 'nobody'} does"
+            ),
+        )
 
     def outages(self, after=0.0):
         return [e for e in self.program.events("outage") if e["end"] >= after]
@@ -51,8 +60,11 @@ class Prober:
         """Each row of queries that were never answered. A test machine that stands still makes an
         outage, but no loss: meanwhile nobody asks, or the queries wait."""
         late = {e["query"] for e in self.program.events("overtaken")}
-        rows = [{**e, "count": len(set(range(e["first"], e["first"] + e["count"])) - late)}
-                for e in self.program.events("skipped") if e["t"] >= after]
+        rows = [
+            {**e, "count": len(set(range(e["first"], e["first"] + e["count"])) - late)}
+            for e in self.program.events("skipped")
+            if e["t"] >= after
+        ]
         return [row for row in rows if row["count"] > 0]
 
     def changes(self, after=0.0):
@@ -61,9 +73,11 @@ class Prober:
 
     def duals(self):
         """Questions that two machines answered, in words."""
-        return [f"{e['t']:.6f}: {self._switch.name_of_mac(e['first'])} and "
-                f"{self._switch.name_of_mac(e['second'])} both answer for {self.address}"
-                for e in self.program.events("dual")]
+        return [
+            f"{e['t']:.6f}: {self._switch.name_of_mac(e['first'])} and "
+            f"{self._switch.name_of_mac(e['second'])} both answer for {self.address}"
+            for e in self.program.events("dual")
+        ]
 
     def summary(self):
         """Ends the prober; what it counted."""
@@ -76,7 +90,7 @@ class Life:
 
     def __init__(self, name, network, since):
         self.name, self.network, self.since = name, network, since
-        self.off = math.inf     # moment of power-off
+        self.off = math.inf  # moment of power-off
 
 
 #: From an address that came too late to its removal.
@@ -120,8 +134,14 @@ class Watch:
 
     def _life(self, event):
         """Numbers of networks that are gone are used again: the last life before the event."""
-        return next((life for life in reversed(self._lives)
-                     if life.network == event["network"] and life.since <= event["t"]), None)
+        return next(
+            (
+                life
+                for life in reversed(self._lives)
+                if life.network == event["network"] and life.since <= event["t"]
+            ),
+            None,
+        )
 
     def _stays(self, address):
         found, open_stays = [], {}
@@ -149,12 +169,18 @@ class Watch:
         """In words, each time the address stood on two machines at once. A process may be stopped
         between its last look at the lease and the call that adds the address; it takes it away as
         soon as it goes on, and on machines that are `silenced` by their gate nobody noticed."""
-        stays = [stay for stay in self._stays(address)
-                 if stay.life.name not in silenced or stay.until - stay.since >= BLINK_S]
-        return [f"{address} stood on {a.life.name} until {a.until:.6f}, "
-                f"but on {b.life.name} from {b.since:.6f}"
-                for i, a in enumerate(stays) for b in stays[i + 1:]
-                if a.life.name != b.life.name and a.outlasts_start_of(b)]
+        stays = [
+            stay
+            for stay in self._stays(address)
+            if stay.life.name not in silenced or stay.until - stay.since >= BLINK_S
+        ]
+        return [
+            f"{address} stood on {a.life.name} until {a.until:.6f}, "
+            f"but on {b.life.name} from {b.since:.6f}"
+            for i, a in enumerate(stays)
+            for b in stays[i + 1 :]
+            if a.life.name != b.life.name and a.outlasts_start_of(b)
+        ]
 
 
 #: The neighbour of tests/daemon/fixtures/gateframe.c.
@@ -168,10 +194,14 @@ class Knocker:
     def __init__(self, host, address, node, switch, mac=None):
         host.ip(f"link set eth0 address {NEIGHBOUR_MAC}")
         for neighbour in NEIGHBOUR_ADDRESSES:
-            node.ip(f"route replace {neighbour} dev eth0",
-                    f"neigh replace {neighbour} lladdr {NEIGHBOUR_MAC} dev eth0 nud permanent")
-        self.program = host.start(f"knocker at {node.name}", [
-            paths.tool("knocker"), address, mac or switch.ports[node.name][0].mac, "eth0"])
+            node.ip(
+                f"route replace {neighbour} dev eth0",
+                f"neigh replace {neighbour} lladdr {NEIGHBOUR_MAC} dev eth0 nud permanent",
+            )
+        self.program = host.start(
+            f"knocker at {node.name}",
+            [paths.tool("knocker"), address, mac or switch.ports[node.name][0].mac, "eth0"],
+        )
         self.program.wait_event("ready")
 
     def stop(self):

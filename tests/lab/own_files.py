@@ -13,6 +13,24 @@ def give_place(cluster, place):
 def make_certificate(cluster, name, days, *more):
     """With its key, in the files app.pem and app.key of a node."""
     directory = cluster.members[name].directory / "etc"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=app",
-                    "-days", str(days), "-keyout", directory / "app.key",
-                    "-out", directory / "app.pem", *more], check=True, capture_output=True)
+    subprocess.run(
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ed25519",
+            "-nodes",
+            "-subj",
+            "/CN=app",
+            "-days",
+            str(days),
+            "-keyout",
+            directory / "app.key",
+            "-out",
+            directory / "app.pem",
+            *more,
+        ],
+        check=True,
+        capture_output=True,
+    )

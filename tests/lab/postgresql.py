@@ -27,14 +27,18 @@ PATIENCE = 90
 #: The subdirectories of a node's disk, and where the node sees them.
 PLACES = {"etc": "/etc/postgresql", "lib": "/var/lib/postgresql", "log": "/var/log/postgresql"}
 #: System V memory ends with the machine, whereas files in /dev/shm would be left behind.
-SETTINGS = ("shared_buffers = 2MB\nmax_connections = 30\nmin_wal_size = 2MB\n"
-            "dynamic_shared_memory_type = sysv\n")
+SETTINGS = (
+    "shared_buffers = 2MB\nmax_connections = 30\nmin_wal_size = 2MB\n"
+    "dynamic_shared_memory_type = sysv\n"
+)
 
 
 def installed_version():
     """The newest major version that is installed, or None."""
-    return max((path.parts[-3] for path in Path("/usr/lib/postgresql").glob("*/bin/postgres")),
-               default=None)
+    return max(
+        (path.parts[-3] for path in Path("/usr/lib/postgresql").glob("*/bin/postgres")),
+        default=None,
+    )
 
 
 class PostgresCluster(Cluster):
@@ -54,12 +58,20 @@ class PostgresCluster(Cluster):
         lab.directory.chmod(0o755)
         drivers = shutil.copytree(drivers, lab.directory / "drivers")
         compileall.compile_dir(drivers, quiet=1)
-        self.resource = {"type": "replicated", "driver": drivers / "postgresql",
-                         "user": "postgres", **(keys or {})}
+        self.resource = {
+            "type": "replicated",
+            "driver": drivers / "postgresql",
+            "user": "postgres",
+            **(keys or {}),
+        }
         address = {"type": "vip", "address": f"{ADDRESS}/24", "interface": "eth0"}
-        super().__init__(lab, timing=timing, roles=[Role(ROLE, others=(RESOURCE, "db-ip"))],
-                         sections={("resource", RESOURCE): self.resource,
-                                   ("resource", "db-ip"): address}, **wishes)
+        super().__init__(
+            lab,
+            timing=timing,
+            roles=[Role(ROLE, others=(RESOURCE, "db-ip"))],
+            sections={("resource", RESOURCE): self.resource, ("resource", "db-ip"): address},
+            **wishes,
+        )
         self.client = lab.host("client")
         self.switch.connect(self.client, CLIENT_INDEX)
         self.ledger = Ledger(self.client, lab.directory / "commits", PATIENCE)
@@ -92,17 +104,39 @@ class PostgresCluster(Cluster):
             return
         disk = self.disk(member.name)
         is_new = not disk.exists()
-        self.inside(member.name, ["sh", "-ec", "\n".join([
-            "mount -t tmpfs -o mode=755 none /run; install -d -o postgres /run/postgresql",
-            *(f"install -d -o postgres {disk / part}; mount --bind {disk / part} {place}"
-              for part, place in PLACES.items())])])
+        self.inside(
+            member.name,
+            [
+                "sh",
+                "-ec",
+                "\n".join(
+                    [
+                        "mount -t tmpfs -o mode=755 none /run; install -d -o postgres /run/postgresql",
+                        *(
+                            f"install -d -o postgres {disk / part}; mount --bind {disk / part} {place}"
+                            for part, place in PLACES.items()
+                        ),
+                    ]
+                ),
+            ],
+        )
         if is_new:
             self._install(member.name)
 
     def _install(self, name):
         """Creates an empty database as the package does, but small, and open to the client."""
-        self.inside(name, ["pg_createcluster", "--locale=C", self.version, "main", "--",
-                           "--no-sync", "--wal-segsize=1"])
+        self.inside(
+            name,
+            [
+                "pg_createcluster",
+                "--locale=C",
+                self.version,
+                "main",
+                "--",
+                "--no-sync",
+                "--wal-segsize=1",
+            ],
+        )
         for file, text in (("postgresql.conf", SETTINGS), ("pg_hba.conf", TRUST)):
             with open(self.config(name) / file, "a") as lines:
                 print(text, file=lines)
@@ -135,8 +169,11 @@ class PostgresCluster(Cluster):
 
     def commit(self, rows, node=None):
         """Inserts so many rows, and returns when the server has acknowledged them."""
-        self.sql("CREATE TABLE IF NOT EXISTS items (number int); "
-                 f"INSERT INTO items SELECT generate_series(1, {rows})", node)
+        self.sql(
+            "CREATE TABLE IF NOT EXISTS items (number int); "
+            f"INSERT INTO items SELECT generate_series(1, {rows})",
+            node,
+        )
 
     def count(self, node=None):
         """How many rows of `commit` the server has. A replica shows them a moment later."""
@@ -156,4 +193,6 @@ class PostgresCluster(Cluster):
     def report(self):
         return super().report() + "".join(
             f"\n== {file.name} of {name}\n{file.read_text(errors='replace')}"
-            for name in self.nodes for file in self.disk(name).glob("log/*"))
+            for name in self.nodes
+            for file in self.disk(name).glob("log/*")
+        )

@@ -31,8 +31,12 @@ def why_impossible():
         return f"{paths.tool('host')} is not built"
     if not os.access(paths.FAILOVERD, os.X_OK):
         return f"{paths.FAILOVERD} is not built"
-    trial = subprocess.run([paths.tool("host"), "hold", "trial"], stdin=subprocess.DEVNULL,
-                           capture_output=True, text=True)
+    trial = subprocess.run(
+        [paths.tool("host"), "hold", "trial"],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+    )
     if trial.returncode != 0:
         who = "root of a user namespace" if os.environ.get(INSIDE) else "this user"
         return f"{who} may not make network namespaces ({trial.stderr.strip()})"
@@ -48,19 +52,26 @@ def enter_user_namespace(command, before=lambda: None):
     if trial.returncode == 0:
         before()
         os.environ[INSIDE] = "1"
-        os.environ["PATH"] += ":/usr/sbin:/sbin"    # as root has it
+        os.environ["PATH"] += ":/usr/sbin:/sbin"  # as root has it
         os.execvp(UNSHARE[0], UNSHARE + list(command))
 
 
 def hide_installation():
     """From now on this process and its children see a host without the package, whose accounts
     change what `keygen` and `check` do for root. Without the right to mount it does nothing."""
-    tables = {path: Path(path).read_text().splitlines(keepends=True)
-              for path in ("/etc/passwd", "/etc/group")}
-    kept = {path: [line for line in lines if not line.startswith(PACKAGE_ACCOUNTS)]
-            for path, lines in tables.items()}
-    directories = [path for path in PACKAGE_DIRECTORIES if os.path.isdir(path) and
-                   os.access(path, os.R_OK) and os.listdir(path)]
+    tables = {
+        path: Path(path).read_text().splitlines(keepends=True)
+        for path in ("/etc/passwd", "/etc/group")
+    }
+    kept = {
+        path: [line for line in lines if not line.startswith(PACKAGE_ACCOUNTS)]
+        for path, lines in tables.items()
+    }
+    directories = [
+        path
+        for path in PACKAGE_DIRECTORIES
+        if os.path.isdir(path) and os.access(path, os.R_OK) and os.listdir(path)
+    ]
     if kept == tables and not directories or ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
         return
     subprocess.run(["mount", "--make-rslave", "/"], check=True)

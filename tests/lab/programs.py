@@ -60,7 +60,7 @@ def unpack(name, groups):
         archives.mkdir(parents=True)
         try:
             _download(groups, archives)
-        except LabError:    # what apt knows of the archive is too old, or nothing
+        except LabError:  # what apt knows of the archive is too old, or nothing
             _run("apt-get", "update")
             _download(groups, archives)
         for place in MERGED:
@@ -69,9 +69,16 @@ def unpack(name, groups):
         for place in PLACES:
             (directory / place).mkdir(exist_ok=True)
         for archive in archives.iterdir():
-            _run("sh", "-c", 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink'
-                 ' -C "$2"', "unpack", archive, directory)
+            _run(
+                "sh",
+                "-c",
+                'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink -C "$2"',
+                "unpack",
+                archive,
+                directory,
+            )
         shutil.rmtree(archives)
+
     return make_once(directory, "\n".join(groups), fill)
 
 
@@ -83,11 +90,13 @@ def equip(host, directory):
         layers = f"/mnt/.layers/{place}"
         lower = f"{directory}/{place}:/{place}"
         script += f"mkdir -p {layers}/upper {layers}/work\n"
-        if directory.is_relative_to(f"/{place}"):   # Linux refuses a layer within another
+        if directory.is_relative_to(f"/{place}"):  # Linux refuses a layer within another
             script += f"cp -a {directory}/{place}/. {layers}/upper\n"
             lower = f"/{place}"
-        script += (f"mount -t overlay overlay -o lowerdir={lower},"
-                   f"upperdir={layers}/upper,workdir={layers}/work /{place}\n")
+        script += (
+            f"mount -t overlay overlay -o lowerdir={lower},"
+            f"upperdir={layers}/upper,workdir={layers}/work /{place}\n"
+        )
     code, text = host.run(["sh", "-ec", script])
     if code != 0:
         raise LabError(f"{host.name}: {text}")

@@ -7,8 +7,9 @@ from . import paths
 
 
 def files_of(state_directories):
-    return sorted(str(file) for directory in state_directories
-                  for file in directory.glob("recording*"))
+    return sorted(
+        str(file) for directory in state_directories for file in directory.glob("recording*")
+    )
 
 
 def violations(state_directories):
@@ -16,15 +17,23 @@ def violations(state_directories):
     files = files_of(state_directories)
     if not files:
         return []
-    done = subprocess.run([paths.FAILOVERD, "replay", "--audit", *files], capture_output=True,
-                          text=True)
+    done = subprocess.run(
+        [paths.FAILOVERD, "replay", "--audit", *files], capture_output=True, text=True
+    )
     return [] if done.returncode == 0 else [f"audit: {(done.stdout + done.stderr).strip()}"]
 
 
 def wait_all_found(cluster):
     """Until the audit covers every member. Without recordings it would find no violation."""
+
     def summary():
         files = files_of(cluster.audited())
-        return "no recordings" if not files else subprocess.run(
-            [paths.FAILOVERD, "replay", "--audit", *files], capture_output=True, text=True).stdout
+        return (
+            "no recordings"
+            if not files
+            else subprocess.run(
+                [paths.FAILOVERD, "replay", "--audit", *files], capture_output=True, text=True
+            ).stdout
+        )
+
     cluster.wait_for(lambda: f" of {len(cluster.members)} members, " in summary(), summary)

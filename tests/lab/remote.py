@@ -76,17 +76,35 @@ class Remote:
         if member.daemon is None:
             return UNREACHABLE, "", f"connect to host {name}: No route to host\n"
         done = subprocess.run(
-            [paths.tool("host"), "enter", str(member.host.pid), member.binary, *words[1:],
-             *member.options("config", "key", "state-dir", "run-dir")],
-            input=given, capture_output=True, text=True, env=os.environ)
+            [
+                paths.tool("host"),
+                "enter",
+                str(member.host.pid),
+                member.binary,
+                *words[1:],
+                *member.options("config", "key", "state-dir", "run-dir"),
+            ],
+            input=given,
+            capture_output=True,
+            text=True,
+            env=os.environ,
+        )
         return done.returncode, done.stdout, done.stderr
 
     def start(self, name, *words, verb="config"):
         """Begins `failoverd VERB WORDS -- COMMAND` on the machine of a member."""
         member = self.cluster.members[name]
-        return member.host.start(verb, [
-            member.binary, verb, *words,
-            *member.options("config", "key", "state-dir", "run-dir"), "--", *self.command])
+        return member.host.start(
+            verb,
+            [
+                member.binary,
+                verb,
+                *words,
+                *member.options("config", "key", "state-dir", "run-dir"),
+                "--",
+                *self.command,
+            ],
+        )
 
     def config(self, name, *words, verb="config"):
         """The same to its end: (exit code, output)."""

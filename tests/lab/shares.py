@@ -47,8 +47,9 @@ class Directory:
         self.path.with_suffix(".away").rename(self.path)
 
     def back_up(self):
-        shutil.copytree(self.path, self.path.with_suffix(".backup"),
-                        ignore=shutil.ignore_patterns("new.*"))    # trial writes come and go
+        shutil.copytree(
+            self.path, self.path.with_suffix(".backup"), ignore=shutil.ignore_patterns("new.*")
+        )  # trial writes come and go
 
     def restore(self):
         for file in self.path.iterdir():
@@ -65,9 +66,16 @@ class SlowDirectory(Directory):
         self.section["path"].mkdir()
         self.delay(0)
         for name in cluster.nodes:
-            cluster.members[name].host.start("mount", [
-                sys.executable, servers.HERE / "slow_mount.py", path, self.section["path"],
-                path.with_suffix(".delay")]).wait_line("mounted", READY_S)
+            cluster.members[name].host.start(
+                "mount",
+                [
+                    sys.executable,
+                    servers.HERE / "slow_mount.py",
+                    path,
+                    self.section["path"],
+                    path.with_suffix(".delay"),
+                ],
+            ).wait_line("mounted", READY_S)
 
     def delay(self, seconds):
         fresh = self.path.with_suffix(".new")
@@ -96,8 +104,9 @@ class Server:
         self.switch.plug("server")
 
     def curl(self, path, *words):
-        code, said = self.host.run(["curl", "-sSf", "--noproxy", "*", *words,
-                                    f"http://{self.address}:{PORT}/{path}"])
+        code, said = self.host.run(
+            ["curl", "-sSf", "--noproxy", "*", *words, f"http://{self.address}:{PORT}/{path}"]
+        )
         assert code == 0, said
 
 
@@ -107,8 +116,11 @@ class Etcd(Server):
     def start(self, path):
         program = self.host.start("etcd", servers.etcd_command(path, self.address, PORT, PEER_PORT))
         program.wait_line("ready to serve client requests", READY_S)
-        return {"type": "etcd", "allow_http": "yes",
-                "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}"}
+        return {
+            "type": "etcd",
+            "allow_http": "yes",
+            "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}",
+        }
 
     def back_up(self):
         key = base64.b64encode(b"failoverd/lab/votes").decode()
@@ -123,16 +135,29 @@ class ObjectStore(Server):
     def start(self, path):
         path.write_text(servers.SECRET)
         path.chmod(0o600)
-        program = self.host.start("s3", servers.s3_command("--listen", self.address,
-                                                           "--port", PORT))
+        program = self.host.start(
+            "s3", servers.s3_command("--listen", self.address, "--port", PORT)
+        )
         program.wait_line(str(PORT), READY_S)
-        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket", "allow_http": "yes",
-                "login": servers.LOGIN, "password_file": path}
+        return {
+            "type": "s3",
+            "url": f"http://{self.address}:{PORT}/bucket",
+            "allow_http": "yes",
+            "login": servers.LOGIN,
+            "password_file": path,
+        }
 
     def access_votes(self, *words):
-        self.curl("bucket/votes", "--aws-sigv4", "aws:amz:us-east-1:s3", "--user",
-                  f"{servers.LOGIN}:{servers.SECRET}", "-H",
-                  "x-amz-content-sha256: UNSIGNED-PAYLOAD", *words)
+        self.curl(
+            "bucket/votes",
+            "--aws-sigv4",
+            "aws:amz:us-east-1:s3",
+            "--user",
+            f"{servers.LOGIN}:{servers.SECRET}",
+            "-H",
+            "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+            *words,
+        )
 
     def back_up(self):
         self.access_votes("-o", self.backup)
@@ -145,9 +170,16 @@ def add_witness(cluster, section):
     """Gives the store its first votes and its identity, which it returns."""
     section = {**section, "user": "root"}
     cluster.add_section("witness", "share", section)
-    said = cluster.inside("alpha", [
-        paths.FAILOVERD, "witness", "init", "share",
-        *cluster.members["alpha"].options("config", "key")])
+    said = cluster.inside(
+        "alpha",
+        [
+            paths.FAILOVERD,
+            "witness",
+            "init",
+            "share",
+            *cluster.members["alpha"].options("config", "key"),
+        ],
+    )
     identity = re.search(r"^id += (\w+)$", said, re.M)[1]
     cluster.add_section("witness", "share", {**section, "id": identity})
     return identity
@@ -166,8 +198,9 @@ class Share:
 
     def __init__(self, make, path, kind, voteless=()):
         """`voteless`: names of further nodes."""
-        self.cluster = make(nodes=2 + len(voteless), witnesses=0, timing="lan",
-                            roles=[Role("web", VIP)])
+        self.cluster = make(
+            nodes=2 + len(voteless), witnesses=0, timing="lan", roles=[Role("web", VIP)]
+        )
         self.cluster.voteless.update(voteless)
         self.store = kind(self.cluster, path)
         add_witness(self.cluster, self.store.section)
@@ -184,7 +217,9 @@ class Share:
         """Until every node that runs says one of them."""
         self.cluster.wait_for(
             lambda: all(self.health(name) in words for name in self.cluster.running()),
-            f"the share is {' or '.join(words)}", READY_S)
+            f"the share is {' or '.join(words)}",
+            READY_S,
+        )
 
     def make_needed(self):
         """The nodes do not hear each other, and alpha holds its lease by the store."""
@@ -194,8 +229,11 @@ class Share:
 
     def helpers(self, name):
         """The processes by which a node reads it."""
-        return [pid for pid in self.cluster.members[name].host.pids()
-                if b"witness-store" in _words_of(pid)]
+        return [
+            pid
+            for pid in self.cluster.members[name].host.pids()
+            if b"witness-store" in _words_of(pid)
+        ]
 
     def signal(self, number, *names):
         for name in names:

@@ -42,22 +42,40 @@ def ask(run_directory):
 
 def faults_of(name, status):
     """In words, where the document is not as its schema says."""
-    return [f"status of {name}: {error.json_path}: {error.message}"
-            for error in VALIDATOR.iter_errors(status.json)]
+    return [
+        f"status of {name}: {error.json_path}: {error.message}"
+        for error in VALIDATOR.iter_errors(status.json)
+    ]
 
 
 def wait_in_sync(cluster, role, nodes, timeout):
     """Until the role is up and each of these nodes could take it; the owner."""
+
     def look():
         seen = [cluster.status(name) for name in nodes]
-        return None not in seen and all(
-            status.is_active(role) and status.owner(role) == seen[0].owner(role)
-            and status.may_vote
-            and status.json["quorum"]["voters_heard"] == status.json["quorum"]["voters_total"]
-            and all(status.is_ready(role, name) and status.is_in_sync(role, name) for name in nodes)
-            for status in seen) and seen[0].owner(role)
-    return cluster.wait_for(look, lambda: "all copies are in sync, but:\n" + "".join(
-        cluster.command(name, "status")[1] for name in nodes), timeout)
+        return (
+            None not in seen
+            and all(
+                status.is_active(role)
+                and status.owner(role) == seen[0].owner(role)
+                and status.may_vote
+                and status.json["quorum"]["voters_heard"] == status.json["quorum"]["voters_total"]
+                and all(
+                    status.is_ready(role, name) and status.is_in_sync(role, name) for name in nodes
+                )
+                for status in seen
+            )
+            and seen[0].owner(role)
+        )
+
+    return cluster.wait_for(
+        look,
+        lambda: (
+            "all copies are in sync, but:\n"
+            + "".join(cluster.command(name, "status")[1] for name in nodes)
+        ),
+        timeout,
+    )
 
 
 class Status:
@@ -75,8 +93,9 @@ class Status:
     @property
     def may_vote(self):
         """A member that lost its state is no voter for a while after its abstention."""
-        return not self.is_abstaining and (self.json["self"] in self.voters
-                                           or not self.json["file_voters_differ"])
+        return not self.is_abstaining and (
+            self.json["self"] in self.voters or not self.json["file_voters_differ"]
+        )
 
     @property
     def voters(self):
@@ -106,7 +125,8 @@ class Status:
     def refused(self, reason):
         """Datagrams refused for this reason, whoever they claimed to be from."""
         return self.json["strangers"]["refused"].get(reason, 0) + sum(
-            member["refused"].get(reason, 0) for member in self.json["members"])
+            member["refused"].get(reason, 0) for member in self.json["members"]
+        )
 
     # roles
 

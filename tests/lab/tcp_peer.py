@@ -26,8 +26,10 @@ ATTEMPT_S = 0.002
 
 
 def say(event, **fields):
-    print(json.dumps({"event": event, "t": time.clock_gettime(time.CLOCK_BOOTTIME), **fields}),
-          flush=True)
+    print(
+        json.dumps({"event": event, "t": time.clock_gettime(time.CLOCK_BOOTTIME), **fields}),
+        flush=True,
+    )
 
 
 def serve(name, port, address="::"):
@@ -50,8 +52,9 @@ def serve(name, port, address="::"):
                     continue
                 if request := clients[fd].recv(4096):
                     if request.startswith(b"GET /now"):
-                        clients[fd].sendall(f"HTTP/1.1 200 OK\r\nContent-Length: {len(name)}"
-                                            f"\r\n\r\n{name}".encode())
+                        clients[fd].sendall(
+                            f"HTTP/1.1 200 OK\r\nContent-Length: {len(name)}\r\n\r\n{name}".encode()
+                        )
                     continue
             if fd in clients:
                 clients.pop(fd).close()
@@ -85,7 +88,7 @@ def hold(address, port, count, again=None):
 
     for _ in range(int(count)):
         add()
-    broken = []     # closing them would take longer than what is measured
+    broken = []  # closing them would take longer than what is measured
     while held:
         say("waiting", servers=sorted({name for _, name in held.values()}))
         while held:
@@ -130,10 +133,15 @@ def ask_http(address, port, is_plain):
 
 def ask_psql(address, port, is_plain):
     """The next query goes to a psql that was started beforehand, as a pool would have it."""
+
     def psql(*words):
-        return subprocess.Popen(["psql", "-XqAt", "-U", "postgres", *words], text=True,
-                                stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT)
+        return subprocess.Popen(
+            ["psql", "-XqAt", "-U", "postgres", *words],
+            text=True,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
 
     def answer_of(program, lines):
         program.stdin.write(lines)

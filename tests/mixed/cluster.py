@@ -16,8 +16,11 @@ from windows import ACTOR, WindowsNodes
 
 WINDOWS = ("alpha", "beta")
 ROLE = "ledger"
-SERVICE = {"type": "service", "unit": "beacon.service",
-           **{f"unit.{name}": "beacon" for name in WINDOWS}}
+SERVICE = {
+    "type": "service",
+    "unit": "beacon.service",
+    **{f"unit.{name}": "beacon" for name in WINDOWS},
+}
 #: In the run directory; a service has no other way to learn the epoch of its start.
 RECORD = "left.script.beacon"
 #: Many runs take less time with a shorter one. The defaults are those of `lan`.
@@ -33,8 +36,15 @@ class MixedCluster(WindowsNodes, Beacons, UnitCluster):
     with_windows = WINDOWS
 
     def __init__(self, lab, base, product):
-        super().__init__(lab, base, product, nodes=3, timing="lan", settings=TIMES,
-                         roles=[Role(ROLE, resources={"beacon": SERVICE})])
+        super().__init__(
+            lab,
+            base,
+            product,
+            nodes=3,
+            timing="lan",
+            settings=TIMES,
+            roles=[Role(ROLE, resources={"beacon": SERVICE})],
+        )
         for name in self.nodes:
             (self.upper(name) / "srv/beacon").mkdir(parents=True)
         upper = self.upper("gamma")
@@ -42,12 +52,18 @@ class MixedCluster(WindowsNodes, Beacons, UnitCluster):
             (upper / place).mkdir(parents=True)
         shutil.copy(paths.tool("beacon"), upper / "usr/local/bin/beacon")
         (upper / "etc/systemd/system/beacon.service").write_text(
-            f"[Service]\nExecStart={BEACON.format(ROLE)} /run/failoverd/{RECORD}\n")
+            f"[Service]\nExecStart={BEACON.format(ROLE)} /run/failoverd/{RECORD}\n"
+        )
 
     def service_of(self, name):
-        return ("beacon", ACTOR, "member", self.upper(name) / "srv/beacon" / ROLE,
-                round((time.time() - boottime()) * TICKS) + TICKS_TO_1970,
-                self.members[name].directory / "run" / RECORD)
+        return (
+            "beacon",
+            ACTOR,
+            "member",
+            self.upper(name) / "srv/beacon" / ROLE,
+            round((time.time() - boottime()) * TICKS) + TICKS_TO_1970,
+            self.members[name].directory / "run" / RECORD,
+        )
 
     def epoch_of(self, name):
         """That which the service wrote there last."""
@@ -56,8 +72,11 @@ class MixedCluster(WindowsNodes, Beacons, UnitCluster):
 
     def awaiting(self, name):
         """The processes there that wait to start the service."""
-        return {pid for pid in self.members[name].host.pids()
-                if b"\0unit\0await\0" in read(f"/proc/{pid}/cmdline")}
+        return {
+            pid
+            for pid in self.members[name].host.pids()
+            if b"\0unit\0await\0" in read(f"/proc/{pid}/cmdline")
+        }
 
     def audited(self):
         return super().audited() + [self.members[name].directory / "state" for name in WINDOWS]

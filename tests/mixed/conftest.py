@@ -37,14 +37,24 @@ def pytest_collection_modifyitems(items):
 
 def judge(times, fault):
     """The bound of Linux is the promise and the start of the service, as long as that took here."""
+
     def worst(is_windows):
-        return max((max(values) for (what, _, new), values in times.items()
-                    if what == fault and (new in WINDOWS) == is_windows), default=None)
+        return max(
+            (
+                max(values)
+                for (what, _, new), values in times.items()
+                if what == fault and (new in WINDOWS) == is_windows
+            ),
+            default=None,
+        )
+
     if fault == "move" or None in (worst(True), worst(False)):
         return None
     bound = max(PROMISE_MS, worst(False))
-    return (f"{fault}: Windows {worst(True):.0f} ms, Linux {bound:.0f} + {ALLOWANCE_MS} ms: "
-            f"{'ok' if worst(True) <= bound + ALLOWANCE_MS else 'MISSED'}")
+    return (
+        f"{fault}: Windows {worst(True):.0f} ms, Linux {bound:.0f} + {ALLOWANCE_MS} ms: "
+        f"{'ok' if worst(True) <= bound + ALLOWANCE_MS else 'MISSED'}"
+    )
 
 
 def pytest_terminal_summary(terminalreporter):
@@ -56,8 +66,10 @@ def pytest_terminal_summary(terminalreporter):
             if isinstance(value, float):
                 times.setdefault(tuple(name.split(", ")), []).append(value)
     for (fault, old, new), values in times.items():
-        terminalreporter.line(f"{fault}, {old} to {new}: {statistics.median(values):.0f} ms "
-                              f"median, {max(values):.0f} ms worst of {len(values)}")
+        terminalreporter.line(
+            f"{fault}, {old} to {new}: {statistics.median(values):.0f} ms "
+            f"median, {max(values):.0f} ms worst of {len(values)}"
+        )
     for line in filter(None, (judge(times, fault) for fault in sorted({key[0] for key in times}))):
         terminalreporter.line(f"promise {PROMISE_MS:.0f} ms; {line}")
 

@@ -42,7 +42,7 @@ class Server:
         self._clock.write_bytes(bytes(8))
 
     def path(self, name):
-        return self.disk / "drive_c" / name[len("C:/"):]
+        return self.disk / "drive_c" / name[len("C:/") :]
 
     def put(self, name, content):
         """As a new file: the old one may be shared with other machines."""
@@ -59,8 +59,10 @@ class Server:
         self.host = self.site.lab.host(self.name)
         self.site.switch.connect(self.host, self.index)
         self.site.watch.add(self.host)
-        self.windows.boot(self.host, {"LD_PRELOAD": paths.tool("libwallclock.so"),
-                                      "WALL_CLOCK_FILE": str(self._clock)})
+        self.windows.boot(
+            self.host,
+            {"LD_PRELOAD": paths.tool("libwallclock.so"), "WALL_CLOCK_FILE": str(self._clock)},
+        )
 
     def recover(self):
         """Wine may start the service before its network, and has no recovery actions."""
@@ -80,8 +82,9 @@ class Server:
 
     def start(self, line):
         program, *words = (word.strip('"') for word in shlex.split(line, posix=False))
-        return self.host.start(line, self.windows.command(
-            INSTALLED if program == "failoverd" else program, *words))
+        return self.host.start(
+            line, self.windows.command(INSTALLED if program == "failoverd" else program, *words)
+        )
 
     def run(self, line):
         program = self.start(line)
@@ -109,8 +112,10 @@ class Site:
         self.switch = Switch(lab, ipv4=["10.0.0"])
         self.watch = Watch(self.switch)
         self.instances = Instances(lab.directory / "instances")
-        self.servers = {name: Server(self, name, 11 + i)
-                        for i, name in enumerate(NODES if has_share else (*NODES, "w1"))}
+        self.servers = {
+            name: Server(self, name, 11 + i)
+            for i, name in enumerate(NODES if has_share else (*NODES, "w1"))
+        }
         self.alpha, self.beta = self.nodes = [self.servers[name] for name in NODES]
         self.share = lab.directory / "fs1"
         (self.share / "witness").mkdir(parents=True)
@@ -130,15 +135,19 @@ class Site:
             server.must("failoverd service install")
 
     def create_cluster(self):
-        (first, line, _), *joins = COMMON.commands("Creating the cluster")[:len(self.servers)]
-        programs = [self.servers[first].start(
-            line.replace("--members 3", f"--members {len(self.servers)}"))]
+        (first, line, _), *joins = COMMON.commands("Creating the cluster")[: len(self.servers)]
+        programs = [
+            self.servers[first].start(line.replace("--members 3", f"--members {len(self.servers)}"))
+        ]
 
         def tokens():
             return re.findall(r"failoverd join \S+ (\S+)", programs[0].text())
+
         self.lab.wait_for(lambda: len(tokens()) == len(joins), PATIENCE, programs[0].text)
-        programs += [self.servers[name].start(line.replace("TOKEN", token))
-                     for (name, line, _), token in zip(joins, tokens())]
+        programs += [
+            self.servers[name].start(line.replace("TOKEN", token))
+            for (name, line, _), token in zip(joins, tokens())
+        ]
         for program in reversed(programs):
             assert program.wait_end(PATIENCE) == 0, program.text()
 
@@ -148,7 +157,8 @@ class Site:
         whole |= added | {"[cluster]": f"{whole['[cluster]']}\n{added.get('[cluster]', '')}"}
         for server in self.servers.values():
             server.path(f"{DATA}/failoverd.ini").write_text(
-                "".join(f"{head}\n{body}\n\n" for head, body in whole.items()), newline="\r\n")
+                "".join(f"{head}\n{body}\n\n" for head, body in whole.items()), newline="\r\n"
+            )
         *steps, (name, status, _) = COMMON.commands("Applying a configuration")
         self.type([step for step in steps if step[0] in self.servers] + [(name, status, comment)])
 
@@ -176,5 +186,6 @@ class Site:
         self.switch.heal(server.name)
 
     def report(self):
-        return "\n".join(f"== log of {name}\n{server.log()}"
-                         for name, server in self.servers.items())
+        return "\n".join(
+            f"== log of {name}\n{server.log()}" for name, server in self.servers.items()
+        )

@@ -21,16 +21,25 @@ class Page:
         text = (paths.ROOT / f"man/failoverd-{name}.7").read_text().replace("\\e", "\\")
         _, *parts = re.split(r"^\.S[hs] (.*)\n", text, flags=re.M)
         #: The literal blocks below each heading.
-        self.blocks = {heading: re.findall(r"^\.Bd -literal.*\n((?:.*\n)*?)\.Ed$", body, re.M)
-                       for heading, body in zip(parts[::2], parts[1::2])}
+        self.blocks = {
+            heading: re.findall(r"^\.Bd -literal.*\n((?:.*\n)*?)\.Ed$", body, re.M)
+            for heading, body in zip(parts[::2], parts[1::2])
+        }
 
     def commands(self, heading):
         """(host, command, comment), in the order in which they are typed."""
-        return [(host, command, comment)
-                for prompt, command, comment in PROMPT.findall("".join(self.blocks[heading]))
-                for host in (NODES if prompt == "both" else [prompt])]
+        return [
+            (host, command, comment)
+            for prompt, command, comment in PROMPT.findall("".join(self.blocks[heading]))
+            for host in (NODES if prompt == "both" else [prompt])
+        ]
 
     def configuration(self, *headings):
         """A later section replaces an earlier one of its name."""
-        return {head: body for heading in headings for block in self.blocks[heading]
-                if not PROMPT.match(block) for head, body in sections(block).items()}
+        return {
+            head: body
+            for heading in headings
+            for block in self.blocks[heading]
+            if not PROMPT.match(block)
+            for head, body in sections(block).items()
+        }

@@ -22,9 +22,25 @@ BEAT_S = 0.01
 
 def make_certificate(name):
     return subprocess.run(
-        ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}",
-         "-days", "90", "-keyout", os.devnull, "-outform", "DER"],
-        check=True, capture_output=True).stdout
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            f"/CN={name}",
+            "-days",
+            "90",
+            "-keyout",
+            os.devnull,
+            "-outform",
+            "DER",
+        ],
+        check=True,
+        capture_output=True,
+    ).stdout
 
 
 class Product:
@@ -46,8 +62,10 @@ class Product:
             ("save the settings, and let the tool restart the service", self._restart_slowly),
             ("upgrade Secret Server in the browser", self._upgrade_site),
             (r"robocopy .* /XF encryption\.config database\.config", self._update),
-            ("turn DPAPI on in Secret Server",
-             lambda server: server.put(self._value("file"), server.name.encode())),
+            (
+                "turn DPAPI on in Secret Server",
+                lambda server: server.put(self._value("file"), server.name.encode()),
+            ),
         ]
 
     def _value(self, key):
@@ -58,8 +76,10 @@ class Product:
         port = (self._value("probe") or ":0").rpartition(":")[2]
         for server in self.site.nodes:
             if self.unit:
-                server.must(f'sc create {self.unit} start= auto binPath= "Z:{PRODUCT} serve '
-                            f'Z:{self.site.instances.file} {server.name} {port}"')
+                server.must(
+                    f'sc create {self.unit} start= auto binPath= "Z:{PRODUCT} serve '
+                    f'Z:{self.site.instances.file} {server.name} {port}"'
+                )
             else:
                 server.put("C:/windows/system32/curl.exe", PRODUCT.read_bytes())
                 server.put("C:/windows/system32/inetsrv/appcmd.exe", APPCMD.read_bytes())
@@ -99,14 +119,22 @@ class Product:
     def _store_certificate(self, server, store, name, is_odd):
         der = self._certificates.setdefault(is_odd, make_certificate(name))
         digest = hashlib.sha1(der).digest()
-        blob = b"".join(struct.pack("<III", number, 1, len(part)) + part
-                        for number, part in ((3, digest), (32, der)))
+        blob = b"".join(
+            struct.pack("<III", number, 1, len(part)) + part
+            for number, part in ((3, digest), (32, der))
+        )
         if server in self._stored:
             server.must(f"reg delete {self._stored[server]} /f")
-        self._stored[server] = (rf"HKLM\Software\Microsoft\SystemCertificates\{store}"
-                                rf"\Certificates\{digest.hex().upper()}")
-        assert server.run(
-            f"reg add {self._stored[server]} /f /v Blob /t REG_BINARY /d {blob.hex()}")[0] == 0
+        self._stored[server] = (
+            rf"HKLM\Software\Microsoft\SystemCertificates\{store}"
+            rf"\Certificates\{digest.hex().upper()}"
+        )
+        assert (
+            server.run(f"reg add {self._stored[server]} /f /v Blob /t REG_BINARY /d {blob.hex()}")[
+                0
+            ]
+            == 0
+        )
 
     # the Windows cluster
 
@@ -136,8 +164,12 @@ class Product:
 
     def _wait_failed(self, server):
         """For as long as it takes the daemon to notice."""
-        self.site.wait(lambda: any(resource["state"] == "failed" for resource in
-                                   server.status().json["resources"]), "a resource fails")
+        self.site.wait(
+            lambda: any(
+                resource["state"] == "failed" for resource in server.status().json["resources"]
+            ),
+            "a resource fails",
+        )
 
     def _restart_slowly(self, server):
         server.must(f"net stop {self.unit}")

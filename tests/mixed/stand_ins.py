@@ -33,13 +33,31 @@ def install(prefix):
         name = source.stem
         library, exports = system / f"{name}.dll", prefix / f"{name}.def"
         ours = set(re.findall(r"WINAPI our_(\w+)", source.read_text()))
-        exports.write_text("EXPORTS\n" + "".join(
-            f"{function} = {'our_' if function in ours else f'wine_{name}.'}{function}\n"
-            for function in sorted(ours | _exports(library))))
+        exports.write_text(
+            "EXPORTS\n"
+            + "".join(
+                f"{function} = {'our_' if function in ours else f'wine_{name}.'}{function}\n"
+                for function in sorted(ours | _exports(library))
+            )
+        )
         (system / f"wine_{name}.dll").write_bytes(
-            library.read_bytes().replace(BUILTIN, bytes(len(BUILTIN)), 1))
+            library.read_bytes().replace(BUILTIN, bytes(len(BUILTIN)), 1)
+        )
         library.unlink()
-        subprocess.run([TOOLS + "gcc", "-shared", "-Wall", "-Wextra", "-Werror", "-o", library,
-                        source, exports, "-lws2_32"], check=True)
+        subprocess.run(
+            [
+                TOOLS + "gcc",
+                "-shared",
+                "-Wall",
+                "-Wextra",
+                "-Werror",
+                "-o",
+                library,
+                source,
+                exports,
+                "-lws2_32",
+            ],
+            check=True,
+        )
         with open(prefix / "user.reg", "a", encoding="ascii") as registry:
             registry.write(f'\n[Software\\\\Wine\\\\DllOverrides]\n"{name}"="native"\n')

@@ -22,9 +22,12 @@ class AddressCluster(WindowsNodes, Cluster):
     with_windows = ("alpha",)
 
     def __init__(self, lab):
-        super().__init__(lab, timing="lan", roles=[
-                             Role("web", f"{VIP}/24, {VIP6}/64", vip_keys={"tickle": "yes"})],
-                         settings={"lease": f"{LEASE_S}s", "release": f"{RELEASE_S}s"})
+        super().__init__(
+            lab,
+            timing="lan",
+            roles=[Role("web", f"{VIP}/24, {VIP6}/64", vip_keys={"tickle": "yes"})],
+            settings={"lease": f"{LEASE_S}s", "release": f"{RELEASE_S}s"},
+        )
         self.alpha, self.windows = self.members["alpha"], self._machines["alpha"]
         self.alpha.host.ip(f"route add default via {GATEWAY}")
         self.probe_us = 10_000
@@ -59,11 +62,15 @@ class AddressCluster(WindowsNodes, Cluster):
             self.start_daemon("alpha")
         self.said("address filter: active")
         if self.wait_up("web", timeout=PATIENCE, seen_by="w1") != node:
-            self.until(lambda: all(self.status(name).is_ready("web", node)
-                                   for name in ("beta", "w1")), f"{node} may own it")
+            self.until(
+                lambda: all(self.status(name).is_ready("web", node) for name in ("beta", "w1")),
+                f"{node} may own it",
+            )
             self.must("w1", "move", "web", node, "--wait", timeout=PATIENCE)
-        self.until(lambda: self.watch.standing(VIP) == self.watch.standing(VIP6) == [node],
-                   f"{node} has the addresses")
+        self.until(
+            lambda: self.watch.standing(VIP) == self.watch.standing(VIP6) == [node],
+            f"{node} has the addresses",
+        )
         return self
 
 
@@ -91,8 +98,11 @@ def test_uninstalling_removes_the_blocks_of_a_killed_standby():
         cluster.at_alpha("cmd", "/c", "mkdir", r"C:\ProgramData\failoverd\run")
         # It has the default run directory, so it is recognised by another argument.
         alpha.daemon = WindowsDaemon(
-            alpha.host, "alpha", alpha.directory / "state",
-            windows.command(PROGRAM, "run", *alpha.options("config", "key", "state-dir")))
+            alpha.host,
+            "alpha",
+            alpha.directory / "state",
+            windows.command(PROGRAM, "run", *alpha.options("config", "key", "state-dir")),
+        )
         cluster.until(lambda: alpha.daemon.said("address filter: active"), alpha.daemon.text)
         alpha.daemon.kill_both()
         cluster.until(lambda: windows.verdicts(VIP) == {"block"}, "it is blocked")
@@ -114,8 +124,12 @@ class TestWithLifetimes:
 
     def test_no_address_has_a_lifetime_before_that_was_measured(self, cluster):
         def limited():
-            return [address for _, address, seconds in cluster.windows.calls()
-                    if 0 < seconds < 2**32 - 1]
+            return [
+                address
+                for _, address, seconds in cluster.windows.calls()
+                if 0 < seconds < 2**32 - 1
+            ]
+
         cluster.until(lambda: {VIP, VIP6} <= set(limited()), "both have one")
         of_role = [address in (VIP, VIP6) for address in limited()]
         spares = set(limited()) - {VIP, VIP6}
@@ -134,15 +148,23 @@ class TestWithLifetimes:
         known = len(cluster.windows.calls())
         cluster.bring("alpha")
         prober.wait_owner("alpha", PATIENCE)
-        cluster.until(lambda: {GATEWAY, "10.77.0.12", "10.77.0.13"} <= {
-            address for what, address, _ in cluster.windows.calls()[known:] if what == "resolve"},
-            "they are asked")
+        cluster.until(
+            lambda: (
+                {GATEWAY, "10.77.0.12", "10.77.0.13"}
+                <= {
+                    address
+                    for what, address, _ in cluster.windows.calls()[known:]
+                    if what == "resolve"
+                }
+            ),
+            "they are asked",
+        )
 
     def test_a_move_resets_clients_over_ipv4_and_tickles_the_others(self, cluster):
         cluster.probe("web")
         server = serve(cluster.alpha.host, 7001, VIP), serve(cluster.alpha.host, 7001, VIP6)
         clients, since = [hold(cluster.client, at, port=7001) for at in (VIP, VIP6)], boottime()
-        cluster.pass_time(2)    # for the standby to learn of them
+        cluster.pass_time(2)  # for the standby to learn of them
         assert "Windows cannot reset TCP connections over IPv6" in cluster.check()
         cluster.bring("beta")
         cluster.said(f"reset 1 connection of {VIP}", since)
@@ -176,8 +198,11 @@ class TestWithLifetimes:
         assert not cluster.alpha.daemon.said("ended without releasing", since)
         assert "block" not in verdicts and "permit" in verdicts
         assert cluster.watch.intervals(VIP) == stays
-        assert {(address, seconds <= LEASE_S) for what, address, seconds
-                in cluster.windows.calls()[known:] if what == "set"} == {(VIP, True), (VIP6, True)}
+        assert {
+            (address, seconds <= LEASE_S)
+            for what, address, seconds in cluster.windows.calls()[known:]
+            if what == "set"
+        } == {(VIP, True), (VIP6, True)}
 
     def test_addresses_expire_while_guard_and_worker_are_frozen(self, cluster):
         cluster.alpha.daemon.stop_both()
@@ -218,8 +243,10 @@ class TestWithoutLifetimes:
 
     def test_addresses_are_blocked_from_the_death_of_both_until_cleanup(self, cluster):
         cluster.alpha.daemon.kill_both()
-        cluster.until(lambda: cluster.windows.verdicts(VIP) == cluster.windows.verdicts(VIP6)
-                      == {"block"}, "they are blocked")
+        cluster.until(
+            lambda: cluster.windows.verdicts(VIP) == cluster.windows.verdicts(VIP6) == {"block"},
+            "they are blocked",
+        )
         assert "alpha" in cluster.watch.standing(VIP)
         assert cluster.windows.verdicts("10.77.0.11") == {None}
         assert "address filter: removed" in cluster.must("alpha", "cleanup")
@@ -240,9 +267,12 @@ class TestWithoutLifetimes:
 
     def test_blocks_follow_the_configuration_and_are_no_gate(self, cluster):
         """The last test: it changes the file."""
+
         def blocked():
-            return {address for *_, action, address in cluster.windows.filters()
-                    if action == "block"}
+            return {
+                address for *_, action, address in cluster.windows.filters() if action == "block"
+            }
+
         cluster.roles[:] = [Role("other", f"{OTHER}/32", release_mode="gate")]
         cluster.said("other: no packet gate here", cluster.reload())
         for name in ("beta", "w1"):

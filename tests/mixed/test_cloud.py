@@ -21,16 +21,23 @@ class CloudCluster(WindowsNodes, Cluster):
 
     def __init__(self, lab):
         port = {"type": "health_port", "port": PORT}
-        super().__init__(lab, timing="lan", settings={"lease": "20s", "release": "2s"}, roles=[
-            Role("web", resources={"lb": port}),
-            Role("plain", "10.77.0.100/24", nodes=["beta", "alpha"])])
+        super().__init__(
+            lab,
+            timing="lan",
+            settings={"lease": "20s", "release": "2s"},
+            roles=[
+                Role("web", resources={"lb": port}),
+                Role("plain", "10.77.0.100/24", nodes=["beta", "alpha"]),
+            ],
+        )
 
     def service_of(self, name):
         return "unused", ACTOR
 
     def at_alpha(self, *words, before=()):
         return self.members["alpha"].host.run(
-            [*before, *self._machines["alpha"].command(PROGRAM, *words)])
+            [*before, *self._machines["alpha"].command(PROGRAM, *words)]
+        )
 
     def answers(self):
         port = self.switch.ports["alpha"][0]
@@ -39,8 +46,11 @@ class CloudCluster(WindowsNodes, Cluster):
 
     def bring(self, node):
         if self.wait_up("web", timeout=PATIENCE, seen_by="w1") != node:
-            self.wait_for(lambda: all(self.status(name).is_ready("web", node)
-                                      for name in ("beta", "w1")), f"{node} may own it", PATIENCE)
+            self.wait_for(
+                lambda: all(self.status(name).is_ready("web", node) for name in ("beta", "w1")),
+                f"{node} may own it",
+                PATIENCE,
+            )
             self.must("w1", "move", "web", node, "--wait", timeout=PATIENCE)
 
 
@@ -82,6 +92,9 @@ def test_check_reads_the_asset_tag(cluster):
         cd /sys/class/dmi/id && echo $0 | tee chassis_tag >chassis_asset_tag &&
         exec "$@" """
     for tag, is_azure in (("7783-7084-3265-9085-8269-3286-77", True), ("1234", False)):
-        _, text = cluster.at_alpha("check", *cluster.members["alpha"].options(),
-                                   before=["unshare", "--mount", "sh", "-c", script, tag])
+        _, text = cluster.at_alpha(
+            "check",
+            *cluster.members["alpha"].options(),
+            before=["unshare", "--mount", "sh", "-c", script, tag],
+        )
         assert "lb port" in text and ("this host runs in Azure" in text) == is_azure

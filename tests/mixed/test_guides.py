@@ -27,8 +27,8 @@ class Run:
         self.page, self.site = page, Site(lab, has_share)
         self.alpha, self.beta = self.site.nodes
         self.product, self.configuration, self.roles = None, {}, []
-        self.is_warm = False    # the product runs on both nodes by design
-        self.since = 0          # from here on no two instances may have run
+        self.is_warm = False  # the product runs on both nodes by design
+        self.since = 0  # from here on no two instances may have run
 
     def _type(self, heading):
         return self.site.type(self.page.commands(heading), self.product.stand_ins)
@@ -62,8 +62,11 @@ class Run:
         self._expect_healthy(self.alpha)
 
     def violations(self):
-        found = [] if self.is_warm else [
-            f"two instances: {pair}" for pair in self.site.instances.overlaps(self.since)]
+        found = (
+            []
+            if self.is_warm
+            else [f"two instances: {pair}" for pair in self.site.instances.overlaps(self.since)]
+        )
         found += self.site.watch.overlaps(self.product.address)
         return found + re.findall(r"guard: the worker .*", self.site.report())
 
@@ -86,8 +89,9 @@ class Run:
         self._expect_healthy(self.alpha)
         assert self.site.instances.nodes(since) == set(NODES)
         if self.product.address:
-            assert [name for name, _, _ in self.site.watch.intervals(self.product.address)
-                    ][len(stays):] == ["beta", "alpha"]
+            assert [name for name, _, _ in self.site.watch.intervals(self.product.address)][
+                len(stays) :
+            ] == ["beta", "alpha"]
 
     def apart(self, heading, owner):
         """Two roles share the service. While they are apart, each node has one instance."""
@@ -122,13 +126,23 @@ class Run:
         self.alpha.must(f"failoverd move {self.roles[0]} beta", 1)
 
     def mismatch(self, *names, is_refused=False):
-        kinds = [re.search(r"^(?!role)\w+", self.configuration[f"[match {name}]"], re.M)[0]
-                 for name in names]
+        kinds = [
+            re.search(r"^(?!role)\w+", self.configuration[f"[match {name}]"], re.M)[0]
+            for name in names
+        ]
         for kind in kinds:
             self.product.set(self.beta, kind, is_odd=True)
-        self.site.wait(lambda: set(names) == {
-            match["name"] for match in self.alpha.status().json["matches"]
-            if any(node["state"] == "odd" for node in match["nodes"])}, f"{names} differ")
+        self.site.wait(
+            lambda: (
+                set(names)
+                == {
+                    match["name"]
+                    for match in self.alpha.status().json["matches"]
+                    if any(node["state"] == "odd" for node in match["nodes"])
+                }
+            ),
+            f"{names} differ",
+        )
         said = self.alpha.must("failoverd status", 6)
         assert all(name in said for name in names)
         if is_refused:
@@ -196,39 +210,73 @@ class Run:
 FAULTS = [(Run.power_cut,), (Run.partition,)]
 #: By the name of its file in examples/windows: the page, and the steps with their arguments.
 GUIDES = {
-    "ssis-master-beside-sql": ("guide-scale-out", [
-        (Run.healthy, "PREPARATION", "BESIDE THE DATABASE"),
-        (Run.rehearse, "Moving the instance"), *FAULTS,
-        (Run.mismatch, "settings", "version"),
-        (Run.rolling_upgrade, "Updating beside the database")]),
-    "ssis-master-own-role": ("guide-scale-out", [
-        (Run.healthy, "PREPARATION", "IN ITS OWN ROLE"),
-        (Run.rehearse, "Rehearsing"), *FAULTS,
-        (Run.mismatch, "settings", "version", "account", "certificate"),
-        (Run.rolling_upgrade, "Updating in its own role"),
-        (Run.sabotage,)]),
-    "ssis-service-shared": ("guide-ssis", [
-        (Run.healthy, "TWO ROLES"),
-        (Run.apart, "Moving the instances", "alpha"), *FAULTS,
-        (Run.mismatch, "settings", "version"),
-        (Run.apart, "Updating", "beta")]),
-    "lithnet-access-manager": ("guide-access-manager", [
-        (Run.healthy, "WITNESS", "ROLE"),
-        (Run.rehearse, "Rehearsing"),
-        (Run.in_place, "Changing settings"), *FAULTS,
-        (Run.unfit, "version"), (Run.mismatch, "account", "certificate"),
-        (Run.upgrade, "Upgrading")]),
-    "secret-server": ("guide-secret-server", [
-        (Run.healthy, "ROLE"),
-        (Run.rehearse, "Rehearsing"), *FAULTS,
-        (Run.unfit, "version"), (Run.unfit, "encryption"), (Run.mismatch, "certificate"),
-        (Run.wrong_clock,), (Run.sick_site,),
-        (Run.upgrade, "Upgrading"),
-        (Run.dpapi, "DPAPI")]),
-    "secret-server-pool": ("guide-secret-server", [
-        (Run.healthy, "ROLE"),
-        (Run.one_server, "ONE SERVER AT A TIME"),
-        (Run.rehearse, "Rehearsing"), *FAULTS]),
+    "ssis-master-beside-sql": (
+        "guide-scale-out",
+        [
+            (Run.healthy, "PREPARATION", "BESIDE THE DATABASE"),
+            (Run.rehearse, "Moving the instance"),
+            *FAULTS,
+            (Run.mismatch, "settings", "version"),
+            (Run.rolling_upgrade, "Updating beside the database"),
+        ],
+    ),
+    "ssis-master-own-role": (
+        "guide-scale-out",
+        [
+            (Run.healthy, "PREPARATION", "IN ITS OWN ROLE"),
+            (Run.rehearse, "Rehearsing"),
+            *FAULTS,
+            (Run.mismatch, "settings", "version", "account", "certificate"),
+            (Run.rolling_upgrade, "Updating in its own role"),
+            (Run.sabotage,),
+        ],
+    ),
+    "ssis-service-shared": (
+        "guide-ssis",
+        [
+            (Run.healthy, "TWO ROLES"),
+            (Run.apart, "Moving the instances", "alpha"),
+            *FAULTS,
+            (Run.mismatch, "settings", "version"),
+            (Run.apart, "Updating", "beta"),
+        ],
+    ),
+    "lithnet-access-manager": (
+        "guide-access-manager",
+        [
+            (Run.healthy, "WITNESS", "ROLE"),
+            (Run.rehearse, "Rehearsing"),
+            (Run.in_place, "Changing settings"),
+            *FAULTS,
+            (Run.unfit, "version"),
+            (Run.mismatch, "account", "certificate"),
+            (Run.upgrade, "Upgrading"),
+        ],
+    ),
+    "secret-server": (
+        "guide-secret-server",
+        [
+            (Run.healthy, "ROLE"),
+            (Run.rehearse, "Rehearsing"),
+            *FAULTS,
+            (Run.unfit, "version"),
+            (Run.unfit, "encryption"),
+            (Run.mismatch, "certificate"),
+            (Run.wrong_clock,),
+            (Run.sick_site,),
+            (Run.upgrade, "Upgrading"),
+            (Run.dpapi, "DPAPI"),
+        ],
+    ),
+    "secret-server-pool": (
+        "guide-secret-server",
+        [
+            (Run.healthy, "ROLE"),
+            (Run.one_server, "ONE SERVER AT A TIME"),
+            (Run.rehearse, "Rehearsing"),
+            *FAULTS,
+        ],
+    ),
 }
 
 
@@ -255,17 +303,25 @@ def test_a_guide_works_as_printed(guide, run):
 @pytest.mark.parametrize("file", sorted(paths.ROOT.glob("man/*-guide-*.7")), ids=lambda f: f.stem)
 def test_every_block_of_a_guide_is_used(file):
     name = file.stem.removeprefix("failoverd-")
-    used = {word for page, steps in GUIDES.values() if page == name
-            for step in steps for word in step}
+    used = {
+        word for page, steps in GUIDES.values() if page == name for step in steps for word in step
+    }
     assert {heading for heading, blocks in Page(name).blocks.items() if blocks} <= used
 
 
 @pytest.mark.parametrize("guide", [guide for guide in GUIDES if guide != "secret-server-pool"])
 def test_an_example_is_the_result_of_its_guide(guide):
     page, steps = GUIDES[guide]
-    printed = Page(page).configuration(*(heading for step, *headings in steps for heading
-                                         in headings if step in (Run.healthy, Run.dpapi)))
+    printed = Page(page).configuration(
+        *(
+            heading
+            for step, *headings in steps
+            for heading in headings
+            if step in (Run.healthy, Run.dpapi)
+        )
+    )
     example = sections((paths.ROOT / f"examples/windows/{guide}.ini").read_text())
     assert printed.pop("[cluster]", "") in example.pop("[cluster]")
-    assert printed == {head: body for head, body in example.items()
-                       if not head.startswith(("[node ", "[witness "))}
+    assert printed == {
+        head: body for head, body in example.items() if not head.startswith(("[node ", "[witness "))
+    }

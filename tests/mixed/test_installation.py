@@ -25,8 +25,9 @@ class Console:
 
     def type(self, line):
         self.typed += 1
-        return self.host.start(line, ["env", "-C", self.directory,
-                                      *self.windows.command("cmd", "/c", *line.split())])
+        return self.host.start(
+            line, ["env", "-C", self.directory, *self.windows.command("cmd", "/c", *line.split())]
+        )
 
 
 def succeed(*programs):
@@ -40,8 +41,10 @@ def test_three_commands_a_host_make_a_healthy_cluster():
     install, init, join, status = re.findall(r"^\.Dl (.*)", section, re.M)
     with Lab() as lab:
         switch = Switch(lab)
-        consoles = [Console(lab, switch, name, index)
-                    for index, name in enumerate(("alpha", "beta", "gamma"), 11)]
+        consoles = [
+            Console(lab, switch, name, index)
+            for index, name in enumerate(("alpha", "beta", "gamma"), 11)
+        ]
         first, *others = consoles
         succeed(*[console.type(install) for console in consoles])
         inviter = first.type(init)

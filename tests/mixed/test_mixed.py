@@ -23,13 +23,24 @@ def way(shared, request):
     for name in shared.nodes:
         shared.must("w1", "resume", name)
     shared.bring(ROLE, old)
-    shared.must("w1", "drain", "--keep-roles",
-                next(name for name in shared.nodes if name not in request.param))
+    shared.must(
+        "w1",
+        "drain",
+        "--keep-roles",
+        next(name for name in shared.nodes if name not in request.param),
+    )
     shared.wait_for(lambda: shared.status("w1").is_ready(ROLE, new), f"{new} may own it", PATIENCE)
-    shared.wait_for(lambda: (status := shared.status("w1")).voters == set(shared.members)
-                    and all(status.member(name)["state"] != "silent"
-                            and not status.member(name)["abstaining"] for name in shared.nodes),
-                    "all may vote", PATIENCE)
+    shared.wait_for(
+        lambda: (
+            (status := shared.status("w1")).voters == set(shared.members)
+            and all(
+                status.member(name)["state"] != "silent" and not status.member(name)["abstaining"]
+                for name in shared.nodes
+            )
+        ),
+        "all may vote",
+        PATIENCE,
+    )
     shared.forget_beats()
     return old, new
 
@@ -37,15 +48,19 @@ def way(shared, request):
 @pytest.fixture
 def wait_taken(shared, way, record_property):
     """Until it runs on the new node, and never did on both; records how long that took."""
+
     def wait(fault, since):
         old, new = way
         first = shared.wait_for(
             lambda: next((when for when, _ in shared.beats(new, ROLE) if when > since), None),
-            f"it runs on {new}", PATIENCE)
+            f"it runs on {new}",
+            PATIENCE,
+        )
         shared.wait_up(ROLE, new, PATIENCE, seen_by="w1")
         record_property(f"{fault}, {old}, {new}", 1000 * (first - since))
         assert shared.meetings(ROLE, since) == []
         assert shared.epoch_of(new) > shared.epoch_of(old)
+
     return wait
 
 
@@ -84,8 +99,11 @@ def test_a_service_of_a_machine_that_stood_still_ends_when_it_goes_on(shared, wa
         wait_taken("freeze", since)
     finally:
         thawed = shared.thaw(old)
-    shared.wait_for(lambda: boottime() > thawed + 1 and not shared.is_beating(old, ROLE),
-                    f"it ends on {old}", PATIENCE)
+    shared.wait_for(
+        lambda: boottime() > thawed + 1 and not shared.is_beating(old, ROLE),
+        f"it ends on {old}",
+        PATIENCE,
+    )
     last, _ = shared.beats(old, ROLE)[-1]
     print(f"{old}: ended {1000 * (last - thawed):.0f} ms after it went on")
 

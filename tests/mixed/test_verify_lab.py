@@ -26,8 +26,9 @@ class SpareHost:
         self.data = self.drive / "ProgramData/failoverd"
         shutil.copytree(paths.ROOT / "scripts/windows", self.programs)
         shutil.copy(BUILD / "scripts/windows/verify-stand-in.exe", self.programs)
-        program = shutil.copy(BUILD / "tests/windows/with_fake_lsa.exe",
-                              self.programs / "failoverd.exe")
+        program = shutil.copy(
+            BUILD / "tests/windows/with_fake_lsa.exe", self.programs / "failoverd.exe"
+        )
         (self.programs / "failoverd.sh").write_text(f'#!/bin/sh\nexec wine "{program}" "$@"\n')
         (self.programs / "failoverd.sh").chmod(0o755)
         (self.drive / "who").mkdir()
@@ -37,10 +38,19 @@ class SpareHost:
 
     def verify(self, verdicts, *options):
         """Expects these verdicts, and returns the report."""
-        script = self.host.start("verify", [
-            *self.machine.command()[:-1], *powershell.COMMAND, "-File",
-            paths.ROOT / "tests/mixed/verify_under_wine.ps1", self.programs, ",".join(verdicts),
-            *options], powershell.SETTINGS)
+        script = self.host.start(
+            "verify",
+            [
+                *self.machine.command()[:-1],
+                *powershell.COMMAND,
+                "-File",
+                paths.ROOT / "tests/mixed/verify_under_wine.ps1",
+                self.programs,
+                ",".join(verdicts),
+                *options,
+            ],
+            powershell.SETTINGS,
+        )
         script.wait_end(PATIENCE)
         print(script.text(), *(log.read_text() for log in self.drive.glob("report/*.log")))
         assert re.findall(r"^([A-Z]{2,5}) ", script.text(), re.M) == list(verdicts.values())
@@ -49,13 +59,22 @@ class SpareHost:
 
     def remains(self):
         # Wine keeps a deleted service that was being watched, but does not delete it twice.
-        services = [name for name in ("failoverd-verify$A", "failoverd-verify B")
-                    if self.host.run(self.machine.command("sc", "delete", name))[0] == 0]
-        return [*(path for path in self.data.iterdir() if path.suffix != ".log"),
-                *self.drive.glob("wfp/*"), *services,
-                *re.findall(r"192\.0\.2\.77", self.host.run(["ip", "address"])[1]),
-                *(line for pid in self.host.pids()
-                  if re.search(rb"failoverd.*\.exe", line := read(f"/proc/{pid}/cmdline")))]
+        services = [
+            name
+            for name in ("failoverd-verify$A", "failoverd-verify B")
+            if self.host.run(self.machine.command("sc", "delete", name))[0] == 0
+        ]
+        return [
+            *(path for path in self.data.iterdir() if path.suffix != ".log"),
+            *self.drive.glob("wfp/*"),
+            *services,
+            *re.findall(r"192\.0\.2\.77", self.host.run(["ip", "address"])[1]),
+            *(
+                line
+                for pid in self.host.pids()
+                if re.search(rb"failoverd.*\.exe", line := read(f"/proc/{pid}/cmdline"))
+            ),
+        ]
 
 
 @pytest.fixture(name="spare")
@@ -68,9 +87,12 @@ def make_spare_host(tmp_path):
 
 def test_services_and_the_c_tests(spare, tmp_path):
     runpy.run_path(paths.ROOT / "tests/windows/collect.py")["collect"](
-        BUILD, tmp_path / "tests", lambda test: test["name"] == "varint")
-    spare.verify(dict.fromkeys(["the C tests", "moves by the module", "takeover of a service"],
-                               "OK"), tmp_path / "tests")
+        BUILD, tmp_path / "tests", lambda test: test["name"] == "varint"
+    )
+    spare.verify(
+        dict.fromkeys(["the C tests", "moves by the module", "takeover of a service"], "OK"),
+        tmp_path / "tests",
+    )
 
 
 def test_addresses(spare):
@@ -80,7 +102,8 @@ def test_addresses(spare):
 def test_what_wine_lacks_is_wrong(spare):
     spare.machine.ignore_lifetimes()
     (spare.programs / "tests.json").write_text(
-        '[{"name": "fails", "seconds": 60, "words": ["verify-stand-in.exe"]}]')
+        '[{"name": "fails", "seconds": 60, "words": ["verify-stand-in.exe"]}]'
+    )
     points = "the C tests", "access of programs", "restart of the daemon", "lifetime of addresses"
     report = spare.verify(dict.fromkeys(points, "WRONG"), spare.programs)
     for reason in "fails (2)", "not 5 5 0", "Windows starts the daemon again", "does without it":

@@ -15,8 +15,12 @@ from windows import ACTOR, PROGRAM, WindowsNodes
 PATIENCE = 180
 SQL = "MSSQL$INST 1"
 RESOURCES = {
-    "sql": {"type": "service", "unit": SQL, "start_parameters": '-m "two words"',
-            "stop_timeout": "10m"},
+    "sql": {
+        "type": "service",
+        "unit": SQL,
+        "start_parameters": '-m "two words"',
+        "stop_timeout": "10m",
+    },
     "pool": {"type": "service", "unit": "iis-pool:Shop"},
     "site": {"type": "service", "unit": "iis-site:Default Web Site"},
 }
@@ -28,8 +32,9 @@ class Node(WindowsNodes, Cluster):
     with_windows = ("alpha",)
 
     def __init__(self, lab, resources):
-        super().__init__(lab, nodes=1, witnesses=2, timing="wan",
-                         roles=[Role("app", resources=resources)])
+        super().__init__(
+            lab, nodes=1, witnesses=2, timing="wan", roles=[Role("app", resources=resources)]
+        )
         self.alpha = self.members["alpha"]
         self.drive = self.alpha.directory / "windows/drive_c"
         self.pool = self.drive / "iis/apppool.Shop"
@@ -42,15 +47,17 @@ class Node(WindowsNodes, Cluster):
             file.write_text("Stopped true")
         self._machines["alpha"].boot(self.alpha.host)
         for name, more in (SQL, []), ("Agent", ["depend=", SQL]):
-            self.type("sc", "create", name, "start=", "auto", *more, "binPath=",
-                      f"Z:{ACTOR} service")
+            self.type(
+                "sc", "create", name, "start=", "auto", *more, "binPath=", f"Z:{ACTOR} service"
+            )
 
     def type(self, *words):
         return self.alpha.host.run(self._machines["alpha"].command(*words))[1]
 
     def failoverd(self, *words):
-        return self.type(PROGRAM, *words,
-                         *self.alpha.options("config", "key", "state-dir", "run-dir"))
+        return self.type(
+            PROGRAM, *words, *self.alpha.options("config", "key", "state-dir", "run-dir")
+        )
 
     def up(self):
         self.start("w1", "w2")
@@ -63,8 +70,10 @@ class Node(WindowsNodes, Cluster):
     def wait_shown(self, pattern, *words):
         def shown():
             return self.command("w1", "status", *words)[1]
-        self.wait_for(lambda: re.search(pattern, shown()), lambda: f"{pattern} in {shown()}",
-                      PATIENCE)
+
+        self.wait_for(
+            lambda: re.search(pattern, shown()), lambda: f"{pattern} in {shown()}", PATIENCE
+        )
 
 
 @pytest.fixture
@@ -78,8 +87,10 @@ def node(request):
 
 def test_one_command_fixes_what_check_finds(node):
     before = node.failoverd("check")
-    assert (f"{SQL} is also started by Windows (start type, start type of its dependant Agent), "
-            "on any node: failoverd service fix") in before
+    assert (
+        f"{SQL} is also started by Windows (start type, start type of its dependant Agent), "
+        "on any node: failoverd service fix"
+    ) in before
     assert "iis-pool:Shop is also started by IIS" in before
     assert "Agent: start type changed from Automatic to Manual" in node.failoverd("service", "fix")
     after = node.failoverd("check")
@@ -118,8 +129,11 @@ def test_a_failure_that_was_repaired_in_maintenance_is_not_shown_afterwards(node
 
 def test_a_service_started_by_hand_in_maintenance_ends_with_the_daemon(node):
     def runs():
-        return any(read(f"/proc/{pid}/cmdline").split(b"\0")[1:2] == [b"service"]
-                   for pid in node.alpha.host.pids())
+        return any(
+            read(f"/proc/{pid}/cmdline").split(b"\0")[1:2] == [b"service"]
+            for pid in node.alpha.host.pids()
+        )
+
     restart_in_maintenance(node)
     assert runs()
     node.alpha.daemon.kill_both()
@@ -143,8 +157,11 @@ def test_what_starts_without_its_role_is_stopped_and_shown(node):
     node.pool.write_text("Started true")
     node.type("sc", "start", SQL)
     for resource in "sql", "pool":
-        node.wait_log("alpha", f"{resource}: ran on alpha, which did not own its role: stopped",
-                      timeout=PATIENCE)
+        node.wait_log(
+            "alpha",
+            f"{resource}: ran on alpha, which did not own its role: stopped",
+            timeout=PATIENCE,
+        )
     node.wait_shown("ran on alpha")
     assert node.iis() == {"Stopped false"} and "STOPPED" in node.type("sc", "query", SQL)
 
@@ -165,8 +182,9 @@ def test_iis_is_stopped_although_the_worker_hangs(node):
     assert not re.search(r"(pool|site): service killed", node.log("alpha"))
 
 
-@pytest.mark.parametrize("node", [{**RESOURCES, "sql": {**RESOURCES["sql"], "everywhere": "yes"}}],
-                         indirect=True)
+@pytest.mark.parametrize(
+    "node", [{**RESOURCES, "sql": {**RESOURCES["sql"], "everywhere": "yes"}}], indirect=True
+)
 def test_a_service_that_runs_everywhere_outlasts_a_worker_and_a_lease_but_not_a_stop(node):
     assert f"{SQL} may run on every node" in node.failoverd("check")
     assert "Automatic" not in node.failoverd("service", "fix")

@@ -42,6 +42,7 @@ def _make_template():
     def fill():
         subprocess.run([SESSION, template, "true"], check=True, stdin=subprocess.DEVNULL)
         stand_ins.install(template)
+
     return make_once(template, stand_ins.version(), fill)
 
 
@@ -67,15 +68,25 @@ class Windows:
     def command(self, *words):
         """What runs this program of Windows there."""
         # Why the addresses are not random: see tests/windows/session.
-        return ["setarch", "-R", "env", f"WINEPREFIX={self._disk}", "WINEDEBUG=-all", "USER=tester",
-                "wine", *words]
+        return [
+            "setarch",
+            "-R",
+            "env",
+            f"WINEPREFIX={self._disk}",
+            "WINEDEBUG=-all",
+            "USER=tester",
+            "wine",
+            *words,
+        ]
 
     def calls(self):
         """(what, address, lifetime) of each call that the stand-in for iphlpapi.dll has logged."""
         log = self._disk / "drive_c/iphlpapi.log"
         lines = log.read_text().splitlines() if log.exists() else []
-        return [(what, str(ipaddress.ip_address(bytes.fromhex(address))), int(seconds))
-                for what, address, seconds in map(str.split, lines)]
+        return [
+            (what, str(ipaddress.ip_address(bytes.fromhex(address))), int(seconds))
+            for what, address, seconds in map(str.split, lines)
+        ]
 
     def ignore_lifetimes(self):
         (self._disk / "drive_c/no-lifetimes").touch()
@@ -95,16 +106,26 @@ class Windows:
     def filters(self):
         """(layer, weight, action, address or None) of each in the stand-in for fwpuclnt.dll."""
         rows = [read(path).decode().split() for path in self._disk.glob("drive_c/wfp/filter-*")]
-        return [(layer, int(weight), action,
-                 None if address == "any" else str(ipaddress.ip_address(bytes.fromhex(address))))
-                for layer, weight, action, address in sorted(filter(None, rows))]
+        return [
+            (
+                layer,
+                int(weight),
+                action,
+                None if address == "any" else str(ipaddress.ip_address(bytes.fromhex(address))),
+            )
+            for layer, weight, action, address in sorted(filter(None, rows))
+        ]
 
     def verdicts(self, address):
         """The action of the heaviest filter for it in each direction; None where there is none."""
         rows = self.filters()
-        return {max((row[1:3] for row in rows if row[0] == layer and row[3] in (None, address)),
-                    default=(0, None))[1]
-                for layer in PACKET_LAYERS[ipaddress.ip_address(address).version]}
+        return {
+            max(
+                (row[1:3] for row in rows if row[0] == layer and row[3] in (None, address)),
+                default=(0, None),
+            )[1]
+            for layer in PACKET_LAYERS[ipaddress.ip_address(address).version]
+        }
 
     @contextlib.contextmanager
     def watching_filter(self, address):
@@ -115,6 +136,7 @@ class Windows:
             while not done.wait(0.01):
                 # A listing may precede a new permit, and the reading follow the end of the old.
                 seen.update(self.verdicts(address) & self.verdicts(address))
+
         thread = threading.Thread(target=watch)
         thread.start()
         try:
@@ -127,16 +149,20 @@ class Windows:
         """It runs until the host has no power any more."""
         self.stop_filtering()
         self.start_filtering()
-        system = host.start("Windows", [SESSION, self._disk, "sh", "-c",
-                                        "echo booted; exec sleep infinity"], settings)
+        system = host.start(
+            "Windows",
+            [SESSION, self._disk, "sh", "-c", "echo booted; exec sleep infinity"],
+            settings,
+        )
         system.wait_line("booted", BOOT_TIMEOUT)
 
     def install_service(self, host, name, program, *words):
         """Anew, if it is there."""
         line = " ".join([f"Z:{program}", *map(str, words)])
         host.run(self.command("sc.exe", "delete", name))
-        code, text = host.run(self.command("sc.exe", "create", name, "binPath=", line, "start=",
-                                           "demand"))
+        code, text = host.run(
+            self.command("sc.exe", "create", name, "binPath=", line, "start=", "demand")
+        )
         if code != 0:
             raise LabError(f"{host.name}: {name} cannot be installed: {code}: {text}")
 
@@ -167,17 +193,26 @@ class WindowsNodes:
         """On a machine with Windows, which runs."""
         member = self.members[name]
         member.daemon = WindowsDaemon(
-            member.host, name, member.directory / "run", self._machines[name].command(
-                self.windows_program, "run", "--log-level", "debug",
-                *member.options("config", "key", "state-dir", "run-dir")))
+            member.host,
+            name,
+            member.directory / "run",
+            self._machines[name].command(
+                self.windows_program,
+                "run",
+                "--log-level",
+                "debug",
+                *member.options("config", "key", "state-dir", "run-dir"),
+            ),
+        )
         member.lives.append(member.daemon)
 
     def command(self, name, *words, timeout=60):
         if name not in self.with_windows:
             return super().command(name, *words, timeout=timeout)
         member = self.members[name]
-        code, text = member.host.run(self._machines[name].command(
-            self.windows_program, *words, *member.options("run-dir")))
+        code, text = member.host.run(
+            self._machines[name].command(self.windows_program, *words, *member.options("run-dir"))
+        )
         return code, text, ""
 
     def status(self, name):

@@ -28,8 +28,13 @@ DEPTH = 1200000  # of the search; reaching it is an error, not a result
 # is through before it is optimised; so is one of the smallest variant.
 QUICK, SMALL, THOROUGH = "-O0 -DBFS", "-O0", "-O2"
 #: By a word of the assertion.
-INVARIANTS = {"up[": "two owners", "two_owners": "two owners", "last": "epoch does not grow",
-              "two_sets": "two sets for one generation", "command_lost": "a command is lost"}
+INVARIANTS = {
+    "up[": "two owners",
+    "two_owners": "two owners",
+    "last": "epoch does not grow",
+    "two_sets": "two sets for one generation",
+    "command_lost": "a command is lost",
+}
 
 
 class Result(NamedTuple):
@@ -68,8 +73,20 @@ class Search:
             said = run(["spin", *defines, "-a", model], where)
             if "rror" in said or not (where / "pan.c").exists():
                 raise Broken(f"spin {options}: {said}")
-            run([self.cc, *kind.split(), "-w", "-DSAFETY", "-DNOREDUCE",
-                 f"-DMEMLIM={self.megabytes}", "-o", "pan", "pan.c"], where)
+            run(
+                [
+                    self.cc,
+                    *kind.split(),
+                    "-w",
+                    "-DSAFETY",
+                    "-DNOREDUCE",
+                    f"-DMEMLIM={self.megabytes}",
+                    "-o",
+                    "pan",
+                    "pan.c",
+                ],
+                where,
+            )
             began = time.monotonic()
             said = run(["./pan", "-w22", f"-m{DEPTH}"], where)
             seconds = time.monotonic() - began
@@ -88,13 +105,21 @@ class Search:
             trail = read_trail(run(["spin", "-t", "-T", *words], where))
         elif int(errors[2]) > 0 or "not completed" in said or "too small" in said:
             raise Broken(f"the search was cut short:\n{said}")
-        return Result(invariant(failed[1]) if failed else "", int(float(states[1])),
-                      int(errors[1]), seconds, float(memory[1]), trail)
+        return Result(
+            invariant(failed[1]) if failed else "",
+            int(float(states[1])),
+            int(errors[1]),
+            seconds,
+            float(memory[1]),
+            trail,
+        )
 
 
 def invariant(assertion: str) -> str:
-    return next((name for word, name in INVARIANTS.items() if word in assertion),
-                "an old page is taken for fresh")
+    return next(
+        (name for word, name in INVARIANTS.items() if word in assertion),
+        "an old page is taken for fresh",
+    )
 
 
 def read_trail(said: str) -> list[str]:
@@ -106,8 +131,9 @@ def read_trail(said: str) -> list[str]:
         if line.strip() == "A and B swap names":
             swapped = not swapped
         elif line.strip() and not line.startswith("spin: "):
-            lines.append(line.rstrip().translate(str.maketrans("AB", "BA")) if swapped
-                         else line.rstrip())
+            lines.append(
+                line.rstrip().translate(str.maketrans("AB", "BA")) if swapped else line.rstrip()
+            )
     return lines
 
 
@@ -124,21 +150,40 @@ class Work(NamedTuple):
 
 def work_of(options: argparse.Namespace) -> list[Work]:
     variants = {v.name: v for v in [*VARIANTS, *LARGE]}
-    work = [Work(v.name, f"all rules, {v.name}: {v.about}", v.model, v.options, False,
-                 SMALL if v.name == "small" else THOROUGH)
-            for v in (LARGE if options.large else VARIANTS)]
+    work = [
+        Work(
+            v.name,
+            f"all rules, {v.name}: {v.about}",
+            v.model,
+            v.options,
+            False,
+            SMALL if v.name == "small" else THOROUGH,
+        )
+        for v in (LARGE if options.large else VARIANTS)
+    ]
     if not options.large:
         for removals, finds, kind in ((REMOVALS, True, QUICK), (KEPT, False, SMALL)):
-            work += [Work(r.switch, r.rule, variants[r.variant].model,
-                          f"{variants[r.variant].options} {r.switch}", finds, kind)
-                     for r in removals]
+            work += [
+                Work(
+                    r.switch,
+                    r.rule,
+                    variants[r.variant].model,
+                    f"{variants[r.variant].options} {r.switch}",
+                    finds,
+                    kind,
+                )
+                for r in removals
+            ]
     return [item for item in work if not options.only or item.name in options.only]
 
 
 def show(item: Work, result: Result, good: bool, trail: bool) -> None:
     verdict = f"found, {result.found}" if result.found else "nothing found"
-    print(f"{'' if good else 'BAD: '}{item.about}: {verdict} ({item.name}: {result.states} states, "
-          f"{result.depth} deep, {result.seconds:.1f} s, {result.megabytes:.0f} MB)", flush=True)
+    print(
+        f"{'' if good else 'BAD: '}{item.about}: {verdict} ({item.name}: {result.states} states, "
+        f"{result.depth} deep, {result.seconds:.1f} s, {result.megabytes:.0f} MB)",
+        flush=True,
+    )
     if trail:
         print("".join(f"    {line}\n" for line in result.trail), end="", flush=True)
 
@@ -153,10 +198,18 @@ def judge(item: Work, result: Result, search: Search, trails: bool) -> bool:
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--large", action="store_true", help="search the large variants instead: "
-                        "minutes each and several GB")
-    parser.add_argument("--only", action="append", default=[], metavar="NAME",
-                        help="this variant or removal; may be repeated")
+    parser.add_argument(
+        "--large",
+        action="store_true",
+        help="search the large variants instead: minutes each and several GB",
+    )
+    parser.add_argument(
+        "--only",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="this variant or removal; may be repeated",
+    )
     parser.add_argument("--trails", action="store_true", help="print how each invariant fails")
     parser.add_argument("--jobs", type=int, default=min(2, os.cpu_count() or 1))
     parser.add_argument("--cc", default=os.environ.get("CC", "cc").split()[-1])
@@ -172,12 +225,14 @@ def main() -> int:
     if not work:
         print(f"model: nothing is called {' or '.join(options.only)}")
         return 2
-    search = Search(pathlib.Path(__file__).resolve().parent, options.cc,
-                    LARGE_MEMORY_MB if options.large else MEMORY_MB)
+    search = Search(
+        pathlib.Path(__file__).resolve().parent,
+        options.cc,
+        LARGE_MEMORY_MB if options.large else MEMORY_MB,
+    )
     good = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        waiting = [pool.submit(search, item.model, item.options, item.kind)
-                   for item in work]
+        waiting = [pool.submit(search, item.model, item.options, item.kind) for item in work]
         for item, result in zip(work, waiting):
             try:
                 good += judge(item, result.result(), search, options.trails)

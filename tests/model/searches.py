@@ -103,29 +103,39 @@ REMOVALS = [
     Removal("NO_PREFIX", "prefix", "an epoch begins with its generation"),
     Removal("SEEKER_GOES_ON", "prefix", "a seeker withdraws when it enters a generation"),
     Removal("ACCEPT_WITHOUT_RECORDS", "command", "a voter settles with the records of a majority"),
-    Removal("VOTES_BEFORE_OPEN", "forced",
-            "no vote counts in a forced generation until it is open"),
+    Removal(
+        "VOTES_BEFORE_OPEN", "forced", "no vote counts in a forced generation until it is open"
+    ),
     Removal("OPEN_WITHOUT_ALL", "forced", "it opens only when all its voters are in it"),
     Removal("OPEN_AT_ONCE", "forced", "it opens only a promise after that"),
     Removal("ANY_PART_FORCES", "forced", "its voters block the generation that it replaces"),
     Removal("PREDECESSOR_IGNORED", "forced", "they block the one before, unless that has ended"),
     Removal("ACCEPTED_IGNORED", "forced", "they block a successor that one of them accepted"),
     Removal("FURTHER_FOLLOWS", "forced", "one of them that is in a later generation contests"),
-    Removal("OPEN_WITHOUT_RECORDS", "forced command",
-            "it opens with the records of all its voters"),
+    Removal(
+        "OPEN_WITHOUT_RECORDS", "forced command", "it opens with the records of all its voters"
+    ),
     Removal("ONLY_VOTERS_OFF", "others off", "every other member is off, voter or not"),
     Removal("NO_JOIN", "others off", "the others come back without a vote"),
 ]
 
 # Rules whose removal breaks no promise, and why they stay.
 KEPT = [
-    Removal("SEEKER_REVIVED", "small",
-            "a seeker's expired grant is not renewed (it only lets who waits for that vote come "
-            "first)"),
-    Removal("RELEASING_GRANTED", "small",
-            "`releasing` gains no vote (it could not bring its lease back, only make the next "
-            "owner wait for one promise more)"),
-    Removal("TOP_OF_GRANTS", "small",
-            "a refused owner's epoch raises `top` (any later majority has a voter that granted it, "
-            "so the seeker would be refused anyway, one hop later)"),
+    Removal(
+        "SEEKER_REVIVED",
+        "small",
+        "a seeker's expired grant is not renewed (it only lets who waits for that vote come first)",
+    ),
+    Removal(
+        "RELEASING_GRANTED",
+        "small",
+        "`releasing` gains no vote (it could not bring its lease back, only make the next "
+        "owner wait for one promise more)",
+    ),
+    Removal(
+        "TOP_OF_GRANTS",
+        "small",
+        "a refused owner's epoch raises `top` (any later majority has a voter that granted it, "
+        "so the seeker would be refused anyway, one hop later)",
+    ),
 ]

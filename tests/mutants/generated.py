@@ -22,9 +22,20 @@ sys.dont_write_bytecode = True
 from mutants import HERE, Build, fail  # noqa: E402  (next to this file)
 from schemata import Rewriter, Site  # noqa: E402
 
-TRUSTED = ["lease/*.c", "voters/*.c", "fence/*.c", "witness/*.c", "state/*.c", "base/*.c",
-           "wire/*.c", "record/varint.c", "record/witness_votes.c", "member.c", "receive.c",
-           "page.c"]
+TRUSTED = [
+    "lease/*.c",
+    "voters/*.c",
+    "fence/*.c",
+    "witness/*.c",
+    "state/*.c",
+    "base/*.c",
+    "wire/*.c",
+    "record/varint.c",
+    "record/witness_votes.c",
+    "member.c",
+    "receive.c",
+    "page.c",
+]
 ONLY_ASSERTS = "proto/lease/invariants.c"
 TESTS = ["proto/*", "scenario/*"]
 WANTED_PERCENT = 95
@@ -80,27 +91,53 @@ class Test(NamedTuple):
 def compile_all(build: Build, files: list[str], sites: list[Site], known: set) -> pathlib.Path:
     """One object with all mutants whose keys are not `known`."""
     options = ["-std=gnu11", "-D_GNU_SOURCE", f"-I{HERE}", f"-I{build.directory}"]
-    sources = {file.replace("/", "_"): Rewriter(HERE, file, options, sites).rewrite()
-               for file in files}
+    sources = {
+        file.replace("/", "_"): Rewriter(HERE, file, options, sites).rewrite() for file in files
+    }
     sources["runtime.c"] = RUNTIME.replace("COUNT", str(len(sites)))
     keys = keys_of(sites)
     for name, text in sources.items():
-        text = re.sub(r"mutant_is\((\d+)\)",
-                      lambda call: "0" if keys[int(call[1])] in known else call[0], text)
+        text = re.sub(
+            r"mutant_is\((\d+)\)",
+            lambda call: "0" if keys[int(call[1])] in known else call[0],
+            text,
+        )
         (build.work / name).write_text(text, encoding="latin-1")
-    subprocess.run(["cc", *options, "-w", "-O1", "-fsanitize=bounds-strict",
-                    "-fsanitize-undefined-trap-on-error", "-ftrivial-auto-var-init=pattern",
-                    "-r", "-o", "all.o", *sources], cwd=build.work, check=True)
+    subprocess.run(
+        [
+            "cc",
+            *options,
+            "-w",
+            "-O1",
+            "-fsanitize=bounds-strict",
+            "-fsanitize-undefined-trap-on-error",
+            "-ftrivial-auto-var-init=pattern",
+            "-r",
+            "-o",
+            "all.o",
+            *sources,
+        ],
+        cwd=build.work,
+        check=True,
+    )
     return build.work / "all.o"
 
 
 def run(build: Build, test: Test, mutants: list[int]) -> tuple[bool, float]:
     """Whether it passes, and its processor time."""
     child = subprocess.Popen(
-        test.command, cwd=build.work, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-        env={"CK_FORK": "no", "CASE": str(test.case), "MUTANTS": " ".join(map(str, mutants)),
-             "FAILOVERD_TEST_SEED": "1",
-             "LIMIT_MS": str(int(5000 * test.seconds + 100) if mutants else 0)})
+        test.command,
+        cwd=build.work,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+        env={
+            "CK_FORK": "no",
+            "CASE": str(test.case),
+            "MUTANTS": " ".join(map(str, mutants)),
+            "FAILOVERD_TEST_SEED": "1",
+            "LIMIT_MS": str(int(5000 * test.seconds + 100) if mutants else 0),
+        },
+    )
     _, child.returncode, usage = os.wait4(child.pid, 0)
     return child.returncode == 0, usage.ru_utime + usage.ru_stime
 
@@ -124,14 +161,21 @@ def prepare_tests(build: Build, mutants: pathlib.Path, patterns: list[str]) -> l
         program = os.path.relpath(test["cmd"][0], build.directory)
         name = f"{pathlib.Path(program).parent.name}/{test['name']}"
         if any(fnmatch.fnmatch(name, pattern) for pattern in patterns):
-            commands[name] = [program, *(str(build.directory / word) if "/" in word else word
-                                         for word in test["cmd"][1:])]
+            commands[name] = [
+                program,
+                *(str(build.directory / word) if "/" in word else word for word in test["cmd"][1:]),
+            ]
     programs = {command[0] for command in commands.values()}
     build.make(programs)
     linked = {program: str(build.link(program, mutants, build.work, WRAPS)) for program in programs}
-    return sorted((test for name, (program, *words) in commands.items()
-                   for test in cases_of(build, name, [linked[program], *words])),
-                  key=lambda test: test.seconds)
+    return sorted(
+        (
+            test
+            for name, (program, *words) in commands.items()
+            for test in cases_of(build, name, [linked[program], *words])
+        ),
+        key=lambda test: test.seconds,
+    )
 
 
 class GroupTesting:
@@ -172,8 +216,9 @@ class GroupTesting:
         return self.caught_in(test, group[::2]) + self.caught_in(test, group[1::2])
 
     def caught_by(self, test: Test) -> list[int]:
-        caught = [number for group in self.groups_for(test)
-                  for number in self.caught_in(test, group)]
+        caught = [
+            number for group in self.groups_for(test) for number in self.caught_in(test, group)
+        ]
         self.alive.difference_update(caught)
         return caught
 
@@ -208,10 +253,12 @@ def listed_survivors(files: list[str]) -> set[str]:
 
 def differences(hunt: GroupTesting, keys: list[str], listed: set[str]) -> list[str]:
     alive = {keys[number]: number for number in sorted(hunt.alive)}
-    return [f"line {hunt.sites[number].line}, "
-            f"{'unnoticed' if hunt.survived[number] else 'changes no value'}: {key}"
-            for key, number in alive.items() if key not in listed] + \
-        [f"listed, but caught or gone: {key}" for key in sorted(listed - alive.keys())]
+    return [
+        f"line {hunt.sites[number].line}, "
+        f"{'unnoticed' if hunt.survived[number] else 'changes no value'}: {key}"
+        for key, number in alive.items()
+        if key not in listed
+    ] + [f"listed, but caught or gone: {key}" for key in sorted(listed - alive.keys())]
 
 
 def report(sites: list[Site], survivors: list[Site]) -> int:
@@ -227,29 +274,47 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="*", help="instead of all, such as proto/lease/voter.c")
     parser.add_argument("--build", type=pathlib.Path, default=HERE / "build")
-    parser.add_argument("--by", action="append", default=[], metavar="TEST",
-                        help="these tests, such as proto/voter*; may be repeated")
+    parser.add_argument(
+        "--by",
+        action="append",
+        default=[],
+        metavar="TEST",
+        help="these tests, such as proto/voter*; may be repeated",
+    )
     parser.add_argument("--seconds", type=float, default=60, help="skip slower tests")
-    parser.add_argument("--resume", type=pathlib.Path, default=os.devnull, metavar="FILE",
-                        help="note the caught mutants there, and skip those that it has")
+    parser.add_argument(
+        "--resume",
+        type=pathlib.Path,
+        default=os.devnull,
+        metavar="FILE",
+        help="note the caught mutants there, and skip those that it has",
+    )
     return parser.parse_args()
 
 
 def main() -> int:
     options, sites = parse(), []
-    files = options.files or [str(path.relative_to(HERE)) for pattern in TRUSTED
-                              for path in sorted((HERE / "proto").glob(pattern))]
+    files = options.files or [
+        str(path.relative_to(HERE))
+        for pattern in TRUSTED
+        for path in sorted((HERE / "proto").glob(pattern))
+    ]
     listed = listed_survivors(files)
-    with tempfile.TemporaryDirectory(prefix="mutants-") as work, \
-            options.resume.open("a", buffering=1) as notes:
+    with (
+        tempfile.TemporaryDirectory(prefix="mutants-") as work,
+        options.resume.open("a", buffering=1) as notes,
+    ):
         known = {line.partition("\t")[0] for line in options.resume.read_text().splitlines()}
         build = Build(HERE, options.build.resolve(), pathlib.Path(work))
         mutants = compile_all(build, [file for file in files if file != ONLY_ASSERTS], sites, known)
         keys = keys_of(sites)
         hunt = GroupTesting(build, sites, {n for n, key in enumerate(keys) if key not in known})
         tests = prepare_tests(build, mutants, options.by or TESTS)
-        print(f"mutants: {len(sites)} for {len(tests)} tests, which take "
-              f"{sum(test.seconds for test in tests):.0f} s", flush=True)
+        print(
+            f"mutants: {len(sites)} for {len(tests)} tests, which take "
+            f"{sum(test.seconds for test in tests):.0f} s",
+            flush=True,
+        )
         tests = [test for test in tests if test.seconds <= options.seconds]
         for test in tests:
             notes.writelines(f"{keys[number]}\t{test.name}\n" for number in hunt.caught_by(test))

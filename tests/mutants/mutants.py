@@ -36,7 +36,7 @@ LIMIT_S = 600
 class Result(NamedTuple):
     mutant: Mutant
     killer: str  # the last that was asked
-    found: str   # what it noticed; "": nothing
+    found: str  # what it noticed; "": nothing
     takeovers: int
     seeds: int
     seconds: float
@@ -46,11 +46,19 @@ def fail(text: str) -> None:
     raise SystemExit(f"mutants: {text}")
 
 
-def run(command: list[str], directory: pathlib.Path | None = None,
-        **environment: str) -> subprocess.CompletedProcess[str]:
+def run(
+    command: list[str], directory: pathlib.Path | None = None, **environment: str
+) -> subprocess.CompletedProcess[str]:
     try:
-        return subprocess.run(command, capture_output=True, text=True, timeout=LIMIT_S,
-                              check=False, cwd=directory, env={**os.environ, **environment})
+        return subprocess.run(
+            command,
+            capture_output=True,
+            text=True,
+            timeout=LIMIT_S,
+            check=False,
+            cwd=directory,
+            env={**os.environ, **environment},
+        )
     except subprocess.TimeoutExpired:
         return subprocess.CompletedProcess(command, 124, "", "does not end")
 
@@ -63,15 +71,24 @@ class Build:
         self.lock = threading.Lock()
         self.links: dict[str, list[str]] = {}
         commands = json.loads((directory / "compile_commands.json").read_text())
-        self.compiles = {(directory / row["file"]).resolve(): shlex.split(row["command"])
-                         for row in commands}
+        self.compiles = {
+            (directory / row["file"]).resolve(): shlex.split(row["command"]) for row in commands
+        }
         self.tests = json.loads((directory / "meson-info" / "intro-tests.json").read_text())
 
     def test_of(self, killer: str) -> dict:
         """Meson's test for "LAYER/NAME"; empty if this build has none."""
         layer, _, name = killer.partition("/")
-        return next((test for test in self.tests if test["name"] == name and pathlib.Path(
-            test["cmd"][0]).resolve().parent == self.directory / "tests" / layer), {})
+        return next(
+            (
+                test
+                for test in self.tests
+                if test["name"] == name
+                and pathlib.Path(test["cmd"][0]).resolve().parent
+                == self.directory / "tests" / layer
+            ),
+            {},
+        )
 
     def command_of(self, killer: str) -> list[str]:
         """What the build directory makes for this test, and then its arguments."""
@@ -87,15 +104,19 @@ class Build:
         return [f"tests/sim/test_{name}" if kind == "sim" else f"tests/{kind}/test_{kind}_{name}"]
 
     def make(self, programs: set[str]) -> None:
-        made = subprocess.run(["ninja", "-C", str(self.directory), *sorted(programs)],
-                              stdout=subprocess.DEVNULL, check=False)
+        made = subprocess.run(
+            ["ninja", "-C", str(self.directory), *sorted(programs)],
+            stdout=subprocess.DEVNULL,
+            check=False,
+        )
         if made.returncode != 0:
             fail(f"{self.directory} does not build")
 
     def copy_drivers(self, mutant: Mutant, place: pathlib.Path) -> pathlib.Path:
         """The users as which the drivers run can read the copy."""
-        copy = shutil.copytree(self.root / "drivers", place / "drivers",
-                               ignore=shutil.ignore_patterns("__pycache__"))
+        copy = shutil.copytree(
+            self.root / "drivers", place / "drivers", ignore=shutil.ignore_patterns("__pycache__")
+        )
         text = mutated(self.root, mutant)
         compile(text, mutant.file, "exec")  # any test would notice a syntax error
         (place / mutant.file).write_text(text)
@@ -125,13 +146,14 @@ class Build:
                 self.links[program] = shlex.split(told.stdout.splitlines()[-1])
             return list(self.links[program])
 
-    def link(self, program: str, changed: pathlib.Path, place: pathlib.Path,
-             *options: str) -> pathlib.Path:
+    def link(
+        self, program: str, changed: pathlib.Path, place: pathlib.Path, *options: str
+    ) -> pathlib.Path:
         """Before the libraries, so that what the object defines is not looked for in them."""
         words = [word for word in self.link_of(program) if word != "-Wl,--whole-archive"]
         target = place / pathlib.Path(program).name
         at = words.index("-o") + 1
-        words[at:at + 1] = [str(target), "-Wl,--strip-debug", *options, str(changed)]
+        words[at : at + 1] = [str(target), "-Wl,--strip-debug", *options, str(changed)]
         made = run(words, self.directory)
         if made.returncode != 0:
             fail(f"{target} does not link:\n{made.stderr}")
@@ -139,6 +161,7 @@ class Build:
 
 
 # --- the tests that may notice; each returns what noticed, or ""
+
 
 class Bench:
     def __init__(self, build: Build, takeovers: int):
@@ -153,12 +176,18 @@ class Bench:
             self.build.link("daemon/failoverd-tools", changed, place)
         return str(self.build.link(name, changed, place))
 
-    def simulate(self, profile: str, changed: pathlib.Path | None, place: pathlib.Path,
-                 seeds: int) -> tuple[str, int, int]:
+    def simulate(
+        self, profile: str, changed: pathlib.Path | None, place: pathlib.Path, seeds: int
+    ) -> tuple[str, int, int]:
         sim = self.program("sim", changed, place)
-        ran = run([sim, *(["--seeds", str(seeds)] if seeds else
-                          ["--takeovers", str(self.takeovers)]),
-                   *(["--profile"] if profile[:1].isalpha() else []), *profile.split()])
+        ran = run(
+            [
+                sim,
+                *(["--seeds", str(seeds)] if seeds else ["--takeovers", str(self.takeovers)]),
+                *(["--profile"] if profile[:1].isalpha() else []),
+                *profile.split(),
+            ]
+        )
         counts = re.search(r"sim: (\d+) seeds, (\d+) takeovers", ran.stdout)
         seeds, done = (int(counts[1]), int(counts[2])) if counts else (0, 0)
         if ran.returncode == 0:
@@ -181,8 +210,9 @@ class Bench:
         fake = str(self.build.root / "tests" / "daemon" / "fence" / "fence_fake.py")
         # Some mutants make a test loop for ever; those of pure code need under a second.
         limit = "60" if layer == "daemon" else "15"
-        ran = run([program, *self.build.command_of(killer)[1:]], CK_DEFAULT_TIMEOUT=limit,
-                  FENCE_FAKE=fake)
+        ran = run(
+            [program, *self.build.command_of(killer)[1:]], CK_DEFAULT_TIMEOUT=limit, FENCE_FAKE=fake
+        )
         if ran.returncode == 0:
             return ""
         failed = re.search(r"^\S+:\d+:[FE]:[^:]*:(\w+):", ran.stdout, re.MULTILINE)
@@ -197,16 +227,30 @@ class Bench:
             options, tested = [], {"FAILOVERD": self.program(where, changed, place)}
         test = str(find_test(self.build.root, where)) + "".join(where.partition("::")[1:])
         with self.heavy:
-            ran = run(["/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-x",
-                       *options, test], **tested, FAILOVERD_BUILD=str(self.build.directory),
-                      PYTHONDONTWRITEBYTECODE="1")
+            ran = run(
+                [
+                    "/usr/bin/python3",
+                    "-m",
+                    "pytest",
+                    "-q",
+                    "-p",
+                    "no:cacheprovider",
+                    "-x",
+                    *options,
+                    test,
+                ],
+                **tested,
+                FAILOVERD_BUILD=str(self.build.directory),
+                PYTHONDONTWRITEBYTECODE="1",
+            )
         if ran.returncode == 0:
             return ""
         failed = re.search(r"^FAILED \S*::(\w+)", ran.stdout, re.MULTILINE)
         return f"{where.split('::')[0]}: {failed[1] if failed else 'exit ' + str(ran.returncode)}"
 
-    def ask(self, killer: str, changed: pathlib.Path | None, place: pathlib.Path,
-            seeds: int = 0) -> tuple[str, int, int]:
+    def ask(
+        self, killer: str, changed: pathlib.Path | None, place: pathlib.Path, seeds: int = 0
+    ) -> tuple[str, int, int]:
         """What it noticed, the takeovers and the seeds that it took; `seeds`: so many."""
         if killer.partition(":")[0] == "sim":
             return self.simulate(killer.partition(":")[2], changed, place, seeds)
@@ -245,12 +289,18 @@ def choose(names: list[str]) -> list[Mutant]:
 
 def noticed_by_pure(build: Build, mutants: list[Mutant]) -> list[Mutant]:
     """Those whose first test is a scenario, or a program of meson's suite `pure`."""
-    pure = [(pathlib.Path(test["cmd"][0]).resolve(), test["cmd"][1:]) for test in build.tests
-            if {"failoverd:pure", "failoverd:scenario"} & set(test["suite"])]
+    pure = [
+        (pathlib.Path(test["cmd"][0]).resolve(), test["cmd"][1:])
+        for test in build.tests
+        if {"failoverd:pure", "failoverd:scenario"} & set(test["suite"])
+    ]
 
     def is_pure(program: str, *words: str) -> bool:
-        return any(path == build.directory / program and (not words or list(words) == arguments)
-                   for path, arguments in pure)
+        return any(
+            path == build.directory / program and (not words or list(words) == arguments)
+            for path, arguments in pure
+        )
+
     return [mutant for mutant in mutants if is_pure(*build.command_of(mutant.killers[0]))]
 
 
@@ -262,9 +312,11 @@ def report(results: list[Result], unchanged: dict[str, tuple[str, int]]) -> int:
         print(f"mutants: {killer} also fails when nothing is changed: {found}")
     for result in lost:
         print(f"mutants: not found: {result.mutant.name}: {result.mutant.rule}")
-    print(f"mutants: {len(results) - len(lost)} of {len(results)} found, "
-          f"{sum(takeovers for _, takeovers in unchanged.values())} takeovers without a violation "
-          "when nothing is changed")
+    print(
+        f"mutants: {len(results) - len(lost)} of {len(results)} found, "
+        f"{sum(takeovers for _, takeovers in unchanged.values())} takeovers without a violation "
+        "when nothing is changed"
+    )
     return 1 if lost else 0
 
 
@@ -274,20 +326,28 @@ def main() -> int:
     parser.add_argument("--takeovers", type=int, default=20000)
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
     parser.add_argument("--by", metavar="TEST", help="in place of the tests that the table names")
-    parser.add_argument("--pure", action="store_true",
-                        help="only the mutants that pure tests and scenarios notice")
-    parser.add_argument("--check", action="store_true",
-                        help="only whether every text is found exactly once, and every test")
+    parser.add_argument(
+        "--pure", action="store_true", help="only the mutants that pure tests and scenarios notice"
+    )
+    parser.add_argument(
+        "--check",
+        action="store_true",
+        help="only whether every text is found exactly once, and every test",
+    )
     parser.add_argument("--jobs", type=int, default=min(4, os.cpu_count() or 1))
     options = parser.parse_args()
-    chosen = [mutant._replace(killers=(options.by,)) if options.by else mutant
-              for mutant in choose(options.only)]
+    chosen = [
+        mutant._replace(killers=(options.by,)) if options.by else mutant
+        for mutant in choose(options.only)
+    ]
     stale = [f"mutants: {text}" for text in violations(HERE, MUTANTS)]
     if stale or options.check:
         print("\n".join(stale) or f"mutants: {len(MUTANTS)} texts found")
         return 1 if stale else 0
-    with tempfile.TemporaryDirectory(prefix="mutants-") as work, \
-            concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+    with (
+        tempfile.TemporaryDirectory(prefix="mutants-") as work,
+        concurrent.futures.ThreadPoolExecutor(options.jobs) as pool,
+    ):
         build = Build(HERE, options.build.resolve(), pathlib.Path(work))
         bench = Bench(build, options.takeovers)
         if options.pure:
@@ -297,8 +357,11 @@ def main() -> int:
         results = []
         for result in pool.map(bench.try_one, chosen):
             results.append(result)
-            print(f"{result.mutant.name:34} {result.takeovers:9} {result.seeds:6} "
-                  f"{result.seconds:8.1f}  {result.found or 'NOT FOUND'}", flush=True)
+            print(
+                f"{result.mutant.name:34} {result.takeovers:9} {result.seeds:6} "
+                f"{result.seconds:8.1f}  {result.found or 'NOT FOUND'}",
+                flush=True,
+            )
         killers = sorted({result.killer for result in results if result.found})
         unchanged = pool.map(lambda killer: bench.try_unchanged(killer, results), killers)
         return report(results, dict(zip(killers, unchanged)))

@@ -24,8 +24,10 @@ def mutated(root: pathlib.Path, mutant: Mutant) -> str:
     path = source_of(root, mutant.file)
     text = path.read_text()
     if text.count(mutant.old) != 1:
-        raise Stale(f"{path.relative_to(root)} has its text {text.count(mutant.old)} times, "
-                    f"not once:\n{mutant.old}")
+        raise Stale(
+            f"{path.relative_to(root)} has its text {text.count(mutant.old)} times, "
+            f"not once:\n{mutant.old}"
+        )
     return text.replace(mutant.old, mutant.new)
 
 

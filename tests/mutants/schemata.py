@@ -17,11 +17,22 @@ PRELUDE = """extern char mutant_reached[], mutant_chosen[];
 """
 ORDERS = {"<", "<=", ">", ">="}
 LOOP_BEGINS = re.compile(r"for \([^;]*;\s*$")
-INTEGERS = {TypeKind.UCHAR, TypeKind.USHORT, TypeKind.UINT, TypeKind.ULONG, TypeKind.INT,
-            TypeKind.LONG, TypeKind.ENUM}
+INTEGERS = {
+    TypeKind.UCHAR,
+    TypeKind.USHORT,
+    TypeKind.UINT,
+    TypeKind.ULONG,
+    TypeKind.INT,
+    TypeKind.LONG,
+    TypeKind.ENUM,
+}
 #: Which child is the condition.
-BRANCHES = {CursorKind.IF_STMT: 0, CursorKind.WHILE_STMT: 0, CursorKind.DO_STMT: 1,
-            CursorKind.CONDITIONAL_OPERATOR: 0}
+BRANCHES = {
+    CursorKind.IF_STMT: 0,
+    CursorKind.WHILE_STMT: 0,
+    CursorKind.DO_STMT: 1,
+    CursorKind.CONDITIONAL_OPERATOR: 0,
+}
 BINARY = (CursorKind.BINARY_OPERATOR, CursorKind.COMPOUND_ASSIGNMENT_OPERATOR)
 
 
@@ -44,15 +55,20 @@ class Rewriter:
         """Appends to `sites`. `options`: for the compiler."""
         self.file, self.sites, self.function = file, sites, ""
         self.source = (root / file).read_text(encoding="latin-1")
-        unit = Index.create().parse(str(root / file), options,
-                                    options=TranslationUnit.PARSE_DETAILED_PROCESSING_RECORD)
+        unit = Index.create().parse(
+            str(root / file), options, options=TranslationUnit.PARSE_DETAILED_PROCESSING_RECORD
+        )
         for diagnostic in unit.diagnostics:
             if diagnostic.severity >= Diagnostic.Error:
                 raise SystemExit(str(diagnostic))
-        self.top = [cursor for cursor in unit.cursor.get_children()
-                    if cursor.location.file and cursor.location.file.name == unit.spelling]
-        self.macros = [span(cursor) for cursor in self.top
-                       if cursor.kind == CursorKind.MACRO_INSTANTIATION]
+        self.top = [
+            cursor
+            for cursor in unit.cursor.get_children()
+            if cursor.location.file and cursor.location.file.name == unit.spelling
+        ]
+        self.macros = [
+            span(cursor) for cursor in self.top if cursor.kind == CursorKind.MACRO_INSTANTIATION
+        ]
 
     def rewrite(self) -> str:
         functions = [cursor for cursor in self.top if cursor.kind == CursorKind.FUNCTION_DECL]
@@ -74,7 +90,7 @@ class Rewriter:
 
     def operator(self, cursor: Cursor, children: list[Cursor]) -> str:
         if cursor.kind in BINARY:
-            return (self.source[span(children[0])[1]:span(children[1])[0]].split() or [""])[0]
+            return (self.source[span(children[0])[1] : span(children[1])[0]].split() or [""])[0]
         if cursor.kind == CursorKind.UNARY_OPERATOR:
             (first, last), (inner, outer) = span(cursor), span(children[0])
             return (self.source[first:inner] + self.source[outer:last]).strip()
@@ -83,9 +99,11 @@ class Rewriter:
     def visit(self, cursor: Cursor, neutral: bool | None = None) -> str:
         """`neutral`: it is a condition, and with this value it is as if it were not there."""
         first, last = span(cursor)
-        if any(start <= first and last <= end for start, end in self.macros) or \
-                cursor.kind in (CursorKind.STATIC_ASSERT, CursorKind.ENUM_DECL) or \
-                (cursor.kind == CursorKind.VAR_DECL and self.source.startswith("static", first)):
+        if (
+            any(start <= first and last <= end for start, end in self.macros)
+            or cursor.kind in (CursorKind.STATIC_ASSERT, CursorKind.ENUM_DECL)
+            or (cursor.kind == CursorKind.VAR_DECL and self.source.startswith("static", first))
+        ):
             return self.source[first:last]
         if cursor.kind == CursorKind.FUNCTION_DECL:
             self.function = cursor.spelling
@@ -116,19 +134,24 @@ class Rewriter:
         a, b = f"mutant_a{len(self.sites)}", f"mutant_b{len(self.sites)}"
         edge, change = f"{a} == {b}", "off by one"
         # The tables end in unused, empty rows, so a pass too many is rarely a fault.
-        if operator == "<" and LOOP_BEGINS.search(self.source, max(span(cursor)[0] - 100, 0),
-                                                  span(cursor)[0]):
+        if operator == "<" and LOOP_BEGINS.search(
+            self.source, max(span(cursor)[0] - 100, 0), span(cursor)[0]
+        ):
             edge, change = f"{a} + 1 == {b}", "one pass less"
-        return (f"({{ __auto_type {a} = ({left}); __auto_type {b} = ({right}); "
-                f"({a} {operator} {b}) != ({edge} && {self.ask(cursor, change)}); }})")
+        return (
+            f"({{ __auto_type {a} = ({left}); __auto_type {b} = ({right}); "
+            f"({a} {operator} {b}) != ({edge} && {self.ask(cursor, change)}); }})"
+        )
 
     def assignment(self, cursor: Cursor, operator: str, children: list[Cursor]) -> str:
         left, right = (*map(self.visit, children), "")[:2]
         to, old = f"mutant_to{len(self.sites)}", f"mutant_old{len(self.sites)}"
         kind = children[0].type.get_canonical().kind
-        text = (f"__auto_type {to} = &({left}); __auto_type {old} = *{to}; "
-                f"(*{to}) {operator} {right}; if (__builtin_memcmp(&{old}, {to}, sizeof {old}) && "
-                f"{self.ask(cursor, 'drop')}) *{to} = {old}; ")
+        text = (
+            f"__auto_type {to} = &({left}); __auto_type {old} = *{to}; "
+            f"(*{to}) {operator} {right}; if (__builtin_memcmp(&{old}, {to}, sizeof {old}) && "
+            f"{self.ask(cursor, 'drop')}) *{to} = {old}; "
+        )
         if kind == TypeKind.BOOL:
             text += f"*{to} ^= {self.ask(cursor, 'negate')}; "
         elif kind in INTEGERS:

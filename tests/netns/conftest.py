@@ -13,8 +13,16 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from lab import (Cluster, Lab, boottime, claims, enter_user_namespace,  # noqa: E402
-                 hide_installation, verdict, why_impossible)
+from lab import (
+    Cluster,
+    Lab,
+    boottime,
+    claims,
+    enter_user_namespace,  # noqa: E402
+    hide_installation,
+    verdict,
+    why_impossible,
+)
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500
@@ -25,8 +33,10 @@ OPEN_CLUSTERS = []
 
 def pytest_configure(config):
     verdict.end_in_order()
-    enter_user_namespace([sys.executable, "-m", "pytest", *config.invocation_params.args],
-                         config.pluginmanager.getplugin("capturemanager").stop_global_capturing)
+    enter_user_namespace(
+        [sys.executable, "-m", "pytest", *config.invocation_params.args],
+        config.pluginmanager.getplugin("capturemanager").stop_global_capturing,
+    )
     hide_installation()
 
 
@@ -79,6 +89,7 @@ def make_shared(request):
 def calm():
     """`with calm(cluster, seconds=N): disturb()`: for so long after the disturbance no role changes
     its owner or its epoch, and every address stands and answers all the time."""
+
     @contextlib.contextmanager
     def check(cluster, seconds, silence_ms=CALM_MS):
         roles = [role.name for role in cluster.roles]
@@ -90,6 +101,7 @@ def calm():
 
         def moved():
             return [role for role, prober in cluster.probers.items() if prober.changes(since)]
+
         cluster.wait_for(lambda: boottime() >= end or moved(), "the end of the calm", seconds + 5)
         assert moved() == []
         now = cluster.status(before[roles[0]][0])
@@ -100,16 +112,21 @@ def calm():
             assert stood[1] < since and math.isinf(stood[2]), "the address stood all the time"
             assert [o for o in prober.outages(since) if o["ms"] > silence_ms] == [], role.name
             assert prober.owner is not None
+
     return check
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_pyfunc_call(pyfuncitem):
-    outcome = yield     # whatever came of it, but for the end of all
+    outcome = yield  # whatever came of it, but for the end of all
     if outcome.excinfo and outcome.excinfo[0] is pytest.exit.Exception:
         return
-    found = [violation for cluster in OPEN_CLUSTERS if not cluster.is_sabotaged
-             for violation in cluster.violations()]
+    found = [
+        violation
+        for cluster in OPEN_CLUSTERS
+        if not cluster.is_sabotaged
+        for violation in cluster.violations()
+    ]
     if found:
         pytest.fail("\n".join(found[:20]), pytrace=False)
     if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, OPEN_CLUSTERS)):

@@ -21,11 +21,20 @@ class Services:
 
     def __call__(self, name, linger=0.2, work=":", **keys):
         program = self.directory / name
-        program.write_text(SERVICE.format(name=name, linger=linger, work=work, story=self.file,
-                                          directory=self.directory))
-        return {"type": "process", "command": f"/bin/sh {program}",
-                "probe": f"exec /bin/sh -c 'kill -0 $(cat {program}.pid) && ! rm {program}.ill'",
-                "probe_interval": "200ms", "probe_timeout": "10s", "probe_fall": 1, **keys}
+        program.write_text(
+            SERVICE.format(
+                name=name, linger=linger, work=work, story=self.file, directory=self.directory
+            )
+        )
+        return {
+            "type": "process",
+            "command": f"/bin/sh {program}",
+            "probe": f"exec /bin/sh -c 'kill -0 $(cat {program}.pid) && ! rm {program}.ill'",
+            "probe_interval": "200ms",
+            "probe_timeout": "10s",
+            "probe_fall": 1,
+            **keys,
+        }
 
     def story(self):
         return " ".join(self.file.read_text().split())

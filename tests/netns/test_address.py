@@ -62,8 +62,11 @@ def test_an_address_that_is_put_back_forty_times_is_no_outage(make, vip):
     assert resource["repairs"]["last_minute"] == 40, resource
     said = [text for text in status.json["risks"] if "times in the last minute" in text]
     assert len(said) == 1 and role.address in said[0], status.json["risks"]
-    lines = [line for line in cluster.members["alpha"].daemon.program.text().splitlines()
-             if "restored" in line and role.address in line]
+    lines = [
+        line
+        for line in cluster.members["alpha"].daemon.program.text().splitlines()
+        if "restored" in line and role.address in line
+    ]
     assert 1 <= len(lines) <= 8, lines
 
 
@@ -75,14 +78,22 @@ def test_who_removes_the_address_all_the_time_fills_neither_log_nor_processor(ma
     daemon = cluster.members["alpha"].daemon
     worker, since = daemon.worker, boottime()
     used = cpu_seconds(worker)
-    cluster.members["alpha"].host.start("remover", [
-        "/bin/sh", "-c", "end=$(($(date +%s) + 6)); while [ $(date +%s) -lt $end ]; do "
-        "for i in 1 2 3 4 5 6 7 8 9 10; do ip addr del 10.77.0.100/32 dev eth0; done; done "
-        "2>/dev/null; echo '{\"event\": \"done\", \"t\": 0}'"]).wait_event("done", timeout=60)
+    cluster.members["alpha"].host.start(
+        "remover",
+        [
+            "/bin/sh",
+            "-c",
+            "end=$(($(date +%s) + 6)); while [ $(date +%s) -lt $end ]; do "
+            "for i in 1 2 3 4 5 6 7 8 9 10; do ip addr del 10.77.0.100/32 dev eth0; done; done "
+            '2>/dev/null; echo \'{"event": "done", "t": 0}\'',
+        ],
+    ).wait_event("done", timeout=60)
     spent, wall = cpu_seconds(worker) - used, boottime() - since
     resource = cluster.status("alpha").json["resources"][0]
-    print(f"{resource['repairs']['total']} repairs in {wall:.1f} s cost {spent:.2f} s; "
-          f"outages of {sum(o['ms'] for o in prober.outages(since)):.0f} ms")
+    print(
+        f"{resource['repairs']['total']} repairs in {wall:.1f} s cost {spent:.2f} s; "
+        f"outages of {sum(o['ms'] for o in prober.outages(since)):.0f} ms"
+    )
     assert resource["repairs"]["total"] >= 100, resource
     assert spent < wall / 3
     lines = [line for line in daemon.program.text().splitlines() if "another program " in line]
@@ -97,8 +108,7 @@ def test_a_flush_by_a_network_manager_is_survived(make):
     since = boottime()
     # Takes the member's own address away too, and gives only that back.
     alpha = cluster.switch.ports["alpha"][0]
-    cluster.members["alpha"].host.ip("addr flush dev eth0",
-                                     f"addr add {alpha.ipv4}/24 dev eth0")
+    cluster.members["alpha"].host.ip("addr flush dev eth0", f"addr add {alpha.ipv4}/24 dev eth0")
     cluster.wait_for(lambda: stands_again(cluster, role, since), "the address stands again")
     cluster.probe("web").wait_owner()
     cluster.wait_all_agree()
@@ -109,18 +119,23 @@ def test_a_cut_of_one_of_two_paths_moves_nothing_and_is_shown(make, calm):
     cluster = make(networks=2, roles=[Role("web", "10.77.0.100/24")]).boot()
     with calm(cluster, seconds=5 * cluster.promise):
         cluster.switch.unplug("alpha", network=1)
-    cluster.wait_for(lambda: cluster.status("beta").paths("alpha") == [True, False],
-                     lambda: f"beta shows the dead path: {cluster.status('beta').paths('alpha')}")
+    cluster.wait_for(
+        lambda: cluster.status("beta").paths("alpha") == [True, False],
+        lambda: f"beta shows the dead path: {cluster.status('beta').paths('alpha')}",
+    )
     assert cluster.status("beta").paths("w1") == [True, True]
     cluster.wait_for(lambda: "network 2 to alpha is silent" in cluster.log("beta"), "beta says so")
-    cluster.wait_for(lambda: "network 2 is silent: no member" in cluster.log("alpha"),
-                     "alpha says that its cable is dead, and not of each member")
+    cluster.wait_for(
+        lambda: "network 2 is silent: no member" in cluster.log("alpha"),
+        "alpha says that its cable is dead, and not of each member",
+    )
     assert "network 2 to" not in cluster.log("alpha")
     assert any("network 2 is silent" in line for line in cluster.status("alpha").json["risks"])
 
     cluster.switch.plug("alpha", network=1)
-    cluster.wait_for(lambda: cluster.status("beta").paths("alpha") == [True, True],
-                     "beta shows the healed path")
+    cluster.wait_for(
+        lambda: cluster.status("beta").paths("alpha") == [True, True], "beta shows the healed path"
+    )
 
 
 def test_both_paths_cut_is_a_lost_owner(make):
@@ -145,8 +160,13 @@ def rename(cluster, name):
 def swap(cluster, name):
     """The names of two cards change places."""
     host = cluster.members[name].host
-    host.ip("link add spare0 type veth peer name spare1", "link set spare1 up",
-            "link set spare0 up", "link set eth0 name lan0", "link set spare0 name eth0")
+    host.ip(
+        "link add spare0 type veth peer name spare1",
+        "link set spare1 up",
+        "link set spare0 up",
+        "link set eth0 name lan0",
+        "link set spare0 name eth0",
+    )
     return lambda: host.ip("link del eth0", "link set lan0 name eth0")
 
 
@@ -215,8 +235,10 @@ def test_a_move_leaves_the_host_its_own_address_where_kernel_settings_are_read_o
     host, own = cluster.members["alpha"].host, cluster.switch.ports["alpha"][0].ipv4
     cluster.boot()
     host.ip(f"addr del {own}/24 dev eth0")
-    cluster.wait_for(lambda: "10.77.0.100/" in cluster.inside("alpha", ["ip", "addr"]),
-                     "the address of the role is the first")
+    cluster.wait_for(
+        lambda: "10.77.0.100/" in cluster.inside("alpha", ["ip", "addr"]),
+        "the address of the role is the first",
+    )
     host.ip(f"addr add {own}/24 dev eth0")
     cluster.wait_all_agree()
     cluster.command("alpha", "move", "web", "beta", "--wait")

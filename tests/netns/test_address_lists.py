@@ -67,8 +67,9 @@ def test_cleanup_removes_every_address(make):
     cluster.end_daemon("alpha", signal.SIGKILL)
     alpha = cluster.members["alpha"]
     left = [address for address in role.addresses if cluster.watch.standing(address)]
-    _, said = alpha.host.run([alpha.binary, "cleanup", *alpha.options(
-        "config", "key", "state-dir", "run-dir")])
+    _, said = alpha.host.run(
+        [alpha.binary, "cleanup", *alpha.options("config", "key", "state-dir", "run-dir")]
+    )
     cluster.wait_for(lambda: standing(cluster, role) == [[]] * 3, "no address is left")
     assert left == role.addresses and all(address in said for address in left), said
 

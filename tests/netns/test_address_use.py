@@ -23,10 +23,15 @@ def in_use(cluster, name):
 
 def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_start(make):
     """Fault 36: somebody has taken the address while its role was stopped."""
-    roles = [Role("apart", "10.77.0.101/24", vip_keys={"mac": "virtual"}),
-             Role("six", "fd77::64/64"), Role("web", VIP)]
-    cluster = make(timing="lan", roles=[*roles, Role("free", "10.77.0.102/24"),
-                                        Role("owned", "10.77.0.103/24")])
+    roles = [
+        Role("apart", "10.77.0.101/24", vip_keys={"mac": "virtual"}),
+        Role("six", "fd77::64/64"),
+        Role("web", VIP),
+    ]
+    cluster = make(
+        timing="lan",
+        roles=[*roles, Role("free", "10.77.0.102/24"), Role("owned", "10.77.0.103/24")],
+    )
     start(cluster)
     stranger = cluster.lab.host("stranger")
     cluster.switch.connect(stranger, STRANGER_INDEX)
@@ -36,12 +41,18 @@ def test_a_stranger_with_the_address_of_a_stopped_role_is_named_and_prevents_no_
         cluster.must("w1", "stop", role.name)
         cluster.wait_for(lambda r=role: not cluster.watch.standing(r.address), "it is down")
         stranger.ip(f"addr add {role.vip} dev eth0{' nodad' if ':' in role.vip else ''}")
-    expected = [f"{role.name}-ip: {role.address} {IN_USE} {station} while its role has no owner"
-                for role in roles]
+    expected = [
+        f"{role.name}-ip: {role.address} {IN_USE} {station} while its role has no owner"
+        for role in roles
+    ]
 
     def wait_warnings(lines):
-        cluster.wait_for(lambda: all(in_use(cluster, name) == lines for name in cluster.nodes),
-                         lambda: str([in_use(cluster, name) for name in cluster.nodes]), 30)
+        cluster.wait_for(
+            lambda: all(in_use(cluster, name) == lines for name in cluster.nodes),
+            lambda: str([in_use(cluster, name) for name in cluster.nodes]),
+            30,
+        )
+
     wait_warnings(expected)
     assert f"ready (10.77.0.100 {IN_USE} {station})" in cluster.command("beta", "status", "web")[1]
     assert all(cluster.status("w1").is_ready("web", name) for name in cluster.nodes)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Redis and a directory under real daemons: what is acknowledged before a planned move is there
 after it, a failure costs at most max_lag, and no copy is made from an empty or a stale side."""
+
 import os
 import shutil
 import signal
@@ -25,12 +26,18 @@ class Store:
         self.cluster = cluster = make(timing="lan")
         self.data = cluster.lab.directory / "data"
         self.data.mkdir()
-        self.resource = {"type": "replicated", "driver": paths.DRIVERS / self.driver,
-                         "max_lag": f"{MAX_LAG_S}s", "user": "root", **self.params()}
+        self.resource = {
+            "type": "replicated",
+            "driver": paths.DRIVERS / self.driver,
+            "max_lag": f"{MAX_LAG_S}s",
+            "user": "root",
+            **self.params(),
+        }
         cluster.roles.append(Role(ROLE, others=("data", "ip")))
         cluster.add_section("resource", "data", self.resource)
-        cluster.add_section("resource", "ip", {"type": "vip", "address": f"{VIP}/24",
-                                               "interface": "eth0"})
+        cluster.add_section(
+            "resource", "ip", {"type": "vip", "address": f"{VIP}/24", "interface": "eth0"}
+        )
         for name in cluster.nodes:
             self.disk(name).mkdir()
             self.mount(name)
@@ -67,9 +74,11 @@ class Store:
         return next(copy for copy in role["replication"]["copies"] if copy["member"] == name)
 
     def wait_copy(self, name, state, seen_by):
-        self.cluster.wait_for(lambda: self.cluster.status(seen_by)
-                              and self.copy(name, seen_by)["state"] == state,
-                              f"the copy of {name} is {state}", PATIENCE)
+        self.cluster.wait_for(
+            lambda: self.cluster.status(seen_by) and self.copy(name, seen_by)["state"] == state,
+            f"the copy of {name} is {state}",
+            PATIENCE,
+        )
 
     def has_aside(self, name, item):
         return any(self.is_in(path, item) for path in self.disk(name).glob("*/aside/diverged-*/*"))
@@ -80,15 +89,31 @@ class Redis(Store):
 
     def params(self):
         config = self.cluster.lab.directory / "redis.conf"
-        config.write_text(f"dir {self.data}\nrequirepass secret\nappendonly yes\n"
-                          "rdbcompression no\n")
+        config.write_text(
+            f"dir {self.data}\nrequirepass secret\nappendonly yes\nrdbcompression no\n"
+        )
         return {"param.config": config}
 
     def ask(self, name, address, *command):
         host = self.cluster.members[name].host
-        return subprocess.run([paths.tool("host"), "plumb", str(host.pid), "timeout", "5",
-                               "redis-cli", "--no-auth-warning", "-a", "secret", "-h", address,
-                               *command], capture_output=True, text=True).stdout
+        return subprocess.run(
+            [
+                paths.tool("host"),
+                "plumb",
+                str(host.pid),
+                "timeout",
+                "5",
+                "redis-cli",
+                "--no-auth-warning",
+                "-a",
+                "secret",
+                "-h",
+                address,
+                *command,
+            ],
+            capture_output=True,
+            text=True,
+        ).stdout
 
     def put(self, name, item):
         return self.ask(name, "127.0.0.1", "set", f"item-{item}", "1").strip() == "OK"
@@ -97,8 +122,11 @@ class Redis(Store):
         return self.ask("w1", VIP, "set", f"item-{item}", "1").strip() == "OK"
 
     def items(self, name):
-        return {int(word[5:]) for word in self.ask(name, "127.0.0.1", "keys", "*").split()
-                if word.startswith("item-")}
+        return {
+            int(word[5:])
+            for word in self.ask(name, "127.0.0.1", "keys", "*").split()
+            if word.startswith("item-")
+        }
 
     def is_in(self, path, item):
         return path.is_file() and f"item-{item}".encode() in path.read_bytes()
@@ -115,9 +143,14 @@ class Directory(Store):
 
     def put_as_client(self, item):
         """As a service of the role would: it counts if the address was there before and after."""
+
         def holders():
-            return [name for name in self.cluster.nodes if self.cluster.members[name].host.is_on()
-                    and self.has_address(name)]
+            return [
+                name
+                for name in self.cluster.nodes
+                if self.cluster.members[name].host.is_on() and self.has_address(name)
+            ]
+
         return any(self.put(name, item) and self.has_address(name) for name in holders())
 
     def has_address(self, name):
@@ -138,7 +171,7 @@ class Writer(threading.Thread):
     def __init__(self, store):
         super().__init__()
         self.store, self.is_over = store, threading.Event()
-        self.acknowledged = {}      # item: when
+        self.acknowledged = {}  # item: when
 
     def run(self):
         item = 0
@@ -200,7 +233,8 @@ def test_a_power_cut_loses_at_most_max_lag_and_the_old_primary_keeps_the_rest(st
 
 def test_the_lag_is_shown_in_bytes_only_where_the_driver_counts_them(store):
     copy = store.cluster.wait_for(
-        lambda: (copy := store.copy("beta", "w1"))["lag_ms"] is not None and copy, "lag", PATIENCE)
+        lambda: (copy := store.copy("beta", "w1"))["lag_ms"] is not None and copy, "lag", PATIENCE
+    )
     assert (copy["lag_bytes"] is not None) == ("bytes" in copy["text"]) == (store.driver == "redis")
 
 
@@ -254,11 +288,14 @@ def test_a_stale_copy_starts_only_by_command_and_the_newer_data_is_kept(store):
 def test_a_replica_that_receives_nothing_leaves_the_set_and_returns(store):
     """Its node is well: only the lag can show it."""
     host = store.cluster.members["beta"].host
-    host.plumb(["nft", "-f", "-"], """table inet stall {
+    host.plumb(
+        ["nft", "-f", "-"],
+        """table inet stall {
         chain input {
             type filter hook input priority 0
             iifname "eth0" tcp sport { 16379, 7873 } drop
-        }\n}""")
+        }\n}""",
+    )
     assert store.put("alpha", 1)
     store.cluster.wait_log("alpha", "the copy on beta is stale", timeout=PATIENCE)
     assert store.copy("beta", "alpha")["state"] != "in-sync" and store.items("beta") == {0}
@@ -281,10 +318,23 @@ def test_a_replica_that_crashes_before_it_has_saved_a_resynchronization_is_not_p
     cluster = store.cluster
     store.ask("beta", "127.0.0.1", "config", "set", "rdb-key-save-delay", str(10**9))
     # A write beyond these limits ends the connection, and does not stay in the backlog.
-    store.ask("alpha", "127.0.0.1", "config", "set", "repl-backlog-size", "16kb",
-              "client-output-buffer-limit", "replica 32kb 0 0")
-    store.ask("alpha", "127.0.0.1", "eval",
-              "for i = 1, 9 do redis.call('set', 'large', string.rep('x', 99999)) end", "0")
+    store.ask(
+        "alpha",
+        "127.0.0.1",
+        "config",
+        "set",
+        "repl-backlog-size",
+        "16kb",
+        "client-output-buffer-limit",
+        "replica 32kb 0 0",
+    )
+    store.ask(
+        "alpha",
+        "127.0.0.1",
+        "eval",
+        "for i = 1, 9 do redis.call('set', 'large', string.rep('x', 99999)) end",
+        "0",
+    )
     assert store.put("alpha", 1)
     store.wait_copied("beta", 1)
     assert "aof_rewrite_in_progress:1" in store.ask("beta", "127.0.0.1", "info").split()
@@ -292,8 +342,9 @@ def test_a_replica_that_crashes_before_it_has_saved_a_resynchronization_is_not_p
     for name in cluster.nodes:
         cluster.power_off(name)
     store.power_on("beta")
-    cluster.wait_for(lambda: (status := cluster.status("beta")) and status.may_vote, "beta votes",
-                     PATIENCE)
+    cluster.wait_for(
+        lambda: (status := cluster.status("beta")) and status.may_vote, "beta votes", PATIENCE
+    )
     assert cluster.holds_for(2 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
     store.power_on("alpha")
     assert store.wait_in_sync() == "alpha"
@@ -354,8 +405,10 @@ def test_a_directory_that_has_lost_files_while_it_was_idle_gets_them_back(make, 
     stop_and_delete(store, "alpha", *items)
     store.cluster.start(*store.cluster.nodes)
     store.cluster.wait_for(lambda: store.cluster.status("w1").is_ready(ROLE, "beta"), "beta is up")
-    store.cluster.wait_for(lambda: store.copy("alpha", "w1")["driver_state"] in (
-        "replica", "diverged", "empty"), "alpha has looked at its copy")
+    store.cluster.wait_for(
+        lambda: store.copy("alpha", "w1")["driver_state"] in ("replica", "diverged", "empty"),
+        "alpha has looked at its copy",
+    )
     store.cluster.must("w1", "start", ROLE)
     assert store.wait_in_sync() == "beta"
     store.wait_copied("alpha", 1)
@@ -380,7 +433,7 @@ def test_a_restored_append_only_file_gives_way_to_the_newer_copy_after_a_cold_st
     log = store.disk("alpha") / "appendonlydir"
     shutil.copytree(log, backup, ignore=shutil.ignore_patterns("*.new"))
     assert store.put("alpha", 1)
-    cluster.pass_time(MAX_LAG_S)    # a younger write may be lost
+    cluster.pass_time(MAX_LAG_S)  # a younger write may be lost
     for name in cluster.members:
         cluster.power_off(name)
     shutil.rmtree(log)

@@ -18,8 +18,10 @@ def ownership(cluster, role, seen_by="w1"):
 
 
 def test_a_hung_starter_costs_no_lease(scene):
-    cluster = scene.boot(Role("web", resources={"app": scene.process("app")}),
-                         Role("mail", resources={"mta": scene.process("mta")}))
+    cluster = scene.boot(
+        Role("web", resources={"app": scene.process("app")}),
+        Role("mail", resources={"mta": scene.process("mta")}),
+    )
     before, since = ownership(cluster, "web"), boottime()
     os.kill(starter_of(cluster.members["alpha"].daemon.worker), signal.SIGSTOP)
     cluster.members["alpha"].daemon.deaths_caused += 1
@@ -34,12 +36,19 @@ def test_a_hung_starter_costs_no_lease(scene):
 @pytest.fixture
 def locked(scene):
     """The loop of alpha waits to remove the address of role ip until scene.lock is closed."""
-    cluster = scene.cluster = scene.make(timing="lan", roles=[
-        Role("ip", "10.77.0.100/24"), Role("web", resources={"app": scene.process("app")}),
-        Role("mail", resources={"mta": scene.process("mta")}),
-        Role("db", nodes=["beta"], resources={"sql": scene.process("sql")})])
-    cluster.members["alpha"].settings = {"LD_PRELOAD": paths.tool("libnetlock.so"),
-                                         "NETWORK_LOCK_FILE": str(scene.place / "lock")}
+    cluster = scene.cluster = scene.make(
+        timing="lan",
+        roles=[
+            Role("ip", "10.77.0.100/24"),
+            Role("web", resources={"app": scene.process("app")}),
+            Role("mail", resources={"mta": scene.process("mta")}),
+            Role("db", nodes=["beta"], resources={"sql": scene.process("sql")}),
+        ],
+    )
+    cluster.members["alpha"].settings = {
+        "LD_PRELOAD": paths.tool("libnetlock.so"),
+        "NETWORK_LOCK_FILE": str(scene.place / "lock"),
+    }
     cluster.boot()
     with open(scene.place / "lock", "w") as scene.lock:
         fcntl.flock(scene.lock, fcntl.LOCK_EX)

@@ -26,19 +26,38 @@ def test_a_route_that_the_daemon_would_delete_is_named(cluster):
 
 @pytest.mark.parametrize("family", ["ip", "ip6", "inet"])
 def test_a_redirect_is_named_for_ipv6(cluster, family):
-    cluster.inside("alpha", ["nft", f"""table {family} proxy {{
+    cluster.inside(
+        "alpha",
+        [
+            "nft",
+            f"""table {family} proxy {{
         chain incoming {{
             type nat hook prerouting priority -100; tcp dport 80 redirect to 8080
         }}
-    }}"""])
+    }}""",
+        ],
+    )
     out = cluster.checked("alpha")
     assert ("six-ip redirect: chain incoming of table proxy" in out) == (family != "ip"), out
     assert "four-ip redirect" not in out
 
 
 def test_unsigned_queries_are_named_for_a_keytab(make):
-    out = make(timing="lan", roles=[Role("web", resources={
-        name: {"type": "dns", "server": "127.0.0.1:5399", "record": f"{name}.example.org",
-               key: "/dev/null"} for name, key in (("one", "keytab"), ("two", "tsig_key"))
-    })]).checked("alpha")
+    out = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                resources={
+                    name: {
+                        "type": "dns",
+                        "server": "127.0.0.1:5399",
+                        "record": f"{name}.example.org",
+                        key: "/dev/null",
+                    }
+                    for name, key in (("one", "keytab"), ("two", "tsig_key"))
+                },
+            )
+        ],
+    ).checked("alpha")
     assert "one queries: keytab signs only updates" in out and "two queries" not in out, out

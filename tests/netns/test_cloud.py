@@ -21,10 +21,22 @@ MACHINES = [
 def rows(cluster, firmware):
     """{role: its row about the cloud}, on a machine with that firmware."""
     script = "mount -t tmpfs tmpfs /sys/class && mkdir -p /sys/class/dmi/id && " + "".join(
-        f"echo '{text}' >/sys/class/dmi/id/{name} && " for name, text in firmware.items())
+        f"echo '{text}' >/sys/class/dmi/id/{name} && " for name, text in firmware.items()
+    )
     alpha = cluster.members["alpha"]
-    _, text = alpha.host.run(["unshare", "--mount", "sh", "-c", script + 'exec "$@"', "sh",
-                              alpha.binary, "check", *alpha.options()])
+    _, text = alpha.host.run(
+        [
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            script + 'exec "$@"',
+            "sh",
+            alpha.binary,
+            "check",
+            *alpha.options(),
+        ]
+    )
     assert " missing, " in text
     words = [line.split() for line in text.splitlines()]
     return {row[1]: " ".join(row).lower() for row in words if row[2:3] == ["cloud:"]}
@@ -35,17 +47,30 @@ def test_a_cloud_is_noticed_and_a_hypervisor_is_none(make):
     for cloud, firmware in MACHINES:
         row = rows(cluster, firmware)["web"]
         assert row.startswith("warning") and f"runs in {cloud.lower()}, where gratuitous arp" in row
-    for firmware in ({}, {**HYPER_V, "chassis_asset_tag": "1234-5678-9012-3456-7890-1234-56"},
-                     {"sys_vendor": "Google", "product_name": "Eve"}):
+    for firmware in (
+        {},
+        {**HYPER_V, "chassis_asset_tag": "1234-5678-9012-3456-7890-1234-56"},
+        {"sys_vendor": "Google", "product_name": "Eve"},
+    ):
         assert rows(cluster, firmware) == {}
 
 
 def test_a_role_that_has_what_it_needs_gets_no_warning(make):
-    cluster = make(roles=[
-        Role("port", "10.77.0.100/24", resources={"lb": {"type": "health_port", "port": 59999}}),
-        Role("agent", "10.77.0.101/24",
-             resources={"api": {"type": "ocf", "agent": "ocf:heartbeat:awsvip"}}),
-        Role("job", resources={"app": {"type": "process", "command": "/bin/sleep 1000"}})])
+    cluster = make(
+        roles=[
+            Role(
+                "port", "10.77.0.100/24", resources={"lb": {"type": "health_port", "port": 59999}}
+            ),
+            Role(
+                "agent",
+                "10.77.0.101/24",
+                resources={"api": {"type": "ocf", "agent": "ocf:heartbeat:awsvip"}},
+            ),
+            Role("job", resources={"app": {"type": "process", "command": "/bin/sleep 1000"}}),
+        ]
+    )
     for firmware, agent in ((MACHINES[1][1], "ok"), (AZURE, "warning")):
-        assert {role: row.split()[0] for role, row in rows(cluster, firmware).items()} \
-            == {"port": "ok", "agent": agent}
+        assert {role: row.split()[0] for role, row in rows(cluster, firmware).items()} == {
+            "port": "ok",
+            "agent": agent,
+        }

@@ -66,8 +66,10 @@ def stays_blocked(cluster, client):
 
 @pytest.mark.ci
 def test_a_planned_move_resets_clients_although_the_service_stops_last(make):
-    app = {"type": "process", "command": " ".join(map(str, [*PEER, "serve", "app", TCP_PORT,
-                                                            "0.0.0.0"]))}
+    app = {
+        "type": "process",
+        "command": " ".join(map(str, [*PEER, "serve", "app", TCP_PORT, "0.0.0.0"])),
+    }
     cluster = make(roles=[AddressLast("web", f"{VIP}/24", resources={"app": app})]).boot()
     cluster.client.plumb(["nft", "-f", "-"], DROP_INVALID)
     client = hold(cluster.client, VIP)
@@ -91,8 +93,9 @@ def test_every_orderly_end_of_an_address_resets_its_clients(make, how, keys):
         cluster.must("alpha", how, *{"move": ["web", "beta"], "drain": ["alpha"]}.get(how, ["web"]))
     all_told(*clients)
     if how == "restart":
-        assert [hold(cluster.client, address).events("waiting")[0]["servers"]
-                for address in (VIP, VIP6)] == [["alpha"]] * 2
+        assert [
+            hold(cluster.client, address).events("waiting")[0]["servers"] for address in (VIP, VIP6)
+        ] == [["alpha"]] * 2
 
 
 @pytest.mark.parametrize("is_routed", [False, True], ids=["neighbour", "behind-a-gateway"])
@@ -100,8 +103,9 @@ def test_a_client_that_has_left_the_neighbour_cache_is_reset(make, is_routed):
     cluster = boot(make, timing="lan")
     alpha = host_of(cluster, "alpha")
     if is_routed:
-        cluster.client.ip("address add fd99::1/128 dev lo nodad",
-                          f"route add {VIP6} dev eth0 src fd99::1")
+        cluster.client.ip(
+            "address add fd99::1/128 dev lo nodad", f"route add {VIP6} dev eth0 src fd99::1"
+        )
         alpha.ip("route add fd99::1 via fd77::c8")
     clients = [hold(cluster.client, address, 3) for address in (VIP, VIP6)]
     cluster.probers["web"].program.stop()
@@ -116,8 +120,10 @@ def test_a_reset_keeps_static_neighbours_and_does_not_wait_for_dead_ones(make):
     for address in (VIP, VIP6):
         hold(cluster.client, address)
     cluster.switch.unplug("client")
-    alpha.ip("neighbour flush all",
-             f"neighbour replace {port.ipv4} lladdr {port.mac} dev eth0 nud permanent")
+    alpha.ip(
+        "neighbour flush all",
+        f"neighbour replace {port.ipv4} lladdr {port.mac} dev eth0 nud permanent",
+    )
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.wait_log("alpha", f"reset 1 connection of {VIP6}")
     assert "INCOMPLETE" in alpha.plumb(["ip", "neighbour", "show", port.ipv6])
@@ -138,11 +144,14 @@ def test_other_connections_of_the_host_and_forwarded_ones_are_left_alone(make):
     alpha, behind = host_of(cluster, "alpha"), host_of(cluster, "w1")
     serve(behind)
     alpha.set_kernel(net__ipv4__ip_forward=1)
-    alpha.plumb(["nft", "-f", "-"], f"""table ip router {{
+    alpha.plumb(
+        ["nft", "-f", "-"],
+        f"""table ip router {{
         chain in {{ type nat hook prerouting priority -100
                     ip daddr {VIP} tcp dport 7001 dnat to 10.77.0.13:{TCP_PORT}; }}
         chain out {{ type nat hook postrouting priority 100; ct status dnat snat to 10.77.0.11; }}
-        }}""")
+        }}""",
+    )
     own, forwarded = hold(cluster.client, "10.77.0.11"), hold(cluster.client, VIP, port=7001)
     local = hold(cluster.client, VIP)
     assert forwarded.events("waiting")[0]["servers"] == ["w1"]
@@ -169,15 +178,26 @@ def test_a_worker_that_dies_during_the_reset_leaves_no_address_that_is_deaf(make
     hold(cluster.client, VIP, 10_000)
     _, worker = daemon.wait_both()
     inside = re.search(r"NSpid:.*\t(\d+)", Path(f"/proc/{worker}/status").read_text())[1]
-    killer = alpha.start("killer", ["chrt", "-f", "90", "sh", "-c", f"""
+    killer = alpha.start(
+        "killer",
+        [
+            "chrt",
+            "-f",
+            "90",
+            "sh",
+            "-c",
+            f"""
         ip -4 monitor route | while read -r line; do case $line in
             'Deleted local {VIP} '*) kill -9 {inside}; echo killed; break;;
             blackhole*) echo watching;;
-        esac; done"""])
+        esac; done""",
+        ],
+    )
 
     def watches():
         alpha.ip("route add blackhole 192.0.2.1", "route delete 192.0.2.1")
         return "watching" in killer.text()
+
     cluster.wait_for(watches, "it watches")
     daemon.deaths_caused += 1
     cluster.command("alpha", "restart", "web")
@@ -188,7 +208,7 @@ def test_a_worker_that_dies_during_the_reset_leaves_no_address_that_is_deaf(make
 
 def test_without_tickle_a_client_of_a_lost_owner_waits(make):
     cluster = boot(make)
-    client, = known(cluster, hold(cluster.client, VIP))
+    (client,) = known(cluster, hold(cluster.client, VIP))
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
     assert stays_blocked(cluster, client)
@@ -216,7 +236,7 @@ def test_a_client_on_the_next_owner_is_tickled(make):
 def test_a_client_on_the_next_owner_is_tickled_beside_a_route_with_the_highest_metric(make):
     cluster = boot(make, tickle=True)
     beta = host_of(cluster, "beta")
-    beta.plumb(["ip", "route", "add", VIP6, "dev", "eth0", "metric", str(2 ** 32 - 1)])
+    beta.plumb(["ip", "route", "add", VIP6, "dev", "eth0", "metric", str(2**32 - 1)])
     clients = known(cluster, hold(beta, VIP6))
     cluster.power_off("alpha")
     all_told(*clients)
@@ -234,8 +254,9 @@ def test_a_client_on_the_next_owner_is_tickled_although_the_local_route_comes_la
 
 
 def test_a_link_local_address_is_tickled(make):
-    cluster = make(roles=[Role("web", f"{VIP}/24, {LINK_LOCAL}/64",
-                               vip_keys={"tickle": "yes"})]).boot()
+    cluster = make(
+        roles=[Role("web", f"{VIP}/24, {LINK_LOCAL}/64", vip_keys={"tickle": "yes"})]
+    ).boot()
     serve(host_of(cluster, "alpha"))
     clients = known(cluster, hold(cluster.client, f"{LINK_LOCAL}%eth0"))
     cluster.power_off("alpha")
@@ -257,7 +278,7 @@ def test_clients_are_tickled_however_the_owner_is_lost(make, fault):
 def test_a_standby_that_is_reloaded_after_the_loss_still_tickles(make):
     cluster = boot(make, tickle=True, timing="lan")
     clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))
-    cluster.must("w1", "maintenance", "--cluster")      # the takeover waits for the reload
+    cluster.must("w1", "maintenance", "--cluster")  # the takeover waits for the reload
     cluster.power_off("alpha")
     cluster.must("beta", "reload")
     cluster.must("w1", "maintenance", "--cluster", "--end")
@@ -267,8 +288,9 @@ def test_a_standby_that_is_reloaded_after_the_loss_still_tickles(make):
 def test_a_reload_right_after_the_takeover_does_not_end_the_tickles(make):
     cluster = boot(make, tickle=True, timing="lan")
     clients = known(cluster, *(hold(cluster.client, address) for address in (VIP, VIP6)))
-    cluster.client.plumb(["nft", "-f", "-"],
-                         DROP_INVALID.replace("ct state invalid", f"tcp sport {TCP_PORT}"))
+    cluster.client.plumb(
+        ["nft", "-f", "-"], DROP_INVALID.replace("ct state invalid", f"tcp sport {TCP_PORT}")
+    )
     cluster.power_off("alpha")
     cluster.wait_log("beta", "tickled 1 of 1")
     cluster.must("beta", "reload")
@@ -283,7 +305,7 @@ def test_a_standby_that_was_restarted_and_a_third_node_tickle_too(make):
     known(cluster, first)
     cluster.power_off("alpha")
     all_told(first)
-    second, = known(cluster, hold(cluster.client, VIP))
+    (second,) = known(cluster, hold(cluster.client, VIP))
     cluster.power_off(cluster.wait_up("web", after="alpha"))
     all_told(second)
 
@@ -292,7 +314,7 @@ def test_a_standby_that_was_restarted_and_a_third_node_tickle_too(make):
 def test_no_connection_returns_to_life_with_the_address(make, tickle):
     cluster = boot(make, tickle=tickle)
     cluster.must("alpha", "drain", "beta")
-    client, = known(cluster, hold(cluster.client, VIP))
+    (client,) = known(cluster, hold(cluster.client, VIP))
     since = boottime()
     cluster.isolate("alpha")
     cluster.wait_log("alpha", f"dropped 1 connection of {VIP}", since)
@@ -318,7 +340,7 @@ def test_a_firewall_that_drops_invalid_packets_defeats_the_tickle(make):
     cluster = boot(make, tickle=True)
     cluster.client.plumb(["nft", "-f", "-"], DROP_INVALID)
     # By its sequence numbers, one in four takes the tickle for an old segment and lets it pass.
-    client, = known(cluster, hold(cluster.client, VIP, 32))
+    (client,) = known(cluster, hold(cluster.client, VIP, 32))
     cluster.power_off("alpha")
     cluster.wait_log("beta", "tickled 32 of 32")
     assert stays_blocked(cluster, client)
@@ -354,7 +376,7 @@ def test_resets_and_tickles_leave_a_single_processor_to_the_lease(make):
     for name, processor in zip(cluster.nodes, (processors[0], processors[-1])):
         for thread in os.listdir(f"/proc/{cluster.members[name].daemon.worker}/task"):
             os.sched_setaffinity(int(thread), {processor})
-    client, = known(cluster, hold(cluster.client, VIP, 10_000))
+    (client,) = known(cluster, hold(cluster.client, VIP, 10_000))
     since = boottime()
     cluster.must("w1", "move", "web", "beta", "--wait")
     all_told(client)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A missing carrier and a stale probe obey `critical` and `restart`, as a failure does."""
+
 import pytest
 
 from lab import Role
@@ -11,12 +12,19 @@ VIP = "10.77.0.100/24"
 @pytest.mark.ci
 def test_an_optional_address_without_carrier_neither_moves_nor_bars_its_role(make):
     cluster = make(timing="lan", roles=[Role("web", VIP, others=["backup?"])])
-    cluster.add_section("resource", "backup", {"type": "vip", "address": "10.88.0.100/24",
-                                               "interface": "spare", "start_timeout": "1h"})
+    cluster.add_section(
+        "resource",
+        "backup",
+        {"type": "vip", "address": "10.88.0.100/24", "interface": "spare", "start_timeout": "1h"},
+    )
     hosts = [cluster.members[name].host for name in cluster.nodes]
     for number, host in enumerate(hosts, 1):
-        host.ip("link add spare type veth peer name cable", "link set spare up",
-                "link set cable up", f"address add 10.88.0.{number}/24 dev spare")
+        host.ip(
+            "link add spare type veth peer name cable",
+            "link set spare up",
+            "link set cable up",
+            f"address add 10.88.0.{number}/24 dev spare",
+        )
     cluster.boot()
     epoch = cluster.status("alpha").epoch("web")
     for name, host in zip(cluster.nodes, hosts):
@@ -37,8 +45,14 @@ def test_with_probe_lease_a_planned_move_lets_a_slow_stop_finish(make, tmp_path)
     """The lease lasts 2 s. The second resource is still up and waits while the first one stops."""
     services = Services(tmp_path)
     keys = {"linger": 3, "probe_lease": "yes", "probe_timeout": "1s", "probe_fall": 3}
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={
-        "db": services("db", **keys), "app": services("app", **keys)})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web", VIP, resources={"db": services("db", **keys), "app": services("app", **keys)}
+            )
+        ],
+    ).boot()
     services.forget()
     cluster.must("w1", "move", "web", "beta", "--wait")
     assert services.story() == "-app -db +db +app"
@@ -47,8 +61,16 @@ def test_with_probe_lease_a_planned_move_lets_a_slow_stop_finish(make, tmp_path)
 def test_with_probe_lease_a_crash_is_restarted_in_place_however_long_that_takes(make, tmp_path):
     services = Services(tmp_path)
     keys = {"probe_lease": "yes", "probe_timeout": "1s", "probe_fall": 3}
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={
-        "db": services("db", **keys), "app": services("app", linger=3, **keys)})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={"db": services("db", **keys), "app": services("app", linger=3, **keys)},
+            )
+        ],
+    ).boot()
     epoch = cluster.status("alpha").epoch("web")
     services.forget()
     alpha = cluster.members["alpha"].host
@@ -59,9 +81,20 @@ def test_with_probe_lease_a_crash_is_restarted_in_place_however_long_that_takes(
 
 def test_stale_probes_of_an_optional_resource_do_not_end_the_lease(make, tmp_path):
     services = Services(tmp_path)
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={
-        "agent": services("agent", linger=3, critical="no", probe_lease="yes", probe_timeout="1s")
-    })]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "agent": services(
+                        "agent", linger=3, critical="no", probe_lease="yes", probe_timeout="1s"
+                    )
+                },
+            )
+        ],
+    ).boot()
     cluster.wait_log("alpha", "resource agent: up", timeout=PATIENCE)
     epoch = cluster.status("alpha").epoch("web")
     services.forget()

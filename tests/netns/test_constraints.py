@@ -11,11 +11,13 @@ from lab import Role
 @pytest.fixture(scope="module")
 def shop(make_shared):
     """db and web are always together; test makes way for them."""
-    return make_shared(roles=[
-        Role("db", "10.77.0.100/24", priority=1),
-        Role("web", "10.77.0.101/24", **{"with": "db"}),
-        Role("test", "10.77.0.102/24", nodes=["beta", "alpha"], never_with="db"),
-    ]).boot()
+    return make_shared(
+        roles=[
+            Role("db", "10.77.0.100/24", priority=1),
+            Role("web", "10.77.0.101/24", **{"with": "db"}),
+            Role("test", "10.77.0.102/24", nodes=["beta", "alpha"], never_with="db"),
+        ]
+    ).boot()
 
 
 @pytest.mark.keys(role="with never_with")
@@ -37,14 +39,16 @@ def test_what_may_not_share_the_last_node_stays_down_and_says_why(shop):
     reason = "never on the same node as db"
     assert f"test is down: it has no owner: {reason}" in shop.command(left, "status")[1]
     assert reason in shop.command(left, "status", "test")[1]
-    assert re.search(rf"{left} +not ready: constraint \({reason}\)",
-                     shop.command(left, "status", "test")[1])
+    assert re.search(
+        rf"{left} +not ready: constraint \({reason}\)", shop.command(left, "status", "test")[1]
+    )
 
 
 def test_a_drained_node_hands_a_pair_over_together(make):
     """The role that follows stands first: a move of it alone would be refused."""
-    pair = make(roles=[Role("web", "10.77.0.100/24", **{"with": "db"}),
-                       Role("db", "10.77.0.101/24")])
+    pair = make(
+        roles=[Role("web", "10.77.0.100/24", **{"with": "db"}), Role("db", "10.77.0.101/24")]
+    )
     pair.start_all()
     node = pair.wait_up("web")
     pair.wait_all_agree()

@@ -10,8 +10,10 @@ pytestmark = pytest.mark.skipif(not Delegation.is_possible(), reason=NO_GATE)
 
 
 def test_only_old_and_empty_groups_of_children_are_removed(make):
-    cluster = make(timing="lan", roles=[Role("job", resources={"app": {
-        "type": "process", "command": "/bin/sleep 1000"}})])
+    cluster = make(
+        timing="lan",
+        roles=[Role("job", resources={"app": {"type": "process", "command": "/bin/sleep 1000"}})],
+    )
     group = Delegation(cluster.lab, "alpha")
     cluster.inside("alpha", group.mount_command())
     cluster.start("alpha")
@@ -20,8 +22,14 @@ def test_only_old_and_empty_groups_of_children_are_removed(make):
     cluster.wait_up_on_best("job", "alpha")
     [used] = group.directory.glob("failoverd.app.*")
     # The last part of the name is the time of the start, in hexadecimal nanoseconds.
-    left, young, foreign = (group.directory / name for name in (
-        "failoverd.standby.29.1", "failoverd.standby.29.7fffffffffffffff", "other.standby.29.1"))
+    left, young, foreign = (
+        group.directory / name
+        for name in (
+            "failoverd.standby.29.1",
+            "failoverd.standby.29.7fffffffffffffff",
+            "other.standby.29.1",
+        )
+    )
     for directory in young, foreign, left:
         directory.mkdir()
     cluster.wait_for(lambda: not left.exists(), "the empty group is removed", 60)

@@ -93,9 +93,9 @@ def test_status_tells_by_its_exit_code(make):
 def test_check_accepts_what_the_daemons_run_with(make):
     cluster = make(roles=[Role("web", VIP)])
     member = cluster.members["alpha"]
-    code, text = member.host.run([
-        paths.FAILOVERD, "check",
-        *member.options("config", "key", "state-dir", "run-dir")])
+    code, text = member.host.run(
+        [paths.FAILOVERD, "check", *member.options("config", "key", "state-dir", "run-dir")]
+    )
     assert code == 0, text
     assert "255" in text or "0.26" in text or "ms" in text, "it prints the worst-case failover time"
 
@@ -104,7 +104,7 @@ def test_a_second_daemon_on_the_same_directories_refuses_to_run(make, calm):
     cluster = make(roles=[Role("web", VIP)]).boot()
     member = cluster.members["alpha"]
     with calm(cluster, seconds=cluster.promise):
-        code, text = member.host.run([
-            paths.FAILOVERD, "run",
-            *member.options("config", "key", "state-dir", "run-dir")])
+        code, text = member.host.run(
+            [paths.FAILOVERD, "run", *member.options("config", "key", "state-dir", "run-dir")]
+        )
         assert code != 0, text

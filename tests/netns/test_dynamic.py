@@ -10,8 +10,13 @@ VIP = "10.77.0.100/24"
 
 
 def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
-    cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s"}).boot()
+    cluster = make(
+        nodes=5,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        settings={"drop_voter_after": "2s"},
+    ).boot()
     cluster.wait_voters(*cluster.nodes)
     with calm(cluster, seconds=0):
         for left in (4, 3):
@@ -28,8 +33,13 @@ def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
 
 @pytest.mark.keys(cluster="drop_voter_after min_voters")
 def test_two_voters_are_the_fewest(make, calm):
-    cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s", "min_voters": 2}).boot()
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        settings={"drop_voter_after": "2s", "min_voters": 2},
+    ).boot()
     cluster.wait_voters(*cluster.nodes)
     with calm(cluster, seconds=2 * cluster.promise):
         cluster.power_off("gamma")
@@ -38,11 +48,18 @@ def test_two_voters_are_the_fewest(make, calm):
 
 
 def test_the_loss_of_a_majority_at_once_takes_no_vote(make):
-    cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s"}).boot()
+    cluster = make(
+        nodes=5,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        settings={"drop_voter_after": "2s"},
+    ).boot()
     for name in cluster.nodes[2:]:
         cluster.power_off(name)
     expect_silence(cluster, 2 * cluster.promise)
     assert cluster.status("alpha").voters == set(cluster.nodes)
-    assert ("to regain quorum, start or reconnect the other voters; if they are lost, see "
-            "`failoverd help force-quorum`") in cluster.status("alpha").json["warnings"]
+    assert (
+        "to regain quorum, start or reconnect the other voters; if they are lost, see "
+        "`failoverd help force-quorum`"
+    ) in cluster.status("alpha").json["warnings"]

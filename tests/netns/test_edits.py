@@ -45,32 +45,53 @@ class Scene:
         (place / "events").touch()
 
     def process(self, name, version=1, **more):
-        return {"type": "process", "command": f"{self.program} run {name} {version}",
-                "stop_timeout": "60s", **more}
+        return {
+            "type": "process",
+            "command": f"{self.program} run {name} {version}",
+            "stop_timeout": "60s",
+            **more,
+        }
 
     def script(self, name, version=1, **more):
-        return {"type": "script", "stop_timeout": "60s", **more,
-                **{key: f"{self.program} {key} {name} {version}"
-                   for key in ("start", "stop", "status")}}
+        return {
+            "type": "script",
+            "stop_timeout": "60s",
+            **more,
+            **{
+                key: f"{self.program} {key} {name} {version}" for key in ("start", "stop", "status")
+            },
+        }
 
     def boot(self, *roles, **more):
         self.cluster = self.make(timing="lan", roles=roles, **more)
         for name in self.cluster.nodes if "ocf:lab" in self.cluster.configuration else []:
-            self.cluster.inside(name, ["sh", "-ec", f"mount -t tmpfs none {AGENTS}; "
-                                       f"install -D -t {AGENTS}/lab {self.program}"])
+            self.cluster.inside(
+                name,
+                [
+                    "sh",
+                    "-ec",
+                    f"mount -t tmpfs none {AGENTS}; install -D -t {AGENTS}/lab {self.program}",
+                ],
+            )
         self.cluster.boot()
-        self.wait(*(f"{(role.nodes or ['alpha'])[0]} {name} start 1"
-                    for role in roles for name, values in role.resources.items()
-                    if "program" in str(values)))
+        self.wait(
+            *(
+                f"{(role.nodes or ['alpha'])[0]} {name} start 1"
+                for role in roles
+                for name, values in role.resources.items()
+                if "program" in str(values)
+            )
+        )
         self.seen = len(self.events())
         return self.cluster
 
     def events(self):
-        return (self.place / "events").read_text().splitlines()[self.seen:]
+        return (self.place / "events").read_text().splitlines()[self.seen :]
 
     def wait(self, *lines):
-        self.cluster.wait_for(lambda: set(lines) <= set(self.events()),
-                              lambda: f"{lines} are among {self.events()}")
+        self.cluster.wait_for(
+            lambda: set(lines) <= set(self.events()), lambda: f"{lines} are among {self.events()}"
+        )
 
     def hold(self, name, what="hold"):
         (self.place / f"{what}-{name}").touch()
@@ -90,8 +111,9 @@ class Scene:
     def stays(self, seconds=None):
         """Nothing happens for longer than a lease and its release."""
         before = self.events()
-        assert self.cluster.holds_for(seconds or self.cluster.promise + 0.5,
-                                      lambda: self.events() == before), self.events()
+        assert self.cluster.holds_for(
+            seconds or self.cluster.promise + 0.5, lambda: self.events() == before
+        ), self.events()
 
 
 @pytest.fixture
@@ -131,8 +153,15 @@ def test_the_first_monitor_after_a_reload_comes_at_the_advised_interval(scene):
 def test_an_agent_is_stopped_with_its_old_parameters(scene):
     if not os.path.isdir(AGENTS):
         pytest.skip("resource-agents is not installed")
-    agent = {"type": "ocf", "agent": "ocf:lab:program", "param.version": 1, "start_timeout": "60s",
-             "stop_timeout": "60s", "status_timeout": "20s", "status_interval": "1s"}
+    agent = {
+        "type": "ocf",
+        "agent": "ocf:lab:program",
+        "param.version": 1,
+        "start_timeout": "60s",
+        "stop_timeout": "60s",
+        "status_timeout": "20s",
+        "status_interval": "1s",
+    }
     scene.boot(Role("web", resources={"data": agent, "app": scene.process("app")}))
     scene.hold("data")
     agent["param.version"] = 2
@@ -141,8 +170,14 @@ def test_an_agent_is_stopped_with_its_old_parameters(scene):
     scene.stays()
     scene.let_go("data")
     scene.wait("alpha app start 1")
-    assert scene.events() == ["alpha app TERM 1", "alpha app end 1", "alpha data stop 1",
-                              "alpha data end 1", "alpha data start 2", "alpha app start 1"]
+    assert scene.events() == [
+        "alpha app TERM 1",
+        "alpha app end 1",
+        "alpha data stop 1",
+        "alpha data end 1",
+        "alpha data start 2",
+        "alpha app start 1",
+    ]
 
 
 def test_a_stop_under_way_keeps_the_time_that_its_agent_advises(scene):
@@ -192,12 +227,22 @@ def rename_role_too(scene, web, mail):
     return ["alpha first TERM 1", "alpha first end 1", "alpha db start 2"]
 
 
-@pytest.mark.parametrize("edit", [pytest.param(remove, marks=pytest.mark.smoke), rename, change,
-                                  change_type, pytest.param(give_away, marks=pytest.mark.ci),
-                                  rename_role_too])
+@pytest.mark.parametrize(
+    "edit",
+    [
+        pytest.param(remove, marks=pytest.mark.smoke),
+        rename,
+        change,
+        change_type,
+        pytest.param(give_away, marks=pytest.mark.ci),
+        rename_role_too,
+    ],
+)
 def test_a_process_gets_its_old_stop_signal_and_its_time(scene, edit):
-    web = Role("web", resources={"first": scene.process("first"),
-                                 "db": scene.process("db", stop_signal="INT")})
+    web = Role(
+        "web",
+        resources={"first": scene.process("first"), "db": scene.process("db", stop_signal="INT")},
+    )
     mail = Role("mail", resources={"mta": scene.process("mta")})
     scene.boot(web, mail)
     scene.hold("db")
@@ -230,8 +275,12 @@ def test_what_needs_an_edited_resource_stops_first_in_every_role(scene):
     scene.stays(0.5)
     scene.let_go("mta")
     scene.wait("alpha job start 1", "alpha mta start 1", "alpha app start 1")
-    assert scene.events()[5:9] == ["alpha mta end 1", "alpha data stop 1", "alpha data end 1",
-                                   "alpha data start 2"]
+    assert scene.events()[5:9] == [
+        "alpha mta end 1",
+        "alpha data stop 1",
+        "alpha data end 1",
+        "alpha data start 2",
+    ]
 
 
 def test_what_is_put_before_a_running_resource_starts_before_it(scene):
@@ -240,16 +289,22 @@ def test_what_is_put_before_a_running_resource_starts_before_it(scene):
     web.resources = {"data": scene.script("data"), **web.resources}
     assert "role web: starts data, restarts db\n" in scene.reload()
     scene.wait("alpha db start 1")
-    assert scene.events() == ["alpha db TERM 1", "alpha db end 1", "alpha data start 1",
-                              "alpha db start 1"]
+    assert scene.events() == [
+        "alpha db TERM 1",
+        "alpha db end 1",
+        "alpha data start 1",
+        "alpha db start 1",
+    ]
 
 
 @pytest.mark.parametrize("loser", ["web", "mail"])
 @pytest.mark.parametrize("is_removed", [False, True], ids=["drops it", "is removed"])
 def test_a_shared_resource_stays_for_the_role_that_keeps_it(scene, loser, is_removed):
-    roles = {name: Role(name, resources={f"{name}-app": scene.process(f"{name}-app")})
-             for name in ("web", "mail")}
-    keeper, = (role for name, role in roles.items() if name != loser)
+    roles = {
+        name: Role(name, resources={f"{name}-app": scene.process(f"{name}-app")})
+        for name in ("web", "mail")
+    }
+    (keeper,) = (role for name, role in roles.items() if name != loser)
     keeper.resources["proxy"] = scene.process("proxy", needs="none")
     roles[loser].others = ["proxy"]
     cluster = scene.boot(*roles.values())
@@ -282,8 +337,10 @@ def test_a_stop_under_way_outlasts_the_next_worker(scene, how):
         daemon = cluster.members["alpha"].daemon
         before = daemon.worker
         daemon.kill_worker()
-        cluster.wait_for(lambda: daemon.worker not in (None, before) and cluster.status("alpha"),
-                         "the next worker answers")
+        cluster.wait_for(
+            lambda: daemon.worker not in (None, before) and cluster.status("alpha"),
+            "the next worker answers",
+        )
 
     stopped = [("db", "TERM")] + [("data", "stop")] * (how != "back")
     for name, begun in stopped:
@@ -293,8 +350,12 @@ def test_a_stop_under_way_outlasts_the_next_worker(scene, how):
         scene.let_go(name)
     scene.wait("alpha db start 1")
     between = ["alpha data stop 1", "alpha data end 1", f"alpha data start {last}"]
-    assert scene.events() == ["alpha db TERM 1", "alpha db end 1", *between * (how != "back"),
-                              "alpha db start 1"]
+    assert scene.events() == [
+        "alpha db TERM 1",
+        "alpha db end 1",
+        *between * (how != "back"),
+        "alpha db start 1",
+    ]
 
 
 def test_a_move_waits_for_what_an_edit_is_stopping(scene):
@@ -308,8 +369,13 @@ def test_a_move_waits_for_what_an_edit_is_stopping(scene):
     scene.stays()
     scene.let_go("db")
     scene.wait("beta data start 1")
-    assert scene.events() == ["alpha db TERM 1", "alpha db end 1", "alpha data stop 1",
-                              "alpha data end 1", "beta data start 1"]
+    assert scene.events() == [
+        "alpha db TERM 1",
+        "alpha db end 1",
+        "alpha data stop 1",
+        "alpha data end 1",
+        "beta data start 1",
+    ]
 
 
 def test_what_an_edit_is_stopping_ends_with_the_lease(scene):
@@ -321,18 +387,22 @@ def test_what_an_edit_is_stopping_ends_with_the_lease(scene):
     scene.wait("alpha db TERM 1")
     cluster.isolate("alpha")
     scene.wait("beta app start 1")
-    assert cluster.members["alpha"].host.run(["pgrep", "-f", "program run d[b]"])[0] != 0, \
+    assert cluster.members["alpha"].host.run(["pgrep", "-f", "program run d[b]"])[0] != 0, (
         "what must never happen: it outlived the lease"
+    )
 
 
 def test_a_removed_role_ends_with_its_hook_after_further_reloads(scene):
     hook = scene.place / "hook"
-    hook.write_text(f'echo "$FAILOVERD_NODE hook $FAILOVERD_EVENT" | grep after-stop '
-                    f'>>{scene.place}/events; true\n')
+    hook.write_text(
+        f'echo "$FAILOVERD_NODE hook $FAILOVERD_EVENT" | grep after-stop '
+        f">>{scene.place}/events; true\n"
+    )
     keys = {"hook": f"/bin/sh {hook}", "hook_timeout": "20s"}
     old = Role("old", resources={"db": scene.process("db")}, **keys)
-    cluster = scene.boot(Role("web", resources={"app": scene.process("app")}), old,
-                         settings={"notify_user": "root"})
+    cluster = scene.boot(
+        Role("web", resources={"app": scene.process("app")}), old, settings={"notify_user": "root"}
+    )
     scene.hold("db")
     cluster.roles[1] = Role("new", nodes=["alpha"], resources={"job": scene.process("job")}, **keys)
     scene.reload("alpha", "beta", "w1")
@@ -341,17 +411,26 @@ def test_a_removed_role_ends_with_its_hook_after_further_reloads(scene):
     scene.reload("alpha", "beta", "w1")
     scene.wait("alpha job end 1", "alpha hook after-stop")
     scene.let_go("db")
-    cluster.wait_for(lambda: scene.events()[-2:] == ["alpha db end 1", "alpha hook after-stop"],
-                     lambda: f"the hook follows the stop: {scene.events()}")
+    cluster.wait_for(
+        lambda: scene.events()[-2:] == ["alpha db end 1", "alpha hook after-stop"],
+        lambda: f"the hook follows the stop: {scene.events()}",
+    )
     assert scene.events().count("alpha db TERM 1") == 1
 
 
 @pytest.mark.ci
 def test_a_database_that_waits_for_its_probe_is_not_up_after_a_reload(scene, make):
-    db = scene.process("db", probe=f"file {scene.place}/answers", probe_interval="100ms",
-                       probe_fall=1, start_timeout="60s")
-    cluster = scene.cluster = make(timing="lan", roles=[
-        Role("web", nodes=["alpha"], resources={"db": db, "app": scene.process("app")})])
+    db = scene.process(
+        "db",
+        probe=f"file {scene.place}/answers",
+        probe_interval="100ms",
+        probe_fall=1,
+        start_timeout="60s",
+    )
+    cluster = scene.cluster = make(
+        timing="lan",
+        roles=[Role("web", nodes=["alpha"], resources={"db": db, "app": scene.process("app")})],
+    )
     cluster.start_all()
     scene.wait("alpha db start 1")
     scene.reload()
@@ -365,8 +444,19 @@ def test_a_database_that_waits_for_its_probe_is_not_up_after_a_reload(scene, mak
 
 def test_a_slow_start_continues_through_a_reload(scene, make):
     scene.hold("data", "slow")
-    cluster = scene.cluster = make(timing="lan", roles=[Role("web", nodes=["alpha"], resources={
-        "data": scene.script("data", start_timeout="60s"), "app": scene.process("app")})])
+    cluster = scene.cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                nodes=["alpha"],
+                resources={
+                    "data": scene.script("data", start_timeout="60s"),
+                    "app": scene.process("app"),
+                },
+            )
+        ],
+    )
     cluster.start_all()
     scene.wait("alpha data start 1")
     scene.reload()
@@ -376,18 +466,26 @@ def test_a_slow_start_continues_through_a_reload(scene, make):
     assert scene.events() == ["alpha data start 1", "alpha app start 1"]
 
 
-@pytest.mark.parametrize("order", [pytest.param("beta w1 alpha", marks=pytest.mark.ci),
-                                   "alpha beta w1"])
+@pytest.mark.parametrize(
+    "order", [pytest.param("beta w1 alpha", marks=pytest.mark.ci), "alpha beta w1"]
+)
 @pytest.mark.parametrize("case", ["its command changes", "a third role has its command"])
 def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, order):
-    web = Role("web", nodes=["alpha", "beta"],
-               resources={"app": scene.process("app"), "db": scene.process("db")})
+    web = Role(
+        "web",
+        nodes=["alpha", "beta"],
+        resources={"app": scene.process("app"), "db": scene.process("db")},
+    )
     mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
     version = 2 if case == "its command changes" else 1
-    third = Role("third", nodes=["gamma"], resources={"twin": {
-        "type": "process", "command": scene.process("db")["command"]}})
-    cluster = scene.make(timing="lan", nodes=3, witnesses=0,
-                         roles=[web, mail] + [third] * (version == 1))
+    third = Role(
+        "third",
+        nodes=["gamma"],
+        resources={"twin": {"type": "process", "command": scene.process("db")["command"]}},
+    )
+    cluster = scene.make(
+        timing="lan", nodes=3, witnesses=0, roles=[web, mail] + [third] * (version == 1)
+    )
     scene.cluster = cluster.boot()
     scene.wait("alpha db start 1", "beta mta start 1")
     scene.hold("db")
@@ -399,8 +497,9 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
         scene.reload(name)
     scene.wait("alpha db TERM 1")
     second = f"beta db start {version}"
-    assert cluster.holds_for(cluster.promise, lambda: second not in scene.events()), \
+    assert cluster.holds_for(cluster.promise, lambda: second not in scene.events()), (
         "what must never happen: it runs on both nodes"
+    )
     assert code == 1 and "reload beta first" in err, err
     scene.let_go("db")
     scene.wait(f"beta db start {version}")
@@ -409,8 +508,11 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
 
 def test_an_address_that_an_edit_is_taking_from_a_node_is_no_stray_there(scene):
     address = {"type": "vip", "address": "10.77.0.100/24", "interface": "eth0"}
-    web = Role("web", nodes=["alpha", "beta"], resources={
-        "data": scene.process("data"), "ip": address, "app": scene.process("app")})
+    web = Role(
+        "web",
+        nodes=["alpha", "beta"],
+        resources={"data": scene.process("data"), "ip": address, "app": scene.process("app")},
+    )
     mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
     cluster = scene.boot(web, mail)
     scene.hold("app")
@@ -426,15 +528,20 @@ def test_an_address_that_an_edit_is_taking_from_a_node_is_no_stray_there(scene):
 
 def test_a_role_whose_new_address_waits_for_another_node_is_not_up(scene):
     address = {"type": "vip", "address": "10.77.0.100/24", "interface": "eth0"}
-    web = Role("web", nodes=["alpha", "beta"],
-               resources={"ip": address, "app": scene.process("app")})
+    web = Role(
+        "web", nodes=["alpha", "beta"], resources={"ip": address, "app": scene.process("app")}
+    )
     mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
     cluster = scene.boot(web, mail)
     mail.resources = {"address": web.resources.pop("ip"), **mail.resources}
     scene.reload("beta")
-    cluster.wait_for(lambda: any("mail is not up on beta: address is starting" in line
-                                 for line in cluster.status("beta").json["problems"]),
-                     "the status says so")
+    cluster.wait_for(
+        lambda: any(
+            "mail is not up on beta: address is starting" in line
+            for line in cluster.status("beta").json["problems"]
+        ),
+        "the status says so",
+    )
     scene.reload("w1", "alpha")
     cluster.wait_log("beta", "resource address: up")
 
@@ -451,8 +558,11 @@ def test_a_role_that_an_edit_has_removed_does_not_hold_up_a_drain(scene):
 
 
 def test_a_resource_can_be_given_to_a_role_on_a_paused_node(scene):
-    web = Role("web", nodes=["alpha", "beta"],
-               resources={"app": scene.process("app"), "db": scene.process("db")})
+    web = Role(
+        "web",
+        nodes=["alpha", "beta"],
+        resources={"app": scene.process("app"), "db": scene.process("db")},
+    )
     mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
     cluster = scene.boot(web, mail)
     cluster.must("beta", "drain", "--keep-roles", "beta")
@@ -481,16 +591,19 @@ def test_a_removed_resource_whose_stop_fails_may_still_run(scene):
     scene.hold("data")
     del web.resources["data"]
     scene.reload("beta", "w1", "alpha")
-    cluster.wait_for(lambda: any(node["may_still_run"]
-                                 for node in cluster.status("w1").role("web")["nodes"]),
-                     "the others know that it may still run", 30)
+    cluster.wait_for(
+        lambda: any(node["may_still_run"] for node in cluster.status("w1").role("web")["nodes"]),
+        "the others know that it may still run",
+        30,
+    )
     assert "beta app start 1" not in scene.events()
     scene.let_go("data")
     scene.wait("alpha data end 1", "beta app start 1")
 
 
-@pytest.mark.parametrize("is_removed", [pytest.param(False, marks=pytest.mark.ci), True],
-                         ids=["listed", "removed"])
+@pytest.mark.parametrize(
+    "is_removed", [pytest.param(False, marks=pytest.mark.ci), True], ids=["listed", "removed"]
+)
 def test_a_slow_stop_of_what_has_no_lease_holds_up_no_other_role(scene, is_removed):
     web = Role("web", resources={"data": scene.script("data")})
     mail = Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")})
@@ -526,9 +639,15 @@ def test_an_edited_resource_that_a_follower_shares_stops_last(scene):
     share_with_follower(scene).resources["db"] = scene.script("db", 2)
     scene.reload()
     scene.wait("alpha job start 1")
-    assert scene.events()[:7] == ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
-                                  "alpha app end 1", "alpha db stop 1", "alpha db end 1",
-                                  "alpha db start 2"]
+    assert scene.events()[:7] == [
+        "alpha job TERM 1",
+        "alpha job end 1",
+        "alpha app TERM 1",
+        "alpha app end 1",
+        "alpha db stop 1",
+        "alpha db end 1",
+        "alpha db start 2",
+    ]
 
 
 def test_a_resource_that_a_follower_shares_outlasts_an_edit_of_what_needs_it(scene):
@@ -553,8 +672,12 @@ def test_a_follower_stops_before_its_leader_when_both_leave_the_file(scene, is_r
     scene.stays(1)
     scene.let_go("job")
     scene.wait("alpha db end 1")
-    assert scene.events()[:4] == ["alpha job TERM 1", "alpha job end 1", "alpha db stop 1",
-                                  "alpha db end 1"]
+    assert scene.events()[:4] == [
+        "alpha job TERM 1",
+        "alpha job end 1",
+        "alpha db stop 1",
+        "alpha db end 1",
+    ]
     if is_renamed:
         cluster.wait_up("batch", seen_by="w1")
 
@@ -564,17 +687,20 @@ def database_and_two_users(scene, how):
     # Without a delay, its dependents may record their start before it does.
     db = {"db": scene.process("db", ready_delay="500ms")}
     users = {name: scene.process(name) for name in ("app", "job")}
-    roles = {"own": [Role("web", resources=db | users)],
-             "follower": [Role("store", resources=db),
-                          Role("web", resources=users, **{"with": "store"})],
-             "shared": [Role("store", resources=db), Role("web", resources=users, others=["db"])]}
+    roles = {
+        "own": [Role("web", resources=db | users)],
+        "follower": [
+            Role("store", resources=db),
+            Role("web", resources=users, **{"with": "store"}),
+        ],
+        "shared": [Role("store", resources=db), Role("web", resources=users, others=["db"])],
+    }
     roles["shared"][1].settings["resources"] = "db, app, job"
     scene.boot(*roles[how])
     return roles[how][-1]
 
 
-USERS_STOP = ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
-                            "alpha app end 1"]
+USERS_STOP = ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1", "alpha app end 1"]
 
 
 @pytest.mark.parametrize("how", ["follower", "shared"])
@@ -632,16 +758,16 @@ def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
     scene.stays(1)
     scene.let_go("job")
     scene.wait(f"{scene.cluster.wait_up('web', seen_by='w1')} job start 1")
-    assert scene.events()[:6] == [*USERS_STOP, "alpha db TERM 1",
-                                  "alpha db end 1"]
+    assert scene.events()[:6] == [*USERS_STOP, "alpha db TERM 1", "alpha db end 1"]
 
 
 def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene):
     web = Role("web", resources={"db": scene.process("db"), "job": scene.process("job")})
     cluster = scene.boot(web)
     scene.hold("db")
-    cluster.roles.append(Role("cron", resources={"job": web.resources.pop("job")},
-                              **{"with": "web"}))
+    cluster.roles.append(
+        Role("cron", resources={"job": web.resources.pop("job")}, **{"with": "web"})
+    )
     web.resources["db"] = scene.process("db", 2)
     scene.reload("w1", "beta", "alpha")
     scene.wait("alpha db TERM 1")
@@ -649,8 +775,12 @@ def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene)
     scene.stays(1)
     scene.let_go("db")
     scene.wait("alpha job start 1", "alpha db start 2")
-    assert scene.events()[:4] == ["alpha job TERM 1", "alpha job end 1", "alpha db TERM 1",
-                                  "alpha db end 1"]
+    assert scene.events()[:4] == [
+        "alpha job TERM 1",
+        "alpha job end 1",
+        "alpha db TERM 1",
+        "alpha db end 1",
+    ]
 
 
 def test_a_follower_waits_for_a_leader_that_the_next_worker_finds_down(scene):
@@ -658,8 +788,14 @@ def test_a_follower_waits_for_a_leader_that_the_next_worker_finds_down(scene):
     cluster = scene.boot(
         Role("store", resources={"data": scene.script("data")}),
         Role("mail", resources={"mta": scene.process("mta")}),
-        Role("web", resources={"app": scene.process("app")}, after="mail", after_timeout="10m",
-             **{"with": "store"}))
+        Role(
+            "web",
+            resources={"app": scene.process("app")},
+            after="mail",
+            after_timeout="10m",
+            **{"with": "store"},
+        ),
+    )
     for role in ("web", "mail"):
         cluster.must("alpha", "stop", role)
     cluster.must("alpha", "start", "web")
@@ -686,8 +822,11 @@ def test_a_follower_waits_for_a_leader_that_the_next_worker_finds_down(scene):
 def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
     first = ["beta", "alpha"] if edit == "with" else ["alpha", "beta"]
     store = Role("store", nodes=first, resources={"db": scene.process("db")})
-    web = Role("web", resources={"app": scene.process("app")},
-               **({"with": "store"} if edit == "nodes of its leader" else {}))
+    web = Role(
+        "web",
+        resources={"app": scene.process("app")},
+        **({"with": "store"} if edit == "nodes of its leader" else {}),
+    )
     cluster = scene.boot(store, web)
     if edit == "nodes of its leader":
         store.nodes = ["beta"]
@@ -695,8 +834,11 @@ def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
         web.settings[edit] = "store"
     cluster.write_configuration()
     plan = "".join(cluster.command("alpha", "reload", "--dry-run", "--force")[1:])
-    assert ("role web: moves away: never on the same node as store" if edit == "never_with" else
-            "role web: stopped: it follows role store") in plan, plan
+    assert (
+        "role web: moves away: never on the same node as store"
+        if edit == "never_with"
+        else "role web: stopped: it follows role store"
+    ) in plan, plan
     scene.reload("w1", "beta", "alpha")
     scene.wait("alpha app end 1", "beta app start 1")
 
@@ -707,5 +849,6 @@ def test_a_removed_role_is_not_reported_as_unowned(scene):
     cluster.roles.remove(mail)
     scene.reload("beta", "w1", "alpha")
     scene.wait("alpha mta end 1")
-    assert cluster.holds_for(2 * cluster.promise + 1,
-                             lambda: "mail: no owner for" not in cluster.log("alpha"))
+    assert cluster.holds_for(
+        2 * cluster.promise + 1, lambda: "mail: no owner for" not in cluster.log("alpha")
+    )

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Every agent of the package resource-agents is known here: an agent that is new has to be tested,
 or to have a reason in agents.py why it cannot be."""
+
 import os
 import re
 import subprocess
@@ -19,9 +20,16 @@ pytestmark = pytest.mark.skipif(not AGENTS.exists(), reason="resource-agents is 
 #: The daemon knows 128 resources, 16 in each role.
 IN_A_FILE, IN_A_ROLE = 112, 16
 
-TESTED = {agent for table in (TABLE, *TABLES.values(), *agents_large.TABLES.values(),
-                              *agents_kernel.TABLES.values())
-          for agent, *_ in table.values()}
+TESTED = {
+    agent
+    for table in (
+        TABLE,
+        *TABLES.values(),
+        *agents_large.TABLES.values(),
+        *agents_kernel.TABLES.values(),
+    )
+    for agent, *_ in table.values()
+}
 TESTED |= {agent for _, agent, *_ in SERVICES}
 #: Always refused: with it in the file, `check` does not go on to the host.
 REFUSED = "ocf:linbit:drbd"
@@ -33,9 +41,14 @@ def installed():
 
 def promotes(agent):
     """Whether its meta-data has the action."""
-    done = subprocess.run([AGENTS / agent, "meta-data"], capture_output=True, text=True,
-                          stdin=subprocess.DEVNULL, check=False,
-                          env={**os.environ, "OCF_ROOT": str(AGENTS.parents[1])})
+    done = subprocess.run(
+        [AGENTS / agent, "meta-data"],
+        capture_output=True,
+        text=True,
+        stdin=subprocess.DEVNULL,
+        check=False,
+        env={**os.environ, "OCF_ROOT": str(AGENTS.parents[1])},
+    )
     return re.search(r"<action\s[^>]*name=[\"']promote[\"']", done.stdout) is not None
 
 
@@ -48,15 +61,20 @@ def configuration(directory, agents):
     """With a resource for each."""
     text = "[cluster]\nname = lab\n"
     for number, (kind, name) in enumerate([("node", "alpha"), ("node", "beta"), ("witness", "w1")]):
-        done = subprocess.run([paths.FAILOVERD, "keygen", "--out", directory / f"{name}.key"],
-                              capture_output=True, text=True, check=True)
+        done = subprocess.run(
+            [paths.FAILOVERD, "keygen", "--out", directory / f"{name}.key"],
+            capture_output=True,
+            text=True,
+            check=True,
+        )
         text += f"[{kind} {name}]\naddress = 127.0.0.{number + 1}\nkey = {done.stdout.strip()}\n"
     for first in range(0, len(agents), IN_A_ROLE):
         numbers = range(first, min(first + IN_A_ROLE, len(agents)))
         text += f"[role r{first}]\nnodes = alpha, beta\nresources = "
         text += ", ".join(f"a{number}" for number in numbers) + "\n"
-        text += "".join(f"[resource a{number}]\ntype = ocf\nagent = {agents[number]}\n"
-                        for number in numbers)
+        text += "".join(
+            f"[resource a{number}]\ntype = ocf\nagent = {agents[number]}\n" for number in numbers
+        )
     return text
 
 
@@ -67,13 +85,21 @@ def test_agents_that_must_be_promoted_are_refused_and_no_others(tmp_path):
         directory = tmp_path / str(first)
         directory.mkdir()
         file = directory / "failoverd.ini"
-        file.write_text(configuration(directory, [*agents[first:first + IN_A_FILE], REFUSED]))
-        done = subprocess.run([paths.FAILOVERD, "check", "--config", file,
-                               "--key", directory / "alpha.key"],
-                              capture_output=True, text=True, check=False)
+        file.write_text(configuration(directory, [*agents[first : first + IN_A_FILE], REFUSED]))
+        done = subprocess.run(
+            [paths.FAILOVERD, "check", "--config", file, "--key", directory / "alpha.key"],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         text = done.stdout + done.stderr
-        refused |= set(re.findall(r"the agent (\S+) runs on several nodes and needs one of them "
-                                  r"promoted", text))
+        refused |= set(
+            re.findall(
+                r"the agent (\S+) runs on several nodes and needs one of them "
+                r"promoted",
+                text,
+            )
+        )
         errors += [line for line in text.splitlines() if "error" in line and "promoted" not in line]
     wanted = [agent for agent in installed() if UNTESTED.get(agent) == PROMOTED]
     assert errors == []

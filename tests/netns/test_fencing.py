@@ -18,16 +18,32 @@ FAKE = pathlib.Path(__file__).parents[1] / "daemon" / "fence" / "fence_fake.py"
 class Plugs:
     """The agents of all nodes, and who pulls for them."""
 
-    def __init__(self, make, place, nodes=2, witnesses=1, settings=None, fence="before-takeover",
-                 early_status="no"):
+    def __init__(
+        self,
+        make,
+        place,
+        nodes=2,
+        witnesses=1,
+        settings=None,
+        fence="before-takeover",
+        early_status="no",
+    ):
         self.place = place
         place.mkdir()
-        sections = {("fence", name): {"agent": AGENT, "timeout": "20s", "place": place,
-                                      "plug": name, "early_status": early_status}
-                    for name in ("alpha", "beta", "gamma", "delta", "epsilon")[:nodes]}
+        sections = {
+            ("fence", name): {
+                "agent": AGENT,
+                "timeout": "20s",
+                "place": place,
+                "plug": name,
+                "early_status": early_status,
+            }
+            for name in ("alpha", "beta", "gamma", "delta", "epsilon")[:nodes]
+        }
         role = Role("web", VIP, fence=fence)
-        self.cluster = make(nodes=nodes, witnesses=witnesses, roles=[role], sections=sections,
-                            settings=settings)
+        self.cluster = make(
+            nodes=nodes, witnesses=witnesses, roles=[role], sections=sections, settings=settings
+        )
         self.cluster.boot()
         self.prober = self.cluster.probe("web")
         self.cluster.wait_log("beta", "the fence agent of alpha reports it on")
@@ -80,8 +96,10 @@ def test_a_machine_that_stands_still_is_switched_off_before_another_answers(plug
     assert off - frozen > lab.cluster.promise
     assert lab.journal() == ["status alpha ", "off alpha ", "status alpha "]
     assert lab.prober.changes() == ["alpha", "beta"]
-    lab.cluster.wait_for(lambda: "alpha fell silent" in (why := lab.why("beta")) and
-                         "; it was fenced\n" in why, lambda: lab.why("beta"))
+    lab.cluster.wait_for(
+        lambda: "alpha fell silent" in (why := lab.why("beta")) and "; it was fenced\n" in why,
+        lambda: lab.why("beta"),
+    )
     capture(lab.cluster, "fencing", "web")
 
 
@@ -106,8 +124,10 @@ def test_an_owner_that_is_found_off_is_replaced_long_before_its_promise_ends(plu
     assert lab.journal() == ["status alpha ", "status alpha "]
     assert lab.prober.changes() == ["alpha", "beta"]
     for member in ("beta", "w1"):
-        lab.cluster.wait_for(lambda: "its fence agent found it powered off" in lab.why(member),
-                             lambda: lab.why(member))
+        lab.cluster.wait_for(
+            lambda: "its fence agent found it powered off" in lab.why(member),
+            lambda: lab.why(member),
+        )
 
 
 def test_a_status_that_hangs_does_not_keep_the_owner_from_being_fenced(plugs):
@@ -125,10 +145,16 @@ def test_a_status_that_hangs_does_not_keep_the_owner_from_being_fenced(plugs):
 def test_a_secret_reaches_the_agent_as_it_stands_in_its_file(make, tmp_path, secret):
     (tmp_path / "secret").touch(0o600)
     (tmp_path / "secret").write_text(secret + "\n")
-    agent = {"agent": FAKE, "place": tmp_path, "behave": "repeat",
-             "password_file": tmp_path / "secret"}
-    cluster = make(roles=[Role("web", VIP, fence="before-takeover")],
-                   sections={("fence", name): agent for name in ("alpha", "beta")})
+    agent = {
+        "agent": FAKE,
+        "place": tmp_path,
+        "behave": "repeat",
+        "password_file": tmp_path / "secret",
+    }
+    cluster = make(
+        roles=[Role("web", VIP, fence="before-takeover")],
+        sections={("fence", name): agent for name in ("alpha", "beta")},
+    )
     cluster.boot().power_off("alpha")
     cluster.wait_up("web", "beta")
     assert f"password [{secret}]\n" in (tmp_path / "journal").read_text()
@@ -146,7 +172,7 @@ def test_a_failed_agent_leaves_the_role_where_it_was(plugs):
     assert any("repair the fence agent" in text for text in status.json["warnings"])
     assert lab.cluster.holds_for(2, lambda: lab.cluster.owner("web", "beta") is None)
 
-    lab.cluster.heal()      # and the owner itself says that it has let go
+    lab.cluster.heal()  # and the owner itself says that it has let go
     lab.cluster.wait_up("web")
     lab.cluster.wait_all_agree()
 
@@ -157,8 +183,10 @@ def test_status_shows_an_agent_that_failed_during_maintenance(plugs):
     lab.cluster.must("beta", "maintenance", "--cluster")
     lab.cluster.power_off("alpha")
     assert lab.cluster.command("beta", "start", "web", "--timeout", "3s")[0] != 0
-    assert any("fencing alpha failed" in text and "cannot log in" in text
-               for text in lab.cluster.status("beta").json["warnings"])
+    assert any(
+        "fencing alpha failed" in text and "cannot log in" in text
+        for text in lab.cluster.status("beta").json["warnings"]
+    )
 
 
 def test_an_owner_that_was_not_fenced_leaves_the_file_only_by_force(plugs):

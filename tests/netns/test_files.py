@@ -37,8 +37,13 @@ def take_over(cluster, *names):
 def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     """Fault 56: the owner is not among the nodes any more, which is no reason for a reboot."""
     file = tmp_path / "said"
-    cluster = make(nodes=3, witnesses=0, timing="lan", settings={"escalate": "reboot"},
-                   roles=[Role("web", WEB, resources={"app": worker(file)})])
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        settings={"escalate": "reboot"},
+        roles=[Role("web", WEB, resources={"app": worker(file)})],
+    )
     # A reboot in a PID namespace ends that namespace, and nothing else.
     for member in cluster.members.values():
         _, told = member.host.run(["readlink", "/proc/self/ns/pid"])
@@ -50,8 +55,10 @@ def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     take_over(cluster, "alpha")
     cluster.wait_up("web", after="alpha")
     cluster.wait_log("alpha", "no longer lets this node own it", since)
-    cluster.wait_for(lambda: said(file) == ["started", "stopped", "started"],
-                     lambda: f"stopped here and started there: {said(file)}")
+    cluster.wait_for(
+        lambda: said(file) == ["started", "stopped", "started"],
+        lambda: f"stopped here and started there: {said(file)}",
+    )
     take_over(cluster, "beta", "gamma")
     cluster.wait_up("web", after="alpha")
     cluster.wait_all_agree()
@@ -104,8 +111,10 @@ def test_an_address_that_moves_to_another_role_is_never_up_twice(make):
     cluster.wait_log("beta", "may still be up in another role", since)
     assert list(cluster.watch.standing("10.77.0.102")) == ["alpha"]
     take_over(cluster, "alpha", "w1")
-    cluster.wait_for(lambda: list(cluster.watch.standing("10.77.0.102")) == ["beta"],
-                     "the address is in its new role")
+    cluster.wait_for(
+        lambda: list(cluster.watch.standing("10.77.0.102")) == ["beta"],
+        "the address is in its new role",
+    )
     assert cluster.watch.overlaps("10.77.0.102") == []
     assert cluster.status("beta").epoch("mail") == epoch, "nothing else was moved"
 
@@ -121,8 +130,10 @@ def test_a_role_that_gets_only_new_nodes_is_not_stopped_before_one_can_take_it(m
     cluster.wait_log("alpha", "beta has a different configuration", 0)
     assert list(cluster.watch.standing(cluster.roles[0].address)) == ["alpha"]
     take_over(cluster, "alpha")
-    cluster.wait_for(lambda: list(cluster.watch.standing(cluster.roles[0].address)) == ["beta"],
-                     "the address is on its new node")
+    cluster.wait_for(
+        lambda: list(cluster.watch.standing(cluster.roles[0].address)) == ["beta"],
+        "the address is on its new node",
+    )
     assert cluster.watch.overlaps(cluster.roles[0].address) == []
 
 

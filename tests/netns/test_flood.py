@@ -36,8 +36,11 @@ def attacked(make, request):
 
 def udp(pid):
     """What the kernel has counted on the host of this process."""
-    names, numbers = (line.split()[1:] for line in Path(f"/proc/{pid}/net/snmp").read_text()
-                      .splitlines() if line.startswith("Udp:"))
+    names, numbers = (
+        line.split()[1:]
+        for line in Path(f"/proc/{pid}/net/snmp").read_text().splitlines()
+        if line.startswith("Udp:")
+    )
     return dict(zip(names, map(int, numbers)))
 
 
@@ -50,19 +53,25 @@ def arrived(pid):
 @pytest.fixture
 def reached(request, capsys):
     """`reached(WANTED, ASIDE, what=RATE...)` prints rates; a measurement needs each in full."""
+
     def judge(wanted, aside, **rates):
         told = ", ".join(f"{rate:.0f} a second {what}" for what, rate in rates.items())
         with capsys.disabled():
             print(f"\n{request.node.name}, {SECONDS} s: {told}; {aside}")
         assert not IS_MEASUREMENT or min(rates.values()) >= wanted, told
+
     return judge
 
 
 @pytest.mark.alone
-@pytest.mark.parametrize("sources, target", [
-    pytest.param(("beta",), "alpha", id="one"),
-    pytest.param(("beta", "w1"), "alpha", id="all"),
-    pytest.param(("alpha", "beta"), "w1", id="all-at-the-witness")])
+@pytest.mark.parametrize(
+    "sources, target",
+    [
+        pytest.param(("beta",), "alpha", id="one"),
+        pytest.param(("beta", "w1"), "alpha", id="all"),
+        pytest.param(("alpha", "beta"), "w1", id="all-at-the-witness"),
+    ],
+)
 @pytest.mark.parametrize("attacked", ["lan", "fast"], indirect=True)
 def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, reached, sources, target):
     """Fault 60: with the right start, cluster and address, and wrong tags, all at one member. Its
@@ -72,17 +81,29 @@ def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, reached, 
     page, worker = one_datagram(cluster, "beta", target), cluster.members[target].daemon.worker
     since, before = boottime(), arrived(worker)
     with calm(cluster, seconds=1):
-        program = attacker.start("flood", [
-            tool("flood"), int(RATE * SURPLUS), SECONDS, f"segments:{page}",
-            ",".join(address[name] for name in sources), f"{address[target]}:{PORT}"])
+        program = attacker.start(
+            "flood",
+            [
+                tool("flood"),
+                int(RATE * SURPLUS),
+                SECONDS,
+                f"segments:{page}",
+                ",".join(address[name] for name in sources),
+                f"{address[target]}:{PORT}",
+            ],
+        )
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
         end, after = boottime(), arrived(worker)
-    usual = (arrived(worker) - after) / (boottime() - end)    # of clients and members
+    usual = (arrived(worker) - after) / (boottime() - end)  # of clients and members
     count = after - before - usual * (end - since)
     flood, refused = json.loads(program.text()), cluster.status(target).refused("bad-tag")
-    reached(RATE, f"{target} has checked and refused {refused}", sent=flood["per_second"],
-            arrived=count / flood["seconds"])
+    reached(
+        RATE,
+        f"{target} has checked and refused {refused}",
+        sent=flood["per_second"],
+        arrived=count / flood["seconds"],
+    )
     assert flood["sent"] > 0.5 * RATE * SECONDS
     assert refused > 0
     assert cluster.said_anywhere("lease expired", since) == []
@@ -107,8 +128,7 @@ def flood_the_owner_alone(cluster, processors):
 def test_a_member_that_floods_ends_no_lease_of_others(make, calm, reached, timing):
     """Fault 60: with its own key, and each page asks for another vote: none is a renewal, so
     each that is let in costs a node a signature."""
-    cluster = make(nodes=3, timing=timing,
-                   roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()
+    cluster = make(nodes=3, timing=timing, roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()
     since = boottime()
     with calm(cluster, seconds=SECONDS):
         processors = sorted(os.sched_getaffinity(0))
@@ -123,12 +143,14 @@ def test_a_member_that_floods_ends_no_lease_of_others(make, calm, reached, timin
         begin, before = boottime(), udp(thief)["OutDatagrams"]
     sent = (udp(thief)["OutDatagrams"] - before) / victims / (boottime() - begin)
     refused = cluster.status("alpha").refused("too-many")
-    reached(SIGNED_RATE, f"to each of {victims}; alpha has refused {refused} as too many",
-            sent=sent)
+    reached(
+        SIGNED_RATE, f"to each of {victims}; alpha has refused {refused} as too many", sent=sent
+    )
     assert refused > 0.2 * SIGNED_RATE * SECONDS
     for name in ("alpha", "beta", "w1"):
-        assert [line for line in cluster.said_anywhere("lease expired", since)
-                if line.startswith(name)] == []
+        assert [
+            line for line in cluster.said_anywhere("lease expired", since) if line.startswith(name)
+        ] == []
         # What it may cause at once, and then one line a second.
         assert len(cluster.members[name].daemon.said("gamma", since)) < 300 + 2 * SECONDS
     cluster.wait_log("alpha", "datagrams from gamma refused: too-many (", timeout=30)

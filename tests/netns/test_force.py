@@ -13,8 +13,11 @@ TOLD = {"quorum-forced", "forced-quorum-open", "force-contested", "voters-change
 
 def story(cluster, name):
     """What the journal of a member says about voters, without user and time."""
-    return [re.sub(r"\d+ at \d{4}-[\d-]+T[\d:]+Z", "U at TIME", entry["text"])
-            for entry in cluster.journal(name) if entry["event"] in TOLD]
+    return [
+        re.sub(r"\d+ at \d{4}-[\d-]+T[\d:]+Z", "U at TIME", entry["text"])
+        for entry in cluster.journal(name)
+        if entry["event"] in TOLD
+    ]
 
 
 def force(cluster, name, voters, *words):
@@ -22,8 +25,10 @@ def force(cluster, name, voters, *words):
 
 
 def wait_silent(cluster, seen_by, *names):
-    cluster.wait_for(lambda: all(cluster.status(seen_by).member(name)["state"] == "silent"
-                                 for name in names), f"{seen_by} misses {names}")
+    cluster.wait_for(
+        lambda: all(cluster.status(seen_by).member(name)["state"] == "silent" for name in names),
+        f"{seen_by} misses {names}",
+    )
 
 
 @pytest.mark.ci
@@ -42,7 +47,9 @@ def test_a_minority_is_forced_and_the_others_return(make, calm):
     assert code == 1 and "beta is not reachable" in err, err
     code, plan, err = force(cluster, "gamma", "gamma")
     assert code == 1 and "--others-are-off" in err, err
-    assert plan == """\
+    assert (
+        plan
+        == """\
 The voters will be: gamma
 This is not safe by itself: the others may be a majority, or hold a role without one.
 These must be off now, and start again with `failoverd run --join`: alpha, beta
@@ -50,6 +57,7 @@ Guaranteed: no role has two owners, if that is so.
 Not guaranteed: anything, while one of them runs that was not started that way.
 In any case, commands that the new voters do not know of are lost.
 """
+    )
     assert force(cluster, "gamma", "gamma", "--others-are-off", "--dry-run") == (0, plan, "")
     assert cluster.status("gamma").json["generation"]["forced"] == 0
 
@@ -59,7 +67,7 @@ In any case, commands that the new voters do not know of are lost.
     cluster.probe("web").wait_owner("gamma")
     cluster.wait_up("web", "gamma")
     assert cluster.status("gamma").epoch("web") > epoch
-    with calm(cluster, seconds=2 * cluster.promise):     # two of three, and they hear each other
+    with calm(cluster, seconds=2 * cluster.promise):  # two of three, and they hear each other
         cluster.isolate("gamma")
         for name in ("alpha", "beta"):
             cluster.power_on(name, start=False)
@@ -69,25 +77,36 @@ In any case, commands that the new voters do not know of are lost.
         cluster.heal()
         cluster.wait_voters(*cluster.nodes)
     forced = "quorum was forced on gamma, with the others declared off: user U at TIME: fire"
-    stories = [[forced,
-                "the forced quorum is open: all its voters were heard, and their earlier promises "
-                "are over",
-                f"generation 1: {first} has a vote; a majority is 2 of 2",
-                f"generation 2: {second} has a vote; a majority is 2 of 3"]
-               for first, second in (("alpha", "beta"), ("beta", "alpha"))]
+    stories = [
+        [
+            forced,
+            "the forced quorum is open: all its voters were heard, and their earlier promises "
+            "are over",
+            f"generation 1: {first} has a vote; a majority is 2 of 2",
+            f"generation 2: {second} has a vote; a majority is 2 of 3",
+        ]
+        for first, second in (("alpha", "beta"), ("beta", "alpha"))
+    ]
     cluster.wait_for(lambda: story(cluster, "gamma") in stories, lambda: story(cluster, "gamma"))
     for name in ("alpha", "beta"):
         assert story(cluster, name)[0] == forced
-    assert re.search(r"^generation 2, forced: alpha, beta, gamma\nlast forced on gamma by user \d+ "
-                     r"at \S+: fire$", cluster.command("alpha", "quorum")[1], re.M)
+    assert re.search(
+        r"^generation 2, forced: alpha, beta, gamma\nlast forced on gamma by user \d+ "
+        r"at \S+: fire$",
+        cluster.command("alpha", "quorum")[1],
+        re.M,
+    )
 
 
 def force_alone(cluster, name):
     """Returns the epoch at which it then owns the role."""
-    cluster.wait_for(lambda: (status := cluster.status(name)) and status.heard() <= {name},
-                     f"{name} is alone")
-    cluster.wait_for(lambda: force(cluster, name, name, "--others-are-off", "--dry-run")[0] == 0,
-                     "the others count as off")
+    cluster.wait_for(
+        lambda: (status := cluster.status(name)) and status.heard() <= {name}, f"{name} is alone"
+    )
+    cluster.wait_for(
+        lambda: force(cluster, name, name, "--others-are-off", "--dry-run")[0] == 0,
+        "the others count as off",
+    )
     code, out, err = force(cluster, name, name, "--others-are-off")
     assert code == 0, out + err
     cluster.wait_up("web", name)

@@ -32,8 +32,10 @@ while read -r order <&3; do
 done
 """
 START = "echo start >orders; until test -e pid; do sleep 0.02; done"
-STOP = ("test -e pid || exit 0; test -e stuck && exit 1; sleep $(cat takes); "
-        "echo stop >orders; while test -e pid; do sleep 0.02; done")
+STOP = (
+    "test -e pid || exit 0; test -e stuck && exit 1; sleep $(cat takes); "
+    "echo stop >orders; while test -e pid; do sleep 0.02; done"
+)
 STATUS = "test -e pid"
 PROBLEM = "web may still run on alpha"
 #: Of a stop that does not fit into `release`, in seconds: long enough for every member to be asked.
@@ -48,8 +50,10 @@ class Ledger:
     def __init__(self, make, directory, timing="lan"):
         self.directory = directory
         shutil.copy("/bin/sleep", directory / "ledgerd")
-        commands = {name: f"/bin/sh -c 'cd {directory}/$(uname -n) || exit 1; {text}'"
-                    for name, text in (("start", START), ("stop", STOP), ("status", STATUS))}
+        commands = {
+            name: f"/bin/sh -c 'cd {directory}/$(uname -n) || exit 1; {text}'"
+            for name, text in (("start", START), ("stop", STOP), ("status", STATUS))
+        }
         app = {"type": "script", "status_timeout": "10s", "stop_timeout": "30s", **commands}
         self.cluster = make(timing=timing, roles=[Role("web", resources={"app": app})])
         self.supervisors = {name: self._supervise(name) for name in self.cluster.nodes}
@@ -60,7 +64,8 @@ class Ledger:
         place.mkdir()
         (place / "takes").write_text("0")
         return self.cluster.members[name].host.start(
-            f"supervisor of {name}", ["/bin/sh", "-c", SUPERVISOR, "sh", place])
+            f"supervisor of {name}", ["/bin/sh", "-c", SUPERVISOR, "sh", place]
+        )
 
     def takes(self, name, seconds):
         """How long its stop takes from now on."""
@@ -89,8 +94,11 @@ class Ledger:
 
     def check_released(self):
         """alpha never says that the role is released while its service runs."""
-        released = [line for life in self.cluster.members["alpha"].lives
-                    for line in life.said("released epoch")]
+        released = [
+            line
+            for life in self.cluster.members["alpha"].lives
+            for line in life.said("released epoch")
+        ]
         if released and self.runs("alpha"):
             pytest.fail(f"the service runs, and: {released[0]}")
 
@@ -120,10 +128,13 @@ class Ledger:
 
     def wait_well(self):
         """Until it runs in one place, and every member is content."""
+
         def is_well():
             assert len(self.where()) < 2 or "alpha" in self.where()
             return self.where() == [self.cluster.owner("web")] and all(
-                self.is_healthy(member) for member in self.cluster.members)
+                self.is_healthy(member) for member in self.cluster.members
+            )
+
         self.cluster.wait_for(is_well, "all is well", PATIENCE)
         assert self.cluster.holds_for(self.cluster.promise, is_well)
 
@@ -131,8 +142,12 @@ class Ledger:
         """alpha has said that it released the role once, and not before its service was down."""
         # By the times in the lines: on a busy machine they reach the test in any order.
         down = [text.split()[1] for _, text in self.supervisors["alpha"].lines if "down" in text]
-        said = [text.split()[0] for life in self.cluster.members["alpha"].lives
-                for _, text in life.lines if "released epoch" in text]
+        said = [
+            text.split()[0]
+            for life in self.cluster.members["alpha"].lives
+            for _, text in life.lines
+            if "released epoch" in text
+        ]
         assert len(down) == 1 and len(said) == 1 and said[0] >= down[0]
         assert self.cluster.said_anywhere("may still run here")[0].startswith("alpha: ")
 
@@ -164,7 +179,7 @@ def test_a_service_whose_daemon_was_stopped_is_stopped_when_it_goes_on(ledger):
     daemon.stop_both()
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.pass_time(12 - cluster.promise)
-    daemon.deaths_caused += 1       # the guard may find that its worker has not moved
+    daemon.deaths_caused += 1  # the guard may find that its worker has not moved
     daemon.cont_both()
     ledger.wait_told()
     ledger.stays_told()
@@ -191,8 +206,12 @@ def test_a_stop_that_takes_longer_than_half_of_release_is_a_warning(ledger):
     cluster = ledger.cluster
 
     def rows():
-        return [line for line in cluster.command("alpha", "check")[1].splitlines()
-                if "app stop time:" in line]
+        return [
+            line
+            for line in cluster.command("alpha", "check")[1].splitlines()
+            if "app stop time:" in line
+        ]
+
     assert rows()[0].startswith("ok ") and "not measured" in rows()[0]
     ledger.takes("alpha", 0.6 * cluster.release)
     cluster.must("w1", "move", "web", "beta", "--wait")
@@ -204,8 +223,12 @@ def test_a_stop_that_takes_longer_than_half_of_release_is_a_warning(ledger):
     assert "at most" in cluster.must("alpha", "status", "web")
     before = cluster.members["alpha"].daemon.worker
     cluster.members["alpha"].daemon.kill_worker()
-    cluster.wait_for(lambda: cluster.members["alpha"].daemon.worker not in (None, before)
-                     and cluster.status("alpha"), "another worker answers")
+    cluster.wait_for(
+        lambda: (
+            cluster.members["alpha"].daemon.worker not in (None, before) and cluster.status("alpha")
+        ),
+        "another worker answers",
+    )
     assert cluster.status("alpha").resource("app")["stop_longest_ms"] == measured
 
 
@@ -218,6 +241,7 @@ def test_a_role_that_cannot_be_stopped_is_a_problem_on_every_member(ledger):
     def is_told(member):
         code, out, _ = cluster.command(member, "status")
         return code == 3 and PROBLEM in out
+
     for member in cluster.members:
         cluster.wait_for(lambda m=member: is_told(m), f"{member} tells it", PATIENCE)
     assert cluster.holds_for(2 * cluster.promise, lambda: all(map(is_told, cluster.members)))
@@ -248,8 +272,9 @@ def test_what_may_still_run_is_told_and_stopped_by_the_next_worker(stuck):
     cluster = stuck.cluster
     before = cluster.members["alpha"].daemon.worker
     cluster.members["alpha"].daemon.kill_worker()
-    cluster.wait_for(lambda: cluster.members["alpha"].daemon.worker not in (None, before),
-                     "another worker")
+    cluster.wait_for(
+        lambda: cluster.members["alpha"].daemon.worker not in (None, before), "another worker"
+    )
     cluster.wait_for(lambda: cluster.status("alpha"), "it answers")
     for member in cluster.members:
         assert stuck.is_told(member), member
@@ -318,8 +343,13 @@ def test_a_reload_does_not_turn_a_failed_stop_into_a_release(make):
     def since_reload():
         return cluster.log("alpha").partition("joined as incarnation 2")[2]
 
-    cluster.wait_for(lambda: "resource app: may still run here" in since_reload()
-                     or "resource app: down" in since_reload(), since_reload)
+    cluster.wait_for(
+        lambda: (
+            "resource app: may still run here" in since_reload()
+            or "resource app: down" in since_reload()
+        ),
+        since_reload,
+    )
     assert "resource app: down" not in since_reload()
     assert PROBLEM in cluster.command("w1", "status")[1]
 
@@ -395,6 +425,7 @@ def test_a_process_that_no_signal_ends_may_still_run_too(make, tmp_path):
     def asks(member):
         code, out, _ = cluster.command(member, "status")
         return code == 3 and PROBLEM in out
+
     pid = cluster.status("alpha").process("app")
     with stalling(cluster, "alpha", places["alpha"]):
         cluster.isolate("alpha")
@@ -405,7 +436,10 @@ def test_a_process_that_no_signal_ends_may_still_run_too(make, tmp_path):
             cluster.wait_for(lambda m=member: asks(m), f"{member} tells it", PATIENCE)
         assert not cluster.said_anywhere("released epoch")
         assert cluster.members["alpha"].host.run(["kill", "-0", str(pid)])[0] == 0
-    cluster.wait_for(lambda: all(cluster.command(member, "status")[0] == 0
-                                 for member in cluster.members), "all is well", PATIENCE)
+    cluster.wait_for(
+        lambda: all(cluster.command(member, "status")[0] == 0 for member in cluster.members),
+        "all is well",
+        PATIENCE,
+    )
     assert cluster.members["alpha"].host.run(["kill", "-0", str(pid)])[0] != 0
     assert cluster.owner("web") == "beta"

@@ -41,8 +41,14 @@ def reload(cluster, *names):
 
 
 def force(cluster, name, *voters):
-    words = ["force-quorum", "--voters", ",".join(voters or [name]), "--reason", "test",
-             "--others-are-off"]
+    words = [
+        "force-quorum",
+        "--voters",
+        ",".join(voters or [name]),
+        "--reason",
+        "test",
+        "--others-are-off",
+    ]
     cluster.wait_for(lambda: cluster.command(name, *words, "--dry-run")[0] == 0, "it can be forced")
     cluster.must(name, *words)
 
@@ -50,6 +56,7 @@ def force(cluster, name, *voters):
 def wait_status(cluster, name, text):
     def screen():
         return " ".join(cluster.command(name, "status")[1].split())
+
     cluster.wait_for(lambda: text in screen(), lambda: f"{name} says '{text}' in: {screen()}")
 
 
@@ -60,8 +67,10 @@ def cluster_id(cluster, name):
 def own_nothing(cluster, *names):
     """Watches for as long as these members would need to found a cluster and start the role."""
     cluster.wait_for(lambda: all(map(cluster.status, names)), "they run")
-    return cluster.holds_for(cluster.promise + 10 * cluster.heartbeat + 1, lambda: not any(
-        cluster.status(name).owner("web") in names for name in names))
+    return cluster.holds_for(
+        cluster.promise + 10 * cluster.heartbeat + 1,
+        lambda: not any(cluster.status(name).owner("web") in names for name in names),
+    )
 
 
 @pytest.mark.ci
@@ -232,6 +241,7 @@ def test_new_nodes_found_no_cluster_on_the_store_of_one_that_runs(make, tmp_path
 
     assert own_nothing(cluster, "gamma", "delta")
     wait_status(cluster, "gamma", "share: its store holds the votes of a cluster")
-    code, out, _ = cluster.command("gamma", "force-quorum", "--voters", "gamma,delta",
-                                   "--reason", "test")
+    code, out, _ = cluster.command(
+        "gamma", "force-quorum", "--voters", "gamma,delta", "--reason", "test"
+    )
     assert code == 1 and "every other host that uses share" in out, out

@@ -48,9 +48,18 @@ class Site:
         writer = cluster.lab.directory / "writer.py"
         writer.write_text(WRITER)
         self.address = address = getattr(cluster.switch.ports["database"][0], family)
-        cluster.roles.append(Role("job", resources={"app": {
-            "type": "process", "command": f"{sys.executable} {writer} {address} {pause_s}",
-            **keys}}))
+        cluster.roles.append(
+            Role(
+                "job",
+                resources={
+                    "app": {
+                        "type": "process",
+                        "command": f"{sys.executable} {writer} {address} {pause_s}",
+                        **keys,
+                    }
+                },
+            )
+        )
         cluster.write_configuration()
         group = Delegation(cluster.lab, "alpha")
         cluster.inside("alpha", group.mount_command())
@@ -66,8 +75,11 @@ class Site:
 
     def writes(self, node):
         """When it wrote each line that has arrived."""
-        return [float(line.split()[1]) for line in self.database.text().splitlines()
-                if line.startswith(node)]
+        return [
+            float(line.split()[1])
+            for line in self.database.text().splitlines()
+            if line.startswith(node)
+        ]
 
     def last_write(self, node):
         return max(self.writes(node), default=0)

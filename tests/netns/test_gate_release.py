@@ -15,8 +15,9 @@ RELEASE_S = 2
 
 
 def boot(make):
-    cluster = make(settings={"release": f"{RELEASE_S}s"},
-                   roles=[Role("web", VIP, release_mode="gate")]).boot()
+    cluster = make(
+        settings={"release": f"{RELEASE_S}s"}, roles=[Role("web", VIP, release_mode="gate")]
+    ).boot()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
     return cluster
@@ -56,8 +57,9 @@ def test_a_role_that_gains_a_program_by_a_reload_gets_the_whole_release(make):
     epoch = cluster.status("alpha").epoch("web")
     assert promised_s(cluster) <= cluster.gated_promise()
 
-    cluster.roles[:] = [Role("web", VIP, resources={
-        "app": {"type": "process", "command": "/bin/sleep 1000"}})]
+    cluster.roles[:] = [
+        Role("web", VIP, resources={"app": {"type": "process", "command": "/bin/sleep 1000"}})
+    ]
     cluster.write_configuration()
     cluster.must("alpha", "reload")
     cluster.wait_for(lambda: "sleep" in cluster.alive("alpha"), "the program runs")
@@ -84,10 +86,16 @@ def test_a_scenario_has_the_short_promise(make, tmp_path):
     cluster = boot(make)
     cluster.end_daemon("alpha", signal.SIGTERM)
     files = recordings.files_of([cluster.members["alpha"].directory / "state"])
-    written = subprocess.run([paths.BUILD / "tests/recorded/to_scenario", *files],
-                             capture_output=True, text=True, check=True).stdout
+    written = subprocess.run(
+        [paths.BUILD / "tests/recorded/to_scenario", *files],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
 
     scenario = tmp_path / "incident.txt"
-    scenario.write_text(written.partition("\nsettle\n")[0] + "\nsettle\n\ncrash n1 power\n\n"
-                        f"until owner r1 n2 within {RELEASE_S}s\n")
+    scenario.write_text(
+        written.partition("\nsettle\n")[0] + "\nsettle\n\ncrash n1 power\n\n"
+        f"until owner r1 n2 within {RELEASE_S}s\n"
+    )
     subprocess.run([paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario], check=True)

@@ -70,8 +70,10 @@ def test_a_killed_worker_of_the_owner_is_not_noticed(cluster, tmp_path):
 
 
 def packet_sockets(pid):
-    inodes = {f"socket:[{line.split()[-1]}]"
-              for line in Path(f"/proc/{pid}/net/packet").read_text().splitlines()[1:]}
+    inodes = {
+        f"socket:[{line.split()[-1]}]"
+        for line in Path(f"/proc/{pid}/net/packet").read_text().splitlines()[1:]
+    }
     found = []
     for descriptor in Path(f"/proc/{pid}/fd").iterdir():
         with contextlib.suppress(FileNotFoundError):
@@ -200,9 +202,18 @@ def test_the_guard_releases_when_no_worker_can_hand_over(make):
 def role_with_script(tmp_path):
     """It runs on a node while the file of that name exists."""
     file = f"{tmp_path}/$FAILOVERD_NODE"
-    return Role("web", VIP, resources={"app": {
-        "type": "script", "user": "root", "start": f"/bin/sh -c 'touch {file}'",
-        "stop": f"/bin/sh -c 'rm -f {file}'"}})
+    return Role(
+        "web",
+        VIP,
+        resources={
+            "app": {
+                "type": "script",
+                "user": "root",
+                "start": f"/bin/sh -c 'touch {file}'",
+                "stop": f"/bin/sh -c 'rm -f {file}'",
+            }
+        },
+    )
 
 
 @pytest.mark.ci
@@ -228,7 +239,7 @@ def test_a_script_is_stopped_in_time_although_the_worker_hangs(make, tmp_path):
     assert (tmp_path / "alpha").exists()
     daemon.deaths_caused += 1
     daemon.stop_worker()
-    cluster.isolate("alpha")    # or its next worker may win the election
+    cluster.isolate("alpha")  # or its next worker may win the election
     cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
     assert not (tmp_path / "alpha").exists()
 
@@ -242,8 +253,9 @@ def test_a_hung_worker_is_replaced_as_soon_as_a_stop_command_is_due(make, tmp_pa
     daemon.deaths_caused += 1
     daemon.stop_worker()
     cluster.isolate("alpha")
-    cluster.wait_for(lambda: not (tmp_path / "alpha").exists(), "the script is stopped",
-                     cluster.lease + 5)
+    cluster.wait_for(
+        lambda: not (tmp_path / "alpha").exists(), "the script is stopped", cluster.lease + 5
+    )
     assert daemon.said("stop commands are due")
 
 
@@ -254,17 +266,34 @@ def break_worker(cluster):
     alpha.daemon.kill_worker()
 
 
-@pytest.mark.parametrize("wait", ["until test ! -e {0}; do sleep 0.05; done", "test ! -e {0}"],
-                         ids=["hangs", "fails"])
+@pytest.mark.parametrize(
+    "wait", ["until test ! -e {0}; do sleep 0.05; done", "test ! -e {0}"], ids=["hangs", "fails"]
+)
 def test_without_a_worker_a_stop_that_needs_another_holds_nothing_up(make, tmp_path, wait):
     """As a file system is busy until its database is down. It comes first by name."""
+
     def script(name, before=":"):
         file = f"{tmp_path}/{name}.$FAILOVERD_NODE"
-        return {"type": "script", "user": "root", "start": f"/bin/sh -c 'touch {file}'",
-                "stop": f"/bin/sh -c '{before} && sleep 0.1 && rm -f {file}'"}
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={
-        "fs": script("fs", wait.format(f"{tmp_path}/postgres.$FAILOVERD_NODE")),
-        "postgres": script("postgres")})]).boot()
+        return {
+            "type": "script",
+            "user": "root",
+            "start": f"/bin/sh -c 'touch {file}'",
+            "stop": f"/bin/sh -c '{before} && sleep 0.1 && rm -f {file}'",
+        }
+
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "fs": script("fs", wait.format(f"{tmp_path}/postgres.$FAILOVERD_NODE")),
+                    "postgres": script("postgres"),
+                },
+            )
+        ],
+    ).boot()
     break_worker(cluster)
     cluster.wait_for((tmp_path / "fs.beta").exists, "beta starts it")
     assert not list(tmp_path.glob("*.alpha"))
@@ -273,8 +302,9 @@ def test_without_a_worker_a_stop_that_needs_another_holds_nothing_up(make, tmp_p
 @pytest.mark.parametrize("when", ["shutdown", "cleanup"])
 def test_a_stop_is_repeated_if_the_process_that_ran_it_is_killed(make, tmp_path, when):
     role = role_with_script(tmp_path)
-    role.resources["app"]["stop"] = (f"/bin/sh -c 'mkdir {tmp_path}/asked && sleep 1000; "
-                                     f"rm -f {tmp_path}/$FAILOVERD_NODE'")
+    role.resources["app"]["stop"] = (
+        f"/bin/sh -c 'mkdir {tmp_path}/asked && sleep 1000; rm -f {tmp_path}/$FAILOVERD_NODE'"
+    )
     cluster = make(timing="lan", roles=[role]).boot()
     daemon = cluster.members["alpha"].daemon
     daemon.deaths_caused = math.inf
@@ -293,7 +323,8 @@ def role_with_stop_that_waits(tmp_path):
     role = role_with_script(tmp_path)
     role.resources["app"]["stop"] = (
         f"/bin/sh -c 'touch {tmp_path}/asked; until test -e {tmp_path}/go; do sleep 0.05; done; "
-        f"rm -f {tmp_path}/$FAILOVERD_NODE'")
+        f"rm -f {tmp_path}/$FAILOVERD_NODE'"
+    )
     return role
 
 
@@ -346,9 +377,10 @@ def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, 
     daemon.stop_worker()
 
     def has_ended():
-        with contextlib.suppress(LabError):     # the guard is gone
+        with contextlib.suppress(LabError):  # the guard is gone
             daemon.kill_guard(signal.SIGTERM)
         return not daemon.is_running()
+
     cluster.wait_for(has_ended, "the daemon ends")
     (tmp_path / "go").touch()
     assert daemon.said("guard: the cleanup was killed by signal 9")

@@ -12,9 +12,12 @@ from lab import NO_GATE, Role, boottime
 from lab.groups import Delegation
 from lab.manual import Manual
 
-BACKENDS = {"tcp4": ("ipv4", ""), "tcp6": ("ipv6", ""),
-            "http4": ("ipv4", "option httpchk GET /health"),
-            "http6": ("ipv6", "option httpchk HEAD /")}
+BACKENDS = {
+    "tcp4": ("ipv4", ""),
+    "tcp6": ("ipv6", ""),
+    "http4": ("ipv4", "option httpchk GET /health"),
+    "http6": ("ipv6", "option httpchk HEAD /"),
+}
 FIND_PROCESS = ["pgrep", "-f", "health-port serve"]
 #: Prints "open", or the error of one connection.
 CONNECT = """import socket, sys
@@ -37,11 +40,15 @@ print(probe.makefile().read().splitlines()[0])"""
 def recipe():
     block = Manual("failoverd-network.7").block("health_port")
     parser = configparser.ConfigParser(inline_comment_prefixes=";")
-    parser.read_string(block.replace("/usr/bin/web", "/bin/sleep 1000")
-                       .replace("10.0.0.", "10.77.0."))
+    parser.read_string(
+        block.replace("/usr/bin/web", "/bin/sleep 1000").replace("10.0.0.", "10.77.0.")
+    )
     ip, *others = parser["role web"]["resources"].split(", ")
-    return Role("web", parser[f"resource {ip}"]["address"],
-                resources={name: dict(parser[f"resource {name}"]) for name in others})
+    return Role(
+        "web",
+        parser[f"resource {ip}"]["address"],
+        resources={name: dict(parser[f"resource {name}"]) for name in others},
+    )
 
 
 PORT = recipe().resources["lb"]["port"]
@@ -54,13 +61,17 @@ class Balancer:
         self.cluster, self.host = cluster, cluster.lab.host("balancer")
         cluster.switch.connect(self.host, 210)
         self.socket, file = (cluster.lab.directory / name for name in ("stats", "haproxy.cfg"))
-        text = f"global\nstats socket {self.socket}\nnbthread 1\nmaxconn 50\n" \
-               "defaults\ntimeout connect 2s\ntimeout client 2s\ntimeout server 2s\n" \
-               "timeout check 2s\n"
+        text = (
+            f"global\nstats socket {self.socket}\nnbthread 1\nmaxconn 50\n"
+            "defaults\ntimeout connect 2s\ntimeout client 2s\ntimeout server 2s\n"
+            "timeout check 2s\n"
+        )
         for backend, (family, option) in BACKENDS.items():
             text += f"backend {backend}\n{option}\n" + "".join(
                 f"server {name} {family}@{getattr(cluster.switch.ports[name][0], family)}:{PORT} "
-                "check inter 200ms rise 1 fall 1\n" for name in cluster.nodes)
+                "check inter 200ms rise 1 fall 1\n"
+                for name in cluster.nodes
+            )
         file.write_text(text + "frontend web\nbind :80\ndefault_backend tcp4\n")
         self.host.start("haproxy", ["haproxy", "-db", "-f", file])
 
@@ -76,15 +87,18 @@ class Balancer:
         return {(row["# pxname"], row["svname"]) for row in self.servers() if row["status"] == "UP"}
 
     def wait_only(self, node):
-        self.cluster.wait_for(lambda: self.healthy() == {(each, node) for each in BACKENDS},
-                              lambda: f"only {node} is healthy, but {self.healthy()}")
+        self.cluster.wait_for(
+            lambda: self.healthy() == {(each, node) for each in BACKENDS},
+            lambda: f"only {node} is healthy, but {self.healthy()}",
+        )
 
     def failures(self, node):
         return sum(int(row["chkfail"]) for row in self.servers() if row["svname"] == node)
 
     def run(self, script, node):
-        return self.host.run(["/usr/bin/python3", "-c", script,
-                              self.cluster.switch.ports[node][0].ipv4, PORT])[1]
+        return self.host.run(
+            ["/usr/bin/python3", "-c", script, self.cluster.switch.ports[node][0].ipv4, PORT]
+        )[1]
 
 
 @pytest.fixture
@@ -138,8 +152,10 @@ def test_the_kernel_of_a_frozen_owner_completes_no_handshake(make):
     assert balancer.run(CONNECT, "alpha") == "TimeoutError"
     balancer.wait_only("beta")
     daemon.cont_both()
-    cluster.wait_for(lambda: balancer.run(CONNECT, "alpha") == "ConnectionRefusedError",
-                     "the port of alpha is closed")
+    cluster.wait_for(
+        lambda: balancer.run(CONNECT, "alpha") == "ConnectionRefusedError",
+        "the port of alpha is closed",
+    )
 
 
 def test_the_port_stays_open_through_a_reload_a_killed_worker_and_a_crowd(balanced):
@@ -162,14 +178,25 @@ def test_a_changed_port_replaces_the_old_one(balanced):
     cluster.write_configuration()
     for name in cluster.members:
         cluster.must(name, "reload")
-    cluster.wait_for(lambda: re.findall(r":(5999\d) ", cluster.inside("alpha", ["ss", "-Hltn"]))
-                     == ["59998"] * 2, "only the new port is open")
+    cluster.wait_for(
+        lambda: (
+            re.findall(r":(5999\d) ", cluster.inside("alpha", ["ss", "-Hltn"])) == ["59998"] * 2
+        ),
+        "only the new port is open",
+    )
 
 
 def take_port(cluster, node):
-    cluster.members[node].host.start("other", ["/usr/bin/python3", "-uc", f"""import socket, time
+    cluster.members[node].host.start(
+        "other",
+        [
+            "/usr/bin/python3",
+            "-uc",
+            f"""import socket, time
 taken = socket.create_server(("{cluster.switch.ports[node][0].ipv4}", {PORT}))
-print("listens"); time.sleep(1000)"""]).wait_line("listens")
+print("listens"); time.sleep(1000)""",
+        ],
+    ).wait_line("listens")
 
 
 def test_check_finds_a_port_that_is_taken(balanced):
@@ -179,6 +206,7 @@ def test_check_finds_a_port_that_is_taken(balanced):
         member = cluster.members[name]
         _, text = member.host.run([member.binary, "check", *member.options()])
         return next(line for line in text.splitlines() if "lb port" in line)
+
     assert "the role is here" in row("alpha") and "is free" in row("beta")
     take_port(cluster, "beta")
     assert row("beta").lower().startswith("missing") and "already in use" in row("beta")

@@ -27,8 +27,12 @@ def test_hooks_of_two_nodes_run_in_the_order_of_a_move(make, tmp_path):
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.power_off("beta")
     cluster.wait_up("web", "alpha")
-    assert done() == ["alpha before-start start", "alpha after-stop move",
-                      "beta before-start move alpha", "alpha before-start takeover beta"]
+    assert done() == [
+        "alpha before-start start",
+        "alpha after-stop move",
+        "beta before-start move alpha",
+        "alpha before-start takeover beta",
+    ]
 
 
 def test_a_move_keeps_its_reason_through_a_new_worker(make, tmp_path):

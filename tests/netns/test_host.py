@@ -76,8 +76,9 @@ def test_a_frozen_owner_is_silent_and_releases_when_it_thaws(make, timing, secon
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
 
 
-@pytest.mark.parametrize("what", [pytest.param("processor", marks=pytest.mark.alone), "memory",
-                                  "disk"])
+@pytest.mark.parametrize(
+    "what", [pytest.param("processor", marks=pytest.mark.alone), "memory", "disk"]
+)
 def test_an_owner_in_want_never_shares_its_role(make, what):
     """Fault 32: 64 processes that never rest, no memory, or a disk that does not answer."""
     reason = why_not(what)

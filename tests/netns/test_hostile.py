@@ -65,8 +65,16 @@ def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
     assert cluster.status("alpha").refused("junk") < 10
     ready = cluster.lab.directory / "ready"
     ready.write_bytes(struct.pack(">H", 8) + b"FOVDjunk")
-    attacker.run([tool("flood"), "100", "1", f"ready:{ready}", "own",
-                  f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}"])
+    attacker.run(
+        [
+            tool("flood"),
+            "100",
+            "1",
+            f"ready:{ready}",
+            "own",
+            f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}",
+        ]
+    )
     wait_told(cluster, "alpha", "strangers", "junk")
 
 
@@ -91,9 +99,17 @@ def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
     head = envelope_head(cluster.keys["alpha"][0], "lab", "beta")
     template.write_bytes(head.ljust(DATAGRAM_BYTES, b"\0"))
     with calm(cluster, seconds=1):
-        program = attacker.start("flood", [
-            tool("flood"), RATE, SECONDS, template, source,
-            f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}"])
+        program = attacker.start(
+            "flood",
+            [
+                tool("flood"),
+                RATE,
+                SECONDS,
+                template,
+                source,
+                f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}",
+            ],
+        )
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
     assert json.loads(program.text())["sent"] > 0.5 * RATE * SECONDS

@@ -33,15 +33,16 @@ def test_keys_are_changed_one_member_after_the_other(make, calm):
     with calm(cluster, seconds=cluster.promise):
         cluster.write_configuration(keys={name: [old[name], fresh[name]] for name in everybody})
         take_over_settings(cluster, *everybody)
-        for name in ("alpha", "w1"):    # beta is forgotten
+        for name in ("alpha", "w1"):  # beta is forgotten
             directory = cluster.members[name].directory
             (directory / "node.key.new").rename(directory / "node.key")
             take_over_settings(cluster, name)
         cluster.wait_all_agree()
         cluster.write_configuration(keys={name: [fresh[name]] for name in everybody})
         take_over_settings(cluster, "alpha", "w1")
-        cluster.wait_for(lambda: refused(cluster, "alpha") and refused(cluster, "w1"),
-                         "beta is refused")
+        cluster.wait_for(
+            lambda: refused(cluster, "alpha") and refused(cluster, "w1"), "beta is refused"
+        )
         assert "beta" not in cluster.status("alpha").heard()
 
     code, out, err = cluster.command("beta", "reload")
@@ -63,8 +64,13 @@ def test_a_copy_of_a_member_takes_nothing_from_the_owner(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     copy = start_copy(cluster, "beta")
     cluster.switch.plug("copy")
-    cluster.wait_for(lambda: any(cluster.status(name).refused("replay") for name in ("alpha", "w1"))
-                     or copy.said("same key"), "it is noticed")
+    cluster.wait_for(
+        lambda: (
+            any(cluster.status(name).refused("replay") for name in ("alpha", "w1"))
+            or copy.said("same key")
+        ),
+        "it is noticed",
+    )
     cluster.pass_time(3 * cluster.promise)
     assert cluster.watch.standing("10.77.0.100") == ["alpha"]
     assert cluster.probe("web").changes() == ["alpha"]
@@ -80,8 +86,10 @@ def test_a_copy_of_the_owner_never_makes_two(make):
     start_copy(cluster, "alpha")
     since = boottime()
     cluster.switch.plug("copy")
-    cluster.wait_for(lambda: cluster.said_anywhere("lease expired at epoch", since),
-                     "the original is not heard any more")
+    cluster.wait_for(
+        lambda: cluster.said_anywhere("lease expired at epoch", since),
+        "the original is not heard any more",
+    )
     cluster.pass_time(3 * cluster.promise)
     cluster.switch.unplug("copy")
     cluster.wait_all_agree(NEIGHBOUR_S)
@@ -96,9 +104,18 @@ def test_no_member_is_healthy_while_a_clone_runs(make, name):
 
     def healthy():
         return [each for each in cluster.members if cluster.status(each).json["healthy"]]
-    cluster.wait_for(lambda: not healthy() and all(
-        f"two machines send as {name}" in str(cluster.status(other).json["problems"])
-        for other in cluster.others(name)), "the others name the clone", 20)
+
+    cluster.wait_for(
+        lambda: (
+            not healthy()
+            and all(
+                f"two machines send as {name}" in str(cluster.status(other).json["problems"])
+                for other in cluster.others(name)
+            )
+        ),
+        "the others name the clone",
+        20,
+    )
     assert cluster.holds_for(4 * cluster.promise, lambda: not healthy())
     cluster.switch.unplug("copy")
     cluster.wait_for(lambda: len(healthy()) == 3, "all are healthy again", NEIGHBOUR_S)
@@ -114,13 +131,28 @@ def start_copy(cluster, name):
     host = cluster.lab.host("copy")
     port = cluster.switch.connect(host, COPY_INDEX)[0]
     cluster.switch.unplug("copy")
-    host.ip(f"addr del {port.ipv4}/24 dev eth0",
-            f"addr add {cluster.switch.ports[name][0].ipv4}/24 dev eth0")
+    host.ip(
+        f"addr del {port.ipv4}/24 dev eth0",
+        f"addr add {cluster.switch.ports[name][0].ipv4}/24 dev eth0",
+    )
     cluster.watch.add(host)
     host.start("responder", [paths.tool("responder"), "copy", RESPONDER_PORT])
-    copy = Daemon(host, "copy", directory / "run", [
-        original.binary, "run", "--config", directory / "failoverd.ini",
-        "--key", directory / "node.key", "--state-dir", directory / "state",
-        "--run-dir", directory / "run"])
+    copy = Daemon(
+        host,
+        "copy",
+        directory / "run",
+        [
+            original.binary,
+            "run",
+            "--config",
+            directory / "failoverd.ini",
+            "--key",
+            directory / "node.key",
+            "--state-dir",
+            directory / "state",
+            "--run-dir",
+            directory / "run",
+        ],
+    )
     copy.program.wait_line("joined as incarnation")
     return copy

@@ -33,8 +33,11 @@ def invite(cluster):
     """The command on alpha, and the words that it prints for gamma."""
     program = cluster.remote.start("alpha", verb="invite")
     program.is_expected_to_end = True
-    cluster.wait_for(lambda: "Waiting for them" in program.text() or not program.is_running(),
-                     "alpha waits", PATIENCE)
+    cluster.wait_for(
+        lambda: "Waiting for them" in program.text() or not program.is_running(),
+        "alpha waits",
+        PATIENCE,
+    )
     found = re.search(r"failoverd (join \S+ \S+) --start", program.text())
     assert found, program.text()
     return program, found[1].split()
@@ -42,8 +45,9 @@ def invite(cluster):
 
 def join(cluster, words):
     gamma = cluster.members["gamma"]
-    return gamma.host.run([gamma.binary, *words, "--name", "gamma",
-                           *gamma.options("config", "key")])
+    return gamma.host.run(
+        [gamma.binary, *words, "--name", "gamma", *gamma.options("config", "key")]
+    )
 
 
 def test_all_members_hear_an_invited_node_and_its_key_is_retired_with_it(cluster):

@@ -14,7 +14,7 @@ VIP = "10.77.0.100/24"
 def keys(cluster, name):
     """The public keys of alpha that this member has in its file."""
     text = (cluster.members[name].directory / "failoverd.ini").read_text()
-    section = text[text.index("[node alpha]"):]
+    section = text[text.index("[node alpha]") :]
     return re.search(r"^key *= *(.*)$", section, re.M).group(1).split(", ")
 
 
@@ -35,7 +35,7 @@ def test_a_key_is_replaced_in_three_steps_and_no_role_moves(make, calm):
     cluster.wait_up("web", "alpha")
     cluster.wait_all_agree()
     cluster.probe("web").wait_owner("alpha")
-    old, = keys(cluster, "alpha")
+    (old,) = keys(cluster, "alpha")
     with calm(cluster, seconds=3):
         code, text = rotate(cluster)
         assert code == 0 and "Step 1 of 3" in text
@@ -63,8 +63,14 @@ def test_a_key_is_replaced_in_three_steps_and_no_role_moves(make, calm):
 
 @pytest.fixture
 def cluster(make):
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
-        "type": "process", "command": "/usr/bin/sleep 1111"}})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web", VIP, resources={"app": {"type": "process", "command": "/usr/bin/sleep 1111"}}
+            )
+        ],
+    ).boot()
     with Remote(cluster) as cluster.remote:
         yield cluster
 
@@ -82,16 +88,19 @@ def rotate_everywhere(cluster, *words):
 
 
 def secrets(cluster):
-    return {path.name: path.read_text()
-            for path in cluster.members["alpha"].directory.glob("node.key*")}
+    return {
+        path.name: path.read_text() for path in cluster.members["alpha"].directory.glob("node.key*")
+    }
 
 
 def fail_once(cluster, member, act, number):
     """The connection to the member breaks at this one of its acts, counted from 1."""
+
     def before(name, words):
         if (name, words[2]) == (member, act) and cluster.remote.calls.count((name, act)) == number:
             return UNREACHABLE, "", "Connection reset\n"
         return None
+
     cluster.remote.calls.clear()
     cluster.remote.before = before
 
@@ -157,8 +166,9 @@ def test_neither_a_rollback_nor_a_push_brings_a_retired_key_back(cluster):
     code, text = cluster.remote.config("beta", "rollback")
     assert code == 1 and "of w1 was retired" in text, text
     beta = cluster.members["beta"]
-    code, text = beta.host.run([beta.binary, "config", "rollback",
-                                *beta.options("config", "key", "state-dir", "run-dir")])
+    code, text = beta.host.run(
+        [beta.binary, "config", "rollback", *beta.options("config", "key", "state-dir", "run-dir")]
+    )
     assert code == 1 and "of w1 was retired" in text, text
     assert files(cluster) == {one}
 

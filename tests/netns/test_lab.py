@@ -22,10 +22,12 @@ def test_a_second_owner_is_noticed_by_client_and_watcher(make):
         cluster.is_sabotaged = True
         assert cluster.violations() == []
         cluster.members["beta"].host.ip(f"addr add {vip} dev eth0 nodad")
-        cluster.wait_for(lambda: any("both answer" in v for v in cluster.violations()),
-                         "the client notices")
-        cluster.wait_for(lambda: any("stood on" in v for v in cluster.violations()),
-                         "the watcher notices")
+        cluster.wait_for(
+            lambda: any("both answer" in v for v in cluster.violations()), "the client notices"
+        )
+        cluster.wait_for(
+            lambda: any("stood on" in v for v in cluster.violations()), "the watcher notices"
+        )
 
 
 def test_a_guard_and_a_worker_that_end_by_themselves_are_noticed(make):
@@ -33,8 +35,10 @@ def test_a_guard_and_a_worker_that_end_by_themselves_are_noticed(make):
         cluster = make(roles=[Role("web", VIP)]).boot()
         cluster.is_sabotaged = True
         os.kill(getattr(cluster.members["w1"].daemon, kind), signal.SIGABRT)
-        cluster.wait_for(lambda: any(f"a {kind} of w1 ended by itself" in v
-                                     for v in cluster.violations()), "the end is noticed")
+        cluster.wait_for(
+            lambda: any(f"a {kind} of w1 ended by itself" in v for v in cluster.violations()),
+            "the end is noticed",
+        )
 
 
 def test_a_worker_that_starts_while_the_daemon_is_being_stopped_is_stopped_too(make, monkeypatch):
@@ -67,9 +71,11 @@ def test_a_silence_is_measured(make):
     cluster.pass_time(0.35)
     cluster.switch.plug(client.name)
     end = boottime()
+
     # A busy machine has short ones of its own.
     def longest():
         return max((outage["ms"] for outage in prober.outages(start)), default=0)
+
     cluster.wait_for(lambda: longest() >= 300, "the silence is told")
     assert longest() <= (end - start) * 1000 + 50
 
@@ -82,10 +88,16 @@ def test_lost_queries_are_counted_and_late_ones_are_not(make):
     prober.program.kill(signal.SIGCONT)
     cluster.wait_for(lambda: any(o["ms"] >= 50 for o in prober.outages(start)), "an outage")
     assert prober.losses(start) == []
-    cluster.inside("alpha", ["nft", "add table inet t; "
-                             "add chain inet t c { type filter hook input priority 0; }; "
-                             f"add rule inet t c udp dport {RESPONDER_PORT} "
-                             "numgen inc mod 1000000 0 drop"])
+    cluster.inside(
+        "alpha",
+        [
+            "nft",
+            "add table inet t; "
+            "add chain inet t c { type filter hook input priority 0; }; "
+            f"add rule inet t c udp dport {RESPONDER_PORT} "
+            "numgen inc mod 1000000 0 drop",
+        ],
+    )
     cluster.wait_for(lambda: prober.losses(start), "the loss is told")
     assert [loss["count"] for loss in prober.losses(start)] == [1]
 
@@ -93,14 +105,25 @@ def test_lost_queries_are_counted_and_late_ones_are_not(make):
 @pytest.mark.ci
 def test_the_demo_installs_every_module_that_it_imports():
     """The tests install more, so nothing else would notice."""
-    files = [file for directory in ("tests", "tests/lab", "scripts/lib")
-             for file in (paths.ROOT / directory).glob("*.py")]
-    imported = {name for file in files for name in
-                re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)}
-    own = {"lab", "nodes", "windows",
-           *(file.stem for file in [*files, *paths.ROOT.glob("tests/witness/*.py")])}
+    files = [
+        file
+        for directory in ("tests", "tests/lab", "scripts/lib")
+        for file in (paths.ROOT / directory).glob("*.py")
+    ]
+    imported = {
+        name
+        for file in files
+        for name in re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)
+    }
+    own = {
+        "lab",
+        "nodes",
+        "windows",
+        *(file.stem for file in [*files, *paths.ROOT.glob("tests/witness/*.py")]),
+    }
     of_tests_only = {"pytest", "_pytest"}
-    installed = re.search(r"packages_lab=\((.*?)\)",
-                          (paths.ROOT / "scripts/lib/prepare.sh").read_text(), re.S)[1].split()
+    installed = re.search(
+        r"packages_lab=\((.*?)\)", (paths.ROOT / "scripts/lib/prepare.sh").read_text(), re.S
+    )[1].split()
     foreign = imported - own - of_tests_only - sys.stdlib_module_names
     assert {f"python3-{name}" for name in foreign} <= set(installed)

@@ -15,19 +15,26 @@ BUSY_S = 0.05
 
 
 def vip(network, count, first=0):
-    items = [f"{IPV6[network]}{0x100 + i:x}/64" if i % 2 else f"{IPV4[network]}.{100 + i}/24"
-             for i in range(first, first + count)]
+    items = [
+        f"{IPV6[network]}{0x100 + i:x}/64" if i % 2 else f"{IPV4[network]}.{100 + i}/24"
+        for i in range(first, first + count)
+    ]
     return {"type": "vip", "interface": f"eth{network}", "address": ", ".join(items)}
 
 
 def gateway(last=21):
-    return Role("gw", resources={"wan": vip(1, 22), "dmz": vip(1, 21, first=50),
-                                 "lan": vip(0, last)})
+    return Role(
+        "gw", resources={"wan": vip(1, 22), "dmz": vip(1, 21, first=50), "lan": vip(0, last)}
+    )
 
 
 def addresses(role):
-    return [item.split("/")[0].strip() for values in role.resources.values()
-            for item in values.get("address", "").split(",") if item]
+    return [
+        item.split("/")[0].strip()
+        for values in role.resources.values()
+        for item in values.get("address", "").split(",")
+        if item
+    ]
 
 
 def boot(make, role, timing="lan"):
@@ -37,13 +44,19 @@ def boot(make, role, timing="lan"):
 
 
 def wait_all_on(cluster, *names):
-    cluster.wait_for(lambda: all(cluster.watch.standing(address) == list(names)
-                                 for address in addresses(cluster.roles[0])), f"all on {names}")
+    cluster.wait_for(
+        lambda: all(
+            cluster.watch.standing(address) == list(names)
+            for address in addresses(cluster.roles[0])
+        ),
+        f"all on {names}",
+    )
 
 
 def assert_never_twice(cluster):
-    assert [address for address in addresses(cluster.roles[0])
-            if cluster.watch.overlaps(address)] == []
+    assert [
+        address for address in addresses(cluster.roles[0]) if cluster.watch.overlaps(address)
+    ] == []
 
 
 def assert_untouched(cluster, these, since):
@@ -59,8 +72,11 @@ def reload(cluster, role):
         cluster.must(name, "reload")
 
 
-@pytest.mark.parametrize("role", [gateway(), Role("gw", resources={"lan": vip(0, MOST)})],
-                         ids=["three lists", "one list"])
+@pytest.mark.parametrize(
+    "role",
+    [gateway(), Role("gw", resources={"lan": vip(0, MOST)})],
+    ids=["three lists", "one list"],
+)
 def test_all_addresses_are_moved_and_taken_over(make, role):
     assert len(addresses(role)) == MOST
     cluster = boot(make, role)
@@ -126,8 +142,10 @@ def test_a_reload_adds_or_removes_the_last_address_and_touches_no_other(make):
 
 def test_the_last_resource_is_maintained_and_restarted_by_itself(make, tmp_path):
     role = gateway(last=20)
-    role.resources["app"] = {"type": "process",
-                             "command": f"/bin/sh -c 'echo >>{tmp_path}/starts; exec sleep 1000'"}
+    role.resources["app"] = {
+        "type": "process",
+        "command": f"/bin/sh -c 'echo >>{tmp_path}/starts; exec sleep 1000'",
+    }
     cluster = boot(make, role)
     since = boottime()
     cluster.must("alpha", "maintenance", "app")

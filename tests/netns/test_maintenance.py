@@ -11,14 +11,26 @@ from test_truthful_status import all_are_healthy, all_say
 
 
 def wait_ignored(cluster, count=1):
-    cluster.wait_for(lambda: sum(resource["failure_ignored"] for resource in
-                                 cluster.status("alpha").json["resources"]) == count,
-                     "the failure is noticed")
+    cluster.wait_for(
+        lambda: (
+            sum(
+                resource["failure_ignored"]
+                for resource in cluster.status("alpha").json["resources"]
+            )
+            == count
+        ),
+        "the failure is noticed",
+    )
 
 
-@pytest.mark.parametrize("wrong", [
-    {"type": "process", "command": "/bin/sh -c 'sleep 1; exit 7'"},
-    {"type": "script", "start": "/bin/false", "stop": "/bin/true"}], ids=["exits", "start fails"])
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        {"type": "process", "command": "/bin/sh -c 'sleep 1; exit 7'"},
+        {"type": "script", "start": "/bin/false", "stop": "/bin/true"},
+    ],
+    ids=["exits", "start fails"],
+)
 def test_a_push_that_leaves_the_application_dead_goes_back(scene, wrong):
     web = Role("web", resources={"app": scene.process("app")})
     cluster = scene.boot(web)
@@ -35,8 +47,13 @@ def test_a_push_that_leaves_the_application_dead_goes_back(scene, wrong):
 
 
 def test_a_push_is_not_blamed_for_what_was_stopped_by_hand(scene):
-    web = Role("web", resources={"data": scene.script("data", status_interval="300ms"),
-                                 "app": scene.process("app")})
+    web = Role(
+        "web",
+        resources={
+            "data": scene.script("data", status_interval="300ms"),
+            "app": scene.process("app"),
+        },
+    )
     cluster = scene.boot(web)
     cluster.must("alpha", "maintenance", "web")
     (scene.place / "up-alpha-data-1").unlink()
@@ -68,8 +85,10 @@ def test_a_reload_does_what_its_dry_run_says_about_a_process_that_has_ended(scen
 def failing_restart(scene, **more):
     """The start of data fails while the file bad-data exists."""
     data = scene.script("data", **more)
-    data["start"] = (f"/bin/sh -c 'echo tried >>{scene.place}/events; "
-                     f"test ! -e {scene.place}/bad-data && {data['start']}'")
+    data["start"] = (
+        f"/bin/sh -c 'echo tried >>{scene.place}/events; "
+        f"test ! -e {scene.place}/bad-data && {data['start']}'"
+    )
     cluster = scene.boot(Role("web", resources={"data": data, "app": scene.process("app")}))
     cluster.must("alpha", "maintenance", "web")
     scene.hold("data", "bad")

@@ -14,14 +14,22 @@ OTHER_VIP = "10.77.0.101/24"
 
 def lose_standby(cluster):
     cluster.power_off("beta")
-    cluster.wait_for(lambda: cluster.status("alpha").json["quorum"]["voters_heard"] == 2,
-                     "alpha misses beta")
+    cluster.wait_for(
+        lambda: cluster.status("alpha").json["quorum"]["voters_heard"] == 2, "alpha misses beta"
+    )
 
 
-@pytest.mark.parametrize("store", [
-    None, pytest.param(Directory, marks=pytest.mark.ci), ObjectStore,
-    pytest.param(Etcd, marks=pytest.mark.skipif(not servers.has_etcd(),
-                                                reason="etcd is not installed"))])
+@pytest.mark.parametrize(
+    "store",
+    [
+        None,
+        pytest.param(Directory, marks=pytest.mark.ci),
+        ObjectStore,
+        pytest.param(
+            Etcd, marks=pytest.mark.skipif(not servers.has_etcd(), reason="etcd is not installed")
+        ),
+    ],
+)
 def test_roles_that_are_added_or_renamed_run_on_the_last_node(make, tmp_path, store):
     """Without a store the witness is a host, which keeps the old configuration."""
     if store is None:
@@ -69,14 +77,19 @@ def test_a_replicated_role_keeps_its_name_and_survives_a_reboot_of_the_last_node
     driver = tmp_path / "driver"
     driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
     driver.chmod(0o755)
-    role = Role("db", resources={"data": {
-        "type": "replicated", "driver": driver, "param.root": tmp_path}})
+    role = Role(
+        "db", resources={"data": {"type": "replicated", "driver": driver, "param.root": tmp_path}}
+    )
     cluster = make(timing="lan", witnesses=0, roles=[role])
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.start_all()
     cluster.wait_admitted()
-    cluster.wait_for(lambda: all(cluster.status("alpha").copy("db", node)["driver_state"]
-                                 for node in cluster.nodes), "both drivers have answered")
+    cluster.wait_for(
+        lambda: all(
+            cluster.status("alpha").copy("db", node)["driver_state"] for node in cluster.nodes
+        ),
+        "both drivers have answered",
+    )
     cluster.must("alpha", "seed", "db", "alpha")
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"
     lose_standby(cluster)

@@ -42,21 +42,35 @@ def unfit(cluster, name):
 def wait_told(cluster, *words):
     """Until every member names it among its risks."""
     cluster.wait_for(
-        lambda: all(any(all(word in risk for word in words) for risk in risks(cluster, name))
-                    for name in cluster.running()),
-        lambda: f"{words} in {[risks(cluster, name) for name in cluster.running()]}")
+        lambda: all(
+            any(all(word in risk for word in words) for risk in risks(cluster, name))
+            for name in cluster.running()
+        ),
+        lambda: f"{words} in {[risks(cluster, name) for name in cluster.running()]}",
+    )
 
 
 def wait_quiet(cluster):
-    cluster.wait_for(lambda: not any(risks(cluster, name) for name in cluster.running()),
-                     lambda: f"no risks in {[risks(cluster, name) for name in cluster.running()]}")
+    cluster.wait_for(
+        lambda: not any(risks(cluster, name) for name in cluster.running()),
+        lambda: f"no risks in {[risks(cluster, name) for name in cluster.running()]}",
+    )
 
 
 @pytest.mark.keys(match="on_mismatch")
 def test_a_file_that_differs_is_reported_everywhere_until_it_is_repaired(make, place):
     """The standby has another file: each member names it, and the standby is not ready."""
-    cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
-        ("match", "keys"): {"role": "web", "file": place / "app.conf", "on_mismatch": "not_ready"}})
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "keys"): {
+                "role": "web",
+                "file": place / "app.conf",
+                "on_mismatch": "not_ready",
+            }
+        },
+    )
     give_place(cluster, place)
     write(cluster, "secret = 1\n", "alpha", "beta")
     cluster.boot()
@@ -65,16 +79,26 @@ def test_a_file_that_differs_is_reported_everywhere_until_it_is_repaired(make, p
     write(cluster, "secret = 2\n", "beta")
     wait_told(cluster, "match keys", "on beta differs from that on alpha")
     assert cluster.command("w1", "status")[0] == DEGRADED
-    cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"),
-                     "alpha knows that beta is not ready")
+    cluster.wait_for(
+        lambda: not cluster.status("alpha").is_ready("web", "beta"),
+        "alpha knows that beta is not ready",
+    )
     assert cluster.command("alpha", "move", "web", "beta")[0] != 0
     assert cluster.status("alpha").is_ready("web", "alpha")
     assert unfit(cluster, "beta") == []
     write(cluster, "secret = 1\n", "beta")
     wait_quiet(cluster)
     for name in cluster.members:
-        assert len([line for line in cluster.said_anywhere("differs from that on", since)
-                    if line.startswith(name)]) == 1, "once in each log"
+        assert (
+            len(
+                [
+                    line
+                    for line in cluster.said_anywhere("differs from that on", since)
+                    if line.startswith(name)
+                ]
+            )
+            == 1
+        ), "once in each log"
     cluster.must("alpha", "move", "web", "beta", "--wait")
 
 
@@ -83,10 +107,15 @@ def test_output_versions_and_sets_of_files_are_compared(make, place):
     """Three things differ at once, and each is named by itself."""
     tool = place / "tool"
     about = {"role": "web", "user": "root", "interval": "1s"}
-    cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
-        ("match", "output"): {**about, "command": f"{tool} --other"},
-        ("match", "program"): {**about, "version": tool},
-        ("match", "files"): {"role": "web", "glob": place / "*.conf"}})
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "output"): {**about, "command": f"{tool} --other"},
+            ("match", "program"): {**about, "version": tool},
+            ("match", "files"): {"role": "web", "glob": place / "*.conf"},
+        },
+    )
     give_place(cluster, place)
     for name in cluster.nodes:
         script = cluster.members[name].directory / "etc" / "tool"
@@ -104,8 +133,17 @@ def test_output_versions_and_sets_of_files_are_compared(make, place):
 
 
 def test_a_node_that_differs_takes_over_where_no_other_is_left(make, place):
-    cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
-        ("match", "keys"): {"role": "web", "file": place / "app.conf", "on_mismatch": "not_ready"}})
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "keys"): {
+                "role": "web",
+                "file": place / "app.conf",
+                "on_mismatch": "not_ready",
+            }
+        },
+    )
     give_place(cluster, place)
     for name in ("alpha", "beta"):
         write(cluster, name, name)
@@ -120,9 +158,17 @@ def test_a_node_that_differs_takes_over_where_no_other_is_left(make, place):
 @pytest.mark.keys(match="compare")
 def test_a_certificate_that_ends_soon_is_reported(make, place):
     """Each node has its own, for the same name: that is no difference."""
-    cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
-        ("match", "tls"): {"role": "web", "certificate": place / "app.pem",
-                           "compare": "subject, issuer"}})
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "tls"): {
+                "role": "web",
+                "certificate": place / "app.pem",
+                "compare": "subject, issuer",
+            }
+        },
+    )
     give_place(cluster, place)
     make_certificate(cluster, "alpha", 90)
     make_certificate(cluster, "beta", 5)
@@ -137,9 +183,19 @@ def test_a_certificate_that_ends_soon_is_reported(make, place):
 
 @pytest.mark.keys(match="private_key")
 def test_a_private_key_of_another_certificate_is_reported(make, place):
-    cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
-        ("match", "tls"): {"role": "web", "certificate": place / "app.pem", "interval": "1s",
-                           "private_key": place / "app.key", "user": "root"}})
+    cluster = make(
+        timing="lan",
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "tls"): {
+                "role": "web",
+                "certificate": place / "app.pem",
+                "interval": "1s",
+                "private_key": place / "app.key",
+                "user": "root",
+            }
+        },
+    )
     give_place(cluster, place)
     make_certificate(cluster, "alpha", 90)
     beta = cluster.members["beta"].directory / "etc"
@@ -148,8 +204,11 @@ def test_a_private_key_of_another_certificate_is_reported(make, place):
     cluster.boot()
     wait_quiet(cluster)
     since = boottime()
-    subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", beta / "app.key"],
-                   check=True, capture_output=True)
+    subprocess.run(
+        ["openssl", "genpkey", "-algorithm", "ed25519", "-out", beta / "app.key"],
+        check=True,
+        capture_output=True,
+    )
     wait_told(cluster, "match tls", "or its private key cannot be used on beta")
     cluster.wait_log("beta", "app.key: the private key does not belong to the certificate", since)
     shutil.copy(cluster.members["alpha"].directory / "etc" / "app.key", beta)
@@ -165,8 +224,10 @@ def test_a_clock_that_is_off_is_reported_everywhere(make):
     wait_quiet(cluster)
     cluster.set_wall_clock("beta", 90)
     wait_told(cluster, "the clock of beta is", "ahead of the others")
-    cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"),
-                     "alpha knows that beta is not ready")
+    cluster.wait_for(
+        lambda: not cluster.status("alpha").is_ready("web", "beta"),
+        "alpha knows that beta is not ready",
+    )
     assert "web: the clock of this host" in "".join(unfit(cluster, "beta"))
     cluster.set_wall_clock("beta", 0)
     wait_quiet(cluster)
@@ -176,10 +237,19 @@ def test_a_clock_that_is_off_is_reported_everywhere(make):
 def test_each_difference_is_reported_everywhere_within_two_heartbeats(make, place):
     """And before any failover. A heartbeat is a second here, so that a third one would show. A
     clock may need both in full: one to be sent, and one to be compared."""
-    cluster = make(timing="wan", settings={"lease": "4s", "release": "500ms"},
-                   roles=[Role("web", WEB)], sections={
-        ("match", "keys"): {"role": "web", "file": place / "app.conf"},
-        ("match", "tls"): {"role": "web", "certificate": place / "app.pem", "compare": "subject"}})
+    cluster = make(
+        timing="wan",
+        settings={"lease": "4s", "release": "500ms"},
+        roles=[Role("web", WEB)],
+        sections={
+            ("match", "keys"): {"role": "web", "file": place / "app.conf"},
+            ("match", "tls"): {
+                "role": "web",
+                "certificate": place / "app.pem",
+                "compare": "subject",
+            },
+        },
+    )
     give_place(cluster, place)
     cluster.give_wall_clock("beta")
     write(cluster, "same", "alpha", "beta")
@@ -190,18 +260,25 @@ def test_each_difference_is_reported_everywhere_within_two_heartbeats(make, plac
     epoch = cluster.status("alpha").epoch("web")
 
     def reporters(text):
-        return [name for name in cluster.members if (status := cluster.status(name)) and
-                any(text in line for line in status.json["risks"] + status.json["warnings"])]
+        return [
+            name
+            for name in cluster.members
+            if (status := cluster.status(name))
+            and any(text in line for line in status.json["risks"] + status.json["warnings"])
+        ]
 
     for text, make_differ in {
-            "match keys": lambda: write(cluster, "other", "beta"),
-            "expires within 5 days on beta": lambda: make_certificate(cluster, "beta", 5),
-            "the clock of beta": lambda: cluster.set_wall_clock("beta", 90),
-            "runs failoverd": lambda: cluster.restart_with("beta", paths.tool("distant"))}.items():
+        "match keys": lambda: write(cluster, "other", "beta"),
+        "expires within 5 days on beta": lambda: make_certificate(cluster, "beta", 5),
+        "the clock of beta": lambda: cluster.set_wall_clock("beta", 90),
+        "runs failoverd": lambda: cluster.restart_with("beta", paths.tool("distant")),
+    }.items():
         assert reporters(text) == []
         make_differ()
-        cluster.wait_for(lambda text=text: reporters(text) == list(cluster.members),
-                         lambda text=text: f"all say '{text}', not only {reporters(text)}",
-                         2 * cluster.heartbeat + LOOKING)
+        cluster.wait_for(
+            lambda text=text: reporters(text) == list(cluster.members),
+            lambda text=text: f"all say '{text}', not only {reporters(text)}",
+            2 * cluster.heartbeat + LOOKING,
+        )
     status = cluster.status("alpha")
     assert (status.owner("web"), status.epoch("web")) == ("alpha", epoch)

@@ -30,8 +30,8 @@ def gone(path):
 
 def of_another_boot(path):
     data = bytearray(path.read_bytes())
-    for i in range(16, 32):     # behind the magic and the layout
-        data[i] ^= 0xff
+    for i in range(16, 32):  # behind the magic and the layout
+        data[i] ^= 0xFF
     path.write_bytes(data)
 
 

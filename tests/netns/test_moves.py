@@ -69,14 +69,17 @@ def test_wait_prints_the_phases_with_milliseconds(quiet):
     assert "beta" in text
 
 
-@pytest.mark.parametrize("words, explained", [
-    (["move", "nothing", "beta"], "nothing"),
-    (["move", "web", "nobody"], "nobody"),
-    (["move", "web", "w1"], "w1"),
-    (["stop", "nothing"], "nothing"),
-    (["start", "nothing"], "nothing"),
-    (["drain", "--keep-roles", "nobody"], "nobody"),
-])
+@pytest.mark.parametrize(
+    "words, explained",
+    [
+        (["move", "nothing", "beta"], "nothing"),
+        (["move", "web", "nobody"], "nobody"),
+        (["move", "web", "w1"], "w1"),
+        (["stop", "nothing"], "nothing"),
+        (["start", "nothing"], "nothing"),
+        (["drain", "--keep-roles", "nobody"], "nobody"),
+    ],
+)
 def test_unknown_names_are_refused_by_name(quiet, calm, words, explained):
     with calm(quiet, seconds=quiet.promise):
         code, out, err = quiet.command("beta", *words)
@@ -125,6 +128,7 @@ def test_of_two_moves_at_once_one_wins_and_the_other_is_told(make):
 
         def move(target):
             results[target] = cluster.command(target, "move", "web", target, "--wait")
+
         threads = [threading.Thread(target=move, args=(target,)) for target in targets]
         for thread in threads:
             thread.start()
@@ -201,8 +205,12 @@ def test_an_ipv6_address_moves_and_is_taken_over(make):
 
 
 def test_moves_of_one_role_do_not_touch_another(make):
-    cluster = make(roles=[Role("left", "10.77.0.101/24", nodes=["alpha", "beta"]),
-                          Role("right", "10.77.0.102/24", nodes=["beta", "alpha"])]).boot()
+    cluster = make(
+        roles=[
+            Role("left", "10.77.0.101/24", nodes=["alpha", "beta"]),
+            Role("right", "10.77.0.102/24", nodes=["beta", "alpha"]),
+        ]
+    ).boot()
     since = boottime()
     for target in ("beta", "alpha", "beta"):
         cluster.must("w1", "move", "left", target, "--wait")
@@ -213,14 +221,26 @@ def test_moves_of_one_role_do_not_touch_another(make):
 
 def test_a_rehearsal_measures_what_a_client_sees(make):
     page = Path(__file__).resolve().parents[2] / "scripts" / "lib" / "page.py"
-    server = {"type": "process", "command": f"/usr/bin/python3 {page} 8080",
-              "probe": "tcp 10.77.0.100:8080", "probe_interval": "100ms"}
+    server = {
+        "type": "process",
+        "command": f"/usr/bin/python3 {page} 8080",
+        "probe": "tcp 10.77.0.100:8080",
+        "probe_interval": "100ms",
+    }
     cluster = make(roles=[Role("web", VIP, resources={"page": server})]).boot()
 
     def rehearse(port):
         member = cluster.members["w1"]
-        return member.host.run([str(paths.FAILOVERD), "rehearse", "web", "--connect",
-                                f"10.77.0.100:{port}", *member.options("run-dir")])
+        return member.host.run(
+            [
+                str(paths.FAILOVERD),
+                "rehearse",
+                "web",
+                "--connect",
+                f"10.77.0.100:{port}",
+                *member.options("run-dir"),
+            ]
+        )
 
     code, text = rehearse(8080)
     assert code == 0, text

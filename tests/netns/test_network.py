@@ -13,8 +13,9 @@ SLACK_MS = 300
 
 def firewall(cluster, name, chains):
     cluster.members[name].host.plumb(
-        ["nft", "-f", "-"], f"table inet firewall\ndelete table inet firewall\n"
-        f"table inet firewall {{\n{chains}\n}}\n")
+        ["nft", "-f", "-"],
+        f"table inet firewall\ndelete table inet firewall\ntable inet firewall {{\n{chains}\n}}\n",
+    )
 
 
 def test_an_isolated_bystander_that_heals_moves_nothing(make, calm):
@@ -58,14 +59,21 @@ def test_small_packets_and_no_fragments_are_enough(make):
     """Fault 41: links of 1,280 bytes, and fragments are dropped."""
     count = 40
     roles = [Role("web", VIP)] + [
-        Role(f"role-with-a-rather-long-name-{i:02}",
-             resources={f"sleep-{i:02}": {"type": "process", "command": "/bin/sleep 1000"}})
-        for i in range(count)]
+        Role(
+            f"role-with-a-rather-long-name-{i:02}",
+            resources={f"sleep-{i:02}": {"type": "process", "command": "/bin/sleep 1000"}},
+        )
+        for i in range(count)
+    ]
     cluster = make(nodes=3, witnesses=0, timing="lan", roles=roles)
     for name in cluster.members:
         cluster.members[name].host.ip("link set eth0 mtu 1280")
-        firewall(cluster, name, "chain in { type filter hook prerouting priority -500;\n"
-                 "ip frag-off & 0x3fff != 0 drop\n}")
+        firewall(
+            cluster,
+            name,
+            "chain in { type filter hook prerouting priority -500;\n"
+            "ip frag-off & 0x3fff != 0 drop\n}",
+        )
     cluster.boot()
     for name in cluster.members:
         sent = ip_counters(cluster, name)
@@ -79,8 +87,9 @@ def test_small_packets_and_no_fragments_are_enough(make):
 def narrow_cluster(make):
     """Its renewals fit into 576 bytes, and the pages of a takeover do not."""
     sleep = {"type": "process", "command": "/bin/sleep 1000"}
-    return make(timing="lan", roles=[Role(f"r{i}", resources={f"sleep{i}": sleep})
-                                     for i in range(40)]).boot()
+    return make(
+        timing="lan", roles=[Role(f"r{i}", resources={f"sleep{i}": sleep}) for i in range(40)]
+    ).boot()
 
 
 def test_a_link_that_is_too_narrow_for_pages_carries_their_fragments(make):
@@ -97,8 +106,12 @@ def test_a_link_that_is_too_narrow_for_pages_carries_their_fragments(make):
 def test_check_names_a_path_that_drops_large_datagrams(make):
     """Fault 41: renewals pass, so nothing else shows it before a takeover."""
     cluster = narrow_cluster(make)
-    firewall(cluster, "alpha", "chain in { type filter hook input priority 0;\n"
-             f"udp dport {PORT} meta length > 1000 drop\n}}")
+    firewall(
+        cluster,
+        "alpha",
+        "chain in { type filter hook input priority 0;\n"
+        f"udp dport {PORT} meta length > 1000 drop\n}}",
+    )
     code, out, _ = cluster.command("alpha", "check", "--all")
     assert code == 1 and "MTU" in out, out
 
@@ -115,9 +128,14 @@ def test_an_announcement_that_cannot_leave_is_told_and_tried_again(make):
     prober = cluster.probe("web")
     beta = cluster.members["beta"].host
     beta.ip("link set eth0 txqueuelen 1000")
-    beta.plumb(["nft", "add table netdev deaf; add chain netdev deaf out "
-                "{ type filter hook egress device eth0 priority 0; }; "
-                "add rule netdev deaf out ether type arp drop"])
+    beta.plumb(
+        [
+            "nft",
+            "add table netdev deaf; add chain netdev deaf out "
+            "{ type filter hook egress device eth0 priority 0; }; "
+            "add rule netdev deaf out ether type arp drop",
+        ]
+    )
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
     moment = boottime()
@@ -135,7 +153,7 @@ def test_a_client_that_missed_the_takeover_is_told_when_it_heals(make, vip):
     cluster.switch.unplug("alpha")
     cluster.switch.unplug("client")
     cluster.wait_up("web", "beta", seen_by="beta")
-    cluster.pass_time(4)    # the burst of announcements is over
+    cluster.pass_time(4)  # the burst of announcements is over
     healed = boottime()
     cluster.switch.plug("alpha")
     cluster.switch.plug("client")
@@ -176,8 +194,10 @@ def test_an_owner_that_nobody_hears_on_the_network_of_its_address_hands_over(mak
     code, _, err = cluster.command("w1", "move", "web", "alpha", "--wait")
     assert code != 0 and "alpha cannot acquire web" in err, err
     cluster.switch.plug("alpha", network=0)
-    cluster.wait_for(lambda: cluster.command("w1", "move", "web", "alpha", "--wait")[0] == 0,
-                     "alpha can own it again")
+    cluster.wait_for(
+        lambda: cluster.command("w1", "move", "web", "alpha", "--wait")[0] == 0,
+        "alpha can own it again",
+    )
     prober.wait_owner("alpha")
 
 
@@ -204,7 +224,10 @@ def test_networks_that_are_one_for_this_host_are_told_by_check(make):
     beta.host.ip(f"route add {cluster.switch.ports['alpha'][1].ipv4}/32 dev eth0")
     other = beta.host.run(check)[1]
     assert "over network 2" in other and "leave through eth0, not through eth1" in other, other
-    beta.host.ip(f"route del {cluster.switch.ports['alpha'][1].ipv4}/32 dev eth0",
-                 f"addr del {second}/24 dev eth1", f"addr add {second}/24 dev eth0")
+    beta.host.ip(
+        f"route del {cluster.switch.ports['alpha'][1].ipv4}/32 dev eth0",
+        f"addr del {second}/24 dev eth1",
+        f"addr add {second}/24 dev eth0",
+    )
     shared = beta.host.run(check)[1]
     assert "networks 1 and 2 share the interface eth0 here" in shared, shared

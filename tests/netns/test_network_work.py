@@ -21,7 +21,8 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
     def set_lease(lease):
         for name, member in cluster.members.items():
             (member.directory / "failoverd.ini").write_text(
-                cluster.configuration.replace("lease = 1s", f"lease = {lease}"))
+                cluster.configuration.replace("lease = 1s", f"lease = {lease}")
+            )
             cluster.must(name, "reload")
 
     epoch = role()["epoch"]
@@ -38,8 +39,9 @@ def test_a_raised_lease_carries_a_role_through_an_outage(cluster):
 
 def test_the_last_maintenance_counts_across_a_partition(cluster):
     def given_on():
-        return {(cluster.status(name).json["maintenance"] or {}).get("by")
-                for name in cluster.members}
+        return {
+            (cluster.status(name).json["maintenance"] or {}).get("by") for name in cluster.members
+        }
 
     since = boottime()
     cluster.isolate("beta")

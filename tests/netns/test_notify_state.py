@@ -18,15 +18,22 @@ echo $FAILOVERD_EVENT >>$FAILOVERD_NODE
 while test $FAILOVERD_ROLE = web -a -e $FAILOVERD_NODE-$FAILOVERD_EVENT; do sleep 0.05; done
 exit 1
 """)
-        role = Role("web", "10.78.0.100/24", vip_keys={"interface": "eth1"},
-                    notify_state=f"/bin/sh {place}/tell")
-        self.cluster = make(timing="lan", networks=2, settings={"notify_user": "root"},
-                            roles=[role])
+        role = Role(
+            "web",
+            "10.78.0.100/24",
+            vip_keys={"interface": "eth1"},
+            notify_state=f"/bin/sh {place}/tell",
+        )
+        self.cluster = make(
+            timing="lan", networks=2, settings={"notify_user": "root"}, roles=[role]
+        )
         self.cluster.start_all()
         self.cluster.wait_admitted()
         self.cluster.wait_up_on_best("web", "alpha")
-        self.cluster.wait_for(lambda: self.told("alpha")[-1:] == ["owner"]
-                              and self.told("beta")[-1:] == ["standby"], "both have been told")
+        self.cluster.wait_for(
+            lambda: self.told("alpha")[-1:] == ["owner"] and self.told("beta")[-1:] == ["standby"],
+            "both have been told",
+        )
         self.first = {name: self.told(name) for name in self.cluster.nodes}
 
     def told(self, name):
@@ -35,8 +42,10 @@ exit 1
 
     def expect(self, name, *states):
         wanted = self.first[name] + list(states)
-        self.cluster.wait_for(lambda: self.told(name) == wanted,
-                              lambda: f"{name} is told {wanted}, not {self.told(name)}")
+        self.cluster.wait_for(
+            lambda: self.told(name) == wanted,
+            lambda: f"{name} is told {wanted}, not {self.told(name)}",
+        )
 
 
 @pytest.fixture
@@ -93,7 +102,8 @@ def test_the_owner_of_a_renamed_role_is_last_told_that_it_is_the_owner(scene):
         scene.cluster.must(name, "reload")
     scene.cluster.wait_up("www", "alpha")
     assert scene.cluster.holds_for(
-        1, lambda: "owner" not in scene.told("alpha")[len(scene.first["alpha"]):])
+        1, lambda: "owner" not in scene.told("alpha")[len(scene.first["alpha"]) :]
+    )
     (scene.place / "alpha-standby").unlink()
     # Once as the standby of each name.
     scene.expect("alpha", "standby", "standby", "owner")

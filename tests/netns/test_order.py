@@ -2,6 +2,7 @@
 """Resources stop and start in order when one of them is restarted in place, and all of them stop
 in a release.
 """
+
 import shutil
 import signal
 from pathlib import Path
@@ -38,13 +39,32 @@ fi
 exec {real} "$@"
 """)
     agent.chmod(0o755)
-    data = {"type": "ocf", "agent": "ocf:heartbeat:Filesystem", "param.device": disk,
-            "param.directory": mount, "param.fstype": "none", "param.options": "bind",
-            "param.force_unmount": "false", "status_interval": "200ms", "status_timeout": "2s",
-            "start_timeout": "60s", "stop_timeout": "60s"}
-    cluster = make(timing="lan", roles=[Role("web", resources={
-        "data": data, "db": services("db"),
-        "app": services("app", work=f"echo row >>{mount}/rows")})])
+    data = {
+        "type": "ocf",
+        "agent": "ocf:heartbeat:Filesystem",
+        "param.device": disk,
+        "param.directory": mount,
+        "param.fstype": "none",
+        "param.options": "bind",
+        "param.force_unmount": "false",
+        "status_interval": "200ms",
+        "status_timeout": "2s",
+        "start_timeout": "60s",
+        "stop_timeout": "60s",
+    }
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                resources={
+                    "data": data,
+                    "db": services("db"),
+                    "app": services("app", work=f"echo row >>{mount}/rows"),
+                },
+            )
+        ],
+    )
     for name in cluster.nodes:
         assert cluster.members[name].host.run(["mount", "--bind", agent, FILESYSTEM])[0] == 0
     cluster.boot()
@@ -66,12 +86,26 @@ exec {real} "$@"
 
 
 def test_only_what_needs_a_resource_restarts_with_it(make, services):
-    cluster = make(timing="lan", roles=[Role("web", resources={
-        "cache": services("cache", restart_dependents="no"), "db": services("db"),
-        "agent": services("agent", critical="no"), "app": services("app"),
-        "mail": services("mail", needs="cache")})]).boot()
-    for name, story in [("db", "-app -agent -db +db +agent +app"), ("cache", "-cache +cache"),
-                        ("agent", "-agent +agent")]:
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                resources={
+                    "cache": services("cache", restart_dependents="no"),
+                    "db": services("db"),
+                    "agent": services("agent", critical="no"),
+                    "app": services("app"),
+                    "mail": services("mail", needs="cache"),
+                },
+            )
+        ],
+    ).boot()
+    for name, story in [
+        ("db", "-app -agent -db +db +agent +app"),
+        ("cache", "-cache +cache"),
+        ("agent", "-agent +agent"),
+    ]:
         services.forget()
         services.fail(name)
         services.wait(cluster, story)
@@ -82,16 +116,30 @@ def test_only_what_needs_a_resource_restarts_with_it(make, services):
 def marker(directory, name, **keys):
     """A script that is up on a node while its file is there, and starts unless it is `broken`."""
     file = f"{directory}/{name}-$FAILOVERD_NODE"
-    return {"type": "script", "start": f"/bin/sh -c 'test ! -e {file}.broken && touch {file}'",
-            "stop": f"/bin/sh -c 'rm -f {file}'", **keys}
+    return {
+        "type": "script",
+        "start": f"/bin/sh -c 'test ! -e {file}.broken && touch {file}'",
+        "stop": f"/bin/sh -c 'rm -f {file}'",
+        **keys,
+    }
 
 
 @pytest.mark.parametrize("how", [pytest.param("move", marks=pytest.mark.ci), "partition"])
 def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path, how):
     (tmp_path / "helper-alpha.broken").touch()
-    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24", resources={
-        "helper": marker(tmp_path, "helper", critical="no", restart="none"),
-        "app": marker(tmp_path, "app")})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                "10.77.0.100/24",
+                resources={
+                    "helper": marker(tmp_path, "helper", critical="no", restart="none"),
+                    "app": marker(tmp_path, "app"),
+                },
+            )
+        ],
+    ).boot()
     cluster.wait_log("alpha", "continues without it")
     record = cluster.members["alpha"].directory / "run" / "left.script.helper"
     cluster.wait_for(lambda: not record.exists(), "the end of its stop", PATIENCE)
@@ -105,16 +153,32 @@ def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path
 
 
 def test_roles_that_follow_stop_before_their_leader_restarts_and_start_after_it(make, services):
-    cluster = make(timing="lan", roles=[
-        Role("front", resources={"proxy": services("proxy")}, **{"with": "web"}),
-        Role("store", resources={"cache": services("cache", restart_dependents="no"),
-                                 "data": services("data"), "db": services("db")}),
-        Role("web", resources={"app": services("app")}, **{"with": "store"}),
-        Role("reports", resources={"report": {"type": "process", "command": "/bin/sleep 1000"}},
-             after="store")]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role("front", resources={"proxy": services("proxy")}, **{"with": "web"}),
+            Role(
+                "store",
+                resources={
+                    "cache": services("cache", restart_dependents="no"),
+                    "data": services("data"),
+                    "db": services("db"),
+                },
+            ),
+            Role("web", resources={"app": services("app")}, **{"with": "store"}),
+            Role(
+                "reports",
+                resources={"report": {"type": "process", "command": "/bin/sleep 1000"}},
+                after="store",
+            ),
+        ],
+    ).boot()
     epochs = [cluster.status("alpha").epoch(role.name) for role in cluster.roles]
-    for name, story in [("data", "-proxy -app -db -data +data +db +app +proxy"),
-                        ("cache", "-cache +cache"), ("app", "-proxy -app +app +proxy")]:
+    for name, story in [
+        ("data", "-proxy -app -db -data +data +db +app +proxy"),
+        ("cache", "-cache +cache"),
+        ("app", "-proxy -app +app +proxy"),
+    ]:
         services.forget()
         services.fail(name)
         services.wait(cluster, story)
@@ -129,21 +193,27 @@ def test_roles_that_follow_stop_before_their_leader_restarts_and_start_after_it(
 
 
 def test_a_shared_resource_restarts_when_its_dependents_in_all_roles_are_down(make, services):
-    cluster = make(timing="lan", roles=[Role("one", others=["db", "quick"]),
-                                        Role("two", others=["db", "slow"])])
+    cluster = make(
+        timing="lan",
+        roles=[Role("one", others=["db", "quick"]), Role("two", others=["db", "slow"])],
+    )
     for name, linger in [("db", 0.2), ("quick", 0), ("slow", 2)]:
         cluster.add_section("resource", name, services(name, linger=linger, user="root"))
     cluster.boot()
     services.forget()
     services.fail("db")
     cluster.wait_for(lambda: len(services.story().split()) == 6, "the restart", PATIENCE)
-    assert services.story() in [f"-quick -slow -db +db +{first} +{second}"
-                                for first, second in (("quick", "slow"), ("slow", "quick"))]
+    assert services.story() in [
+        f"-quick -slow -db +db +{first} +{second}"
+        for first, second in (("quick", "slow"), ("slow", "quick"))
+    ]
 
 
 def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, services):
-    roles = [Role("store", resources={"db": services("db", linger=0)}),
-             Role("web", resources={"app": services("app", linger=0.5)}, **{"with": "store"})]
+    roles = [
+        Role("store", resources={"db": services("db", linger=0)}),
+        Role("web", resources={"app": services("app", linger=0.5)}, **{"with": "store"}),
+    ]
     cluster = make(timing="lan", roles=roles).boot()
     services.forget()
     cluster.roles[0].resources["db"]["environment"] = "A=b"
@@ -157,10 +227,17 @@ def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, servi
 def test_after_an_edit_a_follower_starts_only_when_its_leader_is_up(make, services, critical):
     store = {"disk": services("disk", linger=0), "db": services("db", linger=0.5)}
     store["disk"]["ready_delay"] = "1s"
-    cluster = make(timing="lan", roles=[
-        Role("web", resources={"app": services("app", linger=0, critical=critical)},
-             **{"with": "store"}),
-        Role("store", resources=store)])
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                resources={"app": services("app", linger=0, critical=critical)},
+                **{"with": "store"},
+            ),
+            Role("store", resources=store),
+        ],
+    )
     cluster.start_all()
     services.wait(cluster, "+disk +db +app")
     owner = cluster.wait_up("web")

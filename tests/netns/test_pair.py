@@ -19,10 +19,17 @@ class Pair:
     def __init__(self, make, place):
         self.place = place
         place.mkdir()
-        sections = {("fence", name): {"agent": AGENT, "timeout": "20s", "place": place,
-                                      "plug": name} for name in NODES}
-        self.cluster = make(nodes=2, witnesses=0, roles=[Role("web", VIP)], sections=sections,
-                            settings={"two_node": "yes"}).boot()
+        sections = {
+            ("fence", name): {"agent": AGENT, "timeout": "20s", "place": place, "plug": name}
+            for name in NODES
+        }
+        self.cluster = make(
+            nodes=2,
+            witnesses=0,
+            roles=[Role("web", VIP)],
+            sections=sections,
+            settings={"two_node": "yes"},
+        ).boot()
         self.prober = self.cluster.probe("web")
         self.wait_state("ready", *NODES)
 
@@ -30,6 +37,7 @@ class Pair:
         def is_in_state(name):
             status = self.cluster.status(name)
             return status is not None and status.json["generation"]["pair"] == state
+
         self.cluster.wait_for(lambda: all(map(is_in_state, names)), f"{names}: {state}")
 
     def asked(self):
@@ -54,8 +62,10 @@ def pair(make, tmp_path):
 
 def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reboot(pair):
     cluster = pair.cluster
-    cluster.wait_for(lambda: cluster.command("beta", "status")[0] == 0,
-                     lambda: cluster.command("beta", "status")[1])
+    cluster.wait_for(
+        lambda: cluster.command("beta", "status")[0] == 0,
+        lambda: cluster.command("beta", "status")[1],
+    )
     out = cluster.command("beta", "check")[1]
     assert "within 25.275 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")
@@ -66,8 +76,10 @@ def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reb
     assert "unreachable and is being fenced" in cluster.command("beta", "status")[1]
     pair.confirm("alpha")
     pair.prober.wait_owner("beta", after=off)
-    cluster.wait_for(lambda: "it was fenced" in cluster.command("beta", "why", "web")[1],
-                     lambda: cluster.command("beta", "why", "web")[1])
+    cluster.wait_for(
+        lambda: "it was fenced" in cluster.command("beta", "why", "web")[1],
+        lambda: cluster.command("beta", "why", "web")[1],
+    )
 
     off = cluster.power_off("beta")
     cluster.power_on("beta")
@@ -121,7 +133,7 @@ def test_after_a_restart_of_the_switch_only_one_node_fences(pair):
     for name in NODES:
         cluster.switch.carrier(name, False)
     cluster.wait_log("beta", "web: released")
-    cluster.pass_time(2 * cluster.promise)    # no vote is left that could tell who goes first
+    cluster.pass_time(2 * cluster.promise)  # no vote is left that could tell who goes first
     cluster.isolate("beta")
     for name in NODES:
         cluster.switch.carrier(name, True)
@@ -143,14 +155,21 @@ def test_a_node_that_shuts_down_is_not_fenced(pair, leaver, other):
     assert pair.asked() == []
 
 
-@pytest.mark.parametrize("before, remedy", [
-    ("drain beta", "resume beta"), ("maintenance --cluster", "maintenance --cluster --end")])
+@pytest.mark.parametrize(
+    "before, remedy",
+    [("drain beta", "resume beta"), ("maintenance --cluster", "maintenance --cluster --end")],
+)
 def test_a_node_that_does_not_fence_names_the_command_that_lets_it(pair, before, remedy):
     cluster = pair.cluster
     cluster.must("beta", *before.split())
     cluster.power_off("alpha")
-    cluster.wait_for(lambda: any(text.endswith(f"run `failoverd {remedy}`")
-                                 for text in cluster.status("beta").json["warnings"]), "the advice")
+    cluster.wait_for(
+        lambda: any(
+            text.endswith(f"run `failoverd {remedy}`")
+            for text in cluster.status("beta").json["warnings"]
+        ),
+        "the advice",
+    )
     cluster.must("beta", *remedy.split())
     pair.wait_asked("alpha")
     pair.confirm("alpha")

@@ -17,8 +17,11 @@ def add_gateway(cluster):
     """It has the far addresses, too."""
     gateway = cluster.lab.host("gateway")
     cluster.switch.connect(gateway, 254)
-    gateway.ip(f"addr add {LINK_LOCAL}/64 dev eth0 nodad",
-               f"addr add {FAR}/32 dev lo", f"addr add {FAR6}/128 dev lo")
+    gateway.ip(
+        f"addr add {LINK_LOCAL}/64 dev eth0 nodad",
+        f"addr add {FAR}/32 dev lo",
+        f"addr add {FAR6}/128 dev lo",
+    )
     for name in cluster.nodes:
         host = cluster.members[name].host
         host.set_kernel(net__ipv4__ping_group_range="1 0")
@@ -28,7 +31,8 @@ def add_gateway(cluster):
 
 def ping(cluster, *words, before=()):
     return cluster.members["alpha"].host.run(
-        [*before, paths.FAILOVERD, "internal", "probe", "ping", *words])
+        [*before, paths.FAILOVERD, "internal", "probe", "ping", *words]
+    )
 
 
 def add_account(cluster):
@@ -36,25 +40,43 @@ def add_account(cluster):
     if "4294967295" not in Path("/proc/self/uid_map").read_text():
         pytest.skip("this user namespace has no other users")
     table = cluster.lab.directory / "passwd"
-    table.write_text(Path("/etc/passwd").read_text()
-                     + "failoverd-services:x:901:901::/:/bin/false\n")
+    table.write_text(
+        Path("/etc/passwd").read_text() + "failoverd-services:x:901:901::/:/bin/false\n"
+    )
     table.chmod(0o644)
     for name in cluster.nodes:
         cluster.inside(name, ["mount", "--bind", table, "/etc/passwd"])
 
 
 def watching(probe, **keys):
-    return Role("web", "10.77.0.100/24", vip_keys={
-        "probe": probe, "probe_interval": "500ms", "probe_timeout": "2s", "probe_fall": 2,
-        "restart": "none", **keys})
+    return Role(
+        "web",
+        "10.77.0.100/24",
+        vip_keys={
+            "probe": probe,
+            "probe_interval": "500ms",
+            "probe_timeout": "2s",
+            "probe_fall": 2,
+            "restart": "none",
+            **keys,
+        },
+    )
 
 
 def test_any_target_may_answer(make):
     cluster = make()
     add_gateway(cluster)
-    for words in ([GATEWAY], [GATEWAY6], [FAR], [FAR6], [f"{LINK_LOCAL}%eth0"], ["127.0.0.1"],
-                  [LINK_LOCAL, "interface", "eth0"], [FAR, "interface", "eth0"],
-                  [NOBODY, "198.51.100.1", "fd77::fd", FAR]):
+    for words in (
+        [GATEWAY],
+        [GATEWAY6],
+        [FAR],
+        [FAR6],
+        [f"{LINK_LOCAL}%eth0"],
+        ["127.0.0.1"],
+        [LINK_LOCAL, "interface", "eth0"],
+        [FAR, "interface", "eth0"],
+        [NOBODY, "198.51.100.1", "fd77::fd", FAR],
+    ):
         assert ping(cluster, *words) == (0, "ok"), words
 
 
@@ -70,10 +92,14 @@ def test_neither_the_neighbour_cache_nor_a_request_of_the_target_is_an_answer(ma
     cluster = make()
     gateway = add_gateway(cluster)
     assert ping(cluster, GATEWAY) == ping(cluster, GATEWAY6) == (0, "ok")
-    gateway.plumb(["nft", "-f", "-"], """table netdev deaf { chain in {
-        type filter hook ingress device eth0 priority 0; policy drop; }; }""")
-    gateway.start("asks", [paths.FAILOVERD, "internal", "probe", "ping", "10.77.0.11", "fd77::b"]
-                  ).is_expected_to_end = True
+    gateway.plumb(
+        ["nft", "-f", "-"],
+        """table netdev deaf { chain in {
+        type filter hook ingress device eth0 priority 0; policy drop; }; }""",
+    )
+    gateway.start(
+        "asks", [paths.FAILOVERD, "internal", "probe", "ping", "10.77.0.11", "fd77::b"]
+    ).is_expected_to_end = True
     assert ping(cluster, GATEWAY, GATEWAY6)[0] == 1
 
 
@@ -82,7 +108,9 @@ def test_what_cannot_be_sent_fails_with_its_reason(make):
     gateway = add_gateway(cluster)
     assert ping(cluster, "198.51.100.1") == (1, "cannot ping 198.51.100.1: Network is unreachable")
     assert ping(cluster, GATEWAY, "interface", "eth9") == (
-        1, f"cannot ping {GATEWAY}%eth9: no such interface")
+        1,
+        f"cannot ping {GATEWAY}%eth9: no such interface",
+    )
     gateway.set_kernel(net__ipv4__conf__all__arp_ignore=1)
     assert ping(cluster, GATEWAY, GATEWAY6, FAR6, "interface", "eth1")[0] == 1
 
@@ -105,25 +133,32 @@ def test_a_role_leaves_a_node_that_has_lost_its_gateway(make, targets):
     add_account(cluster)
     cluster.boot()
     since = boottime()
-    gateway.plumb(["nft", "-f", "-"], f"""table netdev cut {{ chain in {{
+    gateway.plumb(
+        ["nft", "-f", "-"],
+        f"""table netdev cut {{ chain in {{
         type filter hook ingress device eth0 priority 0;
-        ether saddr {cluster.switch.ports["alpha"][0].mac} drop; }}; }}""")
+        ether saddr {cluster.switch.ports["alpha"][0].mac} drop; }}; }}""",
+    )
     assert targets in cluster.wait_log("alpha", "failed 2 times in a row: no answer", since)
     cluster.wait_up("web", "beta")
 
 
 def test_the_probe_has_no_capability_and_its_account_cannot_take_its_sockets(make):
-    cluster = make(timing="lan", roles=[watching(f"ping {NOBODY}", probe_timeout="1m",
-                                                 start_timeout="1m")])
+    cluster = make(
+        timing="lan", roles=[watching(f"ping {NOBODY}", probe_timeout="1m", start_timeout="1m")]
+    )
     add_account(cluster)
     cluster.start_all()
-    owner = cluster.wait_for(lambda: cluster.status("w1") and cluster.status("w1").owner("web"),
-                             "an owner")
+    owner = cluster.wait_for(
+        lambda: cluster.status("w1") and cluster.status("w1").owner("web"), "an owner"
+    )
     script = """p=$(pgrep -f 'internal probe -- [p]ing') && grep CapPrm /proc/$p/status &&
         setpriv --reuid 901 --regid 901 --clear-groups readlink -v /proc/$p/fd/3"""
+
     def look():
         text = cluster.members[owner].host.run(["sh", "-c", script])[1]
         return text if "CapPrm" in text and "No such" not in text else None
+
     text = cluster.wait_for(look, "the probe runs")
     assert "CapPrm:\t0000000000000000" in text and "Permission denied" in text
 
@@ -137,6 +172,7 @@ def test_check_tries_the_probe(make):
     def row(*before):
         text = alpha.host.run([*before, alpha.binary, "check", *alpha.options()])[1]
         return next(line for line in text.splitlines() if "web-ip ping" in line)
+
     assert row().split()[0] == "ok"
     assert "CAP_NET_RAW" in (line := row("setpriv", "--bounding-set", "-net_raw"))
     assert line.split()[0].lower() == "missing"

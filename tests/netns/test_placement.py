@@ -23,8 +23,13 @@ def test_a_paused_node_keeps_a_role_with_failback(make):
 
 def test_a_role_does_not_fail_back_from_its_first_node_where_it_once_failed(make, tmp_path):
     fails_once = f'/bin/sh -c "test -e {tmp_path}/tried || ! touch {tmp_path}/tried"'
-    cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING,
-                   roles=[role("db", A, B, start=fails_once, failback="1s")])
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        settings=TIMING,
+        roles=[role("db", A, B, start=fails_once, failback="1s")],
+    )
     cluster.found().start(A, C)
     cluster.wait_up("db", A, timeout=30)
 
@@ -35,8 +40,13 @@ def test_a_role_does_not_fail_back_from_its_first_node_where_it_once_failed(make
 
 
 def test_a_role_leaves_the_only_node_to_the_role_that_it_starts_after(make):
-    cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING, roles=[
-        role("web", A, B, after="db", never_with="db", after_timeout="10m"), role("db", A)])
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        settings=TIMING,
+        roles=[role("web", A, B, after="db", never_with="db", after_timeout="10m"), role("db", A)],
+    )
 
     cluster.start_all()
 
@@ -45,15 +55,22 @@ def test_a_role_leaves_the_only_node_to_the_role_that_it_starts_after(make):
 
 
 def test_roles_that_avoid_each_other_and_lose_their_node_together_get_different_ones(make):
-    cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING,
-                   roles=[role("db", C, A, B), role("web", C, A, B, avoid="db")])
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        settings=TIMING,
+        roles=[role("db", C, A, B), role("web", C, A, B, avoid="db")],
+    )
     cluster.start_all()
     cluster.wait_voters(A, B, C)
     for name in ("db", "web"):
         cluster.wait_up(name)
         cluster.must(C, "move", name, C, "--wait")
-    cluster.wait_for(lambda: owners(cluster) == owners(cluster, B) == {"db": C, "web": C},
-                     "both standbys know where the roles are")
+    cluster.wait_for(
+        lambda: owners(cluster) == owners(cluster, B) == {"db": C, "web": C},
+        "both standbys know where the roles are",
+    )
 
     cluster.power_off(C)
 
@@ -62,13 +79,15 @@ def test_roles_that_avoid_each_other_and_lose_their_node_together_get_different_
 
 
 def test_a_broken_role_does_not_stop_a_healthy_one_at_each_retry(make):
-    cluster = boot(make, role("db", A, B, priority=1, start=fails_on(B)),
-                   role("test", B, never_with="db"))
+    cluster = boot(
+        make, role("db", A, B, priority=1, start=fails_on(B)), role("test", B, never_with="db")
+    )
 
     cluster.power_off(A)
 
-    cluster.wait_for(lambda: cluster.status(B).role("db")["nodes"][1]["failures"] >= 2,
-                     "db has failed twice", 40)
+    cluster.wait_for(
+        lambda: cluster.status(B).role("db")["nodes"][1]["failures"] >= 2, "db has failed twice", 40
+    )
     cluster.wait_for(lambda: cluster.watch.standing(cluster.roles[1].address), "test is back")
     before = times_up(cluster, 1)
     assert cluster.holds_for(THIRD_ATTEMPT_IS_OVER, lambda: times_up(cluster, 1) == before)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real daemons with a real PostgreSQL lose no acknowledged commit. tests/systemd has the long
 campaigns under the shipped unit."""
+
 import pytest
 
 from lab.campaign import Campaign
@@ -22,5 +23,7 @@ def test_commits_continue_without_the_replica_although_the_settings_have_a_mista
     (cluster.config("alpha") / "conf.d/tuning.conf").write_text("shared_bufers = 1GB\n")
     cluster.power_off("beta")
     cluster.commit(100)
-    cluster.wait_for(lambda: "tuning.conf:1 was disabled" in cluster.command(
-        "w1", "status", "--json")[1], "the witness reports the line")
+    cluster.wait_for(
+        lambda: "tuning.conf:1 was disabled" in cluster.command("w1", "status", "--json")[1],
+        "the witness reports the line",
+    )

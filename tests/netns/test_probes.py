@@ -21,12 +21,20 @@ def test_a_role_moves_when_its_service_does_not_answer_any_more(make, tmp_path):
     program, deaf = tmp_path / "server.py", tmp_path / "deaf"
     program.write_text(SERVER)
     command = f"/bin/sh -c 'exec /usr/bin/python3 {program} {deaf}-$FAILOVERD_NODE'"
-    app = {"type": "process", "command": command, "probe": "tcp 127.0.0.1:8080",
-           "probe_interval": "200ms", "restart": "none"}
+    app = {
+        "type": "process",
+        "command": command,
+        "probe": "tcp 127.0.0.1:8080",
+        "probe_interval": "200ms",
+        "restart": "none",
+    }
     cluster = make(roles=[Role("web", VIP, resources={"app": app})]).boot()
     (tmp_path / "deaf-alpha").touch()
-    cluster.wait_log("alpha", "app: probe tcp 127.0.0.1:8080 failed 3 times in a row: "
-                              "connection refused; role web fails on this node")
+    cluster.wait_log(
+        "alpha",
+        "app: probe tcp 127.0.0.1:8080 failed 3 times in a row: "
+        "connection refused; role web fails on this node",
+    )
     cluster.wait_up("web", "beta")
     cluster.probe("web").wait_owner("beta")
 
@@ -35,9 +43,14 @@ def test_a_role_moves_when_its_service_does_not_answer_any_more(make, tmp_path):
 def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stopped(make, tmp_path):
     """Its restart in place would take as long as stop_timeout, with heartbeats all the time."""
     deaf = tmp_path / "deaf"
-    app = {"type": "process", "command": "/bin/sh -c 'trap : TERM; while true; do sleep 0.1; done'",
-           "probe": f"exec /bin/sh -c 'test ! -e {deaf}-$FAILOVERD_NODE'",
-           "probe_interval": "500ms", "probe_lease": "yes", "stop_timeout": "1h"}
+    app = {
+        "type": "process",
+        "command": "/bin/sh -c 'trap : TERM; while true; do sleep 0.1; done'",
+        "probe": f"exec /bin/sh -c 'test ! -e {deaf}-$FAILOVERD_NODE'",
+        "probe_interval": "500ms",
+        "probe_lease": "yes",
+        "stop_timeout": "1h",
+    }
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "its resources have not answered for")

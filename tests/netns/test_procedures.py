@@ -18,10 +18,19 @@ ADDRESSES = {"db": 100, "web": 101, "cache": 102, "test": 103}
 
 
 def role(name, *nodes, leader=None, start=None, **settings):
-    resources = {f"{name}-app": {"type": "script", "start": start, "stop": "/bin/true",
-                                 "restart": "none"}} if start else {}
-    return Role(name, f"10.77.0.{ADDRESSES[name]}/24", list(nodes), resources, **settings,
-                **({"with": leader} if leader else {}))
+    resources = (
+        {f"{name}-app": {"type": "script", "start": start, "stop": "/bin/true", "restart": "none"}}
+        if start
+        else {}
+    )
+    return Role(
+        name,
+        f"10.77.0.{ADDRESSES[name]}/24",
+        list(nodes),
+        resources,
+        **settings,
+        **({"with": leader} if leader else {}),
+    )
 
 
 def fails_on(node):
@@ -37,9 +46,16 @@ def boot(make, *roles, **capacities):
     for each in roles:
         cluster.wait_up(each.name, each.nodes[0])
     cluster.wait_voters(A, B, C)
-    cluster.wait_for(lambda: not any(
-        member["abstaining"] or member["relearning"] for name in cluster.nodes
-        for member in cluster.status(name).json["members"]), "all know that all may vote")
+    cluster.wait_for(
+        lambda: (
+            not any(
+                member["abstaining"] or member["relearning"]
+                for name in cluster.nodes
+                for member in cluster.status(name).json["members"]
+            )
+        ),
+        "all know that all may vote",
+    )
     cluster.wait_all_agree()
     return cluster
 
@@ -54,8 +70,9 @@ def paused(cluster):
 
 def assert_untouched(cluster):
     assert paused(cluster) == []
-    assert [len(cluster.watch.intervals(each.address)) for each in cluster.roles] \
-        == [1] * len(cluster.roles), "no address has moved"
+    assert [len(cluster.watch.intervals(each.address)) for each in cluster.roles] == [1] * len(
+        cluster.roles
+    ), "no address has moved"
 
 
 def assert_refused(cluster, *words, naming):
@@ -68,8 +85,12 @@ def assert_refused(cluster, *words, naming):
 
 @pytest.mark.parametrize("words", [("move", "db", "--wait"), ("drain", A)], ids=" ".join)
 def test_a_family_goes_where_all_of_it_can_run_and_is_up_at_the_exit(make, words):
-    cluster = boot(make, role("db", A, B, C), role("web", A, B, C, leader="db"),
-                   role("cache", A, C, leader="web", start="/bin/sleep 1"))
+    cluster = boot(
+        make,
+        role("db", A, B, C),
+        role("web", A, B, C, leader="db"),
+        role("cache", A, C, leader="web", start="/bin/sleep 1"),
+    )
     assert cluster.must(B, *words, "--dry-run") == "db: gamma\nweb: gamma\ncache: gamma\n"
     assert_untouched(cluster)
 
@@ -80,8 +101,13 @@ def test_a_family_goes_where_all_of_it_can_run_and_is_up_at_the_exit(make, words
 
 def test_no_procedure_leaves_a_follower_down(make, tmp_path):
     """Beta has room for the leader and its follower, but not for the follower of that."""
-    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db"),
-                   role("cache", A, B, leader="web"), beta=2)
+    cluster = boot(
+        make,
+        role("db", A, B),
+        role("web", A, B, leader="db"),
+        role("cache", A, B, leader="web"),
+        beta=2,
+    )
 
     assert_refused(cluster, "move", "db", "--wait", naming="cache, which follows it")
     assert_refused(cluster, "move", "db", B, naming="cache, which follows it")
@@ -201,8 +227,10 @@ def test_a_rehearsal_waits_until_the_old_owner_is_a_standby_again(make, tmp_path
     db = role("db", A, B, start="/bin/true")
     stopped = f"{tmp_path}/stopped-$FAILOVERD_NODE"
     db.resources["db-app"] |= {
-        "stop": f'/bin/sh -c "touch {stopped}"', "status_interval": "1s",
-        "standby": f'/bin/sh -c "! find {stopped} -newermt -4sec | grep -q ."'}
+        "stop": f'/bin/sh -c "touch {stopped}"',
+        "status_interval": "1s",
+        "standby": f'/bin/sh -c "! find {stopped} -newermt -4sec | grep -q ."',
+    }
     cluster = boot(make, db)
     cluster.wait_for(lambda: cluster.status(A).is_ready("db", B), "beta is a standby")
 
@@ -223,8 +251,9 @@ def test_a_resumed_node_gets_its_families_back_whole(make):
 
 @pytest.mark.parametrize("important, leaves", [("db", "web"), ("web", "db")])
 def test_a_dry_run_of_a_reload_names_the_one_role_that_has_to_leave(make, important, leaves):
-    cluster = boot(make, *(role(name, A, B, priority=int(name == important))
-                           for name in ("db", "web")))
+    cluster = boot(
+        make, *(role(name, A, B, priority=int(name == important)) for name in ("db", "web"))
+    )
     cluster.roles[1].settings["never_with"] = "db"
     cluster.write_configuration()
 
@@ -277,8 +306,9 @@ def test_a_roll_is_refused_while_the_witness_cannot_be_written(make, tmp_path):
     share = Share(make, tmp_path / "share", Directory)
     set_share(share, A, "ro")
     wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
-    assert_roll_refused(share.cluster, tmp_path,
-                        "web: stops: alpha: it cannot write to the witness")
+    assert_roll_refused(
+        share.cluster, tmp_path, "web: stops: alpha: it cannot write to the witness"
+    )
 
 
 def test_a_roll_is_refused_if_the_next_owner_needs_the_vote_of_the_last(make, tmp_path):
@@ -292,8 +322,9 @@ def test_a_roll_is_refused_if_the_next_owner_needs_the_vote_of_the_last(make, tm
 
 def test_a_roll_runs_no_command_if_a_link_broke_during_the_drain(make, tmp_path):
     web = role("web", A, B, start="/bin/true")
-    web.resources["web-app"]["stop"] = (f'/bin/sh -c "touch {tmp_path}/stops; '
-                                        f'while test -e {tmp_path}/slow; do sleep 0.1; done"')
+    web.resources["web-app"]["stop"] = (
+        f'/bin/sh -c "touch {tmp_path}/stops; while test -e {tmp_path}/slow; do sleep 0.1; done"'
+    )
     cluster = make(timing="lan", roles=[web]).boot()
     (tmp_path / "stops").unlink(missing_ok=True)
     (tmp_path / "slow").touch()
@@ -345,8 +376,12 @@ def test_a_node_with_a_failing_disk_refuses_a_pause_and_stays_a_standby(make, tm
 
 @pytest.mark.parametrize("cause", ["move", "shutdown"])
 def test_a_displaced_role_moves_while_the_cluster_is_disarmed(make, cause):
-    cluster = boot(make, role("db", A, B, priority=1), role("test", B, C, never_with="db"),
-                   role("web", B, C, leader="test"))
+    cluster = boot(
+        make,
+        role("db", A, B, priority=1),
+        role("test", B, C, never_with="db"),
+        role("web", B, C, leader="test"),
+    )
     cluster.must(A, "maintenance", "--cluster")
 
     if cause == "move":
@@ -379,8 +414,9 @@ def test_a_standby_is_not_ready_if_the_role_would_wait_for_one_that_is_lost(make
 
 
 def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
-    cluster = boot(make, role("db", A, B, priority=1, start=fails_on(B)),
-                   role("test", B, C, never_with="db"))
+    cluster = boot(
+        make, role("db", A, B, priority=1, start=fails_on(B)), role("test", B, C, never_with="db")
+    )
 
     code, out, err = cluster.command(A, "drain", A)
 
@@ -388,8 +424,11 @@ def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
     assert owners(cluster) == {"db": A, "test": B}, out + err
 
 
-@pytest.mark.parametrize("words", [("drain", A), ("rehearse", "db"), ("move", "db", "--wait")],
-                         ids=lambda words: words[0])
+@pytest.mark.parametrize(
+    "words",
+    [("drain", A), ("rehearse", "db"), ("move", "db", "--wait")],
+    ids=lambda words: words[0],
+)
 def test_a_role_that_fails_on_its_target_returns_while_the_cluster_is_disarmed(make, words):
     cluster = boot(make, role("db", A, B, start=fails_on(B)), role("web", A, B, leader="db"))
     cluster.must(A, "maintenance", "--cluster")
@@ -406,8 +445,9 @@ def test_a_drain_is_undone_as_soon_as_its_target_is_lost(make, tmp_path):
     web.resources["web-app"]["stop"] = f'/bin/sh -c "touch {tmp_path}/stops; sleep 1"'
     cluster = boot(make, web)
     (tmp_path / "stops").unlink(missing_ok=True)
-    with subprocess.Popen([paths.FAILOVERD, "drain", A, "--timeout", "10m",
-                           *cluster.members[A].options("run-dir")]) as drain:
+    with subprocess.Popen(
+        [paths.FAILOVERD, "drain", A, "--timeout", "10m", *cluster.members[A].options("run-dir")]
+    ) as drain:
         try:
             cluster.wait_for((tmp_path / "stops").exists, "the role stops")
             cluster.power_off(B)
@@ -434,8 +474,15 @@ def test_a_reload_is_refused_while_the_state_cannot_be_written(make):
 
 
 def test_a_stop_names_the_followers_that_stop_too(make):
-    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db"),
-                   role("cache", A, B, leader="web"), role("test", A, B))
+    cluster = boot(
+        make,
+        role("db", A, B),
+        role("web", A, B, leader="db"),
+        role("cache", A, B, leader="web"),
+        role("test", A, B),
+    )
 
     assert cluster.must(B, "stop", "db").splitlines()[:-1] == [
-        "web: stops: it follows db", "cache: stops: it follows web"]
+        "web: stops: it follows db",
+        "cache: stops: it follows web",
+    ]

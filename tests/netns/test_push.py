@@ -36,8 +36,12 @@ def edit(cluster, name="alpha"):
 
 
 def differs(cluster):
-    return [m["name"] for name in cluster.running() for m in cluster.status(name).json["members"]
-            if m["config_differs"]]
+    return [
+        m["name"]
+        for name in cluster.running()
+        for m in cluster.status(name).json["members"]
+        if m["config_differs"]
+    ]
 
 
 def test_all_members_get_the_file_and_can_go_back(cluster):
@@ -52,8 +56,9 @@ def test_all_members_get_the_file_and_can_go_back(cluster):
     assert {file_of(cluster, name, ".previous") for name in cluster.members} == {before}
     assert {file_of(cluster, name, ".staged") for name in cluster.members} == {None}
     cluster.wait_for(lambda: not differs(cluster), "all use the same")
-    cluster.wait_for(lambda: cluster.status("alpha").process("app") not in (None, pid),
-                     "app was restarted")
+    cluster.wait_for(
+        lambda: cluster.status("alpha").process("app") not in (None, pid), "app was restarted"
+    )
     assert cluster.remote.calls[-1][0] != "alpha", "this host needs no command"
 
     for now, then in ((before, after), (after, before)):
@@ -87,8 +92,9 @@ def test_a_dry_run_changes_nothing(cluster):
     code, text = cluster.remote.config("alpha", "push", "--dry-run")
     assert code == 0 and "alpha: role web: restarts app" in text, text
     assert file_of(cluster, "beta") == file_of(cluster, "w1") == before
-    assert {file_of(cluster, name, end) for name in cluster.members
-            for end in (".staged", ".previous")} == {None}
+    assert {
+        file_of(cluster, name, end) for name in cluster.members for end in (".staged", ".previous")
+    } == {None}
 
 
 def test_a_member_that_is_down_gets_the_file_later(cluster):
@@ -139,8 +145,10 @@ def test_a_resource_that_changes_its_role_goes_in_the_safe_order(make):
     assert code == 0, text
     switched = [name for name, act in remote.calls if act == "switch"]
     assert switched.index("beta") < len(switched) - 1 - switched[::-1].index("alpha")
-    cluster.wait_for(lambda: list(cluster.watch.standing("10.77.0.102")) == ["beta"],
-                     "the address is in its new role")
+    cluster.wait_for(
+        lambda: list(cluster.watch.standing("10.77.0.102")) == ["beta"],
+        "the address is in its new role",
+    )
     assert cluster.watch.overlaps("10.77.0.102") == []
 
 
@@ -153,6 +161,7 @@ def test_a_push_that_is_killed_can_be_repeated(cluster, act):
         if words[2] == act:
             program.kill(9)
             program.wait_end(10)
+
     cluster.remote.before = kill
     program = cluster.remote.start("alpha", "push")
     program.is_expected_to_end = True
@@ -173,14 +182,19 @@ def test_a_failure_in_the_middle_says_who_has_what_and_how_to_go_back(cluster):
     """Fault 72: the connection to a member ends."""
     before, after = edit(cluster)
     cluster.remote.before = lambda name, words: (
-        (255, "", "Connection \33[2Jreset\n") if (name, words[2]) == ("w1", "switch") else None)
+        (255, "", "Connection \33[2Jreset\n") if (name, words[2]) == ("w1", "switch") else None
+    )
 
     code, text = cluster.remote.config("alpha", "push")
 
     assert code == 1
     assert "w1: Connection ?[2Jreset" in text, "nothing steers the terminal"
-    for line in ("beta: uses the new configuration", "w1: not known",
-                 "alpha: uses the previous configuration", "config rollback --"):
+    for line in (
+        "beta: uses the new configuration",
+        "w1: not known",
+        "alpha: uses the previous configuration",
+        "config rollback --",
+    ):
         assert line in text, text
     assert file_of(cluster, "beta") == after and file_of(cluster, "w1") == before
     cluster.remote.before = lambda name, words: None

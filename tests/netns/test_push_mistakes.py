@@ -4,15 +4,23 @@
 from lab import Role
 from lab.remote import Remote
 
-from test_push import (OTHER, VIP, cluster, differs, edit, file_of, # pylint: disable=unused-import
-                       files)
+from test_push import (
+    OTHER,
+    VIP,
+    cluster,
+    differs,
+    edit,
+    file_of,  # pylint: disable=unused-import
+    files,
+)
 
 
 def spoil(cluster):
     """An edit that beta refuses; the text of the file."""
     path = cluster.members["alpha"].directory / "failoverd.ini"
-    path.write_text(path.read_text().replace("interface = eth0",
-                                             "interface = eth0\ninterface.beta = eth7"))
+    path.write_text(
+        path.read_text().replace("interface = eth0", "interface = eth0\ninterface.beta = eth7")
+    )
     code, text = cluster.remote.config("alpha", "push")
     assert code == 1 and "beta: MISSING" in text, text
     return path.read_text()
@@ -62,7 +70,8 @@ def test_a_rollback_that_fails_in_the_middle_says_how_to_go_back(cluster):
     code, text = cluster.remote.config("alpha", "push")
     assert code == 0, text
     cluster.remote.before = lambda name, words: (
-        (255, "", "Connection reset\n") if (name, words[2]) == ("w1", "switch") else None)
+        (255, "", "Connection reset\n") if (name, words[2]) == ("w1", "switch") else None
+    )
 
     code, text = cluster.remote.config("alpha", "rollback")
 
@@ -79,11 +88,12 @@ def test_a_rollback_that_fails_in_the_middle_says_how_to_go_back(cluster):
 def test_every_place_of_a_word_gets_the_name(cluster):
     """In a command with spaces and quotes, as a shell gets it."""
     client = cluster.remote.command
-    script = f"""test '%m' != "" && exec {' '.join(client)} "$@" """
+    script = f"""test '%m' != "" && exec {" ".join(client)} "$@" """
     alpha = cluster.members["alpha"]
     options = alpha.options("config", "key", "state-dir", "run-dir")
-    code, text = alpha.host.run([alpha.binary, "config", "push", "--dry-run", *options, "--",
-                                 "/bin/sh", "-c", script, "sh"])
+    code, text = alpha.host.run(
+        [alpha.binary, "config", "push", "--dry-run", *options, "--", "/bin/sh", "-c", script, "sh"]
+    )
     assert code == 0 and "every member accepts it" in text, text
 
 
@@ -131,8 +141,9 @@ def test_roles_that_exchange_their_only_nodes_are_refused_at_once(make):
 
 def test_roles_that_exchange_resources_are_refused_at_once(make):
     """Each of the two nodes would wait for the other; the advice leads out of it."""
-    one, two = ({"type": "vip", "address": f"10.77.0.{last}/24", "interface": "eth0"}
-                for last in (102, 103))
+    one, two = (
+        {"type": "vip", "address": f"10.77.0.{last}/24", "interface": "eth0"} for last in (102, 103)
+    )
     web = Role("web", VIP, nodes=["alpha", "beta"], resources={"one": one})
     mail = Role("mail", OTHER, nodes=["beta", "alpha"], resources={"two": two})
     cluster = make(timing="lan", roles=[web, mail]).boot()

@@ -14,12 +14,28 @@ MISTAKES = {
     "exits at once": ({"type": "process", "command": "/usr/bin/sleep 11x"}, "status 1"),
     "exits later": ({"type": "process", "command": '/bin/sh -c "sleep 2; exit 7"'}, "status 7"),
     "start fails": ({**SCRIPT, "start": "/bin/false"}, "start exited"),
-    "first status fails": ({**SCRIPT, "status": "/bin/false", "status_interval": "8s"},
-                           "status exited"),
-    "probe of what runs": ({"type": "process", "command": "/usr/bin/sleep 1111",
-                            "probe": "tcp 127.0.0.1:1", "probe_interval": "3s"}, "probe tcp"),
-    "never answers": ({"type": "process", "command": "/usr/bin/sleep 2222",
-                       "probe": "tcp 127.0.0.1:1", "start_timeout": "4s"}, "probe tcp"),
+    "first status fails": (
+        {**SCRIPT, "status": "/bin/false", "status_interval": "8s"},
+        "status exited",
+    ),
+    "probe of what runs": (
+        {
+            "type": "process",
+            "command": "/usr/bin/sleep 1111",
+            "probe": "tcp 127.0.0.1:1",
+            "probe_interval": "3s",
+        },
+        "probe tcp",
+    ),
+    "never answers": (
+        {
+            "type": "process",
+            "command": "/usr/bin/sleep 2222",
+            "probe": "tcp 127.0.0.1:1",
+            "start_timeout": "4s",
+        },
+        "probe tcp",
+    ),
 }
 
 
@@ -28,12 +44,19 @@ def assert_up_without_failures(cluster):
     role = cluster.status("alpha").role("web")
     assert role["phase"] == "up", role
     assert cluster.status(role["owner"]).process("app")
-    cluster.wait_for(lambda: not any(node["failures"] for node in
-                                     cluster.status("alpha").role("web")["nodes"]), "no failures")
+    cluster.wait_for(
+        lambda: not any(node["failures"] for node in cluster.status("alpha").role("web")["nodes"]),
+        "no failures",
+    )
 
 
-@pytest.mark.parametrize("mistake", [pytest.param(name, marks=pytest.mark.ci)
-                                     if name == "exits later" else name for name in MISTAKES])
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        pytest.param(name, marks=pytest.mark.ci) if name == "exits later" else name
+        for name in MISTAKES
+    ],
+)
 def test_a_mistyped_resource_is_named_and_all_members_go_back(cluster, mistake):
     before = file_of(cluster, "alpha")
     cluster.roles[0].resources["app"], error = MISTAKES[mistake]
@@ -43,8 +66,11 @@ def test_a_mistyped_resource_is_named_and_all_members_go_back(cluster, mistake):
     code, text = cluster.remote.config("alpha", "push")
 
     assert code == 1 and "the roles are up again" in text, text
-    assert [line for line in text.splitlines()
-            if "role web failed" in line and "resource app" in line and error in line], text
+    assert [
+        line
+        for line in text.splitlines()
+        if "role web failed" in line and "resource app" in line and error in line
+    ], text
     assert files(cluster) == {before}
     assert file_of(cluster, "alpha", ".previous") == wrong, "the edit is not lost"
     assert_up_without_failures(cluster)
@@ -65,7 +91,8 @@ def test_a_push_goes_back_although_this_host_was_reloaded_first(cluster):
 def test_a_rollback_to_a_file_that_fails_is_undone(cluster):
     before = file_of(cluster, "alpha")
     (cluster.members["alpha"].directory / "failoverd.ini.previous").write_text(
-        before.replace("sleep 1111", "sleep 11x"))
+        before.replace("sleep 1111", "sleep 11x")
+    )
 
     code, text = cluster.remote.config("alpha", "rollback")
 
@@ -81,6 +108,7 @@ def test_a_role_that_no_node_can_run_any_more_comes_back(cluster):
     def drain(member, words):
         if (member, words[2]) == ("beta", "switch"):
             cluster.must("alpha", "drain", "--keep-roles", "beta")
+
     cluster.remote.before = drain
     cluster.roles[0].nodes = ["beta"]
     cluster.write_configuration("alpha")
@@ -93,8 +121,9 @@ def test_a_role_that_no_node_can_run_any_more_comes_back(cluster):
 
 
 def test_a_file_that_leaves_a_role_without_a_node_is_refused_before_any_switch(make):
-    cluster = make(timing="lan", roles=[Role("web", VIP, ["alpha"], priority=1),
-                                        Role("mail", OTHER)]).boot()
+    cluster = make(
+        timing="lan", roles=[Role("web", VIP, ["alpha"], priority=1), Role("mail", OTHER)]
+    ).boot()
     before = file_of(cluster, "beta")
     cluster.must("alpha", "drain", "--keep-roles", "beta")
     cluster.roles[1].settings["never_with"] = "web"
@@ -116,8 +145,10 @@ def test_a_corrected_role_does_not_wait_out_its_failures(make):
     app = {**SCRIPT, "start": "/bin/false"}
     cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})])
     cluster.start_all()
-    cluster.wait_for(lambda: all(node["failures"] > 0 for node in
-                                 cluster.status("alpha").role("web")["nodes"]), "it fails on both")
+    cluster.wait_for(
+        lambda: all(node["failures"] > 0 for node in cluster.status("alpha").role("web")["nodes"]),
+        "it fails on both",
+    )
     app["start"] = "/bin/true"
     cluster.write_configuration("alpha")
     with Remote(cluster) as remote:
@@ -147,9 +178,13 @@ def test_an_added_role_starts_on_its_first_node_although_that_switches_last(clus
     def hold_back_the_witness(member, words):
         """Beta switches first, then the witness, then alpha."""
         if (member, words[2]) == ("w1", "switch"):
-            cluster.wait_for(lambda: any(f"mail: {text}" in cluster.log("beta")
-                                         for text in ("acquired", "no owner for")),
-                             "beta has acquired the role or left it alone")
+            cluster.wait_for(
+                lambda: any(
+                    f"mail: {text}" in cluster.log("beta") for text in ("acquired", "no owner for")
+                ),
+                "beta has acquired the role or left it alone",
+            )
+
     cluster.remote.before = hold_back_the_witness
 
     code, text = cluster.remote.config("alpha", "push")

@@ -44,8 +44,10 @@ def found(document, kind):
 def test_the_disks_are_measured(asked, words):
     def check():
         return asked.command("alpha", "check", *words)[1]
-    asked.wait_for(lambda: re.search(r"beta:? +sync \S+ ms, slowest \S+ ms, \d+ MiB free", check()),
-                   check)
+
+    asked.wait_for(
+        lambda: re.search(r"beta:? +sync \S+ ms, slowest \S+ ms, \d+ MiB free", check()), check
+    )
     disk = check_all(asked, "alpha")[1]["members"][0]["document"]["disk"]
     assert disk["sync_ms"] <= disk["slowest_sync_ms"] and disk["free_mib"] > 0
 
@@ -58,7 +60,10 @@ def test_a_member_with_another_file_and_clock_is_found(asked):
     assert code == 0 and found(document, "problems") == set()
     assert "beta: the configuration differs from that of w1" in found(document, "warnings")
     assert beta["differences"] == [
-        "[cluster]", "- watchdog_device = /dev/watchdog", "+ watchdog_device = /dev/other"]
+        "[cluster]",
+        "- watchdog_device = /dev/watchdog",
+        "+ watchdog_device = /dev/other",
+    ]
     assert 89e6 < beta["clock_ahead_us"] < 91e6
     assert any("beta: the time of day is 9" in text for text in found(document, "warnings"))
 
@@ -73,11 +78,14 @@ def test_each_host_is_checked_as_it_is_now(asked):
     file = gamma.directory / "failoverd.ini"
     text = file.read_text()
     gamma.host.ip("link add unplugged type veth")
-    roles = [Role(f"r{i}", f"10.99.0.{i + 1}/24", vip_keys={"interface": interface})
-             for i, interface in enumerate(30 * ["unplugged"] + ["absent"])]
+    roles = [
+        Role(f"r{i}", f"10.99.0.{i + 1}/24", vip_keys={"interface": interface})
+        for i, interface in enumerate(30 * ["unplugged"] + ["absent"])
+    ]
 
     def problems():
         return "".join(found(check_all(asked, "alpha")[1], "problems"))
+
     try:
         file.write_text(text + "".join(role.text(asked.nodes) for role in roles))
         asked.wait_for(lambda: "gamma: r30-ip: interface absent" in problems(), problems)
@@ -88,8 +96,11 @@ def test_each_host_is_checked_as_it_is_now(asked):
     asked.wait_for(lambda: problems() == "", problems)
 
 
-@pytest.mark.parametrize("words", [("status",), ("quorum",), ("config", "diff", "alpha"),
-                                   ("check", "--all")], ids=" ".join)
+@pytest.mark.parametrize(
+    "words",
+    [("status",), ("quorum",), ("config", "diff", "alpha"), ("check", "--all")],
+    ids=" ".join,
+)
 def test_a_command_right_after_a_reload_sees_the_whole_cluster(asked, words):
     for _ in range(3):
         asked.upgrade("gamma")
@@ -98,8 +109,9 @@ def test_a_command_right_after_a_reload_sees_the_whole_cluster(asked, words):
         assert code == 0 or words == ("status",) and "4 of 4 voters reachable" in out, out + err
 
 
-@pytest.mark.parametrize("words", [("config", "diff", "alpha"), ("roll", "--dry-run", "true")],
-                         ids=" ".join)
+@pytest.mark.parametrize(
+    "words", [("config", "diff", "alpha"), ("roll", "--dry-run", "true")], ids=" ".join
+)
 def test_a_command_right_after_a_start_waits_for_the_other_members(asked, words):
     for _ in range(3):
         asked.end_daemon("gamma", signal.SIGTERM)
@@ -116,8 +128,10 @@ def test_links_that_work_in_one_direction_are_found(asked):
 
     def is_found():
         document = check_all(asked, "beta")[1]
-        return ("w1: alpha is not heard there" in found(document, "problems") and
-                "gamma: no other member is heard there on network 2" in found(document, "warnings"))
+        return "w1: alpha is not heard there" in found(
+            document, "problems"
+        ) and "gamma: no other member is heard there on network 2" in found(document, "warnings")
+
     asked.wait_for(is_found, "beta tells of both")
     code, document = check_all(asked, "alpha")
     assert code == 1
@@ -139,6 +153,7 @@ def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
 
     def problems():
         return "".join(found(check_all(asked, "alpha")[1], "problems"))
+
     asked.wait_for(lambda: problems().startswith("gamma: it is unreachable"), "gamma is missed")
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 6 and "the loss of one more loses quorum" in out
@@ -152,9 +167,12 @@ def test_the_journals_of_all_members_become_one(asked):
     asked.must("beta", "move", "web", "alpha", "--wait")
     asked.set_wall_clock("beta", 3600)
 
-    lines = [json.loads(line) for line in
-             asked.must("w1", "history", "web", "--all", "--since", "1m", "--json",
-                        "--verbose").splitlines()]
+    lines = [
+        json.loads(line)
+        for line in asked.must(
+            "w1", "history", "web", "--all", "--since", "1m", "--json", "--verbose"
+        ).splitlines()
+    ]
     taken = [line for line in lines if line["event"] in ("seeking", "acquired", "up")]
     epochs = [line["epoch"] for line in taken]
     assert [line["member"] for line in taken if line["event"] == "up"][-2:] == ["beta", "alpha"]
@@ -175,7 +193,8 @@ def test_a_member_with_another_key_is_not_taken_for_one_behind_a_firewall(make, 
         cluster.start("alpha", "w1")
     other = cluster.make_key("beta", "other.key")
     (cluster.members["beta"].directory / "other.key").rename(
-        cluster.members["beta"].directory / "node.key")
+        cluster.members["beta"].directory / "node.key"
+    )
     cluster.write_configuration("beta", keys=cluster.keys | {"beta": [other]})
     cluster.start("beta")
 
@@ -190,6 +209,7 @@ def test_a_member_with_another_key_is_not_taken_for_one_behind_a_firewall(make, 
 def wait_output(cluster, name, words, pattern):
     def output():
         return cluster.command(name, *words)[1]
+
     cluster.wait_for(lambda: re.search(pattern, output()), output)
 
 

@@ -40,20 +40,26 @@ def penalties(cluster, seen_by, role="web"):
 
 def wait_penalties(cluster, *expected, role="web"):
     for name in cluster.running():
-        cluster.wait_for(lambda: penalties(cluster, name, role) == list(expected),
-                         lambda: f"{name} sees {expected}, not {penalties(cluster, name, role)}")
+        cluster.wait_for(
+            lambda: penalties(cluster, name, role) == list(expected),
+            lambda: f"{name} sees {expected}, not {penalties(cluster, name, role)}",
+        )
 
 
 def wait_status(cluster, text):
     for name in cluster.running():
-        cluster.wait_for(lambda: text in cluster.command(name, "status")[1],
-                         lambda: cluster.command(name, "status")[1])
+        cluster.wait_for(
+            lambda: text in cluster.command(name, "status")[1],
+            lambda: cluster.command(name, "status")[1],
+        )
 
 
 def stays(cluster, node, role="web"):
     epoch = cluster.status("w1").epoch(role)
-    return cluster.holds_for(2 * WAIT_S, lambda: cluster.owner(role, "w1") == node
-                             and cluster.status("w1").epoch(role) == epoch)
+    return cluster.holds_for(
+        2 * WAIT_S,
+        lambda: cluster.owner(role, "w1") == node and cluster.status("w1").epoch(role) == epoch,
+    )
 
 
 def new_worker(cluster, node):
@@ -66,24 +72,32 @@ def new_worker(cluster, node):
 @pytest.mark.ci
 @pytest.mark.keys(resource="probe_weight")
 def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everywhere(
-        make, tmp_path):
+    make, tmp_path
+):
     place, told = tmp_path / "etc", tmp_path / "told"
     place.mkdir()
     notify = tmp_path / "notify"
-    notify.write_text("#!/bin/sh\necho $FAILOVERD_NODE $FAILOVERD_EVENT $FAILOVERD_PENALTY "
-                      f"$FAILOVERD_REASON >>{told}\n")
+    notify.write_text(
+        "#!/bin/sh\necho $FAILOVERD_NODE $FAILOVERD_EVENT $FAILOVERD_PENALTY "
+        f"$FAILOVERD_REASON >>{told}\n"
+    )
     notify.chmod(0o755)
-    cluster = prepare(make, place, {"up": ("alpha", "beta")},
-                      Role("web", VIP, resources={"gateway": probe(place, "up", probe_weight=10)}),
-                      settings={"notify": notify, "notify_user": "root"}).boot()
+    cluster = prepare(
+        make,
+        place,
+        {"up": ("alpha", "beta")},
+        Role("web", VIP, resources={"gateway": probe(place, "up", probe_weight=10)}),
+        settings={"notify": notify, "notify_user": "root"},
+    ).boot()
     wait_penalties(cluster, 0, 0)
 
     set_file(cluster, "up", False, "alpha")
     cluster.wait_up("web", "beta", seen_by="w1")
     cluster.probe("web").wait_owner("beta", 10)
     cause = "beta had a lower penalty than alpha, which had 10: gateway: probe file "
-    cluster.wait_for(lambda: cause in cluster.must("w1", "why", "web"),
-                     lambda: cluster.must("w1", "why", "web"))
+    cluster.wait_for(
+        lambda: cause in cluster.must("w1", "why", "web"), lambda: cluster.must("w1", "why", "web")
+    )
     assert not cluster.status("w1").json["degraded"]
     assert "ready, penalty 10" in cluster.must("w1", "status", "web")
 
@@ -94,22 +108,39 @@ def test_the_role_goes_to_the_best_node_and_stays_up_when_the_probe_fails_everyw
         status = cluster.status(name)
         assert status.json["degraded"] and "lower penalty" not in str(status.json["warnings"])
         assert status.json["risks"][0].startswith(
-            "web runs on beta with penalty 10: gateway: probe file ")
+            "web runs on beta with penalty 10: gateway: probe file "
+        )
         assert "gateway" in named(status.role("web")["nodes"], "alpha", "member")["penalty_detail"]
 
     set_file(cluster, "up", True, "alpha", "beta")
     wait_penalties(cluster, 0, 0)
     assert stays(cluster, "beta")
-    assert {"alpha penalty 10", "alpha released penalty", "alpha penalty-gone 0"} \
-        <= set(told.read_text().splitlines())
+    assert {"alpha penalty 10", "alpha released penalty", "alpha penalty-gone 0"} <= set(
+        told.read_text().splitlines()
+    )
 
 
 def test_a_cold_start_takes_the_lowest_sum_and_no_probe_delays_its_resource(make, tmp_path):
-    app = {"type": "process", "command": "/bin/sleep infinity", "probe": f"file {tmp_path}/never",
-           "probe_interval": "200ms", "probe_weight": 1}
-    cluster = prepare(make, tmp_path, {"a": ("alpha",), "b": ("beta",)}, Role("web", resources={
-        "a": probe(tmp_path, "a", probe_weight=20), "b": probe(tmp_path, "b", probe_weight=30),
-        "app": app}))
+    app = {
+        "type": "process",
+        "command": "/bin/sleep infinity",
+        "probe": f"file {tmp_path}/never",
+        "probe_interval": "200ms",
+        "probe_weight": 1,
+    }
+    cluster = prepare(
+        make,
+        tmp_path,
+        {"a": ("alpha",), "b": ("beta",)},
+        Role(
+            "web",
+            resources={
+                "a": probe(tmp_path, "a", probe_weight=20),
+                "b": probe(tmp_path, "b", probe_weight=30),
+                "app": app,
+            },
+        ),
+    )
     assert "this node has a penalty within" in cluster.command("alpha", "check")[1]
     cluster.start_all()
     assert cluster.wait_up("web") == "beta"
@@ -121,9 +152,18 @@ def test_a_cold_start_takes_the_lowest_sum_and_no_probe_delays_its_resource(make
 
 
 def test_a_move_to_a_worse_node_outlasts_new_workers_but_not_a_change(make, tmp_path):
-    cluster = prepare(make, tmp_path, {"a": ("alpha",), "b": ("alpha", "beta")}, Role(
-        "web", resources={"a": probe(tmp_path, "a", probe_weight=10),
-                          "b": probe(tmp_path, "b", probe_weight=1)})).boot()
+    cluster = prepare(
+        make,
+        tmp_path,
+        {"a": ("alpha",), "b": ("alpha", "beta")},
+        Role(
+            "web",
+            resources={
+                "a": probe(tmp_path, "a", probe_weight=10),
+                "b": probe(tmp_path, "b", probe_weight=1),
+            },
+        ),
+    ).boot()
     wait_penalties(cluster, 0, 10)
     cluster.must("w1", "move", "web", "beta", "--wait")
     new_worker(cluster, "beta")
@@ -160,8 +200,13 @@ def test_a_new_worker_reports_once_that_a_penalty_has_gone_meanwhile(make, tmp_p
 
 
 def test_drain_and_resume_go_by_penalty(make, tmp_path):
-    cluster = prepare(make, tmp_path, {"up": ("alpha", "gamma")}, Role(
-        "web", resources={"up": probe(tmp_path, "up", probe_weight=10)}), nodes=3).boot()
+    cluster = prepare(
+        make,
+        tmp_path,
+        {"up": ("alpha", "gamma")},
+        Role("web", resources={"up": probe(tmp_path, "up", probe_weight=10)}),
+        nodes=3,
+    ).boot()
     wait_penalties(cluster, 0, 10, 0)
     cluster.wait_for(lambda: cluster.status("w1").role("web")["next"] == "gamma", "gamma is next")
     cluster.must("w1", "drain", "alpha")
@@ -199,8 +244,12 @@ def test_without_a_weight_a_probe_bars_a_node(make, tmp_path, is_shared):
 
 
 def test_status_says_that_a_barred_owner_will_lose_the_role_after_a_maintenance(make, tmp_path):
-    cluster = prepare(make, tmp_path, {"disk": ("alpha", "beta")},
-                      Role("web", resources={"disk": probe(tmp_path, "disk")})).boot()
+    cluster = prepare(
+        make,
+        tmp_path,
+        {"disk": ("alpha", "beta")},
+        Role("web", resources={"disk": probe(tmp_path, "disk")}),
+    ).boot()
     cluster.must("alpha", "maintenance", "web")
     set_file(cluster, "disk", False, "alpha")
     wait_status(cluster, "! web cannot run on alpha after the maintenance: disk: probe file ")
@@ -212,9 +261,11 @@ def test_status_says_that_a_barred_owner_will_lose_the_role_after_a_maintenance(
 def test_why_names_the_penalty_of_a_follower_and_none_that_has_gone(make, tmp_path):
     both = ("alpha", "beta")
     cluster = prepare(
-        make, tmp_path, {"a": both, "b": both},
+        make,
+        tmp_path,
+        {"a": both, "b": both},
         Role("web", resources={"a": probe(tmp_path, "a", probe_weight=10)}),
-        Role("log", resources={"b": probe(tmp_path, "b", probe_weight=3)}, **{"with": "web"})
+        Role("log", resources={"b": probe(tmp_path, "b", probe_weight=3)}, **{"with": "web"}),
     ).boot()
     cluster.must("alpha", "maintenance", "web")
     for exists, penalty in ((False, 10), (True, 0)):
@@ -224,13 +275,21 @@ def test_why_names_the_penalty_of_a_follower_and_none_that_has_gone(make, tmp_pa
     set_file(cluster, "b", False, "alpha")
     cluster.wait_up("log", "beta")
     cause = "beta had a lower penalty than alpha, which had 3 for log: b: probe file "
-    cluster.wait_for(lambda: cause in cluster.must("w1", "why", "web"),
-                     lambda: cluster.must("w1", "why", "web"))
+    cluster.wait_for(
+        lambda: cause in cluster.must("w1", "why", "web"), lambda: cluster.must("w1", "why", "web")
+    )
 
 
 def test_the_probe_of_a_process_is_not_hurt_by_its_stop(make, tmp_path):
-    app = {"type": "process", "command": "/bin/sleep infinity", "probe": "exec /bin/sleep 0.9",
-           "probe_interval": "1s", "probe_timeout": "5s", "probe_fall": 1, "probe_weight": 1}
+    app = {
+        "type": "process",
+        "command": "/bin/sleep infinity",
+        "probe": "exec /bin/sleep 0.9",
+        "probe_interval": "1s",
+        "probe_timeout": "5s",
+        "probe_fall": 1,
+        "probe_weight": 1,
+    }
     cluster = make(timing="lan", roles=[Role("web", resources={"app": app})]).boot()
     for target in ("beta", "alpha", "beta"):
         wait_penalties(cluster, 0, 0)
@@ -249,9 +308,12 @@ def test_the_gateway_of_the_manual(make):
     cluster.switch.connect(gateway, 254)
     cluster.boot()
     wait_penalties(cluster, 0, 0)
-    gateway.plumb(["nft", "-f", "-"], f"""table netdev cut {{ chain in {{
+    gateway.plumb(
+        ["nft", "-f", "-"],
+        f"""table netdev cut {{ chain in {{
         type filter hook ingress device eth0 priority 0;
-        ether saddr {cluster.switch.ports["alpha"][0].mac} drop; }}; }}""")
+        ether saddr {cluster.switch.ports["alpha"][0].mac} drop; }}; }}""",
+    )
     cluster.wait_up("web", "beta", timeout=60)
 
     gateway.plumb(["nft", "delete", "table", "netdev", "cut"])

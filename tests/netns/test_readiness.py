@@ -22,21 +22,29 @@ def node_seen_by(cluster, name, node):
 
 def wait_reason(cluster, node, reason, detail="", names=None):
     """Until these members, or all, give it for the node; None: the node is ready."""
+
     def seen():
         return {name: node_seen_by(cluster, name, node) for name in names or cluster.running()}
+
     cluster.wait_for(
-        lambda: all((said["reason"] or said["no_takeover"]) == reason
-                    and detail in (said["detail"] or "") for said in seen().values()),
-        lambda: f"{node}: {reason} in {seen()}")
+        lambda: all(
+            (said["reason"] or said["no_takeover"]) == reason and detail in (said["detail"] or "")
+            for said in seen().values()
+        ),
+        lambda: f"{node}: {reason} in {seen()}",
+    )
 
 
 def wait_shown(cluster, code, words="", names=None):
     """Until `status` exits so on these members, or on all, and prints the words."""
+
     def seen():
         return {name: cluster.command(name, "status")[:2] for name in names or cluster.running()}
+
     cluster.wait_for(
         lambda: all(got == code and words in " ".join(out.split()) for got, out in seen().values()),
-        lambda: f"{code} and {words!r} in {seen()}")
+        lambda: f"{code} and {words!r} in {seen()}",
+    )
 
 
 def screens(cluster, name, lost):
@@ -47,22 +55,31 @@ def screens(cluster, name, lost):
     row = re.search(rf"^{lost} .*(web: \w+|nothing changes)", table, re.M)
     said = re.search(r"^web: (?:\w+ -> |stays on )?(\w+)", out, re.M)
     status = cluster.status(name).json
-    return (said and said[1], row and row[1].removeprefix("web: "),
-            code == UNHEALTHY, quorum_code == DEGRADED, status["single_point_of_failure"])
+    return (
+        said and said[1],
+        row and row[1].removeprefix("web: "),
+        code == UNHEALTHY,
+        quorum_code == DEGRADED,
+        status["single_point_of_failure"],
+    )
 
 
 def lose_as_forecast(cluster, lost, heir, names=None):
     """These members, or all that have a host, expect the role to go to the heir; None: down."""
     expected = (heir or "down",) * 2 + (heir is None,) * 3
+
     def seen():
         return {name: screens(cluster, name, lost) for name in names or cluster.running()}
+
     cluster.wait_for(lambda: set(seen().values()) == {expected}, lambda: f"{expected} in {seen()}")
     cluster.power_off(lost)
     if heir is not None:
         assert cluster.wait_up("web", after=lost) == heir
         return
+
     def is_down():
         return all(cluster.owner("web", name) is None for name in cluster.running())
+
     cluster.wait_for(is_down, "the role is down")
     assert cluster.holds_for(3 * cluster.promise, is_down)
 
@@ -81,8 +98,15 @@ def cut(cluster, one, other):
 def set_share(share, name, mode):
     """`ro` or `rw`, on this node only."""
     path = share.store.path
-    share.cluster.inside(name, ["sh", "-c", f"mountpoint -q {path} || mount --bind {path} {path}; "
-                                            f"mount -o remount,bind,{mode} {path}"])
+    share.cluster.inside(
+        name,
+        [
+            "sh",
+            "-c",
+            f"mountpoint -q {path} || mount --bind {path} {path}; "
+            f"mount -o remount,bind,{mode} {path}",
+        ],
+    )
 
 
 def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
@@ -91,7 +115,9 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     cut(cluster, "beta", "w1")
     wait_reason(cluster, "beta", "no-quorum", "majority", ["alpha", "beta"])
     assert standby(cluster, "beta") == (
-        1, "not ready for web: it cannot get a majority of the remaining voters")
+        1,
+        "not ready for web: it cannot get a majority of the remaining voters",
+    )
     cluster.heal()
     wait_reason(cluster, "beta", None)
     assert standby(cluster, "beta") == standby(cluster, "alpha", "web") == (0, "ready")
@@ -128,8 +154,9 @@ def test_a_standby_with_a_failing_disk_takes_over_while_it_has_nothing_to_write(
 
 @pytest.mark.parametrize("nodes, heir", [(2, None), (3, "gamma")])
 def test_a_standby_whose_failing_disk_has_missed_a_command_does_not_take_over(make, nodes, heir):
-    cluster = make(nodes=nodes, witnesses=1 if heir is None else 2, timing="lan",
-                   roles=[Role("web", VIP)])
+    cluster = make(
+        nodes=nodes, witnesses=1 if heir is None else 2, timing="lan", roles=[Role("web", VIP)]
+    )
     cluster.give_disk("beta")
     cluster.boot()
     cluster.break_disk("beta")
@@ -169,8 +196,9 @@ def test_a_standby_that_can_write_to_the_witness_takes_over(make, tmp_path):
 
 
 def test_no_takeover_is_promised_beyond_failover_limit(make):
-    cluster = make(nodes=3, witnesses=2, timing="lan",
-                   roles=[Role("web", VIP, failover_limit="1/1h")]).boot()
+    cluster = make(
+        nodes=3, witnesses=2, timing="lan", roles=[Role("web", VIP, failover_limit="1/1h")]
+    ).boot()
     lose_as_forecast(cluster, "alpha", "beta")
     wait_reason(cluster, "gamma", "failover-limit")
     lose_as_forecast(cluster, "beta", None)
@@ -180,17 +208,27 @@ def agent(place, name, mode="", **keys):
     """A [fence] section; see agent.sh for the modes."""
     place.mkdir(exist_ok=True)
     (place / "mode").write_text(mode)
-    return {"agent": pathlib.Path(__file__).with_name("agent.sh"), "plug": name, "place": place,
-            **keys}
+    return {
+        "agent": pathlib.Path(__file__).with_name("agent.sh"),
+        "plug": name,
+        "place": place,
+        **keys,
+    }
 
 
 @pytest.mark.parametrize("early_status", ["yes", "auto"])
 def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path, early_status):
     nodes = ("alpha", "beta", "gamma")
-    cluster = make(nodes=3, witnesses=0, timing="lan",
-                   roles=[Role("web", VIP, fence="before-takeover")], sections={
-        ("fence", name): agent(tmp_path, name, "fail", early_status=early_status)
-        for name in nodes}).boot()
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP, fence="before-takeover")],
+        sections={
+            ("fence", name): agent(tmp_path, name, "fail", early_status=early_status)
+            for name in nodes
+        },
+    ).boot()
     for name in nodes[1:]:
         wait_reason(cluster, name, "cannot-fence")
     text = cluster.command("beta", "check")[1]
@@ -200,9 +238,13 @@ def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path, e
 
 
 def test_no_takeover_is_promised_between_two_nodes_whose_fence_agents_fail(make, tmp_path):
-    cluster = make(witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"two_node": "yes"}, sections={
-        ("fence", name): agent(tmp_path, name, "fail") for name in ("alpha", "beta")}).boot()
+    cluster = make(
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        settings={"two_node": "yes"},
+        sections={("fence", name): agent(tmp_path, name, "fail") for name in ("alpha", "beta")},
+    ).boot()
     wait_reason(cluster, "beta", "cannot-fence")
     lose_as_forecast(cluster, "alpha", None)
 
@@ -214,8 +256,9 @@ def test_a_takeover_is_promised_while_a_second_fence_agent_may_work(make, tmp_pa
     for name in ("alpha", "beta"):
         sections["fence", name] = agent(tmp_path / "bmc", name, "fail", early_status="yes")
         sections["fence", f"{name} 2"] = agent(tmp_path / "pdu", name, verify=verify)
-    cluster = make(timing="lan", roles=[Role("web", VIP, fence="before-takeover")],
-                   sections=sections).boot()
+    cluster = make(
+        timing="lan", roles=[Role("web", VIP, fence="before-takeover")], sections=sections
+    ).boot()
     cluster.wait_log("beta", "fence agent of alpha reports no status")
     wait_reason(cluster, "beta", None)
     assert (tmp_path / "pdu" / "journal").exists() == (verify == "yes")
@@ -227,9 +270,15 @@ def differing(make, tmp_path, **contents):
     """A cluster whose nodes have these texts in a file that has to match; None: no file."""
     place = tmp_path / "etc"
     place.mkdir()
-    cluster = make(nodes=len(contents), witnesses=5 - len(contents) if len(contents) > 2 else 1,
-                   timing="lan", roles=[Role("web", VIP)], sections={
-        ("match", "keys"): {"role": "web", "file": place / "keys", "on_mismatch": "not_ready"}})
+    cluster = make(
+        nodes=len(contents),
+        witnesses=5 - len(contents) if len(contents) > 2 else 1,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        sections={
+            ("match", "keys"): {"role": "web", "file": place / "keys", "on_mismatch": "not_ready"}
+        },
+    )
     give_place(cluster, place)
     for name, text in contents.items():
         if text is not None:
@@ -259,9 +308,16 @@ def test_a_node_that_agrees_with_the_owner_goes_before_two_that_agree_otherwise(
 def test_two_nodes_that_each_lack_another_file_do_not_wait_for_each_other(make, tmp_path):
     place = tmp_path / "etc"
     place.mkdir()
-    cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)], sections={
-        ("match", file): {"role": "web", "file": place / file, "on_mismatch": "not_ready"}
-        for file in "ab"})
+    cluster = make(
+        nodes=3,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        sections={
+            ("match", file): {"role": "web", "file": place / file, "on_mismatch": "not_ready"}
+            for file in "ab"
+        },
+    )
     give_place(cluster, place)
     for name, files in (("alpha", "ab"), ("beta", "a"), ("gamma", "b")):
         for file in files:
@@ -283,9 +339,26 @@ def test_a_node_whose_standby_command_fails_gets_no_role(make, tmp_path):
 echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
 """)
     act.chmod(0o755)
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"db": {
-        "type": "script", "start": act, "stop": act, "standby": act, "user": "root",
-        "status_interval": "1s", "status_timeout": "2s"}})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "db": {
+                        "type": "script",
+                        "start": act,
+                        "stop": act,
+                        "standby": act,
+                        "user": "root",
+                        "status_interval": "1s",
+                        "status_timeout": "2s",
+                    }
+                },
+            )
+        ],
+    ).boot()
     (tmp_path / "hangs").touch()
     wait_reason(cluster, "beta", "resource-unfit", "took longer than status_timeout")
     for name in cluster.nodes:
@@ -302,14 +375,24 @@ echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
 
 def needing_files(make, place, **earlier):
     """A cluster whose nodes each have a program, a secret file and a hook of their own."""
-    app = {"type": "process", "command": place / "app", "user": "root",
-           "secret_files": f"TOKEN={place}/token"}
-    cluster = make(timing="lan", settings={"notify_user": "root"}, roles=[
-        Role("web", VIP, hook=place / "hook", resources={**earlier, "app": app})])
+    app = {
+        "type": "process",
+        "command": place / "app",
+        "user": "root",
+        "secret_files": f"TOKEN={place}/token",
+    }
+    cluster = make(
+        timing="lan",
+        settings={"notify_user": "root"},
+        roles=[Role("web", VIP, hook=place / "hook", resources={**earlier, "app": app})],
+    )
     give_place(cluster, place)
     for name in cluster.nodes:
-        for file, text, mode in (("app", "#!/bin/sh\nexec sleep infinity\n", 0o755),
-                                 ("hook", "#!/bin/sh\n", 0o755), ("token", "sesame\n", 0o600)):
+        for file, text, mode in (
+            ("app", "#!/bin/sh\nexec sleep infinity\n", 0o755),
+            ("hook", "#!/bin/sh\n", 0o755),
+            ("token", "sesame\n", 0o600),
+        ):
             own_file(cluster, name, file).write_text(text)
             own_file(cluster, name, file).chmod(mode)
     return cluster
@@ -329,7 +412,7 @@ def hide(cluster, name, file):
 @pytest.mark.parametrize("file", [pytest.param("app", marks=pytest.mark.ci), "token", "hook"])
 def test_a_file_that_vanishes_on_a_standby_is_known_to_every_member(make, tmp_path, file):
     cluster = needing_files(make, tmp_path).boot()
-    cluster.command("alpha", "check", "--all")     # the next periodic check is minutes away
+    cluster.command("alpha", "check", "--all")  # the next periodic check is minutes away
     wait_shown(cluster, 0)
     epoch = cluster.status("alpha").epoch("web")
     restore = hide(cluster, "beta", file)
@@ -347,9 +430,22 @@ def test_a_file_that_vanishes_on_a_standby_is_known_to_every_member(make, tmp_pa
 
 def test_a_finding_stops_no_owner_and_does_not_hold_back_the_last_node(make, tmp_path):
     """The check takes the argument for a log that cannot be written. The program ignores it."""
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
-        "type": "process", "user": "root",
-        "command": f'/bin/sh -c "exec sleep infinity" {tmp_path}/absent/app.log'}})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "app": {
+                        "type": "process",
+                        "user": "root",
+                        "command": f'/bin/sh -c "exec sleep infinity" {tmp_path}/absent/app.log',
+                    }
+                },
+            )
+        ],
+    ).boot()
     epoch = cluster.status("alpha").epoch("web")
     cluster.command("alpha", "check", "--all")
     wait_shown(cluster, DEGRADED, "alpha reports: check: app log", ["beta", "w1"])
@@ -358,15 +454,18 @@ def test_a_finding_stops_no_owner_and_does_not_hold_back_the_last_node(make, tmp
     cluster.must("w1", "stop", "web")
     cluster.must("w1", "start", "web")
     owner = cluster.wait_up("web")
-    other, = set(cluster.nodes) - {owner}
+    (other,) = set(cluster.nodes) - {owner}
     wait_reason(cluster, other, "resource-unfit")
     cluster.power_off(owner)
     cluster.wait_up("web", other)
 
 
 def test_a_file_that_an_earlier_resource_may_bring_counts_only_when_it_vanishes(make, tmp_path):
-    cluster = needing_files(make, tmp_path, disk={
-        "type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root"})
+    cluster = needing_files(
+        make,
+        tmp_path,
+        disk={"type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root"},
+    )
     restore = hide(cluster, "beta", "app")
     cluster.boot()
     wait_shown(cluster, DEGRADED, "check: app command")
@@ -380,7 +479,8 @@ def test_a_file_that_an_earlier_resource_may_bring_counts_only_when_it_vanishes(
 def test_what_an_edit_on_disk_would_lack_refuses_no_move(make, tmp_path):
     cluster = needing_files(make, tmp_path).boot()
     (cluster.members["beta"].directory / "failoverd.ini").write_text(
-        cluster.configuration.replace(f"{tmp_path}/app", f"{tmp_path}/next"))
+        cluster.configuration.replace(f"{tmp_path}/app", f"{tmp_path}/next")
+    )
     wait_shown(cluster, DEGRADED, "check: app command")
     cluster.must("w1", "move", "web", "beta", "--wait")
 
@@ -398,8 +498,11 @@ def test_a_file_with_which_the_daemon_would_not_start_degrades_the_cluster(make,
 
 def test_a_failed_state_script_degrades_the_cluster_until_it_succeeds(make, tmp_path):
     (tmp_path / "beta").touch()
-    cluster = make(timing="lan", settings={"notify_user": "root"}, roles=[Role(
-        "web", VIP, notify_state=f'/bin/sh -c "test ! -e {tmp_path}/$FAILOVERD_NODE"')]).boot()
+    cluster = make(
+        timing="lan",
+        settings={"notify_user": "root"},
+        roles=[Role("web", VIP, notify_state=f'/bin/sh -c "test ! -e {tmp_path}/$FAILOVERD_NODE"')],
+    ).boot()
     wait_shown(cluster, DEGRADED, "notify_state for 'standby': exited with status 1")
     cluster.must("beta", "reload", "--force")
     wait_shown(cluster, DEGRADED, "notify_state for 'standby': failed before the last reload")
@@ -420,10 +523,25 @@ def test_a_journal_that_cannot_be_written_degrades_the_cluster(make):
 
 
 def test_a_node_is_not_ready_before_its_standby_command_answers(make, tmp_path):
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"db": {
-        "type": "script", "start": "/bin/true", "stop": "/bin/true", "user": "root",
-        "standby": f'/bin/sh -c "while test -e {tmp_path}/$FAILOVERD_NODE; do sleep 0.1; done"',
-        "status_timeout": "5m"}})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "db": {
+                        "type": "script",
+                        "start": "/bin/true",
+                        "stop": "/bin/true",
+                        "user": "root",
+                        "standby": f'/bin/sh -c "while test -e {tmp_path}/$FAILOVERD_NODE; do sleep 0.1; done"',
+                        "status_timeout": "5m",
+                    }
+                },
+            )
+        ],
+    ).boot()
     (tmp_path / "alpha").touch()
     cluster.must("w1", "move", "web", "beta", "--wait")
     wait_reason(cluster, "alpha", "checking", "has not answered yet")
@@ -443,18 +561,28 @@ def test_a_path_that_drops_long_datagrams_is_reported_and_costs_no_lease(make, n
     host = cluster.members[name].host
     wait_shown(cluster, 0)
     epoch = cluster.status("alpha").epoch("web")
-    host.plumb(["nft", "-f", "-"], f"table inet mtu {{\nchain long {{ type filter hook {hook} "
-                                   "priority 0;\nmeta length > 576 drop\n}\n}\n")
-    cluster.wait_for(lambda: all("drops datagrams of" in str(cluster.status(each).json["risks"])
-                                 for each in cluster.members), "every member reports it", 20)
+    host.plumb(
+        ["nft", "-f", "-"],
+        f"table inet mtu {{\nchain long {{ type filter hook {hook} "
+        "priority 0;\nmeta length > 576 drop\n}\n}\n",
+    )
+    cluster.wait_for(
+        lambda: all(
+            "drops datagrams of" in str(cluster.status(each).json["risks"])
+            for each in cluster.members
+        ),
+        "every member reports it",
+        20,
+    )
     host.plumb(["nft", "delete", "table", "inet", "mtu"])
     wait_shown(cluster, 0)
     assert cluster.status("alpha").epoch("web") == epoch
 
 
 def test_a_standby_of_a_leader_is_ready_for_its_followers(make):
-    cluster = make(timing="lan", roles=[
-        Role("web", VIP), Role("api", "10.77.0.101/24", **{"with": "web"})]).boot()
+    cluster = make(
+        timing="lan", roles=[Role("web", VIP), Role("api", "10.77.0.101/24", **{"with": "web"})]
+    ).boot()
     wait_shown(cluster, 0)
     assert standby(cluster, "beta") == standby(cluster, "beta", "api") == (0, "ready")
     cluster.must("beta", "drain", "--keep-roles", "beta")
@@ -473,13 +601,16 @@ def test_a_role_is_not_called_down_where_only_its_owner_is_unheard(make):
 
 
 def test_the_wait_for_a_stopped_role_is_forecast_and_no_move_begins_it(make):
-    cluster = make(timing="lan", roles=[
-        Role("web", VIP, after="db"), Role("db", "10.77.0.101/24")]).boot()
+    cluster = make(
+        timing="lan", roles=[Role("web", VIP, after="db"), Role("db", "10.77.0.101/24")]
+    ).boot()
     cluster.must("alpha", "stop", "db")
     wait_shown(cluster, DEGRADED, "losing alpha would take web down for 10m")
     assert cluster.command("beta", "what-if", "alpha")[:2] == (
-        UNHEALTHY, "quorum: 2 voters reachable, 2 needed\n"
-                   "web: alpha -> beta, but down for 10m: starts after db, which is not up\n")
+        UNHEALTHY,
+        "quorum: 2 voters reachable, 2 needed\n"
+        "web: alpha -> beta, but down for 10m: starts after db, which is not up\n",
+    )
     assert cluster.command("w1", "quorum")[0] == DEGRADED
     for command in (["move", "web"], ["drain", "alpha"]):
         code, out, err = cluster.command("alpha", *command)
@@ -510,18 +641,39 @@ def test_any_lasting_finding_of_one_member_degrades_the_others(make):
     wait_shown(cluster, 0)
 
 
-@pytest.mark.parametrize("header, file, words", [
-    ("/bin/bash", "/bin/bash", "interpreter"), ("/usr/bin/env bash", "/bin/bash", "interpreter"),
-    ("/bin/sh", "/etc/passwd", "games")], ids=["interpreter", "env", "user"])
+@pytest.mark.parametrize(
+    "header, file, words",
+    [
+        ("/bin/bash", "/bin/bash", "interpreter"),
+        ("/usr/bin/env bash", "/bin/bash", "interpreter"),
+        ("/bin/sh", "/etc/passwd", "games"),
+    ],
+    ids=["interpreter", "env", "user"],
+)
 def test_what_a_script_needs_is_missed_on_a_standby_within_seconds(make, header, file, words):
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
-        "type": "process", "user": "games", "command": "/mnt/app"}})])
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={"app": {"type": "process", "user": "games", "command": "/mnt/app"}},
+            )
+        ],
+    )
     for name in cluster.nodes:
-        cluster.inside(name, ["sh", "-ec", f"""mount -t tmpfs -o mode=755 none /mnt; cd /mnt
+        cluster.inside(
+            name,
+            [
+                "sh",
+                "-ec",
+                f"""mount -t tmpfs -o mode=755 none /mnt; cd /mnt
             printf '#!{header}\\nexec sleep infinity\\n' >app; chmod 755 app
-            grep -v ^games: /etc/passwd >other"""])
+            grep -v ^games: /etc/passwd >other""",
+            ],
+        )
     cluster.boot()
-    cluster.command("alpha", "check", "--all")     # the next periodic check is minutes away
+    cluster.command("alpha", "check", "--all")  # the next periodic check is minutes away
     wait_shown(cluster, 0)
     cluster.inside("beta", ["mount", "--bind", "/mnt/other", file])
     wait_reason(cluster, "beta", "resource-unfit", words)
@@ -530,14 +682,30 @@ def test_what_a_script_needs_is_missed_on_a_standby_within_seconds(make, header,
 
 
 def test_a_check_that_hangs_ends_with_its_worker(make):
-    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": {
-        "type": "process", "user": "games", "command": "/bin/sleep infinity"}})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                VIP,
+                resources={
+                    "app": {"type": "process", "user": "games", "command": "/bin/sleep infinity"}
+                },
+            )
+        ],
+    ).boot()
     beta = cluster.members["beta"]
+
     def checks():
-        return set(cluster.inside("beta", [
-            "sh", "-c", f"pgrep -f '[c]heck --config {beta.directory}/' || true"]).split())
-    cluster.inside("beta", ["sh", "-ec", f"cd {beta.directory}; mkfifo pipe; "
-                                         "mount --bind pipe /etc/passwd"])
+        return set(
+            cluster.inside(
+                "beta", ["sh", "-c", f"pgrep -f '[c]heck --config {beta.directory}/' || true"]
+            ).split()
+        )
+
+    cluster.inside(
+        "beta", ["sh", "-ec", f"cd {beta.directory}; mkfifo pipe; mount --bind pipe /etc/passwd"]
+    )
     hung = cluster.wait_for(checks, "the check runs", 30)
     assert cluster.holds_for(1, lambda: hung & checks())
     cluster.inside("beta", ["umount", "--lazy", "/etc/passwd"])

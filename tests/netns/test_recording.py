@@ -109,7 +109,8 @@ def test_a_recording_that_ends_early_looks_like_no_violation(make, tmp_path):
     cluster.end_daemon("beta", signal.SIGTERM)
     cluster.wait_for(
         lambda: "beta is shutting down" in run("replay", *files_of(cluster, "alpha"))[1],
-        "alpha has written it down")
+        "alpha has written it down",
+    )
     early = shutil.copy(*files_of(cluster, "alpha"), tmp_path / "alpha")
     cluster.set_wall_clock("beta", 0)
     cluster.start("beta")
@@ -152,7 +153,7 @@ def test_a_damaged_recording_replays_from_the_next_image_on(make):
     cluster.start("alpha")
     cluster.wait_all_agree()
     cluster.end_daemon("alpha", signal.SIGTERM)
-    file, = files_of(cluster, "alpha")
+    (file,) = files_of(cluster, "alpha")
     before = run("replay", file)[1]
     with open(file, "r+b") as recording:
         recording.seek(100)
@@ -171,9 +172,11 @@ def test_a_bundle_has_what_all_members_know(make, tmp_path):
     archive = tmp_path / "incident.tar"
     beta = cluster.members["beta"]
 
-    done = subprocess.run([paths.FAILOVERD, "bundle", archive,
-                           *beta.options("config", "state-dir", "run-dir")],
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        [paths.FAILOVERD, "bundle", archive, *beta.options("config", "state-dir", "run-dir")],
+        capture_output=True,
+        text=True,
+    )
 
     assert done.returncode == 0, done.stderr
     with tarfile.open(archive) as tar:
@@ -189,12 +192,21 @@ def test_a_bundle_has_what_all_members_know(make, tmp_path):
 def test_one_bundle_is_enough_for_an_audit(make, tmp_path):
     cluster = make(roles=[Role("web", VIP)]).boot()
     recordings.wait_all_found(cluster)
-    login = (f'shift; cd {cluster.lab.directory}/$0 && exec {paths.FAILOVERD} "$@" '
-             "--config failoverd.ini --state-dir state")
+    login = (
+        f'shift; cd {cluster.lab.directory}/$0 && exec {paths.FAILOVERD} "$@" '
+        "--config failoverd.ini --state-dir state"
+    )
 
-    code, _ = run("bundle", tmp_path / "incident.tar",
-                  *cluster.members["beta"].options("config", "key", "state-dir", "run-dir"),
-                  "--", "sh", "-c", login, "%m")
+    code, _ = run(
+        "bundle",
+        tmp_path / "incident.tar",
+        *cluster.members["beta"].options("config", "key", "state-dir", "run-dir"),
+        "--",
+        "sh",
+        "-c",
+        login,
+        "%m",
+    )
 
     subprocess.run(["tar", "-xf", "incident.tar"], cwd=tmp_path, check=True)
     assert code == 0
@@ -211,8 +223,10 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
     cluster.heal()
     cluster.wait_all_agree()
     # A member that loses its power loses what it has not written yet.
-    cluster.wait_for(lambda: run("replay", *files_of(cluster, "alpha"))[1]
-                     .count("beta is reachable") == 2, "alpha has recorded the return of beta")
+    cluster.wait_for(
+        lambda: run("replay", *files_of(cluster, "alpha"))[1].count("beta is reachable") == 2,
+        "alpha has recorded the return of beta",
+    )
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
     cluster.power_on("alpha")
@@ -222,10 +236,19 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
 
     scenario = tmp_path / "incident.txt"
     files = files_of(cluster, "alpha", "beta", "w1")
-    scenario.write_text(subprocess.run([paths.BUILD / "tests/recorded/to_scenario", *files],
-                                       capture_output=True, text=True, check=True).stdout)
-    played = subprocess.run([paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario],
-                            capture_output=True, text=True)
+    scenario.write_text(
+        subprocess.run(
+            [paths.BUILD / "tests/recorded/to_scenario", *files],
+            capture_output=True,
+            text=True,
+            check=True,
+        ).stdout
+    )
+    played = subprocess.run(
+        [paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario],
+        capture_output=True,
+        text=True,
+    )
 
     assert played.returncode == 0, scenario.read_text() + played.stdout
     text = scenario.read_text()

@@ -29,8 +29,12 @@ def add_address(role):
 
 
 def make_script(role):
-    role.resources["app"] = {"type": "script", "start": "/bin/true", "stop": "/bin/true",
-                             "status": "/bin/true"}
+    role.resources["app"] = {
+        "type": "script",
+        "start": "/bin/true",
+        "stop": "/bin/true",
+        "status": "/bin/true",
+    }
 
 
 #: What is edited, and what becomes of the role on its owner.
@@ -57,9 +61,13 @@ def web(make_shared):
 
 def reload(cluster):
     text = cluster.must("alpha", "reload")
-    cluster.wait_for(lambda: cluster.status("alpha").is_active("web") and
-                     all(r["state"] == "up" for r in cluster.status("alpha").json["resources"]),
-                     "all is up")
+    cluster.wait_for(
+        lambda: (
+            cluster.status("alpha").is_active("web")
+            and all(r["state"] == "up" for r in cluster.status("alpha").json["resources"])
+        ),
+        "all is up",
+    )
     return text
 
 
@@ -77,8 +85,9 @@ def done(before, after):
     return sorted(acts)
 
 
-@pytest.mark.parametrize("edit, becomes", [edit[1:] for edit in EDITS],
-                         ids=[edit[0] for edit in EDITS])
+@pytest.mark.parametrize(
+    "edit, becomes", [edit[1:] for edit in EDITS], ids=[edit[0] for edit in EDITS]
+)
 def test_a_reload_does_what_was_foretold(web, edit, becomes):
     web.roles[:] = copy.deepcopy(web.original)
     web.write_configuration()
@@ -96,8 +105,9 @@ def test_a_reload_does_what_was_foretold(web, edit, becomes):
     told = reload(web)
     assert foretold in told, "a reload says the same before it acts"
     assert web.status("alpha").epoch("web") == epoch
-    assert done(before, running(web)) == sorted(re.findall(r"(restarts|starts|stops) (\w+)",
-                                                           foretold))
+    assert done(before, running(web)) == sorted(
+        re.findall(r"(restarts|starts|stops) (\w+)", foretold)
+    )
 
 
 def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
@@ -108,19 +118,22 @@ def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
     cluster.roles[:] = [web, mail, Role("new", "10.77.0.103/24")]
     cluster.timing = "wan"
     cluster.write_configuration()
-    cluster.configuration += "[witness w2]\naddress = 10.77.0.99\nkey = " + \
-        cluster.make_key("alpha", "other.key") + "\n"
+    cluster.configuration += (
+        "[witness w2]\naddress = 10.77.0.99\nkey = " + cluster.make_key("alpha", "other.key") + "\n"
+    )
     (cluster.members["alpha"].directory / "failoverd.ini").write_text(cluster.configuration)
 
     text = cluster.must("alpha", "reload", "--dry-run")
 
-    for line in ("role web: kept, nothing restarts",
-                 "role mail: moves away: the new file does not list this node for it",
-                 "role old: stopped: the new file does not have it",
-                 "role new: added",
-                 "[cluster] lease: 2s -> 10s",
-                 "[witness w2] added",
-                 "voters: the file and the cluster have different voters"):
+    for line in (
+        "role web: kept, nothing restarts",
+        "role mail: moves away: the new file does not list this node for it",
+        "role old: stopped: the new file does not have it",
+        "role new: added",
+        "[cluster] lease: 2s -> 10s",
+        "[witness w2] added",
+        "voters: the file and the cluster have different voters",
+    ):
         assert line in text, text
 
 
@@ -130,14 +143,18 @@ def test_a_reload_does_not_cut_this_member_off(make):
     file = cluster.members["beta"].directory / "failoverd.ini"
     before = file.read_text()
     witness = re.search(r"\[witness w1\]\n(.+\n)+", before)[0]
-    for edit, says in ((("name = lab", "name = lab\nport = 7444"), "its port changes from 7360"),
-                       (("10.77.0.12", "10.77.0.99"), "it keeps none of its addresses"),
-                       ((cluster.keys["alpha"][0], cluster.make_key("beta", "other.key")),
-                        "it keeps none of its keys"),
-                       (("name = lab", "name = other"), "the cluster is renamed from lab to other"),
-                       (("beta", "gamma"), "beta is renamed to gamma"),
-                       (("witness w1", "witness w2"), "w1 is renamed to w2"),
-                       ((witness, ""), "w1: the new file does not have this voter")):
+    for edit, says in (
+        (("name = lab", "name = lab\nport = 7444"), "its port changes from 7360"),
+        (("10.77.0.12", "10.77.0.99"), "it keeps none of its addresses"),
+        (
+            (cluster.keys["alpha"][0], cluster.make_key("beta", "other.key")),
+            "it keeps none of its keys",
+        ),
+        (("name = lab", "name = other"), "the cluster is renamed from lab to other"),
+        (("beta", "gamma"), "beta is renamed to gamma"),
+        (("witness w1", "witness w2"), "w1 is renamed to w2"),
+        ((witness, ""), "w1: the new file does not have this voter"),
+    ):
         file.write_text(before.replace(*edit))
         for words in ([], ["--dry-run"]):
             code, _, text = cluster.command("beta", "reload", *words)
@@ -193,9 +210,14 @@ def test_a_member_leaves_the_file_once_it_neither_votes_nor_owns(make):
     assert without("gamma", "w1")[0] == 0
 
 
-@pytest.mark.parametrize("edit, anew", [(("name = lab", "name = other"), ("alpha", "beta", "w1")),
-                                        (("witness w1", "witness w2"), ("w1",))],
-                         ids=["cluster", "member"])
+@pytest.mark.parametrize(
+    "edit, anew",
+    [
+        (("name = lab", "name = other"), ("alpha", "beta", "w1")),
+        (("witness w1", "witness w2"), ("w1",)),
+    ],
+    ids=["cluster", "member"],
+)
 def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
     cluster = make(roles=[Role("web", VIP)]).boot()
     for name in cluster.members:
@@ -210,6 +232,9 @@ def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
 
     def all_vote():
         seen = [cluster.status(name) for name in cluster.members]
-        return all(status and status.json["quorum"]["voters_heard"] == 3
-                   and not status.is_abstaining for status in seen)
+        return all(
+            status and status.json["quorum"]["voters_heard"] == 3 and not status.is_abstaining
+            for status in seen
+        )
+
     cluster.wait_for(all_vote, "all three vote")

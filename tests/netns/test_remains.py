@@ -18,14 +18,18 @@ def problems(cluster, name):
 
 def wait_problem(cluster, text, *names):
     for name in names:
-        cluster.wait_for(lambda: re.search(text, problems(cluster, name)),
-                         lambda: f"{name} reports {text}: {cluster.command(name, 'status')}")
+        cluster.wait_for(
+            lambda: re.search(text, problems(cluster, name)),
+            lambda: f"{name} reports {text}: {cluster.command(name, 'status')}",
+        )
 
 
 def wait_no_problem(cluster):
     for name in ("alpha", "beta", "w1"):
-        cluster.wait_for(lambda: cluster.command(name, "status")[0] in (0, 6),
-                         lambda: f"{name} has no problem: {cluster.command(name, 'status')}")
+        cluster.wait_for(
+            lambda: cluster.command(name, "status")[0] in (0, 6),
+            lambda: f"{name} has no problem: {cluster.command(name, 'status')}",
+        )
 
 
 def web_and_mail(scene):
@@ -58,9 +62,11 @@ def test_a_role_whose_definition_is_lost_holds_up_no_other(scene, has_lease):
     cluster.wait_up("web", "beta", seen_by="w1")
 
 
-@pytest.mark.parametrize("spoil", [lambda text: text[:40],
-                                   lambda text: text.replace("\ntype ", "\ntype x")],
-                         ids=["damaged", "unknown"])
+@pytest.mark.parametrize(
+    "spoil",
+    [lambda text: text[:40], lambda text: text.replace("\ntype ", "\ntype x")],
+    ids=["damaged", "unknown"],
+)
 def test_an_unusable_record_may_still_run_until_it_is_cleared(scene, spoil):
     cluster, _, run = web_and_mail(scene)
     record = run / "left.script.data"
@@ -98,8 +104,9 @@ def test_an_address_that_cannot_be_removed_holds_up_no_other_role(scene):
     alpha = cluster.members["alpha"]
     cluster.inside("alpha", ["ip", "address", "add", address, "dev", "eth0"])
     wrapper = scene.place / "without-net-admin"
-    wrapper.write_text(f'#!/bin/sh\nexec setpriv --bounding-set -net_admin --inh-caps -all '
-                       f'{alpha.binary} "$@"\n')
+    wrapper.write_text(
+        f'#!/bin/sh\nexec setpriv --bounding-set -net_admin --inh-caps -all {alpha.binary} "$@"\n'
+    )
     wrapper.chmod(0o755)
     alpha.binary = wrapper
     cluster.start("alpha")
@@ -123,8 +130,12 @@ def test_a_removed_role_is_a_problem_while_it_stops(scene):
 
 def unstoppable(scene, name, **more):
     """Its stop fails while the file stuck exists, and it has no status that could contradict."""
-    return {"type": "script", "start": f"{scene.program} start {name} 1", **more,
-            "stop": f"/bin/sh -c '! test -e {scene.place}/stuck && {scene.program} stop {name} 1'"}
+    return {
+        "type": "script",
+        "start": f"{scene.program} start {name} 1",
+        **more,
+        "stop": f"/bin/sh -c '! test -e {scene.place}/stuck && {scene.program} stop {name} 1'",
+    }
 
 
 @pytest.mark.parametrize("edit", ["removed", "given away"])
@@ -145,10 +156,14 @@ def test_a_role_that_left_the_node_is_cleared_on_any_member(scene, edit):
 
 def drop_optional(scene, replacement=None):
     """The same edit changes a critical resource, which has to start again all the same."""
-    web = Role("web", resources={
-        "db": scene.process("db"),
-        "opt": unstoppable(scene, "opt", critical="no", stop_timeout="1s"),
-        "app": scene.process("app")})
+    web = Role(
+        "web",
+        resources={
+            "db": scene.process("db"),
+            "opt": unstoppable(scene, "opt", critical="no", stop_timeout="1s"),
+            "app": scene.process("app"),
+        },
+    )
     cluster = scene.boot(web)
     (scene.place / "stuck").touch()
     web.resources["app"] = scene.process("app", 2)
@@ -198,8 +213,10 @@ def test_an_address_without_a_record_is_removed_before_the_node_joins(make):
 
 
 def test_a_witness_with_a_leftover_votes_for_every_other_role(scene):
-    cluster = scene.boot(Role("web", resources={"data": scene.process("data")}),
-                         Role("mail", resources={"mta": scene.process("mta")}))
+    cluster = scene.boot(
+        Role("web", resources={"data": scene.process("data")}),
+        Role("mail", resources={"mta": scene.process("mta")}),
+    )
     cluster.end_daemon("w1", signal.SIGTERM)
     (cluster.members["w1"].directory / "run" / "left.process.data").write_text("what")
     cluster.start("w1")
@@ -214,8 +231,9 @@ def test_a_witness_with_a_leftover_votes_for_every_other_role(scene):
 
 
 def boot_without_room(scene, *roles):
-    others = [Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta"])
-              for i in range(64 - len(roles))]
+    others = [
+        Role(f"r{i}", f"10.77.0.{100 + i}/24", nodes=["beta"]) for i in range(64 - len(roles))
+    ]
     cluster = scene.cluster = scene.make(timing="lan", roles=[*roles, *others])
     cluster.start_all()
     cluster.wait_admitted()
@@ -225,7 +243,8 @@ def boot_without_room(scene, *roles):
 
 def test_a_node_without_room_for_a_leftover_runs_and_reports_it(scene):
     cluster, run = boot_without_room(
-        scene, Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")}))
+        scene, Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")})
+    )
     cluster.end_daemon("alpha", signal.SIGTERM)
     (run / "left.process.old").write_text("what")
     cluster.start("alpha")

@@ -15,12 +15,29 @@ def test_an_isolated_primary_is_demoted_and_its_successor_waits_for_min_copies(m
     driver = tmp_path / "driver"
     driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
     driver.chmod(0o755)
-    cluster = make(timing="lan", roles=[Role("db", "10.77.0.100/24", resources={"data": {
-        "type": "replicated", "driver": driver, "param.root": tmp_path,
-        "copies": 2, "min_copies": 2, "max_lag": "1m"}})])
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "db",
+                "10.77.0.100/24",
+                resources={
+                    "data": {
+                        "type": "replicated",
+                        "driver": driver,
+                        "param.root": tmp_path,
+                        "copies": 2,
+                        "min_copies": 2,
+                        "max_lag": "1m",
+                    }
+                },
+            )
+        ],
+    )
 
     def mode(node):
         return (tmp_path / f"{node}.mode").read_text().split()
+
     cluster.start_all()
     cluster.wait_admitted()
     cluster.wait_for(lambda: cluster.status("w1").copy("db", "alpha")["driver_state"], "a status")
@@ -42,8 +59,18 @@ def test_no_loss_is_offered_while_a_store_shows_that_the_primary_runs(make, tmp_
     driver = tmp_path / "driver"
     driver.write_text(Manual("failoverd-driver.7").block("#!/bin/sh"))
     driver.chmod(0o755)
-    cluster = make(timing="lan", witnesses=0, roles=[Role("db", resources={"data": {
-        "type": "replicated", "driver": driver, "param.root": tmp_path}})])
+    cluster = make(
+        timing="lan",
+        witnesses=0,
+        roles=[
+            Role(
+                "db",
+                resources={
+                    "data": {"type": "replicated", "driver": driver, "param.root": tmp_path}
+                },
+            )
+        ],
+    )
     add_witness(cluster, Directory(None, tmp_path / "share").section)
     cluster.start_all()
     cluster.wait_admitted()
@@ -52,10 +79,18 @@ def test_no_loss_is_offered_while_a_store_shows_that_the_primary_runs(make, tmp_
     assert wait_in_sync(cluster, "db", cluster.nodes, 30) == "alpha"
 
     cluster.isolate("beta")
-    said = cluster.wait_for(lambda: "beta stale" in (out := cluster.command("beta", "status")[1])
-                            and "as share shows" in out and out, "beta knows both")
+    said = cluster.wait_for(
+        lambda: (
+            "beta stale" in (out := cluster.command("beta", "status")[1])
+            and "as share shows" in out
+            and out
+        ),
+        "beta knows both",
+    )
     assert "--accept-data-loss" not in said
-    assert "are lost" not in cluster.command("beta", "move", "db", "beta", "--accept-data-loss",
-                                             "--dry-run")[1]
+    assert (
+        "are lost"
+        not in cluster.command("beta", "move", "db", "beta", "--accept-data-loss", "--dry-run")[1]
+    )
     cluster.power_off("alpha")
     cluster.wait_for(lambda: "--accept-data-loss" in cluster.command("beta", "status")[1], "a hint")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Only the nodes of a role can copy its data from Redis, a directory or PostgreSQL, and the drivers
 follow a change of the replication secret."""
+
 import functools
 import hashlib
 import re
@@ -57,8 +58,11 @@ def secret_of(store, name):
 
 def derived_secret(store):
     """The secret that version 0.9.0 derived from the configuration."""
-    return hashlib.blake2b(f"FAILOVERD_SECRET {resource_name(store)}".encode(),
-                           key=base.DIGEST_KEY.encode(), digest_size=16).hexdigest()
+    return hashlib.blake2b(
+        f"FAILOVERD_SECRET {resource_name(store)}".encode(),
+        key=base.DIGEST_KEY.encode(),
+        digest_size=16,
+    ).hexdigest()
 
 
 def run_driver(store, name, verb, **variables):
@@ -66,13 +70,23 @@ def run_driver(store, name, verb, **variables):
     cluster = store.cluster
     variables.update(
         {"PARAM_" + key[6:]: value for key, value in store.resource.items() if key[:6] == "param."},
-        NODE=name, RESOURCE=resource_name(store),
-        NODES=" ".join(f"{node}={cluster.switch.ports[node][0].ipv4}" for node in cluster.nodes))
+        NODE=name,
+        RESOURCE=resource_name(store),
+        NODES=" ".join(f"{node}={cluster.switch.ports[node][0].ipv4}" for node in cluster.nodes),
+    )
     user = store.resource["user"]
     as_user = ["setpriv", "--reuid", user, "--regid", user, "--init-groups"] * (user != "root")
-    return cluster.members[name].host.run([
-        *as_user, "env", "-C", "/", *(f"FAILOVERD_{key}={text}" for key, text in variables.items()),
-        store.resource["driver"], verb])
+    return cluster.members[name].host.run(
+        [
+            *as_user,
+            "env",
+            "-C",
+            "/",
+            *(f"FAILOVERD_{key}={text}" for key, text in variables.items()),
+            store.resource["driver"],
+            verb,
+        ]
+    )
 
 
 class Intruder:
@@ -91,8 +105,14 @@ class Intruder:
             store.mount(replica)
 
     def gets_data(self, secret):
-        run_driver(self.store, self.name, "rebuild", SECRET=secret, PRIMARY=self.primary,
-                   DATA_ID=self.data_id)
+        run_driver(
+            self.store,
+            self.name,
+            "rebuild",
+            SECRET=secret,
+            PRIMARY=self.primary,
+            DATA_ID=self.data_id,
+        )
         return f"id={self.data_id}" in run_driver(self.store, self.name, "status")[1]
 
 
@@ -127,14 +147,18 @@ def test_data_with_the_secret_of_version_0_9_0_replicates_and_that_secret_is_voi
     cluster, old = store.cluster, store.cluster.lab.directory / "old-secret"
     old.touch(0o600)
     old.write_text(derived_secret(store))
-    cluster.add_section("resource", resource_name(store),
-                        {**store.resource, "secret_files": f"FAILOVERD_SECRET={old}"})
+    cluster.add_section(
+        "resource",
+        resource_name(store),
+        {**store.resource, "secret_files": f"FAILOVERD_SECRET={old}"},
+    )
     store.seed()
 
     def upgrade():
         cluster.add_section("resource", resource_name(store), store.resource)
         for name in cluster.nodes:
             secret_file(store, name).unlink(missing_ok=True)
+
     primary, replica = restart_all(store, upgrade)
     assert store.put(primary, 1)
     store.wait_copied(replica, 1)
@@ -158,8 +182,11 @@ def test_a_node_that_is_removed_from_the_role_gets_no_more_data(make, kind):
     for name in "alpha", "beta", "w1":
         cluster.must(name, "reload")
     gamma = cluster.switch.ports["gamma"][0].ipv4
-    cluster.wait_for(lambda: gamma not in cluster.inside("alpha", ["ss", "-Htn"]),
-                     "the primary has disconnected gamma", PATIENCE)
+    cluster.wait_for(
+        lambda: gamma not in cluster.inside("alpha", ["ss", "-Htn"]),
+        "the primary has disconnected gamma",
+        PATIENCE,
+    )
     assert store.put("alpha", 1)
     store.wait_copied("beta", 1)
     assert cluster.holds_for(3, lambda: store.items("gamma") == {0})
@@ -175,8 +202,10 @@ def test_running_servers_follow_the_new_secret_of_a_new_key(make, kind):
     cluster.write_configuration()
     for name in cluster.members:
         cluster.must(name, "reload")
-    cluster.wait_for(lambda: secret_of(store, "beta") == secret_of(store, "alpha") != old,
-                     "both have a new secret")
+    cluster.wait_for(
+        lambda: secret_of(store, "beta") == secret_of(store, "alpha") != old,
+        "both have a new secret",
+    )
     if kind is asynchronous.Redis:  # its server logs in again without any verb
         run_driver(store, "alpha", "status", SECRET=secret_of(store, "alpha"))
         store.ask("alpha", "127.0.0.1", "client", "kill", "type", "replica")
@@ -204,8 +233,20 @@ def test_the_user_of_a_driver_reads_no_file_of_the_daemon(make):
     alpha = store.cluster.members["alpha"]
 
     def read(name):
-        return alpha.host.run(["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups",
-                               "env", "LC_ALL=C", "wc", "-c", alpha.directory / name])
+        return alpha.host.run(
+            [
+                "setpriv",
+                "--reuid=postgres",
+                "--regid=postgres",
+                "--init-groups",
+                "env",
+                "LC_ALL=C",
+                "wc",
+                "-c",
+                alpha.directory / name,
+            ]
+        )
+
     assert secret_of(store, "alpha") and read("failoverd.ini")[0] == 0
     for name in "node.key", "state/state", secret_file(store, "alpha"):
         assert "Permission denied" in read(name)[1], name
@@ -217,7 +258,7 @@ def test_a_lying_witness_neither_gets_the_secret_nor_plants_one(make):
     cluster.give_key_to_thief("w1", "secrets", rate=200)
     store.wait_in_sync()
     cluster.give_key_to_thief("beta", "secrets", rate=20)
-    cluster.wait_log("beta", "thief: got a secret")     # the same request works for a node
+    cluster.wait_log("beta", "thief: got a secret")  # the same request works for a node
     cluster.take_key_back("beta")
     store.wait_in_sync()
     cluster.must("alpha", "move", asynchronous.ROLE, "beta", "--wait")
@@ -230,17 +271,23 @@ def test_a_replica_says_that_it_waits_for_the_secret_and_asks_until_it_has_it(ma
     store = asynchronous.Redis(make)
     cluster, beta = store.cluster, store.cluster.members["beta"].host
     # A request has 25 bytes, its envelope 49, and the head of UDP 8. Heartbeats are longer.
-    beta.plumb(["nft", "-f", "-"], """table inet loss {
+    beta.plumb(
+        ["nft", "-f", "-"],
+        """table inet loss {
         chain output {
             type filter hook output priority 0
             udp length 82 drop
-        }\n}""")
+        }\n}""",
+    )
     cluster.start_all()
     cluster.wait_admitted()
     cluster.wait_all_agree()
     cluster.must("alpha", "seed", asynchronous.ROLE, "alpha")
-    cluster.wait_for(lambda: "for the replication secret" in cluster.command("w1", "status")[1],
-                     "the witness shows why beta has no copy", PATIENCE)
+    cluster.wait_for(
+        lambda: "for the replication secret" in cluster.command("w1", "status")[1],
+        "the witness shows why beta has no copy",
+        PATIENCE,
+    )
     beta.plumb(["nft", "delete", "table", "inet", "loss"])
     store.wait_in_sync()
     assert "rebuild failed" not in cluster.log("beta")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Whatever an operator restores or reinstalls, no commit that is still on a disk is destroyed."""
+
 import shutil
 
 import pytest
@@ -13,7 +14,7 @@ KEPT = "db may lack acknowledged writes that are kept aside on"
 @pytest.fixture(name="cluster")
 def make_cluster(make):
     cluster = make(PostgresCluster).boot().seed()
-    cluster.sql("CHECKPOINT")   # PostgreSQL 15 cannot rewind before the first one
+    cluster.sql("CHECKPOINT")  # PostgreSQL 15 cannot rewind before the first one
     return cluster
 
 
@@ -46,25 +47,40 @@ def problems(cluster, name):
 
 def wait_problem(cluster, words, *names):
     for name in names:
-        cluster.wait_for(lambda: words in problems(cluster, name),
-                         lambda: f"'{words}' on {name}: {problems(cluster, name)}", PATIENCE)
+        cluster.wait_for(
+            lambda: words in problems(cluster, name),
+            lambda: f"'{words}' on {name}: {problems(cluster, name)}",
+            PATIENCE,
+        )
 
 
 def wait_healthy(cluster):
     for name in cluster.members:
-        cluster.wait_for(lambda: cluster.command(name, "status")[0] == 0,
-                         lambda: cluster.command(name, "status")[1], PATIENCE)
+        cluster.wait_for(
+            lambda: cluster.command(name, "status")[0] == 0,
+            lambda: cluster.command(name, "status")[1],
+            PATIENCE,
+        )
 
 
 def has_kept_rows(cluster, name, rows):
     """Starts a server on the newest data that the node has kept aside."""
     assert cluster.kept(name), f"{name} has kept nothing aside"
     data = f"/var/lib/postgresql/{cluster.version}/{cluster.kept(name)[-1].name}"
-    return f'count = "{rows}"' in cluster.members[name].host.run(["sh", "-ec", f"""
+    return (
+        f'count = "{rows}"'
+        in cluster.members[name].host.run(
+            [
+                "sh",
+                "-ec",
+                f"""
         rm -f {data}/standby.signal; touch {data}/postgresql.conf
         cd /usr/lib/postgresql/{cluster.version}/bin
         echo 'SELECT count(*) FROM items' | runuser -u postgres -- ./postgres --single -D {data}
-        """])[1]
+        """,
+            ]
+        )[1]
+    )
 
 
 def commit_alone_and_lose_power(cluster):
@@ -77,8 +93,9 @@ def commit_alone_and_lose_power(cluster):
     restore_state(backup)
 
 
-@pytest.mark.parametrize("own_state", [pytest.param("intact", marks=pytest.mark.ci), "restored",
-                                       "lost"])
+@pytest.mark.parametrize(
+    "own_state", [pytest.param("intact", marks=pytest.mark.ci), "restored", "lost"]
+)
 def test_a_primary_is_kept_aside_after_a_restore_that_nothing_recognizes(cluster, own_state):
     """Fault 76: the witness forgets that beta is stale."""
     backup = back_up_state(cluster, "alpha")
@@ -107,9 +124,14 @@ def test_a_witness_that_is_restored_with_join_promotes_no_stale_copy(cluster):
     cluster.power_on("w1", start=False)
     cluster.start("w1", words=["--join"])
     cluster.power_on("beta")
-    cluster.wait_for(lambda: (status := cluster.status("beta"))
-                     and status.copy(ROLE, "beta")["driver_state"] == "replica", "beta runs",
-                     PATIENCE)
+    cluster.wait_for(
+        lambda: (
+            (status := cluster.status("beta"))
+            and status.copy(ROLE, "beta")["driver_state"] == "replica"
+        ),
+        "beta runs",
+        PATIENCE,
+    )
     assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner(ROLE, "beta") is None)
     cluster.power_on("alpha")
     assert cluster.wait_in_sync() == "alpha" and cluster.count() == 100
@@ -119,8 +141,20 @@ def test_a_witness_that_is_restored_with_join_promotes_no_stale_copy(cluster):
 def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
     """All states are as old as the backup of the data, so it is not below the floor."""
     backups = [back_up_state(cluster, name) for name in cluster.members]
-    cluster.inside("alpha", ["runuser", "-u", "postgres", "--", "pg_basebackup", "-c", "fast",
-                             "-D", "/var/lib/postgresql/backup"])
+    cluster.inside(
+        "alpha",
+        [
+            "runuser",
+            "-u",
+            "postgres",
+            "--",
+            "pg_basebackup",
+            "-c",
+            "fast",
+            "-D",
+            "/var/lib/postgresql/backup",
+        ],
+    )
     cluster.commit(100)
     for name in ("w1", *cluster.nodes):
         cluster.power_off(name)
@@ -141,20 +175,41 @@ def test_a_replica_outlasts_the_restore_of_its_primary(cluster, is_late):
 
 def test_a_primary_that_is_restored_in_a_maintenance_gives_way_to_its_replica(cluster):
     """Otherwise new writes would take it past its old position, and hide the restore."""
-    cluster.inside("alpha", ["runuser", "-u", "postgres", "--", "pg_basebackup", "-c", "fast",
-                             "-D", "/var/lib/postgresql/backup"])
+    cluster.inside(
+        "alpha",
+        [
+            "runuser",
+            "-u",
+            "postgres",
+            "--",
+            "pg_basebackup",
+            "-c",
+            "fast",
+            "-D",
+            "/var/lib/postgresql/backup",
+        ],
+    )
     cluster.sql("CREATE TABLE filler AS SELECT generate_series(1, 10000)")
     cluster.commit(100)
     position = int(cluster.sql("SELECT pg_current_wal_flush_lsn() - '0/0'")[0])
-    cluster.wait_for(lambda: cluster.status("alpha").copy(ROLE, "alpha")["position"] >= position,
-                     "the daemon has seen these writes")
+    cluster.wait_for(
+        lambda: cluster.status("alpha").copy(ROLE, "alpha")["position"] >= position,
+        "the daemon has seen these writes",
+    )
     cluster.must("alpha", "maintenance", ROLE)
     control = f"pg_ctlcluster --skip-systemctl-redirect {cluster.version} main"
-    cluster.inside("alpha", ["sh", "-ec", f"""
+    cluster.inside(
+        "alpha",
+        [
+            "sh",
+            "-ec",
+            f"""
         {control} stop -m fast
         cd /var/lib/postgresql/{cluster.version}
         rm -r main; mv ../backup main; rm main/standby.signal
-        {control} start >/dev/null 2>&1 &"""])
+        {control} start >/dev/null 2>&1 &""",
+        ],
+    )
 
     cluster.wait_up(ROLE, "beta", timeout=PATIENCE)
     assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
@@ -191,8 +246,13 @@ def test_the_setup_script_on_reinstalled_hosts_starts_no_empty_database(cluster)
     for name in ("alpha", "w1"):
         cluster.power_on(name)
     cluster.wait_for(lambda: cluster.status("alpha"), "alpha answers")
-    assert cluster.holds_for(3 * cluster.promise, lambda: "not seeded" not in problems(
-        cluster, "alpha") and cluster.command("alpha", "seed", ROLE, "alpha")[0] != 0)
+    assert cluster.holds_for(
+        3 * cluster.promise,
+        lambda: (
+            "not seeded" not in problems(cluster, "alpha")
+            and cluster.command("alpha", "seed", ROLE, "alpha")[0] != 0
+        ),
+    )
     assert not (cluster.data("alpha") / "failoverd.id").exists()
 
 
@@ -243,8 +303,13 @@ def test_a_stopped_role_that_could_not_start_after_a_recovery_is_a_risk(cluster)
         cluster.power_on(name)
     cluster.wait_admitted()
 
-    cluster.wait_for(lambda: "db is stopped, and has no copy that is known to be current" in str(
-        cluster.status("beta").json["risks"]), lambda: cluster.command("beta", "status")[1])
+    cluster.wait_for(
+        lambda: (
+            "db is stopped, and has no copy that is known to be current"
+            in str(cluster.status("beta").json["risks"])
+        ),
+        lambda: cluster.command("beta", "status")[1],
+    )
     cluster.must("beta", "start", ROLE)
     cluster.must("beta", "move", ROLE, "beta", "--accept-data-loss")
     assert cluster.wait_in_sync() == "beta" and cluster.count() == 100
@@ -259,9 +324,13 @@ def test_one_reinstalled_node_needs_no_operator_although_the_store_is_late(make,
     reinstall(cluster, "beta")
     cluster.power_on("beta")
     for name in cluster.nodes:
-        cluster.wait_for(lambda: (status := cluster.status(name))
-                         and "waiting for share; if" in str(status.json["warnings"]),
-                         lambda: cluster.command(name, "status")[1])
+        cluster.wait_for(
+            lambda: (
+                (status := cluster.status(name))
+                and "waiting for share; if" in str(status.json["warnings"])
+            ),
+            lambda: cluster.command(name, "status")[1],
+        )
 
     store.bring_back()
 

@@ -24,18 +24,29 @@ class Roll:
         self.options = []
 
     def words(self, command=COMMAND):
-        return [str(paths.FAILOVERD), "roll",
-                *self.cluster.members[self.host].options("state-dir", "run-dir"), *self.options,
-                "--", "/bin/sh", "-c", command, str(self.directory), "%m"]
+        return [
+            str(paths.FAILOVERD),
+            "roll",
+            *self.cluster.members[self.host].options("state-dir", "run-dir"),
+            *self.options,
+            "--",
+            "/bin/sh",
+            "-c",
+            command,
+            str(self.directory),
+            "%m",
+        ]
 
     def begin(self, command=COMMAND):
-        self.process = subprocess.Popen(self.words(command), stdout=subprocess.PIPE,
-                                        stderr=subprocess.STDOUT, text=True)
+        self.process = subprocess.Popen(
+            self.words(command), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
 
     def finish(self, command=COMMAND):
         """(exit code, what it printed)"""
-        done = subprocess.run(self.words(command), stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True)
+        done = subprocess.run(
+            self.words(command), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
         return done.returncode, done.stdout
 
     def turn(self):
@@ -48,8 +59,9 @@ class Roll:
 
     def kill_in(self, member, step):
         """Waits until the turn of this member is there, and kills the roll at once."""
-        self.cluster.wait_for(lambda: self.turn() == (member, step),
-                              f"the turn of {member}: {step}", 40)
+        self.cluster.wait_for(
+            lambda: self.turn() == (member, step), f"the turn of {member}: {step}", 40
+        )
         self.process.kill()
         assert self.process.wait() == -signal.SIGKILL
 
@@ -142,8 +154,11 @@ def test_a_roll_continues_after_the_reboot_of_its_own_host(roll):
     cluster, alpha = roll.cluster, roll.cluster.members["alpha"]
     command = f'{COMMAND}; test "$1" != alpha || sleep 1000'
     first = alpha.host.start("roll", roll.words(command))
-    cluster.wait_for(lambda: (roll.directory / "seen").exists() and "alpha" in roll.seen(),
-                     "the turn of alpha", 60)
+    cluster.wait_for(
+        lambda: (roll.directory / "seen").exists() and "alpha" in roll.seen(),
+        "the turn of alpha",
+        60,
+    )
     assert "run the same `failoverd roll` again" in first.text()
     cluster.power_off("alpha")
     cluster.power_on("alpha", start=False)
@@ -197,8 +212,9 @@ def test_a_roll_stops_at_the_first_node_that_its_command_has_broken(make, tmp_pa
 
 
 #: Fails if another one runs; takes long enough to meet it.
-ALONE = ('mkdir "$0/busy" || { echo "$1" >> "$0/met"; exit 9; }; sleep 1; rmdir "$0/busy"; '
-         + COMMAND)
+ALONE = (
+    'mkdir "$0/busy" || { echo "$1" >> "$0/met"; exit 9; }; sleep 1; rmdir "$0/busy"; ' + COMMAND
+)
 
 
 def test_of_two_rolls_that_begin_together_one_ends(make, tmp_path):

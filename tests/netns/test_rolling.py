@@ -36,7 +36,7 @@ def orders(cluster):
     """Owner first, owner last, witness first: of the owner as it is when its turn comes."""
     for order in ("{owner} {other} w1", "{other} w1 {owner}", "w1 {owner} {other}"):
         owner = cluster.wait_up("web")
-        other, = set(cluster.nodes) - {owner}
+        (other,) = set(cluster.nodes) - {owner}
         yield order.format(owner=owner, other=other).split()
 
 
@@ -98,7 +98,7 @@ def test_an_edit_that_cannot_be_rolled_is_refused_whoever_is_first(make):
 
 def test_every_class_of_keys_has_a_row():
     source = (paths.ROOT / "tests/config/test_rolling_keys.c").read_text()
-    table = source[source.index("edits[] = {"):source.index("enum { EDITS")]
+    table = source[source.index("edits[] = {") : source.index("enum { EDITS")]
     classes = [" ".join(found.split()) for found in re.findall(r",\s*([A-Z_|\s]+)},", table)]
     assert len(classes) == table.count("{SECTION_"), "each row of that table is understood"
     assert set(classes) == {row[0] for row in ROLLED + REFUSED}

@@ -96,29 +96,47 @@ class Router:
         #: The first address of the interface on which what the client sends to VIP arrives.
         self.inbound = VIP if mac == "virtual" else OWN
         # The heartbeats have a second network, so that eth0 can lose its address.
-        self.cluster = cluster = make(timing=timing, networks=2, roles=[
-            Role("web", f"{VIP}/24, {VIP6}/64", vip_keys=keys),
-            Role("mail", f"{SECOND}/24", vip_keys=keys),
-            Role("gate", f"{GATEWAY}/24", nodes=["alpha"], vip_keys={"interface": "lan0"})])
+        self.cluster = cluster = make(
+            timing=timing,
+            networks=2,
+            roles=[
+                Role("web", f"{VIP}/24, {VIP6}/64", vip_keys=keys),
+                Role("mail", f"{SECOND}/24", vip_keys=keys),
+                Role("gate", f"{GATEWAY}/24", nodes=["alpha"], vip_keys={"interface": "lan0"}),
+            ],
+        )
         self.host, self.inner = cluster.members["alpha"].host, cluster.lab.host("inner")
         self.host.set_kernel(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
-        self.host.ip(f"link add lan0 up mtu 1300 type veth peer name eth0 netns {self.inner.pid}",
-                     "addr add fd90::1/64 dev lan0 nodad")
-        self.inner.ip("link set eth0 up", f"addr add {INNER}/24 dev eth0",
-                      f"addr add {INNER6}/64 dev eth0 nodad", f"route add default via {GATEWAY}",
-                      "route add default via fd90::1")
+        self.host.ip(
+            f"link add lan0 up mtu 1300 type veth peer name eth0 netns {self.inner.pid}",
+            "addr add fd90::1/64 dev lan0 nodad",
+        )
+        self.inner.ip(
+            "link set eth0 up",
+            f"addr add {INNER}/24 dev eth0",
+            f"addr add {INNER6}/64 dev eth0 nodad",
+            f"route add default via {GATEWAY}",
+            "route add default via fd90::1",
+        )
         cluster.probe("web")
         self.client = cluster.client
-        self.client.ip(f"addr add {FAR}/32 dev eth0", f"route add 10.90.0.0/24 via {VIP}",
-                       f"route add fd90::/64 via {VIP6}")
+        self.client.ip(
+            f"addr add {FAR}/32 dev eth0",
+            f"route add 10.90.0.0/24 via {VIP}",
+            f"route add fd90::/64 via {VIP6}",
+        )
         for host in self.host, self.inner, self.client:
             host.start("mirror", [sys.executable, "-IS", "-c", MIRROR]).wait_line("listening")
         cluster.boot()
 
     def translate(self, hook, rule):
-        self.host.plumb(["nft", "-f", "-"], (
-            "table inet router\ndelete table inet router\ntable inet router {\nchain nat {\n"
-            f"type nat hook {hook} priority 0\nudp dport {PORT} {rule}\n}}\n}}\n"))
+        self.host.plumb(
+            ["nft", "-f", "-"],
+            (
+                "table inet router\ndelete table inet router\ntable inet router {\nchain nat {\n"
+                f"type nat hook {hook} priority 0\nudp dport {PORT} {rule}\n}}\n}}\n"
+            ),
+        )
 
     def addresses(self):
         shown = json.loads(self.host.plumb(["ip", "-json", "-4", "addr", "show", "dev", "eth0"]))
@@ -127,11 +145,12 @@ class Router:
     def wait_order(self, *order):
         def listed():
             return tuple(each["local"] for each in self.addresses())
+
         self.cluster.wait_for(lambda: listed() == order, lambda: f"{order}, not {listed()}")
 
     def assert_own_comes_first(self):
         assert python(self.host, SIOCGIFADDR) == OWN
-        assert self.host.plumb(["hostname", "-I"]).split()[0] == OWN     # by getifaddrs
+        assert self.host.plumb(["hostname", "-I"]).split()[0] == OWN  # by getifaddrs
         self.translate("prerouting", "redirect")
         assert python(self.client, ASK, INNER) == f"{CLIENT} {self.inbound}"
         self.host.ip(f"route replace default via {FAR} dev eth0 onlink")
@@ -160,8 +179,9 @@ def test_programs_and_the_kernel_take_the_hosts_own_address(router):
     assert python(router.client, ASK, INNER6) == f"{CLIENT6} {VIP6}"
 
 
-@pytest.mark.parametrize("family, vip, client, inner",
-                         [("ip", VIP, CLIENT, INNER), ("ip6", VIP6, CLIENT6, INNER6)])
+@pytest.mark.parametrize(
+    "family, vip, client, inner", [("ip", VIP, CLIENT, INNER), ("ip6", VIP6, CLIENT6, INNER6)]
+)
 def test_rules_that_name_the_address_of_the_role_use_it(router, family, vip, client, inner):
     router.translate("postrouting", f"snat {family} to {vip}")
     assert python(router.inner, ASK, client) == f"{vip} {client}"
@@ -172,8 +192,11 @@ def test_rules_that_name_the_address_of_the_role_use_it(router, family, vip, cli
 @pytest.mark.parametrize("of_inbound", [0, 1])
 def test_icmp_errors_come_from_the_hosts_own_address(router, of_inbound):
     router.translate("prerouting", "accept")
-    router.host.set_kernel(net__ipv4__icmp_errors_use_inbound_ifaddr=of_inbound,
-                           net__ipv4__icmp_ratelimit=0, net__ipv6__icmp__ratelimit=0)
+    router.host.set_kernel(
+        net__ipv4__icmp_errors_use_inbound_ifaddr=of_inbound,
+        net__ipv4__icmp_ratelimit=0,
+        net__ipv6__icmp__ratelimit=0,
+    )
     for inner, own in (INNER, router.inbound if of_inbound else OWN), (INNER6, OWN6):
         router.client.ip("route flush cache")
         router.client.plumb(["ip", "-6", "route", "flush", "cache"])
@@ -186,26 +209,34 @@ def test_the_host_asks_for_its_gateway_in_its_own_name(router, announce):
     router.translate("prerouting", "accept")
     router.host.set_kernel(net__ipv4__conf__all__arp_announce=announce)
     router.host.ip(f"route replace default via {FAR} dev eth0 onlink")
-    router.client.plumb(["nft", "-f", "-"], (
-        "table arp seen\ndelete table arp seen\ntable arp seen {\n"
-        "set askers { type ipv4_addr; flags dynamic; }\nchain in {\n"
-        "type filter hook input priority 0\n"
-        f"arp operation request arp daddr ip {FAR} add @askers {{ arp saddr ip }}\n}}\n}}\n"))
+    router.client.plumb(
+        ["nft", "-f", "-"],
+        (
+            "table arp seen\ndelete table arp seen\ntable arp seen {\n"
+            "set askers { type ipv4_addr; flags dynamic; }\nchain in {\n"
+            "type filter hook input priority 0\n"
+            f"arp operation request arp daddr ip {FAR} add @askers {{ arp saddr ip }}\n}}\n}}\n"
+        ),
+    )
     router.host.ip("neigh flush dev eth0")
     python(router.inner, ASK, FAR)
     assert f"elements = {{ {OWN} }}" in router.client.plumb(["nft", "list", "table", "arp", "seen"])
     router.host.set_kernel(net__ipv4__conf__all__arp_announce=0)
 
 
-@pytest.mark.parametrize("setting, value", [("arp_ignore", 1), ("arp_ignore", 2), ("arp_ignore", 8),
-                                            ("rp_filter", 1), ("rp_filter", 2)])
+@pytest.mark.parametrize(
+    "setting, value",
+    [("arp_ignore", 1), ("arp_ignore", 2), ("arp_ignore", 8), ("rp_filter", 1), ("rp_filter", 2)],
+)
 def test_check_warns_of_a_setting_exactly_if_it_silences_an_address(router, setting, value):
     cluster = router.cluster
     router.host.set_kernel(**{f"net__ipv4__conf__all__{setting}": value})
     try:
         said = cluster.checked("alpha").splitlines()
-        for name, asker, *question in (("web", router.client, CLIENT, VIP),
-                                       ("gate", router.inner, INNER, GATEWAY)):
+        for name, asker, *question in (
+            ("web", router.client, CLIENT, VIP),
+            ("gate", router.inner, INNER, GATEWAY),
+        ):
             is_warned = any(f"{name}-ip: " in line and setting in line for line in said)
             assert python(asker, ARP, *question) == ("silent" if is_warned else "answers"), name
     finally:
@@ -232,12 +263,21 @@ def test_the_hosts_own_address_is_first_again_when_it_returns(make, timing, pref
     cluster, host = router.cluster, router.host
     host.ip(f"route add 203.0.113.0/24 dev eth0 src {VIP}")
     since = boottime()
-    host.ip(f"addr del {OWN}/24 dev eth0", f"addr add {OWN}/{prefix} dev eth0",
-            "route replace 10.77.0.0/24 dev eth0")
-    cluster.wait_for(lambda: [each["local"] for each in router.addresses()][0] == OWN
-                     and len(router.addresses()) == 3, lambda: f"order: {router.addresses()}")
+    host.ip(
+        f"addr del {OWN}/24 dev eth0",
+        f"addr add {OWN}/{prefix} dev eth0",
+        "route replace 10.77.0.0/24 dev eth0",
+    )
+    cluster.wait_for(
+        lambda: (
+            [each["local"] for each in router.addresses()][0] == OWN
+            and len(router.addresses()) == 3
+        ),
+        lambda: f"order: {router.addresses()}",
+    )
     assert {(each["prefixlen"], each["scope"]) for each in router.addresses()[1:]} == {
-        (32, "global")}
+        (32, "global")
+    }
     router.assert_own_comes_first()
     assert VIP in host.plumb(["ip", "route", "show", "203.0.113.0/24"])
     assert cluster.said_anywhere("another program", since) == []
@@ -262,7 +302,10 @@ def test_the_order_is_restored_although_the_notification_was_lost(make):
     router = Router(make)
     worker = router.cluster.members["alpha"].daemon.worker
     os.kill(worker, signal.SIGSTOP)
-    router.host.ip(*["addr replace 192.0.2.7/32 dev lo"] * 6000,    # more than its socket holds
-                   f"addr del {OWN}/24 dev eth0", f"addr add {OWN}/24 dev eth0")
+    router.host.ip(
+        *["addr replace 192.0.2.7/32 dev lo"] * 6000,  # more than its socket holds
+        f"addr del {OWN}/24 dev eth0",
+        f"addr add {OWN}/24 dev eth0",
+    )
     os.kill(worker, signal.SIGCONT)
     router.cluster.wait_for(lambda: router.addresses()[0]["local"] == OWN, "the order")

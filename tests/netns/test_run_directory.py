@@ -25,8 +25,9 @@ def test_an_emptied_run_directory_is_noticed_and_made_again(make, tmp_path, who)
     file = tmp_path / "said"
     script = file.with_suffix(".sh")
     script.write_text(SCRIPT)
-    role = Role("web", VIP, resources={"app": {"type": "process",
-                                               "command": f"/bin/sh {script} {file}"}})
+    role = Role(
+        "web", VIP, resources={"app": {"type": "process", "command": f"/bin/sh {script} {file}"}}
+    )
     cluster = make(timing="lan", roles=[role]).boot()
     prober = cluster.probe("web")
     prober.wait_owner("alpha")
@@ -44,5 +45,7 @@ def test_an_emptied_run_directory_is_noticed_and_made_again(make, tmp_path, who)
     assert words == (["started", "stopped", "started"] if who == "alpha" else ["started"]), words
     assert cluster.said_anywhere("may run on two nodes", since) == []
     # It has forgotten what it promised, so it votes, and owns, when that is over.
-    cluster.wait_for(lambda: cluster.command("w1", "move", "web", who, "--wait")[0] == 0,
-                     f"{who} can own the role again")
+    cluster.wait_for(
+        lambda: cluster.command("w1", "move", "web", who, "--wait")[0] == 0,
+        f"{who} can own the role again",
+    )

@@ -22,30 +22,47 @@ def lines(path):
 
 
 @pytest.mark.ci
-@pytest.mark.keys(cluster="secret_files", resource="secret_files", fence="secret_files",
-                  match="secret_files")
+@pytest.mark.keys(
+    cluster="secret_files", resource="secret_files", fence="secret_files", match="secret_files"
+)
 def test_every_kind_of_command_gets_its_secret(make, tmp_path, secret):
     told, files = tmp_path / "told", {"secret_files": f"password={secret}"}
 
     def tell(who):
         return f"/bin/sh -c 'echo {who} $password >>{told}'"
-    job = {"type": "script", "start": tell("start"), "stop": tell("stop"),
-           "probe": "exec " + tell("probe"), "environment": "password=overridden", **files}
+
+    job = {
+        "type": "script",
+        "start": tell("start"),
+        "stop": tell("stop"),
+        "probe": "exec " + tell("probe"),
+        "environment": "password=overridden",
+        **files,
+    }
     # This user cannot read the file.
-    app = {"type": "process", "user": "nobody", **files,
-           "command": "/bin/sh -c 'echo got $password && exec sleep infinity'"}
+    app = {
+        "type": "process",
+        "user": "nobody",
+        **files,
+        "command": "/bin/sh -c 'echo got $password && exec sleep infinity'",
+    }
     agent = {"agent": FENCE_AGENT, "place": tmp_path, "behave": "repeat", **files}
     cluster = make(
-        timing="lan", roles=[Role("web", resources={"job": job, "app": app},
-                                  fence="before-takeover")],
+        timing="lan",
+        roles=[Role("web", resources={"job": job, "app": app}, fence="before-takeover")],
         settings={"notify": tell("notify"), "hook": tell("hook"), "notify_user": "root", **files},
-        sections={("fence", "alpha"): agent, ("fence", "beta"): agent, ("match", "same"): {
-            "role": "web", "command": tell("match"), "user": "root", **files}}).boot()
+        sections={
+            ("fence", "alpha"): agent,
+            ("fence", "beta"): agent,
+            ("match", "same"): {"role": "web", "command": tell("match"), "user": "root", **files},
+        },
+    ).boot()
     cluster.wait_log("alpha", f"got {SECRET}")
     expected = {f"{who} {SECRET}" for who in ("start", "probe", "notify", "hook", "match")}
     cluster.wait_for(lambda: lines(told) >= expected, "all have it")
-    cluster.wait_for(lambda: f"password [{SECRET}]" in lines(tmp_path / "journal"),
-                     "the fence agent has it")
+    cluster.wait_for(
+        lambda: f"password [{SECRET}]" in lines(tmp_path / "journal"), "the fence agent has it"
+    )
 
     secret.write_text("changed\n")
     alpha = cluster.members["alpha"]
@@ -55,8 +72,11 @@ def test_every_kind_of_command_gets_its_secret(make, tmp_path, secret):
 
 def test_a_file_that_others_can_read_is_refused(make, tmp_path, secret):
     secret.chmod(0o644)
-    app = {"type": "process", "command": f"/bin/touch {tmp_path}/ran",
-           "secret_files": f"A={secret}"}
+    app = {
+        "type": "process",
+        "command": f"/bin/touch {tmp_path}/ran",
+        "secret_files": f"A={secret}",
+    }
     cluster = make(nodes=1, witnesses=0, timing="lan", roles=[Role("web", resources={"app": app})])
     alpha, why = cluster.members["alpha"], f"secret_files: {secret} has mode 0644"
     assert f"MISSING  app {why}" in alpha.command("check", *alpha.options()).stdout
@@ -68,8 +88,9 @@ def test_a_file_that_others_can_read_is_refused(make, tmp_path, secret):
 @pytest.mark.keys(cluster="digest_key")
 def test_a_new_digest_key_restarts_nothing(make):
     app = {"type": "process", "command": "/bin/sleep infinity"}
-    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})],
-                   settings={"digest_key": "a" * 32}).boot()
+    cluster = make(
+        timing="lan", roles=[Role("web", resources={"app": app})], settings={"digest_key": "a" * 32}
+    ).boot()
     pid = cluster.status("alpha").json["resources"][0]["pid"]
     for member in cluster.members.values():
         member.places["config"].write_text(cluster.configuration.replace("a" * 32, "b" * 32))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an owner does when it notices that neighbours may know wrong things about its addresses."""
+
 import sys
 
 import pytest
@@ -32,10 +33,10 @@ def test_an_owner_that_was_paused_tells_its_neighbours_again(make):
     """Fault 39: neighbours may know the wrong owner after a pause."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     daemon = cluster.members["alpha"].daemon
-    cluster.pass_time(5) # what booting was the reason for is over
+    cluster.pass_time(5)  # what booting was the reason for is over
     before = announced(cluster)
     daemon.stop_worker()
-    cluster.pass_time(1.3) # longer than half the lease, shorter than the lease
+    cluster.pass_time(1.3)  # longer than half the lease, shorter than the lease
     daemon.cont_worker()
     cluster.wait_for(lambda: announced(cluster) == before + 1, "alpha announces again")
     assert cluster.status("alpha").json["pauses"]["longest_ms"] > 1000
@@ -73,8 +74,11 @@ def test_another_station_that_claims_the_address_is_counted_answered_and_shown(m
     code, station = stranger.run([sys.executable, "-c", CLAIM])
     assert code == 0
     conflicts = cluster.wait_for(
-        lambda: (c := cluster.status("alpha").resource("web-ip")["conflicts"])
-        and c["signs"] == 2 and c, "alpha has noticed both")
+        lambda: (
+            (c := cluster.status("alpha").resource("web-ip")["conflicts"]) and c["signs"] == 2 and c
+        ),
+        "alpha has noticed both",
+    )
     assert conflicts["station"] == station.strip()
     assert any(station.strip() in warning for warning in cluster.status("alpha").json["warnings"])
     assert f"web-ip is not free: station {station.strip()}" in cluster.command("alpha", "check")[1]
@@ -96,12 +100,17 @@ def test_a_machine_that_has_the_address_and_only_answers_is_found_at_the_takeove
     def found():
         status = cluster.status(cluster.owner("web"))
         return status.resource("web-ip")["conflicts"]["station"] == station and status
+
     status = cluster.wait_for(found, "the owner has found it")
     assert any(station in text for text in status.json["warnings"] + status.json["problems"])
 
     def problems():
         return [str(cluster.status(name).json["problems"]) for name in cluster.members]
-    cluster.wait_for(lambda: all(f"{station} keeps claiming" in each for each in problems()),
-                     lambda: f"it is a problem on every member: {problems()}", 20)
+
+    cluster.wait_for(
+        lambda: all(f"{station} keeps claiming" in each for each in problems()),
+        lambda: f"it is a problem on every member: {problems()}",
+        20,
+    )
     stranger.ip(f"addr del {vip} dev eth0")
     cluster.wait_for(lambda: set(problems()) == {"[]"}, "the problem ends with its cause", 20)

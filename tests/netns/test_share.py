@@ -10,14 +10,27 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from lab import Role, boottime
-from lab.shares import (FORGOT, Directory, Etcd, ObjectStore, Share, add_witness, expect_silence,
-                        servers)
+from lab.shares import (
+    FORGOT,
+    Directory,
+    Etcd,
+    ObjectStore,
+    Share,
+    add_witness,
+    expect_silence,
+    servers,
+)
 
 
-@pytest.fixture(params=[
-    Directory, ObjectStore,
-    pytest.param(Etcd, marks=pytest.mark.skipif(not servers.has_etcd(),
-                                                reason="etcd is not installed"))])
+@pytest.fixture(
+    params=[
+        Directory,
+        ObjectStore,
+        pytest.param(
+            Etcd, marks=pytest.mark.skipif(not servers.has_etcd(), reason="etcd is not installed")
+        ),
+    ]
+)
 def share(request, make, tmp_path):
     return Share(make, tmp_path / "share", request.param)
 
@@ -49,12 +62,18 @@ def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directo
     directory.store.back_up()
     directory.make_needed()
     for name in cluster.nodes:
-        cluster.wait_for(lambda: "web: its vote is given to alpha" in
-                         cluster.command(name, "status", "share")[1], f"{name} tells the holder")
+        cluster.wait_for(
+            lambda: (
+                "web: its vote is given to alpha" in cluster.command(name, "status", "share")[1]
+            ),
+            f"{name} tells the holder",
+        )
     assert "; needed now" in cluster.command("alpha", "status")[1]
     directory.store.restore()
-    cluster.wait_for(lambda: "share has no votes, or has lost them"
-                     in cluster.command("beta", "status")[1], "it is told")
+    cluster.wait_for(
+        lambda: "share has no votes, or has lost them" in cluster.command("beta", "status")[1],
+        "it is told",
+    )
     assert re.search(r"^share .*; no vote$", cluster.command("beta", "status")[1], re.M)
 
 
@@ -79,8 +98,10 @@ def test_a_store_that_went_backwards_gives_no_node_a_vote(share):
     cluster = share.cluster
     share.store.back_up()
     share.make_needed()
-    cluster.wait_for(lambda: "given to alpha" in cluster.command("beta", "status", "share")[1],
-                     "beta has read a later version")
+    cluster.wait_for(
+        lambda: "given to alpha" in cluster.command("beta", "status", "share")[1],
+        "beta has read a later version",
+    )
     share.store.restore()
     for name in cluster.nodes:
         cluster.wait_log(name, FORGOT)
@@ -109,8 +130,13 @@ def test_checks_on_both_nodes_at_once_leave_the_store_as_it_was(directory, calm)
 def test_an_owner_that_reaches_nobody_is_replaced(directory):
     """Neither the other node nor the directory."""
     directory.cluster.isolate("alpha")
-    directory.cluster.wait_for(lambda: directory.signal(signal.SIGSTOP, "alpha") or
-                           directory.cluster.owner("web", "beta") == "beta", "beta owns the role")
+    directory.cluster.wait_for(
+        lambda: (
+            directory.signal(signal.SIGSTOP, "alpha")
+            or directory.cluster.owner("web", "beta") == "beta"
+        ),
+        "beta owns the role",
+    )
     assert directory.cluster.owner("web", "alpha") != "alpha"
     directory.signal(signal.SIGCONT, "alpha")
     directory.cluster.heal()
@@ -122,8 +148,9 @@ def test_a_dead_share_moves_nothing_and_is_told(share, calm):
         share.store.take_away()
         share.cluster.wait_for(lambda: share.health("alpha") == share.store.MISSED, "alpha says it")
     status = share.cluster.status("alpha").json
-    assert any(f"share is {share.store.MISSED}" in text
-               for text in status["risks"]), status["risks"]
+    assert any(f"share is {share.store.MISSED}" in text for text in status["risks"]), status[
+        "risks"
+    ]
     share.store.bring_back()
     share.cluster.wait_for(lambda: share.health("alpha") == "good", "it is back")
 
@@ -144,18 +171,24 @@ def test_a_share_that_hangs_moves_nothing(directory, calm):
     """Its processes are given up and replaced; each new one hangs soon, too."""
     with calm(directory.cluster, seconds=10):
         end = boottime() + 9
-        directory.cluster.wait_for(lambda: directory.signal(signal.SIGSTOP, "alpha", "beta") or
-                               boottime() >= end, "it hangs all the time", 15)
+        directory.cluster.wait_for(
+            lambda: directory.signal(signal.SIGSTOP, "alpha", "beta") or boottime() >= end,
+            "it hangs all the time",
+            15,
+        )
     directory.cluster.wait_log("alpha", "witness share: unreachable: no answer within two leases")
     directory.signal(signal.SIGCONT, "alpha", "beta")
     directory.cluster.wait_for(lambda: directory.health("alpha") == "good", "it answers again")
 
 
 def test_a_reboot_does_not_forget_that_the_owner_has_to_be_fenced(make, tmp_path):
-    cluster = make(nodes=2, witnesses=0, timing="lan",
-                   roles=[Role("web", "10.77.0.100/24", fence="before-takeover")],
-                   sections={("fence", name): {"agent": "/bin/false"}
-                             for name in ("alpha", "beta")})
+    cluster = make(
+        nodes=2,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", "10.77.0.100/24", fence="before-takeover")],
+        sections={("fence", name): {"agent": "/bin/false"} for name in ("alpha", "beta")},
+    )
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.boot()
     cluster.power_off("alpha")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes are copied into a test network that reaches no member, but still reaches the store."""
+
 import shutil
 
 import pytest
@@ -21,14 +22,19 @@ def copy_files(original, clone, name, *files):
 
 
 def wait_reported(cluster, name, kind, words):
-    cluster.wait_for(lambda: (status := cluster.status(name)) and words in str(status.json[kind]),
-                     lambda: cluster.command(name, "status")[1], 30)
+    cluster.wait_for(
+        lambda: (status := cluster.status(name)) and words in str(status.json[kind]),
+        lambda: cluster.command(name, "status")[1],
+        30,
+    )
 
 
 def assert_force_is_refused(clone):
     force = ("force-quorum", "--voters", ",".join(clone.nodes), "--reason", "staging")
-    clone.wait_for(lambda: clone.command("alpha", *force, "--others-are-off", "--dry-run")[0] == 0,
-                   "alpha hears all nodes")
+    clone.wait_for(
+        lambda: clone.command("alpha", *force, "--others-are-off", "--dry-run")[0] == 0,
+        "alpha hears all nodes",
+    )
     code, out, _ = clone.command("alpha", *force)
     assert code == 1 and "every other host that uses share" in out, out
 
@@ -36,9 +42,16 @@ def assert_force_is_refused(clone):
 def give_firmware(cluster, firmware):
     """Shows alpha one file below /sys, given as a path and a text."""
     path, text = firmware
-    cluster.inside("alpha", ["sh", "-ec", f"""
+    cluster.inside(
+        "alpha",
+        [
+            "sh",
+            "-ec",
+            f"""
         mount -t tmpfs tmpfs /sys/{path.split("/")[0]}
-        mkdir -p $(dirname /sys/{path}); echo {text} >/sys/{path}"""])
+        mkdir -p $(dirname /sys/{path}); echo {text} >/sys/{path}""",
+        ],
+    )
 
 
 def start_disk_image(make, tmp_path, firmware, firmware_of_clone):
@@ -58,10 +71,19 @@ def start_disk_image(make, tmp_path, firmware, firmware_of_clone):
     return cluster, clone
 
 
-@pytest.mark.parametrize("path, old, new, sign", [
-    (UUID, "00112233-4455-6677-8899-aabbccddeeff", "00112233-4455-6677-8899-aabbccddee01",
-     "another system UUID"),
-    (GENERATION, "0" * 55 + "1", "0" * 55 + "2", "generation id")], ids=["uuid", "generation"])
+@pytest.mark.parametrize(
+    "path, old, new, sign",
+    [
+        (
+            UUID,
+            "00112233-4455-6677-8899-aabbccddeeff",
+            "00112233-4455-6677-8899-aabbccddee01",
+            "another system UUID",
+        ),
+        (GENERATION, "0" * 55 + "1", "0" * 55 + "2", "generation id"),
+    ],
+    ids=["uuid", "generation"],
+)
 def test_a_disk_image_in_another_machine_takes_no_role(make, tmp_path, path, old, new, sign):
     cluster, clone = start_disk_image(make, tmp_path, (path, old), (path, new))
 
@@ -73,9 +95,12 @@ def test_a_disk_image_in_another_machine_takes_no_role(make, tmp_path, path, old
 
 def test_a_disk_image_that_votes_in_the_store_is_a_problem_on_every_member(make, tmp_path):
     """The same UUID in the other byte order is no sign: new firmware can cause that."""
-    cluster, clone = start_disk_image(make, tmp_path,
-                                      (UUID, "00112233-4455-6677-8899-aabbccddeeff"),
-                                      (UUID, "33221100-5544-7766-8899-AABBCCDDEEFF"))
+    cluster, clone = start_disk_image(
+        make,
+        tmp_path,
+        (UUID, "00112233-4455-6677-8899-aabbccddeeff"),
+        (UUID, "33221100-5544-7766-8899-AABBCCDDEEFF"),
+    )
 
     for name in cluster.nodes:
         wait_reported(cluster, name, "problems", "another machine writes to share as alpha")

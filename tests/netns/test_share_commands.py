@@ -28,15 +28,25 @@ def test_disarm_does_not_wait_for_the_witness(share):
 def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
     cluster = share.cluster
     cluster.isolate("alpha")
-    cluster.wait_for(lambda: share.signal(signal.SIGSTOP, "alpha") or
-                     cluster.owner("web", "beta") == "beta", "beta owns the role")
-    cluster.wait_for(lambda: share.signal(signal.SIGCONT, "alpha") or
-                     cluster.status("alpha").owner("web") == "beta", "alpha reads of it")
+    cluster.wait_for(
+        lambda: share.signal(signal.SIGSTOP, "alpha") or cluster.owner("web", "beta") == "beta",
+        "beta owns the role",
+    )
+    cluster.wait_for(
+        lambda: (
+            share.signal(signal.SIGCONT, "alpha") or cluster.status("alpha").owner("web") == "beta"
+        ),
+        "alpha reads of it",
+    )
     status = cluster.status("alpha").json
     role, real = status["roles"][0], cluster.status("beta").json["roles"][0]
     why = cluster.must("alpha", "why", "web")
     assert (status["problems"], role["phase"], role["epoch"], why.split(";")[0]) == (
-        [], "unknown", real["epoch"], "web is on beta now, as the witness shows")
+        [],
+        "unknown",
+        real["epoch"],
+        "web is on beta now, as the witness shows",
+    )
     assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
 
 
@@ -55,21 +65,30 @@ def test_config_diff_says_that_the_witness_has_no_configuration(share):
 
 def test_roll_may_be_told_to_leave_out_the_witness(share):
     options = share.cluster.members["alpha"].options("state-dir", "run-dir")
-    out = share.cluster.inside("alpha", [paths.FAILOVERD, "roll", *options, "--dry-run",
-                                         "--without", "share", "--", "true"])
+    out = share.cluster.inside(
+        "alpha",
+        [paths.FAILOVERD, "roll", *options, "--dry-run", "--without", "share", "--", "true"],
+    )
     assert out.split() == ["beta", "alpha"]
 
 
 def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
-    cluster = make(nodes=4, witnesses=0, timing="lan", roles=[Role("web", VIP)],
-                   settings={"drop_voter_after": "2s", "min_voters": 2})
+    cluster = make(
+        nodes=4,
+        witnesses=0,
+        timing="lan",
+        roles=[Role("web", VIP)],
+        settings={"drop_voter_after": "2s", "min_voters": 2},
+    )
     add_witness(cluster, Directory(cluster, tmp_path / "share").section)
     cluster.boot()
     cluster.power_off(cluster.nodes[3])
     cluster.wait_voters(*cluster.nodes[:3], "share")
     cluster.power_off(cluster.nodes[2])
-    cluster.wait_for(lambda: cluster.status("alpha").json["generation"]["hindrance"] == "no-quorum",
-                     "the voters cannot change")
+    cluster.wait_for(
+        lambda: cluster.status("alpha").json["generation"]["hindrance"] == "no-quorum",
+        "the voters cannot change",
+    )
     out = cluster.command("alpha", "quorum")[1]
     assert "down to 4" in out, out
     assert "not a majority without share, which takes no part in changes" in out, out
@@ -80,6 +99,8 @@ def test_why_invents_no_outage_for_an_owner_that_keeps_its_role_through_the_witn
     for direction in "in", "out":
         cluster.switch.lose("beta", direction, ["alpha"], 100)
     cluster.wait_log("beta", "alpha is unreachable")
-    cluster.wait_for(lambda: "no outage is known" in cluster.must("beta", "why", "web"),
-                     lambda: cluster.must("beta", "why", "web"))
+    cluster.wait_for(
+        lambda: "no outage is known" in cluster.must("beta", "why", "web"),
+        lambda: cluster.must("beta", "why", "web"),
+    )
     assert cluster.owner("web", "alpha") == "alpha"

@@ -22,6 +22,7 @@ def wait_holder(cluster, name, holder):
     def tells():
         status = cluster.status(name)
         return status and status.member("share")["witness"]["holders"].get("web") == holder
+
     cluster.wait_for(tells, f"{name} has read the vote for {holder}")
 
 
@@ -38,7 +39,7 @@ def let_beta_write_last(cluster):
 def replace_beta(cluster):
     """A machine without state, and with another key in both files; the old key."""
     directory = cluster.members["beta"].directory
-    old, = cluster.keys["beta"]
+    (old,) = cluster.keys["beta"]
     shutil.rmtree(directory / "state")
     (directory / "node.key").unlink()
     cluster.keys["beta"] = [cluster.make_key("beta")]
@@ -49,8 +50,12 @@ def replace_beta(cluster):
 def wait_witness_votes(cluster, name):
     def votes():
         status = cluster.status(name)
-        return status and status.member("share")["witness"]["health"] == "good" and \
-            not status.member("share")["abstaining"]
+        return (
+            status
+            and status.member("share")["witness"]["health"] == "good"
+            and not status.member("share")["abstaining"]
+        )
+
     cluster.wait_for(votes, f"the share votes, as {name} sees it")
 
 
@@ -120,14 +125,16 @@ def test_without_the_old_key_a_forced_quorum_brings_the_role_and_the_witness_bac
     replace_beta(cluster)
     cluster.start("alpha")
     cluster.wait_for(lambda: "force-quorum" in cluster.command("alpha", "status")[1], "it is named")
-    cluster.must("alpha", "force-quorum", "--voters", "alpha", "--others-are-off",
-                 "--reason", "stolen")
+    cluster.must(
+        "alpha", "force-quorum", "--voters", "alpha", "--others-are-off", "--reason", "stolen"
+    )
     cluster.power_on("beta")
     cluster.wait_up("web", "beta")
     cluster.wait_voters("alpha", "beta", "share", timeout=90)
     share.wait_health("good")
-    cluster.wait_for(lambda: not cluster.status("beta").member("share")["abstaining"],
-                     "the share votes", 90)
+    cluster.wait_for(
+        lambda: not cluster.status("beta").member("share")["abstaining"], "the share votes", 90
+    )
 
 
 def test_an_owner_is_succeeded_right_after_its_key_was_rotated(share):
@@ -164,8 +171,11 @@ def test_check_tells_that_the_share_has_no_vote(share):
     assert "no vote" not in cluster.command("alpha", "check")[1]
     share.store.restore()
     cluster.wait_log("alpha", "share has lost votes")
-    rows = [line for line in cluster.command("alpha", "check")[1].splitlines()
-            if "witness share" in line]
+    rows = [
+        line
+        for line in cluster.command("alpha", "check")[1].splitlines()
+        if "witness share" in line
+    ]
     assert len(rows) == 1 and rows[0].startswith("warning") and "no vote" in rows[0], rows
     code, out, _ = cluster.command("alpha", "check", "--all")
     assert code != 0 and "share has no votes, or has lost them" in out, out

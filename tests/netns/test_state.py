@@ -45,11 +45,13 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
     cluster = cluster_with_disk(make, "alpha")
     with calm(cluster, seconds=4 * cluster.promise):
         mend = break_disk(cluster, "alpha")
-        code, out, err = cluster.command("beta", "drain", "--keep-roles", "alpha",
-                                         "--timeout", "1s")
+        code, out, err = cluster.command(
+            "beta", "drain", "--keep-roles", "alpha", "--timeout", "1s"
+        )
         assert code == 1, "what is not on disk is not acknowledged: " + out + err
-        cluster.wait_for(lambda: reason in str(cluster.status("alpha").json["state_error"]),
-                         "status says it")
+        cluster.wait_for(
+            lambda: reason in str(cluster.status("alpha").json["state_error"]), "status says it"
+        )
         cluster.wait_log("alpha", reason)
         code, out, _ = cluster.command("alpha", "status")
         assert code == 6 and reason in out, (code, out)
@@ -73,8 +75,9 @@ def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_dis
     cluster.wait_log("w1", "state")
     cluster.power_off("alpha")
     cluster.wait_for(lambda: cluster.status("beta").owner("web") is None, "alpha is missed")
-    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.probe("web").owner is None), \
+    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.probe("web").owner is None), (
         "nobody has two votes"
+    )
     mend()
     if not cluster.members["w1"].daemon.is_running():
         cluster.start("w1")
@@ -113,7 +116,7 @@ def test_an_old_copy_of_the_state_gives_no_vote_twice(make):
     state = cluster.members["w1"].directory / "state"
     copy = state.with_name("copy")
     shutil.copytree(state, copy)
-    for _ in range(3):      # lives and epochs that the copy knows nothing of
+    for _ in range(3):  # lives and epochs that the copy knows nothing of
         cluster.power_off("w1")
         cluster.power_on("w1")
         cluster.wait_all_agree()
@@ -136,9 +139,11 @@ def test_an_old_copy_of_the_state_gives_no_vote_twice(make):
     assert cluster.status(taker).epoch("web") > epoch, "an epoch is never used twice"
 
 
-@pytest.mark.parametrize("restore", ["rm -r state; cp -a backup state", "cp -a backup/. state",
-                                     "cat backup/state >state/state"],
-                         ids=["new directory", "over the directory", "over the file"])
+@pytest.mark.parametrize(
+    "restore",
+    ["rm -r state; cp -a backup state", "cp -a backup/. state", "cat backup/state >state/state"],
+    ids=["new directory", "over the directory", "over the file"],
+)
 def test_a_restored_witness_does_not_help_to_forget_a_stop(make, restore):
     """Fault 24: a backup is restored, and no running member knows of anything newer."""
     cluster = make(roles=[Role("web", VIP)]).boot()
@@ -157,8 +162,9 @@ def test_a_restored_witness_does_not_help_to_forget_a_stop(make, restore):
     cluster.power_on("w1")
     cluster.power_on("beta")
 
-    cluster.wait_for(lambda: (seen := cluster.status("beta")) and not seen.is_abstaining,
-                     "beta votes")
+    cluster.wait_for(
+        lambda: (seen := cluster.status("beta")) and not seen.is_abstaining, "beta votes"
+    )
     assert cluster.holds_for(4 * cluster.promise, lambda: not cluster.watch.standing("10.77.0.100"))
     cluster.wait_log("w1", "restored from a backup")
 
@@ -207,8 +213,9 @@ def test_a_state_without_slots_is_used_on_a_full_disk_and_converted_later(make):
     assert status["paused"] and status["state_error"] is None
     assert "restored" not in cluster.log("beta")
     cluster.empty_disk("beta")
-    cluster.wait_for(lambda: int(cluster.inside("beta", ["stat", "-c%s", state])) == 36864,
-                     "the state has slots")
+    cluster.wait_for(
+        lambda: int(cluster.inside("beta", ["stat", "-c%s", state])) == 36864, "the state has slots"
+    )
 
 
 def test_btrfs_does_not_copy_the_state_on_write(make):
@@ -216,8 +223,10 @@ def test_btrfs_does_not_copy_the_state_on_write(make):
         pytest.skip(reason)
     cluster = make(timing="lan", roles=[Role("web", VIP)])
     beta = cluster.members["beta"]
+
     def shell(script):
         return beta.host.run(["sh", "-ec", f"cd {beta.directory}; {script}"])[0] == 0
+
     assert shell("truncate -s 128M disk; mkfs.btrfs -q disk")
     if not shell("mount -o loop disk state"):
         pytest.skip("the kernel has no Btrfs")
@@ -225,8 +234,10 @@ def test_btrfs_does_not_copy_the_state_on_write(make):
     has_attribute = "lsattr state/state | grep -q C"
     assert shell(has_attribute) and shell("rm state/state")
     cluster.wait_for(lambda: shell(has_attribute), "the confined worker has made the file again")
-    warns = (f"{beta.binary} check --config failoverd.ini --key node.key --state-dir $PWD/state "
-             "--run-dir $PWD/run | grep 'on each write'")
+    warns = (
+        f"{beta.binary} check --config failoverd.ini --key node.key --state-dir $PWD/state "
+        "--run-dir $PWD/run | grep 'on each write'"
+    )
     assert not shell(warns)
     assert shell("cat state/state >state/copy; mv state/copy state/state")
     assert shell(warns)
@@ -247,15 +258,17 @@ def test_a_reload_on_a_frozen_file_system_keeps_the_role(make):
         code, _, err = cluster.command("alpha", "reload", "--timeout", "9s")
         assert cluster.probe("web").changes() == ["alpha"]
         assert code != 0 and "when its disk answers" in err, err
-    cluster.wait_for(lambda: (now := cluster.status("alpha"))
-                     and now.json["pid"] != before.json["pid"], "the reload follows the thaw")
+    cluster.wait_for(
+        lambda: (now := cluster.status("alpha")) and now.json["pid"] != before.json["pid"],
+        "the reload follows the thaw",
+    )
     assert cluster.status("alpha").epoch("web") == before.epoch("web")
 
 
 def test_a_new_worker_renews_before_it_writes(make):
     cluster = cluster_with_stalling_disk(make, "alpha")
     daemon, before = cluster.members["alpha"].daemon, cluster.status("alpha")
-    daemon.stop_worker()    # or a write that it begins on the frozen disk would keep it alive
+    daemon.stop_worker()  # or a write that it begins on the frozen disk would keep it alive
     with cluster.want("disk", "alpha"):
         daemon.kill_worker()
         cluster.pass_time(2 * cluster.promise)
@@ -267,7 +280,7 @@ def test_a_new_worker_renews_before_it_writes(make):
 def test_a_move_that_fails_for_a_slow_disk_names_it(make):
     cluster = cluster_with_stalling_disk(make, "beta")
     with cluster.want("disk", "beta"):
-        cluster.must("alpha", "stop", "web")    # beta has to store these before it may own the role
+        cluster.must("alpha", "stop", "web")  # beta has to store these before it may own the role
         cluster.must("alpha", "start", "web")
         cluster.wait_up("web", "alpha")
         code, out, err = cluster.command("w1", "move", "--wait", "web", "beta")

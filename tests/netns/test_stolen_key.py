@@ -14,8 +14,9 @@ VIP = "10.77.0.100/24"
 
 @pytest.fixture(scope="module")
 def robbed(make_shared):
-    return make_shared(nodes=3, timing="lan",
-                       roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()
+    return make_shared(
+        nodes=3, timing="lan", roles=[Role("web", VIP, nodes=["alpha", "beta"])]
+    ).boot()
 
 
 @pytest.fixture
@@ -26,6 +27,7 @@ def steal(robbed):
     def begin(name, lie):
         stolen.append(name)
         robbed.give_key_to_thief(name, lie)
+
     yield begin
     for name in stolen:
         robbed.take_key_back(name)
@@ -34,8 +36,11 @@ def steal(robbed):
 
 def told(cluster, line, since):
     """By whom of the honest members, "alpha: LINE"."""
-    return [words for words in cluster.said_anywhere(line, since)
-            if words.split(":")[0] in ("alpha", "beta")]
+    return [
+        words
+        for words in cluster.said_anywhere(line, since)
+        if words.split(":")[0] in ("alpha", "beta")
+    ]
 
 
 def flagged(cluster, flag, name):
@@ -44,17 +49,20 @@ def flagged(cluster, flag, name):
 
 
 # Of what is not believed of one member, a line is logged once a minute.
-@pytest.mark.parametrize("name, lie, line, flag", [
-    ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
-    ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
-    ("gamma", "sender", "of another cluster or member", None),
-    ("gamma", "signature", "datagrams from gamma refused: bad-signature", None),
-    ("gamma", "values", "datagrams from gamma refused: malformed", None),
-    ("gamma", "lease", "datagrams from gamma refused: malformed", None),
-    ("gamma", "roles", "gamma claims more than", "too_many_roles"),
-    ("w1", "epochs", "w1 reports epoch", "disbelieved"),
-    ("gamma", "lives", "gamma reports incarnation", "disbelieved"),
-])
+@pytest.mark.parametrize(
+    "name, lie, line, flag",
+    [
+        ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
+        ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
+        ("gamma", "sender", "of another cluster or member", None),
+        ("gamma", "signature", "datagrams from gamma refused: bad-signature", None),
+        ("gamma", "values", "datagrams from gamma refused: malformed", None),
+        ("gamma", "lease", "datagrams from gamma refused: malformed", None),
+        ("gamma", "roles", "gamma claims more than", "too_many_roles"),
+        ("w1", "epochs", "w1 reports epoch", "disbelieved"),
+        ("gamma", "lives", "gamma reports incarnation", "disbelieved"),
+    ],
+)
 def test_a_lie_is_told_and_moves_nothing(robbed, calm, steal, name, lie, line, flag):
     """Fault 71: a member says what its key lets it, and what is not true."""
     since = boottime()

@@ -21,8 +21,9 @@ def tells(cluster, name, words):
 
 
 # With its whole network on lo the node would reach nobody: that is another fault.
-@pytest.mark.parametrize("vip, interface", [
-    (VIP, "eth0"), ("10.77.0.100/32", "lo"), ("fd77::64/64", "eth0")])
+@pytest.mark.parametrize(
+    "vip, interface", [(VIP, "eth0"), ("10.77.0.100/32", "lo"), ("fd77::64/64", "eth0")]
+)
 def test_an_address_on_a_standby_is_told_everywhere_and_never_answered(make, vip, interface):
     """Fault 36: the address stands on a node that does not own it, too."""
     cluster = make(timing="lan", roles=[Role("web", vip)]).boot()
@@ -46,8 +47,13 @@ def test_an_address_on_a_standby_is_told_everywhere_and_never_answered(make, vip
     if has_gate:
         assert set(knocker.stop().values()) == {0}, "beta never answers"
     beta.ip(f"addr del {vip} dev {interface}")
-    cluster.wait_for(lambda: not tells(cluster, "beta", address)
-                     and not tells(cluster, "alpha", "web-ip: runs on beta"), "it is over")
+    cluster.wait_for(
+        lambda: (
+            not tells(cluster, "beta", address)
+            and not tells(cluster, "alpha", "web-ip: runs on beta")
+        ),
+        "it is over",
+    )
     cluster.wait_log("beta", f"{address} is no longer on this host")
     assert cluster.owner("web") == "alpha"
 
@@ -90,10 +96,16 @@ def test_an_address_that_comes_and_goes_on_a_standby_does_not_fill_the_log(make)
     cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/32")]).boot()
     cluster.may_stand_in_silence = True
     beta, since = cluster.members["beta"], boottime()
-    beta.host.start("flapper", [
-        "/bin/sh", "-c", "for i in $(seq 300); do ip addr add 10.77.0.100/32 dev lo; "
-        "ip addr del 10.77.0.100/32 dev lo; done; ip addr add 10.77.0.100/32 dev lo; "
-        "echo '{\"event\": \"done\", \"t\": 0}'"]).wait_event("done", timeout=60)
+    beta.host.start(
+        "flapper",
+        [
+            "/bin/sh",
+            "-c",
+            "for i in $(seq 300); do ip addr add 10.77.0.100/32 dev lo; "
+            "ip addr del 10.77.0.100/32 dev lo; done; ip addr add 10.77.0.100/32 dev lo; "
+            'echo \'{"event": "done", "t": 0}\'',
+        ],
+    ).wait_event("done", timeout=60)
     # What it is at the end is told, however much came before.
     cluster.wait_for(lambda: tells(cluster, "beta", "10.77.0.100"), "beta tells of it")
     lines = [line for line in beta.daemon.program.text().splitlines() if "10.77.0.100 is " in line]
@@ -118,8 +130,12 @@ def test_an_interface_that_answers_for_no_role_is_told(make):
 def test_roles_with_the_same_command_are_no_strays(make):
     """Each node runs it for its own role, and must not take that for the other one."""
     job = {"type": "process", "command": "/bin/sleep 86399"}
-    cluster = make(roles=[Role("web", resources={"app": job}, nodes=["alpha", "beta"]),
-                          Role("mail", resources={"job": job}, nodes=["beta", "alpha"])]).boot()
+    cluster = make(
+        roles=[
+            Role("web", resources={"app": job}, nodes=["alpha", "beta"]),
+            Role("mail", resources={"job": job}, nodes=["beta", "alpha"]),
+        ]
+    ).boot()
     alpha = cluster.members["alpha"]
     check = [paths.FAILOVERD, "check", *alpha.options("config", "key", "state-dir", "run-dir")]
     told = "runs the same command although this host does not own its role"
@@ -134,9 +150,14 @@ def test_roles_with_the_same_command_are_no_strays(make):
 @pytest.mark.keys(resource="stray")
 def test_a_node_that_a_role_does_not_list_reports_its_stray_too(make, tmp_path):
     flag = f"{tmp_path}/up-on-$(uname -n)"
-    app = {"type": "script", "start": f'/bin/sh -c "touch {flag}"', "status_interval": "1s",
-           "stop": f'/bin/sh -c "rm -f {flag}"', "status": f'/bin/sh -c "test -e {flag}"',
-           "stray": "report"}
+    app = {
+        "type": "script",
+        "start": f'/bin/sh -c "touch {flag}"',
+        "status_interval": "1s",
+        "stop": f'/bin/sh -c "rm -f {flag}"',
+        "status": f'/bin/sh -c "test -e {flag}"',
+        "stray": "report",
+    }
     role = Role("web", nodes=["alpha"], resources={"app": app})
     cluster = make(timing="lan", roles=[role]).boot()
     (tmp_path / "up-on-beta").touch()
@@ -149,16 +170,31 @@ def test_a_node_that_a_role_does_not_list_reports_its_stray_too(make, tmp_path):
 def flagged(place, name, before_stop="true"):
     """A script that runs on a node while the file NAME-on-NODE exists."""
     flag = f"{place}/{name}-on-$(uname -n)"
-    return {"type": "script", "start": f'/bin/sh -c "touch {flag}"', "status_interval": "1s",
-            "stop": f'/bin/sh -c "{before_stop} && rm -f {flag}"', "stop_timeout": "60s",
-            "status": f'/bin/sh -c "test -e {flag}"'}
+    return {
+        "type": "script",
+        "start": f'/bin/sh -c "touch {flag}"',
+        "status_interval": "1s",
+        "stop": f'/bin/sh -c "{before_stop} && rm -f {flag}"',
+        "stop_timeout": "60s",
+        "status": f'/bin/sh -c "test -e {flag}"',
+    }
 
 
 def test_a_shutdown_gives_each_stray_one_stop_and_names_what_remains(make, tmp_path):
     hold, fail = tmp_path / "hold", tmp_path / "fail"
-    cluster = make(timing="lan", roles=[Role("web", resources={
-        "fs": flagged(tmp_path, "fs"), "db": flagged(tmp_path, "db", f"test ! -e {fail}"),
-        "app": flagged(tmp_path, "app", f"while test -e {hold}; do sleep 0.1; done")})]).boot()
+    cluster = make(
+        timing="lan",
+        roles=[
+            Role(
+                "web",
+                resources={
+                    "fs": flagged(tmp_path, "fs"),
+                    "db": flagged(tmp_path, "db", f"test ! -e {fail}"),
+                    "app": flagged(tmp_path, "app", f"while test -e {hold}; do sleep 0.1; done"),
+                },
+            )
+        ],
+    ).boot()
     hold.touch()
     fail.touch()
     for name in ("app", "db", "fs"):

@@ -147,8 +147,12 @@ def test_without_a_majority_nobody_owns(make):
 
 
 def test_only_the_roles_of_the_lost_owner_move(make):
-    cluster = make(roles=[Role("left", "10.77.0.101/24", nodes=["alpha", "beta"]),
-                          Role("right", "10.77.0.102/24", nodes=["beta", "alpha"])]).boot()
+    cluster = make(
+        roles=[
+            Role("left", "10.77.0.101/24", nodes=["alpha", "beta"]),
+            Role("right", "10.77.0.102/24", nodes=["beta", "alpha"]),
+        ]
+    ).boot()
     assert (cluster.owner("left"), cluster.owner("right")) == ("alpha", "beta")
 
     moment = cluster.power_off("alpha")

@@ -25,8 +25,9 @@ ABSTENTION_S = 60
 def role_that_counts(file):
     script = file.with_suffix(".sh")
     script.write_text(SCRIPT)
-    return Role("web", VIP, resources={"app": {"type": "process",
-                                               "command": f"/bin/sh {script} {file}"}})
+    return Role(
+        "web", VIP, resources={"app": {"type": "process", "command": f"/bin/sh {script} {file}"}}
+    )
 
 
 def starts(file):
@@ -53,21 +54,26 @@ def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, befo
     assert cluster.owner("web") == "alpha"
 
 
-@pytest.mark.parametrize("timings", [
-    ("fast", "lan", "wan"), ("lan", "fast", "fast"),
-    ("lan", "fast", "wan", "fast", "lan")])
+@pytest.mark.parametrize(
+    "timings",
+    [("fast", "lan", "wan"), ("lan", "fast", "fast"), ("lan", "fast", "wan", "fast", "lan")],
+)
 def test_members_with_different_timings_have_one_owner_and_keep_it(make, tmp_path, timings):
     """Fault 55: for good. The owner's own timing says how long a takeover takes."""
     file = tmp_path / "said"
-    cluster = make(timing=timings[0], nodes=len(timings), witnesses=0,
-                   roles=[role_that_counts(file)])
+    cluster = make(
+        timing=timings[0], nodes=len(timings), witnesses=0, roles=[role_that_counts(file)]
+    )
     for name, timing in zip(cluster.nodes, timings):
         cluster.timing = timing
         cluster.write_configuration(name)
     cluster.boot()
     # Who starts with `wan` votes for nobody for longer than the first owner took to be there.
-    cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining for name in cluster.nodes),
-                     "everybody votes", ABSTENTION_S)
+    cluster.wait_for(
+        lambda: not any(cluster.status(name).is_abstaining for name in cluster.nodes),
+        "everybody votes",
+        ABSTENTION_S,
+    )
     prober = cluster.probe("web")
     first = cluster.owner("web")
     prober.wait_owner(first)
@@ -94,17 +100,22 @@ def test_a_lease_that_is_too_short_for_this_host_shows_before_it_is_chosen(make)
     daemon.cont_both()
     cluster.wait_for(lambda: worst_renewal_ms(cluster, "beta") > 700, "the pause is counted")
     text = cluster.must("beta", "check", "--timing", "0")
-    lost = {words[0]: int(words[2]) for words in map(str.split, text.splitlines())
-            if words[3:] in (["time"], ["times"])}
+    lost = {
+        words[0]: int(words[2])
+        for words in map(str.split, text.splitlines())
+        if words[3:] in (["time"], ["times"])
+    }
     assert lost["fast"] > 0 and lost["lan"] == lost["wan"] == 0, text
 
 
 def test_pauses_of_the_host_count_although_no_heartbeat_was_late(make):
     """Only the command stands still here, as a host may between two heartbeats of `lan`."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
-    check = subprocess.Popen([paths.FAILOVERD, "check", "--timing", "2s",
-                              *cluster.members["beta"].options("run-dir")],
-                             stdout=subprocess.PIPE, text=True)
+    check = subprocess.Popen(
+        [paths.FAILOVERD, "check", "--timing", "2s", *cluster.members["beta"].options("run-dir")],
+        stdout=subprocess.PIPE,
+        text=True,
+    )
     while check.poll() is None:
         for number in signal.SIGSTOP, signal.SIGCONT:
             check.send_signal(number)

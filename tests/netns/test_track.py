@@ -19,10 +19,14 @@ def bridged(make, **keys):
         port = cluster.switch.ports[name][0]
         cluster.members[name].host.ip(
             f"link add br0 address {port.mac} type bridge forward_delay 0 mcast_snooping 0",
-            "link add veth0 type veth peer name guest0", "addr flush dev eth0",
-            "link set veth0 master br0 up", "link set guest0 arp off up",
-            "link set eth0 master br0", "link set br0 up",
-            f"addr add {port.ipv4}/24 dev br0")
+            "link add veth0 type veth peer name guest0",
+            "addr flush dev eth0",
+            "link set veth0 master br0 up",
+            "link set guest0 arp off up",
+            "link set eth0 master br0",
+            "link set br0 up",
+            f"addr add {port.ipv4}/24 dev br0",
+        )
     return cluster
 
 
@@ -36,8 +40,10 @@ def test_a_bridge_whose_uplink_is_pulled_gives_the_role_away(make):
     cluster.probe("web").wait_owner("beta")
     cluster.wait_log("alpha", reason)
     for name, *words in ("alpha", "status"), ("beta", "status"), ("alpha", "why", "web"):
-        cluster.wait_for(lambda: reason in cluster.command(name, *words)[1],
-                         lambda: f"{name} names it: {cluster.command(name, *words)}")
+        cluster.wait_for(
+            lambda: reason in cluster.command(name, *words)[1],
+            lambda: f"{name} names it: {cluster.command(name, *words)}",
+        )
     assert not cluster.status("beta").is_ready("web", "alpha")
 
     cluster.switch.carrier("alpha", True, network=0)
@@ -53,17 +59,20 @@ def test_each_node_follows_the_names_of_its_own_list(make):
     beta = cluster.members["beta"].host
 
     def wait_ready(is_ready):
-        cluster.wait_for(lambda: cluster.status("alpha").is_ready("web", "beta") == is_ready,
-                         f"beta is ready: {is_ready}")
+        cluster.wait_for(
+            lambda: cluster.status("alpha").is_ready("web", "beta") == is_ready,
+            f"beta is ready: {is_ready}",
+        )
 
     cluster.wait_log("beta", "tracked interface lan7 does not exist")
     assert "tracked interface lan7 does not exist on this host" in cluster.checked("beta")
     wait_ready(False)
     for change, is_ready in [
-            (["link add lan7 up type veth peer name far7", "link set far7 up"], True),
-            (["link set lan7 name lan8"], False),
-            (["link property add dev lan8 altname lan7"], True),
-            (["link del lan8"], False)]:
+        (["link add lan7 up type veth peer name far7", "link set far7 up"], True),
+        (["link set lan7 name lan8"], False),
+        (["link property add dev lan8 altname lan7"], True),
+        (["link del lan8"], False),
+    ]:
         beta.ip(*change)
         wait_ready(is_ready)
 
@@ -77,7 +86,8 @@ def test_in_a_maintenance_the_address_stays_and_is_announced_when_the_uplink_ret
     cluster.switch.carrier("alpha", True, network=0)
     cluster.wait_log("alpha", "interface eth0 has changed; announcing 10.77.0.100 again", since)
     assert [stay[0] for stay in cluster.watch.intervals("10.77.0.100") if stay[2] > since] == [
-        "alpha"]
+        "alpha"
+    ]
 
 
 def test_check_names_the_uplink_and_a_reload_adds_it_without_touching_the_address(make):

@@ -26,14 +26,20 @@ def stubborn(scene, name, version=1, **more):
 
 def all_say(cluster, kind, words):
     for name in cluster.members:
-        cluster.wait_for(lambda n=name: any(words in line for line in cluster.status(n).json[kind]),
-                         f"{name} says: {words}", 15)
+        cluster.wait_for(
+            lambda n=name: any(words in line for line in cluster.status(n).json[kind]),
+            f"{name} says: {words}",
+            15,
+        )
         assert kind != "problems" or cluster.command(name, "status")[0] == UNHEALTHY
 
 
 def all_are_healthy(cluster):
-    cluster.wait_for(lambda: all(cluster.status(name).json["healthy"] for name in cluster.members),
-                     "all are healthy", 30)
+    cluster.wait_for(
+        lambda: all(cluster.status(name).json["healthy"] for name in cluster.members),
+        "all are healthy",
+        30,
+    )
 
 
 def test_a_slow_restart_in_place_is_a_problem_on_every_member(scene):
@@ -56,8 +62,9 @@ def test_a_stop_that_fails_in_a_restart_is_a_problem_on_every_member(scene):
 
 
 def test_an_edited_optional_resource_whose_stop_fails_is_a_risk_on_every_member(scene):
-    web = Role("web", resources={"app": scene.process("app"),
-                                 "job": stubborn(scene, "job", critical="no")})
+    web = Role(
+        "web", resources={"app": scene.process("app"), "job": stubborn(scene, "job", critical="no")}
+    )
     cluster = scene.boot(web)
     cluster.wait_log("alpha", "resource job: up")
     scene.hold("job", "stuck")
@@ -96,9 +103,13 @@ def test_a_node_that_leaves_the_retries_to_the_last_owner_shows_its_own_time(mak
     cluster = make(timing="lan", roles=[Role("web", resources={"db": db})])
     cluster.start_all()
     for name in cluster.members:
-        cluster.wait_for(lambda n=name: re.search(r"2 times, last \w+ ago, retry in \d+ min",
-                                                  cluster.command(n, "status")[1]),
-                         lambda n=name: cluster.command(n, "status")[1], 25)
+        cluster.wait_for(
+            lambda n=name: re.search(
+                r"2 times, last \w+ ago, retry in \d+ min", cluster.command(n, "status")[1]
+            ),
+            lambda n=name: cluster.command(n, "status")[1],
+            25,
+        )
 
 
 def test_a_reason_that_does_not_fit_into_a_heartbeat_ends_with_dots(scene):
@@ -107,19 +118,26 @@ def test_a_reason_that_does_not_fit_into_a_heartbeat_ends_with_dots(scene):
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
     cluster.roles[0].resources["job"] = job
     scene.reload("beta", "w1", "alpha")
-    cluster.wait_for(lambda: any("very" in line and "..." in line
-                                 for line in cluster.status("w1").json["risks"]),
-                     lambda: str(cluster.status("w1").json["risks"]))
+    cluster.wait_for(
+        lambda: any(
+            "very" in line and "..." in line for line in cluster.status("w1").json["risks"]
+        ),
+        lambda: str(cluster.status("w1").json["risks"]),
+    )
 
 
-@pytest.mark.parametrize("old, new", [("[cluster]", "[clutser]"), ("name = lab", "name = other")],
-                         ids=["invalid", "cuts-off"])
+@pytest.mark.parametrize(
+    "old, new",
+    [("[cluster]", "[clutser]"), ("name = lab", "name = other")],
+    ids=["invalid", "cuts-off"],
+)
 def test_a_file_that_sighup_does_not_apply_is_a_problem_on_every_member(scene, old, new):
     cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
     before = cluster.status("alpha").json
     sighup = ["sh", "-c", f"kill -HUP {before['guard']['pid']}"]
     (cluster.members["alpha"].directory / "failoverd.ini").write_text(
-        cluster.configuration.replace(old, new))
+        cluster.configuration.replace(old, new)
+    )
     cluster.inside("alpha", sighup)
     cluster.wait_log("alpha", "the daemon continues unchanged")
     assert cluster.status("alpha").json["pid"] == before["pid"]

@@ -17,18 +17,43 @@ AGENT = pathlib.Path(__file__).with_name("fabric_agent.sh")
 class Disk:
     """The role fails to start on a node without a key."""
 
-    def __init__(self, make, place, fence="before-takeover", stop="/bin/true", keys=None,
-                 data=None, more_roles=(), **wishes):
+    def __init__(
+        self,
+        make,
+        place,
+        fence="before-takeover",
+        stop="/bin/true",
+        keys=None,
+        data=None,
+        more_roles=(),
+        **wishes,
+    ):
         self.place = place
         place.mkdir()
-        data = {"type": "script", "user": "root", "stop": stop,
-                "start": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.key'", **(data or {})}
+        data = {
+            "type": "script",
+            "user": "root",
+            "stop": stop,
+            "start": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.key'",
+            **(data or {}),
+        }
         data = {key: value.replace("PLACE", str(place)) for key, value in data.items()}
-        sections = {("fence", name): {"agent": AGENT, "user": "root", "place": place, "plug": name,
-                                      **(keys or {})} for name in ("alpha", "beta")}
-        self.cluster = make(timing="lan", sections=sections, **wishes,
-                            roles=[Role("web", VIP, fence=fence, resources={"data": data}),
-                                   *more_roles])
+        sections = {
+            ("fence", name): {
+                "agent": AGENT,
+                "user": "root",
+                "place": place,
+                "plug": name,
+                **(keys or {}),
+            }
+            for name in ("alpha", "beta")
+        }
+        self.cluster = make(
+            timing="lan",
+            sections=sections,
+            **wishes,
+            roles=[Role("web", VIP, fence=fence, resources={"data": data}), *more_roles],
+        )
 
     def keys(self):
         return sorted(path.stem for path in self.place.glob("*.key"))
@@ -59,14 +84,16 @@ class Disk:
         self.cluster.wait_for(lambda: words in self.why_not(name), lambda: self.why_not(name))
 
     def wait_ready(self, name):
-        self.cluster.wait_for(lambda: all(self.cluster.status(by).is_ready("web", name)
-                                          for by in ("alpha", "beta")),
-                              lambda: self.why_not(name))
+        self.cluster.wait_for(
+            lambda: all(self.cluster.status(by).is_ready("web", name) for by in ("alpha", "beta")),
+            lambda: self.why_not(name),
+        )
 
     def check(self, name):
         member = self.cluster.members[name]
-        return member.host.run([member.binary, "check",
-                                *member.options("config", "key", "state-dir", "run-dir")])
+        return member.host.run(
+            [member.binary, "check", *member.options("config", "key", "state-dir", "run-dir")]
+        )
 
 
 @pytest.fixture
@@ -195,10 +222,15 @@ def test_the_role_leaves_a_node_whose_agent_hangs_before_the_start(disk):
 
 
 def test_a_node_is_not_unfenced_while_a_stray_of_the_role_runs_there(disk):
-    lab = disk(data={"stray": "report", "status_interval": "1s",
-                     "status": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.runs'",
-                     "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'"},
-               stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'")
+    lab = disk(
+        data={
+            "stray": "report",
+            "status_interval": "1s",
+            "status": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.runs'",
+            "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'",
+        },
+        stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'",
+    )
     cluster = lab.cluster.boot()
     lab.wait_ready("beta")
     cluster.isolate("alpha")
@@ -216,12 +248,20 @@ def test_a_node_is_not_unfenced_while_a_stray_of_the_role_runs_there(disk):
 
 @pytest.mark.parametrize("absence", ["power cut", "partition"])
 def test_a_node_that_returns_looks_for_strays_before_it_is_unfenced(disk, absence):
-    status = ("/bin/sh -c 'while test -e PLACE/$FAILOVERD_NODE.slow; do sleep 0.02; done; "
-              "test -e PLACE/$FAILOVERD_NODE.runs'")
-    lab = disk(data={"stray": "report", "status_interval": "20s", "status": status,
-                     "status_timeout": "60s",
-                     "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'"},
-               stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'")
+    status = (
+        "/bin/sh -c 'while test -e PLACE/$FAILOVERD_NODE.slow; do sleep 0.02; done; "
+        "test -e PLACE/$FAILOVERD_NODE.runs'"
+    )
+    lab = disk(
+        data={
+            "stray": "report",
+            "status_interval": "20s",
+            "status": status,
+            "status_timeout": "60s",
+            "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'",
+        },
+        stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'",
+    )
     cluster = lab.cluster.boot()
     lab.wait_ready("beta")
     (cluster.power_off if absence == "power cut" else cluster.isolate)("alpha")

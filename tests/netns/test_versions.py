@@ -9,9 +9,11 @@ TOO_NEW = "runs failoverd 0.900.0, too new for most members"
 
 def wait_risk(cluster, text):
     """Until every member names it."""
+
     def is_told(name):
         status = cluster.status(name)
         return status is not None and any(text in risk for risk in status.json["risks"])
+
     cluster.wait_for(lambda: all(map(is_told, cluster.running())), f"all say: {text}")
 
 
@@ -31,8 +33,10 @@ def test_a_member_far_ahead_owns_a_role_only_where_no_other_can(make):
     cluster.wait_up("web", "beta")
     cluster.power_on("alpha")
     cluster.wait_up("web", "alpha")
-    cluster.wait_for(lambda: "too new for most members" in cluster.must("beta", "why", "web"),
-                     lambda: cluster.must("beta", "why", "web"))
+    cluster.wait_for(
+        lambda: "too new for most members" in cluster.must("beta", "why", "web"),
+        lambda: cluster.must("beta", "why", "web"),
+    )
 
     since = boottime()
     cluster.restart_with("w1", paths.tool("distant"))

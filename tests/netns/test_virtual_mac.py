@@ -26,10 +26,12 @@ def stations(cluster, is_on=True):
     for name in cluster.nodes:
         if cluster.members[name].daemon is None:
             continue
-        _, text = cluster.members[name].host.run(
-            ["ip", "-json", "link", "show", "type", "macvlan"])
-        found[name] = [link["address"] for link in json.loads(text)
-                       if link and (not is_on or "UP" in link["flags"])]
+        _, text = cluster.members[name].host.run(["ip", "-json", "link", "show", "type", "macvlan"])
+        found[name] = [
+            link["address"]
+            for link in json.loads(text)
+            if link and (not is_on or "UP" in link["flags"])
+        ]
     return found
 
 
@@ -47,8 +49,9 @@ def test_clients_know_it_by_the_same_mac_address_after_a_takeover(make, vip):
     mac = known_as(cluster, vip)
     assert stations(cluster) == {"alpha": [mac], "beta": []}
     beta = cluster.members["beta"]
-    _, said = beta.host.run([beta.binary, "check", *beta.options("config", "key", "state-dir",
-                                                                 "run-dir")])
+    _, said = beta.host.run(
+        [beta.binary, "check", *beta.options("config", "key", "state-dir", "run-dir")]
+    )
     assert f"web-ip: its MAC address is {mac}" in said, said
     cluster.power_off("alpha")
     prober.wait_owner("beta")
@@ -106,8 +109,7 @@ def test_a_node_without_guard_and_worker_is_silent_from_its_lease_end_on(make):
     host = cluster.lab.host("neighbour")
     cluster.switch.connect(host, 67)
     alpha = cluster.members["alpha"]
-    knocker = Knocker(host, "10.77.0.100", alpha.host, cluster.switch,
-                      known_as(cluster, VIPS[0]))
+    knocker = Knocker(host, "10.77.0.100", alpha.host, cluster.switch, known_as(cluster, VIPS[0]))
     since = alpha.daemon.stop_both()
     end = alpha.daemon.lease_end()
     cluster.wait_for(lambda: boottime() > end + 0.5, "the lease has ended")
@@ -126,8 +128,9 @@ def test_cleanup_removes_the_station(make, has_expired):
     assert len(stations(cluster)["alpha"]) == 1
     if has_expired:
         alpha.host.ip("addr flush to 10.77.0.100/32")
-    code, said = alpha.host.run([alpha.binary, "cleanup", *alpha.options(
-        "config", "key", "state-dir", "run-dir")])
+    code, said = alpha.host.run(
+        [alpha.binary, "cleanup", *alpha.options("config", "key", "state-dir", "run-dir")]
+    )
     assert code == 0 and re.search(r"10.77.0.100 on interface (eth0|vip-\w+): removed", said), said
     assert stations(cluster, is_on=False)["alpha"] == []
 
@@ -160,8 +163,9 @@ def test_a_role_with_another_name_keeps_the_station_that_it_has_made(make):
         for member in ("w1", "beta", "alpha"):
             cluster.must(member, "reload")
         cluster.wait_up(name, "alpha", seen_by="alpha")
-        assert cluster.holds_for(1, lambda: not cluster.said_anywhere("another program")), \
+        assert cluster.holds_for(1, lambda: not cluster.said_anywhere("another program")), (
             cluster.said_anywhere("another program")
+        )
         assert sorted(stations(cluster)["alpha"]) == virtual
 
 
@@ -170,12 +174,16 @@ def test_the_loop_turns_while_dozens_of_stations_are_switched_off(make):
     the evidence is a status from the middle of the release."""
     cluster = boot(make, ", ".join(f"10.77.0.{100 + i}/24" for i in range(48)), timing="lan")
     alpha = cluster.members["alpha"]
-    watch = alpha.host.start("watch", [alpha.binary, "status", "--watch", "--json",
-                                       *alpha.options("run-dir")])
+    watch = alpha.host.start(
+        "watch", [alpha.binary, "status", "--watch", "--json", *alpha.options("run-dir")]
+    )
 
     def counts():
-        return [sum(resource["state"] == "up" for resource in json.loads(text)["resources"])
-                for _, text in watch.lines]
+        return [
+            sum(resource["state"] == "up" for resource in json.loads(text)["resources"])
+            for _, text in watch.lines
+        ]
+
     cluster.wait_for(lambda: 48 in counts(), "the watch has begun")
     cluster.must("alpha", "stop", "web")
     cluster.wait_for(lambda: 0 in counts(), "all are down")

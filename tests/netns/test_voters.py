@@ -54,10 +54,15 @@ class Client:
         """The owner, its epoch, and how often the address was added anywhere."""
         owner = self.cluster.wait_up("web")
         self.prober.wait_owner(owner)
-        self.cluster.wait_for(lambda: self.cluster.watch.standing(self.prober.address) == [owner],
-                              f"the address stands on {owner}")
-        return (owner, self.cluster.status(owner).epoch("web"),
-                len(self.cluster.watch.intervals(self.prober.address)))
+        self.cluster.wait_for(
+            lambda: self.cluster.watch.standing(self.prober.address) == [owner],
+            f"the address stands on {owner}",
+        )
+        return (
+            owner,
+            self.cluster.status(owner).epoch("web"),
+            len(self.cluster.watch.intervals(self.prober.address)),
+        )
 
     def account(self, change=None):
         """Since the last call nothing happened to the role, or only this change of its owner."""
@@ -69,7 +74,9 @@ class Client:
         else:
             assert now[0] != before[0] and now[2] == before[2] + 1
             assert [(loss["before"], loss["after"]) for loss in losses] in (
-                [], [(before[0], now[0])])
+                [],
+                [(before[0], now[0])],
+            )
             self.lost[change].append(sum(loss["count"] for loss in losses))
             # The time that `check` prints for a failed owner.
             wait_s = cluster.promise + cluster.heartbeat if change == "takeover" else 0
@@ -79,10 +86,13 @@ class Client:
     def figures(self):
         """For the JUnit report. Silences without a loss are those of the test machine."""
         outages = self.prober.outages(self.began)
-        return {"lost queries": self.lost,
-                "changes, ms": [o["ms"] for o in outages if o["before"] != o["after"]],
-                "longest other silence, ms": max(
-                    (o["ms"] for o in outages if o["before"] == o["after"]), default=0)}
+        return {
+            "lost queries": self.lost,
+            "changes, ms": [o["ms"] for o in outages if o["before"] != o["after"]],
+            "longest other silence, ms": max(
+                (o["ms"] for o in outages if o["before"] == o["after"]), default=0
+            ),
+        }
 
 
 class Steps:
@@ -95,8 +105,11 @@ class Steps:
 
     def command(self):
         self.wanted = "stopped" if self.wanted == "started" else "started"
-        self.cluster.must(self.random.choice(sorted(self.voters)),
-                          "stop" if self.wanted == "stopped" else "start", "job")
+        self.cluster.must(
+            self.random.choice(sorted(self.voters)),
+            "stop" if self.wanted == "stopped" else "start",
+            "job",
+        )
 
     def kill(self, may_lose_a_voter):
         """Its power, if the voters can spare one before and after; else its worker. Whether that
@@ -126,8 +139,10 @@ class Steps:
         self.voters = voters
         self.client.account("takeover" if was_owner else None)
         for name in cluster.running():
-            cluster.wait_for(lambda: cluster.status(name).role("job")["wanted"] == self.wanted,
-                             f"{name} knows the last command")
+            cluster.wait_for(
+                lambda: cluster.status(name).role("job")["wanted"] == self.wanted,
+                f"{name} knows the last command",
+            )
             number = cluster.status(name).json["generation"]["number"]
             assert self.generations.setdefault(number, voters) == voters
 

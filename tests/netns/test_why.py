@@ -25,14 +25,18 @@ def why(cluster, member, role):
 
 def tell(cluster, member, role, words):
     """Waits until `why` says these words there: the journal is written beside everything else."""
-    cluster.wait_for(lambda: words in why(cluster, member, role),
-                     lambda: f"{member} tells '{words}', not '{why(cluster, member, role)}'")
+    cluster.wait_for(
+        lambda: words in why(cluster, member, role),
+        lambda: f"{member} tells '{words}', not '{why(cluster, member, role)}'",
+    )
 
 
 def show(cluster, member, role, pattern):
     """Waits until the whole story matches."""
+
     def story():
         return cluster.must(member, "why", role)
+
     cluster.wait_for(lambda: re.search(pattern, story()), lambda: f"'{pattern}' in {story()}")
 
 
@@ -52,11 +56,16 @@ def test_every_cause_is_told(make, tmp_path):
     """One cluster for all: each fault begins where the one before it ended."""
     deaf = tmp_path / "deaf"
     app = {"type": "process", "command": "/bin/sleep 1000", "restart": "1/1m"}
-    job = {"type": "process", "command": "/bin/sleep 1000", "restart": "none",
-           "probe": f"exec /bin/sh -c 'test ! -e $1-$FAILOVERD_NODE' probe-of-the-job {deaf}",
-           "probe_interval": "100ms"}
-    cluster = make(roles=[Role("web", VIP, resources={"app": app}),
-                          Role("api", resources={"job": job})]).boot()
+    job = {
+        "type": "process",
+        "command": "/bin/sleep 1000",
+        "restart": "none",
+        "probe": f"exec /bin/sh -c 'test ! -e $1-$FAILOVERD_NODE' probe-of-the-job {deaf}",
+        "probe_interval": "100ms",
+    }
+    cluster = make(
+        roles=[Role("web", VIP, resources={"app": app}), Role("api", resources={"job": job})]
+    ).boot()
 
     move(cluster, "web", "beta")
     tell(cluster, "w1", "web", "web went from alpha to beta: it was moved by root, on w1")
@@ -90,8 +99,12 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "beta", "web", "stayed on beta, and was interrupted: resource app: was killed")
     kill(cluster, "beta", "app")
     cluster.wait_up("web", "alpha")
-    tell(cluster, "beta", "web",
-         "it failed on beta, and its restarts were used up: resource app: was killed by signal 9")
+    tell(
+        cluster,
+        "beta",
+        "web",
+        "it failed on beta, and its restarts were used up: resource app: was killed by signal 9",
+    )
     tell(cluster, "alpha", "web", "web went from beta to alpha: it failed on beta")
     capture(cluster, "process-death", "web")
 
@@ -117,7 +130,7 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
     show(cluster, "alpha", "api", r"was down for \d+ ms.*: from a failure between two checks")
     capture(cluster, "probe-failure", "api")
-    cluster.must("w1", "drain", "--keep-roles", "beta")     # else its next attempt may come first
+    cluster.must("w1", "drain", "--keep-roles", "beta")  # else its next attempt may come first
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "api: no owner for", timeout=60)
     tell(cluster, "alpha", "api", "api is down: it failed on alpha: resource job:")
@@ -183,17 +196,29 @@ def fake_watchdog(cluster, member, directory, bootstatus):
     cluster.inside(member, ["mount", "--bind", directory, "/sys/dev/char"])
 
 
-@pytest.mark.parametrize("fault, bootstatus, cause", [
-    ("power-off", 0, "alpha lost power, crashed or was reset"),
-    ("watchdog", WDIOF_CARDRESET, "alpha was reset by its watchdog")], ids=["power", "watchdog"])
+@pytest.mark.parametrize(
+    "fault, bootstatus, cause",
+    [
+        ("power-off", 0, "alpha lost power, crashed or was reset"),
+        ("watchdog", WDIOF_CARDRESET, "alpha was reset by its watchdog"),
+    ],
+    ids=["power", "watchdog"],
+)
 def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
     """The next boot has another identity, and the watchdog knows whether it caused that."""
-    cluster = make(networks=2, roles=[Role("web", VIP)],
-                   settings={"watchdog": "off", "watchdog_device": "/dev/null"}).boot()
+    cluster = make(
+        networks=2,
+        roles=[Role("web", VIP)],
+        settings={"watchdog": "off", "watchdog_device": "/dev/null"},
+    ).boot()
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
-    show(cluster, "beta", "web",
-         r"last heartbeat of alpha: \d+ ms ago on network 1, \d+ ms ago on network 2")
+    show(
+        cluster,
+        "beta",
+        "web",
+        r"last heartbeat of alpha: \d+ ms ago on network 1, \d+ ms ago on network 2",
+    )
     cluster.power_on("alpha", start=False)
     boot = tmp_path / "boot"
     boot.write_text(f"{uuid.uuid4()}\n")
@@ -208,13 +233,17 @@ def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
 
 # --- the whole outage, on every member
 
+
 def story(cluster, role):
     """What all members tell, once they tell the same of an outage that is over."""
+
     def texts():
         return {cluster.must(member, "why", role) for member in cluster.running()}
+
     return cluster.wait_for(
         lambda: len(told := texts()) == 1 and " was down for " in (text := told.pop()) and text,
-        lambda: "one story, not:\n" + "\n".join(texts()))
+        lambda: "one story, not:\n" + "\n".join(texts()),
+    )
 
 
 def length(text):
@@ -233,8 +262,13 @@ def assert_length(text, prober, since):
 def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):
     """The database fails on both nodes until it is repaired. The address comes up after it."""
     broken = tmp_path / "broken"
-    db = {"type": "script", "start": f"/usr/bin/test ! -e {broken}", "stop": "/bin/true",
-          "status": "/bin/true", "restart": "none"}
+    db = {
+        "type": "script",
+        "start": f"/usr/bin/test ! -e {broken}",
+        "stop": "/bin/true",
+        "status": "/bin/true",
+        "restart": "none",
+    }
     app = {"type": "process", "command": "/bin/sleep 1000", "restart": "none"}
     role = Role("web", VIP, resources={"db": db, "app": app})
     role.settings["resources"] = "db, app, web-ip"
@@ -246,26 +280,40 @@ def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):
     cluster.wait_log("beta", "web: failed on this node", since)
     cluster.wait_log("alpha", "resource db: start", since, timeout=60)
     for member in cluster.members:
-        show(cluster, member, "web", r"^web is down: it failed on alpha: resource app: was killed"
-                                     r"(?s:.*)web has been down for \d")
+        show(
+            cluster,
+            member,
+            "web",
+            r"^web is down: it failed on alpha: resource app: was killed"
+            r"(?s:.*)web has been down for \d",
+        )
     broken.unlink()
     cluster.probe("web").wait_owner(timeout=60)
 
     text = story(cluster, "web")
     assert "it failed on alpha: resource app: was killed by signal 9" in text.splitlines()[0]
     assert_length(text, cluster.probe("web"), since)
-    failures = [(node, entry) for node in cluster.nodes for entry in cluster.journal(node)
-                if entry["event"] == "resource-failed" and entry["resource"] == "db"]
+    failures = [
+        (node, entry)
+        for node in cluster.nodes
+        for entry in cluster.journal(node)
+        if entry["event"] == "resource-failed" and entry["resource"] == "db"
+    ]
     assert sorted(re.findall(r" ms  (\w+) +resource db: start", text)) == [
-        node for node, _ in failures]
+        node for node, _ in failures
+    ]
     assert re.search(rf"{len(failures)} attempts to start it failed: db on beta.*db on alpha", text)
     assert "journal" not in text and "knows more" not in text
 
 
 def test_no_member_refers_to_another_that_answers(make):
     """The old owner knows the cause, the new one the end, and the witness who gave the command."""
-    slow = {"type": "script", "start": "/bin/sleep 0.5", "stop": "/bin/sleep 0.5",
-            "status": "/bin/true"}
+    slow = {
+        "type": "script",
+        "start": "/bin/sleep 0.5",
+        "stop": "/bin/sleep 0.5",
+        "status": "/bin/true",
+    }
     role = Role("web", VIP, resources={"db": slow})
     role.settings["resources"] = "db, web-ip"
     cluster = make(timing="lan", roles=[role]).boot()
@@ -312,20 +360,35 @@ def test_the_history_of_all_shows_what_an_operator_cares_about(make):
         lines = cluster.must("w1", "history", "--all", "--json", *words).splitlines()
         names = [json.loads(line)["event"] for line in lines]
         # Within a millisecond, members are in any order.
-        return names[min(len(names) - names[::-1].index(name) - 1
-                         for name in ("command", "releasing")):]
+        return names[
+            min(len(names) - names[::-1].index(name) - 1 for name in ("command", "releasing")) :
+        ]
+
     cluster.wait_for(lambda: "member-back" in events(), "the history has the return of beta")
-    assert sorted(events()) == sorted([
-        "command", "releasing", "command-done", "up", "resource-failed", "restored", "member-lost",
-        "up", "daemon-started", "member-back"])
+    assert sorted(events()) == sorted(
+        [
+            "command",
+            "releasing",
+            "command-done",
+            "up",
+            "resource-failed",
+            "restored",
+            "member-lost",
+            "up",
+            "daemon-started",
+            "member-back",
+        ]
+    )
     assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--verbose"))
 
 
 def wait_for_datagram(cluster, names):
     """Until one more is queued in the socket of each of these frozen members."""
+
     def unread(name):
         sockets = cluster.inside(name, ["ss", "--udp", "--all", "--numeric", "--no-header"])
         return sum(int(line.split()[1]) for line in sockets.splitlines())
+
     before = {name: unread(name) for name in names}
     cluster.wait_for(lambda: all(unread(name) > before[name] for name in names), "a datagram")
 
@@ -398,8 +461,9 @@ def test_a_takeover_by_a_node_with_a_full_disk_is_told(make):
     assert_length(text, cluster.probe("web"), since)
     assert "web: up at epoch 2" in cluster.must("w1", "history", "--all")
     cluster.empty_disk("beta")
-    cluster.wait_for(lambda: "web: up at epoch 2" in on_beta("history", "state-dir"),
-                     "the journal has caught up")
+    cluster.wait_for(
+        lambda: "web: up at epoch 2" in on_beta("history", "state-dir"), "the journal has caught up"
+    )
 
 
 @pytest.mark.parametrize("words", [("why", "web"), ("history", "--all")], ids=["why", "history"])
@@ -413,8 +477,12 @@ def test_an_answer_has_what_happened_since_the_last_one(make, words):
 
 
 def test_an_owner_that_is_lost_while_it_starts_does_not_end_the_outage(make):
-    db = {"type": "script", "stop": "/bin/true", "status": "/bin/true",
-          "start": "/bin/sh -c 'test $FAILOVERD_NODE != beta || exec sleep 60'"}
+    db = {
+        "type": "script",
+        "stop": "/bin/true",
+        "status": "/bin/true",
+        "start": "/bin/sh -c 'test $FAILOVERD_NODE != beta || exec sleep 60'",
+    }
     role = Role("web", VIP, resources={"db": db})
     role.settings["resources"] = "db, web-ip"
     cluster = make(nodes=3, witnesses=2, timing="lan", roles=[role]).boot()
@@ -437,8 +505,13 @@ def test_a_slow_shutdown_is_told_whole_without_the_journal_of_the_owner(make):
     cluster = make(timing="lan", roles=[Role("web", resources={"db": db})]).boot()
     with ThreadPoolExecutor() as pool:
         pool.submit(cluster.end_daemon, "alpha", signal.SIGTERM)
-        cluster.wait_for(lambda: cluster.status("w1").json["problems"][:2] == [
-            "alpha is shutting down", "web is not down yet: stopping on alpha"], "the cause first")
+        cluster.wait_for(
+            lambda: (
+                cluster.status("w1").json["problems"][:2]
+                == ["alpha is shutting down", "web is not down yet: stopping on alpha"]
+            ),
+            "the cause first",
+        )
     cluster.wait_up("web", "beta", seen_by="beta")
     for member in "beta", "w1":
         show(cluster, member, "web", r"was shut down(?s:.*) was down for 2\d{3} ms: from the")
@@ -449,8 +522,10 @@ def test_a_shutdown_is_not_taken_for_the_beginning_of_an_earlier_outage(make):
     cluster = make(timing="lan", roles=[Role("web", resources={"app": app})]).boot()
     cluster.must("alpha", "maintenance", "web")
     kill(cluster, "alpha", "app")
-    cluster.wait_for(lambda: "app has failed" in str(cluster.status("beta").json["problems"]),
-                     "beta knows of the failure")
+    cluster.wait_for(
+        lambda: "app has failed" in str(cluster.status("beta").json["problems"]),
+        "beta knows of the failure",
+    )
     cluster.end_daemon("alpha", signal.SIGTERM)
     cluster.wait_up("web", "beta", seen_by="beta")
     show(cluster, "beta", "web", "was shut down(?s:.*) was down for at least ")

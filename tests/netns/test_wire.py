@@ -44,26 +44,36 @@ def live_and_end(cluster):
 
 @pytest.mark.ci
 def test_a_capture_of_a_whole_life_has_no_name_address_or_command(make):
-    cluster = make(timing="lan", settings={"name": "accounting"},
-                   roles=[Role("payroll", f"{ADDRESS}/24")])
-    captures = [Capture(cluster, name) for name in ("alpha", "w1")]    # on every link
+    cluster = make(
+        timing="lan", settings={"name": "accounting"}, roles=[Role("payroll", f"{ADDRESS}/24")]
+    )
+    captures = [Capture(cluster, name) for name in ("alpha", "w1")]  # on every link
     live_and_end(cluster)
     datagrams = {datagram for capture in captures for datagram in capture.datagrams()}
     assert max(map(len, datagrams)) == DATAGRAM_BYTES, "pieces of documents are among them"
 
     names = ["accounting", "payroll", "payroll-ip", *cluster.members]
     words = [*names, ADDRESS, *REASON.split(), "maintenance", "move", "stop"]
-    secrets = [*(word.encode() for word in words), socket.inet_aton(ADDRESS),
-               *(half for name in names for half in (name_id(name)[:4], name_id(name)[4:])),
-               *(base64.b64decode(keys[0]) for keys in cluster.keys.values())]
+    secrets = [
+        *(word.encode() for word in words),
+        socket.inet_aton(ADDRESS),
+        *(half for name in names for half in (name_id(name)[:4], name_id(name)[4:])),
+        *(base64.b64decode(keys[0]) for keys in cluster.keys.values()),
+    ]
     everything = b"".join(datagrams)
     # Four bytes may occur once by chance, and fewer do.
-    assert [secret for secret in secrets if len(secret) >= 4
-            and everything.count(secret) > (1 if len(secret) == 4 else 0)] == []
+    assert [
+        secret
+        for secret in secrets
+        if len(secret) >= 4 and everything.count(secret) > (1 if len(secret) == 4 else 0)
+    ] == []
 
     # Nor in another encoding: members repeat all that they say, and here nothing repeats.
-    pieces = [datagram[at:at + UNIQUE_BYTES] for datagram in datagrams
-              for at in range(CLEAR_BYTES, len(datagram) - UNIQUE_BYTES + 1)]
+    pieces = [
+        datagram[at : at + UNIQUE_BYTES]
+        for datagram in datagrams
+        for at in range(CLEAR_BYTES, len(datagram) - UNIQUE_BYTES + 1)
+    ]
     assert len(set(pieces)) == len(pieces)
     assert len({datagram[:CLEAR_BYTES] for datagram in datagrams}) == 3 * 2
 
@@ -74,8 +84,12 @@ def wait_sizes(cluster, capture, link, is_right, count=10):
 
     def sizes():
         return [len(datagram) for datagram in capture.heartbeats(*link)[known:]]
-    cluster.wait_for(lambda: sum(map(is_right, sizes()[-count:])) == count,
-                     lambda: f"{link}: {is_right.__name__}, but the sizes are {sizes()}", 30)
+
+    cluster.wait_for(
+        lambda: sum(map(is_right, sizes()[-count:])) == count,
+        lambda: f"{link}: {is_right.__name__}, but the sizes are {sizes()}",
+        30,
+    )
 
 
 def is_renewal(size):
@@ -101,8 +115,11 @@ def test_at_rest_a_heartbeat_of_many_roles_is_one_small_datagram(make, known):
     capture = Capture(cluster, "alpha")
     cluster.start_all()
     cluster.wait_admitted()
-    cluster.wait_for(lambda: all(map(cluster.status("beta").is_active,
-                                     (role.name for role in roles))), "all roles are up", 60)
+    cluster.wait_for(
+        lambda: all(map(cluster.status("beta").is_active, (role.name for role in roles))),
+        "all roles are up",
+        60,
+    )
     links = [("alpha", "beta"), ("alpha", "w1"), ("beta", "alpha"), ("w1", "alpha")]
     wait_sizes(cluster, capture, (), is_small, count=40)
 
@@ -125,8 +142,10 @@ def test_a_member_that_cannot_send_gets_whole_pages(make):
     cluster.end_daemon("w1")
     cluster.start("w1")
     wait_sizes(cluster, capture, ("alpha", "w1"), is_page)
-    cluster.wait_for(lambda: (status := cluster.status("w1"))
-                     and status.member("alpha")["incarnation"], "w1 has a page of alpha")
+    cluster.wait_for(
+        lambda: (status := cluster.status("w1")) and status.member("alpha")["incarnation"],
+        "w1 has a page of alpha",
+    )
     wait_sizes(cluster, capture, ("alpha", "beta"), is_renewal)
     cluster.heal()
     wait_sizes(cluster, capture, ("alpha", "w1"), is_renewal)
@@ -145,8 +164,9 @@ def test_a_member_that_lost_its_disk_gets_whole_pages(make):
     shutil.rmtree(state)
     state.mkdir()
     cluster.power_on("w1")
-    cluster.wait_for(lambda: cluster.status("alpha").member("w1")["incarnation"] > before,
-                     "w1 is heard again")
+    cluster.wait_for(
+        lambda: cluster.status("alpha").member("w1")["incarnation"] > before, "w1 is heard again"
+    )
     cluster.wait_admitted()
     wait_sizes(cluster, capture, ("alpha", "w1"), is_renewal)
     assert cluster.probe("web").changes() == ["alpha"]

@@ -28,8 +28,9 @@ def repository(tmp_path_factory):
     if BUILT:
         return ROOT
     copy = tmp_path_factory.mktemp("repository") / "source"
-    shutil.copytree(ROOT, copy, symlinks=True,
-                    ignore=shutil.ignore_patterns(".git", "build", "build-*"))
+    shutil.copytree(
+        ROOT, copy, symlinks=True, ignore=shutil.ignore_patterns(".git", "build", "build-*")
+    )
     git = ["git", "-C", copy, "-c", "user.name=Tester", "-c", "user.email=tester@example.org"]
     for words in (["init"], ["add", "--all"], ["commit", "--no-gpg-sign", "--message", "Sources"]):
         run(*git, *words)
@@ -63,5 +64,8 @@ def unpacked(packages, tmp_path_factory):
 
 def files_of(directory):
     """But for what only this kind of package has: its documents."""
-    return {str(path.relative_to(directory)) for path in directory.rglob("*")
-            if not path.is_dir() and "share/doc" not in str(path)}
+    return {
+        str(path.relative_to(directory))
+        for path in directory.rglob("*")
+        if not path.is_dir() and "share/doc" not in str(path)
+    }

@@ -8,8 +8,10 @@ def test_the_package_of_a_witness_has_little_beside_the_program(unpacked):
     witness, node = files_of(unpacked["failoverd-witness"]), files_of(unpacked["failoverd"])
     assert witness - node == {"usr/lib/systemd/system/failoverd.service.d/witness.conf"}
     assert {"usr/sbin/failoverd", "usr/sbin/failoverd-tools"} <= witness
-    assert {"usr/lib/systemd/system/failoverd-port.service",
-            "usr/lib/tmpfiles.d/failoverd.conf"} <= witness
+    assert {
+        "usr/lib/systemd/system/failoverd-port.service",
+        "usr/lib/tmpfiles.d/failoverd.conf",
+    } <= witness
     assert len(witness) < len(node)
 
 
@@ -26,5 +28,7 @@ def test_the_drivers_and_their_drop_in_have_a_package_of_their_own(packages, unp
     assert "python3" not in run("dpkg-deb", "--field", packages["failoverd"], "Depends")
     # It finds its modules.
     driver = unpacked["failoverd-drivers"] / "usr/libexec/failoverd/drivers/postgresql"
-    assert run("/usr/bin/python3", "-BES", driver, "status",
-               env={"FAILOVERD_PARAM_data": "/nowhere"}) == "state=empty\n"
+    assert (
+        run("/usr/bin/python3", "-BES", driver, "status", env={"FAILOVERD_PARAM_data": "/nowhere"})
+        == "state=empty\n"
+    )

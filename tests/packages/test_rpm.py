@@ -9,15 +9,20 @@ from conftest import files_of, run
 @pytest.fixture(scope="module")
 def rpms(artifacts):
     """By name."""
-    return {run("rpm", "-qp", "--queryformat", "%{NAME}", path): path
-            for path in artifacts.glob("*.rpm")}
+    return {
+        run("rpm", "-qp", "--queryformat", "%{NAME}", path): path
+        for path in artifacts.glob("*.rpm")
+    }
 
 
 def files_in(package):
     """Without directories and the licence."""
     lines = run("rpm", "-qp", "--queryformat", "[%{FILEMODES:perms} %{FILENAMES}\n]", package)
-    return {line.split(" /")[1] for line in lines.splitlines()
-            if line[0] != "d" and "share/licenses" not in line}
+    return {
+        line.split(" /")[1]
+        for line in lines.splitlines()
+        if line[0] != "d" and "share/licenses" not in line
+    }
 
 
 def plain(names):

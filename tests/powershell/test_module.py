@@ -35,15 +35,19 @@ EXAMPLES = {
     "Get-FailoverdNode alpha | Get-FailoverdGroup": {"Name": "web"},
     "Get-FailoverdRole web | Get-FailoverdResource": {"Name": "app", "ResourceType": "process"},
     "Restart-FailoverdResource app": {"State": "Online"},
-    "Suspend-FailoverdResource app -Minutes 10 -Reason 'new certificate'":
-        {"MaintenanceMode": True},
-    "Get-FailoverdResource | Where-Object MaintenanceMode | Resume-FailoverdResource":
-        {"MaintenanceMode": False},
+    "Suspend-FailoverdResource app -Minutes 10 -Reason 'new certificate'": {
+        "MaintenanceMode": True
+    },
+    "Get-FailoverdResource | Where-Object MaintenanceMode | Resume-FailoverdResource": {
+        "MaintenanceMode": False
+    },
     "Move-FailoverdRole web -Node beta": {"OwnerNode": "beta", "State": "Online"},
     "Get-FailoverdNode beta | Get-FailoverdRole | Move-FailoverdRole": {"OwnerNode": "alpha"},
     "Suspend-FailoverdNode alpha -Drain": {"State": "Paused"},
-    "Get-FailoverdNode | Where-Object State -eq Paused | Resume-FailoverdNode -Failback Immediate":
-        {"Name": "alpha", "State": "Up"},
+    "Get-FailoverdNode | Where-Object State -eq Paused | Resume-FailoverdNode -Failback Immediate": {
+        "Name": "alpha",
+        "State": "Up",
+    },
     "Stop-FailoverdRole web": {"State": "Offline", "OwnerNode": None},
     "Get-FailoverdRole | Where-Object State -eq Offline | Start-FailoverdRole": {"State": "Online"},
     "Get-FailoverdLog -TimeSpan 15 | Where-Object Role -eq web": {"Role": "web"},
@@ -76,17 +80,23 @@ class Shell:
         return errors[0]
 
     def on(self, member):
-        self(f"Import-Module '{MODULE}' -Force -ArgumentList "
-             f"@{{ RunDir = '{member.path}/run'; StateDir = '{member.path}/state' }}")
+        self(
+            f"Import-Module '{MODULE}' -Force -ArgumentList "
+            f"@{{ RunDir = '{member.path}/run'; StateDir = '{member.path}/state' }}"
+        )
         return self
 
 
 @pytest.fixture(name="shell", scope="module")
 def make_shell():
     path = {"PATH": f"{paths.FAILOVERD.parent}:{os.environ['PATH']}"}
-    with subprocess.Popen([*powershell.COMMAND, "-Command", SERVER], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE, encoding="utf-8",
-                          env=os.environ | powershell.SETTINGS | path) as process:
+    with subprocess.Popen(
+        [*powershell.COMMAND, "-Command", SERVER],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+        env=os.environ | powershell.SETTINGS | path,
+    ) as process:
         yield Shell(process)
         process.kill()
 
@@ -119,8 +129,10 @@ def test_names_version_and_tables(ps):
     assert all(re.fullmatch(rf"({verbs})-Failoverd\w+", name) for name in names), names
     [version] = ps("[string](Get-Module Failoverd).Version")
     assert f"  version: '{version}'" in (paths.ROOT / "meson.build").read_text()
-    assert re.match(r"\s*Name +OwnerNode +State +NextNode\s[- ]+\sweb +alpha +Online +beta",
-                    *ps("Get-FailoverdGroup | Out-String -Width 80"))
+    assert re.match(
+        r"\s*Name +OwnerNode +State +NextNode\s[- ]+\sweb +alpha +Online +beta",
+        *ps("Get-FailoverdGroup | Out-String -Width 80"),
+    )
     for noun in "Cluster", "Node", "Resource", "Log":
         [screen] = ps(f"Get-Failoverd{noun} | Out-String -Width 80")
         assert screen.strip() and "Document" not in screen
@@ -130,7 +142,11 @@ def test_names_version_and_tables(ps):
 def test_only_a_drain_moves_roles(ps):
     owner = "| Out-Null; (Get-FailoverdRole).OwnerNode"
     assert ps(f"Suspend-FailoverdNode {owner}; (Get-FailoverdNode).State") == [
-        "alpha", "Paused", "Up", "Up"]
+        "alpha",
+        "Paused",
+        "Up",
+        "Up",
+    ]
     assert ps(f"Suspend-FailoverdNode ALPHA -Drain -TargetNode BETA -Wait {owner}") == ["beta"]
     assert ps(f"Resume-FailoverdNode -Failback Immediate {owner}") == ["alpha"]
 
@@ -162,15 +178,18 @@ def test_errors_are_records_of_the_cmdlet(ps):
         "Get-FailoverdRole db, web -ErrorAction Stop; 'not reached'": "NotFound,",
     }.items():
         assert re.match(error, ps.error(code))
-    assert ps("$r = Get-FailoverdRole db, web -ErrorAction SilentlyContinue -ErrorVariable e;"
-              "$?; $r.Name; $e.TargetObject") == [False, "web", "db"]
+    assert ps(
+        "$r = Get-FailoverdRole db, web -ErrorAction SilentlyContinue -ErrorVariable e;"
+        "$?; $r.Name; $e.TargetObject"
+    ) == [False, "web", "db"]
     assert ps("Get-FailoverdNode x* | Suspend-FailoverdNode -Drain") == []
 
 
 def test_objects_of_a_remote_session_select(ps):
-    assert ps("$s = [Management.Automation.PSSerializer];"
-              "($s::Deserialize($s::Serialize((Get-FailoverdNode alpha))) | Get-FailoverdRole).Name"
-              ) == ["web"]
+    assert ps(
+        "$s = [Management.Automation.PSSerializer];"
+        "($s::Deserialize($s::Serialize((Get-FailoverdNode alpha))) | Get-FailoverdRole).Name"
+    ) == ["web"]
 
 
 def test_arguments_arrive_as_they_are(ps, running):
@@ -183,14 +202,18 @@ def test_arguments_arrive_as_they_are(ps, running):
 
 def test_a_cluster_in_trouble(shell, cluster):
     with cluster.config.open("a") as config:
-        config.write("[role db]\nnodes = alpha\nresources = web\n"
-                     f"[resource web]\ntype = process\ncommand = /bin/false\n{USER}")
+        config.write(
+            "[role db]\nnodes = alpha\nresources = web\n"
+            f"[resource web]\ntype = process\ncommand = /bin/false\n{USER}"
+        )
     ps = shell.on(cluster.alpha)
     assert ps.error("Get-FailoverdRole").startswith("NotRunning,")
     cluster.alpha.start().ready()
-    assert ps("(Get-FailoverdCluster).State; (Get-FailoverdRole web).State;"
-              "(Get-FailoverdResource app).State; (Get-FailoverdNode beta).State;"
-              "Test-FailoverdCluster -Quiet") == ["Unhealthy", "Unknown", "Unknown", "Down", False]
+    assert ps(
+        "(Get-FailoverdCluster).State; (Get-FailoverdRole web).State;"
+        "(Get-FailoverdResource app).State; (Get-FailoverdNode beta).State;"
+        "Test-FailoverdCluster -Quiet"
+    ) == ["Unhealthy", "Unknown", "Unknown", "Down", False]
     findings, [error] = ps.ask("Test-FailoverdCluster")
     assert findings[0]["Severity"] == "Problem" and error.startswith("Problems,")
     assert ps.error("Restart-FailoverdResource web").startswith("Ambiguous,")
@@ -209,13 +232,19 @@ def test_replicated_data_is_seeded_only_when_that_is_confirmed(shell, cluster):
     driver.chmod(0o755)
     (cluster.path / "data").mkdir()
     with cluster.config.open("a") as config:
-        config.write("[role db]\nnodes = beta, alpha\nresources = data\n[resource data]\n"
-                     f"type = replicated\ndriver = {driver}\n"
-                     f"param.root = {cluster.path}/data\n{USER}")
+        config.write(
+            "[role db]\nnodes = beta, alpha\nresources = data\n[resource data]\n"
+            f"type = replicated\ndriver = {driver}\n"
+            f"param.root = {cluster.path}/data\n{USER}"
+        )
     cluster.start()
-    until(lambda: all(member.status() and member.seen.may_vote for member in cluster.members)
-          and cluster.alpha.ask("status", "db").stdout.count("it is empty") == 2,
-          "it can be seeded")
+    until(
+        lambda: (
+            all(member.status() and member.seen.may_vote for member in cluster.members)
+            and cluster.alpha.ask("status", "db").stdout.count("it is empty") == 2
+        ),
+        "it can be seeded",
+    )
     ps = shell.on(cluster.alpha)
     assert "NonInteractive" in ps.error("Initialize-FailoverdRole db alpha")
     [role] = ps(SEED)

@@ -64,8 +64,10 @@ function Get-ClusterParameter { $rows | ConvertFrom-Csv -Header Name, Value }
 def parameters_used(root):
     """Those that the import reads, and those that it compares with a default."""
     source = "".join(map(Path.read_text, Path(root).glob("daemon/tools/import/wsfc/*.c")))
-    return {*re.findall(r'parameters, "(\w+)"', source),
-            *re.findall(r'{"[A-Z][\w ]+", "(\w+)", "\d', source)}
+    return {
+        *re.findall(r'parameters, "(\w+)"', source),
+        *re.findall(r'{"[A-Z][\w ]+", "(\w+)", "\d', source),
+    }
 
 
 def test_export_has_only_the_values_that_are_used(tmp_path):
@@ -75,8 +77,9 @@ def test_export_has_only_the_values_that_are_used(tmp_path):
     rows = [f"{name},sesame" for name in (*used, "Pin", "StartupParameters")] + ["Aliases,"]
     done = powershell.run("-Command", f"{CLUSTER} & {script} -Path {out}", lines=rows)
     assert done.returncode == 0, done
-    values = {row["Name"]: row["Value"]
-              for row in json.loads(out.read_text())["Get-ClusterParameter"]}
+    values = {
+        row["Name"]: row["Value"] for row in json.loads(out.read_text())["Get-ClusterParameter"]
+    }
     assert {name for name, value in values.items() if value == "sesame"} == used, values
     assert values["Pin"] and not values["Aliases"]
 
@@ -94,8 +97,12 @@ def test_windows_powershell_can_read_every_file(tmp_path):
 def test_fence_hyperv(tmp_path, values, status, text):
     (tmp_path / "Hyper-V").mkdir()
     (tmp_path / "Hyper-V/Hyper-V.psm1").write_text(MODULE)
-    done = powershell.run("-File", ROOT / "scripts/windows/fence_hyperv.ps1", PSModulePath=tmp_path,
-                          lines=map("=".join, zip(("action", "host", "vm"), values.split())))
+    done = powershell.run(
+        "-File",
+        ROOT / "scripts/windows/fence_hyperv.ps1",
+        PSModulePath=tmp_path,
+        lines=map("=".join, zip(("action", "host", "vm"), values.split())),
+    )
     assert done.returncode == status and text in done.stdout, done
 
 

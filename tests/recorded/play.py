@@ -9,6 +9,7 @@ To make a test of an incident, copy the recordings of its members into a new dir
 down with --update what `failoverd replay` tells. A difference later means that members would decide
 otherwise today; --update accepts that, too.
 """
+
 import difflib
 import pathlib
 import re
@@ -23,18 +24,23 @@ FOREIGN = "another-version"
 def play(failoverd, directory, is_update):
     """Whether it is as expected."""
     recordings = sorted(str(path) for path in directory.glob("*.recording"))
-    done = subprocess.run([failoverd, "replay", *recordings], capture_output=True, text=True,
-                          check=False)
+    done = subprocess.run(
+        [failoverd, "replay", *recordings], capture_output=True, text=True, check=False
+    )
     told = (done.stdout + done.stderr).replace(f"{directory}/", "")
     told = re.sub(r"failoverd \S+ (?=decides differently)", "this version ", told)
     file = directory / EXPECTED
     if is_update:
         file.write_text(told, encoding="utf-8")
     expected = file.read_text(encoding="utf-8") if file.exists() else ""
-    sys.stdout.writelines(difflib.unified_diff(
-        expected.splitlines(True), told.splitlines(True), str(file), "told now"))
-    audit = subprocess.run([failoverd, "replay", "--audit", *recordings], capture_output=True,
-                           text=True, check=False)
+    sys.stdout.writelines(
+        difflib.unified_diff(
+            expected.splitlines(True), told.splitlines(True), str(file), "told now"
+        )
+    )
+    audit = subprocess.run(
+        [failoverd, "replay", "--audit", *recordings], capture_output=True, text=True, check=False
+    )
     code = 1 if directory.name == FOREIGN else 0
     if audit.returncode != code:
         print(f"{directory.name}: {audit.stdout}{audit.stderr}")
@@ -45,7 +51,8 @@ def main(words):
     is_update = "--update" in words
     failoverd, *named = [word for word in words if word != "--update"]
     directories = [pathlib.Path(name) for name in named] or sorted(
-        path for path in pathlib.Path(__file__).parent.iterdir() if path.is_dir())
+        path for path in pathlib.Path(__file__).parent.iterdir() if path.is_dir()
+    )
     results = [play(failoverd, directory, is_update) for directory in directories]
     print(f"{sum(results)} of {len(results)} incidents as expected")
     return 0 if results and all(results) else 1

@@ -4,6 +4,7 @@
 
 usage: test_to_scenario.py TO_SCENARIO SCENARIO
 """
+
 import pathlib
 import re
 import subprocess
@@ -23,8 +24,9 @@ class Incident(unittest.TestCase):
     to_scenario = scenario = ""
 
     def write(self, *words):
-        return subprocess.run([self.to_scenario, *words],
-                              capture_output=True, text=True, check=False)
+        return subprocess.run(
+            [self.to_scenario, *words], capture_output=True, text=True, check=False
+        )
 
     def test_the_same_owners_follow_each_other(self):
         written = self.write("--until", UNTIL, *sorted(map(str, INCIDENT.glob("*.recording"))))
@@ -36,10 +38,14 @@ class Incident(unittest.TestCase):
             subprocess.run([self.scenario, "--rewrite", file], check=True, capture_output=True)
             subprocess.run([self.scenario, file], check=True)
             played = re.findall(r"(n\d)  (r\d): acquired at epoch (\d)", file.read_text())
-        acquired = re.findall(r"(\S+)  (\w+) +(\w+): acquired at epoch (\d)",
-                              (INCIDENT / "decisions.txt").read_text())
-        decided = [(MEMBERS[member], ROLES[role], epoch)
-                   for time, member, role, epoch in acquired if time < UNTIL]
+        acquired = re.findall(
+            r"(\S+)  (\w+) +(\w+): acquired at epoch (\d)", (INCIDENT / "decisions.txt").read_text()
+        )
+        decided = [
+            (MEMBERS[member], ROLES[role], epoch)
+            for time, member, role, epoch in acquired
+            if time < UNTIL
+        ]
         self.assertIn(("n2", "r1", "2"), played)
         self.assertEqual([one for one in decided if one[2] != "1"], played)
 

@@ -5,6 +5,7 @@ a file; --rewrite changes what is expected, never the verdict.
 
 usage: test_scenario.py SCENARIO
 """
+
 import pathlib
 import subprocess
 import sys
@@ -13,8 +14,10 @@ import unittest
 
 CALM = "# A file.\n\ncluster nodes=3\n----\nok\n\nsettle\n----\nr1 is up on n1, epoch 1\n"
 # Clocks further apart than is promised, and a release that takes as long as it may.
-BROKEN = CALM + ("\ndrift n1 -40000\n----\n\nresource n1 r1 kill=500ms\n----\n\ncut n1\n----\n\n"
-                 "until owner r1 n2\n----\n")
+BROKEN = CALM + (
+    "\ndrift n1 -40000\n----\n\nresource n1 r1 kill=500ms\n----\n\ncut n1\n----\n\n"
+    "until owner r1 n2\n----\n"
+)
 
 
 class Runner(unittest.TestCase):
@@ -25,8 +28,9 @@ class Runner(unittest.TestCase):
         with tempfile.TemporaryDirectory() as directory:
             file = pathlib.Path(directory, "a.txt")
             file.write_text(text)
-            ran = subprocess.run([self.program, *options, str(file)], capture_output=True,
-                                 text=True, check=False)
+            ran = subprocess.run(
+                [self.program, *options, str(file)], capture_output=True, text=True, check=False
+            )
             return ran.returncode, ran.stdout, file.read_text()
 
     def test_what_is_told_as_expected_passes_in_silence(self):
@@ -64,14 +68,14 @@ class Runner(unittest.TestCase):
 
     def test_what_cannot_be_said_is_refused_with_its_line(self):
         for line, words in {
-                "shoot n1": 'there is no verb "shoot"',
-                "cut n9": '"n9" is no member',
-                "request n1 stop r7": '"r7" is no role',
-                "run fast": "usage: run DURATION",
-                "until never": "usage: until CONDITION",
-                "boot n1": "n1 runs already",
-                "voters n1 n1": "n1 runs",
-                "cluster nodes=99": '"nodes=99" is no word of `cluster`',
+            "shoot n1": 'there is no verb "shoot"',
+            "cut n9": '"n9" is no member',
+            "request n1 stop r7": '"r7" is no role',
+            "run fast": "usage: run DURATION",
+            "until never": "usage: until CONDITION",
+            "boot n1": "n1 runs already",
+            "voters n1 n1": "n1 runs",
+            "cluster nodes=99": '"nodes=99" is no word of `cluster`',
         }.items():
             with self.subTest(line):
                 code, printed, _ = self.play(CALM + f"\n{line}\n----\nok\n")

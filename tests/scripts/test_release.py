@@ -17,7 +17,7 @@ FILES = {
     "meson.build": "project('failoverd', 'c',\n  version: '1.2.0',\n  meson_version: '>=1',\n)\n",
     MANIFEST: "@{\n    ModuleVersion        = '1.2.0'\n}\n",
     "CHANGELOG.md": f"# Changelog\n\n## 1.2.0 - 2027-01-31\n\n- New.\n\n{TESTED}\n\n"
-                    "## 1.1.0 - 2027-01-01\n\nTested: 5 passed, 0 skipped\n",
+    "## 1.1.0 - 2027-01-01\n\nTested: 5 passed, 0 skipped\n",
     "scripts/package-all": """#!/bin/sh -e
 [ -z "$BUILD_FAILS" ]
 for out; do :; done
@@ -54,8 +54,13 @@ class Repository:
 
     def run(self, *command, **settings):
         """Without the user's settings for git, which may name another repository."""
-        return subprocess.run(command, cwd=self.path, capture_output=True, text=True, env={
-            "PATH": os.environ["PATH"], "GIT_CONFIG_NOSYSTEM": "1", **settings})
+        return subprocess.run(
+            command,
+            cwd=self.path,
+            capture_output=True,
+            text=True,
+            env={"PATH": os.environ["PATH"], "GIT_CONFIG_NOSYSTEM": "1", **settings},
+        )
 
     def git(self, *words):
         done = self.run("git", *words)
@@ -112,11 +117,15 @@ def test_uncommitted_changes_are_refused_even_if_they_were_tested(repository, na
     assert "uncommitted" in repository.refusal()
 
 
-@pytest.mark.parametrize("name, old, new", [
-    (MANIFEST, "1.2.0", "1.1.0"),
-    ("CHANGELOG.md", "1.2.0", "1.2.01"),
-    ("CHANGELOG.md", " - 2027-01-31", ""),
-    ("CHANGELOG.md", "## 1.2.0", "## Unreleased")])
+@pytest.mark.parametrize(
+    "name, old, new",
+    [
+        (MANIFEST, "1.2.0", "1.1.0"),
+        ("CHANGELOG.md", "1.2.0", "1.2.01"),
+        ("CHANGELOG.md", " - 2027-01-31", ""),
+        ("CHANGELOG.md", "## 1.2.0", "## Unreleased"),
+    ],
+)
 def test_all_files_must_name_the_version(repository, name, old, new):
     repository.edit(name, old, new)
     repository.pass_tests()
@@ -132,10 +141,20 @@ def test_every_part_must_have_passed_in_the_last_whole_run(repository):
     assert "have not passed" in repository.refusal()
 
 
-@pytest.mark.parametrize("change", [
-    "echo >>meson.build", "chmod +x meson.build", "touch new", "mv scripts/lib/page.py scripts",
-    "ln -s scripts link", "sed -i s/New/Old/ CHANGELOG.md", "sed -i s/5/6/ CHANGELOG.md",
-    "sed -i s/01-01/01-02/ CHANGELOG.md", "sed -i '/7 passed/s/$/ on Windows/' CHANGELOG.md"])
+@pytest.mark.parametrize(
+    "change",
+    [
+        "echo >>meson.build",
+        "chmod +x meson.build",
+        "touch new",
+        "mv scripts/lib/page.py scripts",
+        "ln -s scripts link",
+        "sed -i s/New/Old/ CHANGELOG.md",
+        "sed -i s/5/6/ CHANGELOG.md",
+        "sed -i s/01-01/01-02/ CHANGELOG.md",
+        "sed -i '/7 passed/s/$/ on Windows/' CHANGELOG.md",
+    ],
+)
 def test_any_other_change_needs_new_tests(repository, change):
     repository.pass_tests()
     assert repository.run("sh", "-c", change).returncode == 0

@@ -39,8 +39,9 @@ def test_a_failure_a_crash_and_an_unnoticed_report_of_a_sanitizer_all_count(tmp_
     assert "a sanitizer reported" in said and said.endswith("\n1 passed, 3 failed\n")
 
 
-@pytest.mark.parametrize("options, sums", [("", "1 passed, 2 failed"),
-                                           ("-k nothing", "0 passed, 1 failed")])
+@pytest.mark.parametrize(
+    "options, sums", [("", "1 passed, 2 failed"), ("-k nothing", "0 passed, 1 failed")]
+)
 def test_a_skip_without_an_excuse_fails_and_so_does_a_part_without_tests(tmp_path, options, sums):
     (tmp_path / "test_some.py").write_text(TESTS)
     assert run_part(tmp_path, f"pytest_part build . {options}").endswith(f"\n{sums}\n")
@@ -65,6 +66,9 @@ def test_a_part_leaves_no_process_behind(tmp_path, ending):
         is_spared = stranger.poll() is None
         stranger.kill()
     assert is_spared and "left 1 processes running" in done.stdout
-    state = subprocess.run(["ps", "-o", "state=", (tmp_path / "leaked").read_text().strip()],
-                           capture_output=True, text=True).stdout.strip()
+    state = subprocess.run(
+        ["ps", "-o", "state=", (tmp_path / "leaked").read_text().strip()],
+        capture_output=True,
+        text=True,
+    ).stdout.strip()
     assert state in ("", "Z")

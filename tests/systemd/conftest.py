@@ -14,17 +14,41 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from lab import Lab, LabError, Role, boottime, claims, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
-from nodes import (UNIT, DatabaseCluster, EquippedCluster, UnitCluster, make_base,  # noqa: E402
-                   make_database, make_product, make_services, why_impossible)
+from nodes import (
+    UNIT,
+    DatabaseCluster,
+    EquippedCluster,
+    UnitCluster,
+    make_base,  # noqa: E402
+    make_database,
+    make_product,
+    make_services,
+    why_impossible,
+)
 
 #: Each of these files has machines of its own; the tests of all others share a cluster. In this
 #: order, after those of the shared cluster, which take longest. The README is a single test, and
 #: whoever runs it gets the next file, too.
-OWN_MACHINES = ("test_campaign.py", "test_copies.py", "test_readme.py", "test_cookbook.py",
-                "test_forced_release.py", "test_services.py", "test_examples.py",
-                "test_managers.py", "test_dependencies.py", "test_manuals.py", "test_strays.py",
-                "test_failed_stop.py", "test_unit_timeouts.py", "test_container.py",
-                "test_release.py", "test_first_start.py", "test_sandbox.py", "test_directory.py")
+OWN_MACHINES = (
+    "test_campaign.py",
+    "test_copies.py",
+    "test_readme.py",
+    "test_cookbook.py",
+    "test_forced_release.py",
+    "test_services.py",
+    "test_examples.py",
+    "test_managers.py",
+    "test_dependencies.py",
+    "test_manuals.py",
+    "test_strays.py",
+    "test_failed_stop.py",
+    "test_unit_timeouts.py",
+    "test_container.py",
+    "test_release.py",
+    "test_first_start.py",
+    "test_sandbox.py",
+    "test_directory.py",
+)
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}
 OPEN_LABS = []
@@ -77,6 +101,7 @@ def pytest_xdist_make_scheduler(config, log):
         def _split_scope(self, nodeid):
             # Each campaign is long, and has a cluster of its own.
             return nodeid if "test_campaign.py" in nodeid else _own_machines(nodeid)
+
     return ByMachines(config, log)
 
 
@@ -100,9 +125,14 @@ def product(tmp_path_factory):
 def shared(product):
     """One cluster for all tests: its machines take longer to boot than most tests to run."""
     with open_lab() as lab:
-        cluster = UnitCluster(lab, make_base(), product, timing="lan",
-                              settings={"group": "operators"},
-                              roles=[Role("web", VIP, resources=APP)])
+        cluster = UnitCluster(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            settings={"group": "operators"},
+            roles=[Role("web", VIP, resources=APP)],
+        )
         yield cluster.boot()
 
 
@@ -120,6 +150,7 @@ def equipped(tmp_path_factory):
                 prepare(cluster)
             cluster.start(*cluster.members)
             yield cluster
+
     return open_cluster
 
 
@@ -142,8 +173,10 @@ def web(shared):
         if shared.status(name) is None:
             shared.systemctl(name, "start", UNIT)
     shared.wait_all_agree()
-    shared.wait_for(lambda: not any(shared.status(name).is_abstaining for name in shared.members),
-                    "every member votes")
+    shared.wait_for(
+        lambda: not any(shared.status(name).is_abstaining for name in shared.members),
+        "every member votes",
+    )
     shared.bring("web", "alpha")
     shared.probe("web").wait_owner("alpha")
     shared.wait_all_agree()
@@ -153,7 +186,7 @@ def web(shared):
 @pytest.hookimpl(hookwrapper=True)
 def pytest_pyfunc_call(pyfuncitem):
     since = boottime()
-    outcome = yield     # whatever came of it, but for the end of all
+    outcome = yield  # whatever came of it, but for the end of all
     if outcome.excinfo and outcome.excinfo[0] is pytest.exit.Exception:
         return
     found = [violation for cluster in _open_clusters() for violation in cluster.violations(since)]

@@ -26,6 +26,7 @@ def test_ping_and_health_port_need_no_drop_in(web):
         for name in web.members:
             web.containers[name].must("tee", FILE, text=configuration)
             web.systemctl(name, "reload", UNIT)
+
     try:
         load(text + ROLE)
         web.wait_up("front", "beta")

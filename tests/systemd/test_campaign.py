@@ -25,10 +25,13 @@ def test_no_acknowledged_commit_is_lost_in_random_faults(database, witness):
 def test_the_oracle_notices_the_loss_of_commits_that_did_not_wait(database):
     cluster = database().boot().seed()
     ledger = cluster.ledger
-    ledger.sql(ADDRESS, """
+    ledger.sql(
+        ADDRESS,
+        """
         CREATE FUNCTION hurry() RETURNS trigger LANGUAGE plpgsql
             AS 'BEGIN SET LOCAL synchronous_commit = local; RETURN NULL; END';
-        CREATE TRIGGER hurry AFTER INSERT ON entries EXECUTE FUNCTION hurry()""")
+        CREATE TRIGGER hurry AFTER INSERT ON entries EXECUTE FUNCTION hurry()""",
+    )
     cluster.deafen("beta", "alpha")
     alone = ledger.wait_commit(server="alpha")
     cluster.power_off("alpha")
@@ -49,8 +52,12 @@ def test_the_oracle_notices_two_primaries(database):
 
 
 def test_the_demo_shows_a_power_cut_that_loses_no_commit():
-    done = subprocess.run(["timeout", "900", paths.ROOT / "scripts/demo", "database"],
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    done = subprocess.run(
+        ["timeout", "900", paths.ROOT / "scripts/demo", "database"],
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+    )
     assert done.returncode == 0, done.stdout[-2000:] + done.stderr
     assert re.search(r"client +[a.]*\.", done.stdout) and done.stdout.count("none is lost") == 2
     assert done.stdout.endswith("Cleaned up: nothing is left on this machine\n")

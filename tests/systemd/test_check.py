@@ -16,7 +16,8 @@ ROLE = "\n[role other]\nnodes = alpha, beta\nresources = other\n\n[resource othe
 AS_PROCESS = f"type = process\ncommand = {DAEMON} infinity\n"
 AS_SCRIPT = "type = script\n" + "".join(
     f"{key} = /bin/systemctl {verb} other.service\n"
-    for key, verb in (("start", "start"), ("stop", "stop"), ("status", "is-active")))
+    for key, verb in (("start", "start"), ("stop", "stop"), ("status", "is-active"))
+)
 AS_SERVICE = "type = service\nunit = other\n"
 
 
@@ -44,22 +45,28 @@ def other(web):
     web.systemctl("beta", "daemon-reload")
 
 
-@pytest.mark.parametrize("resource", [AS_PROCESS, AS_SCRIPT, AS_SERVICE],
-                         ids=["process", "script", "service"])
+@pytest.mark.parametrize(
+    "resource", [AS_PROCESS, AS_SCRIPT, AS_SERVICE], ids=["process", "script", "service"]
+)
 def test_check_finds_a_service_that_the_host_starts_at_boot(other, resource):
-    told = ("MISSING  other service: other.service is also started by multi-user.target, on any "
-            "node: systemctl disable other.service")
+    told = (
+        "MISSING  other service: other.service is also started by multi-user.target, on any "
+        "node: systemctl disable other.service"
+    )
     assert told not in rows(other, resource)
     other.systemctl("beta", "enable", "other.service")
     assert told in rows(other, resource)
     assert told in rows(other, resource, "stop")
 
 
-@pytest.mark.parametrize("resource", [AS_PROCESS, AS_SCRIPT, AS_SERVICE],
-                         ids=["process", "script", "service"])
+@pytest.mark.parametrize(
+    "resource", [AS_PROCESS, AS_SCRIPT, AS_SERVICE], ids=["process", "script", "service"]
+)
 def test_check_finds_a_service_that_runs_already(other, resource):
-    told = ("warning  other service: other.service runs although the daemon does not: "
-            "systemctl stop other.service")
+    told = (
+        "warning  other service: other.service runs although the daemon does not: "
+        "systemctl stop other.service"
+    )
     assert told not in rows(other, resource, "stop")
     other.systemctl("beta", "start", "other.service")
     assert told in rows(other, resource, "stop")
@@ -67,8 +74,10 @@ def test_check_finds_a_service_that_runs_already(other, resource):
 
 def test_check_finds_a_service_that_was_started_on_a_node_that_does_not_own_its_role(web):
     """Its role is on alpha."""
-    told = ("warning  app service: copy.service runs although this host does not own its role: "
-            "systemctl stop copy.service")
+    told = (
+        "warning  app service: copy.service runs although this host does not own its role: "
+        "systemctl stop copy.service"
+    )
     web.containers["beta"].must("systemd-run", "--unit", "copy", "/bin/sleep", "infinity")
     try:
         assert told in web.command("beta", "check")[1].splitlines()
@@ -77,14 +86,22 @@ def test_check_finds_a_service_that_was_started_on_a_node_that_does_not_own_its_
     assert "does not own its role" not in web.command("beta", "check")[1]
 
 
-@pytest.mark.parametrize("start", [
-    "/usr/sbin/service other start", "/bin/sh -c 'sleep 0; systemctl start other'",
-    "/bin/systemctl enable --now other", "/etc/init.d/other start"])
+@pytest.mark.parametrize(
+    "start",
+    [
+        "/usr/sbin/service other start",
+        "/bin/sh -c 'sleep 0; systemctl start other'",
+        "/bin/systemctl enable --now other",
+        "/etc/init.d/other start",
+    ],
+)
 def test_check_finds_a_service_however_it_is_started(other, start):
     other.systemctl("beta", "enable", "other.service")
     resource = f"type = script\nuser = root\nstart = {start}\nstop = /bin/true\n"
-    assert ("MISSING  other service: other.service is also started by multi-user.target, on any "
-            "node: systemctl disable other.service") in rows(other, resource)
+    assert (
+        "MISSING  other service: other.service is also started by multi-user.target, on any "
+        "node: systemctl disable other.service"
+    ) in rows(other, resource)
 
 
 def test_check_finds_the_service_of_a_program_by_another_path(other):
@@ -100,11 +117,14 @@ def test_check_finds_the_service_of_a_program_by_another_path(other):
 
 def test_check_finds_a_service_that_a_socket_starts(other):
     shell, place = other.containers["beta"], "/etc/systemd/system/other.socket"
-    shell.must("tee", place,
-               text="[Socket]\nListenStream=/run/other\n[Install]\nWantedBy=sockets.target\n")
+    shell.must(
+        "tee", place, text="[Socket]\nListenStream=/run/other\n[Install]\nWantedBy=sockets.target\n"
+    )
     other.systemctl("beta", "daemon-reload")
-    told = ("MISSING  other service: other.service is also started by other.socket, on any node: "
-            "systemctl disable other.socket")
+    told = (
+        "MISSING  other service: other.service is also started by other.socket, on any node: "
+        "systemctl disable other.socket"
+    )
     try:
         assert told not in rows(other, AS_SCRIPT)
         other.systemctl("beta", "enable", "other.socket")
@@ -119,16 +139,20 @@ def test_check_finds_that_a_service_does_not_exist(web):
 
 
 def test_check_says_that_only_root_may_start_services(other):
-    told = ("warning  other permission: systemd lets user {} start no service, unless polkit has a "
-            "rule for it: set user = root")
+    told = (
+        "warning  other permission: systemd lets user {} start no service, unless polkit has a "
+        "rule for it: set user = root"
+    )
     assert told.format("failoverd-services") in rows(other, AS_SCRIPT)
     assert told.format("sam") in rows(other, AS_SCRIPT + "user = sam\n", "stop")
     assert not any("permission" in row for row in rows(other, AS_SCRIPT + "user = root\n"))
 
 
 def test_check_finds_a_program_that_needs_its_set_user_id_bit(web):
-    row = ("warning  other: /bin/su cannot become another user in the sandbox of the unit, where "
-           "set-user-ID bits have no effect; use the key 'user' instead")
+    row = (
+        "warning  other: /bin/su cannot become another user in the sandbox of the unit, where "
+        "set-user-ID bits have no effect; use the key 'user' instead"
+    )
     resource = "type = process\ncommand = /bin/su sam -c true\n"
     assert row in rows(web, resource) and row in rows(web, resource, "stop")
 
@@ -136,14 +160,19 @@ def test_check_finds_a_program_that_needs_its_set_user_id_bit(web):
 @pytest.mark.ci
 @pytest.mark.parametrize("daemon", ["start", "stop"])
 def test_check_runs_a_probe_as_confined_as_the_daemon_would(web, daemon):
-    script = ("grep -q ^Seccomp:.2 /proc/self/status && grep -q ^NoNewPrivs:.1 /proc/self/status "
-              "&& grep -q ^CapEff:.0*$ /proc/self/status && test $(id -un) = sam "
-              "&& test ! -w /var/spool")
+    script = (
+        "grep -q ^Seccomp:.2 /proc/self/status && grep -q ^NoNewPrivs:.1 /proc/self/status "
+        "&& grep -q ^CapEff:.0*$ /proc/self/status && test $(id -un) = sam "
+        "&& test ! -w /var/spool"
+    )
     web.containers["beta"].must("chmod", "777", "/var/spool")
     try:
         assert "ok       other probe trial: it succeeds" in rows(
-            web, f"type = process\ncommand = /bin/sleep 9\nuser = sam\n"
-            f"probe = exec /bin/sh -c '{script}'\n", daemon)
+            web,
+            f"type = process\ncommand = /bin/sleep 9\nuser = sam\n"
+            f"probe = exec /bin/sh -c '{script}'\n",
+            daemon,
+        )
     finally:
         web.containers["beta"].must("chmod", "755", "/var/spool")
 
@@ -156,28 +185,40 @@ def test_check_looks_into_a_directory_as_the_user_that_owns_it(web):
     resource = "type = process\ncommand = /srv/sam/sleep 9\ndirectory = /srv/sam/work\n"
     try:
         assert not any("MISSING" in row for row in rows(web, resource + "user = sam\n"))
-        assert ("MISSING  other command: /srv/sam/sleep: Permission denied"
-                in rows(web, resource + "user = olga\n"))
+        assert "MISSING  other command: /srv/sam/sleep: Permission denied" in rows(
+            web, resource + "user = olga\n"
+        )
     finally:
         shell.must("rm", "-r", "/srv/sam")
 
 
-@pytest.mark.parametrize("script, warns", [
-    ("true; /bin/su -c true", True), ("if A=1 timeout 5 su; then :; fi", True),
-    ("/usr/bin/chage -l sam", True), ('echo su "; su"', False), ("case $1 in\tsu) ;; esac", False)])
+@pytest.mark.parametrize(
+    "script, warns",
+    [
+        ("true; /bin/su -c true", True),
+        ("if A=1 timeout 5 su; then :; fi", True),
+        ("/usr/bin/chage -l sam", True),
+        ('echo su "; su"', False),
+        ("case $1 in\tsu) ;; esac", False),
+    ],
+)
 def test_check_finds_a_set_id_program_that_a_shell_runs(web, script, warns):
     found = rows(web, f"type = process\ncommand = /bin/sh -c '{script}'\n")
     assert any("-ID bits have no effect" in row for row in found) == warns
 
 
 def test_check_adds_up_the_stops_of_a_role(web):
-    resource = ("type = process\ncommand = /bin/sleep 8\nstop_timeout = 70s\n\n"
-                "[resource more]\ntype = process\ncommand = /bin/sleep 9\nstop_timeout = {}\n")
+    resource = (
+        "type = process\ncommand = /bin/sleep 8\nstop_timeout = 70s\n\n"
+        "[resource more]\ntype = process\ncommand = /bin/sleep 9\nstop_timeout = {}\n"
+    )
     shell = web.containers["beta"]
     text = shell.must("cat", "/etc/failoverd/failoverd.ini")
     text += ROLE.replace("= other", "= other, more")
-    told = ("warning  role other: its resources may take 130s to stop, but TimeoutStopSec of "
-            "failoverd.service is 2m: ")
+    told = (
+        "warning  role other: its resources may take 130s to stop, but TimeoutStopSec of "
+        "failoverd.service is 2m: "
+    )
     for timeout, warns in (("60s", True), ("50s", False)):
         shell.must("tee", FILE, text=text + resource.format(timeout))
         out = web.command("beta", "check", "--config", FILE)[1]
@@ -195,12 +236,21 @@ def test_check_finds_that_a_daemon_that_runs_could_not_read_its_key_again(web):
 
 def test_check_finds_a_process_that_runs_already(other):
     shell = other.containers["beta"]
-    shell.must("systemd-run", "--quiet", "--unit=by-hand", "--scope", "sh", "-c",
-               f"{DAEMON} infinity >/dev/null 2>&1 & exit 0")
+    shell.must(
+        "systemd-run",
+        "--quiet",
+        "--unit=by-hand",
+        "--scope",
+        "sh",
+        "-c",
+        f"{DAEMON} infinity >/dev/null 2>&1 & exit 0",
+    )
     try:
         pid = shell.must("pgrep", "-f", DAEMON).strip()
-        assert (f"warning  other process: process {pid} runs the same command although the daemon "
-                "does not") in rows(other, AS_PROCESS, "stop")
+        assert (
+            f"warning  other process: process {pid} runs the same command although the daemon "
+            "does not"
+        ) in rows(other, AS_PROCESS, "stop")
     finally:
         shell.must("pkill", "-f", DAEMON)
 
@@ -209,24 +259,33 @@ def test_check_finds_a_process_that_runs_already(other):
 def bridge_port(web):
     """An interface of beta that is up and belongs to a bridge."""
     host = web.members["beta"].host
-    host.ip("link add br9 type bridge", "link set br9 up",
-            "link add port9 type veth peer name far9", "link set far9 up",
-            "link set port9 master br9 up")
+    host.ip(
+        "link add br9 type bridge",
+        "link set br9 up",
+        "link add port9 type veth peer name far9",
+        "link set far9 up",
+        "link set port9 master br9 up",
+    )
     try:
         yield
     finally:
         host.ip("link delete port9", "link delete br9")
 
 
-@pytest.mark.parametrize("interface, word", [
-    ("port9", "MISSING  other: interface port9 is a port of a bridge or bond: its role cannot run "
-              "here; use the bridge or bond instead"),
-    ("br9", "ok       other: br9"),
-])
+@pytest.mark.parametrize(
+    "interface, word",
+    [
+        (
+            "port9",
+            "MISSING  other: interface port9 is a port of a bridge or bond: its role cannot run "
+            "here; use the bridge or bond instead",
+        ),
+        ("br9", "ok       other: br9"),
+    ],
+)
 def test_check_finds_an_address_on_the_port_of_a_bridge(web, interface, word):
     with bridge_port(web):
-        assert word in rows(
-            web, f"type = vip\naddress = 192.0.2.7/24\ninterface = {interface}\n")
+        assert word in rows(web, f"type = vip\naddress = 192.0.2.7/24\ninterface = {interface}\n")
 
 
 @contextlib.contextmanager
@@ -244,8 +303,10 @@ def drop_in(web, line):
 def test_check_asks_in_the_sandbox_of_the_unit_also_while_it_is_stopped(other):
     resource = "type = process\ncommand = /home/daemon infinity\n"
     other.containers["beta"].must("cp", DAEMON, "/home/daemon")
-    hidden = ("MISSING  other command: /home/daemon: hidden by the unit (ProtectHome=); allow it "
-              "in a drop-in with ProtectHome=no")
+    hidden = (
+        "MISSING  other command: /home/daemon: hidden by the unit (ProtectHome=); allow it "
+        "in a drop-in with ProtectHome=no"
+    )
     fine = "ok       other command: /home/daemon"
     assert hidden in rows(other, resource, "stop")
     with drop_in(other, "ProtectHome=no"):
@@ -258,8 +319,11 @@ def test_check_asks_in_the_sandbox_of_the_unit_also_while_it_is_stopped(other):
 
 def test_check_says_that_a_drop_in_needs_a_restart(web):
     def told():
-        return "\nwarning  unit: changed since the daemon was started, " in web.command(
-            "beta", "check")[1]
+        return (
+            "\nwarning  unit: changed since the daemon was started, "
+            in web.command("beta", "check")[1]
+        )
+
     assert not told()
     # The time of a file has to be in a later second than the start.
     since = int(web.show("beta", "ExecMainStartTimestampMonotonic")) / 1e6
@@ -275,8 +339,10 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
     shell = other.containers["beta"]
     shell.must("install", "-d", "-o", "failoverd-services", "/var/log/other")
     resource = f"type = process\ncommand = /bin/sh -c 'exec {DAEMON} 9 >>/var/log/other/log'\n"
-    denied = ("MISSING  other log: /var/log/other/log: read-only file system; if it is the "
-              "sandbox of the unit, allow it in a drop-in with ReadWritePaths=")
+    denied = (
+        "MISSING  other log: /var/log/other/log: read-only file system; if it is the "
+        "sandbox of the unit, allow it in a drop-in with ReadWritePaths="
+    )
     assert denied in rows(other, resource, "start")
     assert denied in rows(other, resource, "stop")
     for line in ("ReadWritePaths=/var/log/other", "LogsDirectory=failoverd other"):
@@ -285,10 +351,14 @@ def test_check_finds_a_log_that_the_sandbox_of_the_unit_makes_read_only(other):
     shell.must("rm", "-r", "/var/log/other")
 
 
-@pytest.mark.parametrize("line, told", [
-    ("BindPaths=/nowhere", "its mounts cannot be set up here (226/NAMESPACE)"),
-    ("SupplementaryGroups=nobodys", "one of its groups does not exist (216/GROUP)"),
-    ("WorkingDirectory=/nowhere", "systemd ends it with status 200")])
+@pytest.mark.parametrize(
+    "line, told",
+    [
+        ("BindPaths=/nowhere", "its mounts cannot be set up here (226/NAMESPACE)"),
+        ("SupplementaryGroups=nobodys", "one of its groups does not exist (216/GROUP)"),
+        ("WorkingDirectory=/nowhere", "systemd ends it with status 200"),
+    ],
+)
 def test_check_says_that_the_unit_cannot_be_started(web, line, told):
     web.systemctl("beta", "stop", UNIT)
     with drop_in(web, line):
@@ -319,8 +389,9 @@ def test_check_finds_a_file_that_the_daemon_cannot_read(web, name):
 
 
 def test_an_ordinary_user_is_told_to_ask_as_root(web):
-    code, _, err = web.containers["beta"].run("setpriv", "--reuid=sam", "--regid=sam",
-                                              "--init-groups", PROGRAM, "check")
+    code, _, err = web.containers["beta"].run(
+        "setpriv", "--reuid=sam", "--regid=sam", "--init-groups", PROGRAM, "check"
+    )
     assert code == 5
     assert "/etc/failoverd/node.key: user sam cannot read it: run this as root or admin" in err
 
@@ -336,12 +407,21 @@ def test_check_tries_a_file_that_only_root_can_read(web):
     assert out.startswith("try.ini is beta of cluster ") and "in the sandbox of the unit" in out
 
 
-@pytest.mark.parametrize("address, told", [
-    ("10.77.0.131", "ok       other: eth0"),
-    ("10.88.9.9", "ok       other: eth0, which has its own addresses in networks other than "
-     "10.88.9.9/24"),
-    ("10.99.0.127", "MISSING  other: 10.99.0.127 is the first or the last address of the network "
-     "on interface eth0, which no host can have")])
+@pytest.mark.parametrize(
+    "address, told",
+    [
+        ("10.77.0.131", "ok       other: eth0"),
+        (
+            "10.88.9.9",
+            "ok       other: eth0, which has its own addresses in networks other than 10.88.9.9/24",
+        ),
+        (
+            "10.99.0.127",
+            "MISSING  other: 10.99.0.127 is the first or the last address of the network "
+            "on interface eth0, which no host can have",
+        ),
+    ],
+)
 def test_check_compares_an_address_with_those_of_the_interface(web, address, told):
     host = web.members["beta"].host
     host.ip("addr add 10.99.0.1/25 dev eth0")
@@ -351,11 +431,18 @@ def test_check_compares_an_address_with_those_of_the_interface(web, address, tol
         host.ip("addr del 10.99.0.1/25 dev eth0")
 
 
-@pytest.mark.parametrize("group, told", [
-    ("operators", "ok       group: operators"),
-    ("staff", "MISSING  group: the daemon is not in group staff and cannot give it its control "
-              "socket: SupplementaryGroups=staff in a drop-in of the unit"),
-    ("nobodys", "MISSING  group: group nobodys does not exist on this host")])
+@pytest.mark.parametrize(
+    "group, told",
+    [
+        ("operators", "ok       group: operators"),
+        (
+            "staff",
+            "MISSING  group: the daemon is not in group staff and cannot give it its control "
+            "socket: SupplementaryGroups=staff in a drop-in of the unit",
+        ),
+        ("nobodys", "MISSING  group: group nobodys does not exist on this host"),
+    ],
+)
 def test_check_finds_a_group_that_the_daemon_is_not_in(web, group, told):
     shell = web.containers["beta"]
     text = shell.must("cat", "/etc/failoverd/failoverd.ini")
@@ -368,8 +455,12 @@ def test_check_finds_a_group_that_the_daemon_is_not_in(web, group, told):
 def test_check_changes_nothing_while_the_unit_is_stopped(web):
     shell = web.containers["beta"]
     web.systemctl("beta", "stop", UNIT)
-    look = ("sh", "-c", "ls -laR --time-style=full-iso /var/lib/failoverd /run/failoverd "
-            "/etc/failoverd | grep -v '^total'; systemctl --failed --no-legend")
+    look = (
+        "sh",
+        "-c",
+        "ls -laR --time-style=full-iso /var/lib/failoverd /run/failoverd "
+        "/etc/failoverd | grep -v '^total'; systemctl --failed --no-legend",
+    )
     before = shell.must(*look)
     code, out, err = web.command("beta", "check")
     assert code == 0, out + err
@@ -389,20 +480,30 @@ def test_check_asks_in_a_sandbox_that_a_drop_in_has_emptied(web):
 def test_status_says_what_check_finds_later(web):
     """Somebody enables on beta what alpha runs for the role; nobody types `check`."""
     shell, place = web.containers["beta"], "/etc/systemd/system/late.service"
-    shell.must("tee", place, text="[Service]\nExecStart=/bin/sleep infinity\n"
-               "[Install]\nWantedBy=multi-user.target\n")
+    shell.must(
+        "tee",
+        place,
+        text="[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n",
+    )
     found = "check: app service: late.service is also started by multi-user.target, on any node"
     try:
         web.systemctl("beta", "enable", "late.service")
         web.systemctl("beta", "restart", UNIT)
-        web.wait_for(lambda: any(found in risk for risk in web.status("beta").json["risks"]),
-                     "status warns of it", PATIENCE)
-        web.wait_for(lambda: f"beta reports: {found}" in str(web.status("alpha").json["risks"]),
-                     "alpha shows it as a fault of beta", PATIENCE)
+        web.wait_for(
+            lambda: any(found in risk for risk in web.status("beta").json["risks"]),
+            "status warns of it",
+            PATIENCE,
+        )
+        web.wait_for(
+            lambda: f"beta reports: {found}" in str(web.status("alpha").json["risks"]),
+            "alpha shows it as a fault of beta",
+            PATIENCE,
+        )
         assert not any(risk.startswith("check: ") for risk in web.status("alpha").json["risks"])
         web.systemctl("beta", "disable", "late.service")
-        web.wait_for(lambda: found not in str(web.status("beta").json), "the repair is noticed",
-                     PATIENCE)
+        web.wait_for(
+            lambda: found not in str(web.status("beta").json), "the repair is noticed", PATIENCE
+        )
     finally:
         web.systemctl("beta", "disable", "late.service")
         shell.must("rm", place)
@@ -426,17 +527,21 @@ def unit(other):
 
 
 def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
-    told = ("warning  other unit: the host restarts other.service by itself, even where the "
-            "role has ended: set Restart=no with systemctl edit other.service")
+    told = (
+        "warning  other unit: the host restarts other.service by itself, even where the "
+        "role has ended: set Restart=no with systemctl edit other.service"
+    )
     assert told not in rows(unit, AS_SERVICE)
     edit_unit(unit, "Restart=on-failure")
     assert told in rows(unit, AS_SERVICE)
 
 
 def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):
-    told = ("warning  other unit: the files of other.service have changed and are not in effect: "
-            "systemctl daemon-reload")
-    unit.systemctl("beta", "start", "other.service")    # else systemd reads it anew when asked
+    told = (
+        "warning  other unit: the files of other.service have changed and are not in effect: "
+        "systemctl daemon-reload"
+    )
+    unit.systemctl("beta", "start", "other.service")  # else systemd reads it anew when asked
     assert told not in rows(unit, AS_SERVICE)
     unit.containers["beta"].must("tee", "-a", "/etc/systemd/system/other.service", text="# new\n")
     assert told in rows(unit, AS_SERVICE)
@@ -444,8 +549,10 @@ def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):
 
 def test_check_finds_a_unit_that_only_stands_for_others(unit):
     edit_unit(unit, "ExecStart=\nExecStart=/bin/true\nType=oneshot")
-    assert ("MISSING  other unit: other.service starts nothing itself; set unit to the instance "
-            "that does, see systemctl list-units 'other@*'") in rows(unit, AS_SERVICE)
+    assert (
+        "MISSING  other unit: other.service starts nothing itself; set unit to the instance "
+        "that does, see systemctl list-units 'other@*'"
+    ) in rows(unit, AS_SERVICE)
 
 
 def test_check_finds_a_unit_by_another_name_or_masked(unit):
@@ -453,14 +560,17 @@ def test_check_finds_a_unit_by_another_name_or_masked(unit):
     shell.must("ln", "-s", "/etc/systemd/system/other.service", place)
     unit.systemctl("beta", "daemon-reload")
     try:
-        assert ("MISSING  other unit: alias.service is an alias of other.service: set unit = "
-                "other.service") in rows(unit, "type = service\nunit = alias\n")
+        assert (
+            "MISSING  other unit: alias.service is an alias of other.service: set unit = "
+            "other.service"
+        ) in rows(unit, "type = service\nunit = alias\n")
     finally:
         shell.must("ln", "-sf", "/dev/null", place)
         unit.systemctl("beta", "daemon-reload")
     try:
-        assert ("MISSING  other unit: nothing can start alias.service: systemctl unmask "
-                "alias.service") in rows(unit, "type = service\nunit = alias\n")
+        assert (
+            "MISSING  other unit: nothing can start alias.service: systemctl unmask alias.service"
+        ) in rows(unit, "type = service\nunit = alias\n")
     finally:
         shell.must("rm", place)
         unit.systemctl("beta", "daemon-reload")
@@ -470,18 +580,32 @@ def test_services_can_be_started_without_root(unit):
     """By the rule that is printed, which names one unit and one user."""
     shell = unit.containers["beta"]
     resource = AS_SERVICE + "user = failoverd\n"
-    missing = ("MISSING  other permission: other.service: polkit has no rule that lets this user "
-               "start it: install what `failoverd config polkit` prints, or set user = root")
-    start = ("setpriv", "--reuid=failoverd", "--regid=failoverd", "--clear-groups", PROGRAM,
-             "internal", "unit", "start")
+    missing = (
+        "MISSING  other permission: other.service: polkit has no rule that lets this user "
+        "start it: install what `failoverd config polkit` prints, or set user = root"
+    )
+    start = (
+        "setpriv",
+        "--reuid=failoverd",
+        "--regid=failoverd",
+        "--clear-groups",
+        PROGRAM,
+        "internal",
+        "unit",
+        "start",
+    )
     assert missing in rows(unit, AS_SERVICE + "user = sam\n")
     assert missing in rows(unit, resource)
     assert shell.run(*start, "other.service")[0] == 1
     rule = shell.must(PROGRAM, "config", "polkit", "--config", FILE)
     shell.must("tee", "/etc/polkit-1/rules.d/50-failoverd.rules", text=rule)
     try:
-        unit.wait_for(lambda: "ok       other permission: its user may start and stop it"
-                      in rows(unit, resource), "the rule is in force")
+        unit.wait_for(
+            lambda: (
+                "ok       other permission: its user may start and stop it" in rows(unit, resource)
+            ),
+            "the rule is in force",
+        )
         assert shell.must(*start, "other.service") == ""
         assert unit.systemctl("beta", "is-active", "other.service").strip() == "active"
         assert shell.run(*start, "systemd-logind.service")[0] == 1

@@ -18,10 +18,10 @@ PACKAGES = ("podman", "runc", "busybox-static")
 #: without the right to raise limits, on which crun insists.
 NESTED = {
     "storage.conf": '[storage]\ndriver = "vfs"\ngraphroot = "/var/lib/containers/storage"\n'
-                    'runroot = "/run/containers/storage"\n',
-    "containers.conf": '[containers]\nkeyring = false\ndefault_sysctls = []\ndefault_ulimits = []\n'
-                       'pids_limit = 0\nvolumes = ["/srv/beacon:/srv/beacon"]\n'
-                       '[engine]\nruntime = "runc"\n',
+    'runroot = "/run/containers/storage"\n',
+    "containers.conf": "[containers]\nkeyring = false\ndefault_sysctls = []\ndefault_ulimits = []\n"
+    'pids_limit = 0\nvolumes = ["/srv/beacon:/srv/beacon"]\n'
+    '[engine]\nruntime = "runc"\n',
 }
 IMAGE = r"""
 mkdir -p /srv/beacon /var/tmp/image/www
@@ -61,10 +61,13 @@ def shared_wiki(tmp_path_factory):
 def wait_well(cluster):
     def is_well():
         page = cluster.containers["w1"].run("busybox", "wget", "-qO-", "http://10.0.0.107:8080/")
-        return page[1] == "wiki\n" and \
-            [name for name in cluster.nodes if cluster.is_beating(name, "wiki")] \
-            == [cluster.owner("wiki")] and \
-            all(cluster.status(member).json["healthy"] for member in cluster.members)
+        return (
+            page[1] == "wiki\n"
+            and [name for name in cluster.nodes if cluster.is_beating(name, "wiki")]
+            == [cluster.owner("wiki")]
+            and all(cluster.status(member).json["healthy"] for member in cluster.members)
+        )
+
     cluster.wait_up("wiki", timeout=PATIENCE)
     cluster.wait_for(is_well, "all is well", PATIENCE)
 
@@ -89,8 +92,9 @@ def test_a_container_is_stopped_in_order_and_moves(wiki):
 
 def test_a_container_that_dies_is_started_again(wiki):
     wiki.shell("alpha", "podman kill wiki")
-    wiki.wait_for(lambda: wiki.status("alpha").restarts("wiki-container") > 0, "it is restarted",
-                  PATIENCE)
+    wiki.wait_for(
+        lambda: wiki.status("alpha").restarts("wiki-container") > 0, "it is restarted", PATIENCE
+    )
     wiki.wait_up("wiki", "alpha", timeout=PATIENCE)
 
 

@@ -63,23 +63,31 @@ class Members(UnitCluster):
             self.containers[name].must("tee", CONFIGURATION, text=text)
 
     def reload(self, text, *names):
-        """"Reload the members" of the manual."""
+        """ "Reload the members" of the manual."""
         self.copy(text, *names)
         for name in names:
             self.shell(name, RELOAD)
 
     def make_new_key(self, name):
-        return self.shell(name, "mkdir -p /etc/failoverd\n"
-                          + COOKBOOK.block("keygen --out")).split()[-1]
+        return self.shell(
+            name, "mkdir -p /etc/failoverd\n" + COOKBOOK.block("keygen --out")
+        ).split()[-1]
 
     def agree(self, *names):
         """Until these vote with each other and see one owner; its name."""
+
         def look():
             seen = [self.status(name) for name in names]
             return None not in seen and all(
-                status.has_quorum and set(names) <= status.heard() and status.may_vote
-                and status.owner("web") is not None and status.is_active("web")
-                and status.owner("web") == seen[0].owner("web") for status in seen)
+                status.has_quorum
+                and set(names) <= status.heard()
+                and status.may_vote
+                and status.owner("web") is not None
+                and status.is_active("web")
+                and status.owner("web") == seen[0].owner("web")
+                for status in seen
+            )
+
         self.wait_for(look, f"{names} agree", PATIENCE)
         return self.status(names[0]).owner("web")
 
@@ -87,8 +95,14 @@ class Members(UnitCluster):
 @pytest.fixture
 def members(product):
     with open_lab() as lab:
-        cluster = Members(lab, make_base(), product, nodes=3, timing="lan",
-                          roles=[Role("web", VIP, nodes=["alpha", "beta"])])
+        cluster = Members(
+            lab,
+            make_base(),
+            product,
+            nodes=3,
+            timing="lan",
+            roles=[Role("web", VIP, nodes=["alpha", "beta"])],
+        )
         text = without(cluster.configuration, "gamma")
         for member in cluster.members.values():
             (member.directory / "failoverd.ini").write_text(text)
@@ -134,13 +148,20 @@ def change_voters(cluster, text):
     """gamma votes in the place of the witness."""
     text = text.replace("votes   = 0\n", "").replace("[witness w1]\n", "[witness w1]\nvotes = 0\n")
     cluster.reload(text, *cluster.members)
-    cluster.wait_for(lambda: all((status := cluster.status(name)) and
-                                 not status.json["file_voters_differ"] for name in cluster.nodes),
-                     "the voters are those of the file", 60)
+    cluster.wait_for(
+        lambda: all(
+            (status := cluster.status(name)) and not status.json["file_voters_differ"]
+            for name in cluster.nodes
+        ),
+        "the voters are those of the file",
+        60,
+    )
     assert "\ngeneration " in cluster.shell("alpha", COOKBOOK.block("failoverd quorum"))
     cluster.shell("w1", "systemctl stop failoverd")
-    cluster.wait_for(lambda: all("w1" not in cluster.status(name).heard()
-                                 for name in cluster.nodes), "w1 is missed")
+    cluster.wait_for(
+        lambda: all("w1" not in cluster.status(name).heard() for name in cluster.nodes),
+        "w1 is missed",
+    )
     text = without(text, "w1")
     cluster.reload(text, *cluster.nodes)
     cluster.agree(*cluster.nodes)
@@ -153,16 +174,21 @@ def replace(cluster, text):
     shutil.rmtree(cluster.members["beta"].directory / "container")
     cluster.new = {"beta"}
     cluster.power_on("beta")
-    cluster.wait_for(lambda: all("beta" not in cluster.status(name).heard()
-                                 for name in ("alpha", "gamma")), "beta is dead to the others")
+    cluster.wait_for(
+        lambda: all("beta" not in cluster.status(name).heard() for name in ("alpha", "gamma")),
+        "beta is dead to the others",
+    )
     old = re.search(r"\[node beta\]\naddress = .*\nkey = (.*)\n", text).group(1)
     text = text.replace(old, cluster.make_new_key("beta"))
     cluster.reload(text, "alpha", "gamma")
     cluster.copy(text, "beta")
     cluster.shell("beta", COOKBOOK.block("systemctl enable --now failoverd", "status beta"))
     cluster.agree(*cluster.nodes)
-    cluster.wait_for(lambda: cluster.status("gamma").is_ready("web", "beta"),
-                     "the owner knows that beta is ready", PATIENCE)
+    cluster.wait_for(
+        lambda: cluster.status("gamma").is_ready("web", "beta"),
+        "the owner knows that beta is ready",
+        PATIENCE,
+    )
     cluster.must("alpha", "move", "web", "beta", "--wait")
     return text
 
@@ -172,7 +198,7 @@ def change_address(cluster, text):
     host, old = cluster.members["beta"].host, cluster.switch.ports["beta"][0].ipv4
     cluster.shell("beta", "systemctl stop failoverd")
     assert cluster.agree("alpha", "gamma") != "beta"
-    host.ip(f"addr del {old}/24 dev eth0")      # in the other order both would go
+    host.ip(f"addr del {old}/24 dev eth0")  # in the other order both would go
     host.ip(f"addr add {NEW_ADDRESS}/24 dev eth0")
     text = text.replace(f"address = {old}\n", f"address = {NEW_ADDRESS}\n")
     cluster.reload(text, "alpha", "gamma")
@@ -186,8 +212,12 @@ def rescue(cluster):
     """Only alpha is left."""
     cluster.power_off("beta")
     cluster.power_off("gamma")
-    cluster.wait_for(lambda: all(cluster.status("alpha").member(name)["state"] == "silent"
-                                 for name in ("beta", "gamma")), "alpha misses the others")
+    cluster.wait_for(
+        lambda: all(
+            cluster.status("alpha").member(name)["state"] == "silent" for name in ("beta", "gamma")
+        ),
+        "alpha misses the others",
+    )
     cluster.shell("alpha", COOKBOOK.block("force-quorum", "--others-are-off", "fire"))
     assert cluster.agree("alpha") == "alpha"
 
@@ -195,27 +225,38 @@ def rescue(cluster):
 def test_keepalived_is_replaced(members):
     """Its files become a configuration in which only keys and the witness are missing."""
     own, other, witness = (members.switch.ports[name][0].ipv4 for name in ("alpha", "beta", "w1"))
-    files = {"/etc/keepalived/keepalived.conf": KEEPALIVED.format(
-                 name="lb1", priority=200, own=own, other=other, vip=VIP),
-             "other.conf": KEEPALIVED.format(
-                 name="lb2", priority=100, own=other, other=own, vip=VIP)}
-    members.shell("alpha", "mkdir -p /etc/keepalived; cd /root\n" + "".join(
-        f"cat >{name} <<'END'\n{text}END\n" for name, text in files.items())
-        + COOKBOOK.block("import keepalived"))
+    files = {
+        "/etc/keepalived/keepalived.conf": KEEPALIVED.format(
+            name="lb1", priority=200, own=own, other=other, vip=VIP
+        ),
+        "other.conf": KEEPALIVED.format(name="lb2", priority=100, own=other, other=own, vip=VIP),
+    }
+    members.shell(
+        "alpha",
+        "mkdir -p /etc/keepalived; cd /root\n"
+        + "".join(f"cat >{name} <<'END'\n{text}END\n" for name, text in files.items())
+        + COOKBOOK.block("import keepalived"),
+    )
     text = members.shell("alpha", "cat /root/failoverd.ini").replace("<address of w1>", witness)
     for name, member in (("lb1", "alpha"), ("lb2", "beta"), ("w1", "w1")):
         text = text.replace(f"<what `failoverd keygen` prints on {name}>", members.keys[member][0])
-    for name in ("alpha", "beta", "w1"):    # of no cluster yet
+    for name in ("alpha", "beta", "w1"):  # of no cluster yet
         members.shell(name, "systemctl stop failoverd; rm -r /var/lib/failoverd/*")
         # Where the package has the adapter for notify scripts.
         members.shell(name, "ln -sfn /usr/local/share/failoverd /usr/share/failoverd")
     for name in ("alpha", "beta", "w1"):
         members.copy(text, name)
         members.shell(name, "failoverd check; systemctl start failoverd")
+
     def is_master(name):
         return members.containers[name].run("test", "-e", "/run/is-master")[0] == 0
-    members.wait_for(lambda: members.owner("VI_1") == "lb1" and is_master("alpha"),
-                     "the first host is master", PATIENCE)
+
+    members.wait_for(
+        lambda: members.owner("VI_1") == "lb1" and is_master("alpha"),
+        "the first host is master",
+        PATIENCE,
+    )
     members.must("alpha", "move", "VI_1", "lb2", "--wait")
-    members.wait_for(lambda: is_master("beta") and not is_master("alpha"),
-                     "the scripts have followed", PATIENCE)
+    members.wait_for(
+        lambda: is_master("beta") and not is_master("alpha"), "the scripts have followed", PATIENCE
+    )

@@ -30,16 +30,24 @@ def expect_no_commit(cluster):
 
 def wait_told(cluster, name, words):
     """Until `failoverd status` has them."""
+
     def told():
         return " ".join(cluster.command(name, "status")[1].split())
-    cluster.wait_for(lambda: cluster.pass_time(0.2) or words in told(),
-                     lambda: f"'{words}' in: {told()}", PATIENCE)
+
+    cluster.wait_for(
+        lambda: cluster.pass_time(0.2) or words in told(),
+        lambda: f"'{words}' in: {told()}",
+        PATIENCE,
+    )
     print(cluster.command(name, "status")[1])
 
 
 def wait_reason(cluster, name, reason):
-    cluster.wait_for(lambda: cluster.status(name).copy(ROLE, name)["reason"] == reason,
-                     lambda: f"{reason}: {cluster.status(name).copy(ROLE, name)}", PATIENCE)
+    cluster.wait_for(
+        lambda: cluster.status(name).copy(ROLE, name)["reason"] == reason,
+        lambda: f"{reason}: {cluster.status(name).copy(ROLE, name)}",
+        PATIENCE,
+    )
 
 
 def data_of(cluster, name):
@@ -55,10 +63,13 @@ def rows_kept(cluster, name, statement):
     """What a server finds in the newest data that was put aside. The first is from the seed."""
     assert len(kept(cluster, name)) == 1 + (name != "alpha")
     data = f"{cluster.data}/../{kept(cluster, name)[-1].name}"
-    return cluster.shell(name, f"""
+    return cluster.shell(
+        name,
+        f"""
         rm -f {data}/standby.signal; touch {data}/postgresql.conf
         cd /usr/lib/postgresql/{cluster.layers.version}/bin
-        echo "{statement}" | runuser -u postgres -- ./postgres --single -D {data} postgres""")
+        echo "{statement}" | runuser -u postgres -- ./postgres --single -D {data} postgres""",
+    )
 
 
 def back_up(cluster, name):
@@ -80,16 +91,32 @@ def test_writes_go_on_beside_a_full_disk_and_its_copy_returns(database, full, ot
     """Fault 75: of the primary, and of the replica."""
     cluster = database()
     disk = cluster.members[full].directory / "disk"
-    cluster.inside(full, ["sh", "-ec", f"cd {disk}; mount -t tmpfs -o size=300m disk {disk}; "
-                                       f"cp -a --no-preserve=context . {disk}"])
+    cluster.inside(
+        full,
+        [
+            "sh",
+            "-ec",
+            f"cd {disk}; mount -t tmpfs -o size=300m disk {disk}; "
+            f"cp -a --no-preserve=context . {disk}",
+        ],
+    )
     cluster.boot().seed()
     cluster.shell(full, f"! cat /dev/zero >/{HOME}/filler 2>/dev/null")
     # More WAL than the segments that exist can take.
-    cluster.ledger.client.start("load", [
-        "psql", "-h", ADDRESS, "-U", "postgres",
-        *["-c", "SELECT pg_logical_emit_message(true, 'a', 'b'), pg_switch_wal()"] * 4])
-    cluster.wait_for(lambda: not cluster.status(other).is_in_sync(ROLE, full), "it is left out",
-                     PATIENCE)
+    cluster.ledger.client.start(
+        "load",
+        [
+            "psql",
+            "-h",
+            ADDRESS,
+            "-U",
+            "postgres",
+            *["-c", "SELECT pg_logical_emit_message(true, 'a', 'b'), pg_switch_wal()"] * 4,
+        ],
+    )
+    cluster.wait_for(
+        lambda: not cluster.status(other).is_in_sync(ROLE, full), "it is left out", PATIENCE
+    )
     cluster.ledger.wait_commit(server=other)
     wait_told(cluster, other, "No space left on device")
     cluster.shell(full, f"rm /{HOME}/filler")
@@ -103,7 +130,7 @@ def test_a_copy_that_returns_with_less_is_not_promoted(database, damaged, other,
     cluster = database().boot().seed()
     if damage is restore:
         back_up(cluster, damaged)
-    for name in ("w1", *cluster.nodes):     # the witness first, so that the set stays as it is
+    for name in ("w1", *cluster.nodes):  # the witness first, so that the set stays as it is
         cluster.power_off(name)
     damage(cluster, damaged)
     cluster.power_on("w1")
@@ -146,18 +173,24 @@ def test_a_stale_copy_waits_and_the_one_that_is_overruled_is_kept(database):
     assert alone in cluster.ledger.lost(ADDRESS)
     cluster.power_on("alpha")
     assert cluster.wait_in_sync() == "beta"
-    assert 'count = "1"' in rows_kept(cluster, "alpha", "SELECT count(*) FROM entries WHERE "
-                                      f"(writer, number) = ({alone.writer}, {alone.number})")
+    assert 'count = "1"' in rows_kept(
+        cluster,
+        "alpha",
+        f"SELECT count(*) FROM entries WHERE (writer, number) = ({alone.writer}, {alone.number})",
+    )
 
 
 def test_a_replica_that_is_promoted_by_hand_is_replaced_and_its_writes_are_kept(database):
     """Fault 77: the daemon is held still, so that the write comes first."""
     cluster = database().boot().seed()
-    cluster.shell("beta", """
+    cluster.shell(
+        "beta",
+        """
         kill -STOP $(pgrep -x failoverd)
         runuser -u postgres -- psql -c 'SET synchronous_commit = local' -c 'SELECT pg_promote()' \
             -c "CREATE TABLE notes AS SELECT 'by hand'"
-        kill -CONT $(pgrep -x failoverd)""")
+        kill -CONT $(pgrep -x failoverd)""",
+    )
     cluster.wait_for(lambda: len(kept(cluster, "beta")) == 2, "its data is put aside", PATIENCE)
     expect_whole(cluster)
     assert {commit.server for commit in cluster.ledger.commits()} == {"alpha"}
@@ -169,17 +202,21 @@ def test_a_node_with_another_major_version_is_named_and_left_alone(database):
     """Fault 77: its own database continues to run."""
     cluster = database()
     cluster.binds.append(NEWER.resolve())
-    cluster.boot().shell("beta", f"""
+    cluster.boot().shell(
+        "beta",
+        f"""
         pg_dropcluster --stop {cluster.layers.version} main
         ln -s {NEWER.resolve()} /usr/lib/postgresql/18
-        pg_createcluster 18 main --start""")
+        pg_createcluster 18 main --start""",
+    )
     cluster.must("alpha", "seed", ROLE, "alpha")
     cluster.wait_up(ROLE, "alpha", PATIENCE)
     cluster.ledger.start(ADDRESS, [])
     wait_told(cluster, "alpha", "install the same major version")
     assert cluster.command("alpha", "move", ROLE, "beta")[0] != 0
-    assert cluster.shell("beta", "runuser -u postgres -- psql -Atc 'SHOW server_version'") \
-        .startswith("18")
+    assert cluster.shell(
+        "beta", "runuser -u postgres -- psql -Atc 'SHOW server_version'"
+    ).startswith("18")
     cluster.ledger.wait_commit(server="alpha")
 
 
@@ -187,8 +224,14 @@ def test_a_node_with_another_major_version_is_named_and_left_alone(database):
 def test_writes_wait_below_min_copies(database, lost, other):
     cluster = database(min_copies=2).boot().seed()
     cluster.power_off(lost)
-    cluster.wait_for(lambda: cluster.status(other).role(ROLE)["replication"]["writes_wait"]
-                     and cluster.owner(ROLE, other) == other, "writes wait", PATIENCE)
+    cluster.wait_for(
+        lambda: (
+            cluster.status(other).role(ROLE)["replication"]["writes_wait"]
+            and cluster.owner(ROLE, other) == other
+        ),
+        "writes wait",
+        PATIENCE,
+    )
     expect_no_commit(cluster)
     cluster.power_on(lost)
     expect_whole(cluster)
@@ -201,8 +244,9 @@ def test_of_three_nodes_the_third_takes_the_place_of_a_copy_that_is_lost(databas
     def in_sync(*names):
         status = cluster.status("alpha")
         return [name for name in names if status.is_in_sync(ROLE, name)]
-    second, = cluster.wait_for(lambda: in_sync("beta", "gamma"), "a second copy", PATIENCE)
-    third, = {"beta", "gamma"} - {second}
+
+    (second,) = cluster.wait_for(lambda: in_sync("beta", "gamma"), "a second copy", PATIENCE)
+    (third,) = {"beta", "gamma"} - {second}
     cluster.ledger.start(ADDRESS, map(cluster.address, cluster.nodes))
     cluster.power_off(second)
     cluster.wait_for(lambda: in_sync(third), f"{third} is in sync", PATIENCE)
@@ -211,8 +255,11 @@ def test_of_three_nodes_the_third_takes_the_place_of_a_copy_that_is_lost(databas
     cluster.power_off("alpha")
     cluster.ledger.wait_commit(server=third)
     cluster.power_on("alpha")
-    cluster.wait_for(lambda: cluster.status(third).copy(ROLE, "alpha")["state"]
-                     in ("following", "in-sync"), "alpha follows", PATIENCE)
+    cluster.wait_for(
+        lambda: cluster.status(third).copy(ROLE, "alpha")["state"] in ("following", "in-sync"),
+        "alpha follows",
+        PATIENCE,
+    )
     cluster.wait_for(lambda: cluster.status("alpha").may_vote, "alpha votes")
     cluster.must(third, "move", ROLE, "alpha", "--wait")
     cluster.ledger.wait_commit(server="alpha")

@@ -12,9 +12,11 @@ from nodes import PATIENCE, UNIT, UnitCluster, make_base
 
 FILE = "/etc/failoverd/failoverd.ini"
 NOTE = "/bin/sh -c 'echo {} %N >>/srv/events'"
-SERVICE = (f"[Service]\nExecStart=/bin/sleep infinity\nExecStartPre={NOTE.format('start')}\n"
-           f"ExecStop={NOTE.format('stopping')}\nExecStop=/bin/sleep 0.3\n"
-           f"ExecStopPost={NOTE.format('stopped')}\n")
+SERVICE = (
+    f"[Service]\nExecStart=/bin/sleep infinity\nExecStartPre={NOTE.format('start')}\n"
+    f"ExecStop={NOTE.format('stopping')}\nExecStop=/bin/sleep 0.3\n"
+    f"ExecStopPost={NOTE.format('stopped')}\n"
+)
 UNITS = {
     **{f"{name}.service": SERVICE for name in ("front", "db", "app", "helper", "late@")},
     # Common in units that administrators write.
@@ -22,7 +24,7 @@ UNITS = {
     "storage.service": SERVICE,
     # A stop that is killed does not get as far as "saved".
     "slow@.service": SERVICE + "ExecStop=/bin/sh -c 'sleep 1 && kill -0 $MAINPID'\n"
-                               f"ExecStop={NOTE.format('saved')}\n",
+    f"ExecStop={NOTE.format('saved')}\n",
     "resource-agents-deps.target": "[Unit]\nRequires=storage.service\nAfter=storage.service\n",
     "db.socket": "[Socket]\nListenStream=/run/db\n",
     "front.socket": "[Socket]\nListenStream=/run/front\n",
@@ -52,7 +54,8 @@ class Machines(UnitCluster):
         script = "rm -rf /run/systemd/system/*.d\n" + "".join(
             f"mkdir -p /run/systemd/system/{unit}.d\n"
             f"printf '[Unit]\\n{text}\\n' >/run/systemd/system/{unit}.d/edit.conf\n"
-            for unit, text in lines.items())
+            for unit, text in lines.items()
+        )
         self.containers[name].must("sh", "-ec", script + "systemctl daemon-reload")
 
     def configure(self, text):
@@ -77,9 +80,16 @@ class Machines(UnitCluster):
 @pytest.fixture(scope="module")
 def machines(product):
     with open_lab() as lab:
-        cluster = Machines(lab, make_base(), product, timing="lan", roles=[
-            Role("front", resources=services("front")),
-            Role("db", resources=services("db", "cache", "app"))])
+        cluster = Machines(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            roles=[
+                Role("front", resources=services("front")),
+                Role("db", resources=services("db", "cache", "app")),
+            ],
+        )
         cluster.equip()
         yield cluster.boot()
 
@@ -102,30 +112,57 @@ def rows(out):
     return [line for line in out.splitlines() if " dependency: " in line]
 
 
-@pytest.mark.parametrize("lines, row", [
-    *(({"front.service": f"{word}=db.service"},
-       f"MISSING  front dependency: front.service pulls in db.service ({word}) of role db")
-      for word in ("Requires", "Wants", "BindsTo", "Upholds", "OnFailure")),
-    ({"front.service": "Wants=database.service"},
-     "MISSING  front dependency: front.service pulls in db.service (Wants)"),
-    ({"front.service": "Wants=helper.service", "helper.service": "Requires=db.service"},
-     "MISSING  front dependency: front.service pulls in db.service (Requires of helper.service)"),
-    ({"front.service": "Wants=db.timer"},
-     "MISSING  front dependency: front.service pulls in db.service (Triggers of db.timer)"),
-    ({"front.service": "Requires=front.socket"},
-     "MISSING  front dependency: front.service pulls in front.socket (Requires), which stays"),
-    ({"front.service": "Requires=front.socket", "front.socket": "PartOf=front.service"},
-     "ok       front dependency: front.service pulls in front.socket (Requires), which stops"),
-    *(({"front.service": f"{word}=db.service"},
-       f"warning  front dependency: front.service is tied to db.service ({word}) of role db")
-      for word in ("PartOf", "Requisite", "Conflicts")),
-    ({"front.service": "Wants=helper.service storage.service network-online.target"},
-     "warning  front dependency: front.service pulls in helper.service (Wants), which is in no"),
-    ({"app.service": "Requires=db.service"},
-     "ok       app dependency: app.service pulls in db.service (Requires) of role db"),
-    ({"db.service": "Wants=app.service"},
-     "warning  db dependency: db.service pulls in app.service (Wants) of role db, out of order"),
-])
+@pytest.mark.parametrize(
+    "lines, row",
+    [
+        *(
+            (
+                {"front.service": f"{word}=db.service"},
+                f"MISSING  front dependency: front.service pulls in db.service ({word}) of role db",
+            )
+            for word in ("Requires", "Wants", "BindsTo", "Upholds", "OnFailure")
+        ),
+        (
+            {"front.service": "Wants=database.service"},
+            "MISSING  front dependency: front.service pulls in db.service (Wants)",
+        ),
+        (
+            {"front.service": "Wants=helper.service", "helper.service": "Requires=db.service"},
+            "MISSING  front dependency: front.service pulls in db.service (Requires of helper.service)",
+        ),
+        (
+            {"front.service": "Wants=db.timer"},
+            "MISSING  front dependency: front.service pulls in db.service (Triggers of db.timer)",
+        ),
+        (
+            {"front.service": "Requires=front.socket"},
+            "MISSING  front dependency: front.service pulls in front.socket (Requires), which stays",
+        ),
+        (
+            {"front.service": "Requires=front.socket", "front.socket": "PartOf=front.service"},
+            "ok       front dependency: front.service pulls in front.socket (Requires), which stops",
+        ),
+        *(
+            (
+                {"front.service": f"{word}=db.service"},
+                f"warning  front dependency: front.service is tied to db.service ({word}) of role db",
+            )
+            for word in ("PartOf", "Requisite", "Conflicts")
+        ),
+        (
+            {"front.service": "Wants=helper.service storage.service network-online.target"},
+            "warning  front dependency: front.service pulls in helper.service (Wants), which is in no",
+        ),
+        (
+            {"app.service": "Requires=db.service"},
+            "ok       app dependency: app.service pulls in db.service (Requires) of role db",
+        ),
+        (
+            {"db.service": "Wants=app.service"},
+            "warning  db dependency: db.service pulls in app.service (Wants) of role db, out of order",
+        ),
+    ],
+)
 def test_check_names_what_a_unit_pulls_in(edited, lines, row):
     edited.edit("beta", lines)
     code, out = edited.check("beta", edited.configuration)
@@ -142,29 +179,51 @@ def test_check_accepts_a_dependency_on_the_role_that_a_role_is_with(edited):
 
 def test_check_refuses_a_unit_that_mounts_the_file_system_of_another_role(edited):
     edited.edit("beta", {"front.service": "RequiresMountsFor=/srv/my-data/files"})
-    _, out = edited.check("beta", edited.configuration + Role("data", resources={"data": {
-        "type": "script", "start": "/bin/mount /srv/my-data/",
-        "stop": "/bin/umount /srv/my-data"}}).text(edited.nodes))
-    assert ("MISSING  front dependency: front.service pulls in srv-my\\x2ddata.mount (Requires) "
-            "of role data") in out
+    _, out = edited.check(
+        "beta",
+        edited.configuration
+        + Role(
+            "data",
+            resources={
+                "data": {
+                    "type": "script",
+                    "start": "/bin/mount /srv/my-data/",
+                    "stop": "/bin/umount /srv/my-data",
+                }
+            },
+        ).text(edited.nodes),
+    )
+    assert (
+        "MISSING  front dependency: front.service pulls in srv-my\\x2ddata.mount (Requires) "
+        "of role data"
+    ) in out
 
 
-@pytest.mark.parametrize("keys, text", [
-    ({"type": "service", "unit": "db.service"}, "have the same unit db.service"),
-    ({"type": "service", "unit": "database"}, "database.service is an alias of db.service"),
-    ({"type": "script", "start": "/bin/systemctl start database", "stop": "/bin/true"},
-     "resource db of role db starts db.service, too")])
+@pytest.mark.parametrize(
+    "keys, text",
+    [
+        ({"type": "service", "unit": "db.service"}, "have the same unit db.service"),
+        ({"type": "service", "unit": "database"}, "database.service is an alias of db.service"),
+        (
+            {"type": "script", "start": "/bin/systemctl start database", "stop": "/bin/true"},
+            "resource db of role db starts db.service, too",
+        ),
+    ],
+)
 def test_check_refuses_one_unit_under_two_names(cluster, keys, text):
-    code, out = cluster.check("beta", cluster.configuration
-                              + Role("again", resources={"again": keys}).text(cluster.nodes))
+    code, out = cluster.check(
+        "beta", cluster.configuration + Role("again", resources={"again": keys}).text(cluster.nodes)
+    )
     assert code != 0 and text in out
 
 
 def test_check_warns_of_a_unit_that_cannot_be_stopped_in_order(edited):
     assert "out of order" not in edited.check("beta", edited.configuration)[1]
     edited.edit("beta", {"front.service": "After=failoverd.service"})
-    assert ("warning  front unit: a shutdown of the host would stop front.service out of order"
-            in edited.check("beta", edited.configuration)[1])
+    assert (
+        "warning  front unit: a shutdown of the host would stop front.service out of order"
+        in edited.check("beta", edited.configuration)[1]
+    )
 
 
 @pytest.mark.ci
@@ -187,6 +246,7 @@ def test_a_unit_that_was_edited_does_not_start_the_database_of_another_role(edit
 def test_a_standby_is_not_ready_for_a_unit_that_pulls_in_another_role(edited):
     def is_ready():
         return edited.status("alpha").is_ready("front", "beta")
+
     edited.wait_for(is_ready, "beta is ready", PATIENCE)
     edited.edit("beta", {"front.service": "Wants=db.service"})
     edited.wait_for(lambda: not is_ready(), "beta is not ready", PATIENCE)
@@ -199,8 +259,10 @@ def test_a_standby_is_not_ready_for_a_unit_that_pulls_in_another_role(edited):
 def test_a_resource_with_an_alias_leaves_the_unit_of_another_role_alone(cluster):
     before = cluster.events("alpha")
     try:
-        cluster.configure(cluster.configuration + Role("again", nodes=["alpha"],
-                          resources=services("database")).text(cluster.nodes))
+        cluster.configure(
+            cluster.configuration
+            + Role("again", nodes=["alpha"], resources=services("database")).text(cluster.nodes)
+        )
         cluster.wait_for(lambda: "again: released" in cluster.log("alpha"), "it fails", PATIENCE)
         assert "database.service is an alias of db.service" in cluster.log("alpha")
         assert cluster.events("alpha") == before
@@ -210,35 +272,48 @@ def test_a_resource_with_an_alias_leaves_the_unit_of_another_role_alone(cluster)
 
 def slow_role(cluster, **units):
     """The configuration with one more role, of {resource: instance of slow@.service}."""
-    return cluster.configuration + Role("slow", nodes=["alpha"], resources={
-        name: {"type": "service", "unit": f"slow@{unit}"} for name, unit in units.items()
-    }).text(cluster.nodes)
+    return cluster.configuration + Role(
+        "slow",
+        nodes=["alpha"],
+        resources={
+            name: {"type": "service", "unit": f"slow@{unit}"} for name, unit in units.items()
+        },
+    ).text(cluster.nodes)
 
 
 @pytest.mark.ci
-@pytest.mark.parametrize("edit", [{"client": "app"}, {"renamed": "db", "client": "app"}],
-                         ids=["removed", "renamed"])
+@pytest.mark.parametrize(
+    "edit", [{"client": "app"}, {"renamed": "db", "client": "app"}], ids=["removed", "renamed"]
+)
 def test_a_unit_that_an_edit_drops_is_stopped_in_order_and_not_killed(cluster, edit):
     def events_until(last):
         cluster.wait_for(lambda: last in cluster.events("alpha")[before:], last, PATIENCE)
         return cluster.events("alpha")[before:]
+
     try:
         cluster.configure(slow_role(cluster, store="db", client="app"))
         cluster.wait_up("slow", "alpha", timeout=PATIENCE)
         before = len(cluster.events("alpha"))
         epoch = cluster.status("alpha").epoch("slow")
         cluster.configure(slow_role(cluster, **edit))
-        stops = [f"{event} slow@{unit}" for unit in ("app", "db")
-                 for event in ("stopping", "saved", "stopped")]
-        assert events_until("stopped slow@db")[:len(stops)] == stops
-        assert events_until("start slow@app") == stops + [f"start slow@{unit}"
-                                                          for unit in edit.values()]
+        stops = [
+            f"{event} slow@{unit}"
+            for unit in ("app", "db")
+            for event in ("stopping", "saved", "stopped")
+        ]
+        assert events_until("stopped slow@db")[: len(stops)] == stops
+        assert events_until("start slow@app") == stops + [
+            f"start slow@{unit}" for unit in edit.values()
+        ]
         assert cluster.status("alpha").epoch("slow") == epoch
     finally:
         cluster.configure(cluster.configuration)
         running = ("list-units", "--no-legend", "--state=activating,active,deactivating", "slow@*")
-        cluster.wait_for(lambda: not cluster.systemctl("alpha", *running),
-                         "the units of the removed role have stopped", PATIENCE)
+        cluster.wait_for(
+            lambda: not cluster.systemctl("alpha", *running),
+            "the units of the removed role have stopped",
+            PATIENCE,
+        )
 
 
 def in_order(*units):
@@ -248,17 +323,27 @@ def in_order(*units):
 def stops_of(cluster, action, *units):
     """Of these units on alpha, during the action."""
     targets = [f"failoverd-order@{unit}.service.target" for unit in units if unit != "storage"]
-    cluster.wait_for(lambda: all(cluster.is_active("alpha", target) for target in targets),
-                     "the units are ordered")
+    cluster.wait_for(
+        lambda: all(cluster.is_active("alpha", target) for target in targets),
+        "the units are ordered",
+    )
     before = len(cluster.events("alpha"))
     action()
-    return [event for event in cluster.events("alpha")[before:]
-            if event.split()[1] in units and not event.startswith("start")]
+    return [
+        event
+        for event in cluster.events("alpha")[before:]
+        if event.split()[1] in units and not event.startswith("start")
+    ]
 
 
 def test_systemctl_stop_stops_the_units_in_the_order_of_their_role(cluster):
-    assert stops_of(cluster, lambda: cluster.systemctl("alpha", "restart", UNIT, timeout=25),
-                    "app", "cache", "db") == in_order("app", "cache", "db")
+    assert stops_of(
+        cluster,
+        lambda: cluster.systemctl("alpha", "restart", UNIT, timeout=25),
+        "app",
+        "cache",
+        "db",
+    ) == in_order("app", "cache", "db")
 
 
 @pytest.mark.ci
@@ -275,14 +360,22 @@ def test_a_shutdown_stops_the_units_in_the_order_of_their_role(cluster):
 def test_a_shutdown_keeps_the_order_of_units_that_a_reload_added_without_root(cluster):
     """By `failoverd reload`, of which systemd is not the cause."""
     units = ("late@one", "late@two", "late@three")
-    text = cluster.configuration + Role("late", nodes=["alpha"], resources={
-        unit.replace("@", "-"): {"type": "service", "unit": unit, "user": "olga"}
-        for unit in units}).text(cluster.nodes)
+    text = cluster.configuration + Role(
+        "late",
+        nodes=["alpha"],
+        resources={
+            unit.replace("@", "-"): {"type": "service", "unit": unit, "user": "olga"}
+            for unit in units
+        },
+    ).text(cluster.nodes)
     try:
         for name in cluster.members:
             cluster.containers[name].must("tee", FILE, text=text)
-        cluster.containers["alpha"].must("tee", "/etc/polkit-1/rules.d/50-failoverd.rules",
-                                         text=cluster.must("alpha", "config", "polkit"))
+        cluster.containers["alpha"].must(
+            "tee",
+            "/etc/polkit-1/rules.d/50-failoverd.rules",
+            text=cluster.must("alpha", "config", "polkit"),
+        )
         for name in cluster.members:
             cluster.must(name, "reload")
         cluster.bring("late", "alpha")

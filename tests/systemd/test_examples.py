@@ -62,8 +62,9 @@ def add_beacons(cluster):
         for unit in UNITS.values():
             write_unit(cluster, name, f"{unit}.service.d/beacon.conf", BEACON_BESIDE.format(unit))
         for unit in MADE_UP:
-            write_unit(cluster, name, f"{unit}.service",
-                       f"[Service]\nExecStart={BEACON.format(unit)}\n")
+            write_unit(
+                cluster, name, f"{unit}.service", f"[Service]\nExecStart={BEACON.format(unit)}\n"
+            )
 
 
 @pytest.fixture(scope="module")
@@ -73,25 +74,33 @@ def disk(tmp_path_factory):
     with open(image, "wb") as file:
         file.truncate(64 << 20)
     subprocess.run(["mke2fs", "-q", "-t", "ext4", "-L", "files", image], check=True)
-    device = subprocess.run(["losetup", "--find", "--show", image], check=True,
-                            capture_output=True, text=True).stdout.strip()
+    device = subprocess.run(
+        ["losetup", "--find", "--show", image], check=True, capture_output=True, text=True
+    ).stdout.strip()
     yield device
     subprocess.run(["losetup", "--detach", device], check=True)
 
 
 def connect_disk(cluster, name, device):
-    number = subprocess.run(["stat", "-c", "%Hr %Lr", device], check=True, capture_output=True,
-                            text=True).stdout
-    cluster.shell(name, f"""
+    number = subprocess.run(
+        ["stat", "-c", "%Hr %Lr", device], check=True, capture_output=True, text=True
+    ).stdout
+    cluster.shell(
+        name,
+        f"""
 mkdir -p /dev/disk/by-label
-mknod /dev/disk/by-label/files b {number}""")
+mknod /dev/disk/by-label/files b {number}""",
+    )
 
 
 def seed(cluster):
     """With what the services had before the roles were added."""
     cluster.shell("alpha", "echo picture >/srv/uploads/old; chown www-data: /srv/uploads/old")
-    cluster.wait_for(lambda: all(cluster.status(name).may_vote for name in cluster.members),
-                     "all members vote", PATIENCE)
+    cluster.wait_for(
+        lambda: all(cluster.status(name).may_vote for name in cluster.members),
+        "all members vote",
+        PATIENCE,
+    )
     cluster.shell("alpha", EXAMPLES.block("seed cache") + EXAMPLES.block("seed uploads"))
 
 
@@ -102,13 +111,25 @@ def shared_examples(equipped, disk):
         start_name_server(cluster)
         for name in cluster.nodes:
             connect_disk(cluster, name, disk)
-        cluster.wait_for(lambda: cluster.containers["beta"].run(
-            "redis-cli", "set", "greeting", "hello")[1] == "OK\n", "Redis runs", PATIENCE)
-        cluster.everywhere("".join(EXAMPLES.block(word) for word in (
-            "disable --now nginx", "requirepass", "directory.conf", "ganesha.conf"))
-            + COOKBOOK.block("monitor-uri"))
-        cluster.add("".join(EXAMPLES.block(f"[role {role}]") for role in (*ROLES, "orders"))
-                    + CONFIGURATION.block("[role ssis]") + COOKBOOK.block("[role proxy]"))
+        cluster.wait_for(
+            lambda: (
+                cluster.containers["beta"].run("redis-cli", "set", "greeting", "hello")[1] == "OK\n"
+            ),
+            "Redis runs",
+            PATIENCE,
+        )
+        cluster.everywhere(
+            "".join(
+                EXAMPLES.block(word)
+                for word in ("disable --now nginx", "requirepass", "directory.conf", "ganesha.conf")
+            )
+            + COOKBOOK.block("monitor-uri")
+        )
+        cluster.add(
+            "".join(EXAMPLES.block(f"[role {role}]") for role in (*ROLES, "orders"))
+            + CONFIGURATION.block("[role ssis]")
+            + COOKBOOK.block("[role proxy]")
+        )
         seed(cluster)
         yield cluster
 
@@ -116,11 +137,21 @@ def shared_examples(equipped, disk):
 def is_well(cluster):
     """Each unit runs where its role is, and nowhere else. All copies are in sync."""
     status = cluster.status("w1")
-    return status and all(status.is_in_sync(role, name) for role in ROLES if role not in UNITS
-                          for name in cluster.nodes) and all(
-        cluster.owner(role) is not None
-        and [name for name in cluster.nodes if cluster.is_beating(name, unit)]
-        == [cluster.owner(role)] for role, unit in UNITS.items())
+    return (
+        status
+        and all(
+            status.is_in_sync(role, name)
+            for role in ROLES
+            if role not in UNITS
+            for name in cluster.nodes
+        )
+        and all(
+            cluster.owner(role) is not None
+            and [name for name in cluster.nodes if cluster.is_beating(name, unit)]
+            == [cluster.owner(role)]
+            for role, unit in UNITS.items()
+        )
+    )
 
 
 @pytest.fixture
@@ -134,8 +165,9 @@ def examples(shared_examples):
     since = boottime()
     yield cluster
     cluster.wait_for(lambda: is_well(cluster), "all is well", PATIENCE)
-    assert {unit: cluster.meetings(unit, since) for unit in UNITS.values()} \
-        == {unit: [] for unit in UNITS.values()}
+    assert {unit: cluster.meetings(unit, since) for unit in UNITS.values()} == {
+        unit: [] for unit in UNITS.values()
+    }
 
 
 def answers(cluster):
@@ -144,9 +176,12 @@ def answers(cluster):
         "web": "curl -sf http://10.0.0.102/ | grep -o 'Welcome to nginx' | head -n 1",
         "name": "dig +short @10.0.0.53 www.example.org",
         "cache": "redis-cli -h 10.0.0.103 --no-auth-warning -a secret get greeting",
-        "files": "nfs-ls 'nfs://10.0.0.104/files?version=4' | grep -o 'lost+found'"}
-    return {name: cluster.containers["w1"].run("sh", "-c", question)[1].strip()
-            for name, question in questions.items()}
+        "files": "nfs-ls 'nfs://10.0.0.104/files?version=4' | grep -o 'lost+found'",
+    }
+    return {
+        name: cluster.containers["w1"].run("sh", "-c", question)[1].strip()
+        for name, question in questions.items()
+    }
 
 
 ANSWERS = {"web": "Welcome to nginx", "name": "10.0.0.102", "cache": "hello", "files": "lost+found"}
@@ -166,12 +201,16 @@ def test_services_answer_where_they_are_moved(examples):
 
 def test_the_last_write_before_a_move_is_there_after_it(examples):
     cache = "redis-cli -h 10.0.0.103 --no-auth-warning -a secret"
-    examples.shell("alpha", f"""{cache} set last write
+    examples.shell(
+        "alpha",
+        f"""{cache} set last write
         failoverd move cache beta --wait
         runuser -u www-data -- sh -c 'umask 27; echo text >/srv/uploads/new'
-        failoverd move uploads beta --wait""")
-    assert examples.shell("beta", f"{cache} get last; cd /srv/uploads; cat *; stat -c '%U %a' new"
-                          ).split() == ["write", "text", "picture", "www-data", "640"]
+        failoverd move uploads beta --wait""",
+    )
+    assert examples.shell(
+        "beta", f"{cache} get last; cd /srv/uploads; cat *; stat -c '%U %a' new"
+    ).split() == ["write", "text", "picture", "www-data", "640"]
 
 
 def test_services_of_a_host_without_power_answer_elsewhere(examples):
@@ -209,6 +248,7 @@ def test_services_outlive_the_daemon(examples, which):
 def test_a_shared_service_runs_once_where_any_of_its_roles_is(examples):
     def hosts():
         return [name for name in examples.nodes if examples.is_beating(name, "broker")]
+
     for orders, expected in (("alpha", ["alpha", "beta"]), ("beta", ["beta"])):
         for role, node in (("orders", orders), ("invoices", "beta")):
             if examples.owner(role) != node:
@@ -220,8 +260,10 @@ def test_a_shared_service_keeps_running_when_its_other_role_is_taken_over(exampl
     """Fault 1: both roles end up on one node, whose service notices nothing."""
     for role, node in (("orders", "alpha"), ("invoices", "beta")):
         examples.bring(role, node)
-    examples.wait_for(lambda: all(examples.is_beating(name, "broker") for name in examples.nodes),
-                      "the broker runs on both nodes")
+    examples.wait_for(
+        lambda: all(examples.is_beating(name, "broker") for name in examples.nodes),
+        "the broker runs on both nodes",
+    )
     _, before = examples.beats("beta", "broker")[-1]
     since = examples.power_off("alpha")
     try:
@@ -252,8 +294,11 @@ def test_an_address_goes_where_the_proxy_answers(examples):
     owner = examples.wait_up("proxy", timeout=PATIENCE)
     examples.shell(owner, "systemctl stop haproxy")
     examples.wait_up("proxy", after=owner, timeout=PATIENCE)
-    examples.wait_for(lambda: examples.status("w1").is_ready("proxy", owner),
-                      "the proxy is started again", PATIENCE)
+    examples.wait_for(
+        lambda: examples.status("w1").is_ready("proxy", owner),
+        "the proxy is started again",
+        PATIENCE,
+    )
 
 
 def test_the_address_of_a_web_farm_goes_where_nginx_answers(equipped):
@@ -264,8 +309,14 @@ def test_the_address_of_a_web_farm_goes_where_nginx_answers(equipped):
         return cluster.status("w1").is_ready("farm", name)
 
     def wait_page():
-        cluster.wait_for(lambda: "Welcome to nginx" in cluster.containers["w1"].run(
-            "curl", "-sf", "-m", "1", "http://10.0.0.108/")[1], "the page is served", PATIENCE)
+        cluster.wait_for(
+            lambda: (
+                "Welcome to nginx"
+                in cluster.containers["w1"].run("curl", "-sf", "-m", "1", "http://10.0.0.108/")[1]
+            ),
+            "the page is served",
+            PATIENCE,
+        )
 
     with equipped() as cluster:
         cluster.add(EXAMPLES.block("[role farm]"))
@@ -277,8 +328,9 @@ def test_the_address_of_a_web_farm_goes_where_nginx_answers(equipped):
             wait_page()
         assert [server(name) for name in cluster.nodes] == servers and "0" not in servers
 
-        cluster.shell("alpha", "echo mistake >/etc/nginx/conf.d/new.conf\n"
-                               "systemctl kill -s KILL nginx")
+        cluster.shell(
+            "alpha", "echo mistake >/etc/nginx/conf.d/new.conf\nsystemctl kill -s KILL nginx"
+        )
         cluster.wait_up("farm", "beta", timeout=PATIENCE)
         wait_page()
         assert not is_ready("alpha") and server("beta") == servers[1]

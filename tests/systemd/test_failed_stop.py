@@ -30,10 +30,10 @@ esac
 STOP = "ExecStop=/usr/local/bin/work stop %N\nTimeoutStopSec=8\n"
 UNITS = {
     "guest": "Type=oneshot\nRemainAfterExit=yes\nEnvironmentFile=/etc/guest.conf\n"
-             "ExecStart=/usr/local/bin/work start %N\n" + STOP,
+    "ExecStart=/usr/local/bin/work start %N\n" + STOP,
     # Its main process only waits for the work, like `docker run`.
     "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n"
-              "ExecReload=/usr/local/bin/work reload %N\n" + STOP,
+    "ExecReload=/usr/local/bin/work reload %N\n" + STOP,
 }
 
 
@@ -54,20 +54,27 @@ class Guests(Beacons, UnitCluster):
         return self.containers[name].must("sh", "-c", line, timeout=PATIENCE)
 
     def where(self, unit):
-        return [name for name in self.nodes if self.containers[name].run(
-            "systemctl", "-q", "is-active", f"{unit}-work")[0] == 0]
+        return [
+            name
+            for name in self.nodes
+            if self.containers[name].run("systemctl", "-q", "is-active", f"{unit}-work")[0] == 0
+        ]
 
     def is_well(self):
         return all(self.command(member, "status")[0] == 0 for member in self.members) and all(
-            self.where(unit) == [self.owner(unit)] for unit in UNITS)
+            self.where(unit) == [self.owner(unit)] for unit in UNITS
+        )
 
     def wait_well(self):
         self.wait_for(self.is_well, "all is well", PATIENCE)
 
     def reports(self, member, role):
         code, out, _ = self.command(member, "status")
-        return code == 3 and f"{role} may still run on alpha" in out and \
-            f"`failoverd clear {role} alpha`" in out
+        return (
+            code == 3
+            and f"{role} may still run on alpha" in out
+            and f"`failoverd clear {role} alpha`" in out
+        )
 
     def wait_reported(self, role, *members):
         for member in members or self.members:
@@ -76,8 +83,9 @@ class Guests(Beacons, UnitCluster):
     def wait_blocked(self, role):
         """Every member reports it, and no other node starts it."""
         self.wait_reported(role)
-        assert self.holds_for(2 * self.promise, lambda: self.where(role) == ["alpha"]), \
+        assert self.holds_for(2 * self.promise, lambda: self.where(role) == ["alpha"]), (
             f"{role} runs on {self.where(role)}"
+        )
         assert all(self.reports(member, role) for member in self.members)
 
     def stop_by_hand(self, role):
@@ -89,9 +97,21 @@ class Guests(Beacons, UnitCluster):
 @pytest.fixture(scope="module")
 def shared_guests(product):
     with open_lab() as lab:
-        cluster = Guests(lab, make_base(), product, timing="lan", roles=[
-            Role(unit, resources={f"{unit}-unit": {"type": "service", "unit": unit,
-                                                   "restart_grace": "1s"}}) for unit in UNITS])
+        cluster = Guests(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            roles=[
+                Role(
+                    unit,
+                    resources={
+                        f"{unit}-unit": {"type": "service", "unit": unit, "restart_grace": "1s"}
+                    },
+                )
+                for unit in UNITS
+            ],
+        )
         cluster.equip()
         yield cluster.boot()
 
@@ -123,21 +143,30 @@ def lose_lease(cluster):
 @pytest.mark.ci
 def test_a_slow_stop_command_is_not_killed_when_the_lease_ends(guests):
     lose_lease(guests)
-    guests.wait_for(lambda: all(guests.where(unit) == ["beta"] for unit in UNITS),
-                    "the work has ended on alpha", 30)
+    guests.wait_for(
+        lambda: all(guests.where(unit) == ["beta"] for unit in UNITS),
+        "the work has ended on alpha",
+        30,
+    )
     guests.wait_well()
 
 
 def test_the_guard_does_not_kill_the_stop_command_of_a_worker_that_hangs(guests):
     for unit in UNITS:
         guests.must("beta", "move", unit, "beta")
-    guests.wait_for(lambda: guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split()
-                    == ["stop", "stop"], "the stop commands run")
+    guests.wait_for(
+        lambda: (
+            guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split() == ["stop", "stop"]
+        ),
+        "the stop commands run",
+    )
     guests.type("alpha", "touch /run/hangs-guest /run/hangs-client")
     earlier = len(guests.log("alpha"))
     guests.signal("alpha", signal.SIGSTOP, guests.worker("alpha"))
-    guests.wait_for(lambda: all(f"{unit}: still up here" in guests.log("alpha")[earlier:]
-                                for unit in UNITS), "lease and release are over")
+    guests.wait_for(
+        lambda: all(f"{unit}: still up here" in guests.log("alpha")[earlier:] for unit in UNITS),
+        "lease and release are over",
+    )
     assert guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split() == ["stop", "stop"]
     guests.type("alpha", "rm /run/hangs-*")
     # The move has ended with the lease, so alpha may be first if its stop ends within the promise.
@@ -187,8 +216,10 @@ def test_a_stop_command_that_systemd_kills_may_have_left_its_work(guests):
 def test_a_stop_command_that_fails_when_the_lease_ends_is_reported(guests):
     guests.type("alpha", "touch /run/stuck-guest")
     lose_lease(guests)
-    guests.wait_for(lambda: "failed" in guests.type("alpha", "systemctl show -P SubState guest"),
-                    "the stop has failed")
+    guests.wait_for(
+        lambda: "failed" in guests.type("alpha", "systemctl show -P SubState guest"),
+        "the stop has failed",
+    )
     guests.wait_reported("guest")
     assert guests.holds_for(3, lambda: guests.reports("w1", "guest"))
     guests.stop_by_hand("guest")
@@ -212,8 +243,10 @@ def test_a_stop_command_that_fails_by_hand_is_reported_although_the_unit_is_rese
 
 def test_a_restart_by_hand_makes_up_for_a_stop_command_that_failed(guests):
     guests.must("alpha", "maintenance", "guest", "--for", "1m")
-    guests.type("alpha", "touch /run/stuck-guest; systemctl stop guest; rm /run/stuck-guest; "
-                         "systemctl start guest")
+    guests.type(
+        "alpha",
+        "touch /run/stuck-guest; systemctl stop guest; rm /run/stuck-guest; systemctl start guest",
+    )
     guests.must("beta", "move", "guest", "beta")
     guests.wait_up("guest", "beta", timeout=30)
     guests.wait_well()
@@ -246,8 +279,9 @@ def test_a_unit_is_watched_again_after_a_maintenance(guests):
 def test_the_failed_stop_of_a_unit_that_an_edit_has_removed_can_be_cleared(guests):
     def deploy(old, new):
         for member in guests.members:
-            guests.type(member, f"sed -i 's/^unit = {old}$/unit = {new}/' "
-                                "/etc/failoverd/failoverd.ini")
+            guests.type(
+                member, f"sed -i 's/^unit = {old}$/unit = {new}/' /etc/failoverd/failoverd.ini"
+            )
             guests.command(member, "reload")
 
     guests.type("alpha", "touch /run/stuck-guest")
@@ -259,8 +293,16 @@ def test_the_failed_stop_of_a_unit_that_an_edit_has_removed_can_be_cleared(guest
         guests.stop_by_hand("guest")
     finally:
         deploy("guest2", "guest")
-    guests.wait_for(lambda: guests.containers[guests.owner("guest") or "alpha"].run(
-        "systemctl", "-q", "is-active", "guest")[0] == 0, "the old unit is back", PATIENCE)
+    guests.wait_for(
+        lambda: (
+            guests.containers[guests.owner("guest") or "alpha"].run(
+                "systemctl", "-q", "is-active", "guest"
+            )[0]
+            == 0
+        ),
+        "the old unit is back",
+        PATIENCE,
+    )
     guests.wait_well()
 
 

@@ -20,8 +20,15 @@ def machines(product):
         cluster = UnitCluster(lab, make_base(), product, timing="lan")
         cluster.start(*cluster.members)
         # As the package for witnesses does.
-        cluster.containers["w1"].must("install", "-D", "-m", "644", "-t", DROP_INS,
-                                      "/usr/local/share/failoverd/drop-ins/witness.conf")
+        cluster.containers["w1"].must(
+            "install",
+            "-D",
+            "-m",
+            "644",
+            "-t",
+            DROP_INS,
+            "/usr/local/share/failoverd/drop-ins/witness.conf",
+        )
         cluster.systemctl("w1", "daemon-reload")
         yield cluster
 
@@ -42,25 +49,33 @@ def address(hosts, name):
 
 def close_udp(hosts, name, *senders):
     sources = ", ".join(address(hosts, sender) for sender in senders)
-    hosts.members[name].host.plumb(["nft", "-f", "-"], f"""table ip closed {{
+    hosts.members[name].host.plumb(
+        ["nft", "-f", "-"],
+        f"""table ip closed {{
         chain input {{
             type filter hook input priority 0
             ip saddr {{ {sources} }} udp dport 7360 drop
         }}
-    }}\n""")
+    }}\n""",
+    )
 
 
 def printed(hosts, name, pattern):
     def look():
         return re.findall(pattern, hosts.containers[name].run("cat", "/root/typed")[1], re.M)
+
     hosts.wait_for(look, f"{name} prints {pattern}", PATIENCE)
     return look()
 
 
 def type_on(hosts, name, line):
-    hosts.containers[name].must("sh", "-c", f"({line} --name {name} --address "
-                                f"{address(hosts, name)}; echo ended $?) "
-                                ">/root/typed 2>&1 </dev/null &")
+    hosts.containers[name].must(
+        "sh",
+        "-c",
+        f"({line} --name {name} --address "
+        f"{address(hosts, name)}; echo ended $?) "
+        ">/root/typed 2>&1 </dev/null &",
+    )
 
 
 def begin(hosts, *others, options=""):
@@ -69,14 +84,20 @@ def begin(hosts, *others, options=""):
     lines = printed(hosts, "alpha", "^    (failoverd join .*)\n") if others else []
     for name, line in zip(others, lines):
         type_on(hosts, name, f"{line} {options}")
-    return {name: (int(printed(hosts, name, r"^ended (\d+)")[0]),
-                   hosts.containers[name].must("cat", "/root/typed"))
-            for name in ("alpha", *others)}
+    return {
+        name: (
+            int(printed(hosts, name, r"^ended (\d+)")[0]),
+            hosts.containers[name].must("cat", "/root/typed"),
+        )
+        for name in ("alpha", *others)
+    }
 
 
 def closed(hosts, sender, receiver):
-    return (f"UDP port 7360 is closed from {sender} ({address(hosts, sender)}) to {receiver} "
-            f"({address(hosts, receiver)}); open it")
+    return (
+        f"UDP port 7360 is closed from {sender} ({address(hosts, sender)}) to {receiver} "
+        f"({address(hosts, receiver)}); open it"
+    )
 
 
 def test_all_hosts_end_with_a_quorum_and_the_witness_package_joins_as_a_witness(hosts):
@@ -121,6 +142,7 @@ def test_a_single_member_is_its_own_quorum(hosts):
 
 
 def test_the_witness_package_begins_no_cluster(hosts):
-    code, _, err = hosts.command("w1", "init", "--members", "1", "--name", "w1", "--address",
-                                 address(hosts, "w1"))
+    code, _, err = hosts.command(
+        "w1", "init", "--members", "1", "--name", "w1", "--address", address(hosts, "w1")
+    )
     assert code == 1 and "installed as a witness" in err, err

@@ -14,13 +14,16 @@ SLOW = 6
 PATIENCE = 90
 UNITS = {
     "ledger.service": "[Service]\nExecStart=/bin/sleep infinity\n",
-    "slow.service": ("[Service]\nExecStart=/bin/sleep infinity\n"
-                     f"ExecStop=/bin/sh -c 'sleep {SLOW}'\n"),
+    "slow.service": (
+        f"[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/sh -c 'sleep {SLOW}'\n"
+    ),
     "srv-ledger.mount": "[Mount]\nWhat=tmpfs\nWhere=/srv/ledger\nType=tmpfs\n",
     # For what systemctl says of it, no role.
-    "late.service": ("[Service]\nType=notify\nExecStart=/bin/sleep infinity\n"
-                     "TimeoutStartSec=infinity\nExecStopPost=/bin/sleep infinity\n"
-                     "TimeoutStopSec=infinity\n"),
+    "late.service": (
+        "[Service]\nType=notify\nExecStart=/bin/sleep infinity\n"
+        "TimeoutStartSec=infinity\nExecStopPost=/bin/sleep infinity\n"
+        "TimeoutStopSec=infinity\n"
+    ),
     "fails.service": "[Service]\nType=oneshot\nExecStart=/bin/false\n",
 }
 ROLES = {"ledger": "ledger.service", "slow": "slow.service", "disk": "srv-ledger.mount"}
@@ -29,17 +32,31 @@ ROLES = {"ledger": "ledger.service", "slow": "slow.service", "disk": "srv-ledger
 def role_of(name, unit):
     words = {"start": "start", "stop": "stop", "status": "is-active"}
     commands = {key: f"/bin/systemctl {verb} {unit}" for key, verb in words.items()}
-    return Role(name, resources={f"{name}-unit": {
-        "type": "script", "user": "root", "stop_timeout": "30s", "status_interval": "1s",
-        **commands}})
+    return Role(
+        name,
+        resources={
+            f"{name}-unit": {
+                "type": "script",
+                "user": "root",
+                "stop_timeout": "30s",
+                "status_interval": "1s",
+                **commands,
+            }
+        },
+    )
 
 
 @pytest.fixture(scope="module")
 def shared_units(product):
     """A cluster of its own, whose roles are units of systemd."""
     with open_lab() as lab:
-        cluster = UnitCluster(lab, make_base(), product, timing="lan",
-                              roles=[role_of(name, unit) for name, unit in ROLES.items()])
+        cluster = UnitCluster(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            roles=[role_of(name, unit) for name, unit in ROLES.items()],
+        )
         for member in cluster.members.values():
             place = member.directory / "container/upper/etc/systemd/system"
             place.mkdir(parents=True)
@@ -60,12 +77,15 @@ def is_told(cluster, member, role):
 
 def is_well(cluster):
     """Each unit is active on the owner of its role and nowhere else; every member is content."""
+
     def is_right(role, unit, node):
         return word(cluster, node, unit) == (
-            "active" if cluster.owner(role) == node else "inactive")
-    return all(is_right(role, unit, node) for role, unit in ROLES.items()
-               for node in cluster.nodes) and all(
-        cluster.command(member, "status")[0] == 0 for member in cluster.members)
+            "active" if cluster.owner(role) == node else "inactive"
+        )
+
+    return all(
+        is_right(role, unit, node) for role, unit in ROLES.items() for node in cluster.nodes
+    ) and all(cluster.command(member, "status")[0] == 0 for member in cluster.members)
 
 
 def test_units_of_a_frozen_owner_are_stopped_when_it_thaws(shared_units):
@@ -101,6 +121,7 @@ def test_what_systemctl_says_of_a_unit_is_understood(shared_units):
 
     def wait(unit, expected):
         shared_units.wait_for(lambda: says(unit) == expected, lambda: f"{unit}: {says(unit)}")
+
     wait("ledger.service", (3, "inactive"))
     shell.must("systemctl", "start", "--no-block", "late.service")
     wait("late.service", (3, "activating"))
@@ -112,7 +133,8 @@ def test_what_systemctl_says_of_a_unit_is_understood(shared_units):
     shell.must("systemctl", "reset-failed")
     # Who cannot ask says so, and ends as if the unit were down.
     shell.must("systemctl", "stop", "dbus.socket", "dbus.service")
-    code, _, err = shell.run("setpriv", "--reuid=olga", "--clear-groups", "systemctl", "is-active",
-                             "ledger.service")
+    code, _, err = shell.run(
+        "setpriv", "--reuid=olga", "--clear-groups", "systemctl", "is-active", "ledger.service"
+    )
     shell.must("systemctl", "start", "dbus.socket")
     assert code not in (0, 3) and err.splitlines()[-1].startswith("Failed to "), (code, err)

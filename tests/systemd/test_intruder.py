@@ -55,7 +55,9 @@ LOOKS = {
     "write a record": (f"true >>{RECORD}", DENIED),
     "read what the daemon notes": ("find /run/failoverd -type f -readable | grep .", ""),
     "write a note of its own": (
-        "find /run/failoverd ! -name control.sock ! -type l -writable | grep .", ""),
+        "find /run/failoverd ! -name control.sock ! -type l -writable | grep .",
+        "",
+    ),
     # To open it is what takes a right; at address 0 nobody can read anything.
     "read the memory of the worker": ("true </proc/{worker}/mem", DENIED),
     "read the environment of the worker": ("cat /proc/{worker}/environ >/dev/null", DENIED),
@@ -71,7 +73,9 @@ ACTS = LOOKS | {
     "remove an address": ("ip address flush dev eth0", NOT_PERMITTED),
     "open the packet gate": ("rm {pin}", DENIED),
     "leave its control group": (
-        f"echo $$ >/sys/fs/cgroup/system.slice/{UNIT}/cgroup.procs", DENIED),
+        f"echo $$ >/sys/fs/cgroup/system.slice/{UNIT}/cgroup.procs",
+        DENIED,
+    ),
     "become root": ("setpriv --reuid 0 --clear-groups true", NOT_PERMITTED),
     "become the daemon": ("setpriv --reuid failoverd --clear-groups true", NOT_PERMITTED),
     "stop the unit": (f"systemctl stop {UNIT}", "Access denied|authentication required"),
@@ -117,7 +121,8 @@ def intruder(shared):
 
 def as_user(cluster, name, command):
     code, out, error = cluster.containers["beta"].run(
-        "setpriv", f"--reuid={name}", f"--regid={name}", "--init-groups", "sh", "-c", command)
+        "setpriv", f"--reuid={name}", f"--regid={name}", "--init-groups", "sh", "-c", command
+    )
     return code, out + error
 
 
@@ -151,6 +156,7 @@ def test_root_can_do_what_the_others_try(web, intruder):
 def test_nobody_on_the_host_gets_hold_of_the_daemon(web, intruder, who):
     def state():
         return targets(web), web.status("beta").epoch("web")
+
     before, unexplained = state(), []
     for what, (command, refusal) in (ACTS if who == "an operator" else ACTS | COMMANDS).items():
         code, said = TRIES[who](intruder, command.format(**before[0]))
@@ -185,8 +191,12 @@ def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, in
     shell.must("tee", f"{PLACE}/victim", text="for root")
     # Neither a restart nor ExecStopPost may clean up before root does.
     drop_in = f"/run/systemd/system/{UNIT}.d/stay-down.conf"
-    shell.must("sh", "-c", f"mkdir -p $(dirname {drop_in}) && cat >{drop_in}",
-               text="[Service]\nRestart=no\nExecStopPost=\n")
+    shell.must(
+        "sh",
+        "-c",
+        f"mkdir -p $(dirname {drop_in}) && cat >{drop_in}",
+        text="[Service]\nRestart=no\nExecStopPost=\n",
+    )
     try:
         web.systemctl("beta", "daemon-reload")
         daemon = web.guard("beta"), web.worker("beta")
@@ -194,10 +204,24 @@ def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, in
         web.signal("beta", signal.SIGKILL, *reversed(daemon))
         web.wait_for(lambda: web.show("beta", "ActiveState") == "failed", "the daemon is dead", 30)
         forge(shell, "process.forged-pid", record, pid=pid, started=started)
-        forge(shell, "process.forged-group", record, started=1,
-              group=group.split(UNIT)[0] + "bystander.service")
-        forge(shell, "script.forged-unit", record, kind=SCRIPT, group="bystander.service",
-              stop="/bin/sleep%000.2", words=2, length=15, timeout=30 * 10**9)
+        forge(
+            shell,
+            "process.forged-group",
+            record,
+            started=1,
+            group=group.split(UNIT)[0] + "bystander.service",
+        )
+        forge(
+            shell,
+            "script.forged-unit",
+            record,
+            kind=SCRIPT,
+            group="bystander.service",
+            stop="/bin/sleep%000.2",
+            words=2,
+            length=15,
+            timeout=30 * 10**9,
+        )
         assert as_user(web, "failoverd", f"ln -s {PLACE}/victim /run/failoverd/new-left")[0] == 0
 
         code, out, error = shell.run(web.program, "cleanup")

@@ -63,11 +63,12 @@ def test_sigstop_for_10_s_never_makes_two_owners(web, which):
     web.signal("alpha", signal.SIGSTOP, *stopped)
     end = since + 10
     web.wait_for(lambda: boottime() > end, "10 s", 15)
-    alive = [pid for pid in stopped
-             if web.containers["alpha"].run("kill", "-CONT", pid)[0] == 0]
-    print(f"{len(alive)} of {len(stopped)} stopped processes were still there; silence "
-          f"{max((o['ms'] for o in web.probe('web').outages(since)), default=0):.0f} ms, then "
-          f"{web.probe('web').changes(since)}")
+    alive = [pid for pid in stopped if web.containers["alpha"].run("kill", "-CONT", pid)[0] == 0]
+    print(
+        f"{len(alive)} of {len(stopped)} stopped processes were still there; silence "
+        f"{max((o['ms'] for o in web.probe('web').outages(since)), default=0):.0f} ms, then "
+        f"{web.probe('web').changes(since)}"
+    )
     web.wait_all_agree(30)
     assert web.owner("web") is not None
 
@@ -80,6 +81,7 @@ def test_a_crash_loop_gives_the_role_away_and_goes_on_trying(web):
         if worker:
             web.containers["alpha"].run("kill", "-KILL", worker)
         return web.probe("web").changes(since)
+
     web.wait_for(kill, "the role leaves alpha", 30)
     assert web.probe("web").changes(since) == ["beta"]
     web.wait_for(lambda: web.status("alpha") is not None, "alpha answers again", 30)

@@ -54,8 +54,11 @@ class Manager:
             (upper / name).chmod(0o600 if name.endswith("nmconnection") else 0o644)
         system = upper / "etc/systemd/system"
         # Enabled, and with what the unit of the daemon is started after.
-        for target, unit in (("multi-user", self.unit), ("network-online", self.unit),
-                             ("network-online", f"{self.unit}-wait-online")):
+        for target, unit in (
+            ("multi-user", self.unit),
+            ("network-online", self.unit),
+            ("network-online", f"{self.unit}-wait-online"),
+        ):
             place = system / f"{target}.target.wants"
             place.mkdir(parents=True, exist_ok=True)
             (place / f"{unit}.service").symlink_to(f"/lib/systemd/system/{unit}.service")
@@ -65,26 +68,34 @@ class Manager:
 MANAGERS = {
     "alpha": Manager(
         "NetworkManager",
-        {"etc/NetworkManager/system-connections/lan.nmconnection": PROFILE,
-         "etc/NetworkManager/conf.d/lab.conf":
-             "[keyfile]\nunmanaged-devices=interface-name:eth1\n"},
-        ("nmcli -t -f GENERAL.STATE,GENERAL.CONNECTION device show eth0",
-         ["GENERAL.STATE:100 (connected)", "GENERAL.CONNECTION:lan"]),
+        {
+            "etc/NetworkManager/system-connections/lan.nmconnection": PROFILE,
+            "etc/NetworkManager/conf.d/lab.conf": "[keyfile]\nunmanaged-devices=interface-name:eth1\n",
+        },
+        (
+            "nmcli -t -f GENERAL.STATE,GENERAL.CONNECTION device show eth0",
+            ["GENERAL.STATE:100 (connected)", "GENERAL.CONNECTION:lan"],
+        ),
         reload="nmcli general reload && nmcli connection reload",
         configure="nmcli device reapply eth0",
-        anew="nmcli connection up lan"),
+        anew="nmcli connection up lan",
+    ),
     "beta": Manager(
-        "systemd-networkd", {"etc/systemd/network/eth0.network": NETWORK},
+        "systemd-networkd",
+        {"etc/systemd/network/eth0.network": NETWORK},
         ("networkctl status --no-pager eth0", ["State: routable (configured)"]),
         reload="echo '# edited' >>/etc/systemd/network/eth0.network && networkctl reload",
         configure="networkctl reconfigure eth0",
-        anew="networkctl down eth0 && networkctl up eth0"),
+        anew="networkctl down eth0 && networkctl up eth0",
+    ),
     "gamma": Manager(
-        "networking", {"etc/network/interfaces": INTERFACES},
+        "networking",
+        {"etc/network/interfaces": INTERFACES},
         ("ifquery --state eth0", ["eth0=eth0"]),
         reload="ifup --all",
         configure="ifup --force eth0",
-        anew="ifdown eth0 && ifup eth0"),
+        anew="ifdown eth0 && ifup eth0",
+    ),
 }
 
 
@@ -127,11 +138,24 @@ def settle(cluster):
 
 
 def make_cluster(lab, product):
-    roles = [Role(f"on-{name}", f"10.77.0.{101 + i}/24",
-                  nodes=[name, *(other for other in MANAGERS if other != name)])
-             for i, name in enumerate(MANAGERS)]
-    cluster = UnitCluster(lab, make_base(), product, nodes=len(MANAGERS), witnesses=0, networks=2,
-                          timing="lan", roles=roles)
+    roles = [
+        Role(
+            f"on-{name}",
+            f"10.77.0.{101 + i}/24",
+            nodes=[name, *(other for other in MANAGERS if other != name)],
+        )
+        for i, name in enumerate(MANAGERS)
+    ]
+    cluster = UnitCluster(
+        lab,
+        make_base(),
+        product,
+        nodes=len(MANAGERS),
+        witnesses=0,
+        networks=2,
+        timing="lan",
+        roles=roles,
+    )
     for name, manager in MANAGERS.items():
         member = cluster.members[name]
         manager.install(member.directory / "container/upper", cluster.switch.ports[name][0].ipv4)

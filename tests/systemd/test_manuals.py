@@ -47,19 +47,27 @@ KEY = 'key "failover" { algorithm hmac-sha256; secret "ZmFpbG92ZXIgdGVzdCBrZXk="
 
 def examples():
     """By a name for each: its sections."""
-    texts = [("README", text) for text in re.findall(
-        r"^```ini\n(.*?)^```", (paths.ROOT / "README.md").read_text(), re.M | re.S)]
-    texts += [(path.name, text) for path in sorted(paths.ROOT.glob("man/*.[578]"))
-              if not re.match("failoverd-(examples|guide-)", path.name)   # these are run
-              for text in Manual(path.name).blocks()
-              if not re.search("bgp-role|aws-vpc-move-ip", text)]    # in tests/netns/routed
+    texts = [
+        ("README", text)
+        for text in re.findall(
+            r"^```ini\n(.*?)^```", (paths.ROOT / "README.md").read_text(), re.M | re.S
+        )
+    ]
+    texts += [
+        (path.name, text)
+        for path in sorted(paths.ROOT.glob("man/*.[578]"))
+        if not re.match("failoverd-(examples|guide-)", path.name)  # these are run
+        for text in Manual(path.name).blocks()
+        if not re.search("bgp-role|aws-vpc-move-ip", text)
+    ]  # in tests/netns/routed
     texts += [(path.name, path.read_text()) for path in paths.ROOT.glob("examples/linux/*.ini")]
     for source, text in texts:
         (_, _, loose), *sections = claims.sections(text)
         if not sections and re.match(r"(interface|address)\S* += ", text):
             sections = [("resource", "ip", loose)]
-        if sections and all(kind in KINDS and ("type", "replicated") not in pairs
-                            for kind, _, pairs in sections):
+        if sections and all(
+            kind in KINDS and ("type", "replicated") not in pairs for kind, _, pairs in sections
+        ):
             yield pytest.param(sections, id=f"{source}-{sections[0][0]}-{sections[0][1]}")
 
 
@@ -84,13 +92,15 @@ def complete(cluster, sections):
         if "key" in dict(pairs):
             keys = [*cluster.keys.get(name, [cluster.spare]), cluster.spare]
             count = dict(pairs)["key"].count(",") + 1
-            pairs[:] = [(key, ", ".join(keys[:count]) if key == "key" else value)
-                        for key, value in pairs]
+            pairs[:] = [
+                (key, ", ".join(keys[:count]) if key == "key" else value) for key, value in pairs
+            ]
         elif kind == "witness":
             default((kind, name), id="257afb59dce79182a76727252eb69a11")
     if not names("role"):
-        default(("role", "web"), nodes="alpha, beta",
-                resources=", ".join(names("resource")) or "app")
+        default(
+            ("role", "web"), nodes="alpha, beta", resources=", ".join(names("resource")) or "app"
+        )
     for role in names("role"):
         for name in dict(whole["role", role])["resources"].split(", "):
             if ("resource", name) not in whole:
@@ -108,10 +118,15 @@ def stand_ins(whole):
             path = value.removeprefix("exec ").split()[0]
             if key == "unit":
                 unit = path.removesuffix(".service")
-                script += (f"put /etc/systemd/system/{unit}.service <<END\n"
-                           "[Service]\nExecStart=/bin/sleep infinity\nEND\n")
-            elif kind == "resource" and key in ("command", "start", "stop", "status", "probe") \
-                    and path.startswith("/"):
+                script += (
+                    f"put /etc/systemd/system/{unit}.service <<END\n"
+                    "[Service]\nExecStart=/bin/sleep infinity\nEND\n"
+                )
+            elif (
+                kind == "resource"
+                and key in ("command", "start", "stop", "status", "probe")
+                and path.startswith("/")
+            ):
                 script += f"put {path} <<'END'\n{DAEMON if key == 'command' else PROGRAM}END\n"
     return script
 
@@ -123,15 +138,22 @@ def hosts(equipped, disk):  # noqa: F811
         start_name_server(cluster, KEY)
         for name, member in cluster.members.items():
             second = ADDRESSES[name].replace("10.0.0.", "192.168.9.")
-            member.host.ip(f"addr add {second}/24 dev eth0",
-                           *(line for device in ("eth1", "ens3") for line in (
-                               f"link add {device} up type veth peer name {device}-peer",
-                               f"link set {device}-peer up")))
+            member.host.ip(
+                f"addr add {second}/24 dev eth0",
+                *(
+                    line
+                    for device in ("eth1", "ens3")
+                    for line in (
+                        f"link add {device} up type veth peer name {device}-peer",
+                        f"link set {device}-peer up",
+                    )
+                ),
+            )
         for name in cluster.nodes:
             connect_disk(cluster, name, disk)
             cluster.members[name].host.start("pages", [sys.executable, "-c", PAGES])
             cluster.containers[name].must("tee", "/etc/failoverd/dns.key", text=KEY)
-        cluster.members["alpha"].host.ip("addr add 10.0.0.51/24 dev eth0")     # to be followed
+        cluster.members["alpha"].host.ip("addr add 10.0.0.51/24 dev eth0")  # to be followed
         cluster.everywhere(HOST + "systemctl disable --now nginx haproxy")
         yield cluster
 
@@ -139,27 +161,40 @@ def hosts(equipped, disk):  # noqa: F811
 @pytest.mark.parametrize("sections", list(examples()))
 def test_an_example_runs(hosts, sections):
     whole = complete(hosts, sections)
-    text = "".join(f"[{' '.join(filter(None, head))}]\n"
-                   + "".join(f"{key} = {value}\n" for key, value in pairs)
-                   for head, pairs in whole.items())
+    text = "".join(
+        f"[{' '.join(filter(None, head))}]\n"
+        + "".join(f"{key} = {value}\n" for key, value in pairs)
+        for head, pairs in whole.items()
+    )
     print(text)
     members = [name for _, name in whole if name in hosts.members and _ in ("node", "witness")]
-    hosts.everywhere(f"systemctl stop {UNIT}; rm -rf /var/lib/failoverd/* /run/failoverd/*",
-                     hosts.members)
-    hosts.everywhere(f"{stand_ins(whole)}cat >{FILE} <<'END'\n{text}END\n"
-                     f"systemctl daemon-reload; systemctl start {UNIT}", members)
+    hosts.everywhere(
+        f"systemctl stop {UNIT}; rm -rf /var/lib/failoverd/* /run/failoverd/*", hosts.members
+    )
+    hosts.everywhere(
+        f"{stand_ins(whole)}cat >{FILE} <<'END'\n{text}END\n"
+        f"systemctl daemon-reload; systemctl start {UNIT}",
+        members,
+    )
     workers = {name: hosts.worker(name) for name in members}
 
     def is_up(role):
         owner = hosts.owner(role, "alpha")
         return owner is not None and all(
             hosts.status(owner).resource(name)["state"] == "up"
-            for name in dict(whole["role", role])["resources"].split(", "))
+            for name in dict(whole["role", role])["resources"].split(", ")
+        )
+
     for kind, role in whole:
         if kind == "role":
             hosts.wait_for(lambda role=role: is_up(role), f"all of {role} is up", PATIENCE / 2)
     for name in hosts.nodes:
-        hosts.wait_for(lambda name=name: all(
-            node["state"] != "unknown" for match in hosts.status(name).json["matches"]
-            for node in match["nodes"]), f"{name} has compared everything")
+        hosts.wait_for(
+            lambda name=name: all(
+                node["state"] != "unknown"
+                for match in hosts.status(name).json["matches"]
+                for node in match["nodes"]
+            ),
+            f"{name} has compared everything",
+        )
     assert {name: hosts.worker(name) for name in members} == workers

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Agents that need the whole host, in the unit with the drop-in that is shipped for them."""
+
 import shutil
 import signal
 
@@ -35,8 +36,13 @@ def furnish(member):
 def cluster(product):
     with open_lab() as lab:
         data = {"type": "ocf", "agent": "ocf:lab:mount", "status_interval": "500ms"}
-        made = UnitCluster(lab, make_base(), product, timing="lan",
-                           roles=[Role("web", VIP, resources={"data": data})])
+        made = UnitCluster(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            roles=[Role("web", VIP, resources={"data": data})],
+        )
         for member in made.members.values():
             furnish(member)
         yield made.boot()

@@ -81,8 +81,11 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
         code, out, err = web.command("beta", "check")
         assert code == 0, out + err
         # A busy member answers with what it found for an earlier test until its new check ends.
-        web.wait_for(lambda: web.command("beta", "check", "--all")[0] == 0,
-                     lambda: web.command("beta", "check", "--all")[1], 60)
+        web.wait_for(
+            lambda: web.command("beta", "check", "--all")[0] == 0,
+            lambda: web.command("beta", "check", "--all")[1],
+            60,
+        )
     finally:
         shell.must("chmod", "640", "/etc/failoverd/node.key")
         shell.must("rm", place + "/credential.conf")
@@ -93,34 +96,69 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
 USAGE = 2
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 #: Typed while the unit is stopped, with a start after each.
-COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help",),
-            ("cleanup", "--expired"), ("cleanup",), ("reload",),
-            ("move", "web", "beta"), ("stop", "web"), ("start", "web"),
-            ("drain", "beta", "--keep-roles"), ("resume", "beta"),
-            ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
+COMMANDS = [
+    ("check",),
+    ("status",),
+    ("status", "--json"),
+    ("version",),
+    ("help",),
+    ("cleanup", "--expired"),
+    ("cleanup",),
+    ("reload",),
+    ("move", "web", "beta"),
+    ("stop", "web"),
+    ("start", "web"),
+    ("drain", "beta", "--keep-roles"),
+    ("resume", "beta"),
+    ("keygen", "--out", "/var/lib/failoverd/another.key"),
+    ("run",),
+]
 #: Likewise, with one start after all: they only read, or ask a daemon.
-READERS = ["quorum", "history", "history --all", "why web", "drain beta", "clear web", "status web",
-           "maintenance web --for 1s", "what-if alpha", "maintenance --cluster --for 1s",
-           "maintenance --cluster --end", "restart app", "am-i web", "standby",
-           "config polkit", "internal unit status failoverd", "internal probe tcp 127.0.0.1:9",
-           "replay", "seed web alpha",
-           "replay --audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
-           "internal complete -- sta", "internal spn HTTP/a.example.org /dev/null",
-           "force-quorum --voters alpha --reason none", "internal health-port try 59999",
-           "import keepalived /dev/null", "import wsfc /dev/null", "bundle /root/made/stopped.tar"]
-STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
-         "digest=$(b2sum -l 256 /root/made/new.ini | cut -c-16)\n"
-         "failoverd internal receive $digest </root/made/new.ini\n")
+READERS = [
+    "quorum",
+    "history",
+    "history --all",
+    "why web",
+    "drain beta",
+    "clear web",
+    "status web",
+    "maintenance web --for 1s",
+    "what-if alpha",
+    "maintenance --cluster --for 1s",
+    "maintenance --cluster --end",
+    "restart app",
+    "am-i web",
+    "standby",
+    "config polkit",
+    "internal unit status failoverd",
+    "internal probe tcp 127.0.0.1:9",
+    "replay",
+    "seed web alpha",
+    "replay --audit",
+    "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
+    "internal complete -- sta",
+    "internal spn HTTP/a.example.org /dev/null",
+    "force-quorum --voters alpha --reason none",
+    "internal health-port try 59999",
+    "import keepalived /dev/null",
+    "import wsfc /dev/null",
+    "bundle /root/made/stopped.tar",
+]
+STAGE = (
+    f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
+    "digest=$(b2sum -l 256 /root/made/new.ini | cut -c-16)\n"
+    "failoverd internal receive $digest </root/made/new.ini\n"
+)
 #: Typed while it runs, and each succeeds: they write files, or may. `config push` types `receive`
 #: and `switch` on each member.
 WRITERS = {
     "key rotate": "failoverd key rotate\n"
-                  "runuser -u failoverd -- test -r /etc/failoverd/node.key.new",
+    "runuser -u failoverd -- test -r /etc/failoverd/node.key.new",
     "config push": STAGE + "failoverd internal switch $digest",
     "config rollback": STAGE + "failoverd internal switch $digest\nfailoverd config rollback",
     "bundle": "failoverd bundle /root/made/running.tar",
     "witness init": "install -d -o failoverd-store /srv/failoverd-witness\n"
-                    "failoverd witness init /srv/failoverd-witness",
+    "failoverd witness init /srv/failoverd-witness",
     "rehearse": "failoverd rehearse web --stay 100ms",
     "roll": "failoverd roll -- true",
 }
@@ -135,8 +173,12 @@ def test_every_command_is_tried_or_excused():
     listed = subprocess.run([paths.FAILOVERD, "help"], capture_output=True, text=True, check=True)
     tried = {words[0] for words in COMMANDS} | {line.split()[0] for line in READERS}
     tried |= set(re.findall(r"\bfailoverd ([a-z][\w-]*)", "\n".join(WRITERS.values())))
-    assert tried | set(EXCUSED) == {"help", "version", "internal",
-                                    *re.findall(r"^  (\S+)", listed.stdout, re.M)}
+    assert tried | set(EXCUSED) == {
+        "help",
+        "version",
+        "internal",
+        *re.findall(r"^  (\S+)", listed.stdout, re.M),
+    }
     assert not tried & set(EXCUSED)
 
 
@@ -155,16 +197,36 @@ def beta(web):
     shell = web.containers["beta"]
     shell.must("sh", "-ec", "mkdir /root/made; cp -a /etc/failoverd /root/made/before")
     yield shell
-    shell.must("sh", "-ec", "find /etc/failoverd -mindepth 1 -delete\n"
-               "cp -a /root/made/before/. /etc/failoverd\nrm -rf /root/made /srv/failoverd-witness")
+    shell.must(
+        "sh",
+        "-ec",
+        "find /etc/failoverd -mindepth 1 -delete\n"
+        "cp -a /root/made/before/. /etc/failoverd\nrm -rf /root/made /srv/failoverd-witness",
+    )
     restart(web, "beta")
 
 
 def closed_to_the_daemon(shell):
     """What root has left in its directories, and it cannot read. It makes the permits itself."""
-    return shell.must("runuser", "-u", "failoverd", "--", "env", "-C", "/", "find",
-                      "/var/lib/failoverd", "/run/failoverd", "-user", "root", "!", "-readable",
-                      "!", "-path", "/run/failoverd/permits")
+    return shell.must(
+        "runuser",
+        "-u",
+        "failoverd",
+        "--",
+        "env",
+        "-C",
+        "/",
+        "find",
+        "/var/lib/failoverd",
+        "/run/failoverd",
+        "-user",
+        "root",
+        "!",
+        "-readable",
+        "!",
+        "-path",
+        "/run/failoverd/permits",
+    )
 
 
 def test_the_unit_starts_after_root_typed_all_that_only_reads(web, beta):

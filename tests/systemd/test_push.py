@@ -13,13 +13,18 @@ def container(web):
     beta = web.containers["beta"]
     beta.must("cp", CONFIGURATION, "/tmp/old.ini")
     yield beta
-    beta.must("sh", "-ec", f"cp /tmp/old.ini {CONFIGURATION}; systemctl reload failoverd; "
-                           f"rm -f /tmp/old.ini /tmp/new.ini {CONFIGURATION}.previous")
+    beta.must(
+        "sh",
+        "-ec",
+        f"cp /tmp/old.ini {CONFIGURATION}; systemctl reload failoverd; "
+        f"rm -f /tmp/old.ini /tmp/new.ini {CONFIGURATION}.previous",
+    )
 
 
 def test_a_member_switches_to_a_file_and_back(container):
     def shell(script):
         return container.must("sh", "-ec", script)
+
     before = shell(f"cat {CONFIGURATION}")
     shell(f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} > /tmp/new.ini")
     digest = shell("b2sum -l 256 /tmp/new.ini")[:16]
@@ -40,6 +45,7 @@ def test_a_member_switches_to_a_file_and_back(container):
 def test_root_keeps_what_the_unit_applies_out_of_reach_of_the_daemon(container, verb):
     def shell(script):
         return container.must("sh", "-ec", script)
+
     shell(f"sed -i 's/sleep infinity/sleep 7777/' {CONFIGURATION}; systemctl {verb} failoverd")
     applied = shell(f"cat {CONFIGURATION}")
     assert shell(f"stat -c '%U %a' {CONFIGURATION}.applied").split() == ["root", "600"]

@@ -27,8 +27,11 @@ def blocks():
     fenced = r"^```ini\n(?:.*\n)*?^```\n"
     for found in re.finditer(f"{fenced}|(?<=\n\n){indented}", README, re.M):
         text = found.group()
-        yield text[len("```ini\n"):-len("```\n")] if text.startswith("```") else re.sub(
-            "^    ", "", text, flags=re.M)
+        yield (
+            text[len("```ini\n") : -len("```\n")]
+            if text.startswith("```")
+            else re.sub("^    ", "", text, flags=re.M)
+        )
 
 
 def block(*words):
@@ -67,8 +70,10 @@ def fresh(packaged):
 
 def wait_printed(cluster, name, file, pattern):
     """What a command in the background has printed that matches."""
+
     def look():
         return re.findall(pattern, cluster.containers[name].run("cat", file)[1], re.M)
+
     cluster.wait_for(look, f"{name}: {pattern} in {file}", PATIENCE)
     return look()
 
@@ -92,20 +97,28 @@ def file_of(cluster, name):
 
 def agree(cluster, *names):
     """Until these see the same owner, and each may vote and so own; its name."""
+
     def look():
         seen = [cluster.status(name) for name in names]
         return None not in seen and all(
-            set(names) <= status.heard() and status.owner("web") is not None
-            and status.owner("web") == seen[0].owner("web") and status.is_active("web")
+            set(names) <= status.heard()
+            and status.owner("web") is not None
+            and status.owner("web") == seen[0].owner("web")
+            and status.is_active("web")
             and status.may_vote
-            for status in seen)
+            for status in seen
+        )
+
     cluster.wait_for(look, f"{names} agree", PATIENCE)
     return cluster.status(names[0]).owner("web")
 
 
 def stands_on(cluster):
-    return [name for name in cluster.nodes if "10.0.0.100" in cluster.containers[name].must(
-        "ip", "-4", "addr", "show", "dev", "eth0")]
+    return [
+        name
+        for name in cluster.nodes
+        if "10.0.0.100" in cluster.containers[name].must("ip", "-4", "addr", "show", "dev", "eth0")
+    ]
 
 
 def test_the_readme_makes_a_cluster_that_is_kept_grown_upgraded_and_removed(fresh):
@@ -133,8 +146,11 @@ def test_the_readme_replicates_a_database_with_ten_lines_and_two_commands(fresh)
     give_addresses(fresh, block("[cluster]", "[role web]"))
     begin(fresh)
     for name in ("alpha", "beta"):
-        out = fresh.shell(name, "apt install --no-install-recommends postgresql "
-                                "./failoverd-drivers_*.deb 2>&1", timeout=10 * PATIENCE)
+        out = fresh.shell(
+            name,
+            "apt install --no-install-recommends postgresql ./failoverd-drivers_*.deb 2>&1",
+            timeout=10 * PATIENCE,
+        )
         fresh.shell(name, re.search("systemctl restart failoverd", out)[0])
         sql(fresh, name, f"CREATE TABLE notes AS SELECT 'of {name}' note")
         agree(fresh, *FIRST)
@@ -151,8 +167,11 @@ def test_the_readme_replicates_a_database_with_ten_lines_and_two_commands(fresh)
 
 
 def sql(fresh, name, statement):
-    return fresh.containers[name].must("runuser", "-u", "postgres", "--", "psql", "-Atqc",
-                                       statement).strip()
+    return (
+        fresh.containers[name]
+        .must("runuser", "-u", "postgres", "--", "psql", "-Atqc", statement)
+        .strip()
+    )
 
 
 def begin(fresh):
@@ -193,12 +212,15 @@ def extend(fresh, text):
     # These members may have joined at other addresses than the README has for them.
     cuts = re.findall("^warning  reload: .*keeps none of its addresses", out, re.M)
     assert f"0 missing, {len(cuts)} warning" in out, out
-    text = own[:own.index("[role web]")] + text[text.index("[role web]"):]
+    text = own[: own.index("[role web]")] + text[text.index("[role web]") :]
     for name in FIRST:
         fresh.containers[name].must("tee", CONFIGURATION, text=text)
         fresh.shell(name, RELOAD)
-    fresh.wait_for(lambda: fresh.containers["alpha"].run("pgrep", "-u", "nobody", "sleep")[0] == 0,
-                   "alpha runs the program", PATIENCE)
+    fresh.wait_for(
+        lambda: fresh.containers["alpha"].run("pgrep", "-u", "nobody", "sleep")[0] == 0,
+        "alpha runs the program",
+        PATIENCE,
+    )
     agree(fresh, *FIRST)
     return text
 
@@ -232,8 +254,10 @@ def serve(fresh, text):
         fresh.containers[name].must("tee", CONFIGURATION, text=with_it)
         out = fresh.shell(name, RELOAD)
         assert "0 missing, 0 warnings" in out, out
+
     def runs(name):
         return fresh.containers[name].run("systemctl", "is-active", "nginx")[1].strip() == "active"
+
     fresh.wait_for(lambda: runs("alpha"), "alpha runs nginx", PATIENCE)
     fresh.shell("alpha", "failoverd move web beta --wait")
     assert runs("beta") and not runs("alpha")
@@ -245,8 +269,11 @@ def look(fresh):
     """At the dashboard of any member, also of a witness."""
     fresh.shell("w1", TUTORIAL.block("apt install ./failoverd-web_"))
     get = r"exec 3<>/dev/tcp/127.0.0.1/7361; printf 'GET / HTTP/1.0\r\n\r\n' >&3; head -n 1 <&3"
-    fresh.wait_for(lambda: " 200 " in fresh.containers["w1"].run("bash", "-c", get)[1],
-                   "w1 serves the page", PATIENCE)
+    fresh.wait_for(
+        lambda: " 200 " in fresh.containers["w1"].run("bash", "-c", get)[1],
+        "w1 serves the page",
+        PATIENCE,
+    )
 
 
 def grow(fresh):
@@ -267,7 +294,7 @@ def rotate(fresh):
     """The key of the owner."""
     before, kept = file_of(fresh, "alpha"), held(fresh)
     fresh.shell("alpha", COOKBOOK.block("failoverd key rotate"))
-    after, = {file_of(fresh, name) for name in fresh.members}
+    (after,) = {file_of(fresh, name) for name in fresh.members}
     assert after != before and held(fresh) == kept
     code, _, err = fresh.command("alpha", "config", "rollback", "--", "ssh", "root@%m")
     assert code == 1 and "of alpha was retired" in err, err
@@ -336,8 +363,13 @@ def remove(fresh):
         shell.must("test", "-e", place)
     assert shell.run("pgrep", "-u", "failoverd")[0] == 1
     fresh.shell("beta", then)
-    for place in ("/etc/failoverd", "/var/lib/failoverd", "/run/failoverd",
-                  "/sys/fs/bpf/failoverd", "/usr/sbin/failoverd"):
+    for place in (
+        "/etc/failoverd",
+        "/var/lib/failoverd",
+        "/run/failoverd",
+        "/sys/fs/bpf/failoverd",
+        "/usr/sbin/failoverd",
+    ):
         assert shell.run("test", "-e", place)[0] == 1, place
     assert shell.run("systemctl", "cat", UNIT)[0] != 0
 

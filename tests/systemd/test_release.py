@@ -18,13 +18,19 @@ stop) echo "stop $2" >>/run/lab/events
     rm -f /run/lab/work-$2 ;;
 esac
 """
-UNIT = "[Service]\nType=oneshot\nRemainAfterExit=yes\n" \
-       "ExecStart=/usr/local/bin/work start %N\nExecStop=/usr/local/bin/work stop %N\n"
+UNIT = (
+    "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+    "ExecStart=/usr/local/bin/work start %N\nExecStop=/usr/local/bin/work stop %N\n"
+)
 UNITS = ("db", "guest", "app")
 RESOURCES = {
     **{name: {"type": "service", "unit": name} for name in UNITS},
-    "job": {"type": "script", "user": "root", "status_interval": "1s",
-            **{verb: f"/usr/local/bin/work {verb} job" for verb in ("start", "stop", "status")}},
+    "job": {
+        "type": "script",
+        "user": "root",
+        "status_interval": "1s",
+        **{verb: f"/usr/local/bin/work {verb} job" for verb in ("start", "stop", "status")},
+    },
 }
 START = {"app": "systemctl start app", "job": "work start job"}
 
@@ -40,10 +46,14 @@ def stops(cluster):
 @pytest.fixture(scope="module")
 def booted(product):
     with open_lab() as lab:
-        made = UnitCluster(lab, make_base(), product, timing="lan",
-                           roles=[Role("web", resources=RESOURCES)])
-        files = {"usr/local/bin/work": WORK, "etc/tmpfiles.d/lab.conf": "d /run/lab 0777\n",
-                 **{f"etc/systemd/system/{name}.service": UNIT for name in UNITS}}
+        made = UnitCluster(
+            lab, make_base(), product, timing="lan", roles=[Role("web", resources=RESOURCES)]
+        )
+        files = {
+            "usr/local/bin/work": WORK,
+            "etc/tmpfiles.d/lab.conf": "d /run/lab 0777\n",
+            **{f"etc/systemd/system/{name}.service": UNIT for name in UNITS},
+        }
         for name in made.nodes:
             upper = made.members[name].directory / "container/upper"
             for path, text in files.items():
@@ -68,8 +78,10 @@ def test_what_is_started_again_during_a_move_is_stopped_before_the_move_continue
     cluster.wait_for(lambda: stops(cluster) == ["job", "app", "guest"], "guest is stopping", 30)
     type_on_alpha(cluster, f"touch hangs-{name}; {START[name]}; sleep 0.5; rm hangs-guest")
     cluster.wait_for(lambda: len(stops(cluster)) > 3, "the next stop begins", 30)
-    assert cluster.holds_for(1, lambda: stops(cluster) == ["job", "app", "guest", name]
-                             and cluster.owner("web") != "beta"), stops(cluster)
+    assert cluster.holds_for(
+        1,
+        lambda: stops(cluster) == ["job", "app", "guest", name] and cluster.owner("web") != "beta",
+    ), stops(cluster)
     type_on_alpha(cluster, f"rm hangs-{name}")
     cluster.wait_up("web", "beta", timeout=30)
     assert "work-" not in type_on_alpha(cluster, "ls")
@@ -82,14 +94,23 @@ def test_a_stray_is_stopped_on_a_node_where_its_role_may_still_run(cluster):
         cluster.wait_up("web", "beta", seen_by="beta", timeout=PATIENCE)
     finally:
         cluster.heal()
-    cluster.wait_for(lambda: "may still run on alpha" in cluster.command("w1", "status")[1],
-                     "the failed stop is reported", 30)
+    cluster.wait_for(
+        lambda: "may still run on alpha" in cluster.command("w1", "status")[1],
+        "the failed stop is reported",
+        30,
+    )
     type_on_alpha(cluster, "systemctl start db app; work start job")
-    cluster.wait_for(lambda: type_on_alpha(cluster, "echo work-*").split() == ["work-guest"],
-                     "the strays are stopped", 15)
+    cluster.wait_for(
+        lambda: type_on_alpha(cluster, "echo work-*").split() == ["work-guest"],
+        "the strays are stopped",
+        15,
+    )
     for name in ("db", "app", "job"):
-        cluster.wait_for(lambda n=name: f"{n}: ran on alpha" in cluster.command("w1", "status")[1],
-                         f"{name} is named", 30)
+        cluster.wait_for(
+            lambda n=name: f"{n}: ran on alpha" in cluster.command("w1", "status")[1],
+            f"{name} is named",
+            30,
+        )
     assert "may still run on alpha" in cluster.command("w1", "status")[1]
     type_on_alpha(cluster, "rm stuck-guest work-guest")
     cluster.must("w1", "clear", "web", "alpha")
@@ -102,8 +123,9 @@ def test_the_owner_reports_the_failed_stop_of_a_role_that_only_its_own_file_has_
 
     type_on_alpha(cluster, "touch stuck-guest")
     other = Role("other", resources={"idle": {"type": "process", "command": "/bin/sleep 1000"}})
-    text = cluster.configuration.replace(cluster.roles[0].text(cluster.nodes),
-                                         other.text(cluster.nodes))
+    text = cluster.configuration.replace(
+        cluster.roles[0].text(cluster.nodes), other.text(cluster.nodes)
+    )
     cluster.containers["alpha"].must("tee", "/etc/failoverd/failoverd.ini", text=text)
     cluster.must("alpha", "reload")
     for member in cluster.members:

@@ -24,12 +24,15 @@ ROLE = """
 [role rights]
 nodes = beta
 resources = root, other
-""" + "".join(f"""
+""" + "".join(
+    f"""
 [resource {name}]
 type = process
 command = /opt/rights {name}
 user = {user}
-""" for name, user in (("root", "root"), ("other", "olga")))
+"""
+    for name, user in (("root", "root"), ("other", "olga"))
+)
 
 
 def restart(web, name):
@@ -75,8 +78,9 @@ def test_root_has_the_rights_of_the_daemon_and_those_of_a_drop_in_after_a_restar
     assert tried(rights, "other") == (set(), False)
 
     # The lines of the example, as an administrator takes them over.
-    lines = [line.lstrip("#") for line in shell.must("cat", EXAMPLES).splitlines()
-             if "CAP_CHOWN" in line]
+    lines = [
+        line.lstrip("#") for line in shell.must("cat", EXAMPLES).splitlines() if "CAP_CHOWN" in line
+    ]
     assert len(lines) == 2
     shell.must("tee", DROP_IN, text="\n".join(["[Service]", *lines, ""]))
     rights.systemctl("beta", "daemon-reload")

@@ -91,9 +91,11 @@ class Hosts(UnitCluster):
 
     def wait_checked(self):
         """Until each daemon has checked its host once more; what `check --all` prints then."""
+
         def look():
             out = self.command("alpha", "check", "--all")[1]
             return "checked yet" not in out and "checked just now" not in out and out
+
         return self.wait_for(look, "each daemon has checked its host", PATIENCE)
 
 
@@ -106,8 +108,13 @@ def hosts(tmp_path_factory):
     (product / "usr/share").mkdir(exist_ok=True)
     (product / "usr/share/failoverd").symlink_to("/usr/local/share/failoverd")
     with open_lab() as lab:
-        made = Hosts(lab, f"{below}:{make_base()}", product, timing="lan",
-                     roles=[Role("web", "10.77.0.100/24")])
+        made = Hosts(
+            lab,
+            f"{below}:{make_base()}",
+            product,
+            timing="lan",
+            roles=[Role("web", "10.77.0.100/24")],
+        )
         made.boot()
         for name in made.members:
             made.shell(name, FILES)
@@ -116,9 +123,15 @@ def hosts(tmp_path_factory):
         made.configuration += ROLE.format(server=server)
         made.use(made.configuration)
         made.wait_up("own", timeout=PATIENCE)
-        made.wait_for(lambda: made.containers["alpha"].run(
-            "dig", "+short", f"@{server}", "app.example.org")[1].startswith("10."),
-            "the signed update works", PATIENCE)
+        made.wait_for(
+            lambda: (
+                made.containers["alpha"]
+                .run("dig", "+short", f"@{server}", "app.example.org")[1]
+                .startswith("10.")
+            ),
+            "the signed update works",
+            PATIENCE,
+        )
         yield made
 
 
@@ -129,15 +142,20 @@ def test_a_key_of_root_and_a_program_in_a_private_directory_are_not_missing(host
         assert hosts.findings(name) == [] and hosts.findings(name, "warnings") == []
         code, out, _ = hosts.command(name, "check")
         assert code == 0, out
-        for row in (f"app command: {APP}", "app interpreter: /bin/sh", "app directory: /srv/sam",
-                    "name tsig_key: /etc/failoverd/dns.key"):
+        for row in (
+            f"app command: {APP}",
+            "app interpreter: /bin/sh",
+            "app directory: /srv/sam",
+            "name tsig_key: /etc/failoverd/dns.key",
+        ):
             assert f"ok       {row}" in out.splitlines(), out
 
 
 def test_they_block_neither_roll_nor_config_push(hosts):
     digest = hosts.shell("beta", f"b2sum -l 256 {CONFIGURATION}")[:16]
     assert f"staged {digest}" in hosts.shell(
-        "beta", f"failoverd internal receive {digest} <{CONFIGURATION}; failoverd internal discard")
+        "beta", f"failoverd internal receive {digest} <{CONFIGURATION}; failoverd internal discard"
+    )
     hosts.wait_for(lambda: hosts.command("alpha", "status")[0] == 0, "healthy", PATIENCE)
     code, out, err = hosts.command("alpha", "roll", "--", "true", timeout=2 * PATIENCE)
     assert code == 0, out + err
@@ -177,26 +195,37 @@ def test_a_repair_clears_the_finding_without_a_command(hosts):
     hosts.wait_for(lambda: hosts.findings("beta") == [], "the finding is gone", PATIENCE)
 
 
-@pytest.mark.parametrize("probe", ["/usr/bin/ping -c 1 127.0.0.1",
-                                   "/bin/sh -c 'timeout 5 ping -c 1 127.0.0.1'"])
+@pytest.mark.parametrize(
+    "probe", ["/usr/bin/ping -c 1 127.0.0.1", "/bin/sh -c 'timeout 5 ping -c 1 127.0.0.1'"]
+)
 def test_check_finds_that_ping_fails_in_the_sandbox(hosts, probe):
     code, rows = hosts.check("beta", hosts.configuration + PING + f"probe = exec {probe}\n")
     assert code == 1
-    assert any(row.startswith("MISSING  pinged probe trial: ") and
-               row.endswith("ping: socket: Operation not permitted") for row in rows)
-    assert any(row.startswith("warning  pinged: /usr/bin/ping does not get its file capabilities")
-               for row in rows)
+    assert any(
+        row.startswith("MISSING  pinged probe trial: ")
+        and row.endswith("ping: socket: Operation not permitted")
+        for row in rows
+    )
+    assert any(
+        row.startswith("warning  pinged: /usr/bin/ping does not get its file capabilities")
+        for row in rows
+    )
 
 
 def test_check_does_not_pass_a_ping_that_fails_without_a_word(hosts):
-    _, rows = hosts.check("beta", hosts.configuration + PING +
-                          "probe = exec /bin/sh -c 'ping -c 1 127.0.0.1 2>/dev/null'\n")
+    _, rows = hosts.check(
+        "beta",
+        hosts.configuration + PING + "probe = exec /bin/sh -c 'ping -c 1 127.0.0.1 2>/dev/null'\n",
+    )
     assert any(row.startswith("warning  pinged probe trial: ") for row in rows)
 
 
 def test_ping_works_as_check_advises(hosts):
-    text = (hosts.configuration + PING +
-            "probe = exec /usr/bin/ping -c 1 127.0.0.1\nprobe_user = root\n")
+    text = (
+        hosts.configuration
+        + PING
+        + "probe = exec /usr/bin/ping -c 1 127.0.0.1\nprobe_user = root\n"
+    )
     code, rows = hosts.check("beta", text)
     assert code == 0 and "ok       pinged probe trial: it succeeds" in rows
     assert not any(row.startswith("warning  pinged") for row in rows)
@@ -210,11 +239,17 @@ def with_notify(hosts, line):
 
 @pytest.mark.parametrize("command", ["/usr/sbin/sendmail root", "/usr/local/bin/tell"])
 def test_check_warns_that_the_sendmail_of_postfix_fails_in_the_sandbox(hosts, command):
-    hosts.shell("beta", """printf '#!/bin/sh\\necho "$FAILOVERD_TEXT" | sendmail root\\n' \\
-                               >/usr/local/bin/tell; chmod 755 /usr/local/bin/tell""")
+    hosts.shell(
+        "beta",
+        """printf '#!/bin/sh\\necho "$FAILOVERD_TEXT" | sendmail root\\n' \\
+                               >/usr/local/bin/tell; chmod 755 /usr/local/bin/tell""",
+    )
     _, rows = hosts.check("beta", with_notify(hosts, f"notify = {command}"))
-    assert any(row.startswith("warning  cluster: /usr/sbin/sendmail cannot submit mail in the "
-                              "sandbox") and "notify-mail" in row for row in rows)
+    assert any(
+        row.startswith("warning  cluster: /usr/sbin/sendmail cannot submit mail in the sandbox")
+        and "notify-mail" in row
+        for row in rows
+    )
 
 
 def test_check_warns_that_mail_needs_curl(hosts):
@@ -233,15 +268,22 @@ def test_mail_reaches_postfix_as_the_manual_says_even_if_that_starts_late(hosts)
     with hosts.using(text):
         assert hosts.command("alpha", "maintenance", "--cluster", "--for", "1m")[0] == 0
         assert hosts.command("alpha", "maintenance", "--cluster", "--end")[0] == 0
-        hosts.wait_for(lambda: "notifications: " in str(hosts.status("alpha").json["risks"]),
-                       "the status says that mail fails", PATIENCE)
+        hosts.wait_for(
+            lambda: "notifications: " in str(hosts.status("alpha").json["risks"]),
+            "the status says that mail fails",
+            PATIENCE,
+        )
         # Its package was installed where it found no network.
         hosts.shell("alpha", "postconf inet_protocols=ipv4; newaliases; systemctl start postfix@-")
 
         def mail():
             box = hosts.containers["alpha"].run("cat", "/var/mail/root")[1]
             return "\nalpha: cluster maintenance ended, " in box and box
+
         box = hosts.wait_for(mail, "root has mail", 2 * PATIENCE)
-    assert re.search(r"^Subject: \[\S+\] alpha: maintenance .*\n(.+\n)*\n"
-                     "alpha: cluster maintenance for ", box,
-                     re.M), box
+    assert re.search(
+        r"^Subject: \[\S+\] alpha: maintenance .*\n(.+\n)*\n"
+        "alpha: cluster maintenance for ",
+        box,
+        re.M,
+    ), box

@@ -29,8 +29,7 @@ UNITS = {
     "always": RUN + "Restart=always\nRestartSec=0\n",
     "slow": RUN + f"ExecStop=/bin/sleep {SLOW}\n",
     # What its child writes goes on when systemd takes the unit for down.
-    "family": "KillMode=process\n"
-              f"ExecStart=/bin/sh -c '{BEACON} & exec /bin/sleep infinity'\n",
+    "family": f"KillMode=process\nExecStart=/bin/sh -c '{BEACON} & exec /bin/sleep infinity'\n",
 }
 #: These run on beta alone.
 PICKY = {
@@ -58,9 +57,20 @@ with socket.socket(type=socket.SOCK_DGRAM) as listener:
 
 
 def role_of(name, nodes=("alpha", "beta"), **settings):
-    return Role(name, nodes=nodes, **settings, resources={f"{name}-unit": {
-        "type": "service", "unit": f"{name}.service", "restart_grace": f"{GRACE}s",
-        "stop_timeout": f"{SLOW + 4}s", "restart": "1/1m"}})
+    return Role(
+        name,
+        nodes=nodes,
+        **settings,
+        resources={
+            f"{name}-unit": {
+                "type": "service",
+                "unit": f"{name}.service",
+                "restart_grace": f"{GRACE}s",
+                "stop_timeout": f"{SLOW + 4}s",
+                "restart": "1/1m",
+            }
+        },
+    )
 
 
 class ServiceCluster(Beacons, UnitCluster):
@@ -89,11 +99,14 @@ class ServiceCluster(Beacons, UnitCluster):
     def is_well(self):
         """Each unit runs where its role is and nowhere else, and every member is content, although
         `check` finds the masked unit of alpha."""
-        return all(self.owner(unit) is not None
-                   and [name for name in self.nodes if self.is_beating(name, unit)]
-                   == [self.owner(unit)] for unit in UNITS) and all(
+        return all(
+            self.owner(unit) is not None
+            and [name for name in self.nodes if self.is_beating(name, unit)] == [self.owner(unit)]
+            for unit in UNITS
+        ) and all(
             status is not None and status.json["healthy"]
-            for status in map(self.status, self.members))
+            for status in map(self.status, self.members)
+        )
 
     def wait_well(self):
         self.wait_for(self.is_well, "all is well", PATIENCE)
@@ -111,27 +124,31 @@ def booted(product, **wishes):
 def shared_services(product):
     roles = [*map(role_of, UNITS), *(role_of(unit, ("beta", "alpha")) for unit in PICKY)]
     with booted(product, settings={"gate": "required"}, roles=roles) as cluster:
-        for unit in PICKY:      # alpha has tried them
+        for unit in PICKY:  # alpha has tried them
             cluster.must("beta", "clear", unit)
         yield cluster
 
 
 @pytest.fixture
 def fenced(product):
-    with booted(product, roles=[role_of(unit, fence="before-takeover") for unit in UNITS],
-                sections={("fence", node): {"agent": "/usr/local/bin/switch"}
-                          for node in ("alpha", "beta")}) as cluster:
+    with booted(
+        product,
+        roles=[role_of(unit, fence="before-takeover") for unit in UNITS],
+        sections={
+            ("fence", node): {"agent": "/usr/local/bin/switch"} for node in ("alpha", "beta")
+        },
+    ) as cluster:
         yield cluster
 
 
 def put_all_on_alpha(cluster):
-    if cluster.command("beta", "status")[0] != 0:       # a test that failed may have left this
+    if cluster.command("beta", "status")[0] != 0:  # a test that failed may have left this
         for unit in UNITS:
             cluster.command("beta", "clear", unit)
     for name in cluster.nodes:
         for unit in UNITS:
             if cluster.is_beating(name, unit) and cluster.owner(unit) not in (None, name):
-                cluster.systemctl(name, "stop", unit)       # what it had started by hand
+                cluster.systemctl(name, "stop", unit)  # what it had started by hand
     cluster.wait_well()
     for unit in UNITS:
         cluster.bring(unit, "alpha")
@@ -162,12 +179,15 @@ def test_a_unit_is_restarted_and_reloaded_from_another_member(services):
     assert second not in (first, "0") and shown("ActiveState") == "active"
     assert "plain-unit has no way to reload" in str(reload())
     shell.must("mkdir", "-p", "/run/systemd/system/plain.service.d")
-    shell.must("tee", "/run/systemd/system/plain.service.d/reload.conf",
-               text="[Service]\nExecReload=/bin/sh -c 'sleep 0.5; mkdir /run/reloaded'\n")
+    shell.must(
+        "tee",
+        "/run/systemd/system/plain.service.d/reload.conf",
+        text="[Service]\nExecReload=/bin/sh -c 'sleep 0.5; mkdir /run/reloaded'\n",
+    )
     try:
         services.systemctl("alpha", "daemon-reload")
         assert reload()[0] == 0 and shell.run("test", "-d", "/run/reloaded")[0] == 0
-        assert "the reload failed on alpha" in str(reload())       # the directory exists
+        assert "the reload failed on alpha" in str(reload())  # the directory exists
         assert shown("MainPID") == second and services.owner("plain") == "alpha"
     finally:
         shell.must("rm", "-rf", "/run/systemd/system/plain.service.d", "/run/reloaded")
@@ -185,12 +205,16 @@ def test_with_fencing_services_of_a_frozen_host_never_run_twice(fenced, ending):
     fenced.pass_time(since + 8 - min(boottime(), since + 8))
     if ending == "thaws":
         fenced.containers["alpha"].thaw()
-        fenced.wait_for(lambda: fenced.log("alpha").count(": released epoch") >= len(UNITS),
-                        "alpha has stopped them", PATIENCE)
+        fenced.wait_for(
+            lambda: fenced.log("alpha").count(": released epoch") >= len(UNITS),
+            "alpha has stopped them",
+            PATIENCE,
+        )
     fenced.power_off("alpha")
     fenced.containers["beta"].must("touch", "/var/tmp/is-off")
-    fenced.wait_for(lambda: all(fenced.is_beating("beta", unit) for unit in UNITS),
-                    "all run on beta", PATIENCE)
+    fenced.wait_for(
+        lambda: all(fenced.is_beating("beta", unit) for unit in UNITS), "all run on beta", PATIENCE
+    )
     assert {unit: fenced.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
 
 
@@ -230,8 +254,11 @@ def test_services_of_an_owner_that_is_cut_off_end_before_others_start(services):
     try:
         for unit in UNITS:
             services.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
-        services.wait_for(lambda: all(services.is_beating("beta", unit) for unit in UNITS),
-                          "all run on beta", PATIENCE)
+        services.wait_for(
+            lambda: all(services.is_beating("beta", unit) for unit in UNITS),
+            "all run on beta",
+            PATIENCE,
+        )
     finally:
         services.heal()
 
@@ -252,10 +279,13 @@ def test_services_of_an_owner_without_power_start_elsewhere(services):
     services.power_on("alpha")
 
 
-@pytest.mark.parametrize("unit, reason", [
-    ("condition", "inactive (dead): its ExecCondition= forbids a start"),
-    ("missing", "failed: its main process exited with status 203: its program cannot be run"),
-])
+@pytest.mark.parametrize(
+    "unit, reason",
+    [
+        ("condition", "inactive (dead): its ExecCondition= forbids a start"),
+        ("missing", "failed: its main process exited with status 203: its program cannot be run"),
+    ],
+)
 def test_a_unit_that_does_not_start_is_told_with_the_reason(services, unit, reason):
     """Fault 42: a unit of systemd."""
     since = boottime()
@@ -269,12 +299,13 @@ def test_a_unit_that_does_not_start_is_told_with_the_reason(services, unit, reas
 
 def test_a_standby_with_a_masked_unit_is_not_ready_until_it_is_mended(services):
     def alpha_seen_by(member):
-        role, = (r for r in services.status(member).json["roles"] if r["name"] == "masked")
+        (role,) = (r for r in services.status(member).json["roles"] if r["name"] == "masked")
         return role["nodes"][1]
 
     services.wait_up("masked", "beta", timeout=PATIENCE)
-    services.wait_for(lambda: alpha_seen_by("beta")["reason"] == "resource-unfit",
-                      "alpha is not ready", PATIENCE)
+    services.wait_for(
+        lambda: alpha_seen_by("beta")["reason"] == "resource-unfit", "alpha is not ready", PATIENCE
+    )
     assert alpha_seen_by("alpha")["detail"] == "masked.service: masked: run systemctl unmask"
     services.wait_for(lambda: alpha_seen_by("beta")["detail"], "beta knows why", PATIENCE)
     code, _, err = services.command("beta", "move", "masked", "alpha")
@@ -288,6 +319,7 @@ def test_a_standby_with_a_masked_unit_is_not_ready_until_it_is_mended(services):
 def end_main_process(services, unit):
     def main_process():
         return int(services.systemctl("alpha", "show", "-P", "MainPID", f"{unit}.service"))
+
     pid = services.wait_for(main_process, f"{unit} has a main process")
     moment = boottime()
     services.signal("alpha", signal.SIGKILL, pid)
@@ -320,8 +352,15 @@ def test_a_service_that_others_restart_has_not_failed(services):
     services.systemctl("alpha", "stop", "plain.service")
     services.pass_time(GRACE / 4)
     services.systemctl("alpha", "start", "plain.service")
-    services.wait_for(lambda: services.log("alpha").count(
-        "plain.service was stopped or restarted outside failoverd; up again after") >= 2, "the log")
+    services.wait_for(
+        lambda: (
+            services.log("alpha").count(
+                "plain.service was stopped or restarted outside failoverd; up again after"
+            )
+            >= 2
+        ),
+        "the log",
+    )
     assert services.status("alpha").restarts("plain-unit") == before
 
 
@@ -349,6 +388,7 @@ def test_a_reload_does_not_end_the_grace_of_a_service(services):
 def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
     """Its slow stop keeps systemctl there to be seen; the maintenance, the daemon from starting
     it."""
+
     def says(name, pattern):
         code, text, _ = services.command(name, "status")
         return code == 3 and re.search(pattern, " ".join(text.split()))
@@ -356,16 +396,21 @@ def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
     services.must("alpha", "maintenance", "slow", "--for", "50s")
     services.containers["alpha"].must("sh", "-c", "systemctl stop slow >/dev/null 2>&1 &")
     pattern = r"slow-unit (was stopped by root, restart in \d+ s|has failed).* slow alpha down "
-    services.wait_for(lambda: says("alpha", r"slow-unit was stopped by root, restart in \d+ s"),
-                      "the owner says who has stopped it", GRACE)
+    services.wait_for(
+        lambda: says("alpha", r"slow-unit was stopped by root, restart in \d+ s"),
+        "the owner says who has stopped it",
+        GRACE,
+    )
     assert services.command("alpha", "am-i", "slow")[:2] == (1, "no: slow-unit is not up here\n")
     for name in services.members:
         services.wait_for(lambda n=name: says(n, pattern), f"{name} says so")
     services.systemctl("alpha", "start", "slow")
     services.wait_for(lambda: services.command("alpha", "am-i", "slow")[0] == 0, "it is up again")
     story = r"slow stayed on alpha, .*slow-unit: stopped by root\n(?s:.*)slow was down for .*\n?$"
-    services.wait_for(lambda: re.match(story, services.command("w1", "why", "slow")[1]),
-                      lambda: services.command("w1", "why", "slow")[1])
+    services.wait_for(
+        lambda: re.match(story, services.command("w1", "why", "slow")[1]),
+        lambda: services.command("w1", "why", "slow")[1],
+    )
     services.must("alpha", "maintenance", "slow", "--end")
 
 
@@ -375,14 +420,17 @@ def test_the_end_of_a_maintenance_keeps_the_story_of_a_stop_by_hand(services, is
     services.systemctl("alpha", "stop", "plain.service")
     services.wait_for(
         lambda: "plain-unit has failed" in " ".join(services.command("alpha", "status")[1].split()),
-        "its grace is over")
+        "its grace is over",
+    )
     if is_repaired:
         services.systemctl("alpha", "start", "plain.service")
     services.must("alpha", "maintenance", "plain", "--end")
     services.wait_well()
     story = r"plain .*plain-unit: stopped by .*\n(?s:.*)plain was down for "
-    services.wait_for(lambda: re.match(story, services.command("w1", "why", "plain")[1]),
-                      lambda: services.command("w1", "why", "plain")[1])
+    services.wait_for(
+        lambda: re.match(story, services.command("w1", "why", "plain")[1]),
+        lambda: services.command("w1", "why", "plain")[1],
+    )
     services.must("alpha", "clear", "plain")
 
 
@@ -393,10 +441,14 @@ def talk_from(services, unit):
     listener = host.start("listener", [sys.executable, "-c", LISTENER])
     services.wait_for(lambda: "ready" in listener.text(), "the witness listens")
     address = services.switch.ports["w1"][0].ipv4
-    services.containers["alpha"].must("bash", "-c", f"""
+    services.containers["alpha"].must(
+        "bash",
+        "-c",
+        f"""
         echo $$ >/sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs
         (trap '' TERM; /usr/local/bin/beacon /dev/stdout | cat >/dev/udp/{address}/5432) \\
-            </dev/null &>/dev/null &""")
+            </dev/null &>/dev/null &""",
+    )
     return lambda: [float(when) for when in re.findall(r"(?m)^([\d.]+) ", listener.text())]
 
 

@@ -49,7 +49,8 @@ def test_a_reboot_hands_over_while_the_network_is_up(web):
     """Fault 66: the host shuts down."""
     # A hand-over takes milliseconds: without the order it would succeed here by chance.
     assert {"network.target", "network-online.target", "remote-fs.target"} <= set(
-        web.show("alpha", "After").split())
+        web.show("alpha", "After").split()
+    )
     since = boottime()
     web.reboot("alpha")
     web.probe("web").wait_owner("beta", after=since)

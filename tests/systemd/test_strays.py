@@ -12,7 +12,7 @@ UNITS = {
     "app": "ExecStart=/bin/sleep infinity\nRestart=always\n",
     "db": "ExecStartPre=/bin/sleep 1\nExecStart=/bin/sleep infinity\n",
     "guest": "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/touch /run/guest\n"
-             "ExecStop=/bin/sh -c 'test ! -e /run/guest-is-stuck && rm -f /run/guest'\n",
+    "ExecStop=/bin/sh -c 'test ! -e /run/guest-is-stuck && rm -f /run/guest'\n",
 }
 RESOURCES = {
     "data": {"type": "ocf", "agent": "ocf:lab:mount", "status_interval": "1s"},
@@ -29,8 +29,9 @@ RULE = """polkit.addRule(function(action, subject) {
 @pytest.fixture(scope="module")
 def booted(product):
     with open_lab() as lab:
-        made = UnitCluster(lab, make_base(), product, timing="lan",
-                           roles=[Role("web", resources=RESOURCES)])
+        made = UnitCluster(
+            lab, make_base(), product, timing="lan", roles=[Role("web", resources=RESOURCES)]
+        )
         for member in made.members.values():
             furnish(member)
             etc = member.directory / "container/upper/etc"
@@ -49,8 +50,9 @@ def cluster(booted):
     yield booted
     assert shown(booted, "alpha", "app", "MainPID") == process
     for name in booted.members:
-        booted.wait_for(lambda n=name: booted.status(n).json["healthy"], f"{name} is healthy",
-                        PATIENCE)
+        booted.wait_for(
+            lambda n=name: booted.status(n).json["healthy"], f"{name} is healthy", PATIENCE
+        )
 
 
 def shown(cluster, node, unit, key):
@@ -58,14 +60,20 @@ def shown(cluster, node, unit, key):
 
 
 def wait_stopped(cluster, unit):
-    cluster.wait_for(lambda: shown(cluster, "beta", unit, "ActiveState") == "inactive",
-                     f"{unit} is stopped on beta", PATIENCE)
+    cluster.wait_for(
+        lambda: shown(cluster, "beta", unit, "ActiveState") == "inactive",
+        f"{unit} is stopped on beta",
+        PATIENCE,
+    )
 
 
 def all_say(cluster, kind, words):
     for name in cluster.members:
-        cluster.wait_for(lambda n=name: any(words in line for line in cluster.status(n).json[kind]),
-                         f"{name} has among its {kind}: {words}", PATIENCE)
+        cluster.wait_for(
+            lambda n=name: any(words in line for line in cluster.status(n).json[kind]),
+            f"{name} has among its {kind}: {words}",
+            PATIENCE,
+        )
 
 
 @pytest.mark.ci
@@ -76,8 +84,10 @@ def test_a_unit_that_is_started_on_a_standby_is_stopped_within_a_second(cluster)
     for _ in range(3):
         cluster.systemctl("beta", "start", "app.service")
         wait_stopped(cluster, "app")
-        active, inactive = (int(shown(cluster, "beta", "app", f"{state}EnterTimestampMonotonic"))
-                            for state in ("Active", "Inactive"))
+        active, inactive = (
+            int(shown(cluster, "beta", "app", f"{state}EnterTimestampMonotonic"))
+            for state in ("Active", "Inactive")
+        )
         assert 0 < active < inactive
         took.append((inactive - active) / 1e6)
     print(f"stopped after {took} s")
@@ -126,8 +136,9 @@ def test_a_stray_whose_stop_command_fails_is_a_problem_until_it_is_cleared(clust
     beta = cluster.containers["beta"]
     beta.must("touch", "/run/guest-is-stuck")
     cluster.systemctl("beta", "start", "guest.service")
-    all_say(cluster, "problems",
-            "guest: runs on beta, which does not own its role: its stop failed")
+    all_say(
+        cluster, "problems", "guest: runs on beta, which does not own its role: its stop failed"
+    )
     beta.must("rm", "/run/guest-is-stuck", "/run/guest")
     cluster.must("alpha", "clear", "web", "beta")
     all_say(cluster, "warnings", "guest: ran on beta, which did not own its role: cleared")

@@ -23,28 +23,48 @@ STOP = "ExecStop=/bin/sh -c '/usr/local/bin/take {0} && kill -0 $MAINPID && touc
 UNITS = {
     "long": NOTIFY + "TimeoutSec=900\nExecStart=/usr/local/bin/serve\n" + STOP.format(""),
     "endless": NOTIFY + "TimeoutSec=infinity\nExecStart=/usr/local/bin/serve\n" + STOP.format(""),
-    "extended": NOTIFY + "TimeoutSec=10\nExecStart=/usr/local/bin/serve extend\n"
-                + STOP.format("extend"),
+    "extended": NOTIFY
+    + "TimeoutSec=10\nExecStart=/usr/local/bin/serve extend\n"
+    + STOP.format("extend"),
     # Active at once, and answers its probe much later.
     "probed": "TimeoutStartSec=900\nExecStopPost=/bin/rm -f /run/answers\n"
-              "ExecStart=/bin/sh -c 'take; touch /run/answers; exec sleep infinity'\n",
+    "ExecStart=/bin/sh -c 'take; touch /run/answers; exec sleep infinity'\n",
     "limited": "TimeoutSec=100\nExecStart=/bin/sleep infinity\n",
 }
-KEYS = {"probed": {"probe": "exec /usr/bin/test -e /run/answers", "probe_interval": "1s"},
-        "limited": {"start_timeout": "20s", "stop_timeout": "10s"}}
+KEYS = {
+    "probed": {"probe": "exec /usr/bin/test -e /run/answers", "probe_interval": "1s"},
+    "limited": {"start_timeout": "20s", "stop_timeout": "10s"},
+}
 
 
 @pytest.fixture(scope="module")
 def cluster(product):
     with open_lab() as lab:
-        made = UnitCluster(lab, make_base(), product, timing="lan", roles=[
-            Role(unit, resources={f"{unit}-unit": {"type": "service", "unit": unit,
-                                                   **KEYS.get(unit, {})}}) for unit in UNITS])
+        made = UnitCluster(
+            lab,
+            make_base(),
+            product,
+            timing="lan",
+            roles=[
+                Role(
+                    unit,
+                    resources={
+                        f"{unit}-unit": {"type": "service", "unit": unit, **KEYS.get(unit, {})}
+                    },
+                )
+                for unit in UNITS
+            ],
+        )
         for name in made.nodes:
             upper = made.members[name].directory / "container/upper"
-            files = {"usr/local/bin/take": TAKE, "usr/local/bin/serve": SERVE,
-                     **{f"etc/systemd/system/{unit}.service": "[Service]\n" + text
-                        for unit, text in UNITS.items()}}
+            files = {
+                "usr/local/bin/take": TAKE,
+                "usr/local/bin/serve": SERVE,
+                **{
+                    f"etc/systemd/system/{unit}.service": "[Service]\n" + text
+                    for unit, text in UNITS.items()
+                },
+            }
             for path, text in files.items():
                 (upper / path).parent.mkdir(parents=True, exist_ok=True)
                 (upper / path).write_text(text)
@@ -78,8 +98,9 @@ def test_a_slow_stop_is_not_cut_short_by_a_shutdown(cluster):
         cluster.bring(unit, "beta", PATIENCE)
     cluster.containers["beta"].must("sh", "-c", "touch /run/slow; rm -f /run/done-*")
     cluster.systemctl("beta", "stop", UNIT, timeout=PATIENCE)
-    cluster.containers["beta"].must("ls", "/run/done-long", "/run/done-endless",
-                                    "/run/done-extended")
+    cluster.containers["beta"].must(
+        "ls", "/run/done-long", "/run/done-endless", "/run/done-extended"
+    )
     assert "killing" not in cluster.log("beta")
     assert "is taking too long" not in cluster.log("beta")
     for unit in UNITS:

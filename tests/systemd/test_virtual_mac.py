@@ -26,7 +26,7 @@ def apart(web):
     text = web.containers["alpha"].must("cat", FILE)
     shell = web.containers["beta"]
     before = shell.must("sysctl", "-n", DEFAULT).strip()
-    shell.must("sysctl", "-w", f"{DEFAULT}=1")      # as on most hosts
+    shell.must("sysctl", "-w", f"{DEFAULT}=1")  # as on most hosts
     for name in web.members:
         web.containers[name].must("tee", FILE, text=text + ROLE)
         web.systemctl(name, "reload", UNIT)

@@ -5,6 +5,7 @@ every assumption by which the simulator withholds or excuses a fault.
 
 usage: architecture.py ROOT
 """
+
 import pathlib
 import re
 import sys
@@ -21,8 +22,9 @@ def violations(text):
             yield f"{path} does not exist"
     searches = (ROOT / "tests" / "model" / "searches.py").read_text()
     files = {mutant.name: mutant.file for mutant in MUTANTS}
-    rules = re.findall(r"^\| .* \| `([\w/]+\.(?:c|py))` \| (?:`(\w+)` )?\| `([\w-]+)` \|$",
-                       text, re.M)
+    rules = re.findall(
+        r"^\| .* \| `([\w/]+\.(?:c|py))` \| (?:`(\w+)` )?\| `([\w-]+)` \|$", text, re.M
+    )
     if not rules:
         yield "no table of rules"
     for file, switch, mutant in rules:

@@ -16,6 +16,7 @@ also finds calls through tables; callbacks do not count. The rules:
 Prints each violation and exits 1 if there was one. For a cycle, it prints a small set of
 dependencies whose removal would break it.
 """
+
 import collections
 import json
 import pathlib
@@ -49,8 +50,9 @@ def objects(root, build):
 def dependencies(built):
     """The symbols that one file uses of another, by (user, definer)."""
     sources = {output: source for source, output in built.items()}
-    listing = subprocess.run(["nm", "-A", "-P", "-g", *sources], check=True, capture_output=True,
-                             text=True).stdout
+    listing = subprocess.run(
+        ["nm", "-A", "-P", "-g", *sources], check=True, capture_output=True, text=True
+    ).stdout
     definers, uses = {}, []
     for line in listing.splitlines():
         output, _, rest = line.rpartition(": ")
@@ -75,7 +77,8 @@ def between_folders(edges):
     for (user, definer), names in sorted(edges.items()):
         if folder(user) != folder(definer):
             found[folder(user) + "/", folder(definer) + "/"] += [
-                f"{name} ({posixpath.basename(user)})" for name in names]
+                f"{name} ({posixpath.basename(user)})" for name in names
+            ]
     return found
 
 
@@ -94,8 +97,9 @@ def cycles(edges):
     for user, definer in edges:
         graph[user].add(definer)
     reach = {node: reachable(graph, node) for node in {node for edge in edges for node in edge}}
-    found = {tuple(sorted(other for other in reach[node] if node in reach[other]))
-             for node in reach}
+    found = {
+        tuple(sorted(other for other in reach[node] if node in reach[other])) for node in reach
+    }
     return sorted(nodes for nodes in found if len(nodes) > 1)
 
 
@@ -112,16 +116,20 @@ def suspects(edges, nodes):
 
 
 def describe(what, edges, nodes):
-    return (f"{nodes[0].split('/')[0]}: cycle of {len(nodes)} {what}: {' '.join(nodes)}"
-            + "".join(suspects(edges, nodes)))
+    return f"{nodes[0].split('/')[0]}: cycle of {len(nodes)} {what}: {' '.join(nodes)}" + "".join(
+        suspects(edges, nodes)
+    )
 
 
 def symbol_violations(edges):
     folders = between_folders(edges)
     for nodes in cycles(folders):
         yield describe("folders", folders, nodes)
-    direct = {(user, definer): names for (user, definer), names in edges.items()
-              if not (posixpath.dirname(user) == PLATFORM == folder(definer))}
+    direct = {
+        (user, definer): names
+        for (user, definer), names in edges.items()
+        if not (posixpath.dirname(user) == PLATFORM == folder(definer))
+    }
     for nodes in cycles(direct):
         if len(nodes) > CYCLE_FILES[nodes[0].split("/")[0]]:
             yield describe("files", direct, nodes)
@@ -133,8 +141,9 @@ def symbol_violations(edges):
 def root_violations(root):
     for file in sorted(root.glob("daemon/**/*.[ch]")):
         path = file.relative_to(root).as_posix()
-        if (path not in MAY_INCLUDE_ROOT
-                and f'#include "{ROOT_HEADER}"' in file.read_text(encoding="utf-8")):
+        if path not in MAY_INCLUDE_ROOT and f'#include "{ROOT_HEADER}"' in file.read_text(
+            encoding="utf-8"
+        ):
             yield f"{path}: includes {ROOT_HEADER}; pass what it needs as settings and hooks"
 
 

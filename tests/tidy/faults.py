@@ -73,6 +73,7 @@ def rewrite(root):
     def with_tests(entry):
         names = "".join(f"- `{name}`\n" for name in shown.get(int(entry[1]), []))
         return f"{NAMED.sub('', entry[0]).rstrip()}\n\n{names}".rstrip() + "\n\n"
+
     text = ENTRY.sub(with_tests, (root / LIST).read_text())
     (root / LIST).write_text(text.rstrip() + "\n")
 

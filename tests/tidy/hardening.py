@@ -6,6 +6,7 @@ usage: hardening.py BINARY
 
 Prints what is missing, and exits 1 if anything is.
 """
+
 import platform
 import re
 import subprocess
@@ -34,8 +35,11 @@ OF_THE_PROCESSOR = {
 def main(binary):
     text = "".join(
         subprocess.run([*command, binary], check=True, capture_output=True, text=True).stdout
-        for command in (["readelf", "--wide", "--dynamic", "--segments", "--dyn-syms"],
-                        ["objdump", "--disassemble", "--no-show-raw-insn"]))
+        for command in (
+            ["readelf", "--wide", "--dynamic", "--segments", "--dyn-syms"],
+            ["objdump", "--disassemble", "--no-show-raw-insn"],
+        )
+    )
     wanted = EVERYWHERE | OF_THE_PROCESSOR.get(platform.machine(), {})
     missing = [what for what, pattern in wanted.items() if not re.search(pattern, text)]
     for what in missing:

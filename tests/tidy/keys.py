@@ -8,6 +8,7 @@ KEYS is the program that prints the schema. A test of tests/netns or tests/syste
 `@pytest.mark.keys(SECTION="KEY KEY", ...)`, and fails unless a daemon ran with them: see
 tests/lab/claims.py. Exits 1 if a key has no claim, or a claim has no key.
 """
+
 import ast
 import pathlib
 import subprocess
@@ -21,8 +22,11 @@ EXCUSES = ("pytest.mark.skip", "pytest.mark.xfail")
 def claims(root):
     """(file, section, key) for each claim of a test that pytest runs."""
     for path in sorted(p for place in DIRECTORIES for p in (root / place).glob("test_*.py")):
-        tests = {node.name: node for node in ast.parse(path.read_text()).body
-                 if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")}
+        tests = {
+            node.name: node
+            for node in ast.parse(path.read_text()).body
+            if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")
+        }
         for test in tests.values():
             marks = {ast.unparse(mark).split("(")[0]: mark for mark in test.decorator_list}
             if "pytest.mark.keys" in marks and not marks.keys() & set(EXCUSES):
@@ -33,8 +37,10 @@ def claims(root):
 
 def violations(schema, root):
     """`schema`: what KEYS prints."""
-    rows = {(sections, key) for sections, _, key, _ in
-            (line.split("\t") for line in schema.splitlines())}
+    rows = {
+        (sections, key)
+        for sections, _, key, _ in (line.split("\t") for line in schema.splitlines())
+    }
     missing = set(rows)
     for path, section, key in claims(pathlib.Path(root)):
         meant = {row for row in rows if row[1] == key and section in row[0].split(",")}
@@ -42,8 +48,10 @@ def violations(schema, root):
         if not meant:
             yield f"{path}: claims {key} in [{section}], which is no key"
     for sections, key in sorted(missing):
-        yield (f"config/schema.c: no test runs {key} in [{sections}]; mark one with "
-               f"@pytest.mark.keys({sections.split(',')[0]}=\"{key}\")")
+        yield (
+            f"config/schema.c: no test runs {key} in [{sections}]; mark one with "
+            f'@pytest.mark.keys({sections.split(",")[0]}="{key}")'
+        )
 
 
 def main(program, root):

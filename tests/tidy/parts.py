@@ -7,6 +7,7 @@ usage: parts.py ROOT BUILD
 Prints each test of meson in no suite that a part runs, and each file of tests that neither meson
 nor a part knows. Exits 1 if there was one.
 """
+
 import json
 import pathlib
 import re
@@ -23,10 +24,13 @@ def files_run_by(tests, targets):
     share, each is a library with its name: see tests/daemon/meson.build."""
     words = {pathlib.Path(word).resolve() for test in tests for word in test["cmd"]}
     libraries = {f"test_{test['name']}" for test in tests if test["cmd"][1:] == [test["name"]]}
-    return words | {pathlib.Path(source).resolve() for target in targets
-                    if pathlib.Path(target["filename"][0]).resolve() in words
-                    or target.get("name") in libraries
-                    for group in target["target_sources"] for source in group.get("sources", [])}
+    return words | {
+        pathlib.Path(source).resolve()
+        for target in targets
+        if pathlib.Path(target["filename"][0]).resolve() in words or target.get("name") in libraries
+        for group in target["target_sources"]
+        for source in group.get("sources", [])
+    }
 
 
 def violations(root, selected, tests, targets):
@@ -42,20 +46,27 @@ def violations(root, selected, tests, targets):
         if file in known or file.suffix == ".py" and directory in selected:
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
-                rf"'({file.stem.removeprefix('test_')}|{file.name})'",
-                root.joinpath(*name.parts[:2], "meson.build").read_text()):
+            rf"'({file.stem.removeprefix('test_')}|{file.name})'",
+            root.joinpath(*name.parts[:2], "meson.build").read_text(),
+        ):
             continue
         yield f"{name}: no part runs it; add it to meson.build or to scripts/lib/parts.sh"
 
 
 def main(root, build):
-    listed = "".join(subprocess.run([root / "scripts/test", name, "--list"], check=True,
-                                    capture_output=True, text=True).stdout
-                     for name in ("release", "long"))
-    tests, targets = (json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
-                      for what in ("tests", "targets"))
-    found = list(violations(root, {line.split()[1] for line in listed.splitlines()}, tests,
-                            targets))
+    listed = "".join(
+        subprocess.run(
+            [root / "scripts/test", name, "--list"], check=True, capture_output=True, text=True
+        ).stdout
+        for name in ("release", "long")
+    )
+    tests, targets = (
+        json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
+        for what in ("tests", "targets")
+    )
+    found = list(
+        violations(root, {line.split()[1] for line in listed.splitlines()}, tests, targets)
+    )
     print("\n".join([*found, f"{len(tests)} tests of meson, {len(found)} violations"]))
     return 1 if found else 0
 

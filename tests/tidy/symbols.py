@@ -9,6 +9,7 @@ library may use only memory and string functions, formatting into buffers, asser
 clock, no allocation, no input or output. Prints "library: object: symbol: why" for each violation
 and exits 1 if there was one.
 """
+
 import re
 import subprocess
 import sys
@@ -16,11 +17,14 @@ import sys
 PURE = re.compile(
     r"(mem(cpy|set|cmp|move|chr)|bcmp|str(len|nlen|cmp|ncmp|chr|rchr|str|spn|cspn)|v?snprintf"
     r"|__(mem(cpy|set|move)|v?snprintf|strlen)_chk|__assert_fail|__stack_chk_fail"
-    r"|crypto_\w+|sodium_\w+)$")
+    r"|crypto_\w+|sodium_\w+)$"
+)
 # What compilers and their sanitizers add by themselves.
-COMPILER = re.compile(r"(_GLOBAL_OFFSET_TABLE_|__(asan|ubsan|tsan|msan|lsan|sanitizer|sancov|gcov"
-                      r"|llvm|unnamed_|start___|stop___|odr_asan|profd?_|covrec|prof)[\w.]*"
-                      r"|\.\S*)$")
+COMPILER = re.compile(
+    r"(_GLOBAL_OFFSET_TABLE_|__(asan|ubsan|tsan|msan|lsan|sanitizer|sancov|gcov"
+    r"|llvm|unnamed_|start___|stop___|odr_asan|profd?_|covrec|prof)[\w.]*"
+    r"|\.\S*)$"
+)
 #: The one exception, whose reason is in daemon/platform/blocking.c.
 THREAD_LOCAL = ("monitor_of_thread", ".tbss")
 WRITABLE = re.compile(r"\.t?(bss|data)\b(?!\.rel\.ro)|\*COM\*")
@@ -28,8 +32,9 @@ WRITABLE = re.compile(r"\.t?(bss|data)\b(?!\.rel\.ro)|\*COM\*")
 
 def rows(library):
     """(object, symbol, class, section) of every symbol. Objects follow each other in the output."""
-    done = subprocess.run(["nm", "--format=sysv", library], check=True, capture_output=True,
-                          text=True)
+    done = subprocess.run(
+        ["nm", "--format=sysv", library], check=True, capture_output=True, text=True
+    )
     part = ""
     for line in done.stdout.splitlines():
         header = re.match(r"\s*(?:Symbols|Undefined symbols) from (\S+?)(?:\[([^\]]+)\])?:", line)

@@ -7,6 +7,7 @@ usage: tidy.py ROOT
 Prints "path:line: rule: what is wrong" for each violation and exits 1 if there was one. Only the
 standard library; each rule is a function that takes one file and yields its violations.
 """
+
 import os
 import pathlib
 import re
@@ -20,17 +21,36 @@ SPDX = "SPDX-License-Identifier: Apache-2.0"
 
 # What may be included where. A key is a path or a directory; the longest that fits decides. Names
 # in <> are system headers, names ending in / are directories of this tree.
-PROTO_SYSTEM = ["<stdbool.h>", "<stdint.h>", "<stddef.h>", "<string.h>", "<assert.h>",
-                "<inttypes.h>", "<limits.h>"]
+PROTO_SYSTEM = [
+    "<stdbool.h>",
+    "<stdint.h>",
+    "<stddef.h>",
+    "<string.h>",
+    "<assert.h>",
+    "<inttypes.h>",
+    "<limits.h>",
+]
 TEXT = ["<stdarg.h>", "<stdio.h>"]
 INCLUDES = {
     "proto/": PROTO_SYSTEM + ["proto/"],
     "proto/base/": PROTO_SYSTEM + TEXT + ["<sodium.h>", "proto/"],
     "proto/explain/": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/wire/": PROTO_SYSTEM + ["<sodium.h>", "proto/"],
-    "config/": PROTO_SYSTEM + TEXT + ["<ctype.h>", "<errno.h>", "<stdlib.h>", "<strings.h>",
-                                      "<ini.h>", "<sodium.h>", "<arpa/inet.h>", "<netinet/in.h>",
-                                      "<sys/socket.h>", "proto/", "config/"],
+    "config/": PROTO_SYSTEM
+    + TEXT
+    + [
+        "<ctype.h>",
+        "<errno.h>",
+        "<stdlib.h>",
+        "<strings.h>",
+        "<ini.h>",
+        "<sodium.h>",
+        "<arpa/inet.h>",
+        "<netinet/in.h>",
+        "<sys/socket.h>",
+        "proto/",
+        "config/",
+    ],
     "daemon/": ["<", "proto/", "config/", "daemon/"],
     "tests/": ["<", "proto/", "config/", "daemon/", "tests/"],
 }
@@ -58,16 +78,19 @@ BANNED = {
 # implement it as it stands.
 FOREIGN_WORD = re.compile(
     r"\b(fds?|descriptors?|errno|[ugp]id_t|SIG[A-Z]+|CAP_[A-Z_]+|exec[vl]?p?e?|fork|ioctl|prctl"
-    r"|sd_notify|systemd|Linux|root)\b|/(proc|sys|run|dev|etc)\b")
+    r"|sd_notify|systemd|Linux|root)\b|/(proc|sys|run|dev|etc)\b"
+)
 # Elsewhere strings and comments may: people read them.
 FOREIGN_CODE = re.compile(
     r"(?<![.>\w])([ugp]id_t\b|SIG[A-Z]+\b|(exec[vl]?p?e?|fork|kill|waitpid|ioctl|prctl|mmap|poll"
-    r"|dup2|get[ep]?[ugp]id|uv_poll_\w+|uv_signal_\w+)(?=\())")
+    r"|dup2|get[ep]?[ugp]id|uv_poll_\w+|uv_signal_\w+)(?=\())"
+)
 FOREIGN_TEXT = re.compile(r'"/(proc|sys)/')
 # Not <fcntl.h> and <sys/stat.h>: the C library of Windows has these, too.
 FOREIGN_HEADER = re.compile(
     r"#include <(sys/(?!stat\.h)|linux/|net/|netinet/|arpa/|(dirent|grp|poll|pthread|pwd|sched"
-    r"|signal|spawn|syslog|termios|unistd)\.h)")
+    r"|signal|spawn|syslog|termios|unistd)\.h)"
+)
 
 
 class Source:
@@ -96,7 +119,7 @@ def opening(source):
         return
     if source.is_c:
         found = re.match(r"/\* " + re.escape(SPDX) + r" \*/\n/\*\n( \*.*\n)* \*/\n", source.text)
-        words = re.findall(r"\w+", found.group()[len(SPDX) + 6:]) if found else []
+        words = re.findall(r"\w+", found.group()[len(SPDX) + 6 :]) if found else []
         if len(words) < 5:
             yield 2, "no paragraph that says what the file owns"
 
@@ -148,13 +171,16 @@ def includes(source):
             continue
         name = found.group(2) or found.group(1)
         seen.append(name)
-        if rule and not any(name == allowed or allowed[-1] in "/<" and name.startswith(allowed)
-                            for allowed in INCLUDES[rule]):
+        if rule and not any(
+            name == allowed or allowed[-1] in "/<" and name.startswith(allowed)
+            for allowed in INCLUDES[rule]
+        ):
             yield number, f"{name} may not be included in {rule}"
         system = re.match(r"daemon/platform/(\w+)/", name)
         # A fuzzer gives a parser what no contract lets in.
-        if system and not source.path.startswith((system.group(), "tests/fuzz/",
-                                                  f"tests/{system[1]}/")):
+        if system and not source.path.startswith(
+            (system.group(), "tests/fuzz/", f"tests/{system[1]}/")
+        ):
             yield number, f"{name} is of one system only; include daemon/platform/"
     own = source.path[:-2] + ".h"
     if source.path.endswith(".c") and own in seen and seen[0] != own:
@@ -184,8 +210,11 @@ def preprocessor(source):
         if re.match(r"\s*#\s*define\s+\w+\(", line):
             yield number, "macro with arguments; write a function"
     # The compiler warns of it in a file that it compiles by itself.
-    if source.path.endswith(".h") and "#pragma once" not in source.lines and \
-            not source.path.endswith("/precompiled.h"):
+    if (
+        source.path.endswith(".h")
+        and "#pragma once" not in source.lines
+        and not source.path.endswith("/precompiled.h")
+    ):
         yield 1, "no #pragma once"
 
 
@@ -223,8 +252,11 @@ SUFFIXES = (".c", ".h", ".py", ".build", ".options")
 def sources(root):
     """Every file the rules apply to: by its suffix, or a script by its first line."""
     for directory, below, names in os.walk(root):
-        below[:] = sorted(name for name in below
-                          if name not in SKIPPED_DIRECTORIES and not name.startswith("build"))
+        below[:] = sorted(
+            name
+            for name in below
+            if name not in SKIPPED_DIRECTORIES and not name.startswith("build")
+        )
         for name in sorted(names):
             path = pathlib.Path(directory, name)
             inside = path.relative_to(root).as_posix()
@@ -244,15 +276,23 @@ def stale_names(source, names):
             continue
         for found in re.finditer(r"(?<![\w/<*.>-])(?:(\w+)/)?[\w/]*?\w\.[ch]\b", line):
             is_foreign = found[1] is not None and found[1] not in names
-            if not code[found.start():found.end()].strip() and not is_foreign \
-                    and found[0] not in names:
+            if (
+                not code[found.start() : found.end()].strip()
+                and not is_foreign
+                and found[0] not in names
+            ):
                 yield number, f"{found[0]} does not exist"
 
 
 def violations(root):
     paths = list(sources(root))
-    names = {name for path in paths for parts in [path.split("/")] for at in range(len(parts))
-             for name in (parts[at], "/".join(parts[at:]))}
+    names = {
+        name
+        for path in paths
+        for parts in [path.split("/")]
+        for at in range(len(parts))
+        for name in (parts[at], "/".join(parts[at:]))
+    }
     for path in paths:
         source = Source(root, path)
         for line, text in stale_names(source, names):

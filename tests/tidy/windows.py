@@ -37,14 +37,18 @@ def unmarked(name, page):
             heading, _, text = part.partition("\n")
             if WHOLLY.search(name + heading):
                 if not NOTE.search(text):
-                    yield (f"{name}: {heading}: end it with `.Em Not verified :`, and "
-                           "'the rest' or 'all of'")
+                    yield (
+                        f"{name}: {heading}: end it with `.Em Not verified :`, and "
+                        "'the rest' or 'all of'"
+                    )
                 continue
             for paragraph in re.split(r"^\.(?:Pp|It)\b", text, flags=re.M):
                 found = MENTION.search(MARK.split(paragraph)[-1])
                 if found:
-                    yield (f"{name}: {heading}: follow '{found.string[found.start():][:40]}' by "
-                           "`.Pq tested under wine` or `.Pq not verified`").replace("\n", " ")
+                    yield (
+                        f"{name}: {heading}: follow '{found.string[found.start() :][:40]}' by "
+                        "`.Pq tested under wine` or `.Pq not verified`"
+                    ).replace("\n", " ")
 
 
 def main(root):

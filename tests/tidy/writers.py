@@ -8,6 +8,7 @@ Compiles each file of proto/ against headers in which the fields that it may not
 the compiler finds every assignment, also through a pointer. Prints its errors, and exits 1 if there
 was one.
 """
+
 import pathlib
 import re
 import subprocess
@@ -19,15 +20,26 @@ RULES = [
     ("proto/lease/voter.h", "voter", r"\w+", "proto/lease/voter.c"),
     ("proto/state/member_state.h", "claim", "lease_end", "proto/lease/lease.c"),
     ("proto/state/member_state.h", "claim", r"(?!policy)\w+", "proto/lease/"),
-    ("proto/state/member_state.h", "role",
-     "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record"
-     "|stored_vote|vote_write_seq",
-     "proto/lease/"),
-    ("proto/state/copy_state.h", "leadership", "has_committed|version|excluded|joining",
-     "proto/replica/"),
-    ("proto/state/member_state.h", "member",
-     r"incarnation|granted|gates|abstain\w+|relearn\w+|state_id|reconfirm_since|persisted"
-     r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*", "proto/lease/"),
+    (
+        "proto/state/member_state.h",
+        "role",
+        "phase|promised|granted_at_seq|firm_until|last_promise|is_retracted|stored|record"
+        "|stored_vote|vote_write_seq",
+        "proto/lease/",
+    ),
+    (
+        "proto/state/copy_state.h",
+        "leadership",
+        "has_committed|version|excluded|joining",
+        "proto/replica/",
+    ),
+    (
+        "proto/state/member_state.h",
+        "member",
+        r"incarnation|granted|gates|abstain\w+|relearn\w+|state_id|reconfirm_since|persisted"
+        r"|reserved_\w+|longest_\w+|epoch_\w+|corrected\w*",
+        "proto/lease/",
+    ),
 ]
 
 
@@ -54,9 +66,20 @@ def errors(root, compiler, rules=RULES):
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 text = (copy if copy.exists() else root / header).read_text()
                 copy.write_text(with_const(text, struct, fields))
-            done = subprocess.run([*compiler, "-fsyntax-only", "-Werror", "-D_GNU_SOURCE",
-                                   f"-I{place}", f"-I{root}", *paths],
-                                  capture_output=True, text=True, check=False)
+            done = subprocess.run(
+                [
+                    *compiler,
+                    "-fsyntax-only",
+                    "-Werror",
+                    "-D_GNU_SOURCE",
+                    f"-I{place}",
+                    f"-I{root}",
+                    *paths,
+                ],
+                capture_output=True,
+                text=True,
+                check=False,
+            )
             if done.returncode != 0:
                 yield done.stderr
 

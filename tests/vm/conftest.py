@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the virtual machines are made of, built once: see run."""
+
 import os
 import pathlib
 import shutil
@@ -38,6 +39,7 @@ def made(name, tmp_path):
 
     def make(scenario):
         return Machine(str(build / "kernel"), str(build / name), scenario, str(tmp_path))
+
     return make
 
 

@@ -29,8 +29,9 @@ ASK_EVERY = 5
 
 def make_image(place):
     """The product, and PostgreSQL as its package leaves it, but open to the client."""
+
     def furnish(root):
-        config, = root.glob("etc/postgresql/*/main")
+        (config,) = root.glob("etc/postgresql/*/main")
         write(config, "conf.d/lab.conf", SETTINGS)
         with open(config / "pg_hba.conf", "a") as rules:
             print(TRUST, file=rules)
@@ -38,6 +39,7 @@ def make_image(place):
         (root / "usr/share/failoverd").symlink_to("/usr/local/share/failoverd")
         inside(root, "systemctl", "disable", "failoverd.service", "lab-network.service")
         inside(root, "python3", "-m", "compileall", "-q", "/usr/local/libexec/failoverd/drivers")
+
     system = make_system()
     return Image(place, f"{make_product(place, system)}:{system}", furnish)
 
@@ -53,8 +55,9 @@ class GuestCluster(Cluster):
         self.configuration += text
         for member in self.members.values():
             (member.directory / "failoverd.ini").write_text(self.configuration)
-        self.guests = {name: Guest(name, image, self.members[name].directory, disk_mib)
-                       for name in self.nodes}
+        self.guests = {
+            name: Guest(name, image, self.members[name].directory, disk_mib) for name in self.nodes
+        }
         self._asked, self._deaf, self._thaw, self._freezes = {}, set(), {}, 0
         self.client = lab.host("client")
         self.switch.connect(self.client, CLIENT_INDEX)
@@ -77,22 +80,31 @@ class GuestCluster(Cluster):
             self.guests[name].must(f"echo {text} | base64 -d >/etc/failoverd/{file}")
         self.guests[name].must(
             "cd /etc/failoverd; chgrp failoverd node.key; chmod 640 node.key\n"
-            f"systemctl --no-reload enable failoverd\n{script}\nsync")
+            f"systemctl --no-reload enable failoverd\n{script}\nsync"
+        )
 
     def boot(self, script="systemctl start failoverd"):
         """Gives the nodes their files and runs the script there; waits until all members vote."""
         self.start(*self.members)
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda name: self._set_up(name, script), self.nodes))
-        self.wait_for(lambda: all((status := self.status(name)) and status.may_vote
-                                  and status.heard() >= set(self.others(name))
-                                  for name in self.members), "all vote", PATIENCE)
+        self.wait_for(
+            lambda: all(
+                (status := self.status(name))
+                and status.may_vote
+                and status.heard() >= set(self.others(name))
+                for name in self.members
+            ),
+            "all vote",
+            PATIENCE,
+        )
 
     def command(self, name, *words, timeout=PATIENCE - 10):
         if name not in self.guests:
             return super().command(name, *words, timeout=timeout)
         code, text = self.guests[name].run(
-            f"timeout {timeout} /usr/local/sbin/failoverd {shlex.join(words)}")
+            f"timeout {timeout} /usr/local/sbin/failoverd {shlex.join(words)}"
+        )
         return code, text, ""
 
     def status(self, name):
@@ -110,11 +122,17 @@ class GuestCluster(Cluster):
     # faults
 
     def _filter(self):
-        rules = "".join(f"ip saddr {self.address(sender)} ip daddr {self.address(name)} drop\n"
-                        for name, sender in self._deaf)
-        self.switch.host.plumb(["nft", "-f", "-"], (
-            "table bridge lab\ndelete table bridge lab\ntable bridge lab {\n"
-            f"chain losses {{ type filter hook forward priority 0;\n{rules}}}\n}}\n"))
+        rules = "".join(
+            f"ip saddr {self.address(sender)} ip daddr {self.address(name)} drop\n"
+            for name, sender in self._deaf
+        )
+        self.switch.host.plumb(
+            ["nft", "-f", "-"],
+            (
+                "table bridge lab\ndelete table bridge lab\ntable bridge lab {\n"
+                f"chain losses {{ type filter hook forward priority 0;\n{rules}}}\n}}\n"
+            ),
+        )
 
     def deafen(self, name, *others):
         self._deaf.update((name, other) for other in others)

@@ -17,8 +17,17 @@ from lab.programs import unpack
 from nodes.base import enable, inside, layer, write
 from nodes.fresh import make_installed
 
-PACKAGES = ("postgresql", "python3", "drbd-utils", "resource-agents", "kmod", "psmisc", "e2fsprogs",
-            "busybox-static", "nftables")
+PACKAGES = (
+    "postgresql",
+    "python3",
+    "drbd-utils",
+    "resource-agents",
+    "kmod",
+    "psmisc",
+    "e2fsprogs",
+    "busybox-static",
+    "nftables",
+)
 #: Seconds. The processor is emulated, and five to fifteen times slower for it.
 PATIENCE = 900
 #: The second disk, which is blank at first.
@@ -59,9 +68,11 @@ MASKED = """getty.target systemd-logind.service e2scrub_reap.service timers.targ
     systemd-user-sessions.service systemd-udevd.service systemd-udev-trigger.service
     systemd-udevd-control.socket systemd-udevd-kernel.socket ldconfig.service
     ifupdown-pre.service systemd-remount-fs.service logd.service systemd-sysusers.service""".split()
-ARGUMENTS = ("console=hvc0 loglevel=7 panic=0 mitigations=off apparmor=0 audit=0 norandmaps "
-             "no_timer_check tsc=reliable nokaslr init_on_alloc=0 cryptomgr.notests "
-             "systemd.show_status=no")
+ARGUMENTS = (
+    "console=hvc0 loglevel=7 panic=0 mitigations=off apparmor=0 audit=0 norandmaps "
+    "no_timer_check tsc=reliable nokaslr init_on_alloc=0 cryptomgr.notests "
+    "systemd.show_status=no"
+)
 
 
 def make_system():
@@ -78,8 +89,12 @@ class Image:
         self.initrd, self.root = place / "initrd", place / "root.img"
         version = self.kernel.name.removeprefix("vmlinuz-")
         with layer(place, "guest", below) as root:
-            shutil.copytree(packages / "usr/lib/modules", root / "usr/lib/modules", symlinks=True,
-                            dirs_exist_ok=True)
+            shutil.copytree(
+                packages / "usr/lib/modules",
+                root / "usr/lib/modules",
+                symlinks=True,
+                dirs_exist_ok=True,
+            )
             inside(root, "depmod", version)
             write(root, "etc/lab-shell", SHELL)
             write(root, "etc/systemd/system/lab-shell.service", SHELL_UNIT)
@@ -89,21 +104,50 @@ class Image:
             inside(root, "systemctl", "mask", *MASKED)
             furnish(root)
             self._pack(root, version, place / "tree")
-            subprocess.run(["mke2fs", "-q", "-t", "ext4", "-E", "lazy_itable_init=0", "-d", root,
-                            self.root, "2G"], check=True, capture_output=True)
+            subprocess.run(
+                [
+                    "mke2fs",
+                    "-q",
+                    "-t",
+                    "ext4",
+                    "-E",
+                    "lazy_itable_init=0",
+                    "-d",
+                    root,
+                    self.root,
+                    "2G",
+                ],
+                check=True,
+                capture_output=True,
+            )
 
     def _pack(self, root, version, tree):
         needed = subprocess.check_output(
-            ["modprobe", "-d", root, "-S", version, "--show-depends", "-a", "virtio_pci",
-             "virtio_console", "virtio_blk", "virtio_net", "virtio_rng"], text=True)
+            [
+                "modprobe",
+                "-d",
+                root,
+                "-S",
+                version,
+                "--show-depends",
+                "-a",
+                "virtio_pci",
+                "virtio_console",
+                "virtio_blk",
+                "virtio_net",
+                "virtio_rng",
+            ],
+            text=True,
+        )
         (tree / "dev").mkdir(parents=True)
         for number, module in enumerate(dict.fromkeys(re.findall(r"insmod (\S+)", needed))):
             shutil.copy(module, tree / f"{number:02}.ko")
         shutil.copy(root / "bin/busybox", tree)
         (tree / "init").write_text(INIT)
         (tree / "init").chmod(0o755)
-        subprocess.run(f"ls | cpio --quiet -o -H newc >{self.initrd}", shell=True, cwd=tree,
-                       check=True)
+        subprocess.run(
+            f"ls | cpio --quiet -o -H newc >{self.initrd}", shell=True, cwd=tree, check=True
+        )
 
 
 class Guest:
@@ -121,31 +165,68 @@ class Guest:
 
     def power_on(self, port):
         """The guest takes the addresses of this port of a machine over."""
-        port.host.ip("address flush dev eth0", "link set eth0 address 02:f1:00:00:00:"
-                     f"{port.index:02x}", "tuntap add tap0 mode tap",
-                     "link add bridge0 up type bridge forward_delay 0",
-                     "link set eth0 master bridge0", "link set tap0 master bridge0 up")
+        port.host.ip(
+            "address flush dev eth0",
+            f"link set eth0 address 02:f1:00:00:00:{port.index:02x}",
+            "tuntap add tap0 mode tap",
+            "link add bridge0 up type bridge forward_delay 0",
+            "link set eth0 master bridge0",
+            "link set tap0 master bridge0 up",
+        )
         if self._shell:
             self._shell.close()
         self._shell = None
         for name in ("shell", "monitor"):
             (self.place / name).unlink(missing_ok=True)
         # Linux divides the processor among sessions: each machine has a share of its own.
-        self.program = port.host.start("qemu", [
-            "setsid", "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none",
-            "-accel", "tcg", "-m", "512", "-no-reboot",
-            "-kernel", self.image.kernel, "-initrd", self.image.initrd,
-            "-append", f"{ARGUMENTS} name={self.name} address={port.ipv4}",
-            *(word for disk in ("root", "data") for word in (
-                "-drive", f"file={self.place}/{disk}.img,format=raw,if=virtio,cache=unsafe")),
-            "-netdev", "tap,id=net,ifname=tap0,script=no,downscript=no",
-            "-device", f"virtio-net,netdev=net,mac={port.mac},romfile=", "-device", "virtio-rng",
-            "-device", "virtio-serial",
-            "-chardev", f"file,id=log,path={self.place}/log,append=on",
-            "-device", "virtconsole,chardev=log",
-            "-monitor", f"unix:{self.place}/monitor,server=on,wait=off",
-            "-chardev", f"socket,id=shell,path={self.place}/shell,server=on,wait=on",
-            "-device", "virtconsole,chardev=shell"])
+        self.program = port.host.start(
+            "qemu",
+            [
+                "setsid",
+                "qemu-system-x86_64",
+                "-nodefaults",
+                "-no-user-config",
+                "-display",
+                "none",
+                "-accel",
+                "tcg",
+                "-m",
+                "512",
+                "-no-reboot",
+                "-kernel",
+                self.image.kernel,
+                "-initrd",
+                self.image.initrd,
+                "-append",
+                f"{ARGUMENTS} name={self.name} address={port.ipv4}",
+                *(
+                    word
+                    for disk in ("root", "data")
+                    for word in (
+                        "-drive",
+                        f"file={self.place}/{disk}.img,format=raw,if=virtio,cache=unsafe",
+                    )
+                ),
+                "-netdev",
+                "tap,id=net,ifname=tap0,script=no,downscript=no",
+                "-device",
+                f"virtio-net,netdev=net,mac={port.mac},romfile=",
+                "-device",
+                "virtio-rng",
+                "-device",
+                "virtio-serial",
+                "-chardev",
+                f"file,id=log,path={self.place}/log,append=on",
+                "-device",
+                "virtconsole,chardev=log",
+                "-monitor",
+                f"unix:{self.place}/monitor,server=on,wait=off",
+                "-chardev",
+                f"socket,id=shell,path={self.place}/shell,server=on,wait=on",
+                "-device",
+                "virtconsole,chardev=shell",
+            ],
+        )
         self.program.wait_line("waiting for connection", PATIENCE)
         self._shell = self._connect("shell")
         self._is_booted = False
@@ -166,7 +247,7 @@ class Guest:
             if not more:
                 raise LabError(f"{self.name} does not answer: {text} {self.program.text()}")
             text += more
-        return int(end.group(1)), text[:-len(end.group(0))].decode(errors="replace")
+        return int(end.group(1)), text[: -len(end.group(0))].decode(errors="replace")
 
     def run(self, script):
         """Exit code and output of a script of root, once the guest has booted."""

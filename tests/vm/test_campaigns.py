@@ -51,7 +51,8 @@ def lab(request):
     with Lab() as lab:
         yield lab
         (paths.BUILD / f"{request.node.name}.log").write_text(
-            "".join(cluster.report() for cluster in lab.clusters))
+            "".join(cluster.report() for cluster in lab.clusters)
+        )
 
 
 def seed(cluster, role):
@@ -69,12 +70,18 @@ class AttendedCampaign(Campaign):
             status = self.cluster.status(name)
             if status and status.copy(self.role, name)["kept_aside"]:
                 self.cluster.guests[name].run(f"wipefs --all {DISK}")
-            return status and status.is_in_sync(self.role, name) \
+            return (
+                status
+                and status.is_in_sync(self.role, name)
                 and status.copy(self.role, name)["reason"] is None
+            )
 
         self.ledger.wait_commit()
-        self.cluster.wait_for(lambda: all([attend(name) for name in self.cluster.nodes]),
-                              "both copies are in sync", self.ledger.patience)
+        self.cluster.wait_for(
+            lambda: all([attend(name) for name in self.cluster.nodes]),
+            "both copies are in sync",
+            self.ledger.patience,
+        )
         super().settle()
 
 
@@ -84,11 +91,14 @@ def run(cluster, role, faults, campaign=Campaign):
 
 
 def test_drbd_loses_no_acknowledged_write(lab, image):
-    text = (MANUAL.block("driver     = drbd").replace("/dev/vg/files\n", f"{DISK}\n{SLOW_COPY}")
-            .replace("files-disk, files-mount", "files-disk, files-mount, server, ip")
-            + f"{SLOW}status_interval = 1m\n{VIP}[resource server]\ntype = process\n"
-            "command = /bin/sh /etc/server\nuser = postgres\n"
-            "stop_signal = INT\nstop_timeout = 3m\n")
+    text = (
+        MANUAL.block("driver     = drbd")
+        .replace("/dev/vg/files\n", f"{DISK}\n{SLOW_COPY}")
+        .replace("files-disk, files-mount", "files-disk, files-mount, server, ip")
+        + f"{SLOW}status_interval = 1m\n{VIP}[resource server]\ntype = process\n"
+        "command = /bin/sh /etc/server\nuser = postgres\n"
+        "stop_signal = INT\nstop_timeout = 3m\n"
+    )
     cluster = GuestCluster(lab, image, text, disk_mib=80)
     cluster.boot(f"cat >/etc/server <<'END'\n{SERVER}END\n{MANUAL.block('ocf.conf')}")
     cluster.guests["alpha"].must(FILL)
@@ -98,9 +108,14 @@ def test_drbd_loses_no_acknowledged_write(lab, image):
 
 
 def test_postgresql_loses_no_acknowledged_commit(lab, image):
-    cluster = GuestCluster(lab, image, (
-        "[role db]\nnodes = alpha, beta\nresources = pg, ip\n"
-        f"[resource pg]\ntype = replicated\ndriver = postgresql\n{SLOW_COPY}{VIP}"))
+    cluster = GuestCluster(
+        lab,
+        image,
+        (
+            "[role db]\nnodes = alpha, beta\nresources = pg, ip\n"
+            f"[resource pg]\ntype = replicated\ndriver = postgresql\n{SLOW_COPY}{VIP}"
+        ),
+    )
     cluster.boot()
     seed(cluster, "db")
     run(cluster, "db", len(KINDS))

@@ -15,9 +15,11 @@ def assert_reset_in_time(vm):
     vm.until("prints", "watchdog: armed with 2s")
     hung, _, _ = vm.until("says", "hangs")
     fired, _, _ = vm.until("event", "WATCHDOG", LONG)
-    vm.until("event", "SHUTDOWN", LONG) # for -no-reboot, a reset ends it
-    print(f"reset {1000 * (fired - hung):.0f} ms after the daemon hung; others may start after "
-          f"{1000 * (LEASE + RELEASE - HEARTBEAT):.0f} ms at the earliest")
+    vm.until("event", "SHUTDOWN", LONG)  # for -no-reboot, a reset ends it
+    print(
+        f"reset {1000 * (fired - hung):.0f} ms after the daemon hung; others may start after "
+        f"{1000 * (LEASE + RELEASE - HEARTBEAT):.0f} ms at the earliest"
+    )
     assert TIMEOUT - HEARTBEAT - SLACK < fired - hung < LEASE + RELEASE - HEARTBEAT
 
 
@@ -73,8 +75,10 @@ def test_host_with_a_resource_that_does_not_die_reboots_where_told_to(cluster):
         alone, _, _ = vm.until("says", "alone")
         said, _, _ = vm.until("prints", "rebooting this host", LONG)
         rebooted, _, _ = vm.until("event", "SHUTDOWN", LONG)
-        print(f"rebooting said {1000 * (said - alone):.0f} ms, done {1000 * (rebooted - alone):.0f}"
-              " ms after the majority was lost")
+        print(
+            f"rebooting said {1000 * (said - alone):.0f} ms, done {1000 * (rebooted - alone):.0f}"
+            " ms after the majority was lost"
+        )
         assert LEASE - HEARTBEAT < said - alone < LEASE + RELEASE + SLACK
 
 
@@ -87,7 +91,7 @@ def test_host_with_a_resource_that_does_not_die_goes_on_where_not(cluster):
 
 def test_daemon_is_among_the_last_that_are_ended_where_memory_runs_out(cluster):
     with cluster("scores-are-told") as vm:
-        vm.until("says", "scores -900 -900 0")      # guard, worker, resource
+        vm.until("says", "scores -900 -900 0")  # guard, worker, resource
 
 
 def test_owner_on_a_slow_clock_releases_by_the_time_that_passed(cluster):

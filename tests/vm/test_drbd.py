@@ -52,12 +52,20 @@ class Node:
         self.power_on()
 
     def attempt(self, verb, **variables):
-        variables = {"NODE": self.name, "NODES": "alpha=10.77.0.1 beta=10.77.0.2", "DATA_ID": ID,
-                     "MAY_REWIND": "yes",
-                     "RESOURCE": "data", "SECRET": 'a "secret', "PARAM_disk": DISK, **variables}
+        variables = {
+            "NODE": self.name,
+            "NODES": "alpha=10.77.0.1 beta=10.77.0.2",
+            "DATA_ID": ID,
+            "MAY_REWIND": "yes",
+            "RESOURCE": "data",
+            "SECRET": 'a "secret',
+            "PARAM_disk": DISK,
+            **variables,
+        }
         words = " ".join(f"FAILOVERD_{name}='{value}'" for name, value in variables.items())
         code, self.output = self.guest.run(
-            f"env -i PATH=/usr/sbin:/usr/bin {words} timeout 120 /drivers/drbd {verb}")
+            f"env -i PATH=/usr/sbin:/usr/bin {words} timeout 120 /drivers/drbd {verb}"
+        )
         return code
 
     def run(self, verb, **variables):
@@ -96,8 +104,10 @@ class Node:
     def revert(self):
         """Restores the disk and the host's records together, so that no sign is left."""
         self.run("stop")
-        self.must(f"dd if=/snapshot of={DISK} bs=1M oflag=direct; tar -xPf /records\n"
-                  "rm -rf /snapshot /run/drbd/failoverd-*")
+        self.must(
+            f"dd if=/snapshot of={DISK} bs=1M oflag=direct; tar -xPf /records\n"
+            "rm -rf /snapshot /run/drbd/failoverd-*"
+        )
 
     def wipe_as_advised(self):
         self.must(self.run("status")["detail"].split("`")[1])
@@ -110,12 +120,14 @@ def machines(guests_are_possible, tmp_path_factory):
         shutil.copytree(paths.DRIVERS, root / "drivers")
         write(root, "etc/drbd.d/other.res", OTHER_RESOURCE)
         inside(root, "python3", "-m", "compileall", "-q", "/drivers")
+
     place = tmp_path_factory.mktemp("image")
     image = Image(place, make_system(), furnish)
     with Lab() as lab:
         switch = Switch(lab)
-        yield [Node(lab, switch, image, name, index)
-               for index, name in enumerate(("alpha", "beta"), 1)]
+        yield [
+            Node(lab, switch, image, name, index) for index, name in enumerate(("alpha", "beta"), 1)
+        ]
     shutil.rmtree(place)
 
 
@@ -158,9 +170,11 @@ def pair(blank):
 def test_power_cut_loses_what_was_not_synced(blank):
     """Without that, no test of these machines would prove anything."""
     alpha, _ = blank
-    alpha.must("echo old >/synced; echo old >/unsynced; sync\n"
-               "echo new | dd of=/synced conv=notrunc,fsync\n"
-               "echo new | dd of=/unsynced conv=notrunc")
+    alpha.must(
+        "echo old >/synced; echo old >/unsynced; sync\n"
+        "echo new | dd of=/synced conv=notrunc,fsync\n"
+        "echo new | dd of=/unsynced conv=notrunc"
+    )
     assert alpha.must("cat /synced /unsynced").split() == ["new", "new"]
     alpha.power_cycle()
     assert alpha.must("cat /synced /unsynced").split() == ["new", "old"]
@@ -379,8 +393,10 @@ def test_part_of_a_copy_is_never_promoted(blank):
     alpha.run("create")
     lead(alpha)
     alpha.must("drbdsetup pause-sync 0")
-    beta.must("(sleep 1; until grep -q PausedSyncT /proc/drbd; do sleep 0.3; done\n"
-              " drbdsetup disconnect 10.77.0.2:7788 10.77.0.1:7788 --force) >/dev/null 2>&1 &")
+    beta.must(
+        "(sleep 1; until grep -q PausedSyncT /proc/drbd; do sleep 0.3; done\n"
+        " drbdsetup disconnect 10.77.0.2:7788 10.77.0.1:7788 --force) >/dev/null 2>&1 &"
+    )
     assert beta.attempt("rebuild", PRIMARY="alpha") != 0
     assert beta.run("status")["state"] == "empty"
     assert beta.attempt("promote") != 0

@@ -17,8 +17,10 @@ def reset_after_sent(vm):
     vm.until("says", "hangs")
     fired, _, _ = vm.until("event", "WATCHDOG", LONG)
     vm.until("event", "SHUTDOWN", LONG)  # for -no-reboot, a reset ends it
-    print(f"reset {1000 * (fired - sent):.0f} ms after the last confirmed heartbeat was sent; "
-          f"others may start after {1000 * (LEASE + RELEASE):.0f} ms")
+    print(
+        f"reset {1000 * (fired - sent):.0f} ms after the last confirmed heartbeat was sent; "
+        f"others may start after {1000 * (LEASE + RELEASE):.0f} ms"
+    )
     return fired - sent
 
 
@@ -65,8 +67,10 @@ def test_owner_without_a_majority_releases_and_is_not_reset(machine):
         _, _, warned = vm.until("says", "not fed for")
         _, _, disarmed = vm.until("says", "disarmed")
         sent = int(said.split()[1])
-        print(f"warned {warned - sent} ms, disarmed {disarmed - sent} ms after the last "
-              "confirmed heartbeat was sent")
+        print(
+            f"warned {warned - sent} ms, disarmed {disarmed - sent} ms after the last "
+            "confirmed heartbeat was sent"
+        )
         assert 1200 <= warned - sent < 1000 * LEASE
         vm.until("says", "hangs")
         assert vm.stays(LONG) == []

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """One virtual machine with an emulated watchdog: its console and what happens to it, as they come,
 each with the host's time in seconds."""
+
 import json
 import os
 import queue
@@ -23,19 +24,40 @@ class Machine:
         self.lines = []
         self.place = place
         self.command = [
-            QEMU, "-nodefaults", "-no-user-config", "-display", "none", "-accel", "tcg",
-            "-m", "192", "-kernel", kernel, "-initrd", initrd,
-            "-append", f"console=ttyS0 quiet panic=0 scenario={scenario}",
-            "-serial", "stdio", "-device", "i6300esb", "-action", "watchdog=reset",
-            "-no-reboot", "-qmp", f"unix:{self.monitor},server=on,wait=off"]
+            QEMU,
+            "-nodefaults",
+            "-no-user-config",
+            "-display",
+            "none",
+            "-accel",
+            "tcg",
+            "-m",
+            "192",
+            "-kernel",
+            kernel,
+            "-initrd",
+            initrd,
+            "-append",
+            f"console=ttyS0 quiet panic=0 scenario={scenario}",
+            "-serial",
+            "stdio",
+            "-device",
+            "i6300esb",
+            "-action",
+            "watchdog=reset",
+            "-no-reboot",
+            "-qmp",
+            f"unix:{self.monitor},server=on,wait=off",
+        ]
 
     @property
     def monitor(self):
         return os.path.join(self.place, "qmp")
 
     def __enter__(self):
-        self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL,
-                                        stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.process = subprocess.Popen(
+            self.command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        )
         threading.Thread(target=self.read_console, daemon=True).start()
         self.connect()
         threading.Thread(target=self.read_monitor, daemon=True).start()
@@ -54,8 +76,9 @@ class Machine:
                 self.socket.connect(self.monitor)
                 break
             except OSError:
-                assert time.monotonic() < end and self.process.poll() is None, \
+                assert time.monotonic() < end and self.process.poll() is None, (
                     f"{QEMU} does not start: {self.lines}"
+                )
                 time.sleep(0.01)
         self.socket.sendall(b'{"execute": "qmp_capabilities"}\n')
 

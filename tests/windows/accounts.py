@@ -81,8 +81,15 @@ probe = tcp 127.0.0.1:9
 probe_user = app
 """
 DAEMON = "administrator impersonates inherits"
-EXPECTED = {"plain": "services", "probe": "services", "notify": "services", "match": "services",
-            "named": "app", "admin": DAEMON, "built-in": "none"}
+EXPECTED = {
+    "plain": "services",
+    "probe": "services",
+    "notify": "services",
+    "match": "services",
+    "named": "app",
+    "admin": DAEMON,
+    "built-in": "none",
+}
 
 
 def lines(name):
@@ -136,14 +143,25 @@ def main(faked, actor, real):
     (WHO / "agent.cmd").write_text("@C:\\who\\actor.exe who C:/who/fence\n")
     run(faked, "service", "install")
     run(faked, "service", "uninstall")
-    run("sc", "create", "unprovided", "start=", "demand", "binPath=", "C:/who/actor.exe service",
-        expected=None)
-    for program, sections, test in [(faked, ROLES, programs_have_their_accounts),
-                                    (faked, FENCE, a_fence_agent_has_its_own),
-                                    (faked, UNPROVIDED, a_probe_never_falls_back_to_the_daemon),
-                                    (real, SHARED, a_daemon_that_is_not_system_says_so)]:
-        place = prepare(program, sections.format(who=f"'Z:{Path(actor).resolve()}' who C:/who"),
-                        timing="wan")
+    run(
+        "sc",
+        "create",
+        "unprovided",
+        "start=",
+        "demand",
+        "binPath=",
+        "C:/who/actor.exe service",
+        expected=None,
+    )
+    for program, sections, test in [
+        (faked, ROLES, programs_have_their_accounts),
+        (faked, FENCE, a_fence_agent_has_its_own),
+        (faked, UNPROVIDED, a_probe_never_falls_back_to_the_daemon),
+        (real, SHARED, a_daemon_that_is_not_system_says_so),
+    ]:
+        place = prepare(
+            program, sections.format(who=f"'Z:{Path(actor).resolve()}' who C:/who"), timing="wan"
+        )
         if sections is UNPROVIDED:
             os.environ["WITHOUT_ACCOUNTS"] = "1"
             (WHO / "built-in").unlink()

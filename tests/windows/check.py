@@ -4,6 +4,7 @@
 
 usage: check.py FAILOVERD.EXE
 """
+
 import os
 import subprocess
 import sys
@@ -37,30 +38,46 @@ command = 'C:\\windows\\system32\\cmd.exe'
 type = process
 command = C:/no/such.exe
 """
-WANTED = ["ok.ini is alpha of cluster ledger (3 members, 1 role)",
-          "ok       shell command: C:\\windows\\system32\\cmd.exe",
-          "Windows cannot reset TCP connections over IPv6",
-          "MISSING  lost command: C:/no/such.exe"]
+WANTED = [
+    "ok.ini is alpha of cluster ledger (3 members, 1 role)",
+    "ok       shell command: C:\\windows\\system32\\cmd.exe",
+    "Windows cannot reset TCP connections over IPv6",
+    "MISSING  lost command: C:/no/such.exe",
+]
 
 
 def main(binary):
     binary = Path(binary).resolve()
 
     def run(*arguments):
-        return subprocess.run(["wine", binary, *arguments], cwd=place, capture_output=True,
-                              stdin=subprocess.DEVNULL, text=True, errors="replace",
-                              env=os.environ | {"LC_ALL": "C.UTF-8"})
+        return subprocess.run(
+            ["wine", binary, *arguments],
+            cwd=place,
+            capture_output=True,
+            stdin=subprocess.DEVNULL,
+            text=True,
+            errors="replace",
+            env=os.environ | {"LC_ALL": "C.UTF-8"},
+        )
 
     with tempfile.TemporaryDirectory() as place:
         made = run("keygen", "--out", KEY)
         (Path(place) / "ok.ini").write_text(INI.format(key=made.stdout.strip()))
-        checked = run("check", "--config", "ok.ini", "--key", KEY, "--state-dir", ".",
-                      "--run-dir", ".")
+        checked = run(
+            "check", "--config", "ok.ini", "--key", KEY, "--state-dir", ".", "--run-dir", "."
+        )
     missing = [line for line in WANTED if line not in checked.stdout]
     # The address is of no interface here, and one program is not there.
     if missing or checked.returncode != 1 or "script" in checked.stdout:
-        print(*missing, "not in:", made.stderr, checked.stdout, checked.stderr,
-              f"exit code {checked.returncode}", sep="\n")
+        print(
+            *missing,
+            "not in:",
+            made.stderr,
+            checked.stdout,
+            checked.stderr,
+            f"exit code {checked.returncode}",
+            sep="\n",
+        )
         return 1
     return 0
 

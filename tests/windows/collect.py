@@ -36,8 +36,13 @@ def collect(build, out, wanted=lambda test: True):
     files, rows = {target["id"]: target["filename"][0] for target in read("targets")}, []
     for test in filter(wanted, read("tests")):
         if test["cmd"][0].endswith(".exe") and not test["cmd"][0].endswith(FIXED):
-            rows.append({"name": test["name"], "seconds": test["timeout"],
-                         "words": list(map(take, test["cmd"]))})
+            rows.append(
+                {
+                    "name": test["name"],
+                    "seconds": test["timeout"],
+                    "words": list(map(take, test["cmd"])),
+                }
+            )
             for target in test["depends"]:
                 if files[target].endswith((".exe", ".dll")):
                     take(files[target])

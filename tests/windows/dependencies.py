@@ -38,23 +38,46 @@ SYSTEMD = "PartOf|systemd|systemctl|polkit"
 def main(program, actor):
     run(program, "service", "install")  # makes the directory
     run(program, "service", "uninstall")
-    for name, needs in (("db.service", []), ("between", ["depend=", "db.service"]),
-                        ("front", ["depend=", "between"])):
-        run("sc", "create", name, "start=", "demand", *needs, "binPath=",
-            f"Z:{Path(actor).resolve()} beacon C:/{name}.beats 0")
+    for name, needs in (
+        ("db.service", []),
+        ("between", ["depend=", "db.service"]),
+        ("front", ["depend=", "between"]),
+    ):
+        run(
+            "sc",
+            "create",
+            name,
+            "start=",
+            "demand",
+            *needs,
+            "binPath=",
+            f"Z:{Path(actor).resolve()} beacon C:/{name}.beats 0",
+        )
     try:
         place = prepare(program, ROLES, timing="wan")
         shutil.rmtree(place / "state", ignore_errors=True)
         said = run(program, "check", expected=1)
-        assert re.search(r"MISSING +front dependency: front pulls in db.service "
-                         r"\(DependOnService of between\) of role db", said), said
+        assert re.search(
+            r"MISSING +front dependency: front pulls in db.service "
+            r"\(DependOnService of between\) of role db",
+            said,
+        ), said
         assert re.search(r"warning +front dependency: .* between .* Automatic", said), said
         assert not re.search(SYSTEMD, said), said
         daemon = start(program, LOG)
         try:
             wait_until(lambda: "no usable state" in read_log(), LOG)
-            run(program, "force-quorum", "--voters", "alpha", "--others-are-off", "--reason",
-                "beta does not exist", "--timeout", "30s")
+            run(
+                program,
+                "force-quorum",
+                "--voters",
+                "alpha",
+                "--others-are-off",
+                "--reason",
+                "beta does not exist",
+                "--timeout",
+                "30s",
+            )
             wait_until(lambda: "front pulls in db" in read_log(), LOG)
         finally:
             stop(daemon)

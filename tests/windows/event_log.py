@@ -40,8 +40,13 @@ TOLD = re.compile(r"ReportEventW \(\w+,0x\w+,0x\w+,0x(\w+)")
 def start(program, log):
     environment = os.environ | {"WINEDEBUG": "-all,fixme+advapi"}
     with log.open("w") as out:
-        return subprocess.Popen(["wine", program, "run"], stdin=subprocess.DEVNULL, stdout=out,
-                                stderr=subprocess.STDOUT, env=environment)
+        return subprocess.Popen(
+            ["wine", program, "run"],
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=subprocess.STDOUT,
+            env=environment,
+        )
 
 
 def events(log):

@@ -8,6 +8,7 @@ usage: examples.py FAILOVERD.EXE ACTOR DIRECTORY
 
 FAILOVERD_BUILD names the build for Linux.
 """
+
 import contextlib
 import json
 import os
@@ -33,17 +34,20 @@ FILES = ["ssis/MsDtsSrvr.ini.xml", "ssis/standby.xml"]
 
 def check(program, example, kind):
     """As the first member of this kind."""
+
     def command(*words):
-        return subprocess.run([*program, *words], cwd=place, capture_output=True,
-                              stdin=subprocess.DEVNULL, text=True)
+        return subprocess.run(
+            [*program, *words], cwd=place, capture_output=True, stdin=subprocess.DEVNULL, text=True
+        )
 
     text = example.read_text()
     name, key = re.search(rf"\[{kind} (\S+)\]\n.*\nkey += (\S+)", text).groups()
     with tempfile.TemporaryDirectory() as place:
         own = command("keygen", "--out", "node.key").stdout.strip()
         Path(place, "a.ini").write_text(text.replace(key, own))
-        done = command("check", "--config", "a.ini", "--key", "node.key", "--state-dir", ".",
-                       "--run-dir", ".")
+        done = command(
+            "check", "--config", "a.ini", "--key", "node.key", "--state-dir", ".", "--run-dir", "."
+        )
     print(example.name, done.stdout, done.stderr, sep="\n")
     assert done.returncode in (0, 1) and f"a.ini is {name} of cluster" in done.stdout
     for line in re.findall("^MISSING.*", done.stdout, re.M):
@@ -55,15 +59,18 @@ def for_one_host(text, key, actor, port):
     command in place of having or following one."""
     node = re.search(r"\[node (\S+)\]", text)[1]
     for old, new in (
-            (r"^\[(node|witness) .*\n.*\n.*\n", ""),
-            (r"^\[cluster\]", f"[node {node}]\naddress = 127.0.0.1\nkey = {key}\n"
-                             f"[cluster]\nport = {free_port()}"),
-            (r"^nodes .*", f"nodes = {node}"),
-            (r"= vip\n(.*\n)interface.*", r"= follow\n\1"),
-            (r"^address += 10\.0\.0\.\d+/24", f"command = Z:{actor} words"),
-            (r"10\.0\.0\.\d+:\d+", f"127.0.0.1:{port}"),
-            (r"\S+/curl\.exe", f"Z:{actor} words"),
-            (r"'S:", "'C:")):
+        (r"^\[(node|witness) .*\n.*\n.*\n", ""),
+        (
+            r"^\[cluster\]",
+            f"[node {node}]\naddress = 127.0.0.1\nkey = {key}\n[cluster]\nport = {free_port()}",
+        ),
+        (r"^nodes .*", f"nodes = {node}"),
+        (r"= vip\n(.*\n)interface.*", r"= follow\n\1"),
+        (r"^address += 10\.0\.0\.\d+/24", f"command = Z:{actor} words"),
+        (r"10\.0\.0\.\d+:\d+", f"127.0.0.1:{port}"),
+        (r"\S+/curl\.exe", f"Z:{actor} words"),
+        (r"'S:", "'C:"),
+    ):
         text = re.sub(old, new, text, flags=re.M)
     return text
 
@@ -83,16 +90,18 @@ def is_well(program):
     if not said.startswith("{"):
         return False
     status = json.loads(said)
-    return all(role["phase"] == "up" for role in status["roles"]) \
-        and all(resource["state"] == "up" for resource in status["resources"]) \
+    return (
+        all(role["phase"] == "up" for role in status["roles"])
+        and all(resource["state"] == "up" for resource in status["resources"])
         and all(match["nodes"][0]["state"] == "good" for match in status["matches"])
+    )
 
 
 def start_example(program, actor, example, port):
     file = prepare(program) / "failoverd.ini"
     key = re.search(r"\nkey = (\S+)", file.read_text())[1]
     file.write_text(for_one_host(example.read_text(), key, actor, port))
-    shutil.rmtree(file.parent / "state", ignore_errors=True)    # that of another cluster
+    shutil.rmtree(file.parent / "state", ignore_errors=True)  # that of another cluster
     daemon = start(program, LOG)
     try:
         wait_until(lambda: is_well(program), LOG)
@@ -105,8 +114,11 @@ def start_example(program, actor, example, port):
 @contextlib.contextmanager
 def services_of(examples, actor):
     """Created once for all: the name of a deleted service is taken while a handle is open."""
-    names = {name for example in examples
-             for name in re.findall(r"^unit += (\S+)", example.read_text(), re.M)}
+    names = {
+        name
+        for example in examples
+        for name in re.findall(r"^unit += (\S+)", example.read_text(), re.M)
+    }
     for name in names:
         run("sc", "create", name, "start=", "demand", "binPath=", f"Z:{actor} service")
     try:
@@ -128,8 +140,10 @@ def main(program, actor, directory):
     run(program, "service", "install")  # makes the directory
     run(program, "service", "uninstall")
     make_files(examples)
-    with socket.create_server(("127.0.0.1", 0), backlog=1024) as probed, \
-            services_of(examples, Path(actor).resolve()):
+    with (
+        socket.create_server(("127.0.0.1", 0), backlog=1024) as probed,
+        services_of(examples, Path(actor).resolve()),
+    ):
         for example in examples:
             print("running", example.name, flush=True)
             start_example(program, Path(actor).resolve(), example, probed.getsockname()[1])

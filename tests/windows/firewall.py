@@ -22,8 +22,19 @@ PORT = 7400
 def verdicts(*allowed):
     if allowed:
         os.environ["RULES"] = "".join(f"<{protocol} {PORT} {PROGRAM}>" for protocol in allowed)
-    text = run(PROGRAM, "check", "--config", "a.ini", "--key", "a.key", "--state-dir", ".",
-               "--run-dir", ".", expected=None)
+    text = run(
+        PROGRAM,
+        "check",
+        "--config",
+        "a.ini",
+        "--key",
+        "a.key",
+        "--state-dir",
+        ".",
+        "--run-dir",
+        ".",
+        expected=None,
+    )
     return [word.lower() for word in re.findall(r"^ *(\S+) +firewall", text, re.M)], text
 
 
@@ -34,7 +45,8 @@ def main(program, fake):
         os.chdir(place)
         key = run(PROGRAM, "keygen", "--out", "a.key").split()[0]
         Path("a.ini").write_text(
-            CONFIG.format(key=key, port=PORT, timing="lan").replace("127.0.0.1", "192.0.2.1"))
+            CONFIG.format(key=key, port=PORT, timing="lan").replace("127.0.0.1", "192.0.2.1")
+        )
         run("reg", "add", CLASS, "/ve", "/d", f"Z:{fake}", "/f")
         try:
             found, text = verdicts()

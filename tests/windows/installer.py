@@ -56,8 +56,12 @@ def status(program=PROGRAM):
     """One step breaks the configuration on purpose, which the daemon's check reports as a risk."""
     told = json.loads(run(program, "status", "--json", expected=None))
     assert not told["problems"] and all(risk.startswith("check: ") for risk in told["risks"]), told
-    return {"worker": told["pid"], "guard": told["guard"]["pid"],
-            "service": told["resources"][0]["pid"], "epoch": told["roles"][0]["epoch"]}
+    return {
+        "worker": told["pid"],
+        "guard": told["guard"]["pid"],
+        "service": told["resources"][0]["pid"],
+        "epoch": told["roles"][0]["epoch"],
+    }
 
 
 def until(holds):
@@ -77,8 +81,16 @@ def msiexec(verb, package, *properties, expected=0):
     """Returns its log."""
     log = WORK / "log"
     try:
-        run("msiexec", verb, rf"C:\packages\{package}.msi", "/qn", "/l*", r"C:\packages\log",
-            *properties, expected=expected)
+        run(
+            "msiexec",
+            verb,
+            rf"C:\packages\{package}.msi",
+            "/qn",
+            "/l*",
+            r"C:\packages\log",
+            *properties,
+            expected=expected,
+        )
     except AssertionError as problem:
         raise AssertionError(log.read_text(errors="replace").split("Property(")[0]) from problem
     return log.read_text(errors="replace")
@@ -89,8 +101,11 @@ def services():
 
 
 def products():
-    return len(re.findall(r"DisplayName\s+REG_SZ\s+failoverd",
-                          run("reg", "query", PRODUCTS, "/s", expected=None)))
+    return len(
+        re.findall(
+            r"DisplayName\s+REG_SZ\s+failoverd", run("reg", "query", PRODUCTS, "/s", expected=None)
+        )
+    )
 
 
 def shows_daemon(dashboard):
@@ -104,14 +119,28 @@ def verify(*files):
 
 
 def build(command):
-    output("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test",
-           "-addext", "extendedKeyUsage=codeSigning", "-keyout", WORK / "key",
-           "-out", WORK / "certificate")
+    output(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "rsa:2048",
+        "-nodes",
+        "-subj",
+        "/CN=test",
+        "-addext",
+        "extendedKeyUsage=codeSigning",
+        "-keyout",
+        WORK / "key",
+        "-out",
+        WORK / "certificate",
+    )
     for name, options in {
-            "first": [],
-            "signed": ["--sign", "-certs", WORK / "certificate", "-key", WORK / "key"],
-            "newer": ["--version", NEWER, "--manuals", ROOT / "man/failoverd.8"],
-            "again": []}.items():
+        "first": [],
+        "signed": ["--sign", "-certs", WORK / "certificate", "-key", WORK / "key"],
+        "newer": ["--version", NEWER, "--manuals", ROOT / "man/failoverd.8"],
+        "again": [],
+    }.items():
         output(sys.executable, *command, "--output", WORK / f"{name}.msi", *options)
     assert (WORK / "first.msi").read_bytes() == (WORK / "again.msi").read_bytes()
     verify(WORK / "signed.msi")
@@ -127,14 +156,14 @@ def what_only_windows_heeds():
     properties = table("Property")
     assert properties["MSIRESTARTMANAGERCONTROL"] == ["Disable"]
     assert properties["REBOOT"] == ["ReallySuppress"]
-    version, = properties["ProductVersion"]
+    (version,) = properties["ProductVersion"]
     assert {row[3] for row in table("File").values() if row[1].endswith(".exe")} == {f"{version}.1"}
     assert not any("$" in row[0] for row in table("InstallExecuteSequence").values())
     order = {name: int(row[1]) for name, row in table("InstallExecuteSequence").items()}
     assert len(set(order.values())) == len(order), order
     assert order["FindRelatedProducts"] < order["LaunchConditions"]
     assert order["InstallFinalize"] < order["RemoveExistingProducts"]
-    deferred_as_system = 0xc00
+    deferred_as_system = 0xC00
     for name, (kind, source, *_) in table("CustomAction").items():
         if source == "actions":
             assert int(kind) & deferred_as_system == deferred_as_system
@@ -192,8 +221,10 @@ def first_time(dashboard):
 def register_again(package):
     """With the old product wine forgets all others of its UpgradeCode."""
     properties = table("Property", package)
-    family, product = (uuid.UUID(*properties[name]).bytes_le[::-1].hex()[::-1].upper()
-                       for name in ("UpgradeCode", "ProductCode"))
+    family, product = (
+        uuid.UUID(*properties[name]).bytes_le[::-1].hex()[::-1].upper()
+        for name in ("UpgradeCode", "ProductCode")
+    )
     run("reg", "add", rf"{FAMILIES}\{family}", "/v", product, "/f")
 
 
@@ -274,7 +305,11 @@ def main(actor, *command):
         nothing_is_installed()
         assert read_path() == path
         assert {file.name for file in PLACE.iterdir()} == {
-            "failoverd.ini", "failoverd.ini.applied", "node.key", "state"}
+            "failoverd.ini",
+            "failoverd.ini.applied",
+            "node.key",
+            "state",
+        }
         a_former_member_starts_and_is_purged()
         assert read_path() == path
     except AssertionError:

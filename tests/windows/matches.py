@@ -48,23 +48,56 @@ interval = 1s
 def store_certificate(der, store):
     """Writes it where Windows keeps its stores, and returns its thumbprint."""
     digest = hashlib.sha1(der).digest()
-    blob = b"".join(struct.pack("<3I", kind, 1, len(data)) + data
-                    for kind, data in ((3, digest), (32, der)))
-    run("reg", "add", rf"{STORES}\{store}\Certificates\{digest.hex().upper()}", "/f", "/v", "Blob",
-        "/t", "REG_BINARY", "/d", blob.hex())
+    blob = b"".join(
+        struct.pack("<3I", kind, 1, len(data)) + data for kind, data in ((3, digest), (32, der))
+    )
+    run(
+        "reg",
+        "add",
+        rf"{STORES}\{store}\Certificates\{digest.hex().upper()}",
+        "/f",
+        "/v",
+        "Blob",
+        "/t",
+        "REG_BINARY",
+        "/d",
+        blob.hex(),
+    )
     return digest.hex().upper()
 
 
 def certificate(name, days):
     return subprocess.run(
-        ["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", f"/CN={name}", "-days",
-         str(days), "-keyout", os.devnull, "-outform", "DER"], check=True,
-        capture_output=True).stdout
+        [
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ed25519",
+            "-nodes",
+            "-subj",
+            f"/CN={name}",
+            "-days",
+            str(days),
+            "-keyout",
+            os.devnull,
+            "-outform",
+            "DER",
+        ],
+        check=True,
+        capture_output=True,
+    ).stdout
 
 
 def files(node):
-    return ["--config", f"C:/pair/{node}/a.ini", "--key", f"C:/pair/{node}/key",
-            "--state-dir", f"C:/pair/{node}/state"]
+    return [
+        "--config",
+        f"C:/pair/{node}/a.ini",
+        "--key",
+        f"C:/pair/{node}/key",
+        "--state-dir",
+        f"C:/pair/{node}/state",
+    ]
 
 
 def configure(program, sections):
@@ -85,7 +118,10 @@ def running(program, node):
     with (PLACE / "log").open("a") as out:
         daemon = subprocess.Popen(
             ["wine", program, "run", *files(node), "--run-dir", f"C:/pair/{node}/run"],
-            stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=out,
+        )
     try:
         yield
     finally:
@@ -115,24 +151,39 @@ def states(status, key="state"):
 
 def a_stored_certificate_is_like_its_file(program, der, thumbprint):
     (PLACE / "app.der").write_bytes(der)
-    assert run(program, "internal", "certificate", f"cert:/localmachine/alpha/{thumbprint}", "6") \
-        == run(program, "internal", "certificate", "C:/pair/app.der", "6")
+    assert run(
+        program, "internal", "certificate", f"cert:/localmachine/alpha/{thumbprint}", "6"
+    ) == run(program, "internal", "certificate", "C:/pair/app.der", "6")
 
 
 def differences_are_found(program, der):
     good = ["good", "good"]
-    wait_for_status(program, lambda status: states(status) == {
-        "value": good, "account": good, "build": good, "named": ["good", "missing"]})
+    wait_for_status(
+        program,
+        lambda status: (
+            states(status)
+            == {"value": good, "account": good, "build": good, "named": ["good", "missing"]}
+        ),
+    )
     store_certificate(der, "beta")
-    wait_for_status(program, lambda status: states(status)["named"] == good
-                    and "expires within 10 days on alpha, beta" in json.dumps(status))
+    wait_for_status(
+        program,
+        lambda status: (
+            states(status)["named"] == good
+            and "expires within 10 days on alpha, beta" in json.dumps(status)
+        ),
+    )
     store_certificate(certificate("app.example", 90), "beta")
     install("beta", 2)
     run("sc", "delete", "pair-beta")
-    wait_for_status(program, lambda status: states(status, "days_left")["named"] == [10, 90]
-                    and states(status)["account"] == ["good", "missing"]
-                    and all("odd" in states(status)[name]
-                            for name in ("value", "build", "named")))
+    wait_for_status(
+        program,
+        lambda status: (
+            states(status, "days_left")["named"] == [10, 90]
+            and states(status)["account"] == ["good", "missing"]
+            and all("odd" in states(status)[name] for name in ("value", "build", "named"))
+        ),
+    )
 
 
 def main(program):

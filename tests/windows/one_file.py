@@ -4,12 +4,25 @@
 
 usage: one_file.py OBJDUMP BINARY
 """
+
 import re
 import subprocess
 import sys
 
-OF_WINDOWS = {"advapi32", "bcrypt", "dbghelp", "iphlpapi", "kernel32", "msvcrt", "ole32", "shell32",
-              "user32", "userenv", "winmm", "ws2_32"}
+OF_WINDOWS = {
+    "advapi32",
+    "bcrypt",
+    "dbghelp",
+    "iphlpapi",
+    "kernel32",
+    "msvcrt",
+    "ole32",
+    "shell32",
+    "user32",
+    "userenv",
+    "winmm",
+    "ws2_32",
+}
 
 
 def main(objdump, binary):

@@ -32,8 +32,11 @@ class Member:
         self.file.parent.mkdir(parents=True)
 
     def options(self, *which):
-        return [word for option in which or FILES
-                for word in (f"--{option}", self.directory + FILES[option])]
+        return [
+            word
+            for option in which or FILES
+            for word in (f"--{option}", self.directory + FILES[option])
+        ]
 
     def newcomer(self):
         return "--name", self.name, "--address", self.address, *self.options("config", "key")
@@ -41,8 +44,12 @@ class Member:
     @contextlib.contextmanager
     def runs(self, *words):
         with self.log.open("w") as out:
-            process = subprocess.Popen([*self.program, *words], stdin=subprocess.DEVNULL,
-                                       stdout=out, stderr=subprocess.STDOUT)
+            process = subprocess.Popen(
+                [*self.program, *words],
+                stdin=subprocess.DEVNULL,
+                stdout=out,
+                stderr=subprocess.STDOUT,
+            )
         try:
             yield process
         except AssertionError as problem:
@@ -60,31 +67,47 @@ def join(program, windows, linux):
         run(program, *printed.split(), *windows.newcomer())
         assert init.wait(PATIENCE_S) == 0
     assert windows.file.read_bytes() == linux.file.read_bytes()
-    text = re.sub(r"\[node .*\n", lambda head: f"{head[0]}port = {free_port()}\n",
-                  linux.file.read_text())
+    text = re.sub(
+        r"\[node .*\n", lambda head: f"{head[0]}port = {free_port()}\n", linux.file.read_text()
+    )
     for member in windows, linux:
         member.file.write_text(text)
 
 
 def compare(program, windows):
     def checked():
-        found = json.loads(run(program, "check", "--all", "--json", *windows.options(),
-                               expected=None))
-        return all(member["ok"] and member["document"]["check"]["ago_ms"] is not None
-                   for member in found["members"]) and found["problems"] == []
-    wait_for(lambda: "2 of 2 voters" in run(program, "quorum", *windows.options("run-dir"),
-                                            expected=None), "they hear each other")
+        found = json.loads(
+            run(program, "check", "--all", "--json", *windows.options(), expected=None)
+        )
+        return (
+            all(
+                member["ok"] and member["document"]["check"]["ago_ms"] is not None
+                for member in found["members"]
+            )
+            and found["problems"] == []
+        )
+
+    wait_for(
+        lambda: (
+            "2 of 2 voters" in run(program, "quorum", *windows.options("run-dir"), expected=None)
+        ),
+        "they hear each other",
+    )
     wait_for(checked, "both have checked their hosts, and lack nothing")
     run(program, "config", "diff", "linux", *windows.options("run-dir"))
 
 
 def change(program, windows, linux):
     """An edit that nobody uses is undone with the copy that the host has kept."""
+
     def config(act):
         # In place of ssh: the words behind `MEMBER failoverd`, with the files of that member.
         reach = f"shift; exec wine '{program}' \"$@\" '" + "' '".join(windows.options()) + "'"
-        done = subprocess.run([*linux.program, "config", act, *linux.options(), "--", "sh", "-c",
-                               reach, "%m"], capture_output=True, text=True)
+        done = subprocess.run(
+            [*linux.program, "config", act, *linux.options(), "--", "sh", "-c", reach, "%m"],
+            capture_output=True,
+            text=True,
+        )
         assert done.returncode == 0, done.stdout + done.stderr
 
     assert "Step 1 of 3" in run(program, "key", "rotate", *windows.options())
@@ -100,8 +123,18 @@ def change(program, windows, linux):
 
 
 def roll(program, windows):
-    said = run(program, "roll", "--without", "linux", *windows.options("state-dir", "run-dir"),
-               "--", "cmd", "/c", "echo", "turn-of-%m")
+    said = run(
+        program,
+        "roll",
+        "--without",
+        "linux",
+        *windows.options("state-dir", "run-dir"),
+        "--",
+        "cmd",
+        "/c",
+        "echo",
+        "turn-of-%m",
+    )
     assert "turn-of-windows" in said and "windows is resumed" in said, said
 
 

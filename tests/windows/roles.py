@@ -98,26 +98,32 @@ def a_service_that_hangs_is_restarted():
 
 def a_service_that_comes_back_without_its_role_is_stopped(program):
     """As by its recovery actions, which wine does not have."""
+
     def is_stopped():
         return "STOPPED" in run("sc", "query", "probed")
 
     run(program, "stop", "app")
     wait_until(lambda: "app: released" in read_log() and is_stopped(), LOG)
     run("sc", "start", "probed")
-    wait_until(lambda: "beacon: ran on alpha, which did not own its role: stopped" in read_log(),
-               LOG)
+    wait_until(
+        lambda: "beacon: ran on alpha, which did not own its role: stopped" in read_log(), LOG
+    )
     assert is_stopped()
     run(program, "start", "app")
     wait_until(lambda: read_log().count("app: up") == 2, LOG)
 
 
 def a_reader_of_the_state_hinders_neither_reload_nor_commands(program, actor):
-    with subprocess.Popen(["wine", actor, "hold", "C:/ProgramData/failoverd/state/state"],
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as reader:
+    with subprocess.Popen(
+        ["wine", actor, "hold", "C:/ProgramData/failoverd/state/state"],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as reader:
         assert reader.stdout.readline() == "open\n"
         releases = read_log().count("app: releas")
         run(program, "reload")
-        run(program, "drain", "alpha", "--keep-roles")     # which is answered once it is stored
+        run(program, "drain", "alpha", "--keep-roles")  # which is answered once it is stored
         run(program, "resume", "alpha")
         assert read_log().count("app: releas") == releases, read_log()
 
@@ -154,13 +160,21 @@ def replicated_data_is_seeded_beside_what_runs_everywhere(program, actor):
     shutil.rmtree(copy, ignore_errors=True)
     copy.mkdir()
     (copy / "driver.cmd").write_text(DRIVER, newline="\r\n")
-    place = prepare(program, ROLE.format("proxy, data") + REPLICATED.format(
-        f"Z:{Path(actor).resolve()}"), timing="wan")
+    place = prepare(
+        program,
+        ROLE.format("proxy, data") + REPLICATED.format(f"Z:{Path(actor).resolve()}"),
+        timing="wan",
+    )
     daemon = start(program, LOG)
     try:
         wait_until(lambda: "resource proxy: up" in read_log(), LOG)
-        wait_until(lambda: "not seeded: it is empty" in run(program, "status", "app", expected=None)
-                   and may_vote(program), LOG)
+        wait_until(
+            lambda: (
+                "not seeded: it is empty" in run(program, "status", "app", expected=None)
+                and may_vote(program)
+            ),
+            LOG,
+        )
         run(program, "seed", "app", "alpha")
         wait_until(lambda: "app: up at" in read_log(), LOG)
         assert (copy / "state").read_text() == "state=primary\n"
@@ -181,15 +195,22 @@ def expect_settings(sections, whose):
 
 def main(program, actor, example):
     text = Path(example).read_text().replace("S:", "C:")
-    settings = text[text.index("[resource file]"):text.index("[resource service]")]
+    settings = text[text.index("[resource file]") : text.index("[resource service]")]
     (DRIVE / "ssis").mkdir(exist_ok=True)
     (DRIVE / "ssis/MsDtsSrvr.ini.xml").write_text("owner")
     (DRIVE / "ssis/standby.xml").write_text("standby")
     (DRIVE / "beats").unlink(missing_ok=True)
     run(program, "service", "install")  # makes the directory
     run(program, "service", "uninstall")
-    run("sc", "create", "probed", "start=", "demand", "binPath=",
-        f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang")
+    run(
+        "sc",
+        "create",
+        "probed",
+        "start=",
+        "demand",
+        "binPath=",
+        f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang",
+    )
     try:
         with role_up(program, "file, registry, beacon", settings + PROBED) as guard:
             expect_settings(settings, "owner")

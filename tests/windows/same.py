@@ -6,6 +6,7 @@ usage: same.py ROOT SIM.EXE FAILOVERD.EXE
 
 FAILOVERD_BUILD names the build for Linux. Only times may differ, and how a line ends.
 """
+
 import difflib
 import os
 import re
@@ -15,8 +16,9 @@ from pathlib import Path
 
 SKIPPED = 77
 REFUSED = "tests/config/golden/035-commands.ini"
-RECORDINGS = [f"tests/recorded/owner-loses-power/{name}.recording"
-              for name in ("alpha", "beta", "gamma")]
+RECORDINGS = [
+    f"tests/recorded/owner-loses-power/{name}.recording" for name in ("alpha", "beta", "gamma")
+]
 #: Program below the build for Linux, its number on the command line, arguments.
 ROWS = [
     ("tests/sim/sim", 0, ["--seeds", "6", "--verbose"]),
@@ -48,11 +50,17 @@ def main(root, *programs):
         windows = say(root, ["wine", Path(programs[number]).resolve(), *arguments])
         if windows != linux:
             wrong += 1
-            print(*list(difflib.unified_diff(linux[0], windows[0], "linux", "windows",
-                                             lineterm=""))[:40], sep="\n")
-            print(f"{program} {' '.join(arguments)}: not the same: {len(linux[0])} lines and "
-                  f"exit code {linux[1]} on Linux, {len(windows[0])} and {windows[1]} on Windows, "
-                  f"where the last line is: {' '.join(windows[0][-2:])}")
+            print(
+                *list(difflib.unified_diff(linux[0], windows[0], "linux", "windows", lineterm=""))[
+                    :40
+                ],
+                sep="\n",
+            )
+            print(
+                f"{program} {' '.join(arguments)}: not the same: {len(linux[0])} lines and "
+                f"exit code {linux[1]} on Linux, {len(windows[0])} and {windows[1]} on Windows, "
+                f"where the last line is: {' '.join(windows[0][-2:])}"
+            )
     return 1 if wrong else 0
 
 

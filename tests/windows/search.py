@@ -19,9 +19,14 @@ QUERY = "dns", "status", "app.example.org", "192.0.2.1", "--server", "127.0.0.1:
 
 def main(program, actor, marker):
     def run(words):
-        return subprocess.run(["wine", own / "failoverd.exe", "internal", *words], cwd=working,
-                              env=os.environ | {"WINEPATH": f"Z:{listed}"}, text=True,
-                              stdin=subprocess.DEVNULL, capture_output=True).stdout
+        return subprocess.run(
+            ["wine", own / "failoverd.exe", "internal", *words],
+            cwd=working,
+            env=os.environ | {"WINEPATH": f"Z:{listed}"},
+            text=True,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+        ).stdout
 
     def found():
         libraries = re.findall(r"loaded .*[\\/](\w+)[\\/](\S+)", run(PROBE))

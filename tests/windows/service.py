@@ -44,8 +44,14 @@ def run(program, *words, expected=0):
     if None is `expected`."""
     said = Path(os.environ["WINEPREFIX"]) / "said"
     with said.open("w") as out:
-        done = subprocess.run(["wine", program, *words], stdin=subprocess.DEVNULL, stdout=out,
-                              stderr=subprocess.STDOUT, timeout=PATIENCE_S, check=False)
+        done = subprocess.run(
+            ["wine", program, *words],
+            stdin=subprocess.DEVNULL,
+            stdout=out,
+            stderr=subprocess.STDOUT,
+            timeout=PATIENCE_S,
+            check=False,
+        )
     text = said.read_text()
     assert expected in (None, done.returncode), f"{words}: {done.returncode}\n{text}"
     return text
@@ -75,8 +81,10 @@ def exit_code():
 
 def get(port, path):
     """Status and text; None while nobody answers."""
-    with contextlib.suppress(OSError), \
-            contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, 10)) as client:
+    with (
+        contextlib.suppress(OSError),
+        contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, 10)) as client,
+    ):
         client.request("GET", path)
         answer = client.getresponse()
         return answer.status, answer.read().decode()
@@ -97,8 +105,10 @@ def look_at_pages(*programs):
     for program in programs:
         shutil.copy(program, place)
     port = free_port()
-    web = subprocess.Popen(["wine", place / "failoverd.exe", "web", "--listen",
-                            f"127.0.0.1:{port}"], stdin=subprocess.DEVNULL)
+    web = subprocess.Popen(
+        ["wine", place / "failoverd.exe", "web", "--listen", f"127.0.0.1:{port}"],
+        stdin=subprocess.DEVNULL,
+    )
     try:
         wait_for(lambda: get(port, "/healthz") == (200, "healthy\n"), "it knows the status")
         assert "\nfailoverd_up 1\n" in get(port, "/metrics")[1]
@@ -130,8 +140,10 @@ def a_place_that_others_can_change_is_refused(built):
     library.touch()
     data.mkdir(exist_ok=True)
     cases = [(path, ()) for path in (program.parent, program, library, data.parent)]
-    cases += [(data, (option, r"C:\above\data\missing"))
-              for option in ("--config", "--key", "--state-dir", "--run-dir")]
+    cases += [
+        (data, (option, r"C:\above\data\missing"))
+        for option in ("--config", "--key", "--state-dir", "--run-dir")
+    ]
     for path, words in cases:
         path.chmod(0o777)
         said = run(program, "service", "install", *words, expected=REFUSED)
@@ -152,12 +164,15 @@ def an_end_that_nobody_asked_for_is_a_failure(program, place):
 def a_shutdown_waits_as_long_as_the_configuration_needs(program, place):
     file = place / "failoverd.ini"
     before = file.read_text()
-    file.write_text(before + "[role app]\nnodes = alpha\nresources = app\n"
-                    "[resource app]\ntype = service\nunit = absent\nstop_timeout = 10m\n")
+    file.write_text(
+        before + "[role app]\nnodes = alpha\nresources = app\n"
+        "[resource app]\ntype = service\nunit = absent\nstop_timeout = 10m\n"
+    )
     run(program, "service", "start")
     until = time.monotonic() + PATIENCE_S
     while hex(11 * 60 * 1000) not in (
-            found := run("reg", "query", r"HKLM\System\CurrentControlSet\Services\failoverd")):
+        found := run("reg", "query", r"HKLM\System\CurrentControlSet\Services\failoverd")
+    ):
         assert time.monotonic() < until, found
     run(program, "service", "stop")
     file.write_text(before)
@@ -167,6 +182,7 @@ def it_keeps_its_account_unless_told_otherwise(program, place):
     def installed(*words):
         run(program, "service", "install", *words)
         return run("reg", "query", r"HKLM\System\CurrentControlSet\Services\failoverd")
+
     other = shutil.copy(place / "failoverd.ini", place / "other.ini")
     found = installed("--user", "LocalService", "--config", r"C:\ProgramData\failoverd\other.ini")
     assert re.search(r"DependOnService +REG_MULTI_SZ +Tcpip", found), found

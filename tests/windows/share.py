@@ -38,13 +38,25 @@ def it_is_tried_as_the_service(program):
     """Only a service can log NetworkService on. Returns the section."""
     said = in_console(program, "witness", "init", r"\\nas\absent", expected=REFUSED)
     assert "cannot be entered" in said and "tried as you" not in said, said
-    said = in_console(program, "witness", "init", "\\\\nas\\witness\\", "--login", r"nas\cluster",
-                      "--password-file", r"C:\pair\password")
+    said = in_console(
+        program,
+        "witness",
+        "init",
+        "\\\\nas\\witness\\",
+        "--login",
+        r"nas\cluster",
+        "--password-file",
+        r"C:\pair\password",
+    )
     assert "tried as you" not in said and PASSWORD not in said, said
     assert {line.split()[1] for line in lines("logons")} == {"NetworkService"}
     assert sorted(os.listdir(SHARE)) == ["failoverd-witness", f"votes.{1:016}", "votes.newest"]
-    wait_until(lambda: "failoverd-trial" not in run(
-        "reg", "query", r"HKLM\SYSTEM\CurrentControlSet\Services"), WHO / "logons")
+    wait_until(
+        lambda: (
+            "failoverd-trial" not in run("reg", "query", r"HKLM\SYSTEM\CurrentControlSet\Services")
+        ),
+        WHO / "logons",
+    )
     return re.search(r"\[witness share\]\n(.+\n)+", said).group()
 
 

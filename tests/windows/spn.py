@@ -4,6 +4,7 @@
 
 usage: spn.py FAILOVERD.EXE FAKE_NTDSAPI.DLL
 """
+
 import os
 import re
 import shutil
@@ -13,11 +14,13 @@ import tempfile
 from pathlib import Path
 
 #: Role: the account of its service, the verdict, and a part of the line.
-ROWS = {"app": ("EXAMPLE\\svc-app$", "ok", "as which app runs"),
-        "web": ("site@example.org", "ok", "as which web runs"),
-        "own": ("LocalSystem", "warning", "but own runs as localsystem"),
-        "two": (None, "warning", "several accounts"),
-        "lost": (None, "warning", "no account")}
+ROWS = {
+    "app": ("EXAMPLE\\svc-app$", "ok", "as which app runs"),
+    "web": ("site@example.org", "ok", "as which web runs"),
+    "own": ("LocalSystem", "warning", "but own runs as localsystem"),
+    "two": (None, "warning", "several accounts"),
+    "lost": (None, "warning", "no account"),
+}
 #: With a resource of type dns the name is not resolved, so no query leaves this host.
 ROLE = """[role {0}]
 nodes = alpha
@@ -35,20 +38,38 @@ server = 127.0.0.1:1
 
 def main(program, library):
     def run(*words):
-        return subprocess.run(["wine", *words], cwd=place, stdout=subprocess.PIPE, text=True,
-                              stdin=subprocess.DEVNULL, env=os.environ | overrides).stdout
+        return subprocess.run(
+            ["wine", *words],
+            cwd=place,
+            stdout=subprocess.PIPE,
+            text=True,
+            stdin=subprocess.DEVNULL,
+            env=os.environ | overrides,
+        ).stdout
 
     def check():
-        return run("./failoverd.exe", "check", "--config", "a.ini", "--key", "node.key",
-                   "--state-dir", ".", "--run-dir", ".")
+        return run(
+            "./failoverd.exe",
+            "check",
+            "--config",
+            "a.ini",
+            "--key",
+            "node.key",
+            "--state-dir",
+            ".",
+            "--run-dir",
+            ".",
+        )
 
     overrides = {"WINEDLLOVERRIDES": "ntdsapi=n,b;" + os.environ.get("WINEDLLOVERRIDES", "")}
     services = {f"spn-{name}": row[0] for name, row in ROWS.items() if row[0]}
     with tempfile.TemporaryDirectory() as place:
         shutil.copy(program, place)
         key = run("./failoverd.exe", "keygen", "--out", "node.key").strip()
-        Path(place, "a.ini").write_text(f"[cluster]\nname = a\n[node alpha]\naddress = 127.0.0.1\n"
-                                        f"key = {key}\n" + "".join(map(ROLE.format, ROWS)))
+        Path(place, "a.ini").write_text(
+            f"[cluster]\nname = a\n[node alpha]\naddress = 127.0.0.1\n"
+            f"key = {key}\n" + "".join(map(ROLE.format, ROWS))
+        )
         said = check()
         assert re.search("^unknown +app spn: cannot ask a domain", said, re.M | re.I), said
         shutil.copy(library, Path(place, "ntdsapi.dll"))

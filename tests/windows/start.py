@@ -4,20 +4,34 @@
 
 usage: start.py FAILOVERD.EXE
 """
+
 import os
 import re
 import subprocess
 import sys
 
-NEEDLESS = {"crypt32", "dbghelp", "gdi32", "ole32", "rsaenh", "shell32", "user32", "userenv",
-            "winmm"}
+NEEDLESS = {
+    "crypt32",
+    "dbghelp",
+    "gdi32",
+    "ole32",
+    "rsaenh",
+    "shell32",
+    "user32",
+    "userenv",
+    "winmm",
+}
 
 
 def main(binary):
-    done = subprocess.run(["wine", binary, "internal", "unit", "start", "absent"],
-                          capture_output=True,
-                          stdin=subprocess.DEVNULL, text=True, errors="replace",
-                          env=os.environ | {"WINEDEBUG": "-all,+loaddll"})
+    done = subprocess.run(
+        ["wine", binary, "internal", "unit", "start", "absent"],
+        capture_output=True,
+        stdin=subprocess.DEVNULL,
+        text=True,
+        errors="replace",
+        env=os.environ | {"WINEDEBUG": "-all,+loaddll"},
+    )
     loaded = set(re.findall(r'loaded l".*\\(\w+)\.dll"', done.stderr.lower()))
     print(done.stdout, "loaded:", *sorted(loaded))
     print("needless:", *sorted(loaded & NEEDLESS))

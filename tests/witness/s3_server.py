@@ -37,8 +37,9 @@ def signature(secret, scope, stamp, canonical):
     key = ("AWS4" + secret).encode()
     for part in scope.split("/"):
         key = digest(key, part)
-    text = "\n".join(["AWS4-HMAC-SHA256", stamp, scope,
-                      hashlib.sha256(canonical.encode()).hexdigest()])
+    text = "\n".join(
+        ["AWS4-HMAC-SHA256", stamp, scope, hashlib.sha256(canonical.encode()).hexdigest()]
+    )
     return digest(key, text).hex()
 
 
@@ -67,16 +68,18 @@ def check_signature(request, body, settings):
     if not needed | {"host"} <= set(signed):
         raise Refusal(403, "AccessDenied")
     lines = [f"{name}:{' '.join(request.headers.get(name, '').split())}\n" for name in signed]
-    canonical = "\n".join([request.command, request.path, "", "".join(lines), ";".join(signed),
-                           payload])
-    if not hmac.compare_digest(signature(settings.secret, scope, stamp, canonical),
-                               parts["Signature"]):
+    canonical = "\n".join(
+        [request.command, request.path, "", "".join(lines), ";".join(signed), payload]
+    )
+    if not hmac.compare_digest(
+        signature(settings.secret, scope, stamp, canonical), parts["Signature"]
+    ):
         raise Refusal(403, "SignatureDoesNotMatch")
 
 
 class Objects:
     def __init__(self, careful_writes):
-        self.careful_writes = careful_writes    # after these it ignores conditions
+        self.careful_writes = careful_writes  # after these it ignores conditions
         self.lock = threading.Lock()
         self.values = {}
 
@@ -112,8 +115,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     settings, objects, count = None, None, itertools.count(1)
-    last_status, puts = None, 0     # on this connection
-    refusals = collections.Counter()    # by path and body
+    last_status, puts = None, 0  # on this connection
+    refusals = collections.Counter()  # by path and body
 
     def log_message(self, *words):
         pass
@@ -146,8 +149,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.puts += 1
             if self.settings.conflict and self.puts == 1:
                 raise Refusal(409, "ConditionalRequestConflict")
-            return 200, b"", self.objects.put(self.path, body, self.wanted_tag(),
-                                              self.headers.get("If-None-Match"))
+            return (
+                200,
+                b"",
+                self.objects.put(
+                    self.path, body, self.wanted_tag(), self.headers.get("If-None-Match")
+                ),
+            )
         self.objects.values.pop(self.path, None)
         return 204, b"", None
 
@@ -170,7 +178,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.refusals[self.path, body] += 1
             status, value = 500, b"<Error><Code>UnknownError</Code></Error>"
         if settings.lose and number % settings.lose == 0:
-            self.close_connection = True    # it was done, and nobody hears of it
+            self.close_connection = True  # it was done, and nobody hears of it
             return
         self.answer(status, value, tag)
 
@@ -187,21 +195,38 @@ def main():
     parser.add_argument("--delay", type=int, default=0, help="of each answer, in ms")
     parser.add_argument("--lose", type=int, default=0, help="each so many answers one is lost")
     parser.add_argument("--fail", type=int, default=0, help="each so many requests one fails")
-    parser.add_argument("--ignore-conditions", type=int, nargs="?", const=0, default=float("inf"),
-                        help="after so many writes")
-    parser.add_argument("--hang-up", action="store_true",
-                        help="on the request that follows a 412, as MinIO does")
+    parser.add_argument(
+        "--ignore-conditions",
+        type=int,
+        nargs="?",
+        const=0,
+        default=float("inf"),
+        help="after so many writes",
+    )
+    parser.add_argument(
+        "--hang-up", action="store_true", help="on the request that follows a 412, as MinIO does"
+    )
     for form in "quoted", "bare":
-        parser.add_argument(f"--{form}-tags", choices=["compare", "refuse", "ignore"],
-                            default="compare", help="what it does with such an If-Match")
-    parser.add_argument("--conflict", action="store_true",
-                        help="answers 409 to the first PUT of each connection")
-    parser.add_argument("--fail-losers", type=int, default=0,
-                        help="a PUT gets 500 for 412 so many times, as Ceph's does once in a race")
+        parser.add_argument(
+            f"--{form}-tags",
+            choices=["compare", "refuse", "ignore"],
+            default="compare",
+            help="what it does with such an If-Match",
+        )
+    parser.add_argument(
+        "--conflict", action="store_true", help="answers 409 to the first PUT of each connection"
+    )
+    parser.add_argument(
+        "--fail-losers",
+        type=int,
+        default=0,
+        help="a PUT gets 500 for 412 so many times, as Ceph's does once in a race",
+    )
     Handler.settings = parser.parse_args()
     Handler.objects = Objects(Handler.settings.ignore_conditions)
-    with http.server.ThreadingHTTPServer((Handler.settings.listen, Handler.settings.port),
-                                         Handler) as server:
+    with http.server.ThreadingHTTPServer(
+        (Handler.settings.listen, Handler.settings.port), Handler
+    ) as server:
         print(server.server_address[1], flush=True)
         server.serve_forever()
 

@@ -48,9 +48,23 @@ def etcd_command(directory, address, client, peer, scheme="http", members=()):
     """`members`: the addresses of all servers, where there are several."""
     own, other = f"{scheme}://{address}:{client}", f"http://{address}:{peer}"
     cluster = ",".join(f"{one}=http://{one}:{peer}" for one in members or [address])
-    return ["etcd", "--name", address, "--data-dir", directory, "--listen-client-urls", own,
-            "--advertise-client-urls", own, "--listen-peer-urls", other,
-            "--initial-advertise-peer-urls", other, "--initial-cluster", cluster]
+    return [
+        "etcd",
+        "--name",
+        address,
+        "--data-dir",
+        directory,
+        "--listen-client-urls",
+        own,
+        "--advertise-client-urls",
+        own,
+        "--listen-peer-urls",
+        other,
+        "--initial-advertise-peer-urls",
+        other,
+        "--initial-cluster",
+        cluster,
+    ]
 
 
 def wait_for_line(path, text):
@@ -68,8 +82,15 @@ def etcd(directory, certificates=None):
     port, scheme = free_port(), "https" if certificates else "http"
     command = etcd_command(directory, "127.0.0.1", port, free_port(), scheme)
     if certificates:
-        command += ["--client-cert-auth", "--trusted-ca-file", certificates.ca,
-                    "--cert-file", certificates.server, "--key-file", certificates.server]
+        command += [
+            "--client-cert-auth",
+            "--trusted-ca-file",
+            certificates.ca,
+            "--cert-file",
+            certificates.server,
+            "--key-file",
+            certificates.server,
+        ]
     log = directory.with_suffix(".log")
     with open(log, "wb") as out, running(command, stdout=out, stderr=out):
         wait_for_line(log, "ready to serve client requests")
@@ -97,7 +118,7 @@ class TokenTrap(http.server.BaseHTTPRequestHandler):
         token = self.headers["Authorization"]
         self.server.token = self.server.token or token
         if token and token == self.server.token:
-            self.rfile.read()   # until the client gives up
+            self.rfile.read()  # until the client gives up
             return
         with contextlib.closing(http.client.HTTPConnection(self.server.etcd)) as connection:
             connection.request("POST", self.path, body, self.headers)
@@ -134,16 +155,38 @@ class Certificates:
         subprocess.run(["openssl", *words], check=True, capture_output=True)
 
     def key(self, name):
-        return ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                "-subj", f"/CN={name}", "-keyout", self.directory / f"{name}.key"]
+        return [
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:P-256",
+            "-nodes",
+            "-subj",
+            f"/CN={name}",
+            "-keyout",
+            self.directory / f"{name}.key",
+        ]
 
     def make(self, name, extension):
-        request, key, extensions, made = (self.directory / f"{name}.{end}"
-                                          for end in ("csr", "key", "ext", "pem"))
+        request, key, extensions, made = (
+            self.directory / f"{name}.{end}" for end in ("csr", "key", "ext", "pem")
+        )
         extensions.write_text(extension)
         self.openssl("req", "-new", *self.key(name), "-out", request)
-        self.openssl("x509", "-req", "-in", request, "-CA", self.ca, "-CAkey",
-                     self.directory / "ca.key", "-CAcreateserial", "-extfile", extensions,
-                     "-out", made)
+        self.openssl(
+            "x509",
+            "-req",
+            "-in",
+            request,
+            "-CA",
+            self.ca,
+            "-CAkey",
+            self.directory / "ca.key",
+            "-CAcreateserial",
+            "-extfile",
+            extensions,
+            "-out",
+            made,
+        )
         made.write_text(made.read_text() + key.read_text())
         return made

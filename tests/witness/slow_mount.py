@@ -61,5 +61,11 @@ class Mount(fusepy.Operations):
 
 
 if __name__ == "__main__":
-    fusepy.FUSE(Mount(sys.argv[1], sys.argv[3]), sys.argv[2], foreground=True, hard_remove=True,
-                attr_timeout=0, entry_timeout=0)
+    fusepy.FUSE(
+        Mount(sys.argv[1], sys.argv[3]),
+        sys.argv[2],
+        foreground=True,
+        hard_remove=True,
+        attr_timeout=0,
+        entry_timeout=0,
+    )

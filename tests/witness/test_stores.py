@@ -40,8 +40,13 @@ def login_of(kind, password_file):
 def run_program(name, kind, url, password_file, *words):
     settings = {"type": kind, "url": url, **login_of(kind, password_file)}
     environment = {f"WITNESS_{key.upper()}": str(value) for key, value in settings.items()}
-    done = subprocess.run([PROGRAMS / f"test_daemon_witness_{name}", *words], capture_output=True,
-                          text=True, timeout=LIMIT_S, env={**os.environ, **environment})
+    done = subprocess.run(
+        [PROGRAMS / f"test_daemon_witness_{name}", *words],
+        capture_output=True,
+        text=True,
+        timeout=LIMIT_S,
+        env={**os.environ, **environment},
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -66,16 +71,33 @@ class Node:
         self.key = self.run("keygen", "--out", directory / "node.key", options=[]).stdout.strip()
 
     def run(self, *words, options=None):
-        return subprocess.run([FAILOVERD, *words, *(self.options if options is None else options)],
-                              capture_output=True, text=True, timeout=LIMIT_S)
+        return subprocess.run(
+            [FAILOVERD, *words, *(self.options if options is None else options)],
+            capture_output=True,
+            text=True,
+            timeout=LIMIT_S,
+        )
 
     def write(self, witness):
         lines = [f"{key} = {value}" for key, value in witness.items()]
-        (self.directory / "failoverd.ini").write_text("\n".join([
-            "[cluster]", "name = ledger", "[node alpha]", "address = 127.0.0.1",
-            f"key = {self.key}", "[node beta]", "address = 127.0.0.2",
-            "key = xBGBfeYO5cj9+BJtgouPtjaAd3KWmhwBQgvySTTzYuo=",
-            "[witness cloud]", *lines, "user = root", ""]))
+        (self.directory / "failoverd.ini").write_text(
+            "\n".join(
+                [
+                    "[cluster]",
+                    "name = ledger",
+                    "[node alpha]",
+                    "address = 127.0.0.1",
+                    f"key = {self.key}",
+                    "[node beta]",
+                    "address = 127.0.0.2",
+                    "key = xBGBfeYO5cj9+BJtgouPtjaAd3KWmhwBQgvySTTzYuo=",
+                    "[witness cloud]",
+                    *lines,
+                    "user = root",
+                    "",
+                ]
+            )
+        )
 
     def init(self):
         return self.run("witness", "init", "cloud")
@@ -111,8 +133,10 @@ def test_init_refuses_a_store_that_ignores_conditions(node, password_file):
         node.write({"type": "s3", "url": url, **login_of("s3", password_file)})
         done = node.init()
     assert done.returncode == 1
-    assert ("2 of two concurrent writes succeeded: with this store two nodes could own a role at "
-            "the same time") in done.stderr
+    assert (
+        "2 of two concurrent writes succeeded: with this store two nodes could own a role at "
+        "the same time"
+    ) in done.stderr
 
 
 def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, password_file):
@@ -121,8 +145,11 @@ def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, passwor
         witness = {"type": "s3", "url": url, **login_of("s3", password_file)}
         node.write(witness)
         node.write({**witness, "id": re.search(r"^id = (\w+)$", node.init().stdout, re.M)[1]})
-        done = next(done for done in (node.run("check") for _ in range(100))
-                    if "one succeeds" not in done.stdout)
+        done = next(
+            done
+            for done in (node.run("check") for _ in range(100))
+            if "one succeeds" not in done.stdout
+        )
         assert done.returncode == 1
         assert re.search(r"MISSING +witness cloud: 2 of two .* succeeded", done.stdout), done.stdout
         with mock.patch.dict(os.environ, FAILOVERD_CHECK_READS_ONLY="1"):
@@ -140,8 +167,9 @@ def test_a_store_may_hang_up_after_each_refusal(node, password_file):
     assert done.returncode == 0, done.stderr
 
 
-@pytest.mark.parametrize("habit", ["--quoted-tags=refuse", "--bare-tags=refuse",
-                                   "--bare-tags=ignore", "--conflict"])
+@pytest.mark.parametrize(
+    "habit", ["--quoted-tags=refuse", "--bare-tags=refuse", "--bare-tags=ignore", "--conflict"]
+)
 def test_a_refusal_that_changed_nothing_is_no_lost_race(habit, node, password_file):
     """The first is Ceph. The next two would fail if tags were always sent as Ceph wants them."""
     with servers.s3(habit) as url:
@@ -183,8 +211,12 @@ def test_a_wrong_secret_is_told(node, password_file):
 
 def control(url, *words):
     limits = [f"--dial-timeout={LIMIT_S}s", f"--command-timeout={LIMIT_S}s"]
-    done = subprocess.run(["etcdctl", "--endpoints", url, *limits, *words], capture_output=True,
-                          text=True, env={**os.environ, "ETCDCTL_API": "3"})
+    done = subprocess.run(
+        ["etcdctl", "--endpoints", url, *limits, *words],
+        capture_output=True,
+        text=True,
+        env={**os.environ, "ETCDCTL_API": "3"},
+    )
     assert done.returncode == 0, done.stderr
     return done.stdout
 
@@ -195,8 +227,15 @@ def open_accounts(url):
         control(url, "user", "add", f"{user}:{servers.SECRET}")
     control(url, "user", "grant-role", "root", "root")
     control(url, "role", "add", "witness")
-    control(url, "role", "grant-permission", "witness", "--prefix=true", "readwrite",
-            "failoverd/ledger/")
+    control(
+        url,
+        "role",
+        "grant-permission",
+        "witness",
+        "--prefix=true",
+        "readwrite",
+        "failoverd/ledger/",
+    )
     control(url, "user", "grant-role", servers.LOGIN, "witness")
     control(url, "auth", "enable")
 
@@ -207,11 +246,18 @@ def test_an_etcd_wants_a_password_and_another_server_takes_over(tmp_path, passwo
     void."""
     with servers.etcd(tmp_path / "etcd") as url:
         open_accounts(url)
-        settings = {"WITNESS_TYPE": "etcd", "WITNESS_LOGIN": servers.LOGIN,
-                    "WITNESS_PASSWORD_FILE": str(password_file),
-                    "WITNESS_URL": f"http://127.0.0.1:{servers.free_port()} {url}"}
-        with subprocess.Popen([PROGRAMS / "test_daemon_witness_vote_store", "writers"], text=True,
-                              stdout=subprocess.PIPE, env={**os.environ, **settings}) as program:
+        settings = {
+            "WITNESS_TYPE": "etcd",
+            "WITNESS_LOGIN": servers.LOGIN,
+            "WITNESS_PASSWORD_FILE": str(password_file),
+            "WITNESS_URL": f"http://127.0.0.1:{servers.free_port()} {url}",
+        }
+        with subprocess.Popen(
+            [PROGRAMS / "test_daemon_witness_vote_store", "writers"],
+            text=True,
+            stdout=subprocess.PIPE,
+            env={**os.environ, **settings},
+        ) as program:
             root = ["--user", f"root:{servers.SECRET}"]
             while not control(url, *root, "get", "failoverd/ledger/votes"):
                 assert program.poll() is None, program.stdout.read()
@@ -248,21 +294,36 @@ def test_a_token_is_forgotten_after_a_time_out(tmp_path, password_file):
 @NO_ETCD
 def test_etcd_says_why_it_refuses_a_certificate(tmp_path, node, password_file):
     made = servers.Certificates(tmp_path)
-    tls = {"ETCDCTL_CACERT": str(made.ca), "ETCDCTL_CERT": str(made.client),
-           "ETCDCTL_KEY": str(made.client)}
+    tls = {
+        "ETCDCTL_CACERT": str(made.ca),
+        "ETCDCTL_CERT": str(made.client),
+        "ETCDCTL_KEY": str(made.client),
+    }
     with servers.etcd(tmp_path / "etcd", made) as url, mock.patch.dict(os.environ, tls):
         open_accounts(url)
-        node.write({"type": "etcd", "url": url, "ca": made.ca, "certificate": made.client,
-                    "login": servers.LOGIN, "password_file": password_file})
+        node.write(
+            {
+                "type": "etcd",
+                "url": url,
+                "ca": made.ca,
+                "certificate": made.client,
+                "login": servers.LOGIN,
+                "password_file": password_file,
+            }
+        )
         assert "status 400: CommonName of client" in node.init().stderr
 
 
-@pytest.mark.parametrize("body, shown", [
-    pytest.param(b'{"message": "no space"}', "no space", id="message"),
-    pytest.param(b'{"error": "no space"}', '{"error": "no space"}', id="other-json"),
-    pytest.param(b"404 page not found\n", "404 page not found", id="plain"),
-    pytest.param(b"a\x1b[2J\nb\xff", "a?[2J b?", id="unprintable"),
-    pytest.param(b"x" * 5000, "x" * 255, id="long")])
+@pytest.mark.parametrize(
+    "body, shown",
+    [
+        pytest.param(b'{"message": "no space"}', "no space", id="message"),
+        pytest.param(b'{"error": "no space"}', '{"error": "no space"}', id="other-json"),
+        pytest.param(b"404 page not found\n", "404 page not found", id="plain"),
+        pytest.param(b"a\x1b[2J\nb\xff", "a?[2J b?", id="unprintable"),
+        pytest.param(b"x" * 5000, "x" * 255, id="long"),
+    ],
+)
 def test_the_text_of_a_refusal_is_one_short_printable_line(body, shown, node):
     with servers.serving(servers.Refuser, body=body) as url:
         node.write({"type": "etcd", "url": url})

@@ -5,6 +5,7 @@ with _print behind it, that returns a text which differs between any two such fi
 
 usage: embed.py FILE FUNCTION HEADER
 """
+
 import hashlib
 import sys
 
@@ -14,12 +15,16 @@ PRINT_CHARACTERS = 24
 def main(path, function, header):
     with open(path, "rb") as file:
         data = file.read()
-    print(f'/* Made by the build from {path.rsplit("/", 1)[-1]}. */\n#include "{header}"\n\n'
-          "static const _Alignas(16) unsigned char content[] = {")
+    print(
+        f'/* Made by the build from {path.rsplit("/", 1)[-1]}. */\n#include "{header}"\n\n'
+        "static const _Alignas(16) unsigned char content[] = {"
+    )
     for start in range(0, len(data), 16):
-        print("\t" + " ".join(f"{byte}," for byte in data[start:start + 16]))
-    print(f"}};\n\nconst void *{function}(size_t *length_bytes)\n{{\n"
-          "\t*length_bytes = sizeof content;\n\treturn content;\n}\n")
+        print("\t" + " ".join(f"{byte}," for byte in data[start : start + 16]))
+    print(
+        f"}};\n\nconst void *{function}(size_t *length_bytes)\n{{\n"
+        "\t*length_bytes = sizeof content;\n\treturn content;\n}\n"
+    )
     text = hashlib.sha256(data).hexdigest()[:PRINT_CHARACTERS]
     print(f'const char *{function}_print(void)\n{{\n\treturn "{text}";\n}}')
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What `check` says of configurations, keys and hosts, and that `run` refuses the same ones."""
+
 import json
 import re
 import subprocess
@@ -58,12 +59,19 @@ def with_script(host, text, mode=0o755):
     return script
 
 
-@pytest.mark.parametrize("text,says", [
-    (b"#!/nowhere/sh\n", "MISSING  app interpreter: /nowhere/sh: No such file"),
-    (b"#!/bin/sh\r\nexit 0\r\n", "it has Windows line endings"),
-    (b"#!/usr/bin/env no-such-program\n", "MISSING  app interpreter: no-such-program: not found"),
-    (b"exit 0\n", "it has no #! line with an interpreter"),
-    (b"#! /bin/sh\nexit 0\n", "ok       app interpreter: /bin/sh")])
+@pytest.mark.parametrize(
+    "text,says",
+    [
+        (b"#!/nowhere/sh\n", "MISSING  app interpreter: /nowhere/sh: No such file"),
+        (b"#!/bin/sh\r\nexit 0\r\n", "it has Windows line endings"),
+        (
+            b"#!/usr/bin/env no-such-program\n",
+            "MISSING  app interpreter: no-such-program: not found",
+        ),
+        (b"exit 0\n", "it has no #! line with an interpreter"),
+        (b"#! /bin/sh\nexit 0\n", "ok       app interpreter: /bin/sh"),
+    ],
+)
 def test_check_looks_at_what_reads_a_script(host, text, says):
     with_script(host, text)
     result = host.check()
@@ -81,13 +89,15 @@ def test_check_finds_a_program_that_cannot_be_run(host):
 
 def test_text_json_and_html_have_the_same_rows(host):
     host.write(host.good() + "directory = /no/<such>%s\n")
-    text, document, page = (failoverd("check", *host.options(), *words)
-                            for words in ([], ["--json"], ["--html"]))
+    text, document, page = (
+        failoverd("check", *host.options(), *words) for words in ([], ["--json"], ["--html"])
+    )
     result = json.loads(document.out)
     assert text.code == document.code == page.code == REFUSED
-    assert [(verdict.lower(), rest) for verdict, rest
-            in re.findall(r"^(ok|warning|MISSING|unknown) +(.*)", text.out, re.M)] \
-        == [(row["verdict"], f"{row['subject']}: {row['text']}") for row in result["rows"]]
+    assert [
+        (verdict.lower(), rest)
+        for verdict, rest in re.findall(r"^(ok|warning|MISSING|unknown) +(.*)", text.out, re.M)
+    ] == [(row["verdict"], f"{row['subject']}: {row['text']}") for row in result["rows"]]
     assert f"\n{result['missing']} missing, {result['warnings']} warning" in text.out
     assert f"replaced within {result['takeover_ms'] / 1000:.3f} s" in text.out
     assert page.out.count("<tr><td") == len(result["rows"])
@@ -102,9 +112,24 @@ def test_check_finds_a_directory_that_is_none(host):
 
 def test_check_finds_a_key_of_another_certificate(host):
     for name in ("app", "other"):
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
-                        "-keyout", host.path / f"{name}.key", "-out", host.path / f"{name}.pem"],
-                       check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ed25519",
+                "-nodes",
+                "-subj",
+                "/CN=a",
+                "-keyout",
+                host.path / f"{name}.key",
+                "-out",
+                host.path / f"{name}.pem",
+            ],
+            check=True,
+            capture_output=True,
+        )
     tls = f"\n[match tls]\nrole = web\ncertificate = {host.path}/app.pem\nprivate_key = "
     host.write(host.good() + tls + f"{host.path}/app.key\n")
     assert "ok       match tls: can be compared" in host.check().out
@@ -112,8 +137,15 @@ def test_check_finds_a_key_of_another_certificate(host):
     assert "other.key: the private key does not belong to the certificate" in host.check().out
 
 
-@pytest.mark.parametrize("words", ["/bin/sleep --log-file={}", "/bin/sleep --log {}",
-                                   "/bin/sleep -l{}", "/bin/sh -c 'exec sleep 9 >>{} 2>&1'"])
+@pytest.mark.parametrize(
+    "words",
+    [
+        "/bin/sleep --log-file={}",
+        "/bin/sleep --log {}",
+        "/bin/sleep -l{}",
+        "/bin/sh -c 'exec sleep 9 >>{} 2>&1'",
+    ],
+)
 def test_check_finds_a_log_that_cannot_be_written(host, words):
     for log in ("/nowhere/app.log", "/var/log/nowhere/app", "/proc/version/x.log"):
         host.write(host.good().replace("/bin/sleep 4321", words.format(log)))
@@ -127,25 +159,40 @@ def test_check_finds_a_log_that_cannot_be_written(host, words):
     assert not log.exists()
 
 
-@pytest.mark.parametrize("mount", [
-    "type = script\nstart = /bin/mount /dev/sdx /srv/my-data\nstop = /bin/umount /srv/my-data",
-    "type = script\nstart = /bin/echo 'srv-my\\x2ddata.mount'\nstop = /bin/true"])
+@pytest.mark.parametrize(
+    "mount",
+    [
+        "type = script\nstart = /bin/mount /dev/sdx /srv/my-data\nstop = /bin/umount /srv/my-data",
+        "type = script\nstart = /bin/echo 'srv-my\\x2ddata.mount'\nstop = /bin/true",
+    ],
+)
 def test_check_cannot_tell_what_is_on_a_file_system_that_comes_with_the_role(host, mount):
     for program, row in (("/srv/my-data/app", "unknown "), ("/srv/my-data2/app", "MISSING ")):
-        host.write(host.good().replace("/bin/sleep 4321", program).replace(
-            "resources = ", "resources = disk, ") + f"\n[resource disk]\n{USER}{mount}\n")
+        host.write(
+            host.good()
+            .replace("/bin/sleep 4321", program)
+            .replace("resources = ", "resources = disk, ")
+            + f"\n[resource disk]\n{USER}{mount}\n"
+        )
         result = host.check()
         assert f"{row} app command: {program}: " in result.out, result.text
         assert result.code == (DONE if row == "unknown " else REFUSED)
 
 
-@pytest.mark.parametrize("script, row", [
-    ("test $FAILOVERD_RESOURCE = app", "ok       app probe trial: it succeeds"),
-    ("echo refused; exit 7", "ok       app probe trial: it runs, and fails as it should"),
-    ("echo x: Permission denied; exit 1", "warning  app probe trial: /bin/sh "),
-    ("kill -SEGV $$", "warning  app probe trial: /bin/sh "),
-    ("echo ping: socket: Operation not permitted; exit 2", "MISSING  app probe trial: /bin/sh "),
-    ("sleep 60", "unknown  app probe trial: took longer than ")])
+@pytest.mark.parametrize(
+    "script, row",
+    [
+        ("test $FAILOVERD_RESOURCE = app", "ok       app probe trial: it succeeds"),
+        ("echo refused; exit 7", "ok       app probe trial: it runs, and fails as it should"),
+        ("echo x: Permission denied; exit 1", "warning  app probe trial: /bin/sh "),
+        ("kill -SEGV $$", "warning  app probe trial: /bin/sh "),
+        (
+            "echo ping: socket: Operation not permitted; exit 2",
+            "MISSING  app probe trial: /bin/sh ",
+        ),
+        ("sleep 60", "unknown  app probe trial: took longer than "),
+    ],
+)
 def test_check_runs_a_probe_once_and_judges_its_failure(host, script, row):
     host.write(host.good() + f"probe = exec /bin/sh -c '{script}'\n")
     result = host.check()
@@ -177,20 +224,27 @@ def test_a_program_of_several_commands_is_told_once(host, text):
 
 
 def test_check_looks_at_the_logs_of_every_command(host):
-    with_resource(host, "type = script\nstart = /bin/true --log=/nowhere/a.log\n"
-                  "stop = /bin/true /nowhere/b.log\nstatus = /bin/true /nowhere/a.log")
+    with_resource(
+        host,
+        "type = script\nstart = /bin/true --log=/nowhere/a.log\n"
+        "stop = /bin/true /nowhere/b.log\nstatus = /bin/true /nowhere/a.log",
+    )
     result = host.check()
     assert "MISSING  app log: /nowhere/a.log: " in result.out
     assert "MISSING  app log: /nowhere/b.log: " in result.out
     assert "\n2 missing, " in result.out
 
 
-@pytest.mark.parametrize("command, says", [
-    ("/bin/sh /nowhere/app", "script: /nowhere/app: No such file"),
-    ("/usr/bin/env A=b no-such-program", "program: no-such-program: not found by /usr/bin/env"),
-    ("/usr/bin/nice -n 5 /nowhere/app", "program: /nowhere/app: No such file"),
-    ("/usr/bin/nice -n 5 /etc/passwd", "program: /etc/passwd: Permission denied"),
-    ('"/bin/sleep 4321"', "command: /bin/sleep 4321: no such file; quotes make one word")])
+@pytest.mark.parametrize(
+    "command, says",
+    [
+        ("/bin/sh /nowhere/app", "script: /nowhere/app: No such file"),
+        ("/usr/bin/env A=b no-such-program", "program: no-such-program: not found by /usr/bin/env"),
+        ("/usr/bin/nice -n 5 /nowhere/app", "program: /nowhere/app: No such file"),
+        ("/usr/bin/nice -n 5 /etc/passwd", "program: /etc/passwd: Permission denied"),
+        ('"/bin/sleep 4321"', "command: /bin/sleep 4321: no such file; quotes make one word"),
+    ],
+)
 def test_check_looks_at_what_a_program_is_told_to_run(host, command, says):
     host.write(host.good().replace("/bin/sleep 4321", command))
     result = host.check()
@@ -247,8 +301,9 @@ def test_all_mistakes_are_told_at_once(host):
         assert says in result.err
 
 
-@pytest.mark.parametrize("text", ["", "junk", "[cluster\n", "\0\0\0", "=\n" * 1000,
-                                  "[cluster]\nname = " + "x" * 5000])
+@pytest.mark.parametrize(
+    "text", ["", "junk", "[cluster\n", "\0\0\0", "=\n" * 1000, "[cluster]\nname = " + "x" * 5000]
+)
 def test_a_configuration_that_is_none_is_refused(host, text):
     host.write(text)
     result = host.check()
@@ -261,13 +316,20 @@ def test_a_huge_configuration_is_refused_unread(host):
     assert result.code == CONFIG and "larger than" in result.err
 
 
-@pytest.mark.parametrize("use,code,says", [
-    ("off", DONE, "ok       watchdog: off: an owner whose kernel hangs is not reset"),
-    ("auto", DONE, "warning  watchdog: /nowhere/dog: cannot access it: No such file"),
-    ("required", REFUSED, "MISSING  watchdog: /nowhere/dog: cannot access it: No such file")])
+@pytest.mark.parametrize(
+    "use,code,says",
+    [
+        ("off", DONE, "ok       watchdog: off: an owner whose kernel hangs is not reset"),
+        ("auto", DONE, "warning  watchdog: /nowhere/dog: cannot access it: No such file"),
+        ("required", REFUSED, "MISSING  watchdog: /nowhere/dog: cannot access it: No such file"),
+    ],
+)
 def test_a_watchdog_is_looked_at(host, use, code, says):
-    host.write(host.good().replace(
-        "[cluster]\n", f"[cluster]\nwatchdog = {use}\nwatchdog_device = /nowhere/dog\n", 1))
+    host.write(
+        host.good().replace(
+            "[cluster]\n", f"[cluster]\nwatchdog = {use}\nwatchdog_device = /nowhere/dog\n", 1
+        )
+    )
     result = host.check()
     assert result.code == code and says in result.out
 
@@ -310,10 +372,12 @@ def fenced(host, agent):
     secret = host.path / "secret"
     secret.write_text("hush-hush\n")
     secret.chmod(0o600)
-    agents = "".join(f"[fence {node}]\nagent = {agent}\npassword_file = {secret}\n"
-                     for node in ("alpha", "beta"))
-    host.write(host.good().replace("[role web]\n", "[role web]\nfence = before-takeover\n")
-               + agents)
+    agents = "".join(
+        f"[fence {node}]\nagent = {agent}\npassword_file = {secret}\n" for node in ("alpha", "beta")
+    )
+    host.write(
+        host.good().replace("[role web]\n", "[role web]\nfence = before-takeover\n") + agents
+    )
     return secret
 
 
@@ -321,12 +385,14 @@ def test_check_looks_at_the_agents_that_this_node_would_use(host):
     fenced(host, "/bin/true")
     result = host.check()
     assert result.code == DONE and "ok       fence beta: /bin/true" in result.out
-    assert "fence alpha" not in result.out      # nobody switches itself off
+    assert "fence alpha" not in result.out  # nobody switches itself off
 
 
 def test_check_needs_only_the_status_for_a_role_that_never_fences(host):
-    agents = "".join(f"[fence {node}]\nagent = command\nis_off = /bin/false\nearly_status = yes\n"
-                     for node in ("alpha", "beta"))
+    agents = "".join(
+        f"[fence {node}]\nagent = command\nis_off = /bin/false\nearly_status = yes\n"
+        for node in ("alpha", "beta")
+    )
     host.write(host.good().replace("[role web]\n", "[role web]\nfence = on-proof\n") + agents)
     result = host.check()
     assert result.code == DONE, result.out
@@ -360,8 +426,9 @@ def test_a_secret_that_others_can_read_is_refused(host, command, mode):
     assert result.code == CONFIG and "chmod 600" in result.err
 
 
-@pytest.mark.parametrize("text", ["", "junk\n", "A" * 44 + "\n", "A" * 43 + "=\nmore\n",
-                                  "A" * 42 + "=\n"])
+@pytest.mark.parametrize(
+    "text", ["", "junk\n", "A" * 44 + "\n", "A" * 43 + "=\nmore\n", "A" * 42 + "=\n"]
+)
 def test_a_file_that_is_no_key_is_refused(host, text):
     host.key.write_text(text)
     result = host.check()
@@ -369,16 +436,20 @@ def test_a_file_that_is_no_key_is_refused(host, text):
 
 
 def test_a_key_that_nobody_in_the_configuration_has_is_refused(host):
-    host.write(host.good().replace(host.public, failoverd(
-        "keygen", "--out", host.path / "third").out.strip()))
+    host.write(
+        host.good().replace(
+            host.public, failoverd("keygen", "--out", host.path / "third").out.strip()
+        )
+    )
     result = host.check()
     assert result.code == CONFIG and host.public in result.err
 
 
 def test_check_notices_a_port_that_is_taken(host):
     import socket
+
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
-        taken.bind(("127.0.0.1", 0))    # tests beside this one check the usual port
+        taken.bind(("127.0.0.1", 0))  # tests beside this one check the usual port
         host.write(host.good().replace("7399", str(taken.getsockname()[1])))
         result = host.check()
     assert result.code == REFUSED and "in use by another process" in result.out
@@ -394,13 +465,23 @@ def test_check_notices_an_address_that_no_other_host_can_reach(host):
     assert "loopback" not in host.check().out
     host.write(host.good().replace("127.0.0.2", "192.0.2.2"))
     result = host.check()
-    assert result.code == REFUSED and ("MISSING  address: 127.0.0.1 is a loopback address: beta "
-                                       "cannot reach it from another host") in result.out
+    assert (
+        result.code == REFUSED
+        and (
+            "MISSING  address: 127.0.0.1 is a loopback address: beta "
+            "cannot reach it from another host"
+        )
+        in result.out
+    )
 
 
 def test_check_notices_an_interface_that_is_not_here(host):
-    host.write(host.good().replace(f"type = process\ncommand = /bin/sleep 4321\n{USER}",
-                                   "type = vip\naddress = 192.0.2.9/24\ninterface = nope0"))
+    host.write(
+        host.good().replace(
+            f"type = process\ncommand = /bin/sleep 4321\n{USER}",
+            "type = vip\naddress = 192.0.2.9/24\ninterface = nope0",
+        )
+    )
     result = host.check()
     assert result.code == REFUSED and "interface nope0 does not exist" in result.out
 
@@ -429,9 +510,14 @@ def test_check_notices_state_that_cannot_be_used(host):
 
 
 def test_the_user_of_notify_commands_and_hooks_has_one_row_under_its_key(host):
-    host.write(host.good().replace("port = 7399", "port = 7399\nnotify = /bin/true\n"
-                                   "hook = /bin/true\nnotify_user = no-such-user")
-               .replace("resources = app", "resources = app\nnotify = /bin/echo"))
+    host.write(
+        host.good()
+        .replace(
+            "port = 7399",
+            "port = 7399\nnotify = /bin/true\nhook = /bin/true\nnotify_user = no-such-user",
+        )
+        .replace("resources = app", "resources = app\nnotify = /bin/echo")
+    )
     rows = [line for line in host.check().out.splitlines() if "no-such-user" in line]
     assert len(rows) == 1 and rows[0].startswith("MISSING  cluster notify_user: no-such"), rows
 
@@ -447,8 +533,10 @@ def test_a_timeout_without_its_command_is_reported(host, key):
         assert says not in host.check().err
 
 
-@pytest.mark.parametrize("fault, says", [("mistake", "failoverd.ini:3: error: "),
-                                         ("config", "failoverd.ini: "), ("key", "node.key: ")])
+@pytest.mark.parametrize(
+    "fault, says",
+    [("mistake", "failoverd.ini:3: error: "), ("config", "failoverd.ini: "), ("key", "node.key: ")],
+)
 def test_files_that_cannot_be_used_are_reported_in_json_and_html_too(host, fault, says):
     host.write(host.good().replace("port", "prot") if fault == "mistake" else host.good())
     if fault != "mistake":
@@ -456,6 +544,6 @@ def test_files_that_cannot_be_used_are_reported_in_json_and_html_too(host, fault
     document, page = (failoverd("check", *host.options(), word) for word in ("--json", "--html"))
     assert document.code == page.code == CONFIG
     result = json.loads(document.out)
-    row, = result["rows"]
+    (row,) = result["rows"]
     assert result["missing"] == 1 and row["verdict"] == "missing" and says in row["text"]
     assert says in page.out

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The page of `check --all --html`, with members that answer nothing but markup."""
+
 import html.parser
 import json
 import re
@@ -39,20 +40,30 @@ class Page(html.parser.HTMLParser):
 
 
 def facts(config):
-    return {"version": MARKUP, "config": config, "voters": "v", "layers": [MARKUP],
-            "roles": [{"name": MARKUP, "takeover_ms": 2750, "start_ms": 5000}],
-            "hears": [{"member": "beta", "paths": [True, False]}],
-            "check": {"missing": [MARKUP], "warnings": [MARKUP], "ago_ms": 1}}
+    return {
+        "version": MARKUP,
+        "config": config,
+        "voters": "v",
+        "layers": [MARKUP],
+        "roles": [{"name": MARKUP, "takeover_ms": 2750, "start_ms": 5000}],
+        "hears": [{"member": "beta", "paths": [True, False]}],
+        "check": {"missing": [MARKUP], "warnings": [MARKUP], "ago_ms": 1},
+    }
 
 
 #: What a daemon says when it is asked for a document of all members.
 ANSWERS = {
     "checked": [{"member": "alpha", "ok": True, "text": "{}"}],
-    "facts": [{"member": "alpha", "ok": True, "text": json.dumps(facts("a"))},
-              {"member": "beta", "ok": True, "text": json.dumps(facts("b"))},
-              {"member": "gamma", "ok": False, "error": MARKUP}],
-    "config": [{"member": name, "ok": True, "text": json.dumps({"lines": ["[cluster]", line]})}
-               for name, line in (("alpha", "name = a"), ("beta", "name = " + MARKUP))]}
+    "facts": [
+        {"member": "alpha", "ok": True, "text": json.dumps(facts("a"))},
+        {"member": "beta", "ok": True, "text": json.dumps(facts("b"))},
+        {"member": "gamma", "ok": False, "error": MARKUP},
+    ],
+    "config": [
+        {"member": name, "ok": True, "text": json.dumps({"lines": ["[cluster]", line]})}
+        for name, line in (("alpha", "name = a"), ("beta", "name = " + MARKUP))
+    ],
+}
 
 
 @pytest.fixture(name="run_dir")
@@ -70,11 +81,17 @@ def make_daemon(tmp_path):
                 client.sendall(b'{"ok": true}\n')
                 question = json.loads(lines.readline())
                 answers = ANSWERS[question["document"]]
-                first = {"ok": True, "cluster": MARKUP, "self": "alpha",
-                         "members": [answer["member"] for answer in answers]}
-                client.sendall("".join(json.dumps(line) + "\n"
-                                       for line in [first, *answers]).encode())
-                client.recv(1)      # until it is closed
+                first = {
+                    "ok": True,
+                    "cluster": MARKUP,
+                    "self": "alpha",
+                    "members": [answer["member"] for answer in answers],
+                }
+                client.sendall(
+                    "".join(json.dumps(line) + "\n" for line in [first, *answers]).encode()
+                )
+                client.recv(1)  # until it is closed
+
     thread = threading.Thread(target=serve, daemon=True)
     thread.start()
     yield tmp_path
@@ -87,8 +104,25 @@ def test_the_page_is_whole_and_markup_stays_text(run_dir):
     page = Page(result.out)
 
     assert page.open == [], "every element ends"
-    assert set(page.tags) == {"html", "head", "meta", "style", "title", "body", "h1", "h2", "p",
-                              "ul", "li", "b", "table", "tr", "th", "td", "pre"}
+    assert set(page.tags) == {
+        "html",
+        "head",
+        "meta",
+        "style",
+        "title",
+        "body",
+        "h1",
+        "h2",
+        "p",
+        "ul",
+        "li",
+        "b",
+        "table",
+        "tr",
+        "th",
+        "td",
+        "pre",
+    }
     # Cluster, role, two versions and two layers, a problem of all, a warning, a line.
     assert page.text.count(MARKUP) == 9
     assert page.text.index("Problems") < page.text.index("Warnings") < page.text.index("Members")

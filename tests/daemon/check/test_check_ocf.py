@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What `check` says of resource agents, with those of the package resource-agents."""
+
 import getpass
 import pathlib
 
@@ -20,8 +21,12 @@ def make_host(tmp_path):
 def check(host, agent, *lines):
     """With an agent in place of the good program, as the user of the test."""
     good = host.good().replace("type = process", "type = ocf").replace(USER, "")
-    host.write(good.replace("command = /bin/sleep 4321", "\n".join(
-        [f"agent = {agent}", f"user = {getpass.getuser()}", *lines])))
+    host.write(
+        good.replace(
+            "command = /bin/sleep 4321",
+            "\n".join([f"agent = {agent}", f"user = {getpass.getuser()}", *lines]),
+        )
+    )
     return host.check()
 
 
@@ -40,11 +45,18 @@ def test_an_agent_that_is_missing_is_named_with_its_package(host):
 
 
 def test_parameters_that_are_unknown_or_missing_are_named(host):
-    result = check(host, "ocf:heartbeat:Filesystem", "param.devise = /dev/null",
-                   "param.directory = /mnt", "param.fstype = ext4")
+    result = check(
+        host,
+        "ocf:heartbeat:Filesystem",
+        "param.devise = /dev/null",
+        "param.directory = /mnt",
+        "param.fstype = ext4",
+    )
     assert result.code == DONE
-    assert ("app agent: the agent does not know the parameter 'devise'; did you mean 'device'?"
-            in result.out)
+    assert (
+        "app agent: the agent does not know the parameter 'devise'; did you mean 'device'?"
+        in result.out
+    )
     assert "app agent: the agent requires a parameter 'device'" in result.out
     assert "requires a parameter 'fstype'" not in result.out
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The command line without a daemon: usage, keys, exit codes."""
+
 import base64
 import pathlib
 import re
@@ -25,8 +26,20 @@ def test_no_command_prints_usage_and_fails():
 def test_help_lists_every_command_on_stdout(words):
     result = failoverd(*words)
     assert result.code == DONE and not result.err
-    for name in ["run", "keygen", "check", "status", "move", "stop", "start", "drain", "resume",
-                 "clear", "reload", "cleanup"]:
+    for name in [
+        "run",
+        "keygen",
+        "check",
+        "status",
+        "move",
+        "stop",
+        "start",
+        "drain",
+        "resume",
+        "clear",
+        "reload",
+        "cleanup",
+    ]:
         assert f"\n  {name}" in result.out
     assert "`failoverd help COMMAND`" in result.out and "`failoverd version`" in result.out
 
@@ -42,23 +55,30 @@ def test_the_list_of_commands_is_short_grouped_and_fits_a_terminal():
 
 def commands():
     """Each command of the binary's own table."""
-    return [line.split()[0] for line in failoverd("help").out.splitlines()
-            if line.startswith("  ") and line[2] != " "]
+    return [
+        line.split()[0]
+        for line in failoverd("help").out.splitlines()
+        if line.startswith("  ") and line[2] != " "
+    ]
 
 
 def test_every_command_and_each_of_its_options_is_in_the_manual():
     text = (pathlib.Path(__file__).parents[3] / "man" / "failoverd.8").read_text()
     synopsis, rest = text.split(".Sh DESCRIPTION", 1)
     described = rest.split(".Sh COMMANDS", 1)[1].split(".Sh OPTIONS", 1)[0]
-    common = {"config", "key", "state-dir", "run-dir", "timeout"}   # SYNOPSIS leaves them out
+    common = {"config", "key", "state-dir", "run-dir", "timeout"}  # SYNOPSIS leaves them out
     assert common <= set(re.findall(r"^\.It Fl -([\w-]+)", rest.split(".Sh OPTIONS")[1], re.M))
     assert len(commands()) > 10
-    helps = "".join(failoverd("help", name).out
-                    for name in [*commands(), "internal", "version", "help"])
+    helps = "".join(
+        failoverd("help", name).out for name in [*commands(), "internal", "version", "help"]
+    )
     for usage in helps.split("usage: failoverd ")[1:]:
         name = re.match(r"[a-z][a-z-]*( [a-z][a-z-]*)?", usage)[0]
-        entry = [part for part in synopsis.split(".Nm\n")
-                 if re.match(r"\.Cm (?:[\w -]+ \| )*" + name + r"( \||\n)", part)]
+        entry = [
+            part
+            for part in synopsis.split(".Nm\n")
+            if re.match(r"\.Cm (?:[\w -]+ \| )*" + name + r"( \||\n)", part)
+        ]
         assert len(entry) == 1, f"{name} is in SYNOPSIS once"
         assert re.search(r"^\.It Cm (?:[\w -]+ \| )*" + name + r"\b", described, re.M), name
         options = set(re.findall(r"^  --([\w-]+)", usage, re.M))
@@ -69,8 +89,9 @@ def test_an_option_means_the_same_in_every_command():
     """Its value and its description are the same; only a default, in parentheses, may differ."""
     meanings = {}
     for name in [*commands(), "internal"]:
-        for option, text in re.findall(r"^  (--[\w-]+)(.*(?:\n   .*)*)",
-                                       failoverd("help", name).out, re.M):
+        for option, text in re.findall(
+            r"^  (--[\w-]+)(.*(?:\n   .*)*)", failoverd("help", name).out, re.M
+        ):
             meanings.setdefault(option, set()).add(re.sub(r" \(.*\)$", "", " ".join(text.split())))
     assert len(meanings) > 40
     assert {option: texts for option, texts in meanings.items() if len(texts) > 1} == {}
@@ -84,8 +105,15 @@ def test_help_of_a_command_tells_its_operands_and_options(words):
     assert "--wait" in result.out and "--run-dir DIR" in result.out
 
 
-@pytest.mark.parametrize("words", [["help", "config", "push"], ["config", "push", "--help"],
-                                   ["help", "config"], ["config", "--help"]])
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["help", "config", "push"],
+        ["config", "push", "--help"],
+        ["help", "config"],
+        ["config", "--help"],
+    ],
+)
 def test_a_subcommand_has_its_own_help(words):
     result = failoverd(*words)
     assert result.code == DONE and "usage: failoverd config push [OPTIONS] --" in result.out
@@ -99,50 +127,53 @@ def test_version_names_version_and_protocol(words):
     assert result.out.startswith("failoverd ") and "(protocol 2.0)" in result.out
 
 
-@pytest.mark.parametrize("words, says", [
-    (["dance"], "unknown command dance"),
-    (["help", "dance"], "unknown command dance"),
-    (["stauts"], "unknown command stauts; did you mean `status`?"),
-    (["rollback"], "did you mean `config rollback`?"),
-    (["undrain"], "did you mean `resume`?"),
-    (["unstop"], "did you mean `start`?"),
-    (["unmove"], "unknown command unmove; see `failoverd help`"),
-    (["switch"], "unknown command switch; see `failoverd help`"),
-    (["config", "receive"], "unknown command config receive"),
-    (["internal", "receive"], "expected DIGEST"),
-    (["config", "psuh"], "did you mean `config push`?"),
-    (["service"], "expected install, uninstall, start, stop"),
-    (["stop"], "expected ROLE"),
-    (["version", "now"], "unexpected argument: now"),
-    (["maintenance"], "expected one of ROLE, RESOURCE and --cluster"),
-    (["maintenance", "a", "--cluster"], "expected one of ROLE, RESOURCE and --cluster"),
-    (["maintenance", "a", "--end", "--for", "1s"], "--end cannot be combined"),
-    (["drain", "a", "b", "--keep-roles"], "--keep-roles takes neither"),
-    (["status", "--jsno"], "unknown option --jsno (did you mean --json?)"),
-    (["history", "--verbose"], "--verbose needs --all"),
-    (["check", "--json", "--html"], "--json excludes --html"),
-    (["check", "--json", "--timing", "0"], "--timing excludes"),
-    (["check", "--all", "--timing", "0"], "--timing excludes"),
-    (["status", "--cluster", "a"], "(did you mean --cluster-name?)"),
-    (["witness-init"], "did you mean `witness init`?"),
-    (["import-keepalived"], "did you mean `import keepalived`?"),
-    (["status", "--config", "x"], "unknown option --config"),
-    (["status", "extra", "more"], "expected [ROLE|MEMBER]"),
-    (["status", "--json=yes"], "--json takes no value"),
-    (["move"], "expected ROLE [NODE]"),
-    (["move", "a", "b", "c"], "expected ROLE [NODE]"),
-    (["move", "a", "--timeout"], "--timeout needs a TIME"),
-    (["move", "a", "--timeout", "5"], "--timeout: "),
-    (["move", "a", "--timeout="], "--timeout needs a TIME"),
-    (["move", "a", "--timeout", "0s"], "out of range"),
-    (["run", "--log-level", "loud"], "\"loud\" is not a log level"),
-    (["keygen", "--out", ""], "--out needs a FILE"),
-    (["check", "--timing", "--jsno"], "unknown option --jsno"),
-    (["config", "show", "a"], "expected diff, push, rollback, polkit"),
-    (["config", "push"], "expected -- COMMAND WORD..."),
-    (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),
-    (["config", "rollback", "--", "ssh", "root@beta"], "no word of the command has %m"),
-])
+@pytest.mark.parametrize(
+    "words, says",
+    [
+        (["dance"], "unknown command dance"),
+        (["help", "dance"], "unknown command dance"),
+        (["stauts"], "unknown command stauts; did you mean `status`?"),
+        (["rollback"], "did you mean `config rollback`?"),
+        (["undrain"], "did you mean `resume`?"),
+        (["unstop"], "did you mean `start`?"),
+        (["unmove"], "unknown command unmove; see `failoverd help`"),
+        (["switch"], "unknown command switch; see `failoverd help`"),
+        (["config", "receive"], "unknown command config receive"),
+        (["internal", "receive"], "expected DIGEST"),
+        (["config", "psuh"], "did you mean `config push`?"),
+        (["service"], "expected install, uninstall, start, stop"),
+        (["stop"], "expected ROLE"),
+        (["version", "now"], "unexpected argument: now"),
+        (["maintenance"], "expected one of ROLE, RESOURCE and --cluster"),
+        (["maintenance", "a", "--cluster"], "expected one of ROLE, RESOURCE and --cluster"),
+        (["maintenance", "a", "--end", "--for", "1s"], "--end cannot be combined"),
+        (["drain", "a", "b", "--keep-roles"], "--keep-roles takes neither"),
+        (["status", "--jsno"], "unknown option --jsno (did you mean --json?)"),
+        (["history", "--verbose"], "--verbose needs --all"),
+        (["check", "--json", "--html"], "--json excludes --html"),
+        (["check", "--json", "--timing", "0"], "--timing excludes"),
+        (["check", "--all", "--timing", "0"], "--timing excludes"),
+        (["status", "--cluster", "a"], "(did you mean --cluster-name?)"),
+        (["witness-init"], "did you mean `witness init`?"),
+        (["import-keepalived"], "did you mean `import keepalived`?"),
+        (["status", "--config", "x"], "unknown option --config"),
+        (["status", "extra", "more"], "expected [ROLE|MEMBER]"),
+        (["status", "--json=yes"], "--json takes no value"),
+        (["move"], "expected ROLE [NODE]"),
+        (["move", "a", "b", "c"], "expected ROLE [NODE]"),
+        (["move", "a", "--timeout"], "--timeout needs a TIME"),
+        (["move", "a", "--timeout", "5"], "--timeout: "),
+        (["move", "a", "--timeout="], "--timeout needs a TIME"),
+        (["move", "a", "--timeout", "0s"], "out of range"),
+        (["run", "--log-level", "loud"], '"loud" is not a log level'),
+        (["keygen", "--out", ""], "--out needs a FILE"),
+        (["check", "--timing", "--jsno"], "unknown option --jsno"),
+        (["config", "show", "a"], "expected diff, push, rollback, polkit"),
+        (["config", "push"], "expected -- COMMAND WORD..."),
+        (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),
+        (["config", "rollback", "--", "ssh", "root@beta"], "no word of the command has %m"),
+    ],
+)
 def test_a_wrong_command_line_is_told_and_exits_with_usage(words, says):
     result = failoverd(*words)
     assert result.code == USAGE and says in result.err and not result.out
@@ -158,9 +189,19 @@ def test_options_may_stand_anywhere_and_end_with_two_dashes(tmp_path):
 # --- without a daemon
 
 
-@pytest.mark.parametrize("words", [
-    ["status"], ["status", "--json"], ["move", "a"], ["move", "a", "b", "--wait"], ["stop", "a"],
-    ["start", "a"], ["drain", "--keep-roles", "b"], ["resume", "b"]])
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["status"],
+        ["status", "--json"],
+        ["move", "a"],
+        ["move", "a", "b", "--wait"],
+        ["stop", "a"],
+        ["start", "a"],
+        ["drain", "--keep-roles", "b"],
+        ["resume", "b"],
+    ],
+)
 def test_commands_say_that_no_daemon_runs(words, tmp_path):
     result = failoverd(*words, "--run-dir", tmp_path)
     assert result.code == NOT_RUNNING and not result.out
@@ -183,35 +224,52 @@ def listen_as_a_daemon(tmp_path):
         yield listener
 
 
-@pytest.mark.parametrize("words", [["status"], ["quorum"], ["am-i", "a"], ["history", "--all"],
-                                   ["move", "a"], ["move", "a", "--wait"], ["stop", "a"]])
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["status"],
+        ["quorum"],
+        ["am-i", "a"],
+        ["history", "--all"],
+        ["move", "a"],
+        ["move", "a", "--wait"],
+        ["stop", "a"],
+    ],
+)
 def test_a_daemon_that_hangs_is_told_soon_and_gets_no_command(words, listener, tmp_path):
     result = failoverd(*words, "--run-dir", tmp_path)
     assert result.code == NOT_RUNNING
     assert "the daemon has not answered for 2 s: it hangs, or this host is" in result.err
-    assert listener.accept()[0].recv(1000) == b"{\"verb\":\"version\"}\n"
+    assert listener.accept()[0].recv(1000) == b'{"verb":"version"}\n'
 
 
 def test_a_new_command_says_that_the_daemon_is_older(listener, tmp_path):
     """The package was upgraded, and its daemon was not."""
-    with subprocess.Popen([BINARY, "status", "--run-dir", tmp_path], stderr=subprocess.PIPE,
-                          text=True) as client:
+    with subprocess.Popen(
+        [BINARY, "status", "--run-dir", tmp_path], stderr=subprocess.PIPE, text=True
+    ) as client:
         with listener.accept()[0] as connection, connection.makefile() as questions:
             for question in questions:
-                connection.sendall(b'{"ok":true}\n' if '"version"' in question else
-                                   b'{"ok":false,"error":"unknown verb \\"status\\""}\n')
+                connection.sendall(
+                    b'{"ok":true}\n'
+                    if '"version"' in question
+                    else b'{"ok":false,"error":"unknown verb \\"status\\""}\n'
+                )
         assert "the daemon here runs an older version without this command" in client.stderr.read()
     assert client.returncode == REFUSED
 
 
 def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):
-    with background([BINARY, "status", "--watch", "--json", "--run-dir", tmp_path],
-                    stderr=subprocess.PIPE) as watch:
+    with background(
+        [BINARY, "status", "--watch", "--json", "--run-dir", tmp_path], stderr=subprocess.PIPE
+    ) as watch:
         for reason in "full", "full", "full", "closed":
             with listener.accept()[0] as client:
                 client.sendall(f'{{"ok":false,"error":"{reason}"}}\n'.encode())
         assert [watch.stderr.readline() for _ in range(2)] == [
-            "failoverd: status: full\n", "failoverd: status: closed\n"]
+            "failoverd: status: full\n",
+            "failoverd: status: closed\n",
+        ]
 
 
 # --- keygen
@@ -259,8 +317,13 @@ def test_keygen_into_a_missing_directory_fails_and_leaves_nothing(tmp_path):
 
 def test_output_that_cannot_be_written_is_a_failure(tmp_path):
     with open("/dev/full", "w", encoding="ascii") as full:
-        done = subprocess.run([BINARY, "keygen", "--out", tmp_path / "key"], stdout=full,
-                              stderr=subprocess.PIPE, timeout=20, check=False)
+        done = subprocess.run(
+            [BINARY, "keygen", "--out", tmp_path / "key"],
+            stdout=full,
+            stderr=subprocess.PIPE,
+            timeout=20,
+            check=False,
+        )
     assert done.returncode == REFUSED
 
 
@@ -273,8 +336,13 @@ def test_nothing_is_read_from_the_working_directory(tmp_path):
 def test_a_command_runs_with_closed_standard_descriptors(tmp_path, closed):
     marks = " ".join(f"{number}>&-" for number in closed)
     key = tmp_path / "node.key"
-    done = subprocess.run(["/bin/sh", "-c", f'exec "$0" keygen --out "$1" {marks}', BINARY, key],
-                          capture_output=True, text=True, timeout=20, check=False)
+    done = subprocess.run(
+        ["/bin/sh", "-c", f'exec "$0" keygen --out "$1" {marks}', BINARY, key],
+        capture_output=True,
+        text=True,
+        timeout=20,
+        check=False,
+    )
     assert done.returncode == DONE, done.stderr
     assert key.stat().st_size > 0
 
@@ -284,8 +352,9 @@ def test_a_windows_cluster_is_read_from_a_file_or_standard_input(tmp_path):
     expected = source.with_suffix(".ini").read_text()
     first = failoverd("import", "wsfc", source).out
     with source.open("rb") as file:
-        done = subprocess.run([BINARY, "import", "wsfc", "-"], stdin=file, capture_output=True,
-                              text=True, check=True)
+        done = subprocess.run(
+            [BINARY, "import", "wsfc", "-"], stdin=file, capture_output=True, text=True, check=True
+        )
     assert first != done.stdout, "each has a digest_key of its own"
     for text in first, done.stdout:
         assert re.sub("[0-9a-f]{32}", "<32 hexadecimal digits>", text) == expected

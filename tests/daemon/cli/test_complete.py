@@ -21,8 +21,12 @@ script=$1; shift; words=("$@"); CURRENT=$#; . $script"""
 
 
 def complete(*words, config):
-    done = subprocess.run([FAILOVERD, "internal", "complete", "--config", config, "--", *words],
-                          capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        [FAILOVERD, "internal", "complete", "--config", config, "--", *words],
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     return [line.split("\t")[0] for line in done.stdout.splitlines()]
 
 
@@ -33,39 +37,51 @@ def config(tmp_path):
     return str(file)
 
 
-@pytest.mark.parametrize("words, expected", [
-    (["mov"], ["move"]),
-    (["move", ""], ["web", "mail"]),
-    (["move", "w"], ["web"]),
-    (["move", "web", ""], ["alpha"]),
-    (["move", "--wait", "web", ""], ["alpha"]),
-    (["move", "web", "alpha", ""], []),
-    (["status", ""], ["web", "mail", "alpha", "w1"]),
-    (["what-if", "alpha", "w"], ["w1"]),
-    (["move", "--w"], ["--wait"]),
-    (["config", ""], ["diff", "push", "rollback", "polkit"]),
-    (["config", "diff", "w"], ["w1"]),
-    (["config", "push", "--w"], ["--without"]),
-    (["help", "mov"], ["move"]),
-    (["int"], []),
-    (["no-such-command", ""], []),
-])
+@pytest.mark.parametrize(
+    "words, expected",
+    [
+        (["mov"], ["move"]),
+        (["move", ""], ["web", "mail"]),
+        (["move", "w"], ["web"]),
+        (["move", "web", ""], ["alpha"]),
+        (["move", "--wait", "web", ""], ["alpha"]),
+        (["move", "web", "alpha", ""], []),
+        (["status", ""], ["web", "mail", "alpha", "w1"]),
+        (["what-if", "alpha", "w"], ["w1"]),
+        (["move", "--w"], ["--wait"]),
+        (["config", ""], ["diff", "push", "rollback", "polkit"]),
+        (["config", "diff", "w"], ["w1"]),
+        (["config", "push", "--w"], ["--without"]),
+        (["help", "mov"], ["move"]),
+        (["int"], []),
+        (["no-such-command", ""], []),
+    ],
+)
 def test_words_go_on_as_the_command_expects(config, words, expected):
     assert complete(*words, config=config) == expected
 
 
-@pytest.mark.parametrize("shell, command", [
-    ("bash", ["bash", "-c", BASH, "bash", SCRIPTS / "failoverd.bash"]),
-    ("fish", ["fish", "-c", FISH, SCRIPTS / "failoverd.fish"]),
-    ("zsh", ["zsh", "-fc", ZSH, "zsh", SCRIPTS / "_failoverd"])])
+@pytest.mark.parametrize(
+    "shell, command",
+    [
+        ("bash", ["bash", "-c", BASH, "bash", SCRIPTS / "failoverd.bash"]),
+        ("fish", ["fish", "-c", FISH, SCRIPTS / "failoverd.fish"]),
+        ("zsh", ["zsh", "-fc", ZSH, "zsh", SCRIPTS / "_failoverd"]),
+    ],
+)
 def test_a_shell_offers_what_failoverd_says(tmp_path, shell, command):
     if shutil.which(shell) is None:
         pytest.skip(f"{shell} is not installed")
     os.symlink(FAILOVERD, tmp_path / "failoverd")
 
     def offers(*words):
-        return subprocess.run([*command, "failoverd", *words], capture_output=True, text=True,
-                              check=True, env={**os.environ, "HOME": str(tmp_path), "PATH":
-                                               f"{tmp_path}:{os.environ['PATH']}"}).stdout.split()
+        return subprocess.run(
+            [*command, "failoverd", *words],
+            capture_output=True,
+            text=True,
+            check=True,
+            env={**os.environ, "HOME": str(tmp_path), "PATH": f"{tmp_path}:{os.environ['PATH']}"},
+        ).stdout.split()
+
     assert offers("move", "--w")[0] == "--wait"
     assert "move" not in offers("move", ""), "a word that is not begun yet is a word"

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the commands say and do about replicated data; see OPERATION in failoverd-replication(7)."""
+
 import json
 import os
 import pathlib
@@ -33,8 +34,11 @@ class Copies(Pair):
     def __init__(self, cluster):
         super().__init__(cluster)
         driver = self.root / "driver"
-        driver.write_text(driver.read_text().replace(
-            'exec ./example "$1"', './example "$1" >"$it.out"; sed -f "$it.sed" "$it.out"'))
+        driver.write_text(
+            driver.read_text().replace(
+                'exec ./example "$1"', './example "$1" >"$it.out"; sed -f "$it.sed" "$it.out"'
+            )
+        )
         for node in cluster.nodes:
             self.says(node, "")
 
@@ -67,12 +71,18 @@ class Copies(Pair):
         until(lambda: (self.role()["replication"]["outage"] or "").endswith("UTC"), "it waits")
 
     def shows(self, member, pattern, *words):
-        return until(lambda: re.search(pattern, (result := member.ask(*words)).stdout) and result,
-                     f"{words} on {member.name}: {pattern}")
+        return until(
+            lambda: re.search(pattern, (result := member.ask(*words)).stdout) and result,
+            f"{words} on {member.name}: {pattern}",
+        )
 
     def begin(self, name, *words):
-        return subprocess.Popen([BINARY, name, *self.w1.options("run-dir"), *words], text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        return subprocess.Popen(
+            [BINARY, name, *self.w1.options("run-dir"), *words],
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
 
 
 @pytest.fixture(name="pair")
@@ -91,8 +101,13 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     alpha, beta, w1 = pair.cluster.members
     pair.file(beta, "id").write_text("\n")
     pair.cluster.start()
-    until(lambda: pair.copy(beta).get("driver_state") == "stopped" and
-          pair.copy(alpha)["reason"] == "empty", "both drivers have answered")
+    until(
+        lambda: (
+            pair.copy(beta).get("driver_state") == "stopped"
+            and pair.copy(alpha)["reason"] == "empty"
+        ),
+        "both drivers have answered",
+    )
     hint = "web is not seeded: run `failoverd seed web NODE`"
     assert pair.shows(w1, hint, "status").returncode == UNHEALTHY
     assert hint in refusal(w1, "move", "web", "beta", "--accept-data-loss")
@@ -100,19 +115,24 @@ def test_a_seed_says_what_it_does_and_every_member_shows_the_copies(pair):
     pair.logs(alpha, hint)
 
     said = pair.must(w1, *example("seed db alpha --wait"))
-    assert said.startswith("alpha: has no data: the role begins with none\n"
-                           "beta: gets a copy from alpha; any data that it has is kept aside\n")
+    assert said.startswith(
+        "alpha: has no data: the role begins with none\n"
+        "beta: gets a copy from alpha; any data that it has is kept aside\n"
+    )
     assert "beta: in sync\n" in said and pair.role()["replication"]["in_sync"] == 2
     for member in alpha, beta, w1:
         pair.shows(member, r"(?s): healthy\n.*\nweb +alpha primary; beta in sync\n", "status")
         jsonschema.validate(member.status(), SCHEMA)
-    assert re.search(r"2 of 2 in sync\n +alpha +primary\n +beta +in sync\n",
-                     pair.must(w1, "status", "web"))
+    assert re.search(
+        r"2 of 2 in sync\n +alpha +primary\n +beta +in sync\n", pair.must(w1, "status", "web")
+    )
     assert "already seeded" in pair.must(beta, "seed", "web", "beta")
     assert pair.calls(beta, "create") == []
 
-    assert ("web: alpha -> beta\n  no acknowledged write is lost; new writes go to one copy only\n"
-            in pair.must(w1, "what-if", "alpha"))
+    assert (
+        "web: alpha -> beta\n  no acknowledged write is lost; new writes go to one copy only\n"
+        in pair.must(w1, "what-if", "alpha")
+    )
     assert "  writes stall until the loss is noticed; new" in pair.must(w1, "what-if", "beta")
     assert re.search(r"^beta .* web: loses a copy$", pair.must(w1, "what-if"), re.M)
     assert pair.must(beta, "what-if", "w1").endswith("web: stays on alpha\n")
@@ -176,9 +196,16 @@ def test_a_seed_overrules_data_of_an_earlier_one_only_if_the_loss_is_accepted(pa
 def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
     alpha, beta, w1 = pair.cluster.members
     config, notices = pair.cluster.config, pair.root / "notices"
-    config.write_text(config.read_text().replace("[cluster]\n", (
-        "[cluster]\n" + "notify_user = root\n" * (os.geteuid() == 0) +
-        f"notify = /bin/sh -c 'echo $FAILOVERD_EVENT $FAILOVERD_MEMBER >>{notices}'\n")))
+    config.write_text(
+        config.read_text().replace(
+            "[cluster]\n",
+            (
+                "[cluster]\n"
+                + "notify_user = root\n" * (os.geteuid() == 0)
+                + f"notify = /bin/sh -c 'echo $FAILOVERD_EVENT $FAILOVERD_MEMBER >>{notices}'\n"
+            ),
+        )
+    )
     pair.start().seed().lose_the_newest()
     for member in beta, w1:
         assert pair.shows(member, WAITS, "status").returncode == UNHEALTHY
@@ -190,19 +217,43 @@ def test_a_role_waits_for_the_newest_copy_until_the_loss_is_accepted(pair):
 
     command = example("move db beta --accept-data-loss")
     plan = pair.must(w1, *command, "--dry-run")
-    assert re.fullmatch(r"alpha is in sync: the node is unreachable\n.* kept aside\n"
-                        r"beta is stale since .*\n.* writes that it lacks are lost\n", plan)
+    assert re.fullmatch(
+        r"alpha is in sync: the node is unreachable\n.* kept aside\n"
+        r"beta is stale since .*\n.* writes that it lacks are lost\n",
+        plan,
+    )
     assert pair.calls(beta, "create") == []
     assert pair.must(w1, *command, "--wait") == plan + "web continues from the copy on beta\n"
     assert pair.is_primary(beta)
-    pair.shows(beta, r"; a loss of data was accepted by \w+, on w1",
-               "why", "web", *beta.options("state-dir"))
-    pair.shows(w1, r"(?s)move --accept-data-loss web beta.*writes that only other copies have",
-               "history", "--all", *w1.options("state-dir"))
+    pair.shows(
+        beta,
+        r"; a loss of data was accepted by \w+, on w1",
+        "why",
+        "web",
+        *beta.options("state-dir"),
+    )
+    pair.shows(
+        w1,
+        r"(?s)move --accept-data-loss web beta.*writes that only other copies have",
+        "history",
+        "--all",
+        *w1.options("state-dir"),
+    )
     alpha.start()
     pair.in_sync(beta)
-    until(lambda: {"seeded w1", "copy-in-sync beta", "copy-stale beta", "data-loss-accepted w1",
-                   "copy-in-sync alpha"} <= set(notices.read_text().splitlines()), "the notices")
+    until(
+        lambda: (
+            {
+                "seeded w1",
+                "copy-in-sync beta",
+                "copy-stale beta",
+                "data-loss-accepted w1",
+                "copy-in-sync alpha",
+            }
+            <= set(notices.read_text().splitlines())
+        ),
+        "the notices",
+    )
 
 
 def reload_says(member, code, *words):
@@ -220,8 +271,12 @@ def test_a_file_without_the_only_current_copy_is_refused_and_then_named_as_the_c
     for member in alpha, beta, w1:
         reload_says(member, DONE, "--force")
     for member in alpha, beta, w1:
-        pair.shows(member, "web has its newest data on alpha, which must be among its nodes "
-                   r"again; beta(?s:.*)\nweb +beta stale[^;\n]*\n", "status")
+        pair.shows(
+            member,
+            "web has its newest data on alpha, which must be among its nodes "
+            r"again; beta(?s:.*)\nweb +beta stale[^;\n]*\n",
+            "status",
+        )
     pair.catch_up()
     pair.write().reload()
     pair.in_sync(alpha)
@@ -245,6 +300,7 @@ def test_a_role_is_stopped_before_its_data_gets_another_place(pair):
     def write(keys):
         pair.write(keys)
         config.write_text(config.read_text().replace(f"{pair.root}/driver", str(shipped)))
+
     write("param.directory = /one\n")
     alpha = pair.start().seed().alpha
     write("param.directory = /one\nparam.config = /two\n")
@@ -273,8 +329,13 @@ def test_a_reload_says_that_min_copies_will_stop_the_writes(pair):
     pair.cut_power(beta)
     pair.says(alpha, "/^replica/d")
     pair.becomes(beta, "stale")
-    until(lambda: "web: accepts no writes until 2 copies get them; now 1 can" in
-          reload_says(alpha, DONE, "--dry-run"), "the warning")
+    until(
+        lambda: (
+            "web: accepts no writes until 2 copies get them; now 1 can"
+            in reload_says(alpha, DONE, "--dry-run")
+        ),
+        "the warning",
+    )
 
 
 def test_a_current_copy_is_not_called_stale_nor_is_another_blamed_for_it(pair):
@@ -297,10 +358,14 @@ def test_a_backup_becomes_the_data_of_the_role(pair):
     pair.file(alpha, "id").write_text("0000abcd\n")
     for node in alpha, beta:
         node.start()
-    pair.shows(w1, "web has no current copy: alpha is stale: it has other data; "
-               "beta is stale.*: it is empty", "status")
-    assert "ALL DATA IS LOST" in pair.must(w1, "move", "web", "beta", "--accept-data-loss",
-                                           "--dry-run")
+    pair.shows(
+        w1,
+        "web has no current copy: alpha is stale: it has other data; beta is stale.*: it is empty",
+        "status",
+    )
+    assert "ALL DATA IS LOST" in pair.must(
+        w1, "move", "web", "beta", "--accept-data-loss", "--dry-run"
+    )
     pair.must(w1, "move", "web", "alpha", "--accept-data-loss")
     pair.in_sync(alpha)
 
@@ -311,8 +376,12 @@ def test_no_copy_is_in_sync_without_a_quorum_or_after_a_forced_one(pair):
     pair.cut_power(alpha)
     pair.shows(beta, "alpha not known to be in sync; beta not known to be in sync", "status")
     assert beta.status()["roles"][0]["replication"]["outage"] is None
-    until(lambda: [member["state"] for member in beta.status()["members"]]
-          == ["silent", "self", "silent"], "beta hears nobody")
+    until(
+        lambda: (
+            [member["state"] for member in beta.status()["members"]] == ["silent", "self", "silent"]
+        ),
+        "beta hears nobody",
+    )
     pair.must(beta, "force-quorum", "--voters", "beta", "--reason", "fire", "--others-are-off")
     pair.shows(beta, "because quorum was forced; last known to be in sync: alpha, beta", "status")
     assert beta.status()["roles"][0]["replication"]["in_sync"] == 0
@@ -325,23 +394,30 @@ def test_a_move_waits_while_its_target_catches_up(pair):
     alpha, beta, w1 = pair.start().seed().cluster.members
     pair.lag_behind()
     behind = r"catching up, \d+\.\ds and 50 kB behind"
-    status = pair.shows(w1, f"web: the copy on beta is {behind}(?s:.*)none: beta catching-up",
-                        "status")
+    status = pair.shows(
+        w1, f"web: the copy on beta is {behind}(?s:.*)none: beta catching-up", "status"
+    )
     assert status.returncode == DEGRADED
     assert re.search(f"web: down: beta is {behind}", w1.ask("what-if", "alpha").stdout)
     assert re.search(f"acquire web now: beta is {behind}", refusal(w1, "move", "web"))
-    assert re.search(f"web: stays: beta is {behind}\nalpha has the only current copy of web",
-                     refusal(w1, "drain", "alpha"))
-    assert re.search(f"has not moved within 1s: the copy on beta is {behind}",
-                     refusal(w1, "move", "web", "beta", "--timeout", "1s"))
+    assert re.search(
+        f"web: stays: beta is {behind}\nalpha has the only current copy of web",
+        refusal(w1, "drain", "alpha"),
+    )
+    assert re.search(
+        f"has not moved within 1s: the copy on beta is {behind}",
+        refusal(w1, "move", "web", "beta", "--timeout", "1s"),
+    )
     assert pair.must(w1, "move", "web", "beta", "--dry-run") == "web: beta\n"
 
     # An earlier request that still waited would make the owner refuse the next as busy.
     with pair.begin("move", "web", "beta") as interrupted:
         assert re.match(f"waiting for beta: {behind}", interrupted.stdout.readline())
         interrupted.kill()
-    until(lambda: "not moved" in refusal(w1, "move", "web", "beta", "--timeout", "500ms"),
-          "the interrupted move is withdrawn")
+    until(
+        lambda: "not moved" in refusal(w1, "move", "web", "beta", "--timeout", "500ms"),
+        "the interrupted move is withdrawn",
+    )
     with pair.begin("move", "web", "beta", "--wait") as move:
         assert re.match(f"waiting for beta: {behind}", move.stdout.readline())
         assert pair.calls(alpha, "demote") == []
@@ -362,8 +438,9 @@ def test_a_move_to_a_broken_copy_is_refused_with_its_reason(pair):
     alpha, beta, w1 = pair.start().seed().cluster.members
     pair.says(beta, "s/state=.*/state=broken\\ndetail=bad block/")
     until(lambda: pair.copy(beta)["detail"], "the detail arrives")
-    assert ("web stays where it is: the copy on beta is broken: bad block"
-            in refusal(w1, "move", "web", "beta"))
+    assert "web stays where it is: the copy on beta is broken: bad block" in refusal(
+        w1, "move", "web", "beta"
+    )
     assert pair.calls(alpha, "demote") == []
 
 
@@ -385,10 +462,12 @@ def test_an_asynchronous_copy_is_shown_with_its_lag_and_its_bound(pair):
     for node in alpha, beta:
         pair.says(node, "/^state=/a mode=async")
     pair.start().seed()
-    pair.shows(w1, r"(?s): healthy\n.*beta asynchronous, 0.0s and 0 bytes behind \(max_lag 3s\)",
-               "status")
+    pair.shows(
+        w1, r"(?s): healthy\n.*beta asynchronous, 0.0s and 0 bytes behind \(max_lag 3s\)", "status"
+    )
     assert "  may lose up to 3s of writes (max_lag); beta is now 0.0s" in pair.must(
-        w1, "what-if", "alpha")
+        w1, "what-if", "alpha"
+    )
     assert "web: beta without the last writes" in pair.must(w1, "what-if")
     assert "stall" not in pair.must(w1, "what-if", "beta")
 
@@ -408,8 +487,9 @@ def test_a_roll_waits_for_the_copy_of_each_node(pair):
     alpha, beta, w1 = pair.start().seed().cluster.members
     turns, gate = pair.root / "turns", pair.root / "gate"
     script = f"echo %m >>{turns}; test %m != beta || while test ! -e {gate}; do sleep 0.1; done"
-    with pair.begin("roll", "--without", "w1", *w1.options("state-dir"), "--", "/bin/sh", "-c",
-                    script) as roll:
+    with pair.begin(
+        "roll", "--without", "w1", *w1.options("state-dir"), "--", "/bin/sh", "-c", script
+    ) as roll:
         try:
             until(turns.exists, "the turn of beta")
             pair.lag_behind()
@@ -423,11 +503,15 @@ def test_a_roll_waits_for_the_copy_of_each_node(pair):
             roll.kill()
 
 
-@pytest.mark.parametrize("failing, lost, says", [
-    ("w1", "beta", "writes wait for the disk of w1"),
-    ("alpha", "beta", "writes wait for the disk of alpha"),
-    ("w1", "alpha", "needs a voter that cannot write its state"),
-    ("beta", "alpha", "beta: it cannot write its state")])
+@pytest.mark.parametrize(
+    "failing, lost, says",
+    [
+        ("w1", "beta", "writes wait for the disk of w1"),
+        ("alpha", "beta", "writes wait for the disk of alpha"),
+        ("w1", "alpha", "needs a voter that cannot write its state"),
+        ("beta", "alpha", "beta: it cannot write its state"),
+    ],
+)
 def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, lost, says):
     pair = Pair(cluster).start().seed()
     state = getattr(pair, failing).state.parent
@@ -442,8 +526,11 @@ def test_forecasts_count_the_disks_that_must_store_the_set(cluster, failing, los
 
 def test_a_driver_gets_a_new_state_id_only_when_the_state_is_lost(pair):
     driver, seen = pair.root / "driver", pair.file(pair.beta, "states")
-    driver.write_text(driver.read_text().replace(
-        './example "$1"', 'echo "$FAILOVERD_STATE_ID" >>"$it.states"; ./example "$1"'))
+    driver.write_text(
+        driver.read_text().replace(
+            './example "$1"', 'echo "$FAILOVERD_STATE_ID" >>"$it.states"; ./example "$1"'
+        )
+    )
     pair.cluster.start()
     pair.shows(pair.beta, "web is not seeded", "status")
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster that begins on loopback, with the commands that people type."""
+
 import re
 import socket
 import struct
@@ -28,8 +29,9 @@ def invite(tmp_path):
     begun = []
 
     def begin(*words):
-        process = subprocess.Popen([BINARY, *map(str, words)], stdin=subprocess.DEVNULL,
-                                   stdout=subprocess.PIPE, text=True)
+        process = subprocess.Popen(
+            [BINARY, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+        )
         begun.append(process)
         printed = []
         for line in process.stdout:
@@ -37,6 +39,7 @@ def invite(tmp_path):
             if line.startswith("Waiting"):
                 break
         return process, printed
+
     yield begin
     for process in begun:
         process.kill()
@@ -45,17 +48,38 @@ def invite(tmp_path):
 
 def test_three_hosts_get_one_file(invite, tmp_path):
     first = files(tmp_path / "alpha")
-    process, (one, two) = invite("init", *first, *FIRST, "--virtual-address", "10.0.0.100/24",
-                                 "--interface", "eth0", "--role-name", "db")
-    beta = subprocess.Popen([BINARY, *one, *map(str, files(tmp_path / "beta")), "--name", "beta",
-                             "--address", "127.0.73.2"], stdout=subprocess.PIPE, text=True)
+    process, (one, two) = invite(
+        "init",
+        *first,
+        *FIRST,
+        "--virtual-address",
+        "10.0.0.100/24",
+        "--interface",
+        "eth0",
+        "--role-name",
+        "db",
+    )
+    beta = subprocess.Popen(
+        [
+            BINARY,
+            *one,
+            *map(str, files(tmp_path / "beta")),
+            "--name",
+            "beta",
+            "--address",
+            "127.0.73.2",
+        ],
+        stdout=subprocess.PIPE,
+        text=True,
+    )
     assert "words" in beta.stdout.readline()
     assert not (tmp_path / "beta/failoverd.ini").exists()
 
     taken = failoverd(*two, *files(tmp_path / "w1"), "--name", "beta", "--witness")
     assert taken.code == REFUSED and "there is already a [node beta]" in taken.err
-    w1 = failoverd(*two, *files(tmp_path / "w1"), "--name", "w1", "--address", "127.0.73.3",
-                   "--witness")
+    w1 = failoverd(
+        *two, *files(tmp_path / "w1"), "--name", "w1", "--address", "127.0.73.3", "--witness"
+    )
     assert w1.code == DONE, w1.err
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0 and beta.wait(30) == 0
@@ -79,8 +103,12 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     process, (line,) = invite("invite", *first)
     reinstalled = failoverd(*line, *files(tmp_path / "beta"), "--name", "alpha")
     assert reinstalled.code == REFUSED and "REPLACE A DEAD MEMBER" in reinstalled.err
-    assert failoverd(*line, *files(tmp_path / "beta"), "--name", "beta",
-                     "--address", "127.0.73.2").code == DONE
+    assert (
+        failoverd(
+            *line, *files(tmp_path / "beta"), "--name", "beta", "--address", "127.0.73.2"
+        ).code
+        == DONE
+    )
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0 and "failoverd config push -- " in out and "scp" not in out
     assert "beta has joined from 127.0.0.1: node at 127.0.73.2, without a vote" in out
@@ -93,8 +121,12 @@ def test_an_invited_witness_has_a_vote(invite, tmp_path):
     first = files(tmp_path / "alpha")
     assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
     process, (line,) = invite("invite", *first)
-    assert failoverd(*line, *files(tmp_path / "w1"), "--name", "w1", "--witness",
-                     "--address", "127.0.73.2").code == DONE
+    assert (
+        failoverd(
+            *line, *files(tmp_path / "w1"), "--name", "w1", "--witness", "--address", "127.0.73.2"
+        ).code
+        == DONE
+    )
     out, _ = process.communicate(timeout=30)
     assert process.returncode == 0
     assert "w1 has joined from 127.0.0.1: witness at 127.0.73.2, with a vote" in out
@@ -109,8 +141,12 @@ def test_a_private_file_arrives_with_the_rights_of_a_key(invite, tmp_path, mode)
     assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
     (tmp_path / "alpha/failoverd.ini").chmod(mode)
     _, (line,) = invite("invite", *first)
-    assert failoverd(*line, *files(beta), "--name", "beta", "--address", "127.0.73.2",
-                     umask=0o022).code == DONE
+    assert (
+        failoverd(
+            *line, *files(beta), "--name", "beta", "--address", "127.0.73.2", umask=0o022
+        ).code
+        == DONE
+    )
     expected = mode if mode == 0o644 else (beta / "node.key").stat().st_mode & 0o777
     assert (beta / "failoverd.ini").stat().st_mode & 0o777 == expected
 
@@ -139,9 +175,13 @@ def test_a_recorded_greeting_opens_nothing_and_ends_nothing(invite, tmp_path):
     process, (line,) = invite("init", *files(tmp_path / "alpha"), *FIRST, "--members", "2")
     token, port = line[2], 7360
     other = "127.0.73.9"
-    with socket.create_server((other, port)) as ear, subprocess.Popen(
+    with (
+        socket.create_server((other, port)) as ear,
+        subprocess.Popen(
             [BINARY, "join", other, token, *map(str, files(tmp_path / "beta"))],
-            stderr=subprocess.DEVNULL) as guest:
+            stderr=subprocess.DEVNULL,
+        ) as guest,
+    ):
         heard, _ = ear.accept()
         greeting = heard.recv(4096)
         heard.close()
@@ -151,19 +191,23 @@ def test_a_recorded_greeting_opens_nothing_and_ends_nothing(invite, tmp_path):
             thief.sendall(greeting * 2)
             # Hang up at once: the answer meets nobody.
             thief.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-    joined = failoverd(*line, *files(tmp_path / "beta"), "--name", "beta",
-                       "--address", "127.0.73.2")
+    joined = failoverd(
+        *line, *files(tmp_path / "beta"), "--name", "beta", "--address", "127.0.73.2"
+    )
     assert joined.code == DONE, joined.err
     assert process.wait(30) == 0
 
 
-@pytest.mark.parametrize("words, said", [
-    (["--preset", "soon"], "'soon' is not a timing"),
-    (["--members", "17"], "Number of hosts"),
-    (["--virtual-address", "10.0.0.100"], "Address that moves"),
-    (["--name", "a b"], "Name of this host"),
-    (["--address", "10.0.0.1 10.0.0.2"], "commas"),
-])
+@pytest.mark.parametrize(
+    "words, said",
+    [
+        (["--preset", "soon"], "'soon' is not a timing"),
+        (["--members", "17"], "Number of hosts"),
+        (["--virtual-address", "10.0.0.100"], "Address that moves"),
+        (["--name", "a b"], "Name of this host"),
+        (["--address", "10.0.0.1 10.0.0.2"], "commas"),
+    ],
+)
 def test_an_answer_that_cannot_be_used_is_named(tmp_path, words, said):
     result = failoverd("init", *files(tmp_path), *FIRST, *words)
     assert result.code == USAGE and said in result.err
@@ -173,10 +217,12 @@ def test_an_answer_that_cannot_be_used_is_named(tmp_path, words, said):
 def test_a_person_is_asked_for_the_rest_and_again_after_a_mistake(tmp_path):
     words = [BINARY, "init", *files(tmp_path), *FIRST, "--members", "1"]
     with Terminal(tmp_path, words) as terminal:
+
         def wait(text):
             end = time.monotonic() + 20
             while text not in terminal.shown():
                 assert time.monotonic() < end, terminal.shown()
+
         wait("Timing: lan, fast, ultra or wan [lan]:")
         terminal.press("soon", "Enter")
         wait("'soon' is not a timing")
@@ -204,13 +250,30 @@ def shown_words(terminal):
 def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path, of_alpha, of_beta):
     """Else the last host would have joined, and started, before anybody could compare them."""
     alpha, beta = tmp_path / "alpha", tmp_path / "beta"
-    with Terminal(alpha, [BINARY, "init", *files(alpha), *FIRST, "--members", "2", "--preset",
-                          "lan", "--virtual-address", "10.0.0.100/24", "--interface", "eth0",
-                          "--role-name", "db"]) as first:
+    with Terminal(
+        alpha,
+        [
+            BINARY,
+            "init",
+            *files(alpha),
+            *FIRST,
+            "--members",
+            "2",
+            "--preset",
+            "lan",
+            "--virtual-address",
+            "10.0.0.100/24",
+            "--interface",
+            "eth0",
+            "--role-name",
+            "db",
+        ],
+    ) as first:
         until(lambda: "Waiting" in first.shown(), "it waits")
         line = re.search(r"failoverd (join .*)", first.shown())[1]
-        with Terminal(beta, [BINARY, line, *files(beta), "--name", "beta",
-                             "--address", "127.0.73.2"]) as second:
+        with Terminal(
+            beta, [BINARY, line, *files(beta), "--name", "beta", "--address", "127.0.73.2"]
+        ) as second:
             assert shown_words(first) == shown_words(second)
             assert "node at 127.0.73.2, with a vote" in first.shown("-J")
             first.press("Enter")
@@ -224,7 +287,8 @@ def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path,
     assert (alpha / "failoverd.ini").exists() == (of_alpha == "yes")
     assert (beta / "failoverd.ini").exists() == is_joined
     assert {int(host.done.read_text()) for host in (first, second)} == {
-        DONE if is_joined else REFUSED}
+        DONE if is_joined else REFUSED
+    }
 
 
 def test_what_is_no_token_is_told_before_anything_is_sent(tmp_path):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Whom the commands that reach other members trust: no other host, and no other user."""
+
 import contextlib
 import fcntl
 import os
@@ -27,13 +28,15 @@ def make_hosts(cluster):
         file_of(member).write_text(cluster.configuration)
         file_of(member).chmod(0o644)
         (member.path / "login").write_text(
-            f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n')
+            f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n'
+        )
     return cluster.start().owned("alpha").all_ready()
 
 
 def config(hosts, *words, expected=DONE):
-    done = hosts.alpha.command("config", *words, *hosts.alpha.options(),
-                               "--", "/bin/sh", hosts.path / "%m/login")
+    done = hosts.alpha.command(
+        "config", *words, *hosts.alpha.options(), "--", "/bin/sh", hosts.path / "%m/login"
+    )
     assert done.returncode == expected, done.stdout + done.stderr
     return done.stdout + done.stderr
 
@@ -56,8 +59,12 @@ def test_the_file_of_a_witness_never_reaches_a_node(hosts, pushes):
         config(hosts, "push", *words)
     config(hosts, "rollback")
     assert texts(hosts.members) == {hosts.configuration}
-    assert not [path for node in hosts.nodes for path in node.path.glob("failoverd.ini*")
-                if MARK in path.read_text()]
+    assert not [
+        path
+        for node in hosts.nodes
+        for path in node.path.glob("failoverd.ini*")
+        if MARK in path.read_text()
+    ]
 
 
 def test_an_edit_is_undone_from_the_copy_of_this_host_or_not_at_all(hosts):
@@ -100,6 +107,7 @@ def test_a_host_keeps_what_it_reloads_and_needs_no_daemon_to_return_to_it(hosts)
 def test_a_private_file_stays_private_and_a_push_makes_none_public(hosts, release):
     def modes():
         return [file_of(member).stat().st_mode & 0o777 for member in hosts.members]
+
     file_of(hosts.w1).chmod(0o600)
     edit(hosts, "300ms" if release != "200ms" else release)
     config(hosts, "push")
@@ -113,6 +121,7 @@ def test_a_private_file_stays_private_and_a_push_makes_none_public(hosts, releas
 @contextlib.contextmanager
 def forged(member, old, new):
     """The option for a control socket that passes on the member's answers, with a text replaced."""
+
     class Relay(socketserver.StreamRequestHandler):
         def answer(self, daemon):
             with contextlib.suppress(OSError), daemon.makefile("rb") as lines:
@@ -147,8 +156,17 @@ def test_a_name_in_an_answer_does_not_become_a_command(hosts):
     alpha = hosts.alpha
     until(lambda: alpha.ask("status").returncode == DONE, "all is well")
     with forged(alpha, b'"w1"', b'"w1;echo $((6*7))x"') as run_dir:
-        done = alpha.command("roll", *run_dir, *alpha.options("state-dir"), "--without",
-                             "alpha,beta", "--", "sh", "-c", "true %m")
+        done = alpha.command(
+            "roll",
+            *run_dir,
+            *alpha.options("state-dir"),
+            "--without",
+            "alpha,beta",
+            "--",
+            "sh",
+            "-c",
+            "true %m",
+        )
     assert "42x" not in done.stdout
     assert done.returncode == REFUSED and "is not a name" in done.stderr
 
@@ -167,11 +185,13 @@ def plan(member):
     return member.command("reload", "--dry-run", *member.options()).stdout.splitlines()
 
 
-@pytest.mark.parametrize("change", [("role web", "role www"), ("alpha, beta", "beta")],
-                         ids=["renamed", "moved"])
+@pytest.mark.parametrize(
+    "change", [("role web", "role www"), ("alpha, beta", "beta")], ids=["renamed", "moved"]
+)
 def test_a_role_that_a_node_has_given_up_is_no_part_of_its_configuration(hosts, change):
     file_of(hosts.alpha).write_text(
-        hosts.configuration.replace(*change).replace("sleep 1000", "sleep 1001"))
+        hosts.configuration.replace(*change).replace("sleep 1000", "sleep 1001")
+    )
     config(hosts, "push")
     assert [line for line in plan(hosts.alpha) if "kept" not in line] == ["nothing changes"]
 
@@ -185,15 +205,22 @@ def test_a_new_digest_key_is_not_shown_as_a_change_of_every_command(hosts):
 
 
 def with_proxy(hosts):
-    return (hosts.configuration.replace("resources = app", "resources = proxy, app")
-            + f"[resource proxy]\ntype = process\neverywhere = yes\n{USER}"
-            "command = /bin/sleep 1002\nprobe = exec /bin/sh -c 'test -z \"$A\"'\n")
+    return (
+        hosts.configuration.replace("resources = app", "resources = proxy, app")
+        + f"[resource proxy]\ntype = process\neverywhere = yes\n{USER}"
+        "command = /bin/sleep 1002\nprobe = exec /bin/sh -c 'test -z \"$A\"'\n"
+    )
 
 
-@pytest.mark.parametrize("mistake", ["command.beta = /bin/false\n",
-                                     "environment.beta = A=1\nstart_timeout = 8s\n",
-                                     "command.beta = /bin/sleep 2\n"],
-                         ids=["exits", "never answers", "exits later"])
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        "command.beta = /bin/false\n",
+        "environment.beta = A=1\nstart_timeout = 8s\n",
+        "command.beta = /bin/sleep 2\n",
+    ],
+    ids=["exits", "never answers", "exits later"],
+)
 def test_a_push_goes_back_if_a_resource_that_runs_everywhere_fails_on_a_standby(hosts, mistake):
     good = with_proxy(hosts)
     file_of(hosts.alpha).write_text(good)
@@ -222,7 +249,12 @@ def test_what_had_failed_on_a_standby_before_is_not_held_against_a_push(hosts):
     for member in hosts.members:
         file_of(member).write_text(broken)
         assert member.command("reload", *member.options()).returncode == DONE
-    until(lambda: [one["state"] for one in hosts.alpha.status()["roles"][0]["instances"]]
-          == ["up", "failed"], "proxy has failed on beta")
+    until(
+        lambda: (
+            [one["state"] for one in hosts.alpha.status()["roles"][0]["instances"]]
+            == ["up", "failed"]
+        ),
+        "proxy has failed on beta",
+    )
     file_of(hosts.alpha).write_text(broken.replace("sleep 1000", "sleep 1001"))
     config(hosts, "push")

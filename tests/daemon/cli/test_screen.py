@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd status --watch` at a terminal: it follows the cluster, obeys its keys, and leaves the
 terminal as it was. Pictures are compared with those in screens/, numbers aside."""
+
 import pathlib
 import re
 import shutil
@@ -18,7 +19,7 @@ pytestmark = pytest.mark.skipif(shutil.which("tmux") is None, reason="tmux is no
 def make_cluster(shared):
     """With two roles on alpha."""
     text = shared.config.read_text(encoding="ascii")
-    role = text[text.index("[role web]"):].replace("web", "mail").replace("app", "post")
+    role = text[text.index("[role web]") :].replace("web", "mail").replace("app", "post")
     shared.config.write_text(text + role, encoding="ascii")
     shared.start().owned("alpha")
     until(lambda: shared.alpha.ask("status").returncode == DONE, "both roles are up")
@@ -36,10 +37,12 @@ def make_terminal(cluster, tmp_path):
 def until_shown(terminal, name):
     """Numbers with their units keep their place."""
     expected = (SCREENS / f"{name}.txt").read_text(encoding="ascii").rstrip()
+
     def plain():
         text = re.sub(r"\d+(\.\d+)? (ms|s|min)\b", "TIME", terminal.shown())
         text = re.sub(r"(?<=process {5}up {9})\d+ +", "PID ", text)
         return re.sub(r" +", " ", re.sub(r" +$", "", text, flags=re.M)).rstrip()
+
     try:
         until(lambda: plain() == expected, f"it looks like screens/{name}.txt")
     finally:
@@ -84,8 +87,10 @@ def test_a_small_terminal_shows_the_top_and_scrolls(terminal):
 def test_the_chosen_role_is_in_sight_also_where_not_all_fit(terminal):
     terminal.run("resize-window", "-x", "80", "-y", "11")
     terminal.press("Down")
-    until(lambda: is_chosen(terminal, "mail") and not re.search("^web ", terminal.shown(), re.M),
-          "the last role has taken the place of the first")
+    until(
+        lambda: is_chosen(terminal, "mail") and not re.search("^web ", terminal.shown(), re.M),
+        "the last role has taken the place of the first",
+    )
     assert terminal.shown().startswith("cluster local") and "ROLE" in terminal.shown()
     terminal.press("Up")
     until(lambda: is_chosen(terminal, "web"), "the first role is back")
@@ -102,8 +107,10 @@ def test_the_chosen_role_stands_out_without_colours(cluster, tmp_path):
 def test_the_terminal_is_left_as_it_was(terminal, key):
     terminal.press(key)
     until(terminal.has_ended, "it ends")
-    assert terminal.done.with_name("before").read_text() == \
-        terminal.done.with_name("after").read_text()
+    assert (
+        terminal.done.with_name("before").read_text()
+        == terminal.done.with_name("after").read_text()
+    )
     assert terminal.shown().strip() == ""
     assert terminal.run("display", "-p", "#{cursor_flag} #{wrap_flag} #{alternate_on}") == "1 1 0\n"
 

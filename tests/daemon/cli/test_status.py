@@ -2,6 +2,7 @@
 """What `failoverd status` shows a person, by real daemons on the loopback interface: what is wrong
 first, a line for each member and role, and an exit code for "one more failure is an outage".
 """
+
 import json
 import re
 import shutil
@@ -18,15 +19,18 @@ def add_roles(cluster, count):
     """The role web, and so many more of the same kind."""
     with open(cluster.config, "a", encoding="ascii") as config:
         for i in range(1, count):
-            config.write(f"[role shop-number-{i}]\nnodes = beta, alpha\nresources = app-{i}\n"
-                         f"[resource app-{i}]\ntype = process\ncommand = /bin/sleep 1000\n"
-                         f"{USER}")
+            config.write(
+                f"[role shop-number-{i}]\nnodes = beta, alpha\nresources = app-{i}\n"
+                f"[resource app-{i}]\ntype = process\ncommand = /bin/sleep 1000\n"
+                f"{USER}"
+            )
 
 
 def all_up(member):
     def true():
         status = member.status()
         return status and all(role["phase"] == "up" for role in status["roles"])
+
     until(true, f"every role is up as {member.name} sees it")
 
 
@@ -38,10 +42,11 @@ def test_epochs_are_not_rounded(cluster):
         listener.bind(str(cluster.path / "control.sock"))
         listener.listen()
         listener.settimeout(PATIENCE)
-        with subprocess.Popen([BINARY, "status", "web", "--run-dir", cluster.path],
-                              stdout=subprocess.PIPE, text=True) as client:
+        with subprocess.Popen(
+            [BINARY, "status", "web", "--run-dir", cluster.path], stdout=subprocess.PIPE, text=True
+        ) as client:
             with listener.accept()[0] as connection, connection.makefile() as questions:
-                for _ in questions:     # a greeting, then the status
+                for _ in questions:  # a greeting, then the status
                     connection.sendall(json.dumps({"ok": True, **status}).encode() + b"\n")
                 assert f"epoch {epoch}" in client.stdout.read()
 
@@ -50,6 +55,7 @@ def test_epochs_are_not_rounded(cluster):
             connection.sendall(b'{"verb":"move","role":"web"}\n')
             answer = json.loads(answers.readline())
         return answer["ok"] and answer
+
     accepted = until(move, "a move is accepted")
     assert accepted["epoch_text"] == str(accepted["epoch"])
 
@@ -65,8 +71,10 @@ def test_the_loss_of_the_witness_is_no_outage_yet_and_has_an_exit_code_of_its_ow
     assert cluster.alpha.ask("status").returncode == DEGRADED
     status = cluster.alpha.status()
     assert status["healthy"] and status["degraded"] and status["single_point_of_failure"]
-    assert status["risks"] == ["w1 was shut down",
-                               "losing one more voter loses quorum: 2 of 3 reachable, 2 needed"]
+    assert status["risks"] == [
+        "w1 was shut down",
+        "losing one more voter loses quorum: 2 of 3 reachable, 2 needed",
+    ]
     text = cluster.alpha.ask("status").stdout
     assert "degraded: one more failure would be an outage" in text.splitlines()[0]
 
@@ -75,10 +83,13 @@ def test_a_role_without_a_standby_is_degraded(cluster):
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
-    assert cluster.alpha.status()["risks"] == ["beta is paused",
-                                               "web has no standby: no other node can acquire it"]
-    role, = [line for line in cluster.alpha.ask("status").stdout.splitlines()
-             if line.startswith("web ")]
+    assert cluster.alpha.status()["risks"] == [
+        "beta is paused",
+        "web has no standby: no other node can acquire it",
+    ]
+    (role,) = [
+        line for line in cluster.alpha.ask("status").stdout.splitlines() if line.startswith("web ")
+    ]
     assert role.endswith("none: beta paused")
     assert cluster.alpha.ask("resume", "beta").returncode == DONE
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "all is well again")
@@ -91,13 +102,20 @@ def test_a_role_that_follows_is_degraded_only_if_no_other_node_could(cluster):
     cluster.config.write_text(
         cluster.config.read_text().replace("resources = app", "resources = db, app")
         + f"[resource db]\ntype = follow\ncommand = {cluster.path}/look-alpha\n"
-          f"command.beta = {cluster.path}/look-beta\n{USER}")
+        f"command.beta = {cluster.path}/look-beta\n{USER}"
+    )
     cluster.start().owned("alpha")
 
     def all_say(code, reason):
         for member in cluster.members:
-            until(lambda m=member: m.status()["roles"][0]["nodes"][1]["reason"] == reason
-                  and m.ask("status").returncode == code, f"{member.name} says {code}: {reason}")
+            until(
+                lambda m=member: (
+                    m.status()["roles"][0]["nodes"][1]["reason"] == reason
+                    and m.ask("status").returncode == code
+                ),
+                f"{member.name} says {code}: {reason}",
+            )
+
     all_say(DONE, "follows")
     assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     all_say(DEGRADED, "paused")
@@ -120,17 +138,26 @@ def test_a_member_without_quorum_says_that_it_cannot_know_the_owner(cluster):
 def test_failures_are_shown_with_their_time_and_the_command_that_clears_them(cluster, tmp_path):
     good = tmp_path / "good"
     text = cluster.config.read_text().replace(
-        "/bin/sleep 1000", f"/bin/sh -c 'test -e {good} && exec sleep 1000'")
+        "/bin/sleep 1000", f"/bin/sh -c 'test -e {good} && exec sleep 1000'"
+    )
     cluster.config.write_text(text)
     cluster.start()
+
     def warned():
-        return [line for line in (cluster.w1.status() or {"problems": []})["problems"]
-                if line.startswith("web failed on alpha ")]
-    line, = until(warned, "the witness says so")
+        return [
+            line
+            for line in (cluster.w1.status() or {"problems": []})["problems"]
+            if line.startswith("web failed on alpha ")
+        ]
+
+    (line,) = until(warned, "the witness says so")
     # "eligible again" while beta has its turn with the role, "retry" once nobody owns it.
-    assert re.fullmatch(r"web failed on alpha \d+ times?, last \d[^,;]* ago"
-                        r"(, (retry|eligible again) in \d+ s)?; "
-                        r"`failoverd clear web alpha` once the cause is fixed", line)
+    assert re.fullmatch(
+        r"web failed on alpha \d+ times?, last \d[^,;]* ago"
+        r"(, (retry|eligible again) in \d+ s)?; "
+        r"`failoverd clear web alpha` once the cause is fixed",
+        line,
+    )
     good.touch()
     result = cluster.w1.ask("clear", "web")
     assert result.returncode == DONE, result.stderr
@@ -142,12 +169,17 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     """Until it runs, two of two are needed."""
     whole = cluster.config.read_text()
     begin = whole.index("[witness w1]")
-    cluster.config.write_text(whole[:begin] + whole[whole.index("[role web]"):])
+    cluster.config.write_text(whole[:begin] + whole[whole.index("[role web]") :])
     cluster.alpha.start()
     cluster.beta.start()
-    until(lambda: cluster.alpha.ask("status").returncode == DEGRADED and
-          cluster.alpha.status()["risks"] == ["losing either voter loses quorum: add a witness"],
-          "two voters are no safety either")
+    until(
+        lambda: (
+            cluster.alpha.ask("status").returncode == DEGRADED
+            and cluster.alpha.status()["risks"]
+            == ["losing either voter loses quorum: add a witness"]
+        ),
+        "two voters are no safety either",
+    )
     cluster.config.write_text(whole)
     for member in (cluster.alpha, cluster.beta):
         assert member.command("reload", *member.options()).returncode == DONE
@@ -155,10 +187,14 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     assert cluster.alpha.ask("status").returncode == DEGRADED
     status = cluster.alpha.status()
     assert status["risks"][0].startswith("w1 was never heard")
-    assert status["risks"][1:] == ["losing one voter loses quorum: all 2 are needed until the "
-                                   "voters of the configuration count"]
-    assert ("the voters differ from the configuration: w1 gets its vote when it is reachable"
-            in status["warnings"])
+    assert status["risks"][1:] == [
+        "losing one voter loses quorum: all 2 are needed until the "
+        "voters of the configuration count"
+    ]
+    assert (
+        "the voters differ from the configuration: w1 gets its vote when it is reachable"
+        in status["warnings"]
+    )
     assert (status["members"][2]["votes"], status["members"][2]["votes_in_file"]) == (False, True)
     cluster.w1.start()
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "w1 votes")
@@ -173,13 +209,17 @@ def test_what_is_wrong_stands_before_everything_else(cluster):
     lines = alpha.ask("status").stdout.splitlines()
     assert "NOT HEALTHY" in lines[0]
     assert [line.split(":")[0] for line in lines[2:5]] == [
-        "! beta was never heard", "! w1 was never heard", "! no quorum"]
+        "! beta was never heard",
+        "! w1 was never heard",
+        "! no quorum",
+    ]
 
 
 def test_a_dead_node_is_listed_above_its_consequences(cluster):
     add_roles(cluster, 4)
-    cluster.config.write_text(cluster.config.read_text().replace("nodes = beta, alpha",
-                                                                 "nodes = beta", 1))
+    cluster.config.write_text(
+        cluster.config.read_text().replace("nodes = beta, alpha", "nodes = beta", 1)
+    )
     cluster.start()
     all_up(cluster.w1)
     cluster.beta.end()
@@ -193,16 +233,23 @@ def test_the_tables_of_a_role_have_room_for_its_longest_resource(cluster):
     name = "ip-address-10.0.0.60"  # as the import of a Windows cluster names them
     cluster.config.write_text(re.sub(r"\bapp\b", name, cluster.config.read_text()))
     cluster.start().owned("alpha")
-    until(lambda: cluster.beta.ask("status", "web").stdout.count(f"{name} process") == 2,
-          "both tables are there")
+    until(
+        lambda: cluster.beta.ask("status", "web").stdout.count(f"{name} process") == 2,
+        "both tables are there",
+    )
     assert cluster.beta.ask("status", "web").stdout.count(f"{'RESOURCE':{len(name)}} TYPE") == 2
 
 
 def test_status_of_a_role_shows_its_nodes_and_resources(cluster):
     cluster.start().owned("alpha")
     text = cluster.alpha.ask("status", "web").stdout
-    for words in ["role web: up on alpha", "alpha            owner", "beta             ready",
-                  "app              process     up", "vote of this member: alpha"]:
+    for words in [
+        "role web: up on alpha",
+        "alpha            owner",
+        "beta             ready",
+        "app              process     up",
+        "vote of this member: alpha",
+    ]:
         assert words in text
 
 
@@ -210,19 +257,32 @@ def test_status_of_a_role_says_that_an_operator_stopped_it(cluster):
     cluster.start().owned("alpha")
     assert "stopped" not in cluster.beta.ask("status", "web").stdout
     assert cluster.alpha.ask("stop", "web").returncode == DONE
-    until(lambda: "role web: no owner; stopped by an operator; epoch "
-          in cluster.beta.ask("status", "web").stdout, "beta says so")
+    until(
+        lambda: (
+            "role web: no owner; stopped by an operator; epoch "
+            in cluster.beta.ask("status", "web").stdout
+        ),
+        "beta says so",
+    )
 
 
 def test_status_says_that_a_role_is_down_because_it_follows_a_stopped_one(cluster):
-    cluster.config.write_text(cluster.config.read_text() + "".join(
-        f"[role {name}]\nwith = {leader}\nresources = app\n"
-        for name, leader in [("api", "web"), ("jobs", "api")]))
+    cluster.config.write_text(
+        cluster.config.read_text()
+        + "".join(
+            f"[role {name}]\nwith = {leader}\nresources = app\n"
+            for name, leader in [("api", "web"), ("jobs", "api")]
+        )
+    )
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("stop", "web").returncode == DONE
-    until(lambda: cluster.beta.status()["problems"] == [
-        f"{name} is down: it follows web, which is stopped" for name in ("api", "jobs")],
-          "beta says so")
+    until(
+        lambda: (
+            cluster.beta.status()["problems"]
+            == [f"{name} is down: it follows web, which is stopped" for name in ("api", "jobs")]
+        ),
+        "beta says so",
+    )
 
 
 def test_status_of_a_member_shows_its_paths(cluster):
@@ -282,6 +342,10 @@ def test_a_member_that_waits_for_its_vote_is_not_called_unreachable_or_different
     for member in cluster.members:
         assert member.command("reload", *member.options()).returncode == DONE
     for member in cluster.members:
-        until(lambda m=member: m.status()["generation"]["text"] == "the voters differ from the "
-              "configuration: w1 gets its vote when it has been reachable for 1m",
-              f"{member.name} says what they wait for")
+        until(
+            lambda m=member: (
+                m.status()["generation"]["text"] == "the voters differ from the "
+                "configuration: w1 gets its vote when it has been reachable for 1m"
+            ),
+            f"{member.name} says what they wait for",
+        )

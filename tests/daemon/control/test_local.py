@@ -3,6 +3,7 @@
 
 Addresses and faults of the network are for the namespaces.
 """
+
 import contextlib
 import json
 import pathlib
@@ -24,14 +25,18 @@ def test_status_of_a_healthy_cluster_is_the_same_on_all_and_exits_0(cluster):
         status = member.status()
         assert status["schema"] == 1 and status["healthy"] and status["problems"] == []
         assert status["cluster"] == "local" and status["self"] == member.name
-        assert status["quorum"] == {"seen": True, "voters_heard": 3, "voters_total": 3,
-                                    "votes_needed": 2}
+        assert status["quorum"] == {
+            "seen": True,
+            "voters_heard": 3,
+            "voters_total": 3,
+            "votes_needed": 2,
+        }
         assert [m["name"] for m in status["members"]] == ["alpha", "beta", "w1"]
-        role, = status["roles"]
+        (role,) = status["roles"]
         assert (role["name"], role["owner"], role["phase"]) == ("web", "alpha", "up")
         assert role["wanted"] == "started" and role["epoch"] > 0
     alpha = cluster.alpha.status()
-    app, = alpha["resources"]
+    (app,) = alpha["resources"]
     assert (app["name"], app["state"], app["type"]) == ("app", "up", "process")
     assert runs(app["pid"])
     assert 0 < alpha["roles"][0]["lease_left_ms"] <= 1500
@@ -41,9 +46,11 @@ def test_status_of_a_healthy_cluster_is_the_same_on_all_and_exits_0(cluster):
 def test_a_standby_and_a_witness_show_the_resources_of_the_owner(cluster):
     cluster.start().owned("alpha")
     for member in (cluster.beta, cluster.w1, cluster.alpha):
+
         def shown(member=member):
-            found, = member.status()["roles"][0]["resources"]
+            (found,) = member.status()["roles"][0]["resources"]
             return found if found["state"] == "up" else None
+
         until(shown, f"{member.name} knows that the resource of alpha is up")
         app = shown()
         assert (app["name"], app["type"], app["critical"]) == ("app", "process", True)
@@ -65,7 +72,7 @@ def test_status_has_exactly_the_documented_members(cluster):
         if isinstance(value, dict):
             for name, inner in value.items():
                 found.add(name)
-                if name != "refused": # its members are words, not names
+                if name != "refused":  # its members are words, not names
                     collect(inner)
         elif isinstance(value, list):
             for inner in value:
@@ -75,13 +82,52 @@ def test_status_has_exactly_the_documented_members(cluster):
     # Parts of what is null here: "kernel" of a role without addresses, "fencing" of a member
     # without agents, "witness" of a host, "maintenance" while failover is on, "change" of voters at
     # rest, "replication" of a role without data; "instances" and "matches" where there are none.
-    elsewhere = {"gate", "gate_error", "dropped", "lifetime", "running", "last", "off", "took_ms",
-                 "text", "left_ms", "by", "note", "seconds_ago", "longest_ms",
-                 "agrees", "days_left", "path", "health", "why", "answered_ms", "took_99_ms",
-                 "needed_by", "holders", "release", "accepted", "needed", "failing", "fallback",
-                 "seeded", "async", "in_sync", "min_copies", "max_lag_ms", "writes_wait", "outage",
-                 "copies", "driver_state", "position", "lag_ms", "lag_bytes", "stale_since",
-                 "room_for_roles", "instances", "kept_aside"}
+    elsewhere = {
+        "gate",
+        "gate_error",
+        "dropped",
+        "lifetime",
+        "running",
+        "last",
+        "off",
+        "took_ms",
+        "text",
+        "left_ms",
+        "by",
+        "note",
+        "seconds_ago",
+        "longest_ms",
+        "agrees",
+        "days_left",
+        "path",
+        "health",
+        "why",
+        "answered_ms",
+        "took_99_ms",
+        "needed_by",
+        "holders",
+        "release",
+        "accepted",
+        "needed",
+        "failing",
+        "fallback",
+        "seeded",
+        "async",
+        "in_sync",
+        "min_copies",
+        "max_lag_ms",
+        "writes_wait",
+        "outage",
+        "copies",
+        "driver_state",
+        "position",
+        "lag_ms",
+        "lag_bytes",
+        "stale_since",
+        "room_for_roles",
+        "instances",
+        "kept_aside",
+    }
     assert found | elsewhere == documented | elsewhere
 
 
@@ -99,8 +145,10 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
     assert not status["healthy"]
     assert "no quorum: 0 of 3 voters reachable, 2 needed" in status["problems"]
     assert "web: owner unknown: no quorum here" in status["problems"]
-    assert ("beta was never heard: is its daemon running, and the UDP port open between the two?"
-            == status["problems"][0])
+    assert (
+        "beta was never heard: is its daemon running, and the UDP port open between the two?"
+        == status["problems"][0]
+    )
     assert [m["state"] for m in status["members"]] == ["self", "never-heard", "never-heard"]
 
 
@@ -123,8 +171,10 @@ def test_the_overview_says_the_same_as_one_made_of_the_whole_document(cluster):
     with background(command, stdout=subprocess.PIPE) as watch:
         while not lines or not lines[-1].startswith("web"):
             lines.append(watch.stdout.readline())
-    without_ages = [re.sub(r"\d+ m?s +", "", text)
-                    for text in ("".join(lines), cluster.alpha.ask("status").stdout)]
+    without_ages = [
+        re.sub(r"\d+ m?s +", "", text)
+        for text in ("".join(lines), cluster.alpha.ask("status").stdout)
+    ]
     assert without_ages[0] == without_ages[1]
 
 
@@ -133,8 +183,13 @@ def test_a_move_is_told_phase_by_phase_and_ends_on_its_target(cluster):
     result = cluster.w1.ask("move", "web", "beta", "--wait")
     assert result.returncode == DONE, result.stderr + cluster.alpha.log
     phases = [re.sub(r"^ *[0-9.]+ ms  ", "", line) for line in result.stdout.splitlines()]
-    assert phases == ["accepted: web moves to beta", "stopping on alpha", "released by alpha",
-                      "acquired by beta", "up on beta"]
+    assert phases == [
+        "accepted: web moves to beta",
+        "stopping on alpha",
+        "released by alpha",
+        "acquired by beta",
+        "up on beta",
+    ]
     assert cluster.beta.status()["roles"][0]["owner"] == "beta"
 
 
@@ -146,9 +201,15 @@ def test_a_move_without_node_goes_to_the_other_one(cluster):
 
 def test_of_two_moves_at_once_each_is_told_what_became_of_it(cluster):
     cluster.start().owned("alpha")
-    moves = [subprocess.Popen([BINARY, "move", "web", "beta", "--wait", "--run-dir",
-                               member.path / "run"], stdout=subprocess.PIPE,
-                              stderr=subprocess.PIPE, text=True) for member in cluster.members]
+    moves = [
+        subprocess.Popen(
+            [BINARY, "move", "web", "beta", "--wait", "--run-dir", member.path / "run"],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
+        for member in cluster.members
+    ]
     said = [(*move.communicate(timeout=PATIENCE), move.returncode) for move in moves]
     assert DONE in [code for _, _, code in said], said
     for out, err, code in said:
@@ -165,14 +226,17 @@ def test_a_pause_survives_a_restart(cluster):
     until(lambda: cluster.alpha.status()["members"][1]["paused"], "alpha knows")
 
 
-@pytest.mark.parametrize("words, says", [
-    (["move", "wob"], "unknown role wob; the roles are web"),
-    (["move", "web", "gamma"], "unknown node gamma; the nodes are alpha, beta"),
-    (["move", "web", "w1"], "w1 is a witness, which only votes"),
-    (["stop", "wob"], "unknown role wob"),
-    (["drain", "--keep-roles", "w1"], "w1 is a witness"),
-    (["resume", "nobody"], "unknown node nobody"),
-])
+@pytest.mark.parametrize(
+    "words, says",
+    [
+        (["move", "wob"], "unknown role wob; the roles are web"),
+        (["move", "web", "gamma"], "unknown node gamma; the nodes are alpha, beta"),
+        (["move", "web", "w1"], "w1 is a witness, which only votes"),
+        (["stop", "wob"], "unknown role wob"),
+        (["drain", "--keep-roles", "w1"], "w1 is a witness"),
+        (["resume", "nobody"], "unknown node nobody"),
+    ],
+)
 def test_unknown_names_are_refused_and_the_known_ones_told(cluster, words, says):
     cluster.w1.start().ready()
     result = cluster.w1.ask(*words)
@@ -193,10 +257,11 @@ def test_a_paused_node_is_refused_as_target_until_it_is_resumed(cluster):
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--reason", "new disks")
-    assert (result.returncode, result.stdout) == (
-        DONE, "failures of web are ignored for 1h\n")
-    assert any("web is in maintenance for another" in w and "new disks" in w
-               for w in cluster.alpha.status()["risks"])
+    assert (result.returncode, result.stdout) == (DONE, "failures of web are ignored for 1h\n")
+    assert any(
+        "web is in maintenance for another" in w and "new disks" in w
+        for w in cluster.alpha.status()["risks"]
+    )
     assert cluster.alpha.ask("maintenance", "web", "--reason", "für Müller\x1b").returncode == DONE
     assert any("für Müller?" in w for w in cluster.alpha.status()["risks"])
     assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
@@ -216,7 +281,9 @@ def test_any_member_begins_and_ends_a_maintenance(cluster):
     for name in ("web", "app"):
         result = cluster.w1.ask("maintenance", name, "--for", "1h", "--reason", "für Müller")
         assert (result.returncode, result.stdout) == (
-            DONE, f"failures of {name} are ignored for 1h\n"), result
+            DONE,
+            f"failures of {name} are ignored for 1h\n",
+        ), result
         assert [text.split()[0] for text in risks() if "für Müller" in text] == [name]
         assert cluster.beta.ask("maintenance", name, "--end").returncode == DONE
         until(lambda: not risks(), "it is over")
@@ -227,13 +294,17 @@ def test_what_would_happen_if_members_failed(cluster):
     until(lambda: cluster.w1.ask("status").returncode == DONE, "w1 knows that beta is ready")
     result = cluster.w1.ask("what-if", "alpha")
     assert (result.returncode, result.stdout) == (
-        DONE, "quorum: 2 voters reachable, 2 needed\nweb: alpha -> beta\n"), result
+        DONE,
+        "quorum: 2 voters reachable, 2 needed\nweb: alpha -> beta\n",
+    ), result
     result = cluster.w1.ask("what-if", "beta")
     assert result.returncode == DONE and "web: stays on alpha" in result.stdout
     result = cluster.w1.ask("what-if", "alpha", "w1")
     assert result.returncode == UNHEALTHY, result
-    assert result.stdout == ("no quorum: 1 voter reachable, 2 needed\n"
-                             "web: down: beta: it cannot get a majority of the remaining voters\n")
+    assert result.stdout == (
+        "no quorum: 1 voter reachable, 2 needed\n"
+        "web: down: beta: it cannot get a majority of the remaining voters\n"
+    )
     result = cluster.w1.ask("what-if", "alhpa")
     assert result.returncode == REFUSED and "unknown member alhpa" in result.stderr
     assert cluster.w1.ask("maintenance", "--cluster").returncode == DONE
@@ -262,9 +333,11 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     cluster.start().owned("alpha").all_ready()
     result = cluster.w1.ask("rehearse", "web")
     assert result.returncode == DONE, result
-    assert re.fullmatch(r"alpha -> beta: [\d.]+ ms\nbeta -> alpha: [\d.]+ ms\n"
-                        r"web runs on all of its nodes; longest outage [\d.]+ ms\n",
-                        result.stdout), result.stdout
+    assert re.fullmatch(
+        r"alpha -> beta: [\d.]+ ms\nbeta -> alpha: [\d.]+ ms\n"
+        r"web runs on all of its nodes; longest outage [\d.]+ ms\n",
+        result.stdout,
+    ), result.stdout
     assert cluster.alpha.ask("am-i", "web").returncode == DONE
     assert "rehearsed within the last 1 h, longest outage" in cluster.w1.ask("status", "web").stdout
     cluster.w1.end()
@@ -290,8 +363,13 @@ def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(clust
     cluster.config.write_text(text.replace("[node alpha]", "boot_wait = 1h\n[node alpha]"))
     cluster.beta.start()
     cluster.w1.start().ready()
-    until(lambda: "web is down: it has no owner: a preferred node may still be booting"
-          in cluster.beta.ask("status").stdout, "beta says why it waits")
+    until(
+        lambda: (
+            "web is down: it has no owner: a preferred node may still be booting"
+            in cluster.beta.ask("status").stdout
+        ),
+        "beta says why it waits",
+    )
     assert cluster.beta.ask("start", "web", "--timeout", "10s").returncode == DONE
     cluster.owned("beta")
 
@@ -299,8 +377,9 @@ def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(clust
 def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
     cluster.start().owned("alpha").all_ready()
     words = [BINARY, "rehearse", "web", "--stay", "3s", "--run-dir", str(cluster.w1.path / "run")]
-    with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                          text=True) as rehearsal:
+    with subprocess.Popen(
+        words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    ) as rehearsal:
         assert rehearsal.stdout.readline().startswith("alpha -> beta: ")
         assert cluster.beta.ask("move", "web", "alpha", "--wait").returncode == DONE
         out, err = rehearsal.communicate(timeout=PATIENCE)
@@ -335,8 +414,10 @@ def test_people_write_in_their_language_and_steer_no_terminal(cluster):
     note = "Köln: 停電 \x1b[2J\u202e"
     assert cluster.w1.ask("maintenance", "--cluster", "--reason", note).returncode == DONE
     for member in cluster.members:
-        until(lambda m=member: m.status()["maintenance"]["note"] == "Köln: 停電 ?[2J???",
-              f"{member.name} says it")
+        until(
+            lambda m=member: m.status()["maintenance"]["note"] == "Köln: 停電 ?[2J???",
+            f"{member.name} says it",
+        )
         until(lambda m=member: "Köln: 停電 ?[2J???" in m.log, "so does the log")
 
 
@@ -387,35 +468,42 @@ def test_a_command_that_nobody_can_answer_times_out(cluster):
 # --- the control socket
 
 
-@pytest.mark.parametrize("text, says", [
-    (b"hello\n", "not a line of JSON"),
-    (b"{}\n", "there is no \\\"verb\\\""),
-    (b"{\"verb\":\"dance\"}\n", "unknown verb"),
-    (b"{\"verb\":\"move\"}\n", "needs a \\\"role\\\""),
-    (b"{\"verb\":\"pause\"}\n", "needs a \\\"node\\\""),
-    (b"\0\0\0\n", "zero byte"),
-    (b"x" * 4096, "longer than 4096"),
-    (b"[" * 4000 + b"\n", "not a line of JSON"),
-], ids=["no-json", "empty", "verb", "role", "node", "zeros", "long", "deep"])
+@pytest.mark.parametrize(
+    "text, says",
+    [
+        (b"hello\n", "not a line of JSON"),
+        (b"{}\n", 'there is no \\"verb\\"'),
+        (b'{"verb":"dance"}\n', "unknown verb"),
+        (b'{"verb":"move"}\n', 'needs a \\"role\\"'),
+        (b'{"verb":"pause"}\n', 'needs a \\"node\\"'),
+        (b"\0\0\0\n", "zero byte"),
+        (b"x" * 4096, "longer than 4096"),
+        (b"[" * 4000 + b"\n", "not a line of JSON"),
+    ],
+    ids=["no-json", "empty", "verb", "role", "node", "zeros", "long", "deep"],
+)
 def test_garbage_on_the_socket_is_told_and_the_daemon_goes_on(cluster, text, says):
     alpha = cluster.alpha.start().ready()
     answer = alpha.say(text)
-    assert says in answer and answer.startswith("{\"ok\":false,\"error\":")
+    assert says in answer and answer.startswith('{"ok":false,"error":')
     assert alpha.status()["self"] == "alpha"
 
 
 def test_a_line_that_never_ends_is_no_answer_and_no_harm(cluster):
     alpha = cluster.alpha.start().ready()
-    assert alpha.say(b"{\"verb\":\"sta") == ""
+    assert alpha.say(b'{"verb":"sta') == ""
     assert alpha.status()["self"] == "alpha"
 
 
 def test_several_questions_on_one_connection_are_all_answered(cluster):
     alpha = cluster.alpha.start().ready()
-    lines = alpha.say(b"{\"verb\":\"version\"}\n{\"verb\":\"status\"}\n{\"verb\":\"version\"}\n")
+    lines = alpha.say(b'{"verb":"version"}\n{"verb":"status"}\n{"verb":"version"}\n')
     answers = [json.loads(line) for line in lines.splitlines()]
     assert [("schema" in a, a.get("ok")) for a in answers] == [
-        (False, True), (True, None), (False, True)]
+        (False, True),
+        (True, None),
+        (False, True),
+    ]
 
 
 def test_clients_that_come_and_go_in_the_middle_do_no_harm(cluster):
@@ -423,8 +511,9 @@ def test_clients_that_come_and_go_in_the_middle_do_no_harm(cluster):
     for i in range(40):
         # A daemon that has not seen the earlier ones go yet may have enough of clients.
         with cluster.alpha.connect() as client, contextlib.suppress(BrokenPipeError):
-            client.sendall(b"{\"verb\":\"follow\",\"role\":\"web\"}\n{\"verb\":\"move\","
-                           b"\"role\":\"web\"}\n"[:20 + 2 * i])
+            client.sendall(
+                b'{"verb":"follow","role":"web"}\n{"verb":"move","role":"web"}\n'[: 20 + 2 * i]
+            )
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "alpha is healthy")
 
 
@@ -434,24 +523,40 @@ def test_configurations_that_differ_only_in_a_secret_are_not_the_same(cluster):
         notify = f"notify = /bin/true --password=secret-of-{member.name}\n"
         cluster.config.write_text(text.replace("[cluster]\n", "[cluster]\n" + notify))
         member.start().ready()
-    result = until(lambda: (r := cluster.alpha.ask("config", "diff", "beta")).stdout and r,
-                   "beta answers")
+    result = until(
+        lambda: (r := cluster.alpha.ask("config", "diff", "beta")).stdout and r, "beta answers"
+    )
     assert result.returncode == REFUSED and "+ notify = /bin/true *** #" in result.stdout
     assert "secret-of" not in result.stdout
 
 
 def test_an_unknown_name_fails_alike_in_every_command(cluster):
     alpha = cluster.start().owned("alpha").alpha
-    commands = [[name, "nothing"] for name in ("status", "standby", "am-i", "move", "stop", "start",
-                                               "restart", "clear", "maintenance", "drain")]
+    commands = [
+        [name, "nothing"]
+        for name in (
+            "status",
+            "standby",
+            "am-i",
+            "move",
+            "stop",
+            "start",
+            "restart",
+            "clear",
+            "maintenance",
+            "drain",
+        )
+    ]
     commands.append(["roll", "--state-dir", alpha.path / "state", "--without", "nothing", "true"])
     assert [words[0] for words in commands if alpha.ask(*words).returncode != REFUSED] == []
 
 
 def test_a_reason_that_is_too_long_is_refused_with_its_limit(cluster):
     alpha = cluster.start().owned("alpha").alpha
-    for words, says in ((["maintenance", "web"], "the reason has 200 bytes, and at most 127"),
-                        (["maintenance", "--cluster"], "the reason has 200 bytes, and at most 55"),
-                        (["force-quorum", "--voters", "alpha"], "reason")):
+    for words, says in (
+        (["maintenance", "web"], "the reason has 200 bytes, and at most 127"),
+        (["maintenance", "--cluster"], "the reason has 200 bytes, and at most 55"),
+        (["force-quorum", "--voters", "alpha"], "reason"),
+    ):
         result = alpha.ask(*words, "--reason", "x" * 200)
         assert result.returncode == REFUSED and says in result.stderr, result

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What other users of a host cannot do to its daemon: stall it, take its port, or
 erase its history. Only root can play them."""
+
 import contextlib
 import ctypes
 import json
@@ -32,13 +33,29 @@ def make_owner(cluster):
     """Runs a service that reports readiness, on a host that has the group of readers."""
     alpha, groups, service = cluster.alpha, cluster.path / "group", cluster.path / "service.py"
     service.write_text(SERVICE)
-    cluster.config.write_text(cluster.configuration.replace(
-        "/bin/sleep 1000", f"/usr/bin/python3 {service}\nready = notify"))
+    cluster.config.write_text(
+        cluster.configuration.replace(
+            "/bin/sleep 1000", f"/usr/bin/python3 {service}\nready = notify"
+        )
+    )
     groups.write_text(f"failoverd-web:x:{READERS}:\n" + Path("/etc/group").read_text())
     with open(alpha.path / "log", "a", encoding="utf-8") as log:
         alpha.process = subprocess.Popen(
-            ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/group && exec "$@"', groups,
-             BINARY, "run", *alpha.options()], stdout=log, stderr=log, start_new_session=True)
+            [
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                'mount --bind "$0" /etc/group && exec "$@"',
+                groups,
+                BINARY,
+                "run",
+                *alpha.options(),
+            ],
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+        )
     alpha.ready()
     cluster.beta.start()
     cluster.w1.start()
@@ -49,12 +66,14 @@ def make_owner(cluster):
 @contextlib.contextmanager
 def stranger(owner, act, group=NOBODY):
     """Runs `act` without privileges, in the run directory."""
+
     def become():
         os.chdir(owner.path / "run")
         os.setgroups([])
         os.setgid(group)
         os.setuid(NOBODY)
         act()
+
     process = FORK.Process(target=become)
     process.start()
     try:
@@ -99,6 +118,7 @@ def undisturbed(owner):
 
 # --- passed descriptors
 
+
 @contextlib.contextmanager
 def slow_socket():
     """A socket whose last close waits for a peer that does not read: SO_LINGER in socket(7)."""
@@ -120,8 +140,9 @@ def make_slow():
 
 
 def send_with(client, text, passed, flags=0):
-    client.sendmsg([text], [(socket.SOL_SOCKET, socket.SCM_RIGHTS,
-                             struct.pack("i", passed.fileno()))], flags)
+    client.sendmsg(
+        [text], [(socket.SOL_SOCKET, socket.SCM_RIGHTS, struct.pack("i", passed.fileno()))], flags
+    )
 
 
 def leave_with_worker(owner, sockets, send, group=NOBODY):
@@ -134,7 +155,7 @@ def leave_with_worker(owner, sockets, send, group=NOBODY):
             slow.close()
     finally:
         os.kill(worker, signal.SIGCONT)
-    for _ in range(3):   # turns of its loop
+    for _ in range(3):  # turns of its loop
         role(owner)
 
 
@@ -164,7 +185,7 @@ def test_a_descriptor_from_a_reader_stalls_nothing(owner, slow, where):
         if where == "unread":
             client.sendall(b"refused\n".ljust(70000))
         if where == "out of band":
-            with contextlib.suppress(OSError):   # not every kernel has that
+            with contextlib.suppress(OSError):  # not every kernel has that
                 send_with(client, b" ", slow, socket.MSG_OOB)
             client.sendall(b'{"verb":"version"}\n')
         else:
@@ -198,8 +219,9 @@ def notify_socket(owner):
 def test_a_descriptor_from_a_service_stalls_nothing(owner, slow):
     path = notify_socket(owner)
     with undisturbed(owner):
-        leave_with_worker(owner, [slow],
-                          lambda: send_with(connect(path, socket.SOCK_DGRAM), b"BARRIER=1", slow))
+        leave_with_worker(
+            owner, [slow], lambda: send_with(connect(path, socket.SOCK_DGRAM), b"BARRIER=1", slow)
+        )
     assert owner.ask("move", "web", "beta").returncode == DONE
 
 
@@ -211,14 +233,18 @@ def test_readers_cannot_use_up_the_threads(owner):
     before = threads()
     with undisturbed(owner), contextlib.ExitStack() as stack:
         sockets = [stack.enter_context(slow_socket()) for _ in range(40)]
-        leave_with_worker(owner, sockets, lambda: [
-            send_with(connect("status.sock"), b"\n", slow) for slow in sockets], READERS)
+        leave_with_worker(
+            owner,
+            sockets,
+            lambda: [send_with(connect("status.sock"), b"\n", slow) for slow in sockets],
+            READERS,
+        )
         until(lambda: threads() >= before + 8, "the descriptors are with threads")
         with connect(owner.path / "run/status.sock") as client, pytest.raises(TimeoutError):
             client.settimeout(1)
             client.sendall(b'{"verb":"version"}\n')
             client.recv(1)
-        assert threads() <= before + 8 + 16   # and those that were clients by then
+        assert threads() <= before + 8 + 16  # and those that were clients by then
     with connect(owner.path / "run/status.sock") as client:
         client.settimeout(PATIENCE)
         client.sendall(b'{"verb":"version"}\n')
@@ -227,16 +253,20 @@ def test_readers_cannot_use_up_the_threads(owner):
 
 def test_other_users_find_no_socket_that_they_may_use(owner):
     def search():
-        listed = [line.split()[-1].removeprefix(f"{owner.path}/run/")
-                  for line in Path("/proc/net/unix").read_text().splitlines()]
+        listed = [
+            line.split()[-1].removeprefix(f"{owner.path}/run/")
+            for line in Path("/proc/net/unix").read_text().splitlines()
+        ]
         found = [os.path.join(top, name) for top, _, names in os.walk(".") for name in names]
         guessed = [f"notify.app/{os.path.basename(name)}" for name in listed]
         assert "./control.sock" in found
         assert not [name for name in found + guessed if os.access(name, os.W_OK)]
+
     as_stranger(owner, search)
 
 
 # --- floods
+
 
 def connections(_):
     while True:
@@ -267,7 +297,7 @@ def seconds_computed(pid):
 def test_a_flood_gets_a_small_share_of_the_loop(owner, flood):
     path, worker = notify_socket(owner), owner.worker
     with undisturbed(owner), stranger(owner, lambda: flood(path), READERS) as process:
-        with contextlib.suppress(PermissionError):   # or a busy host would do the limiting
+        with contextlib.suppress(PermissionError):  # or a busy host would do the limiting
             os.setpriority(os.PRIO_PROCESS, process.pid, -20)
         began, computed = time.monotonic(), seconds_computed(worker)
         process.join(2)
@@ -277,15 +307,17 @@ def test_a_flood_gets_a_small_share_of_the_loop(owner, flood):
 
 
 def test_endless_output_gets_a_small_share_of_the_loop(cluster):
-    cluster.config.write_text(cluster.configuration.replace(
-        "/bin/sleep 1000", "/usr/bin/yes a line of some length"))
+    cluster.config.write_text(
+        cluster.configuration.replace("/bin/sleep 1000", "/usr/bin/yes a line of some length")
+    )
     owner = owner_of(cluster.start())[0]
     began, computed = time.monotonic(), seconds_computed(owner.worker)
-    time.sleep(2)   # the measurement itself
+    time.sleep(2)  # the measurement itself
     assert (seconds_computed(owner.worker) - computed) / (time.monotonic() - began) < 0.2
 
 
 # --- the port
+
 
 def port_of(cluster):
     return int(cluster.configuration.partition("port = ")[2].split()[0])
@@ -329,17 +361,22 @@ def test_a_port_that_is_no_longer_configured_is_given_up(cluster):
 
 # --- the history
 
+
 def journal(owner):
     text = (owner.path / "state/journal.jsonl").read_text()
     return [json.loads(line) for line in text.split("\n")[:-1]]
 
 
-@pytest.mark.parametrize("host, name, command, kept", [
-    ("alpha", "status.sock", {"verb": "stop", "role": "web"}, 10),
-    ("alpha", "control.sock", {"verb": "stop", "role": "unknown"}, 200),
-    ("alpha", "control.sock", {"verb": "move", "role": "web", "node": "beta"}, 200),
-    ("w1", "control.sock", {"verb": "move", "role": "web", "node": "beta"}, 200)],
-    ids=["a reader", "a wrong name", "by this member", "by another member"])
+@pytest.mark.parametrize(
+    "host, name, command, kept",
+    [
+        ("alpha", "status.sock", {"verb": "stop", "role": "web"}, 10),
+        ("alpha", "control.sock", {"verb": "stop", "role": "unknown"}, 200),
+        ("alpha", "control.sock", {"verb": "move", "role": "web", "node": "beta"}, 200),
+        ("w1", "control.sock", {"verb": "move", "role": "web", "node": "beta"}, 200),
+    ],
+    ids=["a reader", "a wrong name", "by this member", "by another member"],
+)
 def test_refused_commands_do_not_fill_the_journal(cluster, owner, host, name, command, kept):
     member = getattr(cluster, host)
 
@@ -358,6 +395,9 @@ def test_refused_commands_do_not_fill_the_journal(cluster, owner, host, name, co
     until(lambda: "command-done" in [entry["event"] for entry in journal(member)], "it is written")
     entries = [entry for entry in journal(member) if entry["event"].startswith("command")]
     assert [entry["event"] for entry in entries] == kept * ["command", "command-refused"] + [
-        "commands-omitted", "command", "command-done"]
+        "commands-omitted",
+        "command",
+        "command-done",
+    ]
     assert entries[-3]["text"].endswith(": 50")
     assert [entry["event"] for entry in journal(owner)].count("request-refused") <= kept

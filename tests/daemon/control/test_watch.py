@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The verb `watch` of the control socket: a status document for each change, and now and then."""
+
 import contextlib
 import json
 import select
@@ -7,7 +8,7 @@ import socket
 
 from lab.loopback import until
 
-WATCH = b"{\"verb\":\"watch\"}\n"
+WATCH = b'{"verb":"watch"}\n'
 #: Half of the lease of the cluster.
 REPEATED = 0.75
 
@@ -40,14 +41,16 @@ def test_a_client_that_does_not_read_is_dropped_and_delays_nobody(cluster):
     alpha = cluster.alpha.start().ready()
     deaf = alpha.connect()
     deaf.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
-    for _ in range(200): # more than the system keeps for it
+    for _ in range(200):  # more than the system keeps for it
         deaf.sendall(WATCH)
     poll = select.poll()
-    poll.register(deaf, 0) # tells only that the other end is closed
+    poll.register(deaf, 0)  # tells only that the other end is closed
     documents = watching(alpha)
     assert next(documents) and not poll.poll(0)
-    clocks = [document["clock_ms"] for document, _ in
-              zip(documents, iter(lambda: bool(poll.poll(0)), True))]
+    clocks = [
+        document["clock_ms"]
+        for document, _ in zip(documents, iter(lambda: bool(poll.poll(0)), True))
+    ]
     assert len(clocks) > 3 and max(b - a for a, b in zip(clocks, clocks[1:])) < 3000 * REPEATED
 
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is left of a daemon that was killed, and the command that ends it."""
+
 import os
 import signal
 
@@ -48,7 +49,7 @@ def test_cleanup_ends_what_a_killed_daemon_left(cluster):
 def test_cleanup_ends_a_worker_without_a_guard_first(cluster):
     cluster.start().owned("alpha")
     pid, worker = service(cluster.alpha), cluster.alpha.worker
-    os.kill(worker, signal.SIGSTOP)     # or it would have another guard in a moment
+    os.kill(worker, signal.SIGSTOP)  # or it would have another guard in a moment
     cluster.alpha.process.kill()
     cluster.alpha.process.wait()
     cluster.alpha.process = None
@@ -95,7 +96,7 @@ def test_expired_ends_what_has_no_lease_any_more(cluster):
     cluster.start().owned("alpha")
     pid = service(cluster.alpha)
     cluster.alpha.kill()
-    cluster.owned("beta")   # so alpha's lease is over
+    cluster.owned("beta")  # so alpha's lease is over
     assert runs(pid)
     result = cleanup(cluster.alpha, "--expired")
     assert result.returncode == DONE and not runs(pid)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Guard and worker as processes: who starts, ends and replaces whom."""
+
 import contextlib
 import fcntl
 import os
@@ -16,7 +17,7 @@ import pytest
 
 from lab.loopback import BINARY, CONFIG, DEGRADED, DONE, PATIENCE, REFUSED, owner_of, runs, until
 
-HANG_LIMIT = 10.0 # s, of the guard
+HANG_LIMIT = 10.0  # s, of the guard
 
 
 @pytest.fixture(name="alpha")
@@ -31,6 +32,7 @@ def another_worker(member, than):
     def look():
         worker = member.worker
         return worker not in (0, than) and worker
+
     return until(look, "another worker")
 
 
@@ -38,6 +40,7 @@ def answers(member, by):
     def look():
         status = member.status()
         return status and status["pid"] == by
+
     until(look, f"process {by} answers")
 
 
@@ -143,7 +146,7 @@ def test_a_host_that_sleeps_is_no_hanging_worker(alpha):
         os.kill(pid, signal.SIGSTOP)
     time.sleep(HANG_LIMIT + 1)
     before = times_asleep(alpha.guard)
-    os.kill(alpha.guard, signal.SIGCONT) # awake before its worker, as it may be
+    os.kill(alpha.guard, signal.SIGCONT)  # awake before its worker, as it may be
     until(lambda: times_asleep(alpha.guard) > before + 1, "the guard has looked at its worker")
     os.kill(alpha.first, signal.SIGCONT)
     answers(alpha, alpha.first)
@@ -261,7 +264,7 @@ def test_a_worker_that_another_version_left_is_killed_by_the_next_guard(alpha):
     alpha.process.wait(PATIENCE)
     memory = alpha.path / "run" / "memory"
     data = bytearray(memory.read_bytes())
-    data[8] ^= 1 # the layout
+    data[8] ^= 1  # the layout
     memory.write_bytes(data)
     alpha.start().ready()
     assert not runs(alpha.first)
@@ -270,8 +273,9 @@ def test_a_worker_that_another_version_left_is_killed_by_the_next_guard(alpha):
 def test_a_memory_that_was_removed_is_noticed_by_the_next_worker(alpha):
     (alpha.path / "run" / "memory").unlink()
     os.kill(alpha.first, signal.SIGKILL)
-    until(lambda: "the guard has a different one: was it removed?" in alpha.log,
-          "the worker says so")
+    until(
+        lambda: "the guard has a different one: was it removed?" in alpha.log, "the worker says so"
+    )
     # That of a worker which refuses at this very moment, or of the guard between two of them.
     assert alpha.end() in (REFUSED, DONE)
 
@@ -282,8 +286,12 @@ def test_a_memory_that_was_removed_is_noticed_by_the_next_worker(alpha):
 def test_neither_resources_nor_their_environment_know_of_the_guard(cluster):
     app = owner_of(cluster.start())[0].status()["resources"][0]["pid"]
     names = {word.split(b"=")[0] for word in environment(app)}
-    assert not any(name.startswith((b"FAILOVERD_GUARD", b"FAILOVERD_MANAGED", b"NOTIFY_",
-                                    b"WATCHDOG_", b"GLIBC_TUNABLES")) for name in names)
+    assert not any(
+        name.startswith(
+            (b"FAILOVERD_GUARD", b"FAILOVERD_MANAGED", b"NOTIFY_", b"WATCHDOG_", b"GLIBC_TUNABLES")
+        )
+        for name in names
+    )
     limits = pathlib.Path(f"/proc/{app}/limits").read_text()
     assert re.search(r"Max realtime timeout +unlimited +unlimited", limits)
     assert os.sched_getscheduler(app) == os.SCHED_OTHER
@@ -301,18 +309,21 @@ def may_be_first(pid):
 
 
 def test_guard_and_worker_run_before_ordinary_processes_or_say_why_not(cluster):
-    owner, _ = owner_of(cluster.start()) # has written its state file, with a thread of its own
+    owner, _ = owner_of(cluster.start())  # has written its state file, with a thread of its own
     sleeper = subprocess.Popen(["/bin/sleep", "60"])
     # Of the worker every thread: they wait for each other.
     tasks = f"/proc/{owner.worker}/task"
-    until(lambda: len(os.listdir(tasks)) == 5,
-          "loop, renewer, log, state and file watch have threads")
+    until(
+        lambda: len(os.listdir(tasks)) == 5, "loop, renewer, log, state and file watch have threads"
+    )
     threads = [owner.process.pid, *map(int, os.listdir(tasks))]
     policies = {os.sched_getscheduler(thread) & ~os.SCHED_RESET_ON_FORK for thread in threads}
     if may_be_first(sleeper.pid):
         assert policies == {os.SCHED_RR}
-        assert os.sched_getparam(owner.process.pid).sched_priority == \
-            os.sched_getparam(owner.worker).sched_priority
+        assert (
+            os.sched_getparam(owner.process.pid).sched_priority
+            == os.sched_getparam(owner.worker).sched_priority
+        )
     else:
         assert owner.log.count("a busy host may delay it") == 2
     sleeper.kill()
@@ -399,15 +410,19 @@ def test_the_words_of_the_manager_are_for_the_guard_alone(cluster, manager):
     owner, _ = owner_of(cluster)
     app = owner.status()["resources"][0]["pid"]
     for pid in (owner.worker, app):
-        assert not any(word.startswith((b"NOTIFY_SOCKET", b"WATCHDOG_"))
-                       for word in environment(pid))
+        assert not any(
+            word.startswith((b"NOTIFY_SOCKET", b"WATCHDOG_")) for word in environment(pid)
+        )
     assert any(word.startswith(b"NOTIFY_SOCKET") for word in environment(owner.process.pid))
 
 
 def test_a_daemon_without_a_guard_is_degraded_on_every_member(cluster, manager):
     def all_exit(code):
-        until(lambda: all(m.ask("status").returncode == code for m in cluster.members),
-              f"status exits with {code} everywhere")
+        until(
+            lambda: all(m.ask("status").returncode == code for m in cluster.members),
+            f"status exits with {code} everywhere",
+        )
+
     cluster.start().owned("alpha")
     all_exit(DONE)
     cluster.alpha.process.kill()
@@ -443,8 +458,18 @@ def test_reload_replaces_the_worker_and_keeps_the_guard(alpha):
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a namespace of processes")
 def test_reload_works_where_the_guard_is_not_among_the_processes(alpha):
     """As on the host of a container, or in another container with the same run directory."""
-    subprocess.run(["unshare", "--pid", "--fork", BINARY, "reload",
-                    *alpha.options("config", "key", "run-dir")], check=True, timeout=2 * PATIENCE)
+    subprocess.run(
+        [
+            "unshare",
+            "--pid",
+            "--fork",
+            BINARY,
+            "reload",
+            *alpha.options("config", "key", "run-dir"),
+        ],
+        check=True,
+        timeout=2 * PATIENCE,
+    )
     assert alpha.worker not in (0, alpha.first)
 
 
@@ -452,10 +477,27 @@ def test_reload_works_where_the_guard_is_not_among_the_processes(alpha):
 def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
     def beside_a_stranger(command, *options):
         script = f'echo {alpha.guard - 1} >/proc/sys/kernel/ns_last_pid; sleep 60 & exec "$@"'
-        done = subprocess.run(["unshare", "--pid", "--fork", "--mount-proc", "sh", "-c", script,
-                               "-", BINARY, command, *alpha.options(*options)],
-                              capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
+        done = subprocess.run(
+            [
+                "unshare",
+                "--pid",
+                "--fork",
+                "--mount-proc",
+                "sh",
+                "-c",
+                script,
+                "-",
+                BINARY,
+                command,
+                *alpha.options(*options),
+            ],
+            capture_output=True,
+            text=True,
+            timeout=2 * PATIENCE,
+            check=False,
+        )
         return done.stdout + done.stderr
+
     found = beside_a_stranger("check", "config", "key", "run-dir", "state-dir")
     assert "is locked in another PID namespace" in found
     assert re.search(r"^unknown +real-time: the daemon's process is not visible", found, re.M)
@@ -467,11 +509,27 @@ def test_a_process_of_another_namespace_is_not_taken_for_the_guard(alpha):
 def test_a_command_of_another_namespace_is_not_given_a_number(alpha):
     with open(f"{alpha.cluster.config}.lock", "w", encoding="utf-8") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
-        done = subprocess.run(["unshare", "--pid", "--fork", BINARY, "internal", "discard",
-                               "--timeout", "1s", *alpha.options("config", "run-dir")],
-                              capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
-    assert (f"changing the configuration: {lock.name} is locked in another PID namespace"
-            in done.stdout + done.stderr)
+        done = subprocess.run(
+            [
+                "unshare",
+                "--pid",
+                "--fork",
+                BINARY,
+                "internal",
+                "discard",
+                "--timeout",
+                "1s",
+                *alpha.options("config", "run-dir"),
+            ],
+            capture_output=True,
+            text=True,
+            timeout=2 * PATIENCE,
+            check=False,
+        )
+    assert (
+        f"changing the configuration: {lock.name} is locked in another PID namespace"
+        in done.stdout + done.stderr
+    )
 
 
 def test_a_broken_configuration_is_refused_and_the_daemon_runs_on(alpha):
@@ -527,8 +585,12 @@ def ends_in_order(cluster, owner, other):
 
 
 def begin_reload(member):
-    return subprocess.Popen([BINARY, "reload", *member.options("config", "key", "run-dir")],
-                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+    return subprocess.Popen(
+        [BINARY, "reload", *member.options("config", "key", "run-dir")],
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.PIPE,
+        text=True,
+    )
 
 
 def test_sigterm_after_the_old_worker_of_a_reload_still_hands_over(cluster):
@@ -551,11 +613,14 @@ def test_sigterm_before_the_new_worker_of_a_reload_still_hands_over(program, clu
     cluster.all_ready()
     monkeypatch.setattr("lab.paths.FAILOVERD", BINARY)
     # The guard has blocked the signal, so it waits for the new program.
-    replace_file(program, f"""#!{sys.executable}
+    replace_file(
+        program,
+        f"""#!{sys.executable}
 import os, signal, sys
 os.kill(os.getpid(), signal.SIGTERM)
 os.execv("{BINARY}", ["failoverd", *sys.argv[1:]])
-""".encode())
+""".encode(),
+    )
     command = begin_reload(owner)
     ends_in_order(cluster, owner, other)
     assert "does not respond" not in command.communicate(timeout=2 * PATIENCE)[1]
@@ -563,8 +628,11 @@ os.execv("{BINARY}", ["failoverd", *sys.argv[1:]])
 
 def test_sigterm_while_a_reload_waits_for_a_start_calls_it_off(cluster):
     listens = cluster.path / "listens"
-    cluster.config.write_text(cluster.configuration.replace(
-        "/bin/sleep 1000", f"/bin/sleep 1000\nprobe = exec /usr/bin/test -e {listens}"))
+    cluster.config.write_text(
+        cluster.configuration.replace(
+            "/bin/sleep 1000", f"/bin/sleep 1000\nprobe = exec /usr/bin/test -e {listens}"
+        )
+    )
     cluster.start().w1.ready()
     name = until(lambda: cluster.w1.status()["roles"][0]["owner"], "web has an owner")
     owner, other = sorted(cluster.nodes, key=lambda node: node.name != name)
@@ -580,8 +648,11 @@ def test_sigterm_while_a_reload_waits_for_a_start_calls_it_off(cluster):
 
 
 def test_a_reload_is_refused_during_a_shutdown(cluster):
-    cluster.config.write_text(cluster.config.read_text().replace(
-        "/bin/sleep 1000", "/usr/bin/env --ignore-signal=TERM /bin/sleep 1000"))
+    cluster.config.write_text(
+        cluster.config.read_text().replace(
+            "/bin/sleep 1000", "/usr/bin/env --ignore-signal=TERM /bin/sleep 1000"
+        )
+    )
     owner, other = owner_of(cluster.start())
     app = owner.status()["resources"][0]["pid"]
     owner.process.send_signal(signal.SIGTERM)
@@ -618,12 +689,13 @@ def test_a_busy_manager_hears_of_a_reload_later(cluster, manager):
     assert of_reload(manager.hear_until("READY=1"))
 
 
-def test_a_reload_ends_for_the_manager_when_the_program_cannot_be_run(program, cluster, manager,
-                                                                      monkeypatch):
+def test_a_reload_ends_for_the_manager_when_the_program_cannot_be_run(
+    program, cluster, manager, monkeypatch
+):
     alpha = cluster.alpha.start().ready()
     manager.hear_until("READY=1")
     replace_file(program, b"no program")
-    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY) # who asks is another file
+    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY)  # who asks is another file
     reload(alpha)
     of_reload(manager.hear_until("READY=1"))
 
@@ -632,7 +704,7 @@ def test_a_program_that_cannot_be_run_leaves_the_old_one(program, cluster, monke
     alpha = cluster.alpha.start().ready()
     first = alpha.worker
     replace_file(program, b"no program")
-    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY) # who asks is another file
+    monkeypatch.setattr("lab.paths.FAILOVERD", BINARY)  # who asks is another file
     reload(alpha)
     until(lambda: "continuing with the old program" in alpha.log, "the guard says so")
     answers(alpha, another_worker(alpha, first))
@@ -645,8 +717,17 @@ def test_a_guard_that_became_a_program_that_refuses_says_so_and_ends(cluster):
     good = cluster.config.with_name("good.ini")
     good.write_text(cluster.config.read_text())
     cluster.config.write_text("[nonsense]\n")
-    result = alpha.command("reload", "--config", good, "--key", alpha.path / "key",
-                           "--run-dir", alpha.path / "run", "--timeout", "1s")
+    result = alpha.command(
+        "reload",
+        "--config",
+        good,
+        "--key",
+        alpha.path / "key",
+        "--run-dir",
+        alpha.path / "run",
+        "--timeout",
+        "1s",
+    )
     assert result.returncode != DONE
     assert alpha.process.wait(PATIENCE) == CONFIG
     alpha.process = None

@@ -2,6 +2,7 @@
 """Commands that root types beside a daemon which runs as another user: that daemon can use every
 file afterwards, and its user gains nothing by planting links or records.
 Skipped where the tests do not run as root."""
+
 import base64
 import hashlib
 import os
@@ -26,8 +27,12 @@ DROP = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--cl
 def can_drop():
     if os.geteuid() != 0 or shutil.which("setpriv") is None:
         return False
-    return subprocess.run([*DROP, BINARY, "version"], capture_output=True, check=False,
-                          cwd="/").returncode == 0
+    return (
+        subprocess.run(
+            [*DROP, BINARY, "version"], capture_output=True, check=False, cwd="/"
+        ).returncode
+        == 0
+    )
 
 
 pytestmark = pytest.mark.skipif(not can_drop(), reason="only root can run a daemon as another user")
@@ -61,8 +66,9 @@ def start(alpha, *drop):
     owner = NOBODY.pw_uid if drop else 0
     os.chown(alpha.path / "key", owner, -1)
     log = (alpha.path / "log").open("ab")
-    alpha.process = subprocess.Popen([*drop, BINARY, "run", *alpha.options()],
-                                     stderr=log, stdout=log, cwd="/")
+    alpha.process = subprocess.Popen(
+        [*drop, BINARY, "run", *alpha.options()], stderr=log, stdout=log, cwd="/"
+    )
     until(lambda: alpha.status() or alpha.process.poll() is not None, "the daemon answers or ends")
     assert alpha.process.poll() is None, alpha.log
 
@@ -160,14 +166,31 @@ def test_the_secret_key_is_neither_swapped_nor_dumped(alpha):
 def check_with_accounts(alpha, *names):
     """`check` typed by root on a host where these accounts exist, who are nobody here."""
     accounts = alpha.path / "passwd"
-    others = [line for line in pathlib.Path("/etc/passwd").read_text().splitlines()
-              if not line.startswith("failoverd")]
+    others = [
+        line
+        for line in pathlib.Path("/etc/passwd").read_text().splitlines()
+        if not line.startswith("failoverd")
+    ]
     ours = [f"{name}:x:{NOBODY.pw_uid}:{NOBODY.pw_gid}::/:/bin/false" for name in names]
     accounts.write_text("\n".join(ours + others) + "\n")
     return subprocess.run(
-        ["unshare", "-m", "sh", "-c", 'mount --bind "$1" /etc/passwd && shift && exec "$@"', "sh",
-         str(accounts), BINARY, "check", *alpha.options()],
-        capture_output=True, text=True, check=False, timeout=60)
+        [
+            "unshare",
+            "-m",
+            "sh",
+            "-c",
+            'mount --bind "$1" /etc/passwd && shift && exec "$@"',
+            "sh",
+            str(accounts),
+            BINARY,
+            "check",
+            *alpha.options(),
+        ],
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=60,
+    )
 
 
 def check_beside_a_unit(alpha):
@@ -179,9 +202,11 @@ def check_beside_a_unit(alpha):
 def test_a_resource_without_a_user_needs_the_account_for_that(alpha):
     os.chown(alpha.path / "key", 0, -1)
     result = check_with_accounts(alpha)
-    assert ("MISSING  app user: failoverd-services: no user is set, and the account for that, "
-            "failoverd-services, does not exist on this host: set `user`, or create it: "
-            "useradd -r failoverd-services") in result.stdout, result.stdout
+    assert (
+        "MISSING  app user: failoverd-services: no user is set, and the account for that, "
+        "failoverd-services, does not exist on this host: set `user`, or create it: "
+        "useradd -r failoverd-services"
+    ) in result.stdout, result.stdout
     result = check_with_accounts(alpha, "failoverd-services")
     assert "ok       app user: failoverd-services" in result.stdout, result.stdout
 
@@ -190,8 +215,10 @@ def test_a_resource_that_runs_as_the_daemon_is_warned_about(alpha):
     config = alpha.cluster.config
     config.write_text(config.read_text() + "user = failoverd\n")
     result = check_beside_a_unit(alpha)
-    assert ("warning  app: it runs as the user of the daemon, who can read the secret key: set "
-            "another `user`") in result.stdout, result.stdout
+    assert (
+        "warning  app: it runs as the user of the daemon, who can read the secret key: set "
+        "another `user`"
+    ) in result.stdout, result.stdout
 
 
 def test_check_typed_by_root_asks_as_the_user_of_the_unit(alpha):
@@ -205,7 +232,8 @@ def test_check_typed_by_root_asks_as_the_user_of_the_unit(alpha):
     script.write_text("#!/bin/sh\n")
     script.chmod(0o755)
     alpha.cluster.config.write_text(
-        alpha.cluster.config.read_text().replace("/bin/sleep 1000", str(script)))
+        alpha.cluster.config.read_text().replace("/bin/sleep 1000", str(script))
+    )
     result = check_beside_a_unit(alpha)
     assert result.returncode != DONE
     assert "MISSING  --state-dir: " in result.stdout
@@ -223,8 +251,13 @@ def test_check_typed_by_root_asks_as_the_daemon_that_runs(alpha):
 def test_a_private_file_is_refused_if_the_daemon_could_not_read_it(alpha):
     text = alpha.cluster.configuration
     digest = hashlib.blake2b(text.encode(), digest_size=32).hexdigest()[:16]
-    done = subprocess.run([BINARY, "internal", "receive", digest, "private", *alpha.options()],
-                          input=text, capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [BINARY, "internal", "receive", digest, "private", *alpha.options()],
+        input=text,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     assert done.returncode != DONE and "user nobody could not read it" in done.stderr
     assert not list(alpha.cluster.path.glob("*.staged"))
 
@@ -241,13 +274,22 @@ sys.stdin.read()
 """
 
 
-@pytest.mark.parametrize("lock, words", [
-    ("../failoverd.ini.lock", ["internal", "discard", "--timeout", "1s"]),
-    ("run/lock", ["cleanup"])], ids=["configuration", "daemon"])
+@pytest.mark.parametrize(
+    "lock, words",
+    [
+        ("../failoverd.ini.lock", ["internal", "discard", "--timeout", "1s"]),
+        ("run/lock", ["cleanup"]),
+    ],
+    ids=["configuration", "daemon"],
+)
 def test_another_user_cannot_hold_a_lock(alpha, lock, words):
     assert as_root(alpha, *words).returncode == DONE
-    with subprocess.Popen([sys.executable, "-c", READER, alpha.path / lock], text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as reader:
+    with subprocess.Popen(
+        [sys.executable, "-c", READER, alpha.path / lock],
+        text=True,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+    ) as reader:
         assert reader.stdout.readline() == "tried\n"
         done = as_root(alpha, *words)
     assert done.returncode == DONE, done.stderr
@@ -258,10 +300,22 @@ def test_another_user_cannot_hold_a_lock(alpha, lock, words):
 SECRET = "for root only\n"
 PLANTS = {"symlink": os.symlink, "hardlink": os.link, "fifo": lambda _, name: os.mkfifo(name)}
 #: Names that the daemon replaces or can do without.
-SPARE = [f"run/{name}" for name in (
-    "new-left", "running.ini", "control.sock", "status.sock")] + [f"state/{name}" for name in (
-        "state.new", "state.old.new", "journal.jsonl", "journal.jsonl.old", "recording",
-        "recording.old", "notices", "rehearsals", "last-escalation", "roll", "roll.lock")]
+SPARE = [f"run/{name}" for name in ("new-left", "running.ini", "control.sock", "status.sock")] + [
+    f"state/{name}"
+    for name in (
+        "state.new",
+        "state.old.new",
+        "journal.jsonl",
+        "journal.jsonl.old",
+        "recording",
+        "recording.old",
+        "notices",
+        "rehearsals",
+        "last-escalation",
+        "roll",
+        "roll.lock",
+    )
+]
 
 
 @pytest.fixture(name="victim")
@@ -301,9 +355,15 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 
 
 @pytest.mark.parametrize("plant", PLANTS)
-@pytest.mark.parametrize("command, name", [
-    ("cleanup", "run/lock"), ("cleanup", "run/left.process.app"), ("run", "run/lock"),
-    ("run", "run/memory")])
+@pytest.mark.parametrize(
+    "command, name",
+    [
+        ("cleanup", "run/lock"),
+        ("cleanup", "run/left.process.app"),
+        ("run", "run/lock"),
+        ("run", "run/memory"),
+    ],
+)
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
     result = as_root(alpha, *command.split())
@@ -387,12 +447,20 @@ def test_root_removes_no_directory_that_a_record_calls_a_control_group(alpha, le
     assert "may be forged" in as_root(alpha, "cleanup").stderr and directory.exists()
 
 
-@pytest.mark.parametrize("which, command", [
-    ("worker", "cleanup"), ("worker", "run"), ("service", "cleanup --expired"), ("service", "run")])
+@pytest.mark.parametrize(
+    "which, command",
+    [
+        ("worker", "cleanup"),
+        ("worker", "run"),
+        ("service", "cleanup --expired"),
+        ("service", "run"),
+    ],
+)
 def test_root_does_not_kill_what_forged_shared_memory_names(alpha, bystander, left, which, command):
     memory = alpha.path / "run/memory"
-    memory.write_bytes(memory.read_bytes().replace(struct.pack("qQ", *left[which]),
-                                                   struct.pack("qQ", *bystander)))
+    memory.write_bytes(
+        memory.read_bytes().replace(struct.pack("qQ", *left[which]), struct.pack("qQ", *bystander))
+    )
     line = f"not killing process {bystander[0]}"
     if command == "run":
         start(alpha)
@@ -402,14 +470,20 @@ def test_root_does_not_kill_what_forged_shared_memory_names(alpha, bystander, le
 
 
 @pytest.mark.parametrize("is_configured", [True, False])
-def test_root_reads_a_secret_for_a_record_only_if_the_configuration_agrees(alpha, victim, majority,
-                                                                           is_configured):
+def test_root_reads_a_secret_for_a_record_only_if_the_configuration_agrees(
+    alpha, victim, majority, is_configured
+):
     told, config = alpha.path / "state/told", alpha.cluster.config
     files = f"secret_files = A={victim}\n"
-    majority.w1.ready()     # it has read the file
-    config.write_text(config.read_text().replace("type = process\n", files).replace(
-        "command = /bin/sleep 1000",
-        f"type = script\nstart = /bin/true\nstop = /bin/sh -c 'echo got $A >{told}'"))
+    majority.w1.ready()  # it has read the file
+    config.write_text(
+        config.read_text()
+        .replace("type = process\n", files)
+        .replace(
+            "command = /bin/sleep 1000",
+            f"type = script\nstart = /bin/true\nstop = /bin/sh -c 'echo got $A >{told}'",
+        )
+    )
     start(alpha)
     majority.owned("alpha")
     alpha.kill()
@@ -427,9 +501,12 @@ def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
     until(lambda: not runs(left["service"][0]), "the service is killed all the same")
 
 
-@pytest.mark.parametrize("majority", [
-    "probe = exec /bin/sh -c 'id -un | grep -x nobody'\nprobe_user = nobody\n"],
-                         indirect=True, ids=["nobody"])
+@pytest.mark.parametrize(
+    "majority",
+    ["probe = exec /bin/sh -c 'id -un | grep -x nobody'\nprobe_user = nobody\n"],
+    indirect=True,
+    ids=["nobody"],
+)
 def test_a_probe_runs_as_its_own_user(alpha, majority):
     start(alpha)
     majority.owned("alpha")
@@ -440,8 +517,10 @@ def test_root_kills_a_leftover_that_has_only_its_user_to_vouch_for_it(alpha, lef
     server = subprocess.Popen(["sleep", "1000"], user="daemon", start_new_session=True, cwd="/")
     try:
         config = alpha.cluster.config
-        config.write_text(config.read_text() + "[role other]\nnodes = alpha\nresources = a\n"
-                          "[resource a]\ntype = process\ncommand = /bin/true\nuser = daemon\n")
+        config.write_text(
+            config.read_text() + "[role other]\nnodes = alpha\nresources = a\n"
+            "[resource a]\ntype = process\ncommand = /bin/true\nuser = daemon\n"
+        )
         forge_record(alpha, pid=server.pid, started=identity(server.pid)[1])
         result = as_root(alpha, "cleanup")
         assert result.returncode == DONE, result.stderr
@@ -453,8 +532,11 @@ def test_root_kills_a_leftover_that_has_only_its_user_to_vouch_for_it(alpha, lef
 
 def test_a_run_that_is_refused_forgets_nothing_that_it_doubts(alpha, bystander, left):
     memory, config = alpha.path / "run/memory", alpha.cluster.config
-    memory.write_bytes(memory.read_bytes().replace(struct.pack("qQ", *left["service"]),
-                                                   struct.pack("qQ", *bystander)))
+    memory.write_bytes(
+        memory.read_bytes().replace(
+            struct.pack("qQ", *left["service"]), struct.pack("qQ", *bystander)
+        )
+    )
     line, text = f"not killing process {bystander[0]}", config.read_text()
     config.write_text("[nonsense]\n")
     until(lambda: line in as_root(alpha, "run").stderr, "root refuses")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real daemons on the loopback interface, and the layers below them that this host lacks or that
 are needed when nothing else helps."""
+
 import contextlib
 import os
 import pathlib
@@ -18,8 +19,11 @@ FREEZER = pathlib.Path("/sys/fs/cgroup/freezer")
 def configure(cluster, *lines):
     """A timing that a watchdog fits and a busy machine keeps, and these lines besides."""
     text = cluster.config.read_text()
-    for old, new in (("heartbeat = 50ms", "heartbeat = 200ms"), ("lease = 1500ms", "lease = 2s"),
-                     ("release = 200ms", "release = 500ms")):
+    for old, new in (
+        ("heartbeat = 50ms", "heartbeat = 200ms"),
+        ("lease = 1500ms", "lease = 2s"),
+        ("release = 200ms", "release = 500ms"),
+    ):
         text = text.replace(old, new)
     cluster.config.write_text(text.replace("[cluster]\n", "\n".join(["[cluster]", *lines, ""])))
 
@@ -27,13 +31,22 @@ def configure(cluster, *lines):
 def test_a_node_without_the_watchdog_it_requires_votes_and_owns_nothing(cluster):
     configure(cluster, "watchdog = required", "watchdog_device = /nowhere/dog")
     cluster.start()
-    status = until(lambda: (s := cluster.alpha.status()) and s["quorum"]["voters_heard"] == 3
-                   and s["roles"][0]["nodes"][0]["detail"] and s, "alpha says why")
+    status = until(
+        lambda: (
+            (s := cluster.alpha.status())
+            and s["quorum"]["voters_heard"] == 3
+            and s["roles"][0]["nodes"][0]["detail"]
+            and s
+        ),
+        "alpha says why",
+    )
     node = status["roles"][0]["nodes"][0]
     assert not node["ready"] and node["reason"] == "resource-unfit"
-    assert node["detail"] == "watchdog: /nowhere/dog: cannot access it: " \
-        "No such file or directory; load the watchdog's driver, or softdog if there " \
+    assert (
+        node["detail"] == "watchdog: /nowhere/dog: cannot access it: "
+        "No such file or directory; load the watchdog's driver, or softdog if there "
         "is none"
+    )
     assert status["roles"][0]["owner"] is None
     assert cluster.alpha.log.count("watchdog: required, but cannot be used") == 1
 
@@ -81,8 +94,10 @@ def test_a_stop_that_takes_long_keeps_the_lease(cluster):
     cluster.start().owned("alpha")
     with unkillable(cluster.alpha.status()["resources"][0]["pid"]):
         cluster.alpha.ask("move", "web", "beta")
-        until(lambda: "did not stop within 100ms: killing it" in cluster.alpha.log,
-              "alpha tries to kill it")
+        until(
+            lambda: "did not stop within 100ms: killing it" in cluster.alpha.log,
+            "alpha tries to kill it",
+        )
         until(lambda: "cannot be stopped" in cluster.alpha.log, "in vain")
         assert cluster.alpha.status()["roles"][0]["claim"] == "releasing"
         assert "may run on two nodes" not in cluster.alpha.log
@@ -110,22 +125,24 @@ def test_a_pause_is_counted_and_shown(cluster):
     configure(cluster)
     cluster.start().owned("alpha")
     os.kill(cluster.alpha.worker, signal.SIGSTOP)
-    time.sleep(1.3) # the pause itself: longer than half the lease, shorter than the lease
+    time.sleep(1.3)  # the pause itself: longer than half the lease, shorter than the lease
     os.kill(cluster.alpha.worker, signal.SIGCONT)
-    pauses = until(lambda: (p := cluster.alpha.status()["pauses"])["longest_ms"] > 1000 and p,
-                   "it is noticed")
+    pauses = until(
+        lambda: (p := cluster.alpha.status()["pauses"])["longest_ms"] > 1000 and p, "it is noticed"
+    )
     assert pauses["count"] >= 1 and pauses["ago_ms"] is not None
     assert "this process was not scheduled for" in cluster.alpha.log
 
 
 def test_a_short_pause_does_not_keep_a_long_one_out_of_the_log(cluster):
     def longest_logged_ms():
-        return max(map(int, re.findall(r"not scheduled for (\d+) ms \(the lease", w1.log)),
-                   default=0)
+        return max(
+            map(int, re.findall(r"not scheduled for (\d+) ms \(the lease", w1.log)), default=0
+        )
 
     w1 = cluster.start().owned().w1
     for seconds, least_ms in (0.15, 25), (1.3, 600):
         os.kill(w1.worker, signal.SIGSTOP)
-        time.sleep(seconds) # the pause itself
+        time.sleep(seconds)  # the pause itself
         os.kill(w1.worker, signal.SIGCONT)
         until(lambda ms=least_ms: longest_logged_ms() >= ms, f"{seconds} s are logged")

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A fence agent for tests: it behaves, or misbehaves, as the option `behave` says, switches off by
 writing a file, and keeps a journal of how it was called in the directory `place`."""
+
 import fcntl
 import os
 import re

@@ -9,6 +9,7 @@ diff. After a change of what the daemon writes, first capture the faults again:
 
     FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/netns/test_{why,fencing}.py
 """
+
 import itertools
 import json
 import os
@@ -56,8 +57,9 @@ def told(member, path):
         if entry["event"] not in ("acquired", "owner-seen", "unowned") or what in seen:
             continue
         seen.add(what)
-        result = failoverd("why", entry["role"], "--at", entry["time"], "--state-dir", path,
-                           env={"TZ": "UTC"})
+        result = failoverd(
+            "why", entry["role"], "--at", entry["time"], "--state-dir", path, env={"TZ": "UTC"}
+        )
         assert result.code == DONE and result.err == ""
         text += f"{result.out}\n"
     return text
@@ -75,8 +77,17 @@ def story_of(fault, path):
     parts = []
     for member, own in itertools.groupby(lines, lambda line: json.loads(line)["member"]):
         (path / "journal.jsonl").write_text("".join(own))
-        result = failoverd("why", role, "--at", "2100-01-01T00:00:00.000Z", "--state-dir", path,
-                           "--run-dir", path, env={"TZ": "UTC"})
+        result = failoverd(
+            "why",
+            role,
+            "--at",
+            "2100-01-01T00:00:00.000Z",
+            "--state-dir",
+            path,
+            "--run-dir",
+            path,
+            env={"TZ": "UTC"},
+        )
         assert result.code == DONE and result.err == ""
         parts.append(f"{member}# failoverd why {role}\n{result.out}")
     # On the host that captured them, dates follow its clock until it reboots.
@@ -103,6 +114,7 @@ def test_a_vote_that_waited_for_a_frozen_owner_does_not_shorten_the_outage(tmp_p
 def user_name():
     """Who logged in, or as whom this runs."""
     import pwd
+
     login = int(pathlib.Path("/proc/self/loginuid").read_text())
     return pwd.getpwuid(os.geteuid() if login == 2**32 - 1 else login).pw_name
 
@@ -119,16 +131,21 @@ def test_a_dead_daemon_leaves_its_history(cluster):
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
     assert cluster.alpha.ask("stop", "nothing").returncode == REFUSED
-    until(lambda: "unknown role nothing" in history(cluster.alpha).stdout.replace('"', ""),
-          "the last answer is written")
+    until(
+        lambda: "unknown role nothing" in history(cluster.alpha).stdout.replace('"', ""),
+        "the last answer is written",
+    )
     cluster.alpha.kill()
 
     seen = events(cluster.alpha)
     assert [entry["seq"] for entry in seen] == list(range(1, len(seen) + 1))
     typed = [entry for entry in seen if entry["event"].startswith("command")]
     assert [(entry["event"], entry["reason"], entry["user"]) for entry in typed] == [
-        ("command", "move", user_name()), ("command-done", "move", user_name()),
-        ("command", "stop", user_name()), ("command-refused", "stop", user_name())]
+        ("command", "move", user_name()),
+        ("command-done", "move", user_name()),
+        ("command", "stop", user_name()),
+        ("command-refused", "stop", user_name()),
+    ]
     up = next(entry for entry in seen if entry["event"] == "resource-up")
     assert (up["role"], up["resource"], up["member"]) == ("web", "app", "alpha")
     assert up["evidence"]["start_ms"] >= 0
@@ -139,11 +156,13 @@ def test_a_dead_daemon_leaves_its_history(cluster):
     assert history(cluster.alpha, "--since", "0s").stdout == ""
     why = cluster.alpha.command("why", "web", "--state-dir", cluster.alpha.path / "state")
     assert why.stdout.startswith(
-        f"web went from alpha to beta: it was moved by {user_name()}, on alpha\n")
+        f"web went from alpha to beta: it was moved by {user_name()}, on alpha\n"
+    )
 
     cluster.alpha.start().ready()
-    started = [entry["reason"] for entry in events(cluster.alpha)
-               if entry["event"] == "daemon-started"]
+    started = [
+        entry["reason"] for entry in events(cluster.alpha) if entry["event"] == "daemon-started"
+    ]
     assert started == ["first-start", "killed"]
     cluster.alpha.end()
     assert events(cluster.alpha)[-1]["event"] == "daemon-ended"
@@ -163,8 +182,10 @@ def test_a_role_is_unknown_if_neither_journal_nor_daemon_has_it(cluster, tmp_pat
 def test_a_member_that_was_shut_down_is_not_blamed_on_the_network(cluster):
     cluster.start().owned("alpha").all_ready()
     cluster.beta.end()
-    until(lambda: "without beta: it was shut down" in cluster.alpha.ask("history", "--all").stderr,
-          "the reason is given")
+    until(
+        lambda: "without beta: it was shut down" in cluster.alpha.ask("history", "--all").stderr,
+        "the reason is given",
+    )
 
 
 def test_a_drain_is_recorded_as_it_was_typed(cluster):
@@ -218,16 +239,21 @@ def test_a_damaged_recording_is_named(command, tmp_path):
     assert told not in failoverd(*command.split(), whole).err
 
 
-@pytest.mark.parametrize("make", [os.mkfifo, os.mkdir,
-                                  lambda path: os.symlink("/dev/tty", path)],
-                         ids=["pipe", "directory", "device"])
+@pytest.mark.parametrize(
+    "make",
+    [os.mkfifo, os.mkdir, lambda path: os.symlink("/dev/tty", path)],
+    ids=["pipe", "directory", "device"],
+)
 def test_what_is_no_file_is_refused_at_once(make, tmp_path):
     """Who may write in the directory keeps nobody waiting."""
     for name in "journal.jsonl", "recording":
         make(tmp_path / name)
-    for words in (["history", "--state-dir", tmp_path], ["why", "web", "--state-dir", tmp_path],
-                  ["replay", "--state-dir", tmp_path],
-                  ["replay", "--audit", tmp_path / "recording"]):
+    for words in (
+        ["history", "--state-dir", tmp_path],
+        ["why", "web", "--state-dir", tmp_path],
+        ["replay", "--state-dir", tmp_path],
+        ["replay", "--audit", tmp_path / "recording"],
+    ):
         result = failoverd(*words)
         assert result.code != DONE and "regular file" in result.err, words
 
@@ -244,16 +270,19 @@ def test_local_times_are_understood(tmp_path):
     first = json.loads((STORIES / "alpha.jsonl").read_text().splitlines()[0])["time"]
     day, hour = first[:10], int(first[11:13])
     for since, is_all in ((f"{day} {hour + 1:02}:00", True), (f"{day} {hour + 2:02}:00", False)):
-        result = failoverd("history", "--since", since, "--state-dir", tmp_path,
-                           env={"TZ": "XYZ-1"})
+        result = failoverd(
+            "history", "--since", since, "--state-dir", tmp_path, env={"TZ": "XYZ-1"}
+        )
         assert ("Times are in XYZ." in result.out) == is_all
 
 
 def test_the_manual_lists_every_event():
     sources = (ROOT / "proto" / "explain" / "decision.c").read_text()
     words = re.findall(r'\[DECISION_\w+\] = {"([\w-]+)"', sources)
-    for file in [*(ROOT / "daemon/observe/journal").glob("*.c"),
-                 ROOT / "daemon/control/command_log.c"]:
+    for file in [
+        *(ROOT / "daemon/observe/journal").glob("*.c"),
+        ROOT / "daemon/control/command_log.c",
+    ]:
         text = file.read_text()
         words += re.findall(r'\.event = "([\w-]+)"', text)
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
@@ -265,11 +294,13 @@ def test_the_manual_lists_every_event():
     section = manual.split(".Sh JOURNAL\n")[1].split(".Sh ")[0]
     # A debugging aid, which is not recorded.
     assert sorted(re.findall(r"^\.It ([\w-]+) Ta ", section, re.M)) == sorted(
-        set(words) - {"epochs-reserved"})
+        set(words) - {"epochs-reserved"}
+    )
 
 
 if __name__ == "__main__" and sys.argv[1:] == ["--update"]:
     import tempfile
+
     with tempfile.TemporaryDirectory() as directory:
         for name in FAULTS:
             (STORIES / "faults" / f"{name}.txt").write_text(story_of(name, pathlib.Path(directory)))

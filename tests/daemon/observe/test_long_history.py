@@ -3,6 +3,7 @@
 
 Most of what this finds, it finds in the build with sanitizers.
 """
+
 import collections
 import json
 import pathlib
@@ -23,37 +24,68 @@ Use = collections.namedtuple("Use", "words codes ready ends_at", defaults=((DONE
 
 #: In this order. {new} is a path that does not exist.
 USES = [
-    Use("status", (DONE, DEGRADED)), Use("status web --json", (DONE, DEGRADED)),
-    Use("status beta", (DONE, DEGRADED)), Use("history"), Use("history web --json"),
-    Use("history --all"), Use("history web --all --json"), Use("why web"), Use("what-if"),
-    Use("what-if alpha"), Use("what-if alpha beta", (UNHEALTHY,)), Use("quorum"), Use("am-i web"),
+    Use("status", (DONE, DEGRADED)),
+    Use("status web --json", (DONE, DEGRADED)),
+    Use("status beta", (DONE, DEGRADED)),
+    Use("history"),
+    Use("history web --json"),
+    Use("history --all"),
+    Use("history web --all --json"),
+    Use("why web"),
+    Use("what-if"),
+    Use("what-if alpha"),
+    Use("what-if alpha beta", (UNHEALTHY,)),
+    Use("quorum"),
+    Use("am-i web"),
     Use("standby web"),
-    Use("check", (DONE, REFUSED)), Use("check --all", (DONE, REFUSED)),
-    Use("check --all --html", (DONE, REFUSED)), Use("config diff beta"), Use("replay"),
-    Use("replay --audit"), Use("bundle {new}"), Use("internal complete -- move w"), Use("version"),
+    Use("check", (DONE, REFUSED)),
+    Use("check --all", (DONE, REFUSED)),
+    Use("check --all --html", (DONE, REFUSED)),
+    Use("config diff beta"),
+    Use("replay"),
+    Use("replay --audit"),
+    Use("bundle {new}"),
+    Use("internal complete -- move w"),
+    Use("version"),
     Use("help move"),
-    Use("stop web"), Use("start web", ready=False), Use("move web beta --wait"),
-    Use("move web alpha --wait", ready=False), Use("drain beta --keep-roles"),
+    Use("stop web"),
+    Use("start web", ready=False),
+    Use("move web beta --wait"),
+    Use("move web alpha --wait", ready=False),
+    Use("drain beta --keep-roles"),
     Use("resume beta", ready=False),
-    Use("drain beta"), Use("resume beta --failback", ready=False), Use("clear web"),
-    Use("maintenance web"), Use("maintenance web --end"), Use("maintenance --cluster"),
+    Use("drain beta"),
+    Use("resume beta --failback", ready=False),
+    Use("clear web"),
+    Use("maintenance web"),
+    Use("maintenance web --end"),
+    Use("maintenance --cluster"),
     Use("maintenance --cluster --end", ready=False),
-    Use("restart app"), Use("rehearse web --stay 1s"),
-    Use("roll --dry-run -- /bin/true"), Use("reload --dry-run"), Use("reload"),
-    Use("keygen --out {new}"), Use("key rotate"), Use("witness init {new}", (DONE, REFUSED)),
+    Use("restart app"),
+    Use("rehearse web --stay 1s"),
+    Use("roll --dry-run -- /bin/true"),
+    Use("reload --dry-run"),
+    Use("reload"),
+    Use("keygen --out {new}"),
+    Use("key rotate"),
+    Use("witness init {new}", (DONE, REFUSED)),
     Use(f"import keepalived {min(IMPORTS.glob('keepalived/*.conf'))}"),
     Use(f"import wsfc {min(IMPORTS.glob('wsfc/*.json'))}"),
-    Use("internal probe file /"), Use("internal witness-store here"),
+    Use("internal probe file /"),
+    Use("internal witness-store here"),
     Use("invite", (-signal.SIGTERM,), ends_at="failoverd join"),
     # What a running member refuses, or this host cannot do.
-    Use("run", (REFUSED,)), Use("init --cluster-name other", (REFUSED,)),
+    Use("run", (REFUSED,)),
+    Use("init --cluster-name other", (REFUSED,)),
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
     Use("seed web alpha", (REFUSED,)),
-    Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
+    Use("cleanup", (REFUSED,)),
+    Use("config polkit", (REFUSED,)),
     Use("internal directory here", (REFUSED,)),
     Use("service fix", (REFUSED,)),
-    Use("service install", (REFUSED,)), Use("service uninstall", (REFUSED,)),
+    Use("service install", (REFUSED,)),
+    Use("service uninstall", (REFUSED,)),
     Use("web", (REFUSED,)),
     Use("internal unit status failoverd-none.service", (3, 4)),
     Use("internal health-port listen 59999", (2,)),
@@ -68,11 +100,21 @@ def type_at(member, words, output, ends_at):
     """The exit code of the command, with those of the member's options that it takes."""
     known = member.command("help", *(word for word in words[:2] if word[0] != "-")).stdout
     given = member.options()
-    options = [word for option, value in zip(given[::2], given[1::2])
-               if re.search(rf"^ +{option} ", known, re.M) for word in (option, value)]
-    with open(output, "w", encoding="utf-8") as file, subprocess.Popen(
-            [BINARY, words[0], *map(str, options), *words[1:]], stdin=subprocess.DEVNULL,
-            stdout=file, stderr=file) as command:
+    options = [
+        word
+        for option, value in zip(given[::2], given[1::2])
+        if re.search(rf"^ +{option} ", known, re.M)
+        for word in (option, value)
+    ]
+    with (
+        open(output, "w", encoding="utf-8") as file,
+        subprocess.Popen(
+            [BINARY, words[0], *map(str, options), *words[1:]],
+            stdin=subprocess.DEVNULL,
+            stdout=file,
+            stderr=file,
+        ) as command,
+    ):
         try:
             if ends_at:
                 until(lambda: ends_at in output.read_text(), f"it prints {ends_at}")
@@ -104,14 +146,18 @@ def age_cluster(shared):
 def test_no_command_is_left_out():
     listed = subprocess.run([BINARY, "help"], capture_output=True, text=True, check=True).stdout
     assert {use.words.split()[0] for use in USES} == {
-        "help", "version", "internal", *re.findall(r"^  (\S+)", listed, re.M)}
+        "help",
+        "version",
+        "internal",
+        *re.findall(r"^  (\S+)", listed, re.M),
+    }
 
 
 @pytest.mark.parametrize("use", USES, ids=lambda use: use.words.split("/")[0].strip())
 def test_a_command_works_after_a_long_history(aged, use, tmp_path):
     if use.ready:
         aged.owned().all_ready()
-        if aged.w1.status()["roles"][0]["owner"] != "alpha":    # `start` may choose either node
+        if aged.w1.status()["roles"][0]["owner"] != "alpha":  # `start` may choose either node
             assert aged.alpha.ask("move", "web", "alpha", "--wait").returncode == DONE
         aged.owned("alpha").all_ready()
     words = use.words.format(new=tmp_path / "new").split()
@@ -120,5 +166,6 @@ def test_a_command_works_after_a_long_history(aged, use, tmp_path):
     assert code in use.codes and not re.search("Sanitizer|runtime error", text), text
     for member in aged.members:
         until(member.status, f"{member.name} answers")
-        assert not re.search("Sanitizer|runtime error|guard: the worker (was killed|exited)",
-                             member.log)
+        assert not re.search(
+            "Sanitizer|runtime error|guard: the worker (was killed|exited)", member.log
+        )

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people are told by the command of `notify`."""
+
 import http.server
 import json
 import pathlib
@@ -25,8 +26,11 @@ echo "$FAILOVERD_EVENT $FAILOVERD_ROLE$FAILOVERD_MEMBER" >>"told-$FAILOVERD_NODE
 """)
     script.chmod(0o755)
     text = cluster.config.read_text()
-    cluster.config.write_text(text.replace(
-        "name = local\n", f"name = local\nnotify = {script}\n{USER and 'notify_' + USER}"))
+    cluster.config.write_text(
+        text.replace(
+            "name = local\n", f"name = local\nnotify = {script}\n{USER and 'notify_' + USER}"
+        )
+    )
     return cluster
 
 
@@ -48,15 +52,17 @@ def test_people_hear_of_a_takeover_in_its_order(told):
     until(lambda: "up web" in lines(told.beta), "beta tells that web is up")
     assert lines(told.beta) == ["member-lost alpha", "up web"]
     assert {"FAILOVERD_REASON=takeover", "FAILOVERD_PREVIOUS_OWNER=alpha"} <= set(
-        lines(told.beta, "last"))
+        lines(told.beta, "last")
+    )
     assert told.beta.ask("stop", "web").returncode == DONE
     until(lambda: "released web" in lines(told.beta), "beta tells that web is down")
     assert "FAILOVERD_REASON=stop" in lines(told.beta, "last")
 
 
 def test_a_command_that_hangs_is_killed_and_run_again(told):
-    told.config.write_text(told.config.read_text().replace("notify =",
-                                                           "notify_timeout = 2s\nnotify ="))
+    told.config.write_text(
+        told.config.read_text().replace("notify =", "notify_timeout = 2s\nnotify =")
+    )
     (told.path / "hangs").touch()
     told.start().owned("alpha")
     pid = until(lambda: lines(told.alpha, "hung"), "the command hangs")[0]
@@ -74,8 +80,10 @@ def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):
 
     def risks():
         return [risk for risk in told.beta.status()["risks"] if risk.startswith("notifications")]
+
     assert until(risks, "the status says that the command fails") == [
-        "notifications: 2 waiting, because the command exited with status 3: no mail today"]
+        "notifications: 2 waiting, because the command exited with status 3: no mail today"
+    ]
     kept = told.beta.path / "state" / "notices"
     until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "both are on disk")
     told.beta.end(signal.SIGTERM)
@@ -92,15 +100,16 @@ def test_a_queue_that_is_full_keeps_its_order_and_is_a_problem(told):
     old = [f"FAILOVERD_EVENT={number}\nFAILOVERD_TEXT=".ljust(254, "x") for number in range(16384)]
     kept.write_text("".join(f"{notice}\n\n" for notice in old))
     told.alpha.start()
-    until(lambda: "notifications: 16384 waiting" in str(told.alpha.status()),
-          "none is dropped yet")
+    until(lambda: "notifications: 16384 waiting" in str(told.alpha.status()), "none is dropped yet")
     told.w1.start()
     told.beta.start()
     until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "the new event is on disk")
     left = [notice for notice in kept.read_text().split("\n\n") if notice.endswith("xx")]
-    assert 16380 < len(left) < 16384 and left == old[-len(left):]
-    assert (f"notifications: the queue was full; events dropped: {len(old) - len(left)}"
-            in told.alpha.status()["problems"])
+    assert 16380 < len(left) < 16384 and left == old[-len(left) :]
+    assert (
+        f"notifications: the queue was full; events dropped: {len(old) - len(left)}"
+        in told.alpha.status()["problems"]
+    )
     until(lambda: "the queue is full" in told.alpha.log, "the log says so")
 
 
@@ -108,8 +117,9 @@ def test_a_role_can_have_a_command_of_its_own(told):
     other = told.path / "other"
     other.write_text(f"#!/bin/sh\necho $FAILOVERD_EVENT >>{told.path}/other-told\n")
     other.chmod(0o755)
-    told.config.write_text(told.config.read_text().replace("[role web]\n",
-                                                           f"[role web]\nnotify = {other}\n"))
+    told.config.write_text(
+        told.config.read_text().replace("[role web]\n", f"[role web]\nnotify = {other}\n")
+    )
     told.start().owned("alpha")
     until(lambda: (told.path / "other-told").exists(), "it is told")
     assert lines(told.alpha) == []
@@ -130,7 +140,7 @@ def web_server():
     class Handler(http.server.BaseHTTPRequestHandler):
         is_first = True
 
-        def do_POST(self): # pylint: disable=invalid-name
+        def do_POST(self):  # pylint: disable=invalid-name
             body = self.rfile.read(int(self.headers["Content-Length"]))
             self.send_response(503 if Handler.is_first else 204)
             self.end_headers()
@@ -152,8 +162,9 @@ def test_the_webhook_posts_an_event_until_it_is_taken(told, posts):
     webhook = pathlib.Path(__file__).parents[3] / "scripts" / "notify-webhook"
     address = told.path / "webhook"
     address.write_text(posts.url + "\n")
-    told.config.write_text(told.config.read_text().replace(f"{told.path}/tell",
-                                                           f"{webhook} {address}"))
+    told.config.write_text(
+        told.config.read_text().replace(f"{told.path}/tell", f"{webhook} {address}")
+    )
     told.start().owned("alpha")
     first, second = posts.get(timeout=PATIENCE), posts.get(timeout=PATIENCE)
     assert first == second

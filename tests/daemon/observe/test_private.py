@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Private values stay on their host: a witness whose own file lacks them learns none, however
 talkative the programs are."""
+
 import json
 import os
 import re
@@ -41,17 +42,23 @@ def talkative(cluster, path):
     sleeper = "type = process\ncommand = /bin/sleep 1000\nstart_timeout = 1s\nprobe"
     resources = {
         "args": f"type = process\ncommand = {blab} -psesameP a:sesameU\n"
-                "environment = DB_PASS=sesameEnv",
+        "environment = DB_PASS=sesameEnv",
         "file": f"type = process\ncommand = {blab}\nsecret_files = FROM_FILE={path}/secret",
         "query": f"{sleeper} = http http://127.0.0.1:{free_port()}/?sesameQuery match sesameText",
         "exec": f"{sleeper} = exec {blab} sesameProbe",
         "operand": "type = process\ncommand = /bin/sh /sesameScript",
     }
-    return cluster.config.read_text().replace(
-        "[cluster]\n", f"[cluster]\nnotify = {tell} sesameNotify\n{USER and 'notify_' + USER}"
-    ).replace("resources = app", "resources = app, " + ", ".join(resources)) + "".join(
-        f"[resource {name}]\n{keys}\ncritical = no\nrestart = none\nneeds = none\n{USER}"
-        for name, keys in resources.items()) + f"""[role spare]
+    return (
+        cluster.config.read_text()
+        .replace(
+            "[cluster]\n", f"[cluster]\nnotify = {tell} sesameNotify\n{USER and 'notify_' + USER}"
+        )
+        .replace("resources = app", "resources = app, " + ", ".join(resources))
+        + "".join(
+            f"[resource {name}]\n{keys}\ncritical = no\nrestart = none\nneeds = none\n{USER}"
+            for name, keys in resources.items()
+        )
+        + f"""[role spare]
 resources = spare
 [resource spare]
 type = script
@@ -72,6 +79,7 @@ agent = {agent}
 agent = {agent}
 pin = sesameFence
 """
+    )
 
 
 def test_no_private_value_leaves_the_host(cluster, tmp_path):
@@ -79,8 +87,9 @@ def test_no_private_value_leaves_the_host(cluster, tmp_path):
     alpha, w1, text = cluster.alpha, cluster.w1, talkative(cluster, tmp_path)
     alpha.places["config"] = tmp_path / "alpha.ini"
     alpha.places["config"].write_text(text)
-    cluster.config.write_text(text.replace("sesame", "x").replace(KEY_LINE, "")
-                              .replace(f"{tmp_path}/secret", os.devnull))
+    cluster.config.write_text(
+        text.replace("sesame", "x").replace(KEY_LINE, "").replace(f"{tmp_path}/secret", os.devnull)
+    )
     alpha.start()
     w1.start()
     cluster.owned("alpha").beta.start()
@@ -90,16 +99,22 @@ def test_no_private_value_leaves_the_host(cluster, tmp_path):
     until(lambda: "no login with" in json.dumps(alpha.status()), "the fence agent has failed")
     until(lambda: "operand script" in json.dumps(alpha.status()), "alpha has checked itself")
 
-    shown = {"check": w1.command("check", "--all", *w1.options()).stdout,
-             "diff": w1.ask("config", "diff", "alpha").stdout,
-             "heartbeats": json.dumps(w1.status()), "status": json.dumps(alpha.status()),
-             "notifications": (tmp_path / "told").read_text()}
+    shown = {
+        "check": w1.command("check", "--all", *w1.options()).stdout,
+        "diff": w1.ask("config", "diff", "alpha").stdout,
+        "heartbeats": json.dumps(w1.status()),
+        "status": json.dumps(alpha.status()),
+        "notifications": (tmp_path / "told").read_text(),
+    }
     for member in w1, alpha:
         archive = tmp_path / f"{member.name}.tar"
         member.command("bundle", archive, *member.options("config", "state-dir", "run-dir"))
         shown[archive.name] = archive.read_text(errors="replace")
-    assert {where: found for where, text in shown.items()
-            if (found := set(re.findall(f"sesame[A-Z]\\w*|{DIGEST_KEY}", text)))} == {}
+    assert {
+        where: found
+        for where, text in shown.items()
+        if (found := set(re.findall(f"sesame[A-Z]\\w*|{DIGEST_KEY}", text)))
+    } == {}
 
     assert "refused *** *** ***" in shown["heartbeats"]
     assert "+ environment = DB_PASS=*** #" in shown["diff"]
@@ -125,27 +140,57 @@ def test_members_compare_arguments_or_say_that_they_cannot(cluster, has_key):
     assert ("unknown  digest_key" in beta.command("check", *beta.options()).stdout) != has_key
 
 
-@pytest.mark.parametrize("old, new, code", [
-    (KEY_LINE, KEY_LINE, DONE), ("", "", DONE), (KEY_LINE, "", REFUSED), ("", KEY_LINE, REFUSED),
-    (KEY_LINE, f"digest_key = {'0' * 32}\n", REFUSED)])
+@pytest.mark.parametrize(
+    "old, new, code",
+    [
+        (KEY_LINE, KEY_LINE, DONE),
+        ("", "", DONE),
+        (KEY_LINE, "", REFUSED),
+        ("", KEY_LINE, REFUSED),
+        (KEY_LINE, f"digest_key = {'0' * 32}\n", REFUSED),
+    ],
+)
 def test_a_command_changes_name_and_role_only_under_one_key(cluster, old, new, code):
-    edit(cluster, (KEY_LINE, f";key\n{old}"),
-         ("[resource app]", "[resource app]\ndirectory.beta = /tmp"))
+    edit(
+        cluster,
+        (KEY_LINE, f";key\n{old}"),
+        ("[resource app]", "[resource app]\ndirectory.beta = /tmp"),
+    )
     cluster.start().owned("alpha").all_ready()
-    edit(cluster, (f";key\n{old}", new), ("[role web]", "[role www]"), ("= app\n", "= new\n"),
-         ("[resource app]", "[resource new]"))
+    edit(
+        cluster,
+        (f";key\n{old}", new),
+        ("[role web]", "[role www]"),
+        ("= app\n", "= new\n"),
+        ("[resource app]", "[resource new]"),
+    )
     done = reload(cluster.beta)
     assert done.returncode == code, done
     assert ("could run twice" in done.stderr) == (code == REFUSED)
 
 
-@pytest.mark.parametrize("key, rest, is_refused", [
-    ("", "2000", True), ("", "1000\nenvironment = A=1", True), ("", "1000", False),
-    ("", "2000\ndirectory = /tmp", False), (KEY_LINE, "2000", False)])
+@pytest.mark.parametrize(
+    "key, rest, is_refused",
+    [
+        ("", "2000", True),
+        ("", "1000\nenvironment = A=1", True),
+        ("", "1000", False),
+        ("", "2000\ndirectory = /tmp", False),
+        (KEY_LINE, "2000", False),
+    ],
+)
 def test_roles_need_a_key_if_only_private_values_tell_them_apart(cluster, key, rest, is_refused):
-    edit(cluster, (KEY_LINE, key), ("[role web]", (
-        f"[resource twin]\ntype = process\ncommand = /bin/sleep {rest}\n{USER}"
-        "[role other]\nresources = twin\n[role web]")))
+    edit(
+        cluster,
+        (KEY_LINE, key),
+        (
+            "[role web]",
+            (
+                f"[resource twin]\ntype = process\ncommand = /bin/sleep {rest}\n{USER}"
+                "[role other]\nresources = twin\n[role web]"
+            ),
+        ),
+    )
     done = cluster.alpha.command("check", *cluster.alpha.options())
     assert (done.returncode == CONFIG) == is_refused, done
     if is_refused:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A daemon that runs as in its unit, as an ordinary user with capabilities: neither its worker nor
 its account gains root by what it can write. Skipped where the tests do not run as root."""
+
 import os
 import pathlib
 import pwd
@@ -23,15 +24,19 @@ DAEMON = [*ACCOUNT, f"--inh-caps={RIGHTS}", f"--ambient-caps={RIGHTS}", BINARY]
 REFUSAL = "cannot find in the configuration this use of"
 
 pytestmark = pytest.mark.skipif(
-    os.geteuid() != 0 or shutil.which("setpriv") is None or subprocess.run(
-        [*DAEMON, "version"], capture_output=True, check=False, cwd="/").returncode != 0,
-    reason="only root can run a daemon as another user")
+    os.geteuid() != 0
+    or shutil.which("setpriv") is None
+    or subprocess.run([*DAEMON, "version"], capture_output=True, check=False, cwd="/").returncode
+    != 0,
+    reason="only root can run a daemon as another user",
+)
 
 
 def start(alpha):
     with (alpha.path / "log").open("ab") as log:
-        alpha.process = subprocess.Popen([*DAEMON, "run", *alpha.options()], stderr=log, stdout=log,
-                                         cwd="/")
+        alpha.process = subprocess.Popen(
+            [*DAEMON, "run", *alpha.options()], stderr=log, stdout=log, cwd="/"
+        )
 
 
 @pytest.fixture(name="alpha")
@@ -41,14 +46,17 @@ def make_alpha():
     path.chmod(0o755)
     cluster = Cluster(path)
     alpha = cluster.alpha
-    cluster.config.write_text(cluster.config.read_text().replace("= app", "= app, job") + f"""
+    cluster.config.write_text(
+        cluster.config.read_text().replace("= app", "= app, job")
+        + f"""
 [resource job]
 type = script
 start = /bin/true
 stop = /bin/false
 stop.alpha = /bin/touch {path}/good
 user = root
-""")
+"""
+    )
     for name in ("state", "run"):
         (alpha.path / name).mkdir(mode=0o755)
     for name in ("state", "run", "key"):
@@ -83,8 +91,10 @@ def make_bystander():
 
 
 def service_of(alpha):
-    return until(lambda: (alpha.status() or {"resources": [{}]})["resources"][0].get("pid"),
-                 "the service runs")
+    return until(
+        lambda: (alpha.status() or {"resources": [{}]})["resources"][0].get("pid"),
+        "the service runs",
+    )
 
 
 def of_process(pid, name):
@@ -100,8 +110,11 @@ def forge(alpha, name, old, new):
     path = alpha.path / "run" / name
     content = path.read_bytes()
     assert old in content
-    subprocess.run([*ACCOUNT, "dd", f"of={path}", "conv=notrunc", "status=none"], check=True,
-                   input=content.replace(old, new))
+    subprocess.run(
+        [*ACCOUNT, "dd", f"of={path}", "conv=notrunc", "status=none"],
+        check=True,
+        input=content.replace(old, new),
+    )
 
 
 def forge_stop(alpha):
@@ -154,11 +167,14 @@ def test_what_a_start_left_in_its_session_is_killed_after_a_reload(alpha):
     config, left = alpha.cluster.config, alpha.cluster.path / "left"
     left.touch()
     shutil.chown(left, "daemon")
-    config.write_text(config.read_text().partition("start = /bin/true")[0] + f"""
+    config.write_text(
+        config.read_text().partition("start = /bin/true")[0]
+        + f"""
 start = /bin/sh -c 'sleep 60 & echo $! >{left}'
 stop = /bin/true
 user = daemon
-""")
+"""
+    )
     subprocess.run([*DAEMON, "reload", *alpha.options()], check=True)
     child = int(until(left.read_text, "it has started"))
     alpha.cluster.owned("alpha")
@@ -234,12 +250,14 @@ def test_a_starter_that_hangs_is_replaced(alpha):
 
 
 @pytest.mark.parametrize("place", ["config", "path"])
-@pytest.mark.parametrize("owners, advice", [((NOBODY.pw_uid, -1), "chown root"),
-                                            ((-1, NOBODY.pw_gid), "chmod g-w")])
+@pytest.mark.parametrize(
+    "owners, advice", [((NOBODY.pw_uid, -1), "chown root"), ((-1, NOBODY.pw_gid), "chmod g-w")]
+)
 def test_a_configuration_that_the_account_can_change_is_refused(alpha, place, owners, advice):
     path = getattr(alpha.cluster, place)
     os.chown(path, *owners)
     path.chmod(0o775)
-    result = subprocess.run([*DAEMON, "reload", *alpha.options()], capture_output=True, text=True,
-                            check=False)
+    result = subprocess.run(
+        [*DAEMON, "reload", *alpha.options()], capture_output=True, text=True, check=False
+    )
     assert result.returncode == CONFIG and f"{advice} {path}\n" in result.stderr

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Names in the DNS that follow the owner, with a real name server on the loopback interface."""
+
 import contextlib
 import os
 import pwd
@@ -57,8 +58,10 @@ zone "example.org" {{ type primary; file "{path}/zone"; allow-update {{ key fail
     def start(self):
         with open(self.path / "log", "a", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                [self.program, "-g", "-n", "1", "-c", self.path / "named.conf"], stdout=log,
-                stderr=log)
+                [self.program, "-g", "-n", "1", "-c", self.path / "named.conf"],
+                stdout=log,
+                stderr=log,
+            )
         until(lambda: self.dig("example.org", "SOA"), "the name server answers")
         return self
 
@@ -70,9 +73,25 @@ zone "example.org" {{ type primary; file "{path}/zone"; allow-update {{ key fail
 
     def dig(self, name, kind):
         done = subprocess.run(
-            ["dig", "-r", "-k", self.key, "@127.0.0.1", "-p", str(self.port), "+time=1",
-             "+tries=1", "+noall", "+answer", name, kind],
-            capture_output=True, text=True, check=False)
+            [
+                "dig",
+                "-r",
+                "-k",
+                self.key,
+                "@127.0.0.1",
+                "-p",
+                str(self.port),
+                "+time=1",
+                "+tries=1",
+                "+noall",
+                "+answer",
+                name,
+                kind,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         lines = [line.split() for line in done.stdout.splitlines() if line[:1] not in ("", ";")]
         return sorted((line[3], line[4]) for line in lines if line[0] == name + ".")
 
@@ -110,10 +129,13 @@ def make_silent():
 def follow(secondary, primary, forwards):
     """Starts a secondary that copies the zone once, and then lags."""
     primary.edit("recursion no;", "recursion no; notify no; allow-transfer { any; };").start()
-    secondary.edit("type primary;",
-                   f"type secondary; primaries {{ 127.0.0.1 port {primary.port}; }};")
-    secondary.edit("allow-update { key failover; };",
-                   f"allow-update-forwarding {{ {'any' if forwards else 'none'}; }};")
+    secondary.edit(
+        "type primary;", f"type secondary; primaries {{ 127.0.0.1 port {primary.port}; }};"
+    )
+    secondary.edit(
+        "allow-update { key failover; };",
+        f"allow-update-forwarding {{ {'any' if forwards else 'none'}; }};",
+    )
     (secondary.path / "zone").unlink()
     secondary.start()
 
@@ -122,9 +144,11 @@ def add_name(cluster, server, key=True, servers=None):
     """Before the program, which must not wait for it."""
     text = cluster.config.read_text().replace("resources = app", "resources = name, app")
     signed = f"tsig_key = {server.key}\n" if key else ""
-    cluster.config.write_text(text + f"[resource name]\ntype = dns\nrecord = {NAME}\n{signed}"
-                              f"server = {servers or server.address}\n"
-                              f"status_interval = 200ms\n{USER}")
+    cluster.config.write_text(
+        text + f"[resource name]\ntype = dns\nrecord = {NAME}\n{signed}"
+        f"server = {servers or server.address}\n"
+        f"status_interval = 200ms\n{USER}"
+    )
 
 
 def resource(member, name):
@@ -151,13 +175,18 @@ def test_each_move_logs_what_it_has_replaced(cluster, server):
     add_name(cluster, server)
     owner, other = owner_of(cluster.start())
     cluster.all_ready()
-    for move in range(6):   # of lines that repeat, the third is the first to be left out
+    for move in range(6):  # of lines that repeat, the third is the first to be left out
         until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
         assert owner.ask("move", "web", other.name, "--wait").returncode == DONE
         says = f"{NAME} points to A {other.address}; previously to A {owner.address}"
         owner, other = other, owner
-        until(lambda: sum(says in line and "debug" not in line
-                          for line in owner.log.splitlines()) == move // 2 + 1, says)
+        until(
+            lambda: (
+                sum(says in line and "debug" not in line for line in owner.log.splitlines())
+                == move // 2 + 1
+            ),
+            says,
+        )
 
 
 def test_what_somebody_else_changes_is_put_right(cluster, server):
@@ -167,8 +196,10 @@ def test_what_somebody_else_changes_is_put_right(cluster, server):
     # A start or a repair fails if the name changes again before it has read its own result.
     until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
     record = f"A {owner.address}"
-    for line, before in ((f"update add {NAME} 30 AAAA 2001:db8::1", f"{record}, AAAA 2001:db8::1"),
-                         (f"update delete {NAME}", "nothing")):
+    for line, before in (
+        (f"update add {NAME} 30 AAAA 2001:db8::1", f"{record}, AAAA 2001:db8::1"),
+        (f"update delete {NAME}", "nothing"),
+    ):
         server.update(line)
         says = f"{NAME} points to {record}; previously to {before}"
         until(lambda says=says: says in owner.log, says)
@@ -185,7 +216,7 @@ def test_a_server_that_is_away_holds_up_nobody_and_is_asked_until_it_answers(clu
     until(lambda: resource(owner, "name")["detail"] == says, "status tells the reason")
     assert says in owner.log
     until(lambda: any(says in text for text in owner.status()["risks"]), "it is a risk")
-    assert resource(owner, "name")["stop_longest_ms"] is None # nothing to wait for
+    assert resource(owner, "name")["stop_longest_ms"] is None  # nothing to wait for
     server.start()
     until_it_leads_to(server, ("A", owner.address))
     until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
@@ -196,8 +227,10 @@ def test_a_server_that_refuses_moves_nothing(cluster, server):
     server.start()
     add_name(cluster, server, key=False)
     owner, _ = owner_of(cluster.start())
-    until(lambda: "REFUSED: it must allow" in (resource(owner, "name")["detail"] or ""),
-          "status tells the reason")
+    until(
+        lambda: "REFUSED: it must allow" in (resource(owner, "name")["detail"] or ""),
+        "status tells the reason",
+    )
     until(lambda: resource(owner, "name")["restarts"] > 3, "it is tried again")
     status = owner.status()["roles"][0]
     assert (status["owner"], status["phase"]) == (owner.name, "up")
@@ -227,20 +260,37 @@ def test_the_name_stays_up_and_moves_when_the_first_server_is_lost(cluster, serv
 
 def act(server, word, target, *options, name=NAME, servers=()):
     options = options or ("--tsig-key", server.key)
-    words = [BINARY, "internal", "dns", word, name, target,
-             "--server", ",".join(servers) or server.address, *options]
+    words = [
+        BINARY,
+        "internal",
+        "dns",
+        word,
+        name,
+        target,
+        "--server",
+        ",".join(servers) or server.address,
+        *options,
+    ]
     return subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
 
 
-@pytest.mark.parametrize("target, records", [
-    ("10.0.0.100", [("A", "10.0.0.100")]),
-    ("2001:db8::100", [("AAAA", "2001:db8::100")]),
-    ("10.0.0.100,2001:DB8::100", [("A", "10.0.0.100"), ("AAAA", "2001:db8::100")]),
-    ("New.example.org.", [("CNAME", "new.example.org.")])])
+@pytest.mark.parametrize(
+    "target, records",
+    [
+        ("10.0.0.100", [("A", "10.0.0.100")]),
+        ("2001:db8::100", [("AAAA", "2001:db8::100")]),
+        ("10.0.0.100,2001:DB8::100", [("A", "10.0.0.100"), ("AAAA", "2001:db8::100")]),
+        ("New.example.org.", [("CNAME", "new.example.org.")]),
+    ],
+)
 def test_a_start_replaces_all_that_was_there(server, target, records):
     server.start()
-    server.update(f"update delete {NAME}", f"update add {NAME} 300 A 10.0.0.1",
-                  f"update add {NAME} 300 A 10.0.0.2", f"update add {NAME} 300 AAAA 2001:db8::1")
+    server.update(
+        f"update delete {NAME}",
+        f"update add {NAME} 300 A 10.0.0.1",
+        f"update add {NAME} 300 A 10.0.0.2",
+        f"update add {NAME} 300 AAAA 2001:db8::1",
+    )
     assert act(server, "status", target).returncode == REFUSED
     done = act(server, "start", target)
     assert done.returncode == DONE, done.stdout
@@ -250,10 +300,16 @@ def test_a_start_replaces_all_that_was_there(server, target, records):
     assert server.leads_to() == records
 
 
-@pytest.mark.parametrize("change, says", [
-    (lambda key: key.replace("ZmFp", "YmFp"),
-     "NOTAUTH(BADSIG): it has a different secret for the key"),
-    (lambda key: key.replace("failover", "other"), "NOTAUTH(BADKEY): it does not know the key")])
+@pytest.mark.parametrize(
+    "change, says",
+    [
+        (
+            lambda key: key.replace("ZmFp", "YmFp"),
+            "NOTAUTH(BADSIG): it has a different secret for the key",
+        ),
+        (lambda key: key.replace("failover", "other"), "NOTAUTH(BADKEY): it does not know the key"),
+    ],
+)
 def test_a_wrong_key_is_told(server, tmp_path, change, says):
     server.start()
     key = tmp_path / "wrong.key"
@@ -271,10 +327,14 @@ def hide_behind_key(server):
 def put_into_views(server):
     """Whoever lacks the key sees another zone, in which the name never changes."""
     (server.path / "public").write_text(ZONE)
-    server.edit('zone "example.org"', 'view inner { match-clients { key failover; };\n'
-                'zone "example.org"')
-    server.edit("allow-update { key failover; }; };", "allow-update { key failover; }; }; };\n"
-                'view public { zone "example.org" { type primary; file "public"; }; };')
+    server.edit(
+        'zone "example.org"', 'view inner { match-clients { key failover; };\nzone "example.org"'
+    )
+    server.edit(
+        "allow-update { key failover; }; };",
+        "allow-update { key failover; }; }; };\n"
+        'view public { zone "example.org" { type primary; file "public"; }; };',
+    )
 
 
 @pytest.mark.parametrize("arrange", [hide_behind_key, put_into_views])
@@ -307,8 +367,15 @@ def test_servers_are_tried_until_one_has_the_name(server, other, silent):
     server.end()
     done = act(server, "start", "10.0.0.100", servers=servers)
     assert done.returncode == REFUSED
-    for address, says in zip(servers, (" does not answer: timed out", " does not answer: conn",
-                                       ": REFUSED", " does not answer: conn")):
+    for address, says in zip(
+        servers,
+        (
+            " does not answer: timed out",
+            " does not answer: conn",
+            ": REFUSED",
+            " does not answer: conn",
+        ),
+    ):
         assert f"name server {address}{says}" in done.stdout
 
 
@@ -367,8 +434,9 @@ kdc = FILE:{path}/log
     for name, file in (("DNS/ns.example.org", "server"), ("failover", "client")):
         for order in (f"addprinc -randkey {name}", f"ktadd -k {path}/{file}.keytab {name}"):
             subprocess.run(["kadmin.local", "-q", order], check=True, capture_output=True)
-    process = subprocess.Popen(["krb5kdc", "-n"], stdout=subprocess.DEVNULL,
-                               stderr=subprocess.DEVNULL)
+    process = subprocess.Popen(
+        ["krb5kdc", "-n"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+    )
     try:
         yield path
     finally:
@@ -379,24 +447,33 @@ kdc = FILE:{path}/log
 def test_an_update_is_signed_with_kerberos(server, tmp_path, monkeypatch):
     with kerberos(tmp_path / "kerberos", monkeypatch) as realm:
         config = server.path / "named.conf"
-        config.write_text(config.read_text().replace(
-            "recursion no;", f'recursion no; tkey-gssapi-keytab "{realm}/server.keytab";').replace(
+        config.write_text(
+            config.read_text()
+            .replace("recursion no;", f'recursion no; tkey-gssapi-keytab "{realm}/server.keytab";')
+            .replace(
                 "allow-update { key failover; }",
-                f"update-policy {{ grant failover@EXAMPLE.ORG name {NAME} ANY; }}"))
+                f"update-policy {{ grant failover@EXAMPLE.ORG name {NAME} ANY; }}",
+            )
+        )
         server.start()
 
         def updates():
             done = act(server, "start", "10.0.0.100", "--keytab", realm / "client.keytab")
             return done.returncode == DONE
-        until(updates, "the update is accepted") # the key server may not be there yet
+
+        until(updates, "the update is accepted")  # the key server may not be there yet
         assert server.leads_to() == [("A", "10.0.0.100")]
         done = act(server, "start", "10.0.0.101", "--keytab", server.key)
         assert done.returncode == REFUSED and "No credentials" in done.stdout
 
         # As that of a joined host: a hole, a principal that cannot log in, and the account.
         joined = realm / "joined.keytab"
-        for order in ("addprinc -randkey host/old", "addprinc -randkey host/alpha",
-                      f"ktadd -k {joined} host/old host/alpha", "delprinc -force host/alpha"):
+        for order in (
+            "addprinc -randkey host/old",
+            "addprinc -randkey host/alpha",
+            f"ktadd -k {joined} host/old host/alpha",
+            "delprinc -force host/alpha",
+        ):
             subprocess.run(["kadmin.local", "-q", order], check=True, capture_output=True)
         subprocess.run(["kadmin.local", "-q", f"ktremove -k {joined} host/old"], check=True)
         done = act(server, "start", "10.0.0.101", "--keytab", joined)
@@ -406,8 +483,10 @@ def test_an_update_is_signed_with_kerberos(server, tmp_path, monkeypatch):
             done = act(server, word, "10.0.0.101", "--keytab", joined)
             assert done.returncode == DONE and server.leads_to() == [("A", address)], done.stdout
         done = act(server, "try", "10.0.0.101", "--keytab", joined, name="old.example.org")
-        assert done.returncode == REFUSED and \
-            f"update old.example.org at {server.address}: REFUSED" in done.stdout
+        assert (
+            done.returncode == REFUSED
+            and f"update old.example.org at {server.address}: REFUSED" in done.stdout
+        )
 
 
 def test_a_name_with_records_of_other_types_cannot_be_an_alias(server):
@@ -443,9 +522,11 @@ def check(tmp_path, server, more="", servers=()):
     path = tmp_path / "host"
     path.mkdir()
     host = Host(path)
-    host.write(host.good().replace("resources = app", "resources = app, name") +
-               f"[resource name]\ntype = dns\nrecord = {NAME}\n"
-               f"server = {', '.join(servers) or server.address}\n{USER}{more}")
+    host.write(
+        host.good().replace("resources = app", "resources = app, name")
+        + f"[resource name]\ntype = dns\nrecord = {NAME}\n"
+        f"server = {', '.join(servers) or server.address}\n{USER}{more}"
+    )
     return host.check()
 
 
@@ -466,8 +547,12 @@ def test_check_tells_what_is_missing(tmp_path, server):
 
 def test_check_covers_each_server(tmp_path, server, other, silent):
     follow(other, server, forwards=False)
-    result = check(tmp_path, server, f"tsig_key = {server.key}\n",
-                   servers=[silent, other.address, server.address])
+    result = check(
+        tmp_path,
+        server,
+        f"tsig_key = {server.key}\n",
+        servers=[silent, other.address, server.address],
+    )
     assert result.code == DONE, result.text
     assert f"name server: name server {silent} does not answer" in result.out
     for address in other.address, server.address:
@@ -476,8 +561,17 @@ def test_check_covers_each_server(tmp_path, server, other, silent):
     assert f"{server.address} accepts a trial update" in result.out
 
 
-@pytest.mark.parametrize("spn", ["a.example.org", "HTTP/a", "/a.example.org", "HTTP/",
-                                 "HTTP/a.example.org:", "HTTP/a.example.org@EXAMPLE.ORG"])
+@pytest.mark.parametrize(
+    "spn",
+    [
+        "a.example.org",
+        "HTTP/a",
+        "/a.example.org",
+        "HTTP/",
+        "HTTP/a.example.org:",
+        "HTTP/a.example.org@EXAMPLE.ORG",
+    ],
+)
 def test_a_malformed_spn_is_refused(tmp_path, spn):
     host = Host(tmp_path)
     host.write(host.good().replace("resources = app", f"spn = {spn}\nresources = app"))

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Resources that run on every node of their role, with real daemons."""
+
 import getpass
 import os
 import signal
@@ -43,24 +44,37 @@ class Farm:
         self.program = self.path / "program"
         self.program.write_text(PROGRAM)
         self.program.chmod(0o755)
-        self.head = cluster.config.read_text().split("[role web]")[0].replace(
-            "name = local\n", "name = local\nboot_wait = 1h\n")
+        self.head = (
+            cluster.config.read_text()
+            .split("[role web]")[0]
+            .replace("name = local\n", "name = local\nboot_wait = 1h\n")
+        )
 
     def section(self, name, kind, keys):
         if kind == "script":
             keys += "status_interval = 300ms\nstatus_timeout = 1m\n" + "".join(
-                f"{act} = {self.program} {name} {act}\n" for act in ("start", "stop", "status"))
+                f"{act} = {self.program} {name} {act}\n" for act in ("start", "stop", "status")
+            )
         else:
             keys += f"command = {self.program} {name} run\n"
         if kind == "process" and name in ("cache", "httpd"):
-            keys += (f"probe = exec {self.program} {name} probe\n"
-                     "probe_interval = 300ms\nprobe_fall = 100\n")
+            keys += (
+                f"probe = exec {self.program} {name} probe\n"
+                "probe_interval = 300ms\nprobe_fall = 100\n"
+            )
         return f"[resource {name}]\ntype = {kind}\n{USER}{keys}"
 
     def write(self, roles=ROLE, kind="process", **resources):
         resources = {"httpd": EVERYWHERE, "app": "", **resources}
-        self.cluster.config.write_text(self.head + roles + "".join(
-            self.section(name, kind, keys) for name, keys in resources.items() if keys is not None))
+        self.cluster.config.write_text(
+            self.head
+            + roles
+            + "".join(
+                self.section(name, kind, keys)
+                for name, keys in resources.items()
+                if keys is not None
+            )
+        )
         return self
 
     def start(self):
@@ -73,8 +87,17 @@ class Farm:
         return self
 
     def shows(self, name="httpd", by=None, **states):
-        until(lambda: {one["member"]: one["state"] for one in self.role(by).get("instances", [])
-                       if one["name"] == name} == states, f"{name} is {states}")
+        until(
+            lambda: (
+                {
+                    one["member"]: one["state"]
+                    for one in self.role(by).get("instances", [])
+                    if one["name"] == name
+                }
+                == states
+            ),
+            f"{name} is {states}",
+        )
 
     def role(self, by=None):
         return named(((by or self.w1).status() or {"roles": [{"name": "web"}]})["roles"], "web")
@@ -132,7 +155,8 @@ def test_it_runs_on_every_node_and_no_move_or_drain_touches_it(farm, kind):
         farm.shows(by=member, alpha="up", beta="up")
         assert not any(one["strays"] for one in member.status()["members"])
     assert ["httpd", "beta", "up"] in [
-        line.split()[:3] for line in farm.w1.ask("status", "web").stdout.splitlines()]
+        line.split()[:3] for line in farm.w1.ask("status", "web").stdout.splitlines()
+    ]
 
 
 def test_the_role_waits_for_it_on_the_preferred_node_and_a_standby_is_ready_once_it_is_up(farm):
@@ -209,17 +233,29 @@ def test_a_broken_standby_is_not_ready_until_it_has_recovered_by_itself(farm):
     farm.file(farm.beta, ".broken").touch()
     farm.crash(farm.beta)
     farm.shows(alpha="up", beta="failed")
-    until(lambda: any("web cannot run on beta: resource httpd has failed: exited with status 4"
-                      in risk for risk in farm.w1.status()["risks"]), "the witness says why")
+    until(
+        lambda: any(
+            "web cannot run on beta: resource httpd has failed: exited with status 4" in risk
+            for risk in farm.w1.status()["risks"]
+        ),
+        "the witness says why",
+    )
     for member in farm.cluster.members:
-        until(lambda m=member: "beta cannot acquire web: resource httpd has failed"
-              in m.ask("move", "web", "beta").stderr, f"move on {member.name} says why")
+        until(
+            lambda m=member: (
+                "beta cannot acquire web: resource httpd has failed"
+                in m.ask("move", "web", "beta").stderr
+            ),
+            f"move on {member.name} says why",
+        )
     until(lambda: farm.beta.log.count("no restarts left") > 1, "it is retried")
     farm.file(farm.beta, ".broken").unlink()
     farm.cluster.all_ready()
     farm.did(farm.alpha, "start httpd", "start app")
-    assert "httpd has failed" in farm.beta.command(
-        "history", "--state-dir", farm.beta.path / "state").stdout
+    assert (
+        "httpd has failed"
+        in farm.beta.command("history", "--state-dir", farm.beta.path / "state").stdout
+    )
 
 
 def test_clear_gives_it_its_restarts_back(farm):
@@ -241,15 +277,21 @@ def test_an_owner_restarts_it_in_place_and_gives_the_role_up_after_that(farm):
     farm.cluster.owned("beta").all_ready()
     farm.did(farm.alpha, "stop app", "start httpd", after=5)
     farm.did(farm.beta, "start httpd", "start app")
-    assert "resource httpd: was killed" in farm.w1.command(
-        "why", "web", *farm.w1.options("run-dir", "state-dir")).stdout
+    assert (
+        "resource httpd: was killed"
+        in farm.w1.command("why", "web", *farm.w1.options("run-dir", "state-dir")).stdout
+    )
 
 
 def test_one_that_is_not_critical_bars_no_node(farm):
     farm.file(farm.beta, ".broken").touch()
     farm.write(httpd=EVERYWHERE + "critical = no\nrestart = none\n").start()
-    until(lambda: any(risk.startswith("httpd has failed on beta")
-                      for risk in farm.w1.status()["risks"]), "the witness says so")
+    until(
+        lambda: any(
+            risk.startswith("httpd has failed on beta") for risk in farm.w1.status()["risks"]
+        ),
+        "the witness says so",
+    )
     farm.must(farm.w1, "move", "web", "beta", "--wait")
     farm.file(farm.beta, ".broken").unlink()
     farm.up()
@@ -310,8 +352,12 @@ def test_a_reload_succeeds_although_the_table_of_roles_is_full(farm, change):
     else:
         farm.write(ROLE.replace("httpd, ", "") + "".join(others), httpd=None, idle="").reload()
         until(lambda: not runs(httpd), "httpd has ended")
-    until(lambda: all(role["phase"] == "up" for role in farm.w1.status()["roles"]
-                      if role["configured"]), "all roles are up")
+    until(
+        lambda: all(
+            role["phase"] == "up" for role in farm.w1.status()["roles"] if role["configured"]
+        ),
+        "all roles are up",
+    )
 
 
 def test_the_maintenance_of_a_shared_resource_is_reported_once(farm):
@@ -376,19 +422,27 @@ def test_a_stop_that_hangs_is_shown_and_keeps_the_role_from_no_other_node(farm):
     farm.cluster.owned("beta")
     farm.shows(alpha="failed", beta="up")
     farm.must(farm.w1, "stop", "web")
-    until(lambda: any(risk.startswith("httpd is stopping on alpha")
-                      for risk in farm.w1.status()["risks"]), "the witness says so")
+    until(
+        lambda: any(
+            risk.startswith("httpd is stopping on alpha") for risk in farm.w1.status()["risks"]
+        ),
+        "the witness says so",
+    )
     farm.file(farm.alpha, ".stuck").unlink()
     farm.shows(alpha="down", beta="down")
 
 
-@pytest.mark.skipif(not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"),
-                    reason="resource-agents is not installed")
+@pytest.mark.skipif(
+    not os.path.exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"),
+    reason="resource-agents is not installed",
+)
 def test_an_ocf_agent_is_monitored_on_a_standby(farm):
-    farm.write(ROLE + "[resource httpd]\ntype = ocf\nagent = ocf:heartbeat:Dummy\n"
-               f"user = {getpass.getuser()}\nstatus_interval = 1s\nparam.state = runs\n{EVERYWHERE}"
-               f"directory = {farm.alpha.path}\ndirectory.beta = {farm.beta.path}\n",
-               httpd=None).start().up()
+    farm.write(
+        ROLE + "[resource httpd]\ntype = ocf\nagent = ocf:heartbeat:Dummy\n"
+        f"user = {getpass.getuser()}\nstatus_interval = 1s\nparam.state = runs\n{EVERYWHERE}"
+        f"directory = {farm.alpha.path}\ndirectory.beta = {farm.beta.path}\n",
+        httpd=None,
+    ).start().up()
     (farm.beta.path / "runs").unlink()
     until((farm.beta.path / "runs").exists, "it is restarted")
     farm.up().did(farm.alpha, "start app")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Maintenance with real daemons: who sees it, what it holds back, and when it ends."""
+
 import os
 import signal
 
@@ -24,8 +25,10 @@ def test_every_member_shows_a_maintenance_and_its_end(cluster):
     for name, note in (("web", "new disks"), ("app", "new binary")):
         assert cluster.alpha.ask("maintenance", name, "--reason", note).returncode == DONE
         for member in cluster.members:
-            until(lambda m=member, n=name, why=note: any(why in line for line in warned(m, n)),
-                  f"{member.name} shows the maintenance of {name}")
+            until(
+                lambda m=member, n=name, why=note: any(why in line for line in warned(m, n)),
+                f"{member.name} shows the maintenance of {name}",
+            )
             shown = role(member) if name == "web" else role(member)["resources"][0]
             assert 1_700_000 < shown["maintenance_ms"] <= 1_801_000
         assert cluster.alpha.ask("maintenance", name, "--end").returncode == DONE
@@ -50,16 +53,21 @@ def test_a_crash_after_the_role_was_away_is_not_ignored(cluster):
 
 
 def test_failback_waits_for_a_maintenance_that_outlives_the_worker(cluster):
-    cluster.config.write_text(cluster.config.read_text().replace(
-        "resources = app\n", "resources = app\nfailback = 1s\n").replace("1500ms", "3s"))
+    cluster.config.write_text(
+        cluster.config.read_text()
+        .replace("resources = app\n", "resources = app\nfailback = 1s\n")
+        .replace("1500ms", "3s")
+    )
     cluster.start().owned("alpha").all_ready()
     cluster.alpha.end()
     cluster.owned("beta")
     assert cluster.beta.ask("maintenance", "web").returncode == DONE
     pid, worker = pid_of_app(cluster.beta), cluster.beta.worker
     os.kill(worker, signal.SIGKILL)
-    until(lambda: cluster.beta.worker not in (0, worker) and warned(cluster.beta, "web"),
-          "the next worker continues the maintenance")
+    until(
+        lambda: cluster.beta.worker not in (0, worker) and warned(cluster.beta, "web"),
+        "the next worker continues the maintenance",
+    )
     cluster.alpha.start()
     cluster.all_ready()
     # The time that is left is the clock: three times the delay of the failback.
@@ -95,7 +103,8 @@ def test_the_end_of_a_maintenance_names_those_that_remain(cluster):
         result = alpha.ask("maintenance", other, "--end")
         assert result.returncode == DONE and f"maintenance {name} --end`" in result.stdout, result
         assert alpha.ask("maintenance", name, "--end").stdout == (
-            f"the maintenance of {name} ends now\n")
+            f"the maintenance of {name} ends now\n"
+        )
     result = alpha.ask("maintenance", "web", "--end")
     assert (result.returncode, result.stdout) == (DONE, "web is not in maintenance\n")
 
@@ -104,10 +113,15 @@ def test_the_history_has_the_options_that_change_what_a_maintenance_does(cluster
     alpha = cluster.start().owned("alpha").alpha
     for words in ("web", "web --end", "--cluster", "--cluster --end"):
         assert alpha.ask("maintenance", *words.split()).returncode == DONE
-        until(lambda w=words: any(
-            line.partition("command: ")[2].partition(" (by")[0] == f"maintenance {w}" for line
-            in alpha.command("history", "--state-dir", alpha.path / "state").stdout.splitlines()),
-            f"the history has {words}")
+        until(
+            lambda w=words: any(
+                line.partition("command: ")[2].partition(" (by")[0] == f"maintenance {w}"
+                for line in alpha.command(
+                    "history", "--state-dir", alpha.path / "state"
+                ).stdout.splitlines()
+            ),
+            f"the history has {words}",
+        )
 
 
 def test_a_node_without_quorum_does_not_say_that_a_role_runs_nowhere(cluster):
@@ -128,13 +142,17 @@ def test_an_owner_whose_resource_is_down_is_not_ready(cluster):
     until(lambda: role(alpha)["phase"] == "down", "its end is noticed")
     result = alpha.ask("standby")
     assert (result.returncode, result.stdout) == (
-        REFUSED, "not ready for web: this host owns it, but it is not up\n")
+        REFUSED,
+        "not ready for web: this host owns it, but it is not up\n",
+    )
 
 
 def test_the_status_of_one_role_or_member_gives_the_reason_for_its_exit_code(cluster):
     alpha = cluster.start().owned("alpha").all_ready().alpha
-    for scope, says in (("app", "app is in maintenance"),
-                        ("--cluster", "`failoverd maintenance --cluster --end`")):
+    for scope, says in (
+        ("app", "app is in maintenance"),
+        ("--cluster", "`failoverd maintenance --cluster --end`"),
+    ):
         assert alpha.ask("maintenance", scope).returncode == DONE
         for name in ("web", "beta"):
             result = alpha.ask("status", name)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Probes of every kind against servers that behave, and against others: `failoverd internal probe`
 is what the daemon runs. And what `check` says of probes."""
+
 import contextlib
 import os
 import pathlib
@@ -63,15 +64,29 @@ def openssl(*words):
     subprocess.run(["openssl", *words], check=True, capture_output=True)
 
 
-@pytest.mark.parametrize("kind, convert", [
-    ("rsa:2048", ["pkey", "-traditional"]), ("ec", ["ec"]), ("ed25519", ["pkey"])])
+@pytest.mark.parametrize(
+    "kind, convert", [("rsa:2048", ["pkey", "-traditional"]), ("ec", ["ec"]), ("ed25519", ["pkey"])]
+)
 def test_a_private_key_belongs_to_its_certificate(tmp_path, kind, convert):
     """In the forms in which openssl writes keys, and in DER."""
     curve = ["-pkeyopt", "ec_paramgen_curve:P-256"] if kind == "ec" else []
     for name in ("app", "other"):
-        openssl("req", "-x509", "-newkey", kind, *curve, "-nodes", "-subj", "/CN=app",
-                "-addext", "subjectAltName=DNS:app.example", "-keyout", tmp_path / f"{name}.key",
-                "-out", tmp_path / f"{name}.pem")
+        openssl(
+            "req",
+            "-x509",
+            "-newkey",
+            kind,
+            *curve,
+            "-nodes",
+            "-subj",
+            "/CN=app",
+            "-addext",
+            "subjectAltName=DNS:app.example",
+            "-keyout",
+            tmp_path / f"{name}.key",
+            "-out",
+            tmp_path / f"{name}.pem",
+        )
     openssl(*convert, "-in", tmp_path / "app.key", "-out", tmp_path / "old.key")
     openssl("pkey", "-in", tmp_path / "app.key", "-outform", "DER", "-out", tmp_path / "der.key")
     certificate = ("certificate", tmp_path / "app.pem")
@@ -87,8 +102,21 @@ def test_a_private_key_belongs_to_its_certificate(tmp_path, kind, convert):
 @pytest.mark.parametrize("form", [["ec", "-no_public"], ["pkcs8", "-topk8", "-nocrypt"]])
 def test_a_private_key_without_its_public_half_is_matched(tmp_path, form):
     key, pair = tmp_path / "app.key", ("certificate", tmp_path / "app.pem")
-    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-            "-subj", "/CN=app", "-keyout", tmp_path / "whole.key", "-out", tmp_path / "app.pem")
+    openssl(
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-nodes",
+        "-subj",
+        "/CN=app",
+        "-keyout",
+        tmp_path / "whole.key",
+        "-out",
+        tmp_path / "app.pem",
+    )
     openssl("ec", "-no_public", "-in", tmp_path / "whole.key", "-out", tmp_path / "half.key")
     openssl(*form, "-in", tmp_path / "half.key", "-out", key)
     assert probe("key", key, *pair) == (DONE, "ok")
@@ -96,8 +124,9 @@ def test_a_private_key_without_its_public_half_is_matched(tmp_path, form):
 
 def test_a_private_key_that_cannot_be_used_is_refused(tmp_path):
     pair = ["-keyout", tmp_path / "app.key", "-out", tmp_path / "app.pem"]
-    openssl("req", "-x509", "-newkey", "ed25519", "-passout", "pass:word", "-subj", "/CN=app",
-            *pair)
+    openssl(
+        "req", "-x509", "-newkey", "ed25519", "-passout", "pass:word", "-subj", "/CN=app", *pair
+    )
     certificate = ("certificate", tmp_path / "app.pem")
     code, text = probe("key", tmp_path / "app.key", *certificate)
     assert code == REFUSED and "is encrypted" in text and "leave private_key out" in text, text
@@ -114,13 +143,14 @@ def reply(text, status="200 OK"):
     def serve(client):
         client.recv(4096)
         client.sendall((head + text).encode())
+
     return serve
 
 
 def talk_without_end(client):
     client.recv(4096)
     client.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n")
-    while True: # until the other end has had enough
+    while True:  # until the other end has had enough
         client.sendall(b"x" * 65536)
 
 
@@ -131,14 +161,16 @@ def close_at_once(client):
 @contextlib.contextmanager
 def serving(serve, context=None):
     """Each client is served by this function; yields the port."""
+
     def run(server):
-        with contextlib.suppress(OSError): # closed at the end of the test
+        with contextlib.suppress(OSError):  # closed at the end of the test
             while True:
                 client = server.accept()[0]
-                with contextlib.suppress(OSError), client: # a probe that leaves early
+                with contextlib.suppress(OSError), client:  # a probe that leaves early
                     if context is not None:
                         client = context.wrap_socket(client, server_side=True)
                     serve(client)
+
     with socket.socket() as server:
         server.bind(("127.0.0.1", 0))
         server.listen()
@@ -149,18 +181,22 @@ def serving(serve, context=None):
     thread.join()
 
 
-@pytest.mark.parametrize("serve,words,expected", [
-    (reply("all is well"), [], "ok"),
-    (reply("", "302 Found"), [], "ok"),
-    (reply("no", "500 Internal Server Error"), [], "status 500"),
-    (reply("no", "404 Not Found"), ["status", "404"], "ok"),
-    (reply("all is well"), ["status", "204"], "status 200, not 204"),
-    (reply("all is well"), ["match", "is well"], "ok"),
-    (reply("all is well"), ["match", "sick"], 'status 200 without the expected text'),
-    (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),
-    (close_at_once, [], "Empty reply from server"),
-    (talk_without_end, [], "ok"),
-    (talk_without_end, ["match", "ok"], 'status 200 without the expected text')])
+@pytest.mark.parametrize(
+    "serve,words,expected",
+    [
+        (reply("all is well"), [], "ok"),
+        (reply("", "302 Found"), [], "ok"),
+        (reply("no", "500 Internal Server Error"), [], "status 500"),
+        (reply("no", "404 Not Found"), ["status", "404"], "ok"),
+        (reply("all is well"), ["status", "204"], "status 200, not 204"),
+        (reply("all is well"), ["match", "is well"], "ok"),
+        (reply("all is well"), ["match", "sick"], "status 200 without the expected text"),
+        (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),
+        (close_at_once, [], "Empty reply from server"),
+        (talk_without_end, [], "ok"),
+        (talk_without_end, ["match", "ok"], "status 200 without the expected text"),
+    ],
+)
 def test_a_web_server_is_believed_by_what_it_answers(serve, words, expected):
     with serving(serve) as port:
         code, text = probe("http", f"http://127.0.0.1:{port}/health", *words)
@@ -173,7 +209,8 @@ def test_a_text_may_come_in_pieces():
         client.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nall is")
         time.sleep(0.1)
         client.sendall(b" well")
-        client.recv(1) # never ends by itself: the probe has to stop when it has seen enough
+        client.recv(1)  # never ends by itself: the probe has to stop when it has seen enough
+
     with serving(serve) as port:
         assert probe("http", f"http://127.0.0.1:{port}/", "match", "is well") == (DONE, "ok")
 
@@ -185,13 +222,34 @@ def make_certificates(tmp_path_factory):
 
     def make(days):
         names = path / f"{days}.pem", path / f"{days}.key"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
-                        "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=www.example.org",
-                        "-addext", "subjectAltName=DNS:www.example.org", "-days", str(days),
-                        "-out", names[0], "-keyout", names[1]], check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "ec",
+                "-pkeyopt",
+                "ec_paramgen_curve:prime256v1",
+                "-nodes",
+                "-subj",
+                "/CN=www.example.org",
+                "-addext",
+                "subjectAltName=DNS:www.example.org",
+                "-days",
+                str(days),
+                "-out",
+                names[0],
+                "-keyout",
+                names[1],
+            ],
+            check=True,
+            capture_output=True,
+        )
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*names)
         return context
+
     return make
 
 
@@ -206,17 +264,22 @@ def test_a_certificate_has_a_name_and_an_end(certificates):
         code, text = probe("tls", place, "days", "14")
         # Ten whole days are left only in the second in which it was made.
         assert code == REFUSED and re.fullmatch(
-            r"the certificate expires in (9|10) days, not in 14 or more", text), text
+            r"the certificate expires in (9|10) days, not in 14 or more", text
+        ), text
     with serving(reply("hello")) as port:
         code, text = probe("tls", f"127.0.0.1:{port}")
         assert code == REFUSED and "SSL" in text, text
 
 
-@pytest.mark.parametrize("words,says", [
-    (["finger", "x"], "unknown probe 'finger'; known are"),
-    (["tcp"], "expected tcp HOST:PORT"),
-    (["tcp", "localhost"], "'localhost' has no port"),
-    (["file", "/x", "newer", "x"], "newer: 'x' is not a duration")])
+@pytest.mark.parametrize(
+    "words,says",
+    [
+        (["finger", "x"], "unknown probe 'finger'; known are"),
+        (["tcp"], "expected tcp HOST:PORT"),
+        (["tcp", "localhost"], "'localhost' has no port"),
+        (["file", "/x", "newer", "x"], "newer: 'x' is not a duration"),
+    ],
+)
 def test_words_that_are_no_probe_are_told(words, says):
     result = failoverd("internal", "probe", *words)
     assert result.code == USAGE and says in result.text, result.text
@@ -251,16 +314,18 @@ def test_the_example_of_the_tutorial_is_up_when_it_answers_and_restarted_when_it
     """As it stands there, but for the port and the pace."""
     example = re.search(r"(\[resource docs\]\n.*?)\.Ed\n", TUTORIAL.read_text(), re.S).group(1)
     text = cluster.config.read_text().replace("resources = app", "resources = docs")
-    text = text[:text.index("[resource app]")] + example.replace("8080", str(free_port()))
+    text = text[: text.index("[resource app]")] + example.replace("8080", str(free_port()))
     cluster.config.write_text(f"{text}{USER}probe_interval = 500ms\n")
 
     def look():
         status = cluster.alpha.status() or {"resources": []}
         return next((r for r in status["resources"] if r["state"] == "up"), None)
+
     cluster.start().owned(by="alpha")
     docs = until(look, "the example is up")
     os.kill(docs["pid"], signal.SIGSTOP)
     until(lambda: (look() or docs)["pid"] != docs["pid"], "it is restarted")
     assert "failed 3 times in a row: no answer within 500ms; restart 1, 3 allowed" in (
-        cluster.alpha.log)
+        cluster.alpha.log
+    )
     assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Resources of type `replicated`, with real daemons and the driver of failoverd-driver(7)."""
+
 import json
 import os
 import shlex
@@ -42,10 +43,12 @@ class Pair:
 
     def write(self, keys="", nodes="alpha, beta"):
         self.cluster.config.write_text(
-            self.original.replace("resources = app", "resources = db, app")
-            .replace("nodes = alpha, beta", f"nodes = {nodes}")
+            self.original.replace("resources = app", "resources = db, app").replace(
+                "nodes = alpha, beta", f"nodes = {nodes}"
+            )
             + f"[resource db]\ntype = replicated\ndriver = {self.root}/driver\n"
-            f"param.root = {self.root}\n{USER}{QUICK}{keys}")
+            f"param.root = {self.root}\n{USER}{QUICK}{keys}"
+        )
         return self
 
     def remove(self):
@@ -54,10 +57,19 @@ class Pair:
 
     def start(self):
         self.cluster.start()
-        until(lambda: all(self.copy(node).get("driver_state") in ("empty", "stopped")
-                          for node in self.cluster.nodes), "both drivers have answered")
-        until(lambda: all(member.status() and member.seen.may_vote
-                          for member in self.cluster.members), "all may vote")
+        until(
+            lambda: all(
+                self.copy(node).get("driver_state") in ("empty", "stopped")
+                for node in self.cluster.nodes
+            ),
+            "both drivers have answered",
+        )
+        until(
+            lambda: all(
+                member.status() and member.seen.may_vote for member in self.cluster.members
+            ),
+            "all may vote",
+        )
         return self
 
     def seed(self):
@@ -79,10 +91,15 @@ class Pair:
     def in_sync(self, owner):
         def look():
             role = self.role()
-            return (role.get("owner"), role.get("phase")) == (owner.name, "up") and all(
-                copy["state"] in ("primary", "in-sync") and copy["reason"] is None
-                for copy in role["replication"]["copies"]) and all(
-                    node["ready"] for node in role["nodes"])
+            return (
+                (role.get("owner"), role.get("phase")) == (owner.name, "up")
+                and all(
+                    copy["state"] in ("primary", "in-sync") and copy["reason"] is None
+                    for copy in role["replication"]["copies"]
+                )
+                and all(node["ready"] for node in role["nodes"])
+            )
+
         until(look, f"{owner.name} is the primary, and the other is in sync")
         return self
 
@@ -93,8 +110,11 @@ class Pair:
         return self.file(node, suffix).read_text() if self.file(node, suffix).exists() else ""
 
     def calls(self, node, verb=None):
-        return [line for line in self.read(node, "calls").splitlines()
-                if verb in (None, line.split("|")[0])]
+        return [
+            line
+            for line in self.read(node, "calls").splitlines()
+            if verb in (None, line.split("|")[0])
+        ]
 
     def verbs(self, node):
         return [line.split("|")[0] for line in self.calls(node)]
@@ -119,14 +139,20 @@ class Pair:
         until(lambda: text in node.log, f"{node.name} logs: {text}")
 
     def journal(self, node, event):
-        entries = [json.loads(line) for file in sorted((node.path / "state").glob("journal*"))
-                   if file.is_file() for line in file.read_text().splitlines(True)
-                   if line.endswith("\n")]
+        entries = [
+            json.loads(line)
+            for file in sorted((node.path / "state").glob("journal*"))
+            if file.is_file()
+            for line in file.read_text().splitlines(True)
+            if line.endswith("\n")
+        ]
         return [entry["text"] for entry in entries if entry["event"] == event]
 
     def reload(self, *members):
-        results = [member.command("reload", *member.options())
-                   for member in members or self.cluster.members]
+        results = [
+            member.command("reload", *member.options())
+            for member in members or self.cluster.members
+        ]
         assert all(result.returncode == DONE for result in results), results
         return results[0].stdout
 
@@ -136,13 +162,21 @@ class Pair:
             member.places["config"] = member.path / "failoverd.ini"
             member.places["config"].write_text(self.cluster.config.read_text())
             (member.path / "login").write_text(
-                f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n')
+                f'shift; {shlex.quote(BINARY)} "$@" {shlex.join(member.options())}\n'
+            )
         return self
 
     def push(self, member, *options):
         member.places["config"].write_text(self.cluster.config.read_text())
-        return member.command("config", "push", *member.options(), *options,
-                              "--", "/bin/sh", self.cluster.path / "%m/login")
+        return member.command(
+            "config",
+            "push",
+            *member.options(),
+            *options,
+            "--",
+            "/bin/sh",
+            self.cluster.path / "%m/login",
+        )
 
     def cut_power(self, node):
         app = named(node.status()["resources"], "app")["pid"]
@@ -210,12 +244,16 @@ def test_no_reload_or_killed_worker_interrupts_a_server(pair):
     for node in nodes:
         incarnation = node.status()["incarnation"]
         os.kill(node.worker, signal.SIGKILL)
-        until(lambda n=node, i=incarnation: (n.status() or {}).get("incarnation", 0) > i,
-              "there is a new worker")
+        until(
+            lambda n=node, i=incarnation: (n.status() or {}).get("incarnation", 0) > i,
+            "there is a new worker",
+        )
         pair.in_sync(pair.alpha)
     assert all(map(runs, servers)) and pair.role()["epoch"] == epoch
     assert {verb for node, count in zip(nodes, before) for verb in pair.verbs(node)[count:]} <= {
-        "follow", "wait-for"}
+        "follow",
+        "wait-for",
+    }
 
 
 def test_a_frozen_worker_is_replaced_and_the_primary_demoted(pair):
@@ -234,7 +272,9 @@ def test_the_end_of_the_lease_cuts_a_slow_demotion_short(pair):
         member.end()
     until(lambda: not pair.is_primary(pair.alpha), "alpha is demoted")
     assert [call.split("|")[1] for call in pair.calls(pair.alpha, "demote")] == [
-        "move", "lease-over"]
+        "move",
+        "lease-over",
+    ]
     assert not runs(slow)
 
 
@@ -301,9 +341,19 @@ def test_verbs_that_work_and_say_otherwise_do_no_harm(pair):
     assert len(pair.calls(pair.alpha, "demote")) == len(pair.calls(pair.beta, "promote")) == 1
 
 
-@pytest.mark.parametrize("name, verb", [
-    ("alpha", "checkpoint"), ("alpha", "demote"), ("alpha", "follow"), ("alpha", "wait-for"),
-    ("beta", "rebuild"), ("beta", "start"), ("beta", "promote"), ("beta", "status")])
+@pytest.mark.parametrize(
+    "name, verb",
+    [
+        ("alpha", "checkpoint"),
+        ("alpha", "demote"),
+        ("alpha", "follow"),
+        ("alpha", "wait-for"),
+        ("beta", "rebuild"),
+        ("beta", "start"),
+        ("beta", "promote"),
+        ("beta", "status"),
+    ],
+)
 def test_a_verb_that_hangs_is_killed(pair, name, verb):
     node = getattr(pair, name)
     pair.write("start_timeout = 2s\nstop_timeout = 2s\nstatus_timeout = 2s\n")
@@ -335,7 +385,8 @@ def test_a_rebuild_runs_as_long_as_it_prints_and_is_journalled(pair):
     until(lambda: pair.journal(pair.beta, "rebuilt"), "the journal has it")
     assert pair.journal(pair.beta, "rebuilding") + pair.journal(pair.beta, "data-kept") == [
         "resource db: its copy has other data: rebuilding it from alpha",
-        "resource db: the former data is kept in beta.old"]
+        "resource db: the former data is kept in beta.old",
+    ]
     until(lambda: pair.copy(pair.beta)["detail"] is None, "the progress is gone")
 
 
@@ -379,9 +430,13 @@ def test_a_verb_without_effect_is_repeated_ever_more_slowly_and_its_reason_is_sh
     assert pair.copy(pair.beta)["detail"] == "follow failed: no route"
 
 
-@pytest.mark.parametrize("fault, reason", [
-    ("head -c 100000 /dev/urandom; echo; exit", "status failed: printed no state"),
-    ("printf 'state=primary\\nposition=1'; exit", "status failed: did not end its last line")])
+@pytest.mark.parametrize(
+    "fault, reason",
+    [
+        ("head -c 100000 /dev/urandom; echo; exit", "status failed: printed no state"),
+        ("printf 'state=primary\\nposition=1'; exit", "status failed: did not end its last line"),
+    ],
+)
 def test_a_primary_fails_after_status_fall_runs_without_a_status(pair, fault, reason):
     pair.start().seed().fault(pair.alpha, "status", "echo >>alpha.misses; " + fault)
     pair.fault(pair.alpha, "demote", "cp alpha.misses alpha.counted; once status")
@@ -393,6 +448,7 @@ def test_a_primary_fails_after_status_fall_runs_without_a_status(pair, fault, re
 def test_a_missing_driver_is_reported_by_check_and_by_the_status(pair):
     def check():
         return pair.alpha.command("check", *pair.alpha.options()).stdout
+
     assert "the copy is empty" in check()
     pair.fault(pair.alpha, "status", "echo state=fine; exit")
     assert "the driver printed a wrong 'state'" in check()
@@ -443,17 +499,21 @@ def test_a_changed_parameter_restarts_each_copy_which_is_stopped_as_it_was_start
     assert "copy of db: restarts" in pair.write("param.v = new\n").reload()
     until(lambda: len(pair.calls(pair.alpha, "promote")) == 2, "alpha is promoted again")
     pair.in_sync(pair.alpha)
-    done = [[(call.split("|")[0], call.split("|")[3]) for call in pair.calls(node)[count:]]
-            for node, count in zip(nodes, before)]
+    done = [
+        [(call.split("|")[0], call.split("|")[3]) for call in pair.calls(node)[count:]]
+        for node, count in zip(nodes, before)
+    ]
     assert done[0][:4] == [("demote", "old"), ("stop", "old"), ("start", "new"), ("promote", "new")]
     assert [call for call in done[1] if call != ("follow", "old")][:2] == [
-        ("stop", "old"), ("start", "new")]
+        ("stop", "old"),
+        ("start", "new"),
+    ]
 
 
 @pytest.mark.parametrize("name", ["alpha", "beta"])
 def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pair, name):
     alpha, beta = pair.give_own_files().start().seed().cluster.nodes
-    pair.reload()   # which keeps a copy of the file to go back to
+    pair.reload()  # which keeps a copy of the file to go back to
     for node in alpha, beta:
         pair.fault(node, "start", 'test "$FAILOVERD_PARAM_v" != bad || exec echo a typo')
     push = pair.write("param.v = bad\n").push(getattr(pair, name))
@@ -465,8 +525,12 @@ def test_a_push_reaches_the_primary_only_when_the_replica_runs_with_the_file(pai
 
     # As DRBD does when it cannot connect to a primary that has the earlier parameters.
     pair.fault(beta, "rebuild", "exit 1")
-    pair.fault(beta, "status", 'test "$FAILOVERD_PARAM_v" != good || grep -q good alpha.calls || '
-               "{ ./example status | sed s/=replica/=diverged/; exit; }")
+    pair.fault(
+        beta,
+        "status",
+        'test "$FAILOVERD_PARAM_v" != good || grep -q good alpha.calls || '
+        "{ ./example status | sed s/=replica/=diverged/; exit; }",
+    )
     pair.fault(beta, "start", "exec ./example start >/dev/null")
     push = pair.write("param.v = good\n").push(getattr(pair, name))
     assert push.returncode == DONE, push
@@ -489,8 +553,10 @@ def test_a_copy_that_its_driver_calls_unready_gets_the_role_only_as_the_last_one
     for node in alpha, beta:
         pair.fault(node, "status", 'echo ready=no; echo "detail=a typo on $it"')
         for member in pair.cluster.members:
-            until(lambda m=member, n=node: f"db: a typo on {n.name}" in str(m.status()["risks"]),
-                  f"{member.name} shows it")
+            until(
+                lambda m=member, n=node: f"db: a typo on {n.name}" in str(m.status()["risks"]),
+                f"{member.name} shows it",
+            )
             assert member.ask("status").returncode == DEGRADED
     move = pair.w1.ask("move", "web", "beta")
     assert move.returncode == REFUSED and "a typo on beta" in move.stderr, move
@@ -515,8 +581,9 @@ def test_a_renamed_resource_leaves_its_copy_alone_until_that_has_stopped(pair):
     nodes, config = pair.start().seed().cluster.nodes, pair.cluster.config
     for node in nodes:
         pair.fault(node, "stop", 'sleep 1; ./example stop; touch "$it.ended"; exit')
-        pair.fault(node, "status",
-                   'test "$FAILOVERD_RESOURCE" = db -o -e "$it.ended" || touch "$it.early"')
+        pair.fault(
+            node, "status", 'test "$FAILOVERD_RESOURCE" = db -o -e "$it.ended" || touch "$it.early"'
+        )
     config.write_text(config.read_text().replace("= db,", "= sql,").replace(" db]", " sql]"))
     pair.reload()
     for node in nodes:
@@ -545,8 +612,15 @@ def test_a_reload_that_adds_the_resource_says_so_and_leaves_a_running_database_a
     push = pair.alpha.command("config", "push", *pair.alpha.options(), "--", "/bin/false", "%m")
     assert push.returncode == REFUSED and "is down until `failoverd seed" in push.stderr, push
     assert "down until `failoverd seed web NODE`" in pair.reload()
-    until(lambda: pair.role().get("phase") != "up" and not any(
-        node["phase"] in ("up", "starting", "stopping") for node in pair.role()["nodes"]), "down")
+    until(
+        lambda: (
+            pair.role().get("phase") != "up"
+            and not any(
+                node["phase"] in ("up", "starting", "stopping") for node in pair.role()["nodes"]
+            )
+        ),
+        "down",
+    )
     assert pair.alpha.end() == DONE
     assert not pair.calls(pair.alpha)
 
@@ -575,9 +649,16 @@ def test_the_status_shows_what_the_driver_says_of_a_copy_in_sync(pair):
     pair.start().seed()
     for node in pair.cluster.nodes:
         pair.fault(node, "status", 'echo "detail=$it has a typo"')
-    until(lambda: {"web: the copy on alpha is primary: alpha has a typo",
-                   "web: the copy on beta is in sync: beta has a typo"}
-          <= set(pair.w1.status()["warnings"]), "the witness warns")
+    until(
+        lambda: (
+            {
+                "web: the copy on alpha is primary: alpha has a typo",
+                "web: the copy on beta is in sync: beta has a typo",
+            }
+            <= set(pair.w1.status()["warnings"])
+        ),
+        "the witness warns",
+    )
 
 
 def test_a_move_without_quorum_says_so(pair):
@@ -586,8 +667,10 @@ def test_a_move_without_quorum_says_so(pair):
     pair.w1.kill()
     until(lambda: not beta.status()["quorum"]["seen"], "beta has no quorum")
     for words in [], ["--accept-data-loss"]:
-        until(lambda w=words: "no quorum here" in beta.ask("move", "web", "beta", *w).stderr,
-              "the refusal says why")
+        until(
+            lambda w=words: "no quorum here" in beta.ask("move", "web", "beta", *w).stderr,
+            "the refusal says why",
+        )
 
 
 def test_the_reason_that_a_secret_file_hides_is_in_the_log(pair):
@@ -635,7 +718,10 @@ def test_the_secret_is_the_same_on_all_nodes_and_is_shown_nowhere(pair):
         shown = [archive.extractfile(one).read() for one in archive if one.isfile()]
     for member in pair.cluster.members:
         shown += [member.log.encode(), json.dumps(member.status()).encode()]
-        shown += [one.read_bytes() for one in (member.path / "state").rglob("*")
-                  if one.is_file() and (member is pair.w1 or not one.name.startswith("secret.db"))]
+        shown += [
+            one.read_bytes()
+            for one in (member.path / "state").rglob("*")
+            if one.is_file() and (member is pair.w1 or not one.name.startswith("secret.db"))
+        ]
     shown += [(node.path / "run" / "left.copy.db").read_bytes() for node in pair.cluster.nodes]
     assert not any(secret.encode() in text or bytes.fromhex(secret) in text for text in shown)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`restart`, `restart --reload` and `clear` with real daemons, typed on members that do not own the
 role."""
+
 import os
 import signal
 import subprocess
@@ -20,13 +21,15 @@ def script(cluster, name, more=""):
     service = cluster.path / "service"
     service.write_text(SERVICE)
     service.chmod(0o755)
-    return (f"[resource {name}]\ntype = script\n{USER}start = {service} {name} start\n"
-            f"stop = {service} {name} stop\n{more}")
+    return (
+        f"[resource {name}]\ntype = script\n{USER}start = {service} {name} start\n"
+        f"stop = {service} {name} stop\n{more}"
+    )
 
 
 def begin(cluster, resources, sections):
     text = cluster.config.read_text().replace("resources = app", f"resources = {resources}")
-    cluster.config.write_text(text[:text.index("[resource app]")] + sections)
+    cluster.config.write_text(text[: text.index("[resource app]")] + sections)
     cluster.start().owned("alpha").all_ready()
     acts(cluster)
 
@@ -51,12 +54,19 @@ def test_a_restart_from_any_member_is_in_place_and_in_order(cluster):
     assert acts(cluster) == ["stop app", "stop db", "start db", "start app"]
     for member in (cluster.beta, cluster.alpha):
         assert member.ask("restart", "web").returncode == DONE
-        assert acts(cluster) == ["stop app", "stop db", "stop data",
-                                 "start data", "start db", "start app"]
+        assert acts(cluster) == [
+            "stop app",
+            "stop db",
+            "stop data",
+            "start data",
+            "start db",
+            "start app",
+        ]
     assert (role(cluster.beta)["owner"], role(cluster.beta)["epoch"]) == ("alpha", epoch)
     for line in ("command: restart db", "restart in place, requested on w1", "restart: done"):
-        until(lambda line=line: line in cluster.beta.ask("history", "--all").stdout,
-              f"it has {line}")
+        until(
+            lambda line=line: line in cluster.beta.ask("history", "--all").stdout, f"it has {line}"
+        )
 
 
 def test_a_restart_that_moves_the_role_has_failed(cluster):
@@ -66,22 +76,30 @@ def test_a_restart_that_moves_the_role_has_failed(cluster):
     assert result.returncode == REFUSED, result
     assert "web did not come up again on alpha: app: " in result.stderr
     assert "no start today" in result.stderr
-    until(lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout,
-          "the journal has it")
+    until(
+        lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout, "the journal has it"
+    )
 
 
 def test_a_restart_that_cannot_be_done_is_refused_with_the_reason(cluster):
     begin(cluster, "app", script(cluster, "app"))
-    for words, reason in ((("nosuch",), "unknown role or resource nosuch"),
-                          (("web", "--reload"), "web is a role"),
-                          (("nosuch", "--reload"), "unknown resource nosuch"),
-                          (("app", "--reload"), "app has no way to reload")):
+    for words, reason in (
+        (("nosuch",), "unknown role or resource nosuch"),
+        (("web", "--reload"), "web is a role"),
+        (("nosuch", "--reload"), "unknown resource nosuch"),
+        (("app", "--reload"), "app has no way to reload"),
+    ):
         result = cluster.beta.ask("restart", *words)
         assert result.returncode == REFUSED and reason in result.stderr, result
     assert acts(cluster) == []
     assert cluster.beta.ask("stop", "web").returncode == DONE
-    until(lambda: role(cluster.beta)["owner"] is None and
-          all(node["claim"] == "none" for node in role(cluster.beta)["nodes"]), "web is down")
+    until(
+        lambda: (
+            role(cluster.beta)["owner"] is None
+            and all(node["claim"] == "none" for node in role(cluster.beta)["nodes"])
+        ),
+        "web is down",
+    )
     result = cluster.beta.ask("restart", "app")
     assert result.returncode == REFUSED and "`failoverd start web` first" in result.stderr, result
     assert cluster.alpha.ask("signal", "app", "HUP").returncode == USAGE
@@ -94,43 +112,61 @@ def test_a_restart_that_fails_says_why_and_maintenance_keeps_the_role(cluster):
         (cluster.path / "app.start.fails").touch()
         result = cluster.w1.ask("restart", "app")
         assert result.returncode == REFUSED and "no start today" in result.stderr, result
-        until(lambda: any("although app has failed" in line
-                          for line in cluster.w1.status()["problems"]), "it is a problem")
+        until(
+            lambda: any(
+                "although app has failed" in line for line in cluster.w1.status()["problems"]
+            ),
+            "it is a problem",
+        )
         (cluster.path / "app.start.fails").unlink()
         result = cluster.w1.ask("restart", "app")
         assert (result.returncode, result.stdout) == (
-            DONE, "app was restarted on alpha, and is up\n"), result
+            DONE,
+            "app was restarted on alpha, and is up\n",
+        ), result
         assert cluster.alpha.ask("maintenance", scope, "--end").returncode == DONE
-        until(lambda: not any("maintenance" in line for line in cluster.w1.status()["risks"]),
-              "the maintenance is over")
+        until(
+            lambda: not any("maintenance" in line for line in cluster.w1.status()["risks"]),
+            "the maintenance is over",
+        )
         assert role(cluster.w1)["owner"] == "alpha"
 
 
 def test_a_restart_is_not_waited_for_when_the_worker_of_the_owner_is_killed(cluster):
     begin(cluster, "app", script(cluster, "app"))
     (cluster.path / "app.start.waits").touch()
-    with subprocess.Popen([BINARY, "restart", "app", "--run-dir", cluster.w1.path / "run"],
-                          stderr=subprocess.PIPE, text=True) as typed:
+    with subprocess.Popen(
+        [BINARY, "restart", "app", "--run-dir", cluster.w1.path / "run"],
+        stderr=subprocess.PIPE,
+        text=True,
+    ) as typed:
         try:
             until(lambda: "start app" in (cluster.path / "acts").read_text(), "app starts")
             assert "in progress" in cluster.beta.ask("restart", "web").stderr
             os.kill(cluster.alpha.worker, signal.SIGKILL)
             assert typed.wait(PATIENCE) == REFUSED
             assert "before the result was known" in typed.stderr.read()
-            until(lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout,
-                  "the journal has it")
+            until(
+                lambda: "restart: failed" in cluster.w1.ask("history", "--all").stdout,
+                "the journal has it",
+            )
         finally:
             typed.kill()
             (cluster.path / "app.start.waits").unlink()
 
 
 def test_a_process_reloads_by_its_signal(cluster):
-    app = ("/bin/sh -c 'trap \"echo $FAILOVERD_RESOURCE got HUP\" HUP;"
-           "trap \"echo $FAILOVERD_RESOURCE got USR2\" USR2;echo $FAILOVERD_RESOURCE listens;"
-           "while true;do sleep 0.1;done'")
-    begin(cluster, "app, other",
-          f"[resource app]\ntype = process\n{USER}command = {app}\n"
-          f"[resource other]\ntype = process\n{USER}command = {app} other\nreload_signal = USR2\n")
+    app = (
+        '/bin/sh -c \'trap "echo $FAILOVERD_RESOURCE got HUP" HUP;'
+        'trap "echo $FAILOVERD_RESOURCE got USR2" USR2;echo $FAILOVERD_RESOURCE listens;'
+        "while true;do sleep 0.1;done'"
+    )
+    begin(
+        cluster,
+        "app, other",
+        f"[resource app]\ntype = process\n{USER}command = {app}\n"
+        f"[resource other]\ntype = process\n{USER}command = {app} other\nreload_signal = USR2\n",
+    )
     pids = [resource["pid"] for resource in cluster.alpha.status()["resources"]]
     for name, word in (("app", "HUP"), ("other", "USR2")):
         until(lambda n=name: f"{n} listens" in cluster.alpha.log, f"{name} has set its traps")
@@ -148,7 +184,7 @@ def test_a_script_reloads_by_its_command_and_keeps_running_if_that_fails(cluster
     (cluster.path / "app.reload.fails").unlink()
     assert cluster.w1.ask("restart", "app", "--reload").returncode == DONE
     assert acts(cluster) == ["reload app", "reload app"]
-    app, = cluster.alpha.status()["resources"]
+    (app,) = cluster.alpha.status()["resources"]
     assert (app["state"], app["detail"]) == ("up", None)
 
 
@@ -169,9 +205,13 @@ def test_a_reload_that_takes_too_long_is_killed_without_its_daemon(cluster):
     service = cluster.path / "service"
     (cluster.path / "reload").write_text(
         f"setsid sh -c '{service} app new; {service} app alive' >/dev/null 2>&1 &\n"
-        f"sh -c 'echo $$ >{cluster.path}/pid; exec sleep 1000'\n:\n")
-    begin(cluster, "app", script(cluster, "app", f"reload = /bin/sh {cluster.path}/reload\n"
-                                 "start_timeout = 2s\n"))
+        f"sh -c 'echo $$ >{cluster.path}/pid; exec sleep 1000'\n:\n"
+    )
+    begin(
+        cluster,
+        "app",
+        script(cluster, "app", f"reload = /bin/sh {cluster.path}/reload\nstart_timeout = 2s\n"),
+    )
     (cluster.path / "app.new.waits").touch()
     try:
         assert "took longer than 2s" in cluster.w1.ask("restart", "app", "--reload").stderr
@@ -198,6 +238,7 @@ def test_clear_retries_a_resource_that_was_given_up(cluster):
 
     def state():
         return role(cluster.w1)["resources"][1]["state"]
+
     for name in ("web", "backup"):
         until(lambda: state() == "failed", "backup is given up")
         (cluster.path / "backup.start.fails").unlink()

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Which replication secret real daemons give their drivers, whatever becomes of their files."""
+
 import shutil
 
 import pytest
@@ -24,9 +25,11 @@ def secret_file(node):
 
 def common_secret(pair, other_than=None):
     """Waits until both drivers are given the same secret, and returns it."""
+
     def look():
         first, second = (pair.read(node, "secret").strip() for node in pair.cluster.nodes)
         return first == second != other_than and first
+
     for node in pair.cluster.nodes:
         pair.file(node, "secret").unlink(missing_ok=True)
     return until(look, f"both drivers have one secret, other than {other_than}")
@@ -103,8 +106,10 @@ def test_the_nodes_agree_although_they_cannot_store_the_secret(pair):
 
 def test_the_driver_of_one_role_does_not_get_the_secret_of_another(pair):
     other = shutil.copytree(pair.root, pair.root.with_name("other"))
-    pair.write("[role shop]\nnodes = alpha, beta\nresources = orders\n[resource orders]\n"
-               f"type = replicated\ndriver = {other}/driver\nparam.root = {other}\n{USER}{QUICK}")
+    pair.write(
+        "[role shop]\nnodes = alpha, beta\nresources = orders\n[resource orders]\n"
+        f"type = replicated\ndriver = {other}/driver\nparam.root = {other}\n{USER}{QUICK}"
+    )
     first = common_secret(pair.start().seed())
     pair.must(pair.w1, "seed", "shop", "alpha", "--wait")
     pair.root = other

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scripts that run on a node that does not own their role."""
+
 import signal
 
 import pytest
@@ -33,16 +34,30 @@ class Scene:
         for name, text in (("script", SCRIPT), ("notify", NOTIFY)):
             (self.path / name).write_text(text)
             (self.path / name).chmod(0o755)
-        self.head = cluster.config.read_text().split("[role web]")[0].replace(
-            "name = local\n", f"name = local\nboot_wait = 1h\nnotify = {self.path}/notify\n"
-            f"{USER and 'notify_' + USER}")
+        self.head = (
+            cluster.config.read_text()
+            .split("[role web]")[0]
+            .replace(
+                "name = local\n",
+                f"name = local\nboot_wait = 1h\nnotify = {self.path}/notify\n"
+                f"{USER and 'notify_' + USER}",
+            )
+        )
 
     def write(self, roles="[role web]\nnodes = alpha, beta\nresources = disk, db, app\n", **more):
-        self.cluster.config.write_text(self.head + roles + "".join(
-            f"[resource {name}]\ntype = script\nstatus_interval = 1s\nstatus_timeout = 10m\n{USER}"
-            + "".join(f"{act} = {self.path}/script {name} {act}\n"
-                      for act in ("start", "stop", "status")) + more.get(name, "")
-            for name in ("disk", "db", "app")))
+        self.cluster.config.write_text(
+            self.head
+            + roles
+            + "".join(
+                f"[resource {name}]\ntype = script\nstatus_interval = 1s\nstatus_timeout = 10m\n{USER}"
+                + "".join(
+                    f"{act} = {self.path}/script {name} {act}\n"
+                    for act in ("start", "stop", "status")
+                )
+                + more.get(name, "")
+                for name in ("disk", "db", "app")
+            )
+        )
         return self
 
     def start(self):
@@ -60,19 +75,25 @@ class Scene:
         return (self.path / name).read_text().splitlines() if self.has(name) else []
 
     def acts(self, node):
-        return [" ".join(line.split()[:2]) for line in self.lines(f"{node}.calls")
-                if not line.startswith("status")]
+        return [
+            " ".join(line.split()[:2])
+            for line in self.lines(f"{node}.calls")
+            if not line.startswith("status")
+        ]
 
     def wait_asked(self, node, resource, times=3):
         def count():
             return self.lines(f"{node}.calls").count(f"status {resource} stray")
+
         before = count()
         until(lambda: count() >= before + times, f"{node} asks for {resource} again and again")
 
     def all_say(self, kind, words):
         for member in self.cluster.members:
-            until(lambda m=member: any(words in line for line in m.status()[kind]),
-                  f"{member.name} has among its {kind}: {words}")
+            until(
+                lambda m=member: any(words in line for line in m.status()[kind]),
+                f"{member.name} has among its {kind}: {words}",
+            )
 
     def all_healthy(self):
         for member in self.cluster.members:
@@ -93,15 +114,25 @@ def test_what_runs_on_a_standby_is_stopped_in_reverse_order_and_not_unseen(scene
     until(lambda: "status app stray" in scene.lines("beta.calls"), "beta has asked at its start")
     scene.touch("beta.app", "beta.db", "beta.disk")
     until(lambda: "stopped disk" in scene.acts("beta"), "beta stops them")
-    assert scene.acts("beta") == ["stop app", "stopped app", "stop db", "stopped db",
-                                  "stop disk", "stopped disk"]
+    assert scene.acts("beta") == [
+        "stop app",
+        "stopped app",
+        "stop db",
+        "stopped db",
+        "stop disk",
+        "stopped disk",
+    ]
     assert scene.acts("alpha") == ["start disk", "start db", "start app"]
     scene.all_say("warnings", "db: ran on beta, which did not own its role: stopped")
     scene.all_healthy()
-    until(lambda: {"stray beta web db", "stray-gone beta web db"} <= set(scene.lines("told")),
-          "it is notified")
-    assert "resource db: runs on beta" in cluster.beta.command(
-        "history", "--state-dir", cluster.beta.path / "state").stdout
+    until(
+        lambda: {"stray beta web db", "stray-gone beta web db"} <= set(scene.lines("told")),
+        "it is notified",
+    )
+    assert (
+        "resource db: runs on beta"
+        in cluster.beta.command("history", "--state-dir", cluster.beta.path / "state").stdout
+    )
 
 
 def test_what_runs_at_the_start_of_a_daemon_or_for_a_stopped_role_is_stopped(scene):
@@ -109,8 +140,13 @@ def test_what_runs_at_the_start_of_a_daemon_or_for_a_stopped_role_is_stopped(sce
     cluster = scene.write().start()
     until(lambda: not scene.has("beta.db"), "beta stops it")
     assert cluster.w1.ask("stop", "web").returncode == DONE
-    until(lambda: "status db stray" in scene.lines("alpha.calls")[
-        scene.lines("alpha.calls").index("start db start"):], "alpha watches it")
+    until(
+        lambda: (
+            "status db stray"
+            in scene.lines("alpha.calls")[scene.lines("alpha.calls").index("start db start") :]
+        ),
+        "alpha watches it",
+    )
     scene.touch("alpha.db")
     until(lambda: not scene.has("alpha.db"), "alpha stops it")
 
@@ -129,8 +165,11 @@ def test_with_stray_report_it_is_a_problem_on_every_member_and_left_alone(scene)
 def test_a_stray_that_cannot_be_stopped_is_a_problem_until_it_can(scene):
     scene.write().start()
     scene.touch("beta.disk.stop-fails", "beta.disk")
-    scene.all_say("problems", "disk: runs on beta, which does not own its role: stop exited with "
-                              "status 4: device is busy")
+    scene.all_say(
+        "problems",
+        "disk: runs on beta, which does not own its role: stop exited with "
+        "status 4: device is busy",
+    )
     (scene.path / "beta.disk.stop-fails").unlink()
     until(lambda: not scene.has("beta.disk"), "the stop is repeated")
     scene.all_healthy()
@@ -156,8 +195,15 @@ def test_a_role_that_comes_during_the_stop_of_a_stray_starts_after_it(scene):
     until(lambda: cluster.w1.status()["roles"][0]["owner"] == "beta", "beta has the role")
     (scene.path / "beta.db.stop-hangs").unlink()
     cluster.owned("beta")
-    assert scene.acts("beta") == ["stop db", "stopped db", "stop disk", "stopped disk",
-                                  "start disk", "start db", "start app"]
+    assert scene.acts("beta") == [
+        "stop db",
+        "stopped db",
+        "stop disk",
+        "stopped disk",
+        "start disk",
+        "start db",
+        "start app",
+    ]
     scene.all_healthy()
 
 
@@ -172,8 +218,10 @@ def test_a_status_that_hangs_fails_or_lies_on_a_standby_holds_up_nothing(scene):
 
 
 def test_what_another_role_has_here_is_no_stray_before_or_after_a_reload(scene):
-    roles = ("[role web]\nnodes = alpha, beta\nresources = disk, app\n"
-             "[role job]\nnodes = beta, alpha\nresources = disk, db\n")
+    roles = (
+        "[role web]\nnodes = alpha, beta\nresources = disk, app\n"
+        "[role job]\nnodes = beta, alpha\nresources = disk, db\n"
+    )
     cluster = scene.write(roles).start()
     until(lambda: scene.has("beta.db"), "job is on beta")
     worker = cluster.beta.worker

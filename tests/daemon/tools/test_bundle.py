@@ -3,6 +3,7 @@
 
 With a cluster: tests/netns/test_recording.py.
 """
+
 import io
 import resource
 import subprocess
@@ -20,12 +21,27 @@ def make_bundle(tmp_path):
 
     def run(*more, limit=resource.RLIM_INFINITY):
         return subprocess.run(
-            [BINARY, "bundle", tmp_path / "incident.tar", "--config", tmp_path / "failoverd.ini",
-             "--state-dir", tmp_path / "state", "--run-dir", tmp_path / "run", *more],
-            capture_output=True, text=True, timeout=60, check=False,
+            [
+                BINARY,
+                "bundle",
+                tmp_path / "incident.tar",
+                "--config",
+                tmp_path / "failoverd.ini",
+                "--state-dir",
+                tmp_path / "state",
+                "--run-dir",
+                tmp_path / "run",
+                *more,
+            ],
+            capture_output=True,
+            text=True,
+            timeout=60,
+            check=False,
             # With the signal ignored, as Python has it, a write fails as on a full disk.
             restore_signals=False,
-            preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (limit, limit)))
+            preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (limit, limit)),
+        )
+
     return run
 
 
@@ -65,8 +81,11 @@ def fetch(bundle, cluster, tmp_path, script):
     result = bundle("--key", cluster.alpha.path / "key", "--", "sh", "-c", script, "%m")
     assert result.returncode == DONE, result.stderr
     with tarfile.open(tmp_path / "incident.tar") as tar:
-        return result, {file.name.removeprefix("incident/"): tar.extractfile(file).read()
-                        for file in tar if "/here/" not in file.name}
+        return result, {
+            file.name.removeprefix("incident/"): tar.extractfile(file).read()
+            for file in tar
+            if "/here/" not in file.name
+        }
 
 
 def test_a_command_fetches_the_recordings_of_the_others(bundle, cluster, tmp_path):
@@ -75,10 +94,15 @@ def test_a_command_fetches_the_recordings_of_the_others(bundle, cluster, tmp_pat
     there = {"recording": bytes(range(256)) * 9000, "recording.old": b"\0old", "journal.jsonl": b""}
     for name, content in there.items():
         (tmp_path / "of-beta" / name).write_bytes(content)
-    result, found = fetch(bundle, cluster, tmp_path, f"""
+    result, found = fetch(
+        bundle,
+        cluster,
+        tmp_path,
+        f"""
         test $0 != w1 || {{ echo no route >&2; exit 255; }}
         echo Welcome; shift
-        exec {BINARY} "$@" --config {cluster.config} --state-dir {tmp_path}/of-$0""")
+        exec {BINARY} "$@" --config {cluster.config} --state-dir {tmp_path}/of-$0""",
+    )
     assert {name: found[f"beta/{name}"] for name in there} == there
     assert b"failoverd " in found["beta/host.txt"]
     assert {name.split("/")[0] for name in found} == {"beta"}
@@ -108,8 +132,9 @@ def test_a_command_that_reaches_the_same_host_for_all_is_refused(bundle, tmp_pat
 
 def test_a_command_that_takes_too_long_is_ended_with_its_descendants(bundle, cluster, tmp_path):
     script = f"(sleep 100 & echo $! >>{tmp_path}/pids; wait); touch {tmp_path}/went-on"
-    result = bundle("--key", cluster.alpha.path / "key", "--timeout", "1s",
-                    "--", "sh", "-c", script, "%m")
+    result = bundle(
+        "--key", cluster.alpha.path / "key", "--timeout", "1s", "--", "sh", "-c", script, "%m"
+    )
     assert "took too long and was killed" in result.stderr
     pids = (tmp_path / "pids").read_text().split()
     until(lambda: not any(runs(int(pid)) for pid in pids), "they have ended")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd check-driver` with the example of failoverd-driver(7), whole and with faults."""
+
 import fcntl
 import re
 
@@ -25,8 +26,16 @@ def check(path, driver=("", ""), client=("", "")):
         assert old in text
         (path / name).write_text(text.replace(old, new, 1))
         (path / name).chmod(0o755)
-    result = failoverd("check-driver", path / "driver", path / "trial", "root=%d/..",
-                       "--client", path / "client", "--timeout", "3s")
+    result = failoverd(
+        "check-driver",
+        path / "driver",
+        path / "trial",
+        "root=%d/..",
+        "--client",
+        path / "client",
+        "--timeout",
+        "3s",
+    )
     for lock in (path / "trial").glob("*.lock"):
         with open(lock, encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)  # or a server still runs
@@ -40,39 +49,60 @@ def test_the_example_of_the_manual_passes(tmp_path):
     assert "ok     alpha: a write waits\n" in result.out
 
 
-@pytest.mark.parametrize("old, new, line", [
-    ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
-    ("echo state=empty", "echo state=void", "alpha: it is empty: printed a wrong 'state'"),
-    ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: its id is not"),
-    ('mv "$me.id" "$me.old"', "echo it exists; exit 1",
-     "alpha: create, when repeated: create failed: it exists"),
-    ("start)\n", "start)\nsleep 1000\n", "alpha: start: start has not ended within --timeout"),
-    ("start)\n\tput mode state=replica", "start)\n\tput mode state=primary",
-     "alpha: start: state=primary; expected replica"),
-    ("stop) stop", "stop) :", "beta: stop: state=replica; expected stopped"),
-    ("stop) stop", "stop) stop; sleep 1000 & :", "beta: stop: stop left a process behind"),
-    ("follows=$FAILOVERD_PRIMARY", "", "beta: follow: `follows` has to name alpha"),
-    ("waits-for=$FAILOVERD_WAIT_FOR", "", "alpha: wait-for: `waits-for` has to name beta"),
-    ("echo position=0", "echo position=7",
-     "alpha: its replica catches up: replica.beta=0 does not reach position=7"),
-    ("echo position=0", "echo position=0; echo durable=1", "alpha: start: durable=1 is beyond"),
-    (' && runs "$node"', "", "alpha: its replica is gone: its status still has replica.beta"),
-    ("demote) put mode state=replica", "demote) :",
-     "alpha: demote: state=primary; expected stopped or replica"),
-])
+@pytest.mark.parametrize(
+    "old, new, line",
+    [
+        ("case $1 in", "exit 0\ncase $1 in", "alpha: it is empty: status printed no state"),
+        ("echo state=empty", "echo state=void", "alpha: it is empty: printed a wrong 'state'"),
+        ('put id "$FAILOVERD_DATA_ID"', "put id 0000abcd", "alpha: create: its id is not"),
+        (
+            'mv "$me.id" "$me.old"',
+            "echo it exists; exit 1",
+            "alpha: create, when repeated: create failed: it exists",
+        ),
+        ("start)\n", "start)\nsleep 1000\n", "alpha: start: start has not ended within --timeout"),
+        (
+            "start)\n\tput mode state=replica",
+            "start)\n\tput mode state=primary",
+            "alpha: start: state=primary; expected replica",
+        ),
+        ("stop) stop", "stop) :", "beta: stop: state=replica; expected stopped"),
+        ("stop) stop", "stop) stop; sleep 1000 & :", "beta: stop: stop left a process behind"),
+        ("follows=$FAILOVERD_PRIMARY", "", "beta: follow: `follows` has to name alpha"),
+        ("waits-for=$FAILOVERD_WAIT_FOR", "", "alpha: wait-for: `waits-for` has to name beta"),
+        (
+            "echo position=0",
+            "echo position=7",
+            "alpha: its replica catches up: replica.beta=0 does not reach position=7",
+        ),
+        ("echo position=0", "echo position=0; echo durable=1", "alpha: start: durable=1 is beyond"),
+        (' && runs "$node"', "", "alpha: its replica is gone: its status still has replica.beta"),
+        (
+            "demote) put mode state=replica",
+            "demote) :",
+            "alpha: demote: state=primary; expected stopped or replica",
+        ),
+    ],
+)
 def test_a_fault_of_the_driver_is_named(tmp_path, old, new, line):
     result = check(tmp_path, driver=(old, new))
     assert result.code == REFUSED and re.search(f"^FAILED {line}.*\n\\Z", result.out, re.M)
 
 
-@pytest.mark.parametrize("old, new, line", [
-    ("grep -qx", "test $2 != refused || exit 0; grep -qx",
-     "beta: the replica refuses a write: it was acknowledged"),
-    ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
-    ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client still waits"),
-    ("grep -q =", ": ", "alpha: that write is given up: it was acknowledged"),
-    (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
-])
+@pytest.mark.parametrize(
+    "old, new, line",
+    [
+        (
+            "grep -qx",
+            "test $2 != refused || exit 0; grep -qx",
+            "beta: the replica refuses a write: it was acknowledged",
+        ),
+        ("sleep 0.05", "break", "alpha: a write waits: it was acknowledged while"),
+        ("sleep 0.05", "sleep 1000", "alpha: that write continues: the client still waits"),
+        ("grep -q =", ": ", "alpha: that write is given up: it was acknowledged"),
+        (">>words", ">words", r"beta: it has every write: the acknowledged write \w+ is lost"),
+    ],
+)
 def test_a_broken_promise_about_writes_is_named(tmp_path, old, new, line):
     result = check(tmp_path, client=(old, new))
     assert result.code == REFUSED and re.search(f"^FAILED {line}.*\n\\Z", result.out, re.M)

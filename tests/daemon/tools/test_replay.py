@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd replay`: parts of recordings, step by step, and where a promise was broken."""
+
 import datetime
 import hashlib
 import pathlib
@@ -38,8 +39,12 @@ def test_of_one_role_its_decisions_are_told_and_what_befell_the_cluster():
 
 def test_a_step_waits_for_enter():
     whole = lines_of()
-    with subprocess.Popen([BINARY, "replay", "--step", *RECORDINGS], stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE, text=True) as replay:
+    with subprocess.Popen(
+        [BINARY, "replay", "--step", *RECORDINGS],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as replay:
         seen = [replay.stdout.readline()]
         replay.stdin.write("\n")
         replay.stdin.flush()
@@ -64,8 +69,9 @@ def test_missing_tools_are_named(words, tmp_path):
 
 def test_an_audit_names_the_members_that_it_does_not_cover():
     assert failoverd("replay", "--audit", *RECORDINGS).err == ""
-    result = failoverd("replay", "--audit", INCIDENT / "alpha.recording",
-                       INCIDENT / "gamma.recording")
+    result = failoverd(
+        "replay", "--audit", INCIDENT / "alpha.recording", INCIDENT / "gamma.recording"
+    )
     assert result.code == DONE
     assert result.err == "failoverd: replay: no recording of beta: its decisions are not checked\n"
 
@@ -74,7 +80,7 @@ def test_an_audit_names_the_members_that_it_does_not_cover():
 def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
     """Its first chunk, with another version and an entry of a kind that does not exist."""
     whole = RECORDINGS[0].read_bytes()
-    body = whole[24:24 + int.from_bytes(whole[8:12], "big")]
+    body = whole[24 : 24 + int.from_bytes(whole[8:12], "big")]
     body = body.replace(b"0.9.0\0", b"9.9.9\0", 1) + b"\x7f"
     head = len(body).to_bytes(4, "big") + whole[12:16]
     checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
@@ -94,8 +100,11 @@ def at_noon():
     """A time zone in which it is between 12:00 and 13:00 now, and today and yesterday there."""
     now = datetime.datetime.now(datetime.timezone.utc)
     noon = now + datetime.timedelta(hours=12 - now.hour)
-    return ({"TZ": f"NOON{now.hour - 12}"}, noon.date().isoformat(),
-            (noon - datetime.timedelta(days=1)).date().isoformat())
+    return (
+        {"TZ": f"NOON{now.hour - 12}"},
+        noon.date().isoformat(),
+        (noon - datetime.timedelta(days=1)).date().isoformat(),
+    )
 
 
 def test_an_end_that_is_still_to_come_is_not_taken_for_that_of_yesterday():
@@ -115,7 +124,7 @@ def test_an_end_follows_its_beginning(since, until):
 
 
 def test_a_time_without_decisions_is_told():
-    minute = lines_of()[0][:len("2026-01-01T00:00")]
+    minute = lines_of()[0][: len("2026-01-01T00:00")]
     result = failoverd("replay", "--role", "web", "--until", "2001-01-01 03:12", *RECORDINGS)
     assert (result.code, result.out) == (DONE, "")
     assert f"nothing was decided in that time; the recordings begin at {minute}" in result.err
@@ -138,7 +147,7 @@ def test_recordings_of_different_clusters_are_refused(cluster):
 @pytest.mark.parametrize("words", [[], ["--audit"]])
 def test_names_in_a_recording_of_another_host_do_not_steer_the_terminal(tmp_path, words):
     data = RECORDINGS[0].read_bytes()
-    body = data[24:24 + int.from_bytes(data[8:12], "big")]
+    body = data[24 : 24 + int.from_bytes(data[8:12], "big")]
     body = body.replace(b"alpha", b"\33[0ma").replace(b"beta", b"\33[0m")
     checksum = hashlib.blake2b(data[8:16] + body, digest_size=16).digest()[:8]
     (tmp_path / "forged").write_bytes(data[:16] + checksum + body)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`status`, its exit code, `am-i`, /role/NAME and the metrics say the same, on every member: a role
 is up only while it runs, and what needs attention is never "healthy"."""
+
 import concurrent.futures
 import os
 import re
@@ -33,15 +34,18 @@ def begin(cluster, resources, sections=""):
 def flag(cluster, name, more=""):
     """A script that runs while a file exists, and does not start while NAME.broken does."""
     file = cluster.path / name
-    return (f"[resource {name}]\ntype = script\n{USER}stray = ignore\nstatus_interval = 200ms\n"
-            f"start = /bin/sh -c 'test ! -e {file}.broken && touch {file}'\n"
-            f"stop = /bin/rm -f {file}\nstatus = /usr/bin/test -e {file}\n{more}")
+    return (
+        f"[resource {name}]\ntype = script\n{USER}stray = ignore\nstatus_interval = 200ms\n"
+        f"start = /bin/sh -c 'test ! -e {file}.broken && touch {file}'\n"
+        f"stop = /bin/rm -f {file}\nstatus = /usr/bin/test -e {file}\n{more}"
+    )
 
 
 def all_exit(cluster, code, pattern=""):
     def says(member):
         result = member.ask("status")
         return result.returncode == code and re.search(pattern, " ".join(result.stdout.split()))
+
     for member in cluster.members:
         until(lambda m=member: says(m), f"{member.name} exits with {code} and says {pattern}")
 
@@ -79,8 +83,13 @@ def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, see
     all_exit(cluster, DEGRADED, r"web alpha up ")
     assert cluster.alpha.ask("am-i", "web").returncode == DONE
     until(lambda: webs["alpha"].get("/role/web")[0] == 200, "it takes the traffic again")
-    until(lambda: re.match(r"web stayed on alpha, .*data: (?s:.*)web was down for .*\n$",
-                           cluster.w1.ask("why", "web", "--state-dir", state).stdout), "why has it")
+    until(
+        lambda: re.match(
+            r"web stayed on alpha, .*data: (?s:.*)web was down for .*\n$",
+            cluster.w1.ask("why", "web", "--state-dir", state).stdout,
+        ),
+        "why has it",
+    )
     assert cluster.alpha.ask("maintenance", "data", "--end").returncode == DONE
     all_exit(cluster, DONE)
     assert cluster.alpha.status()["resources"][0]["restarts"] == 0
@@ -108,8 +117,9 @@ def test_a_name_that_still_leads_to_the_old_owner_degrades_every_member(cluster,
     until(lambda: server.leads_to() == [("A", cluster.alpha.address)], "it leads to alpha")
     server.end()
     assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
-    all_exit(cluster, DEGRADED,
-             r"name: \S+ may not resolve to beta: name server .*, restart in \d s")
+    all_exit(
+        cluster, DEGRADED, r"name: \S+ may not resolve to beta: name server .*, restart in \d s"
+    )
     all_measure(webs, 'failoverd_role_resource_up{role="web",resource="name"}', "0")
     server.start()
     all_exit(cluster, DONE)
@@ -155,8 +165,12 @@ def always(cluster, holds, act):
         def has_settled():
             status = cluster.w1.status()
             assert holds(status), (status["problems"], status["risks"])
-            return (acting.done() and status["members"][0]["incarnation"] > before and
-                    cluster.alpha.status()["uptime_ms"] > 1500)
+            return (
+                acting.done()
+                and status["members"][0]["incarnation"] > before
+                and cluster.alpha.status()["uptime_ms"] > 1500
+            )
+
         until(has_settled, "the new worker has settled")
         assert acting.result().returncode == DONE
 
@@ -173,16 +187,23 @@ def test_a_reload_of_the_owner_raises_no_alarm(cluster):
 @pytest.mark.parametrize("critical, sentences", [("no", "risks"), ("yes", "problems")])
 def test_a_reload_does_not_hide_a_restart_that_hangs(cluster, critical, sentences):
     file = cluster.path / "slow"
-    begin(cluster, "app, slow", flag(cluster, "slow", f"critical = {critical}\n").replace(
-        f"test ! -e {file}.broken &&", f"while test -e {file}.broken; do sleep 0.1; done;"))
+    begin(
+        cluster,
+        "app, slow",
+        flag(cluster, "slow", f"critical = {critical}\n").replace(
+            f"test ! -e {file}.broken &&", f"while test -e {file}.broken; do sleep 0.1; done;"
+        ),
+    )
     file.with_suffix(".broken").touch()
     file.unlink()
 
     def is_told(status):
         return any("slow" in sentence for sentence in status[sentences])
+
     def has_hung_for_a_second():
         seen = cluster.w1.status()["roles"][0]["resources"][1]
         return seen["state"] == "starting" and seen["since_ms"] >= 1000
+
     until(has_hung_for_a_second, "the witness knows")
     always(cluster, is_told, lambda: reload(cluster.alpha))
     file.with_suffix(".broken").unlink()
@@ -193,7 +214,8 @@ def probed(cluster):
     answers = cluster.path / "answers"
     answers.touch()
     return answers, flag(
-        cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n")
+        cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n"
+    )
 
 
 def test_what_is_started_by_hand_in_a_maintenance_is_not_up_while_its_probe_fails(cluster, webs):
@@ -204,8 +226,10 @@ def test_what_is_started_by_hand_in_a_maintenance_is_not_up_while_its_probe_fail
     is_down_everywhere(cluster, webs, "data")
     answers.unlink()
     (cluster.path / "data").touch()
-    until(lambda: "probe exec" in (cluster.alpha.status()["resources"][0]["detail"] or ""),
-          "the probe is the cause")
+    until(
+        lambda: "probe exec" in (cluster.alpha.status()["resources"][0]["detail"] or ""),
+        "the probe is the cause",
+    )
     is_down_everywhere(cluster, webs, "data")
     answers.touch()
     all_exit(cluster, DEGRADED, r"web alpha up ")
@@ -221,9 +245,14 @@ def has_failed_for(cluster, ms):
 def test_an_outage_continues_through_the_end_of_a_maintenance(cluster, seen_by, reloads):
     answers, section = probed(cluster)
     file, state = cluster.path / "data", cluster.w1.path / "state"
-    begin(cluster, "data", section.replace(
-        f"test ! -e {file}.broken &&",
-        f"while test -e {file}.broken; do sleep 0.1; done; touch {answers};"))
+    begin(
+        cluster,
+        "data",
+        section.replace(
+            f"test ! -e {file}.broken &&",
+            f"while test -e {file}.broken; do sleep 0.1; done; touch {answers};",
+        ),
+    )
     assert cluster.alpha.ask("maintenance", "web").returncode == DONE
     file.with_suffix(".broken").touch()
     (answers if seen_by == "probe" else file).unlink()
@@ -239,6 +268,7 @@ def test_an_outage_continues_through_the_end_of_a_maintenance(cluster, seen_by, 
             status = member.status()
             assert status["problems"], f"{member.name} has no problem: {status['roles'][0]}"
         return status["roles"][0]["resources"][0]["state"] == "starting"
+
     until(is_restarting, "it is restarted")
     least = time.monotonic() - began
     file.with_suffix(".broken").unlink()

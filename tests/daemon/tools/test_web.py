@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """failoverd-web beside real daemons: metrics, answers for load balancers, the dashboard in a
 browser, and clients that mean no good."""
+
 import contextlib
 import http.client
 import json
@@ -24,7 +25,7 @@ WEB = str(paths.BUILD / "daemon/tools/web/failoverd-web")
 ROOT = pathlib.Path(__file__).parents[3]
 MANUAL = ROOT / "man/failoverd-web.8"
 EXAMPLES = ROOT / "examples/monitoring"
-MARKUP = "<img src=x onerror=alert(1)>\"&"
+MARKUP = '<img src=x onerror=alert(1)>"&'
 OPEN = "application/openmetrics-text"
 
 
@@ -43,8 +44,10 @@ class Web:
     def __init__(self, member, *options):
         self.member, self.port = member, free_port()
         self.process = subprocess.Popen(
-            [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run",
-             *options], stderr=subprocess.PIPE, text=True)
+            [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run", *options],
+            stderr=subprocess.PIPE,
+            text=True,
+        )
         assert "listening" in self.process.stderr.readline()
 
     def get(self, path, method="GET"):
@@ -74,11 +77,14 @@ class Web:
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
             client.request("GET", "/events")
             lines = (line for line in client.getresponse() if line.startswith(b"data: "))
-            return [json.loads(next(lines)[len(b"data: "):]) for _ in range(count)]
+            return [json.loads(next(lines)[len(b"data: ") :]) for _ in range(count)]
 
     def samples(self):
-        return dict(line.rsplit(" ", 1) for line in self.get("/metrics")[1].splitlines()
-                    if not line.startswith("#"))
+        return dict(
+            line.rsplit(" ", 1)
+            for line in self.get("/metrics")[1].splitlines()
+            if not line.startswith("#")
+        )
 
 
 @pytest.fixture(name="webs", scope="module")
@@ -96,25 +102,36 @@ def make_webs(shared):
 
 def test_metrics_are_clean_and_in_the_manual(webs):
     status, text = webs[0].get("/metrics")
-    lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=False,
-                          capture_output=True, timeout=60)
+    lint = subprocess.run(
+        ["promtool", "check", "metrics"],
+        input=text,
+        text=True,
+        check=False,
+        capture_output=True,
+        timeout=60,
+    )
     assert (status, lint.returncode, lint.stdout + lint.stderr) == (200, 0, "")
     names = set(re.findall(r"^# TYPE (\S+)", text, re.M))
     told = set(re.findall(r"^\.It Va (.*)$", MANUAL.read_text(encoding="utf-8"), re.M))
     assert names == {name for item in told for name in item.split(" , ")}
 
 
-@pytest.mark.parametrize("accept, kind", [
-    (f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
-     OPEN),
-    (f"text/plain; q=0.2, {OPEN.upper()} ; version=1.0.0 ; q=0.3", OPEN),
-    (OPEN, OPEN),
-    (f"{OPEN};q=0.5,text/plain", "text/plain"),
-    (f"{OPEN};q=0", "text/plain"),
-    (f"{OPEN}s", "text/plain"),
-    ("*/*", "text/plain"),
-    (",;q=,;", "text/plain"),
-])
+@pytest.mark.parametrize(
+    "accept, kind",
+    [
+        (
+            f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
+            OPEN,
+        ),
+        (f"text/plain; q=0.2, {OPEN.upper()} ; version=1.0.0 ; q=0.3", OPEN),
+        (OPEN, OPEN),
+        (f"{OPEN};q=0.5,text/plain", "text/plain"),
+        (f"{OPEN};q=0", "text/plain"),
+        (f"{OPEN}s", "text/plain"),
+        ("*/*", "text/plain"),
+        (",;q=,;", "text/plain"),
+    ],
+)
 def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
     told, text = webs[0].metrics(accept)
     assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
@@ -130,8 +147,14 @@ def test_openmetrics_has_the_same_series(webs, tmp_path):
     assert set(re.findall(r"^\w+", text, re.M)) <= set(names) and len(names) == len(set(names))
     assert set(re.findall(r"^(\w.*) ", text, re.M)) == set(webs[0].samples())
     (tmp_path / "metrics").write_text(re.sub(r"^\w.*", r"\g<0> 1700000000", text, flags=re.M))
-    done = subprocess.run(["promtool", "tsdb", "create-blocks-from", "openmetrics", "metrics"],
-                          cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
+    done = subprocess.run(
+        ["promtool", "tsdb", "create-blocks-from", "openmetrics", "metrics"],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -144,10 +167,13 @@ def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
 
 
 def test_alerts_fire_when_they_should():
-    for words in (["check", "rules", EXAMPLES / "failoverd.rules.yml"],
-                  ["test", "rules", ROOT / "tests/daemon/tools/monitoring/rules.test.yml"]):
-        done = subprocess.run(["promtool", *words], capture_output=True, text=True, timeout=60,
-                              check=False)
+    for words in (
+        ["check", "rules", EXAMPLES / "failoverd.rules.yml"],
+        ["test", "rules", ROOT / "tests/daemon/tools/monitoring/rules.test.yml"],
+    ):
+        done = subprocess.run(
+            ["promtool", *words], capture_output=True, text=True, timeout=60, check=False
+        )
         assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -168,8 +194,9 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
     text = re.sub(r"\[witness w1\]\n.*\n.*\n", "", cluster.config.read_text())
     text += f"[witness share]\ntype = directory\npath = {share}\n{USER}"
     cluster.config.write_text(text)
-    made = cluster.alpha.command("witness", "init", "share",
-                                 *cluster.alpha.options("config", "key"))
+    made = cluster.alpha.command(
+        "witness", "init", "share", *cluster.alpha.options("config", "key")
+    )
     cluster.config.write_text(text + re.search(r"^id +=.*\n", made.stdout, re.M)[0])
     cluster.alpha.start()
     web = Web(cluster.alpha)
@@ -189,14 +216,17 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
 
 def test_metrics_have_the_histogram_of_the_status(webs):
     name = "failoverd_lease_renewal_seconds"
+
     def renewals():
         return webs[0].member.status()["timing"]["renewals"]
+
     before = renewals()
     until(lambda: int(webs[0].samples().get(f"{name}_count", 0)) > before["count"], "it counts")
     samples, after = webs[0].samples(), renewals()
     for limit in (2**i for i in range(16)):
-        least, most = (sum(count for ms, count in seen["classes"] if ms <= limit)
-                       for seen in (before, after))
+        least, most = (
+            sum(count for ms, count in seen["classes"] if ms <= limit) for seen in (before, after)
+        )
         assert least <= int(samples[f'{name}_bucket{{le="{limit / 1000}"}}']) <= most
     assert samples[f'{name}_bucket{{le="+Inf"}}'] == samples[f"{name}_count"]
     assert float(samples[f"{name}_sum"]) > 0
@@ -217,8 +247,9 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         page.size(400, 800)
         page.until(f"{row}?.innerText.includes('up on alpha')")
         assert page.value("innerWidth") == 400
-        assert (page.value("document.documentElement.scrollWidth")
-                == page.value("document.documentElement.clientWidth")), "nothing is cut"
+        assert page.value("document.documentElement.scrollWidth") == page.value(
+            "document.documentElement.clientWidth"
+        ), "nothing is cut"
         # By keyboard alone: the first stop is the role; what was opened stays open and focused.
         page.press("Tab", 9)
         page.press("Enter", 13)
@@ -239,7 +270,7 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         page.until(f"!{row}.open")
         page.size(900, 680)
         page.picture(pathlib.Path(WEB).with_name("dashboard.png"))
-        page.until("document.querySelector('[data-member=alpha] polyline')")    # round trips
+        page.until("document.querySelector('[data-member=alpha] polyline')")  # round trips
         colour = "getComputedStyle(document.body).color"
         light = page.value(colour)
         page.size(400, 800, dark=True)
@@ -253,24 +284,34 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         finally:
             shared.alpha.start().ready()
         assert page.complaints == []
-    until(lambda: shared.beta.ask("move", "web", "alpha", "--wait").returncode == DONE,
-          "alpha owns the role again")
+    until(
+        lambda: shared.beta.ask("move", "web", "alpha", "--wait").returncode == DONE,
+        "alpha owns the role again",
+    )
     until(lambda: webs[0].get("/role/web")[0] == 200, "its page knows that")
     until(lambda: all(web.get("/healthz")[0] == 200 for web in webs), "all pages see it up")
 
 
 def test_clients_that_mean_no_good_change_nothing_for_others(webs):
     web = webs[1]
+
     def connect():
         client = socket.create_connection(("127.0.0.1", web.port), 20)
         client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
         return client
+
     with contextlib.ExitStack() as stack:
         crowd = [stack.enter_context(connect()) for _ in range(50)]
         for i, client in enumerate(crowd):
-            client.sendall([b"\0\xff\r\n\r\n" * 100, b"GET / HTTP/1.1\r\n", b"GET /" + b"x" * 30000,
-                            b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n",
-                            b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50][i % 5])
+            client.sendall(
+                [
+                    b"\0\xff\r\n\r\n" * 100,
+                    b"GET / HTTP/1.1\r\n",
+                    b"GET /" + b"x" * 30000,
+                    b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n",
+                    b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50,
+                ][i % 5]
+            )
         assert web.get("/healthz")[0] == 200
         slow = crowd[1]
         began = time.monotonic()
@@ -281,15 +322,36 @@ def test_clients_that_mean_no_good_change_nothing_for_others(webs):
     assert web.get("/healthz")[0] == 200
 
 
-@pytest.mark.parametrize("host", [None, "10.0.0.11", "127.0.0.1:80", "[::1]", "[fd00::1]:7361",
-                                  "LocalHost:7361", "localhost.", socket.gethostname()])
+@pytest.mark.parametrize(
+    "host",
+    [
+        None,
+        "10.0.0.11",
+        "127.0.0.1:80",
+        "[::1]",
+        "[fd00::1]:7361",
+        "LocalHost:7361",
+        "localhost.",
+        socket.gethostname(),
+    ],
+)
 def test_addresses_and_the_names_of_this_host_are_known(webs, host):
     assert webs[0].get_as(host, "/metrics")[0] == 200
 
 
-@pytest.mark.parametrize("host", ["example.org", "localhost.example.org:7361", "local", "[::1",
-                                  "127.0.0.1.example.org", "[::1].example.org", "x" * 300],
-                         ids=lambda host: host[:30])
+@pytest.mark.parametrize(
+    "host",
+    [
+        "example.org",
+        "localhost.example.org:7361",
+        "local",
+        "[::1",
+        "127.0.0.1.example.org",
+        "[::1].example.org",
+        "x" * 300,
+    ],
+    ids=lambda host: host[:30],
+)
 def test_an_unknown_name_gets_only_the_codes_of_checks(webs, host):
     for path in "/", "/metrics", "/events":
         status, text = webs[0].get_as(host, path)
@@ -301,8 +363,9 @@ def test_an_unknown_name_gets_only_the_codes_of_checks(webs, host):
 def test_more_names_can_be_made_known(webs):
     web = Web(webs[0].member, "--hosts", "a.example.org,B.example.org")
     try:
-        assert [web.get_as(f"{name}example.org:443", "/")[0]
-                for name in ("a.", "b.", "c.", "")] == [200, 200, 421, 421]
+        assert [
+            web.get_as(f"{name}example.org:443", "/")[0] for name in ("a.", "b.", "c.", "")
+        ] == [200, 200, 421, 421]
     finally:
         web.process.terminate()
         web.process.communicate()
@@ -310,15 +373,19 @@ def test_more_names_can_be_made_known(webs):
 
 @pytest.mark.parametrize("names", ["*", "example.org:443", "a, b", "a,,b", "example.org."])
 def test_names_that_could_never_match_are_refused(names):
-    done = subprocess.run([WEB, "--hosts", names], capture_output=True, text=True, timeout=20,
-                          check=False)
+    done = subprocess.run(
+        [WEB, "--hosts", names], capture_output=True, text=True, timeout=20, check=False
+    )
     assert done.returncode == 1 and "expected host names" in done.stderr
 
 
-LOITERERS = {"idle": b"", "headers": b"GET / HTTP/1.1\r\n",
-             "body": b"GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n",
-             "unread": b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50,
-             "events": b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"}
+LOITERERS = {
+    "idle": b"",
+    "headers": b"GET / HTTP/1.1\r\n",
+    "body": b"GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n",
+    "unread": b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" * 50,
+    "events": b"GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n",
+}
 
 
 @pytest.mark.parametrize("addresses", [1, 200])
@@ -368,8 +435,13 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
         beta = '{role="web",member="beta"}'
         until(lambda: web.samples().get(f"failoverd_copy_in_sync{beta}") == "1", "it is in sync")
         assert web.samples()[f"failoverd_copy_lag_bytes{beta}"] == "0"
-        subprocess.run(["promtool", "check", "metrics"], input=web.get("/metrics")[1], text=True,
-                       check=True, timeout=60)
+        subprocess.run(
+            ["promtool", "check", "metrics"],
+            input=web.get("/metrics")[1],
+            text=True,
+            check=True,
+            timeout=60,
+        )
         (tmp_path / "browser").mkdir()
         with browse(f"http://127.0.0.1:{web.port}/", tmp_path / "browser") as page:
             page.until("document.body?.innerText.includes('copy on beta: in sync')")
@@ -378,13 +450,17 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
             assert "next: beta" not in page.value("document.body.innerText")
             assert page.complaints == []
         # A copy is shown as stale before a majority is known to have stored that.
-        until(lambda: web.samples()['failoverd_role_writes_wait{role="web"}'] == "0",
-              "writes go on without it")
+        until(
+            lambda: web.samples()['failoverd_role_writes_wait{role="web"}'] == "0",
+            "writes go on without it",
+        )
         samples = web.samples()
         assert samples[f"failoverd_copy_in_sync{beta}"] == "0"
         assert f"failoverd_copy_lag_seconds{beta}" not in samples
-        assert [samples[f'failoverd_role_{name}{{role="web"}}']
-                for name in ("copies_in_sync", "copies_wanted", "writes_wait")] == ["1", "2", "0"]
+        assert [
+            samples[f'failoverd_role_{name}{{role="web"}}']
+            for name in ("copies_in_sync", "copies_wanted", "writes_wait")
+        ] == ["1", "2", "0"]
     finally:
         web.process.terminate()
         web.process.communicate()
@@ -394,8 +470,10 @@ def test_the_copies_of_replicated_data_are_in_the_metrics_and_on_the_dashboard(c
 def test_what_runs_everywhere_is_in_the_metrics_and_on_the_dashboard(cluster, tmp_path):
     farm = Farm(cluster).write(httpd="everywhere = yes\nrestart = none\n").start().up()
     web = Web(cluster.beta)
-    series = ('failoverd_resource_up{role="web",resource="httpd"}',
-              'failoverd_role_ready{role="web",member="beta"}')
+    series = (
+        'failoverd_resource_up{role="web",resource="httpd"}',
+        'failoverd_role_ready{role="web",member="beta"}',
+    )
     try:
         until(lambda: [web.samples().get(one) for one in series] == ["1", "1"], "it is up")
         (tmp_path / "browser").mkdir()

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """One witness process for many clusters, each with two real nodes, on the loopback interface."""
+
 import json
 import os
 import re
@@ -17,6 +18,7 @@ from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, Cluster, Member, fr
 
 class Witness(Member):
     """A member of no cluster in particular."""
+
     def __init__(self, path):
         self.path, self.config = path, None
         super().__init__(self, "w1", "127.0.0.3", "witness")
@@ -31,8 +33,10 @@ class Witness(Member):
     def all(self):
         """{cluster: (state, reason)}"""
         status = self.status()
-        return {row["cluster"]: (row["state"], row["reason"])
-                for row in (status or {"clusters": []})["clusters"]}
+        return {
+            row["cluster"]: (row["state"], row["reason"])
+            for row in (status or {"clusters": []})["clusters"]
+        }
 
     def one(self, name):
         result = self.ask("status", "--cluster-name", name, "--json")
@@ -41,6 +45,7 @@ class Witness(Member):
 
 class Pair(Cluster):
     """Two nodes whose third vote is the witness."""
+
     def __init__(self, path, name, witness):
         super().__init__(path / name, name, witness)
         self.name, self.witness, self.text = name, witness, self.configuration
@@ -59,6 +64,7 @@ class Pair(Cluster):
         def is_up():
             role = self.witness.one(self.name)["roles"][0]
             return role["owner"] == by and role["phase"] == "up"
+
         until(is_up, f"{self.name}: web is up on {by}")
 
 
@@ -129,8 +135,10 @@ def test_a_file_with_an_outdated_key_is_named_as_the_cause(witness, pair):
     red.join()
     witness.start().ready()
     red.start()
-    until(lambda: re.search("alpha is unreachable.* compare the keys",
-                            witness.one("red")["reason"]), "the witness names the key")
+    until(
+        lambda: re.search("alpha is unreachable.* compare the keys", witness.one("red")["reason"]),
+        "the witness names the key",
+    )
 
 
 def test_files_that_come_change_and_go(witness, pair):
@@ -177,9 +185,20 @@ def _flood(witness):
     processes = []
 
     def start(template):
-        processes.append(subprocess.Popen(
-            [paths.tool("flood"), "20000", "60", template, "own",
-             f"{witness.address}:{witness.port}"], stdout=subprocess.DEVNULL))
+        processes.append(
+            subprocess.Popen(
+                [
+                    paths.tool("flood"),
+                    "20000",
+                    "60",
+                    template,
+                    "own",
+                    f"{witness.address}:{witness.port}",
+                ],
+                stdout=subprocess.DEVNULL,
+            )
+        )
+
     yield start
     for process in processes:
         process.kill()
@@ -194,6 +213,7 @@ def test_a_flood_and_a_bad_file_of_one_cluster_concern_no_other(witness, pair, f
     for each in red, blue:
         each.start()
     until(lambda: set(witness.all().values()) == {("healthy", None)}, "both are healthy")
+
     def refused(name):
         return witness.one(name)["members"][0]["refused"]
 
@@ -249,8 +269,10 @@ def test_the_witness_joins_one_of_its_clusters(witness, pair):
     asked = witness.path / "state" / "red" / "join"
     asked.touch()
     witness.start().ready()
-    until(lambda: witness.log.count("red: no usable state") == 2 and not asked.exists(),
-          "its state counts as lost")
+    until(
+        lambda: witness.log.count("red: no usable state") == 2 and not asked.exists(),
+        "its state counts as lost",
+    )
     until(lambda: witness.log.count("blue: joined as") == 2, "it is back in the other cluster")
     assert witness.log.count("blue: no usable state") == 1
 
@@ -259,8 +281,10 @@ def test_nothing_but_nodes_missing(witness, pair):
     red = pair("red")
     red.join()
     witness.start().ready()
-    until(lambda: witness.all() == {"red": ("unhealthy", "no other member is reachable")},
-          "it says so")
+    until(
+        lambda: witness.all() == {"red": ("unhealthy", "no other member is reachable")},
+        "it says so",
+    )
     assert witness.ask("status").returncode == UNHEALTHY
     assert witness.ask("move", "web").returncode != DONE
 
@@ -278,6 +302,7 @@ def _red(witness, pair):
 
 def test_a_node_replaces_its_key_once_the_witness_has_the_file(red):
     """Also after an interruption in the middle of the second step."""
+
     def rotate():
         done = red.alpha.command("key", "rotate", *red.alpha.options(), "--timeout", "3s")
         return done.stdout + done.stderr
@@ -288,8 +313,10 @@ def test_a_node_replaces_its_key_once_the_witness_has_the_file(red):
         red.text = red.config.read_text()
 
     def wait_same():
-        until(lambda: not any(m["config_differs"] for m in red.alpha.status()["members"]),
-              "all have the same file")
+        until(
+            lambda: not any(m["config_differs"] for m in red.alpha.status()["members"]),
+            "all have the same file",
+        )
 
     assert "Step 1 of 3" in rotate()
     reload_nodes()
@@ -306,6 +333,7 @@ def test_a_node_replaces_its_key_once_the_witness_has_the_file(red):
 
 def test_a_roll_needs_no_answer_of_a_member_that_it_leaves_out(red):
     until(lambda: red.alpha.ask("status").returncode == DONE, "alpha finds all well")
-    done = red.alpha.ask("roll", "--state-dir", red.alpha.path / "state", "--without",
-                         "w1,alpha,beta", "true")
+    done = red.alpha.ask(
+        "roll", "--state-dir", red.alpha.path / "state", "--without", "w1,alpha,beta", "true"
+    )
     assert done.returncode == DONE, done.stderr

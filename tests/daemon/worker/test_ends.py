@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real daemons on the loopback interface: how they start and end, and what they remember."""
+
 import os
 import pathlib
 import re
@@ -40,15 +41,28 @@ thief.bind(("127.0.0.1", int(sys.argv[2])))
 """
 
 
-@pytest.mark.parametrize("option", [
-    socket.SO_REUSEADDR,
-    pytest.param(socket.SO_REUSEPORT, marks=pytest.mark.skipif(
-        os.geteuid() != 0, reason="only root can try it as another user"))])
+@pytest.mark.parametrize(
+    "option",
+    [
+        socket.SO_REUSEADDR,
+        pytest.param(
+            socket.SO_REUSEPORT,
+            marks=pytest.mark.skipif(
+                os.geteuid() != 0, reason="only root can try it as another user"
+            ),
+        ),
+    ],
+)
 def test_no_other_user_can_bind_the_port_beside_the_daemon(cluster, option):
     cluster.alpha.start().ready()
     port = re.search(r"port = (\d+)", cluster.config.read_text())[1]
-    done = subprocess.run([sys.executable, "-c", THIEF, str(option), port], check=False,
-                          capture_output=True, text=True, timeout=60)
+    done = subprocess.run(
+        [sys.executable, "-c", THIEF, str(option), port],
+        check=False,
+        capture_output=True,
+        text=True,
+        timeout=60,
+    )
     assert "Address already in use" in done.stderr, done.stderr
 
 
@@ -63,10 +77,13 @@ def test_a_signal_hands_the_role_over_and_ends_with_0(cluster, number):
 
 
 def test_a_second_signal_releases_by_force_what_does_not_want_to_stop(cluster):
-    cluster.config.write_text(cluster.config.read_text().replace(
-        "command = /bin/sleep 1000",
-        "command = /bin/sh -c 'trap : TERM INT; while true; do sleep 1000; done'\n"
-        "stop_timeout = 1h"))
+    cluster.config.write_text(
+        cluster.config.read_text().replace(
+            "command = /bin/sleep 1000",
+            "command = /bin/sh -c 'trap : TERM INT; while true; do sleep 1000; done'\n"
+            "stop_timeout = 1h",
+        )
+    )
     alpha = cluster.start().owned("alpha").alpha
     pid = alpha.status()["resources"][0]["pid"]
     alpha.process.send_signal(signal.SIGTERM)
@@ -75,7 +92,7 @@ def test_a_second_signal_releases_by_force_what_does_not_want_to_stop(cluster):
     assert alpha.end(signal.SIGTERM) == DONE
     assert "web: forcing release" in alpha.log and not runs(pid)
     cluster.owned("beta")
-    cluster.beta.process.send_signal(signal.SIGTERM) # it does not want to stop there either
+    cluster.beta.process.send_signal(signal.SIGTERM)  # it does not want to stop there either
     until(lambda: "shutting down:" in cluster.beta.log, "beta begins to leave")
 
 
@@ -147,8 +164,10 @@ def test_the_state_of_another_member_is_refused(cluster):
     assert result.returncode == REFUSED and "the state of another member" in result.stderr
 
 
-@pytest.mark.skipif(b"__asan_init" in pathlib.Path(BINARY).read_bytes(),
-                    reason="the address sanitizer needs memory of its own")
+@pytest.mark.skipif(
+    b"__asan_init" in pathlib.Path(BINARY).read_bytes(),
+    reason="the address sanitizer needs memory of its own",
+)
 def test_the_daemon_needs_little_memory(cluster):
     cluster.start().owned("alpha")
     total = 0

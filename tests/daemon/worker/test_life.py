@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The next worker, or the next guard with its worker, goes on where the last one ended."""
+
 import os
 import signal
 import subprocess
@@ -88,8 +89,10 @@ def test_a_new_guard_goes_on_with_what_runs(owned):
 def test_a_daemon_started_with_closed_descriptors_has_null_there(cluster):
     alpha = cluster.alpha
     marks = "0>&- 1>&- 2>&-"
-    with subprocess.Popen(["/bin/sh", "-c", f'exec "$0" run "$@" {marks}', BINARY,
-                           *map(str, alpha.options())], start_new_session=True) as guard:
+    with subprocess.Popen(
+        ["/bin/sh", "-c", f'exec "$0" run "$@" {marks}', BINARY, *map(str, alpha.options())],
+        start_new_session=True,
+    ) as guard:
         alpha.process = guard
         try:
             alpha.ready()

@@ -19,8 +19,15 @@ from psycopg2.extensions import POLL_OK, POLL_READ
 INSERT = """INSERT INTO entries VALUES (%s, %s)
     RETURNING substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"""
 #: Keepalives find a server that has rebooted, and give up on none that is only silent.
-OPTIONS = {"user": "postgres", "dbname": "postgres", "sslmode": "disable", "gssencmode": "disable",
-           "keepalives_idle": 1, "keepalives_interval": 1, "keepalives_count": 127}
+OPTIONS = {
+    "user": "postgres",
+    "dbname": "postgres",
+    "sslmode": "disable",
+    "gssencmode": "disable",
+    "keepalives_idle": 1,
+    "keepalives_interval": 1,
+    "keepalives_count": 127,
+}
 #: The kernel repeats a lost SYN only after a second, and then ever more slowly.
 HANDSHAKE = 0.2
 
@@ -33,8 +40,11 @@ def finish(connection, patience):
     end = now() + patience
     while (state := connection.poll()) != POLL_OK:
         # Only the first step of connecting waits until it can write.
-        wanted, limit = (([connection], []), end - now()) if state == POLL_READ else (
-            ([], [connection]), HANDSHAKE)
+        wanted, limit = (
+            (([connection], []), end - now())
+            if state == POLL_READ
+            else (([], [connection]), HANDSHAKE)
+        )
         if not any(select.select(*wanted, [], max(limit, 0))):
             raise TimeoutError
 
@@ -64,8 +74,10 @@ class Writer:
             self.number += 1
             sent = now()
             timeline = int(self.ask(connection, INSERT, (self.index, self.number)), 16)
-            os.write(self.file, f"{self.index} {self.number} {sent:.6f} {now():.6f} {server} "
-                                f"{timeline}\n".encode())
+            os.write(
+                self.file,
+                f"{self.index} {self.number} {sent:.6f} {now():.6f} {server} {timeline}\n".encode(),
+            )
             self.pause()
 
     def run(self):
@@ -85,8 +97,9 @@ def main(path, period, *targets):
     threading.excepthook = lambda failure: (print(failure, flush=True), os._exit(1))
     for index, target in enumerate(targets):
         address, _, patience = target.rpartition(":")
-        threading.Thread(target=Writer(index, address, float(patience), float(period),
-                                       file).run).start()
+        threading.Thread(
+            target=Writer(index, address, float(patience), float(period), file).run
+        ).start()
 
 
 main(*sys.argv[1:])

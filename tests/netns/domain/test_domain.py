@@ -12,7 +12,8 @@ from lab.programs import equip, unpack
 
 pytestmark = pytest.mark.skipif(
     Path("/proc/self/uid_map").read_text().split() != ["0", "0", "4294967295"],
-    reason="only root can give files to the users of a domain")
+    reason="only root can give files to the users of a domain",
+)
 
 PACKAGES = ("samba samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind krb5-user",)
 SERVER, VIP = "10.77.0.53", "10.77.0.100"
@@ -46,14 +47,25 @@ def shell(host, script):
 
 def recipe(words):
     manual = (paths.ROOT / "man/failoverd-windows.7").read_text()
-    block, = (text for text in re.findall(r"^\.Bd .*\n((?:.*\n)*?)\.Ed$", manual, re.M)
-              if words in text)
+    (block,) = (
+        text for text in re.findall(r"^\.Bd .*\n((?:.*\n)*?)\.Ed$", manual, re.M) if words in text
+    )
     return block.replace("\\e", "\\")
 
 
 def named(name, keytab):
-    return Role(name, spn=f"HTTP/{name}.example.org", resources={f"{name}-dns": {
-        "type": "dns", "record": f"{name}.example.org", "server": SERVER, "keytab": keytab}})
+    return Role(
+        name,
+        spn=f"HTTP/{name}.example.org",
+        resources={
+            f"{name}-dns": {
+                "type": "dns",
+                "record": f"{name}.example.org",
+                "server": SERVER,
+                "keytab": keytab,
+            }
+        },
+    )
 
 
 class Domain:
@@ -79,19 +91,33 @@ class Domain:
         return self.administer(f"dig +short @{SERVER} {name}.example.org")
 
     def update(self, node, name, keytab):
-        return self.cluster.members[node].host.run([
-            paths.FAILOVERD, "internal", "dns", "start", f"{name}.example.org",
-            self.cluster.switch.ports[node][0].ipv4, "--server", SERVER, "--keytab", keytab])
+        return self.cluster.members[node].host.run(
+            [
+                paths.FAILOVERD,
+                "internal",
+                "dns",
+                "start",
+                f"{name}.example.org",
+                self.cluster.switch.ports[node][0].ipv4,
+                "--server",
+                SERVER,
+                "--keytab",
+                keytab,
+            ]
+        )
 
     def check(self, node, *roles):
         """{subject: "verdict: text"}"""
         self.cluster.roles = list(roles)
         self.cluster.write_configuration()
         member = self.cluster.members[node]
-        _, text = member.host.run([paths.FAILOVERD, "check",
-                                   *member.options("config", "key", "state-dir", "run-dir")])
-        return {subject: f"{verdict.lower()}: {rest}"
-                for verdict, subject, rest in re.findall(r"^(\w+) +(.+?): (.*)", text, re.M)}
+        _, text = member.host.run(
+            [paths.FAILOVERD, "check", *member.options("config", "key", "state-dir", "run-dir")]
+        )
+        return {
+            subject: f"{verdict.lower()}: {rest}"
+            for verdict, subject, rest in re.findall(r"^(\w+) +(.+?): (.*)", text, re.M)
+        }
 
 
 @pytest.fixture(name="domain", scope="module")
@@ -109,8 +135,9 @@ def test_a_name_belongs_to_the_joined_host_that_made_it(domain):
     code, text = domain.update("beta", "first", JOINED)
     assert code == 1 and "SERVFAIL" in text and "belongs to another account" in text
     assert domain.check("alpha", role)["first-dns update"].startswith("ok: ")
-    assert re.match(r"warning: BETA\$ cannot .*another account",
-                    domain.check("beta", role)["first-dns update"])
+    assert re.match(
+        r"warning: BETA\$ cannot .*another account", domain.check("beta", role)["first-dns update"]
+    )
     assert domain.address("first") == "10.77.0.11"
 
 
@@ -118,24 +145,31 @@ def test_the_spn_is_compared_with_the_keytab(domain):
     rows = domain.check("alpha", named("web", domain.keytab), named("none", domain.keytab))
     assert rows["web spn"].startswith("ok: ")
     assert rows["none spn"].startswith("warning: no account has HTTP/none.example.org")
-    assert re.match("warning: .*cannot decrypt",
-                    domain.check("alpha", named("web", JOINED))["web spn"])
+    assert re.match(
+        "warning: .*cannot decrypt", domain.check("alpha", named("web", JOINED))["web spn"]
+    )
 
 
 def test_a_static_record_is_compared_with_the_address(domain):
     for record in f"right A {VIP}", "stale A 10.77.0.9", "alias CNAME right.example.org":
         domain.administer(f"samba-tool dns add dc1 example.org {record} -U Administrator")
-    for name, says in (("right", f"ok: .* {VIP}"), ("stale", "warning: .*10.77.0.9, which is no"),
-                       ("alias", "warning: .*is an alias"), ("none", "warning: .*not resolve")):
+    for name, says in (
+        ("right", f"ok: .* {VIP}"),
+        ("stale", "warning: .*10.77.0.9, which is no"),
+        ("alias", "warning: .*is an alias"),
+        ("none", "warning: .*not resolve"),
+    ):
         rows = domain.check("alpha", Role("it", f"{VIP}/24", spn=f"HTTP/{name}.example.org:81"))
         assert re.match(says, rows["it name"])
         assert rows["it spn"].startswith("unknown: ")
 
 
 def test_the_reason_of_a_failed_login_is_kept(domain):
-    domain.administer("samba-tool user create gone --random-password\n"
-                      "samba-tool domain exportkeytab gone.keytab --principal gone\n"
-                      "samba-tool user delete gone")
+    domain.administer(
+        "samba-tool user create gone --random-password\n"
+        "samba-tool domain exportkeytab gone.keytab --principal gone\n"
+        "samba-tool user delete gone"
+    )
     code, text = domain.update("alpha", "gone", domain.keytab.with_name("gone.keytab"))
     assert code == 1 and "Client 'gone@EXAMPLE.ORG' not found in Kerberos database" in text
 
@@ -145,8 +179,12 @@ def test_names_follow_the_owner_with_either_recipe(domain):
 
     def wait_names(node):
         wanted = [cluster.switch.ports[node][0].ipv4] * 2
-        cluster.wait_for(lambda: [domain.address(role.name) for role in roles] == wanted,
-                         f"the names point to {node}", 60)
+        cluster.wait_for(
+            lambda: [domain.address(role.name) for role in roles] == wanted,
+            f"the names point to {node}",
+            60,
+        )
+
     for node in cluster.nodes:
         rows = domain.check(node, *roles)
         assert [rows[f"{role.name}-dns update"][:3] for role in roles] == ["ok:"] * 2, rows

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What needs a kernel of its own, run by a cluster of one node in a virtual machine."""
+
 import contextlib
 import platform
 import shutil
@@ -13,16 +14,23 @@ from test_agents import AGENTS, monitor, resource
 
 pytestmark = [
     pytest.mark.skipif(not AGENTS.exists(), reason="resource-agents is not installed"),
-    pytest.mark.skipif(platform.machine() != "x86_64" or not shutil.which("qemu-system-x86_64"),
-                       reason="qemu-system-x86_64 is not installed, or this is another processor")]
+    pytest.mark.skipif(
+        platform.machine() != "x86_64" or not shutil.which("qemu-system-x86_64"),
+        reason="qemu-system-x86_64 is not installed, or this is another processor",
+    ),
+]
 
 FUNCTIONS = """
 disk() { truncate -s 32M /mnt/disk$1; losetup /dev/loop$1 /mnt/disk$1; }
 soon() { for _ in $(seq 400); do "$@" && return; sleep 1; done; false; }
 """
 #: No agent's advice is for an emulated processor.
-SLOW = {"start_timeout": "5m", "stop_timeout": "5m", "status_timeout": "5m",
-        "status_interval": "1h"}
+SLOW = {
+    "start_timeout": "5m",
+    "stop_timeout": "5m",
+    "status_timeout": "5m",
+    "status_interval": "1h",
+}
 
 
 @pytest.fixture
@@ -48,8 +56,9 @@ echo $! >pid""")
         machine.must(FUNCTIONS + "soon grep -E 'web: (up|cannot run)|error' /root/log")
         yield
     finally:
-        _, log = machine.run("kill $(cat /root/pid); timeout 300 pidwait -F /root/pid || true\n"
-                             "cat /root/log")
+        _, log = machine.run(
+            "kill $(cat /root/pid); timeout 300 pidwait -F /root/pid || true\ncat /root/log"
+        )
         print(log)
     assert "web: released" in log and "cannot run" not in log and "may still run" not in log
 
@@ -58,8 +67,10 @@ echo $! >pid""")
 def test_agents_start_monitor_and_leave_nothing(machine, table):
     def shown():
         return [name for name, (_, _, shows, _) in table.items() if machine.run(shows)[0] == 0]
-    resources = {name: resource(agent, parameters, **SLOW)
-                 for name, (agent, parameters, *_) in table.items()}
+
+    resources = {
+        name: resource(agent, parameters, **SLOW) for name, (agent, parameters, *_) in table.items()
+    }
     for *_, prepare in table.values():
         machine.must(FUNCTIONS + prepare)
     assert shown() == []

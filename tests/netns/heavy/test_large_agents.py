@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Resource agents whose programs are too large to download for every run of the tests."""
+
 import pytest
 
 import test_equipped_agents

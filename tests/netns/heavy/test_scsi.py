@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """fence_scsi on an iSCSI disk. One virtual machine is the target (LIO; tgt refuses PREEMPT AND
 ABORT) and all three members; each node has its own initiator name and its own /run."""
+
 import contextlib
 import platform
 import shutil
@@ -12,7 +13,8 @@ from lab.programs import unpack
 
 pytestmark = pytest.mark.skipif(
     platform.machine() != "x86_64" or not shutil.which("qemu-system-x86_64"),
-    reason="qemu-system-x86_64 is not installed, or this is another processor")
+    reason="qemu-system-x86_64 is not installed, or this is another processor",
+)
 
 PACKAGES = "open-iscsi sg3-utils fence-agents"
 FUNCTIONS = """
@@ -99,7 +101,7 @@ def machine(tmp_path):
     with contextlib.closing(guest.Guest(packages, tmp_path)) as made:
         made.boot()
         made.must(f"install {paths.FAILOVERD} /usr/sbin/failoverd")
-        made.must("fence_scsi -o metadata")     # its first run compiles Python's library
+        made.must("fence_scsi -o metadata")  # its first run compiles Python's library
         for script in (TARGET, WRITER, CONFIGURATION):
             made.must(FUNCTIONS + script)
         yield made
@@ -113,10 +115,12 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
     def keys():
         return sorted(must("sg_persist -n -i -k /dev/sda | sed -n 's/^ *0x//p'").split())
 
-    must("for node in alpha beta w1; do on $node run >/mnt/$node.log 2>&1 & done\n"
-         "soon grep -qs wrote /mnt/writes\n"
-         "for node in alpha beta; do\n"
-         "soon grep -q 'unfenced: this node has access' /mnt/$node.log; done")
+    must(
+        "for node in alpha beta w1; do on $node run >/mnt/$node.log 2>&1 & done\n"
+        "soon grep -qs wrote /mnt/writes\n"
+        "for node in alpha beta; do\n"
+        "soon grep -q 'unfenced: this node has access' /mnt/$node.log; done"
+    )
     old = must("head -n 1 /mnt/writes").split()[0]
     new, key = ("beta", "b2") if old == "alpha" else ("alpha", "a1")
     assert keys() == ["a1", "b2"]
@@ -126,7 +130,7 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
     daemon = f"$(pgrep -f '^[^ ]*failoverd.*--key /mnt/{old}[.]key')"
     must(f"kill -STOP {daemon}; soon grep -q '{new} wrote' /mnt/writes")
     assert keys() == [key]
-    must(f"soon sh -c 'sed -n \"/{new} wrote/,\\$p\" /mnt/writes | grep -q \"{old} refused\"'")
+    must(f'soon sh -c \'sed -n "/{new} wrote/,\\$p" /mnt/writes | grep -q "{old} refused"\'')
 
     must(f"kill -CONT {daemon}")
     must(f"soon sh -c 'test $(grep -c \"unfenced: this node has access\" /mnt/{old}.log) -ge 2'")
@@ -134,7 +138,7 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
     log = must(f"cat /mnt/{old}.log").partition("lease expired")[2]
     assert 0 <= log.find("db: released") < log.find("Powered ON"), log
     writes = must("cat /mnt/writes").splitlines()
-    assert f"{old} wrote" not in writes[writes.index(f"{new} wrote"):], "what must never happen"
+    assert f"{old} wrote" not in writes[writes.index(f"{new} wrote") :], "what must never happen"
     assert f"{new} refused" not in writes
 
     session = 1 if new == "alpha" else 2

@@ -19,8 +19,10 @@ from lab import Lab, base, boottime, paths
 from lab.network import Switch
 from lab.programs import equip, unpack
 
-pytestmark = pytest.mark.skipif(Path("/proc/self/uid_map").read_text().split()[2] == "1"
-                                or os.geteuid() != 0, reason="scripts change users: needs root")
+pytestmark = pytest.mark.skipif(
+    Path("/proc/self/uid_map").read_text().split()[2] == "1" or os.geteuid() != 0,
+    reason="scripts change users: needs root",
+)
 
 ROOT = Path(__file__).resolve().parents[3]
 FILES = ROOT / "tests/import/keepalived/compared"
@@ -85,7 +87,8 @@ class Side:
             self.served[name] = self.hosts[name].start("idle", ["sleep", "1d"])
         if is_well:
             self.served[name, "served"] = self.hosts[name].start(
-                "served", ["/etc/keepalived/served", "1d"])
+                "served", ["/etc/keepalived/served", "1d"]
+            )
         else:
             self.served[name, "served"].stop()
 
@@ -93,20 +96,31 @@ class Side:
         return {name: self.look(name) for name, host in self.hosts.items() if host.is_on()}
 
     def look(self, name):
-        links, *rest = self.hosts[name].plumb(
-            ["ip", "-json", "-batch", "-"], "address\nroute\nrule\n").splitlines()
-        routes = [{key: value for key, value in route.items() if key != "protocol"}
-                  for text in rest for route in json.loads(text) if "10.99." in str(route)]
+        links, *rest = (
+            self.hosts[name]
+            .plumb(["ip", "-json", "-batch", "-"], "address\nroute\nrule\n")
+            .splitlines()
+        )
+        routes = [
+            {key: value for key, value in route.items() if key != "protocol"}
+            for text in rest
+            for route in json.loads(text)
+            if "10.99." in str(route)
+        ]
         return {
             "addresses": sorted(
                 (address["local"], f"above {link['link']}" if "link" in link else link["ifname"])
-                for link in json.loads(links) for address in link["addr_info"]
-                if re.search(r"[.:]1\d\d$", address["local"]) and address["scope"] != "link"),
+                for link in json.loads(links)
+                for address in link["addr_info"]
+                if re.search(r"[.:]1\d\d$", address["local"]) and address["scope"] != "link"
+            ),
             "routes": sorted(map(str, routes)),
-            "checks": {file.name: file.read_text()
-                       for file in self.file(name, "/run/checked").iterdir()},
+            "checks": {
+                file.name: file.read_text() for file in self.file(name, "/run/checked").iterdir()
+            },
             # The scripts of one change run at the same time.
-            "told": sorted(self.file(name, "/run/told").read_text().splitlines())}
+            "told": sorted(self.file(name, "/run/told").read_text().splitlines()),
+        }
 
     def forget(self):
         for name in self.observe():
@@ -124,8 +138,10 @@ class Keepalived(Side):
 
     def start(self, name):
         self.shell(name, 'install -m 644 "$1" /etc/keepalived/keepalived.conf', self.files[name])
-        self.daemons[name] = self.hosts[name].start("keepalived", [
-            "keepalived", "--dont-fork", "--log-console", "--vrrp", "--config-id", name])
+        self.daemons[name] = self.hosts[name].start(
+            "keepalived",
+            ["keepalived", "--dont-fork", "--log-console", "--vrrp", "--config-id", name],
+        )
 
     def crash(self, name):
         self.switch.unplug(name)
@@ -138,12 +154,17 @@ class Keepalived(Side):
 class Failoverd(Side):
     def __init__(self, make, files):
         self.cluster = make(nodes=len(files), witnesses=1 - len(files) % 2, networks=2)
-        super().__init__({name: self.cluster.members[name].host for name in files},
-                         self.cluster.switch)
+        super().__init__(
+            {name: self.cluster.members[name].host for name in files}, self.cluster.switch
+        )
         names = dict.fromkeys(file.name for file in files.values())
         self.imported = subprocess.run(
             [paths.FAILOVERD, "import", "keepalived", *names],
-            cwd=FILES, check=True, capture_output=True, text=True).stdout
+            cwd=FILES,
+            check=True,
+            capture_output=True,
+            text=True,
+        ).stdout
         head, *sections = re.split(r"(?m)^(?=\[(?:node|witness) )", self.imported)
         head = re.sub(r"(?m)^digest_key .*", f"digest_key = {base.DIGEST_KEY}", head)
         for name, section in zip(self.cluster.members, sections, strict=True):
@@ -166,7 +187,7 @@ class Failoverd(Side):
 def steps(fault, names):
     """The hosts start and recover one by one: a race would decide who is master for a moment."""
     first, *others = names
-    if len(others) > 1:     # a majority
+    if len(others) > 1:  # a majority
         yield "start", lambda side: [side.start(name) for name in names[:2]]
     else:
         yield "start", lambda side: side.start(first)
@@ -193,23 +214,36 @@ def come_to_rest(lab, sides, is_same):
     return seen
 
 
-FAULTS = {"interface": Side.set_link, "interface-weight": Side.set_link, "gateway": Side.set_link,
-          "killall": Side.set_process, "pgrep": Side.set_process, "reverse": Side.set_reversed}
+FAULTS = {
+    "interface": Side.set_link,
+    "interface-weight": Side.set_link,
+    "gateway": Side.set_link,
+    "killall": Side.set_process,
+    "pgrep": Side.set_process,
+    "reverse": Side.set_reversed,
+}
 #: The steps after which the two differ, and how the import has to report that.
 DIFFERENCES = {
-    "shell": (["the check fails on one", "and on beta", "beta recovers"],
-              r"A shell runs this here[^:]*:\n; +shell.conf:2: script "),
+    "shell": (
+        ["the check fails on one", "and on beta", "beta recovers"],
+        r"A shell runs this here[^:]*:\n; +shell.conf:2: script ",
+    ),
     "three-hosts": (["a shutdown"], r"Here that takes[\s;]+2 of[\s;]+the[\s;]+3[\s;]+members"),
-    "two-weights": (["the check fails on one", "beta recovers"],
-                    r"lowest sum of weights[^:]*:\n; +two-weights.conf:3: weight -5\n"),
+    "two-weights": (
+        ["the check fails on one", "beta recovers"],
+        r"lowest sum of weights[^:]*:\n; +two-weights.conf:3: weight -5\n",
+    ),
 }
 
 
 @pytest.mark.parametrize("case", sorted({file.name.split(".")[0] for file in FILES.iterdir()}))
 def test_an_import_does_what_keepalived_did(make, case):
     first, second = FILES / f"{case}.conf", FILES / f"{case}.2.conf"
-    files = ({"alpha": first, "beta": second} if second.exists()
-             else dict.fromkeys(("alpha", "beta", "gamma"), first))
+    files = (
+        {"alpha": first, "beta": second}
+        if second.exists()
+        else dict.fromkeys(("alpha", "beta", "gamma"), first)
+    )
     fault = FAULTS.get(case, Side.set_script)
     different, report = DIFFERENCES.get(case, ([], ""))
     with Lab() as lab:

@@ -39,13 +39,21 @@ class Metadata(Handler):
         self.answer("token")
 
     def do_GET(self):
-        self.answer({
-            "instance-id": f"i-{self.client_address[0]}",
-            "interface-id": f"eni-{self.client_address[0]}",
-            "": "node",
-            "node": json.dumps({"AccessKeyId": KEY, "SecretAccessKey": "none", "Token": "none",
-                                "Expiration": "2100-01-01T00:00:00Z"}),
-        }[self.path.rpartition("/")[2]])
+        self.answer(
+            {
+                "instance-id": f"i-{self.client_address[0]}",
+                "interface-id": f"eni-{self.client_address[0]}",
+                "": "node",
+                "node": json.dumps(
+                    {
+                        "AccessKeyId": KEY,
+                        "SecretAccessKey": "none",
+                        "Token": "none",
+                        "Expiration": "2100-01-01T00:00:00Z",
+                    }
+                ),
+            }[self.path.rpartition("/")[2]]
+        )
 
 
 def wait_while(name):
@@ -57,12 +65,16 @@ class Api(Handler):
     target = "nobody"
 
     def refuse(self, code, status):
-        self.answer(f"<Response><Errors><Error><Code>{code}</Code><Message>{code}</Message>"
-                    "</Error></Errors></Response>", status)
+        self.answer(
+            f"<Response><Errors><Error><Code>{code}</Code><Message>{code}</Message>"
+            "</Error></Errors></Response>",
+            status,
+        )
 
     def do_POST(self):
-        asked = dict(urllib.parse.parse_qsl(
-            self.rfile.read(int(self.headers["Content-Length"])).decode()))
+        asked = dict(
+            urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode())
+        )
         print(asked["Action"], "from", self.client_address[0], flush=True)
         if (DIRECTORY / "hangs").exists():
             wait_while("hangs")
@@ -75,15 +87,19 @@ class Api(Handler):
         elif asked["Action"] == "ReplaceRoute":
             wait_while(f"delays-{self.client_address[0]}")
             Api.target = asked["NetworkInterfaceId"].removeprefix("eni-")
-            subprocess.run(["ip", "route", "replace", asked["DestinationCidrBlock"], "via",
-                            Api.target], check=True)
+            subprocess.run(
+                ["ip", "route", "replace", asked["DestinationCidrBlock"], "via", Api.target],
+                check=True,
+            )
             print("routed to", Api.target, flush=True)
             self.answer("<ReplaceRouteResponse><return>true</return></ReplaceRouteResponse>")
         else:
-            self.answer("<DescribeRouteTablesResponse><routeTableSet><item><routeSet><item>"
-                        f"<destinationCidrBlock>{DESTINATION}</destinationCidrBlock>"
-                        f"<instanceId>i-{Api.target}</instanceId>"
-                        "</item></routeSet></item></routeTableSet></DescribeRouteTablesResponse>")
+            self.answer(
+                "<DescribeRouteTablesResponse><routeTableSet><item><routeSet><item>"
+                f"<destinationCidrBlock>{DESTINATION}</destinationCidrBlock>"
+                f"<instanceId>i-{Api.target}</instanceId>"
+                "</item></routeSet></item></routeTableSet></DescribeRouteTablesResponse>"
+            )
 
 
 def main():

@@ -17,7 +17,8 @@ PATIENCE = 90
 
 needs_root = pytest.mark.skipif(
     Path("/proc/self/uid_map").read_text().split() != ["0", "0", "4294967295"],
-    reason="only root can run programs as their own users")
+    reason="only root can run programs as their own users",
+)
 
 
 def printed(*words):
@@ -43,8 +44,11 @@ def shell(host, script):
 
 
 def put(host, path, text):
-    shell(host, f"mkdir -p {Path(path).parent}; rm -f {path}\n"
-          f"cat >{path} <<'END'\n{text}END\nchmod 755 {path}")
+    shell(
+        host,
+        f"mkdir -p {Path(path).parent}; rm -f {path}\n"
+        f"cat >{path} <<'END'\n{text}END\nchmod 755 {path}",
+    )
 
 
 class Site:
@@ -56,13 +60,21 @@ class Site:
         cluster.switch.connect(self.router, 1)
         equip(self.router, programs)
         self.router.set_kernel(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
-        self.router.ip(f"link add out up type veth peer name eth0 netns {client.pid}",
-                       "addr add 198.51.100.1/24 dev out", "addr add fd99::1/64 dev out nodad")
-        client.ip("link set eth0 up", "addr add 198.51.100.2/24 dev eth0",
-                  "addr add fd99::2/64 dev eth0 nodad", "route add default via 198.51.100.1",
-                  "route add ::/0 via fd99::1")
-        self.clients = [Prober(client, address, cluster.switch, period_us=5000)
-                        for address in addresses]
+        self.router.ip(
+            f"link add out up type veth peer name eth0 netns {client.pid}",
+            "addr add 198.51.100.1/24 dev out",
+            "addr add fd99::1/64 dev out nodad",
+        )
+        client.ip(
+            "link set eth0 up",
+            "addr add 198.51.100.2/24 dev eth0",
+            "addr add fd99::2/64 dev eth0 nodad",
+            "route add default via 198.51.100.1",
+            "route add ::/0 via fd99::1",
+        )
+        self.clients = [
+            Prober(client, address, cluster.switch, period_us=5000) for address in addresses
+        ]
         cluster.probers.update({client.address: client for client in self.clients})
 
     def prepare(self, name):
@@ -87,8 +99,9 @@ class Site:
     def move(self, name):
         self.cluster.wait_admitted()
         self.cluster.wait_all_agree()
-        self.cluster.wait_for(lambda: self.cluster.status(name).is_ready("web", name),
-                              f"{name} is ready", PATIENCE)
+        self.cluster.wait_for(
+            lambda: self.cluster.status(name).is_ready("web", name), f"{name} is ready", PATIENCE
+        )
         since = boottime()
         self.cluster.must(name, "move", "web", name)
         return since

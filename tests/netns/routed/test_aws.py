@@ -20,15 +20,22 @@ ENDPOINT = "ec2.eu-west-1.amazonaws.com"
 class Vpc(Site):
     def __init__(self, make, more=""):
         role = "[role web]\nnodes = alpha, beta\nresources = ip\n" + printed("aws-vpc-move-ip")
-        super().__init__(make(timing="lan", roles=[PrintedRole(role + more)]),
-                         unpack("aws-programs", ("awscli resource-agents curl",)), [ADDRESS])
+        super().__init__(
+            make(timing="lan", roles=[PrintedRole(role + more)]),
+            unpack("aws-programs", ("awscli resource-agents curl",)),
+            [ADDRESS],
+        )
         self.directory = self.cluster.lab.directory
-        shell(self.router, f"""cd {self.directory}
+        shell(
+            self.router,
+            f"""cd {self.directory}
             openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem \\
-                -out certificate.pem -subj /CN={ENDPOINT} -addext subjectAltName=DNS:{ENDPOINT}""")
+                -out certificate.pem -subj /CN={ENDPOINT} -addext subjectAltName=DNS:{ENDPOINT}""",
+        )
         self.router.ip("addr add 169.254.169.254/32 dev lo")
         self.api = self.router.start(
-            "ec2", [sys.executable, Path(__file__).with_name("ec2.py"), self.directory])
+            "ec2", [sys.executable, Path(__file__).with_name("ec2.py"), self.directory]
+        )
         self.api.wait_line("ready")
         for name in self.cluster.nodes:
             self.prepare(name)
@@ -36,8 +43,11 @@ class Vpc(Site):
     def furnish(self, host):
         put(host, "/etc/hosts", f"127.0.0.1 localhost\n{ROUTER[0]} {ENDPOINT}\n")
         put(host, "/usr/local/sbin/aws-briefly", printed("--cli-read-timeout"))
-        put(host, "/etc/failoverd/aws.conf",
-            printed("max_attempts") + f"ca_bundle = {self.directory}/certificate.pem\n")
+        put(
+            host,
+            "/etc/failoverd/aws.conf",
+            printed("max_attempts") + f"ca_bundle = {self.directory}/certificate.pem\n",
+        )
 
     def address_of(self, name):
         return self.cluster.switch.ports[name][0].ipv4
@@ -61,8 +71,9 @@ def test_the_client_follows_a_move_and_a_power_cut_and_the_old_owner_returns(mak
     since = boottime()
     vpc.power_on(second)
     vpc.api.wait_line(f"DescribeRouteTables from {vpc.address_of(second)}", PATIENCE, since)
-    vpc.cluster.wait_for(lambda: vpc.cluster.status(first).is_ready("web", second), "it is ready",
-                         PATIENCE)
+    vpc.cluster.wait_for(
+        lambda: vpc.cluster.status(first).is_ready("web", second), "it is ready", PATIENCE
+    )
     assert vpc.changes(since) == [] and not vpc.has_address(second)
     assert [line for when, line in vpc.api.lines if when > since and "Replace" in line] == []
 

@@ -41,17 +41,24 @@ class Bird(Site):
     def announce(self, host):
         own = self.cluster.switch.ports[host.name][0].ipv4
         self.daemons[host.name] = self.run(
-            host, printed("protocol bfd").replace("id 10.77.0.11", f"id {own}"))
+            host, printed("protocol bfd").replace("id 10.77.0.11", f"id {own}")
+        )
 
     def route(self, neighbours):
-        self.run(self.router, f"""router id {ROUTER[0]};
+        self.run(
+            self.router,
+            f"""router id {ROUTER[0]};
 protocol device {{}}
 protocol bfd {{ interface "*" {{ interval 300 ms; multiplier 3; }}; }}
 protocol kernel {{ ipv4 {{ export all; }}; }}
 protocol kernel {{ ipv6 {{ export all; }}; }}
-""" + "".join(f"protocol bgp {{ local as 65000; neighbor {address} as 65001; bfd;\n"
-              f"error wait time 1, 2; {family} {{ import all; export none; }}; }}\n"
-              for family, address in neighbours))
+"""
+            + "".join(
+                f"protocol bgp {{ local as 65000; neighbor {address} as 65001; bfd;\n"
+                f"error wait time 1, 2; {family} {{ import all; export none; }}; }}\n"
+                for family, address in neighbours
+            ),
+        )
 
     def paths(self):
         return shell(self.router, "birdc show route").count("unicast [")
@@ -68,7 +75,8 @@ class Frr(Site):
             daemons.append(host.start(name, [f"/usr/lib/frr/{name}", "-P", "0"]))
             self.cluster.wait_for(
                 lambda name=name: host.run(["vtysh", "-d", name, "-c", "show version"])[0] == 0,
-                lambda: daemons[-1].text())
+                lambda: daemons[-1].text(),
+            )
         shell(host, "vtysh -b")
         return daemons
 
@@ -81,16 +89,29 @@ class Frr(Site):
         self.daemons[host.name] = self.run(host, printed("router bgp"))
 
     def route(self, neighbours):
-        self.run(self.router, "router bgp 65000\n no bgp ebgp-requires-policy\n"
-                 " no bgp default ipv4-unicast\n" + "".join(
-                     f" neighbor {address} remote-as 65001\n neighbor {address} bfd\n"
-                     f" neighbor {address} timers connect 2\n"
-                     f" address-family {family} unicast\n  neighbor {address} activate\n"
-                     " exit-address-family\n" for family, address in neighbours))
+        self.run(
+            self.router,
+            "router bgp 65000\n no bgp ebgp-requires-policy\n"
+            " no bgp default ipv4-unicast\n"
+            + "".join(
+                f" neighbor {address} remote-as 65001\n neighbor {address} bfd\n"
+                f" neighbor {address} timers connect 2\n"
+                f" address-family {family} unicast\n  neighbor {address} activate\n"
+                " exit-address-family\n"
+                for family, address in neighbours
+            ),
+        )
 
     def paths(self):
-        return sum(len(paths) for family in ("ipv4", "ipv6") for paths in json.loads(shell(
-            self.router, f"vtysh -c 'show bgp {family} unicast json'")).get("routes", {}).values())
+        return sum(
+            len(paths)
+            for family in ("ipv4", "ipv6")
+            for paths in json.loads(
+                shell(self.router, f"vtysh -c 'show bgp {family} unicast json'")
+            )
+            .get("routes", {})
+            .values()
+        )
 
 
 @pytest.fixture(params=[Bird, Frr], ids=["bird", "frr"])
@@ -111,12 +132,15 @@ def site(request, make):
 
 def wait_for_sessions(site, name):
     """Of BGP and of BFD, in both families. BFD ends only a session that it has seen up."""
-    look = {"bird": "(birdc show protocols; birdc show bfd sessions) | grep -cE 'Established| Up '",
-            "frr": "vtysh -c 'show bgp neighbors' -c 'show bfd peers'"
-                   " | grep -cE 'state = Established|Status: up$'"}[site.user]
+    look = {
+        "bird": "(birdc show protocols; birdc show bfd sessions) | grep -cE 'Established| Up '",
+        "frr": "vtysh -c 'show bgp neighbors' -c 'show bfd peers'"
+        " | grep -cE 'state = Established|Status: up$'",
+    }[site.user]
     host = site.cluster.members[name].host
-    site.cluster.wait_for(lambda: host.run(["sh", "-c", look])[1] == "4",
-                          f"{name} has its sessions", PATIENCE)
+    site.cluster.wait_for(
+        lambda: host.run(["sh", "-c", look])[1] == "4", f"{name} has its sessions", PATIENCE
+    )
 
 
 def wait_for_one_path_each(site):

@@ -13,9 +13,20 @@ from lab import paths
 from lab.observe import RESPONDER_PORT
 
 KERNEL = "linux-image-cloud-amd64"
-MODULES = ("virtio_pci", "virtio_net", "nfsv4", "cifs",
-           # What cifs loads when it needs it.
-           "nls_utf8", "cmac", "gcm", "ccm", "ctr", "ghash-generic", "sha512_generic")
+MODULES = (
+    "virtio_pci",
+    "virtio_net",
+    "nfsv4",
+    "cifs",
+    # What cifs loads when it needs it.
+    "nls_utf8",
+    "cmac",
+    "gcm",
+    "ccm",
+    "ctr",
+    "ghash-generic",
+    "sha512_generic",
+)
 INIT = """#!/bin/busybox sh
 set -e
 /bin/busybox --install -s /bin
@@ -64,15 +75,31 @@ def make_initrd(member, kernel, init):
     tree, initrd = member.directory / "tree", member.directory / "initrd"
     shutil.copytree(kernel / "modules", tree / "modules")
     programs = [paths.FAILOVERD, paths.tool("responder")]
-    output("cp", "--parents", "-L", "/etc/passwd", "/etc/group",
-           *set(re.findall(r"(/\S+) \(0x", output("ldd", *programs))), tree)
+    output(
+        "cp",
+        "--parents",
+        "-L",
+        "/etc/passwd",
+        "/etc/group",
+        *set(re.findall(r"(/\S+) \(0x", output("ldd", *programs))),
+        tree,
+    )
     output("install", "-D", "-t", tree / "bin", shutil.which("busybox"), *programs)
     for name in "failoverd.ini", "node.key":
         shutil.copy(member.directory / name, tree)
     (tree / "init").write_text(init)
     (tree / "init").chmod(0o755)
-    output("cpio", "--quiet", "-o", "-H", "newc", "-O", initrd, cwd=tree,
-           input=output("find", ".", cwd=tree))
+    output(
+        "cpio",
+        "--quiet",
+        "-o",
+        "-H",
+        "newc",
+        "-O",
+        initrd,
+        cwd=tree,
+        input=output("find", ".", cwd=tree),
+    )
     return initrd
 
 
@@ -80,13 +107,40 @@ def boot(cluster, name, commands):
     """Takes the member's place on the network, runs the commands and then the daemon; QEMU."""
     member, port, kernel = cluster.members[name], cluster.switch.ports[name][0], fetch_kernel()
     init = INIT.format(name=name, address=port.ipv4, port=RESPONDER_PORT, commands=commands)
-    member.host.ip("address flush dev eth0", f"link set eth0 address 06{port.mac[2:]}",
-                   "link add br0 up type bridge forward_delay 0", "tuntap add tap0 mode tap",
-                   "link set eth0 master br0", "link set tap0 master br0 up")
-    return member.host.start("qemu", [
-        "qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none", "-no-reboot",
-        "-accel", "tcg", "-cpu", "qemu64,+rdrand", "-m", "256", "-serial", "stdio",
-        "-kernel", kernel / "kernel", "-initrd", make_initrd(member, kernel, init),
-        "-append", "console=ttyS0 quiet panic=-1",
-        "-netdev", "tap,id=net,ifname=tap0,script=no,downscript=no",
-        "-device", f"virtio-net-pci,netdev=net,mac={port.mac},romfile="])
+    member.host.ip(
+        "address flush dev eth0",
+        f"link set eth0 address 06{port.mac[2:]}",
+        "link add br0 up type bridge forward_delay 0",
+        "tuntap add tap0 mode tap",
+        "link set eth0 master br0",
+        "link set tap0 master br0 up",
+    )
+    return member.host.start(
+        "qemu",
+        [
+            "qemu-system-x86_64",
+            "-nodefaults",
+            "-no-user-config",
+            "-display",
+            "none",
+            "-no-reboot",
+            "-accel",
+            "tcg",
+            "-cpu",
+            "qemu64,+rdrand",
+            "-m",
+            "256",
+            "-serial",
+            "stdio",
+            "-kernel",
+            kernel / "kernel",
+            "-initrd",
+            make_initrd(member, kernel, init),
+            "-append",
+            "console=ttyS0 quiet panic=-1",
+            "-netdev",
+            "tap,id=net,ifname=tap0,script=no,downscript=no",
+            "-device",
+            f"virtio-net-pci,netdev=net,mac={port.mac},romfile=",
+        ],
+    )

@@ -33,8 +33,14 @@ def test_processes_that_cannot_be_killed_move_nothing_and_are_limited(make, tmp_
     cluster = share.cluster
     with calm(cluster, seconds=3 * cluster.lease):
         share.store.hang()
-        cluster.wait_for(lambda: "4 processes hang there" in str(
-            cluster.status("alpha").member("share")["witness"]["why"]), "alpha says it", READY_S)
+        cluster.wait_for(
+            lambda: (
+                "4 processes hang there"
+                in str(cluster.status("alpha").member("share")["witness"]["why"])
+            ),
+            "alpha says it",
+            READY_S,
+        )
     assert len(share.helpers("alpha")) <= 4 + 1, "and one of the `check` that the daemon runs"
     cluster.must("alpha", "move", "web", "beta", "--wait")
     share.store.delay(0)

@@ -51,8 +51,16 @@ class Nfs:
     def __init__(self, options, _, path):
         conf = path.with_suffix(".conf")
         conf.write_text(GANESHA.format(path=path))
-        self.command = ["ganesha.nfsd", "-F", "-L", "STDERR", "-f", conf,
-                        "-p", path.with_suffix(".pid")]
+        self.command = [
+            "ganesha.nfsd",
+            "-F",
+            "-L",
+            "STDERR",
+            "-f",
+            conf,
+            "-p",
+            path.with_suffix(".pid"),
+        ]
         self.mount = f"-t nfs4 -o vers=4.2,addr={{server}},{options} {{server}}:/witness"
 
 
@@ -65,19 +73,31 @@ class Smb:
         conf, state = path.with_suffix(".conf"), path.with_suffix(".state")
         state.mkdir()
         conf.write_text(SAMBA.format(path=path, state=state))
-        host.plumb(["sh", "-c", f"(echo {PASSWORD}; echo {PASSWORD}) | "
-                    f"smbpasswd -c {conf} -s -a root"])
-        self.command = ["smbd", "--foreground", "--no-process-group", "--debug-stdout",
-                        "--debuglevel=2", "-s", conf]
+        host.plumb(
+            ["sh", "-c", f"(echo {PASSWORD}; echo {PASSWORD}) | smbpasswd -c {conf} -s -a root"]
+        )
+        self.command = [
+            "smbd",
+            "--foreground",
+            "--no-process-group",
+            "--debug-stdout",
+            "--debuglevel=2",
+            "-s",
+            conf,
+        ]
         recipe = Manual("failoverd-cookbook.7").block("mount -t cifs")
         options = re.search(r"uid=failoverd-store,(\S+)", recipe)[1]
-        self.mount = (f"-t cifs -o username=root,password={PASSWORD},uid=0,{options} "
-                      "//{server}/witness")
+        self.mount = (
+            f"-t cifs -o username=root,password={PASSWORD},uid=0,{options} //{{server}}/witness"
+        )
 
 
 #: Mounted as failoverd-cookbook(7) says; NFS also as is the default.
-SERVERS = {"nfs-soft": functools.partial(Nfs, "soft,timeo=20"),
-           "nfs-hard": functools.partial(Nfs, "hard"), "smb": Smb}
+SERVERS = {
+    "nfs-soft": functools.partial(Nfs, "soft,timeo=20"),
+    "nfs-hard": functools.partial(Nfs, "hard"),
+    "smb": Smb,
+}
 
 
 class Site:
@@ -131,20 +151,30 @@ class Site:
             node.wait_line(text, WAIT_S, after)
 
     def do_both_read(self):
-        return all(re.findall(r"witness share: (\S+)", node.text())[-1] in ("answers", "slow:")
-                   for node in self.nodes.values())
+        return all(
+            re.findall(r"witness share: (\S+)", node.text())[-1] in ("answers", "slow:")
+            for node in self.nodes.values()
+        )
 
     def wait_owner(self):
         return self.cluster.wait_for(lambda: self.prober.owner, "the address answers", WAIT_S)
 
     def expect_calm(self, since):
         self.cluster.pass_time(2 * self.cluster.promise)
-        assert [line for node in self.nodes.values() for when, line in node.lines
-                if when >= since and ("lease expired" in line or "acquired at" in line)] == []
+        assert [
+            line
+            for node in self.nodes.values()
+            for when, line in node.lines
+            if when >= since and ("lease expired" in line or "acquired at" in line)
+        ] == []
 
     def isolate_nodes(self, word):
-        self.switch.host.ip(*(f"link set {self.switch.ports[name][0].name} type bridge_slave "
-                              f"isolated {word}" for name in self.nodes))
+        self.switch.host.ip(
+            *(
+                f"link set {self.switch.ports[name][0].name} type bridge_slave isolated {word}"
+                for name in self.nodes
+            )
+        )
 
     def make_needed(self):
         """The nodes do not hear each other, and the owner keeps its lease by the share."""
@@ -163,8 +193,10 @@ class Site:
 #: How each begins and ends.
 FAULTS = {
     "cut": (lambda site: site.switch.unplug("server"), lambda site: site.switch.plug("server")),
-    "paused": (lambda site: site.signal_server(signal.SIGSTOP),
-               lambda site: site.signal_server(signal.SIGCONT)),
+    "paused": (
+        lambda site: site.signal_server(signal.SIGSTOP),
+        lambda site: site.signal_server(signal.SIGCONT),
+    ),
     "restarted": (Site.kill_server, Site.start_server),
 }
 
@@ -196,8 +228,11 @@ def suffer(site, fault):
 def test_a_value_on_smb_can_be_read_before_its_temporary_name_is_removed(make, tmp_path):
     """As by the loser of a race in `witness init`. With SMB leases, Linux 6.1 gets EINVAL."""
     site = Site(make, tmp_path / "share", Smb)
-    node = site.boot_node("alpha", f"cd {site.store.path}; echo vote >new; ln new value\n"
-                          'echo "value has: $(cat value 3<new 2>&1)"; cd /')
+    node = site.boot_node(
+        "alpha",
+        f"cd {site.store.path}; echo vote >new; ln new value\n"
+        'echo "value has: $(cat value 3<new 2>&1)"; cd /',
+    )
     assert node.wait_line("value has:", WAIT_S).strip() == "value has: vote"
 
 

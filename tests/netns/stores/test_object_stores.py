@@ -9,7 +9,8 @@ from lab.shares import PORT, READY_S, Server, Share, servers
 PROGRAMS = paths.conda("object-stores")
 
 pytestmark = pytest.mark.skipif(
-    not PROGRAMS.exists(), reason="no MinIO and SeaweedFS: scripts/test gets them with micromamba")
+    not PROGRAMS.exists(), reason="no MinIO and SeaweedFS: scripts/test gets them with micromamba"
+)
 
 
 class Bucket(Server):
@@ -27,25 +28,59 @@ class Bucket(Server):
         secret.chmod(0o600)
         path.mkdir()
         self.launch(path)
-        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket", "allow_http": "yes",
-                "login": servers.LOGIN, "password_file": secret}
+        return {
+            "type": "s3",
+            "url": f"http://{self.address}:{PORT}/bucket",
+            "allow_http": "yes",
+            "login": servers.LOGIN,
+            "password_file": secret,
+        }
 
     def put(self, url, data=""):
-        code, _ = self.host.run([
-            "curl", "-sSf", "--noproxy", "*", "-X", "PUT", "--aws-sigv4", "aws:amz:us-east-1:s3",
-            "--user", f"{servers.LOGIN}:{servers.SECRET}", "--data-binary", data,
-            "-H", "Content-Type: application/octet-stream",
-            "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", url])
+        code, _ = self.host.run(
+            [
+                "curl",
+                "-sSf",
+                "--noproxy",
+                "*",
+                "-X",
+                "PUT",
+                "--aws-sigv4",
+                "aws:amz:us-east-1:s3",
+                "--user",
+                f"{servers.LOGIN}:{servers.SECRET}",
+                "--data-binary",
+                data,
+                "-H",
+                "Content-Type: application/octet-stream",
+                "-H",
+                "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+                url,
+            ]
+        )
         return code == 0
 
 
 class MinIO(Bucket):
     def launch(self, path):
         self.host.start(
-            "minio", [PROGRAMS / "minio", "server", "--address", f"{self.address}:{PORT}",
-                      "--certs-dir", path / "certs", path / "data"],
-            {"MINIO_ROOT_USER": servers.LOGIN, "MINIO_ROOT_PASSWORD": servers.SECRET,
-             "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "HOME": str(path)}
+            "minio",
+            [
+                PROGRAMS / "minio",
+                "server",
+                "--address",
+                f"{self.address}:{PORT}",
+                "--certs-dir",
+                path / "certs",
+                path / "data",
+            ],
+            {
+                "MINIO_ROOT_USER": servers.LOGIN,
+                "MINIO_ROOT_PASSWORD": servers.SECRET,
+                "MINIO_BROWSER": "off",
+                "MINIO_UPDATE": "off",
+                "HOME": str(path),
+            },
         ).wait_line("API:", READY_S)
 
 
@@ -57,10 +92,20 @@ class SeaweedFS(Bucket):
 
     def launch(self, path):
         self.program = self.host.start(
-            "weed", [PROGRAMS / "weed", "-logtostderr", "server", f"-dir={path}",
-                     f"-ip={self.address}", "-master.volumeSizeLimitMB=16", "-volume.max=32",
-                     "-s3", f"-s3.port={PORT}"],
-            {"AWS_ACCESS_KEY_ID": servers.LOGIN, "AWS_SECRET_ACCESS_KEY": servers.SECRET})
+            "weed",
+            [
+                PROGRAMS / "weed",
+                "-logtostderr",
+                "server",
+                f"-dir={path}",
+                f"-ip={self.address}",
+                "-master.volumeSizeLimitMB=16",
+                "-volume.max=32",
+                "-s3",
+                f"-s3.port={PORT}",
+            ],
+            {"AWS_ACCESS_KEY_ID": servers.LOGIN, "AWS_SECRET_ACCESS_KEY": servers.SECRET},
+        )
         self.program.wait_line("Start Seaweed S3 API Server", READY_S)
 
 

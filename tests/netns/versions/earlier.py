@@ -18,8 +18,9 @@ BUILT = os.environ.get("FAILOVERD_EARLIER")
 
 def git(*words):
     """Runs it on this tree, whoever owns that."""
-    return subprocess.run(["git", "-c", "safe.directory=*", "-C", paths.ROOT, *words],
-                          capture_output=True)
+    return subprocess.run(
+        ["git", "-c", "safe.directory=*", "-C", paths.ROOT, *words], capture_output=True
+    )
 
 
 def why_impossible():

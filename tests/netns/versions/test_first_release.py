@@ -23,7 +23,7 @@ def make_cluster(make, first_release):
     cluster = make(roles=[Role("web", "10.77.0.100/24"), Role("batch", "10.77.0.101/24")])
     for member in cluster.members.values():
         member.install(first_release)
-        member.is_honest = False    # this version cannot audit its recordings
+        member.is_honest = False  # this version cannot audit its recordings
     return cluster.boot()
 
 
@@ -57,8 +57,15 @@ def test_reload_refuses_to_replace_a_daemon_of_the_first_release(cluster):
 
 def test_a_backup_from_before_the_upgrade_is_recognized(cluster):
     stop_and_upgrade(cluster)
-    subprocess.run(["sh", "-ec", f"tar --mtime=@{int(time.time()) - 3600} -cf backup state; "
-                    "rm -r state; tar -xf backup"], cwd=cluster.members["w1"].directory, check=True)
+    subprocess.run(
+        [
+            "sh",
+            "-ec",
+            f"tar --mtime=@{int(time.time()) - 3600} -cf backup state; rm -r state; tar -xf backup",
+        ],
+        cwd=cluster.members["w1"].directory,
+        check=True,
+    )
 
     cluster.start("w1")
 
@@ -66,8 +73,9 @@ def test_a_backup_from_before_the_upgrade_is_recognized(cluster):
 
 
 def test_postgresql_keeps_its_rows_and_sets_nothing_aside(make, first_release, tmp_path):
-    subprocess.run(["tar", "-xC", tmp_path], check=True,
-                   input=git("archive", FIRST_RELEASE, "drivers").stdout)
+    subprocess.run(
+        ["tar", "-xC", tmp_path], check=True, input=git("archive", FIRST_RELEASE, "drivers").stdout
+    )
     cluster = make(PostgresCluster, drivers=tmp_path / "drivers")
     for member in cluster.members.values():
         member.install(first_release)
@@ -79,7 +87,7 @@ def test_postgresql_keeps_its_rows_and_sets_nothing_aside(make, first_release, t
 
     cluster.start_all()
 
-    replica, = set(cluster.nodes) - {cluster.wait_in_sync()}
+    (replica,) = set(cluster.nodes) - {cluster.wait_in_sync()}
     cluster.must(replica, "move", ROLE, replica, "--wait", timeout=PATIENCE)
     assert cluster.wait_in_sync() == replica and cluster.count() == 100
     assert list(map(cluster.kept, cluster.nodes)) == kept

@@ -34,9 +34,11 @@ def long_outages(cluster, since):
 def reinstall(member, program):
     """As a package does: what it installed asks the daemon of the other version."""
     member.install(program)
-    done = subprocess.run([member.binary, "reload",
-                           *member.options("config", "key", "run-dir")],
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        [member.binary, "reload", *member.options("config", "key", "run-dir")],
+        capture_output=True,
+        text=True,
+    )
     assert (done.returncode, done.stderr) == (0, "")
 
 
@@ -54,9 +56,10 @@ def test_an_upgrade_in_place_and_the_way_back_move_nothing(cluster, earlier):
             life = cluster.status(name).json["incarnation"]
             moment = boottime()
             reinstall(cluster.members[name], program)
-            cluster.wait_for(lambda: cluster.status(name)
-                             and cluster.status(name).json["incarnation"] != life,
-                             f"another daemon of {name}")
+            cluster.wait_for(
+                lambda: cluster.status(name) and cluster.status(name).json["incarnation"] != life,
+                f"another daemon of {name}",
+            )
             cluster.wait_all_agree()
             assert has_read_state(cluster, name, moment)
             assert cluster.status("alpha").process("app") == app

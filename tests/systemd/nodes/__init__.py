@@ -13,6 +13,22 @@ from .database import DatabaseCluster, make_database
 from .fresh import FreshCluster, make_fresh
 from .services import ADDRESSES, EquippedCluster, make_services
 
-__all__ = ["ADDRESSES", "BEACON", "Beacons", "DatabaseCluster", "EquippedCluster", "FreshCluster",
-           "Manual", "PATIENCE", "PROGRAM", "UNIT", "UnitCluster", "make_base", "make_database",
-           "make_fresh", "make_product", "make_services", "why_impossible"]
+__all__ = [
+    "ADDRESSES",
+    "BEACON",
+    "Beacons",
+    "DatabaseCluster",
+    "EquippedCluster",
+    "FreshCluster",
+    "Manual",
+    "PATIENCE",
+    "PROGRAM",
+    "UNIT",
+    "UnitCluster",
+    "make_base",
+    "make_database",
+    "make_fresh",
+    "make_product",
+    "make_services",
+    "why_impossible",
+]

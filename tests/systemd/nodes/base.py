@@ -15,13 +15,28 @@ from lab import LabError, paths
 from lab.programs import make_once
 
 BASE = paths.BUILD / "systemd-base"
-PROGRAMS = ("mmdebstrap", "systemd-nspawn", "nsenter", "ip", "nft", "apt-get", "meson",
-            "dpkg-scanpackages")
+PROGRAMS = (
+    "mmdebstrap",
+    "systemd-nspawn",
+    "nsenter",
+    "ip",
+    "nft",
+    "apt-get",
+    "meson",
+    "dpkg-scanpackages",
+)
 #: The last three manage addresses; where none of them is asked for, none runs.
-PACKAGES = ("systemd,systemd-sysv,dbus,iproute2,procps,polkitd,libpam-systemd,"
-            "network-manager,ifupdown")
-IDLE = ("NetworkManager", "NetworkManager-dispatcher", "NetworkManager-wait-online", "networking",
-        "systemd-networkd", "wpa_supplicant")
+PACKAGES = (
+    "systemd,systemd-sysv,dbus,iproute2,procps,polkitd,libpam-systemd,network-manager,ifupdown"
+)
+IDLE = (
+    "NetworkManager",
+    "NetworkManager-dispatcher",
+    "NetworkManager-wait-online",
+    "networking",
+    "systemd-networkd",
+    "wpa_supplicant",
+)
 #: Where the system was cloned from, all machines would be the same one.
 IDENTITIES = ("etc/machine-id", "var/lib/dbus/machine-id")
 #: What was said is kept over a reboot, all of it.
@@ -47,8 +62,18 @@ ExecStop=ip link set eth0 down
 WantedBy=network-online.target
 """
 #: They look for disks and terminals that no container has, each time systemd reads its units.
-GENERATORS = ("cryptsetup", "debug", "getty", "gpt-auto", "hibernate-resume", "integritysetup",
-              "rc-local", "run", "system-update", "veritysetup")
+GENERATORS = (
+    "cryptsetup",
+    "debug",
+    "getty",
+    "gpt-auto",
+    "hibernate-resume",
+    "integritysetup",
+    "rc-local",
+    "run",
+    "system-update",
+    "veritysetup",
+)
 CAPABILITIES = {"NET_ADMIN": 12, "SYS_ADMIN": 21, "IPC_LOCK": 14}
 
 
@@ -75,8 +100,17 @@ def why_impossible():
 def _mirror():
     """(suite, address) of where this host gets its own packages from."""
     out = subprocess.run(
-        ["apt-get", "indextargets", "--format", "$(RELEASE) $(COMPONENT) $(REPO_URI)",
-         "Created-By: Packages"], capture_output=True, text=True, check=True).stdout
+        [
+            "apt-get",
+            "indextargets",
+            "--format",
+            "$(RELEASE) $(COMPONENT) $(REPO_URI)",
+            "Created-By: Packages",
+        ],
+        capture_output=True,
+        text=True,
+        check=True,
+    ).stdout
     for line in out.splitlines():
         suite, component, address = line.split()
         if component == "main" and "-" not in suite:
@@ -92,8 +126,18 @@ def make_base():
 def _fill_base():
     suite, address = _mirror()
     made = subprocess.run(
-        ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={PACKAGES}", suite,
-         str(BASE), address], capture_output=True, text=True)
+        [
+            "mmdebstrap",
+            "--mode=root",
+            "--variant=minbase",
+            f"--include={PACKAGES}",
+            suite,
+            str(BASE),
+            address,
+        ],
+        capture_output=True,
+        text=True,
+    )
     if made.returncode != 0:
         raise LabError(f"mmdebstrap: {made.stderr[-1000:]}")
     for name in IDENTITIES:
@@ -107,11 +151,16 @@ def _fill_base():
 def _libraries():
     """What the programs need, as this host has it; the machines have the same C library."""
     web = paths.BUILD / "daemon/tools/web/failoverd-web"
-    done = subprocess.run(["ldd", paths.FAILOVERD, *([web] if web.exists() else [])],
-                          capture_output=True, text=True, check=True)
+    done = subprocess.run(
+        ["ldd", paths.FAILOVERD, *([web] if web.exists() else [])],
+        capture_output=True,
+        text=True,
+        check=True,
+    )
     for line in done.stdout.splitlines():
-        path = next((word for word in line.split()
-                     if word.startswith("/") and not word.endswith(":")), None)
+        path = next(
+            (word for word in line.split() if word.startswith("/") and not word.endswith(":")), None
+        )
         if path and not (BASE / path.lstrip("/")).exists():
             yield Path(path)
 
@@ -140,8 +189,18 @@ def layer(directory, name, below=None):
     for part in (upper, work, root):
         part.mkdir(exist_ok=True)
     lower = f"{below}:{make_base()}" if below else make_base()
-    subprocess.run(["mount", "-t", "overlay", "overlay", "-o",
-                    f"lowerdir={lower},upperdir={upper},workdir={work}", root], check=True)
+    subprocess.run(
+        [
+            "mount",
+            "-t",
+            "overlay",
+            "overlay",
+            "-o",
+            f"lowerdir={lower},upperdir={upper},workdir={work}",
+            root,
+        ],
+        check=True,
+    )
     try:
         yield root
     finally:
@@ -151,8 +210,11 @@ def layer(directory, name, below=None):
 def make_product(directory, below=None):
     """A layer over the base, and `below`, with the installed program, its unit and its user."""
     with layer(directory, "product", below) as root:
-        subprocess.run(["meson", "install", "-C", paths.BUILD, "--no-rebuild", "--quiet",
-                        "--destdir", root], check=True, capture_output=True)
+        subprocess.run(
+            ["meson", "install", "-C", paths.BUILD, "--no-rebuild", "--quiet", "--destdir", root],
+            check=True,
+            capture_output=True,
+        )
         for library in _libraries():
             shutil.copy(library, root / "usr/local/lib")
         write(root, "etc/systemd/journald.conf.d/lab.conf", JOURNAL)

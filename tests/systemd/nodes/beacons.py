@@ -23,8 +23,10 @@ class Tape:
                 file.seek(self._place)
                 whole, newline, _ = file.read().rpartition(b"\n")
             self._place += len(whole + newline)
-            self._beats += [(float(when), (self._machine, *writer))
-                            for when, *writer in map(str.split, whole.decode().splitlines())]
+            self._beats += [
+                (float(when), (self._machine, *writer))
+                for when, *writer in map(str.split, whole.decode().splitlines())
+            ]
         return self._beats
 
 
@@ -58,17 +60,21 @@ class Beacons:
 
     def wait_silence(self, unit, since):
         """Seconds from there to the first line of the next one, wherever it runs."""
+
         def find():
             end = self.end(unit, since)
-            later = [when for name in self.nodes for when, _ in self.beats(name, unit)
-                     if when > end]
+            later = [
+                when for name in self.nodes for when, _ in self.beats(name, unit) if when > end
+            ]
             return min(later) - end if later else None
+
         return self.wait_for(find, f"{unit} runs again", PATIENCE)
 
     def meetings(self, unit, since=0.0):
         """The moments at which one process wrote between two lines of another, on any machine."""
-        beats = sorted(beat for name in self.nodes for beat in self.beats(name, unit)
-                       if beat[0] >= since)
+        beats = sorted(
+            beat for name in self.nodes for beat in self.beats(name, unit) if beat[0] >= since
+        )
         last, found = {}, []
         for number, (when, writer) in enumerate(beats):
             if writer in last and last[writer] < number - 1:

@@ -36,7 +36,7 @@ class UnitCluster(Cluster):
     def __init__(self, lab, base, product, **wishes):
         self._lower = f"{product}:{base}"
         self._groups = product / "etc/group"
-        self.recorded_faults = []   # that were told
+        self.recorded_faults = []  # that were told
         super().__init__(lab, **wishes)
 
     # machines
@@ -51,8 +51,11 @@ class UnitCluster(Cluster):
         for name in ("failoverd.ini", "node.key"):
             shutil.copy(member.directory / name, place)
         # As the manual says: root's, and readable for the daemon.
-        group = next(int(line.split(":")[2]) for line in self._groups.read_text().splitlines()
-                     if line.startswith("failoverd:"))
+        group = next(
+            int(line.split(":")[2])
+            for line in self._groups.read_text().splitlines()
+            if line.startswith("failoverd:")
+        )
         shutil.chown(place / "node.key", 0, group)
         (place / "node.key").chmod(0o640)
 
@@ -74,7 +77,8 @@ class UnitCluster(Cluster):
 
     def _boot(self, member):
         self.containers[member.name] = Container(
-            member.host, self._lower, member.directory / "container", self._binds(member))
+            member.host, self._lower, member.directory / "container", self._binds(member)
+        )
         member.lives.append(self.containers[member.name].program)
         return member.lives[-1]
 
@@ -142,8 +146,13 @@ class UnitCluster(Cluster):
     def logins(self, name):
         """Meanwhile `ssh root@MEMBER WORDS` works on this machine."""
         container = self.containers[name]
-        container.must("sh", "-ec", "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
-                       "mkfifo /run/login/words /run/login/code", text=SSH)
+        container.must(
+            "sh",
+            "-ec",
+            "cat >/usr/bin/ssh; chmod 755 /usr/bin/ssh; mkdir /run/login; "
+            "mkfifo /run/login/words /run/login/code",
+            text=SSH,
+        )
         place = Path(f"/proc/{container.first}/root/run/login")
         # Open for writing, too: it never reads an end of file, and no writer waits.
         requests = os.open(place / "words", os.O_RDWR)
@@ -152,9 +161,11 @@ class UnitCluster(Cluster):
             with open(requests, closefd=False) as lines:
                 while words := lines.readline().split():
                     code, out, err = self.containers[words[0].removeprefix("root@")].run(
-                        *words[1:], text=(place / "in").read_text())
+                        *words[1:], text=(place / "in").read_text()
+                    )
                     for file, text in (("out", out), ("err", err), ("code", f"{code}\n")):
                         (place / file).write_text(text)
+
         server = threading.Thread(target=serve, daemon=True)
         server.start()
         try:
@@ -170,31 +181,48 @@ class UnitCluster(Cluster):
     def bring(self, role, node, timeout=BOOT_TIMEOUT):
         """Has the role up there. A node that has just started, or where the role failed lately, as
         on a busy machine it may, does not take it at once."""
+
         def is_there():
-            return self.owner(role) == node or \
-                self.command(node, "move", role, node, "--wait", timeout=timeout)[0] == 0
+            return (
+                self.owner(role) == node
+                or self.command(node, "move", role, node, "--wait", timeout=timeout)[0] == 0
+            )
+
         self.wait_for(is_there, f"{role} is up on {node}", timeout)
 
     # verdict
 
     def log(self, name):
         container = self.containers.get(name)
-        return container.run("journalctl", "--no-pager", "-o", "short-monotonic", "-u", UNIT)[1] \
-            if container else ""
+        return (
+            container.run("journalctl", "--no-pager", "-o", "short-monotonic", "-u", UNIT)[1]
+            if container
+            else ""
+        )
 
     def audited(self):
-        return [member.directory / "container/upper/var/lib/failoverd"
-                for member in self.members.values()]
+        return [
+            member.directory / "container/upper/var/lib/failoverd"
+            for member in self.members.values()
+        ]
 
     def violations(self, after=0.0):
         """Since then only: one test's fault is not another's."""
-        found = [dual for prober in self.probers.values() for dual in prober.duals()
-                 if float(dual.split(":")[0]) >= after]
-        recorded = [fault for fault in recordings.violations(self.audited())
-                    if fault not in self.recorded_faults]
+        found = [
+            dual
+            for prober in self.probers.values()
+            for dual in prober.duals()
+            if float(dual.split(":")[0]) >= after
+        ]
+        recorded = [
+            fault
+            for fault in recordings.violations(self.audited())
+            if fault not in self.recorded_faults
+        ]
         self.recorded_faults += recorded
         return found + recorded
 
     def wait_active(self, name, timeout=WAIT):
-        self.wait_for(lambda: self.show(name, "ActiveState") == "active", f"{UNIT} of {name}",
-                      timeout)
+        self.wait_for(
+            lambda: self.show(name, "ActiveState") == "active", f"{UNIT} of {name}", timeout
+        )

@@ -57,15 +57,16 @@ class DatabaseMachines(UnitCluster):
     def __init__(self, lab, layers, **wishes):
         super().__init__(lab, f"{layers.installed}:{make_base()}", layers.product, **wishes)
         self.layers = layers
-        self.binds = []     # further directories of this host that the machines see
+        self.binds = []  # further directories of this host that the machines see
         self.data = f"/{HOME}/{layers.version}/main"
         self.client = lab.host("client")
         self.switch.connect(self.client, CLIENT_INDEX)
         self.ledger = Ledger(self.client, lab.directory / "commits")
         for name, member in self.members.items():
             write(self.upper(name), "etc/hostname", f"{name}\n")
-            subprocess.run(["cp", "-a", layers.installed / HOME, member.directory / "disk"],
-                           check=True)
+            subprocess.run(
+                ["cp", "-a", layers.installed / HOME, member.directory / "disk"], check=True
+            )
             if name not in self.nodes:
                 self.mask(name, "postgresql@.service")
 
@@ -95,13 +96,27 @@ class DatabaseMachines(UnitCluster):
     def log(self, name, unit=UNIT):
         """Of all its boots, even while it is off."""
         return subprocess.run(
-            ["journalctl", "--no-pager", "--utc", "-o", "short-precise", "-u", unit,
-             "-D", self.upper(name) / "var/log/journal"], capture_output=True, text=True).stdout
+            [
+                "journalctl",
+                "--no-pager",
+                "--utc",
+                "-o",
+                "short-precise",
+                "-u",
+                unit,
+                "-D",
+                self.upper(name) / "var/log/journal",
+            ],
+            capture_output=True,
+            text=True,
+        ).stdout
 
     def report(self):
         return super().report() + "".join(
             f"\n== {file.name} of {name}\n{file.read_text(errors='replace')}"
-            for name in self.nodes for file in self.upper(name).glob("var/log/postgresql/*"))
+            for name in self.nodes
+            for file in self.upper(name).glob("var/log/postgresql/*")
+        )
 
 
 class DatabaseCluster(DatabaseMachines):
@@ -109,12 +124,22 @@ class DatabaseCluster(DatabaseMachines):
 
     def __init__(self, lab, layers, nodes=2, witness="host", timing=None, **keys):
         super().__init__(
-            lab, layers, nodes=nodes, witnesses=int(witness == "host"), timing=timing or "lan",
-            settings={} if timing else BRISK, roles=[Role(ROLE, others=("pg", "db-ip"))],
+            lab,
+            layers,
+            nodes=nodes,
+            witnesses=int(witness == "host"),
+            timing=timing or "lan",
+            settings={} if timing else BRISK,
+            roles=[Role(ROLE, others=("pg", "db-ip"))],
             sections={
                 ("resource", "pg"): {"type": "replicated", "driver": "postgresql", **keys},
-                ("resource", "db-ip"): {"type": "vip", "address": f"{ADDRESS}/24",
-                                        "interface": "eth0"}})
+                ("resource", "db-ip"): {
+                    "type": "vip",
+                    "address": f"{ADDRESS}/24",
+                    "interface": "eth0",
+                },
+            },
+        )
         self.promise = self.promise if timing else 1.3 * 1.01 / 0.99
         self.witness = {"host": "w1", "directory": "share", None: None}[witness]
         if self.witness == "share":
@@ -125,14 +150,18 @@ class DatabaseCluster(DatabaseMachines):
         votes.mkdir(parents=True)
         self.binds.append(f"{votes.parent}:/{SHARE}/mounted")
         identity = add_witness(self, {"type": "directory", "path": votes})
-        user = re.search(r"^failoverd-store:x:(\d+)", (self.layers.product / "etc/passwd")
-                         .read_text(), re.M)[1]
+        user = re.search(
+            r"^failoverd-store:x:(\d+)", (self.layers.product / "etc/passwd").read_text(), re.M
+        )[1]
         subprocess.run(["chown", "-R", user, votes], check=True)
         for name in self.nodes:
             (self.upper(name) / SHARE).mkdir(parents=True)
             (self.upper(name) / SHARE / "link").symlink_to("mounted")
-        self.add_section("witness", "share", {"type": "directory", "path": f"/{SHARE}/link/votes",
-                                              "id": identity})
+        self.add_section(
+            "witness",
+            "share",
+            {"type": "directory", "path": f"/{SHARE}/link/votes", "id": identity},
+        )
 
     def _wait_booted(self, name):
         self.wait_for(lambda: self.status(name), f"the daemon of {name} answers", BOOT_TIMEOUT)
@@ -142,8 +171,11 @@ class DatabaseCluster(DatabaseMachines):
         self.start(*self.members)
         for name in self.nodes:
             self.containers[name].wait_booted()
-        self.wait_for(lambda: all(self.status(name).may_vote for name in self.members), "all vote",
-                      BOOT_TIMEOUT)
+        self.wait_for(
+            lambda: all(self.status(name).may_vote for name in self.members),
+            "all vote",
+            BOOT_TIMEOUT,
+        )
         self.wait_all_agree()
         return self
 

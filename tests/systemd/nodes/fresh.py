@@ -27,10 +27,23 @@ def make_archive(root, *packages):
     """What the packages need and the system lacks, fetched as this host fetches its own."""
     archive = root / ARCHIVE
     (archive / "partial").mkdir(parents=True)
-    fetch = ["apt-get", "-qq", "-y", "--download-only", "--no-install-recommends",
-             "-o", f"Dir::State::status={root}/var/lib/dpkg/status",
-             "-o", f"Dir::Cache::archives={archive}", "-o", "Debug::NoLocking=1",
-             "-o", "APT::Sandbox::User=root", "install", *packages]
+    fetch = [
+        "apt-get",
+        "-qq",
+        "-y",
+        "--download-only",
+        "--no-install-recommends",
+        "-o",
+        f"Dir::State::status={root}/var/lib/dpkg/status",
+        "-o",
+        f"Dir::Cache::archives={archive}",
+        "-o",
+        "Debug::NoLocking=1",
+        "-o",
+        "APT::Sandbox::User=root",
+        "install",
+        *packages,
+    ]
     try:
         _must(fetch)
     except LabError:
@@ -44,14 +57,21 @@ def make_archive(root, *packages):
 def make_installed(name, packages):
     """A layer over the base with these packages installed, made once and kept in the build
     directory."""
+
     def fill():
         with layer(paths.BUILD, name) as root:
             make_archive(root, *packages)
-            inside(root, "sh", "-ec", f"""
+            inside(
+                root,
+                "sh",
+                "-ec",
+                f"""
                 export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8
                 apt-get -qq update
-                apt-get -qq -y --no-install-recommends install {' '.join(packages)}
-                rm -rf /{ARCHIVE}""")
+                apt-get -qq -y --no-install-recommends install {" ".join(packages)}
+                rm -rf /{ARCHIVE}""",
+            )
+
     return make_once(paths.BUILD / name, f"{PACKAGES} {' '.join(packages)}", fill)
 
 
@@ -65,8 +85,7 @@ def make_fresh(directory):
     with layer(directory, "fresh", _make_restarter()) as root:
         made = _must([paths.ROOT / "scripts/package", root / "root"]).split()
         # The package for witnesses excludes the others, and needs nothing that they do not.
-        make_archive(root, "postgresql",
-                     *(package for package in made if "witness" not in package))
+        make_archive(root, "postgresql", *(package for package in made if "witness" not in package))
         write(root, "etc/needrestart/conf.d/lab.conf", NEEDRESTART)
         write(root, "etc/systemd/system/lab-network.service", NETWORK)
         enable(root, "lab-network.service")
@@ -87,5 +106,6 @@ class FreshCluster(UnitCluster):
 
     def shell(self, name, text, timeout=120):
         """Types this as root, in root's home, and `y` where it asks; everything printed."""
-        return self.containers[name].must("sh", "-e", "-c", f"cd /root\n{text}", text="y\n" * 9,
-                                          timeout=timeout)
+        return self.containers[name].must(
+            "sh", "-e", "-c", f"cd /root\n{text}", text="y\n" * 9, timeout=timeout
+        )

@@ -60,8 +60,11 @@ class Process(NamedTuple):
 
     @staticmethod
     def _status(pid):
-        return dict(line.split(":\t", 1) for line in
-                    read(Path("/proc", pid, "status")).splitlines() if ":\t" in line)
+        return dict(
+            line.split(":\t", 1)
+            for line in read(Path("/proc", pid, "status")).splitlines()
+            if ":\t" in line
+        )
 
     @classmethod
     def find(cls, pid):
@@ -70,8 +73,13 @@ class Process(NamedTuple):
         parent = cls._status(own["PPid"]) if own else {}
         if not parent:
             return None
-        return cls(int(own["NSpid"].split()[-1]), int(parent["NSpid"].split()[-1]),
-                   int(own["Uid"].split()[0]), own["State"][0], own["Name"])
+        return cls(
+            int(own["NSpid"].split()[-1]),
+            int(parent["NSpid"].split()[-1]),
+            int(own["Uid"].split()[0]),
+            own["State"][0],
+            own["Name"],
+        )
 
 
 class Container:
@@ -84,9 +92,20 @@ class Container:
         self.group = f"failoverd-lab-{os.getpid()}-{host.pid}"
         for part in ("upper", "work"):
             (directory / part).mkdir(exist_ok=True)
-        self.program = host.start(f"container of {host.name}", [
-            "sh", "-c", BOOT, "sh", lower, directory, self.group, host.name,
-            *(f"--bind={bind}" for bind in binds)])
+        self.program = host.start(
+            f"container of {host.name}",
+            [
+                "sh",
+                "-c",
+                BOOT,
+                "sh",
+                lower,
+                directory,
+                self.group,
+                host.name,
+                *(f"--bind={bind}" for bind in binds),
+            ],
+        )
         self._first = None
 
     @property
@@ -104,22 +123,28 @@ class Container:
         if not self.program.is_running() or self.first is None:
             return 255, "", "the container does not run"
         # In a session of its own: `kill 0` inside would end the tests, too.
-        done = subprocess.run(["nsenter", "-t", str(self.first), "-a", *map(str, command)],
-                              input=text, capture_output=True, text=True, timeout=timeout,
-                              start_new_session=True)
+        done = subprocess.run(
+            ["nsenter", "-t", str(self.first), "-a", *map(str, command)],
+            input=text,
+            capture_output=True,
+            text=True,
+            timeout=timeout,
+            start_new_session=True,
+        )
         return done.returncode, done.stdout, done.stderr
 
     def must(self, *command, text=None, timeout=60):
         code, out, err = self.run(*command, text=text, timeout=timeout)
         if code != 0:
-            raise LabError(f"{self.host.name}: {' '.join(map(str, command))}: exit code {code}: "
-                           f"{out}{err}")
+            raise LabError(
+                f"{self.host.name}: {' '.join(map(str, command))}: exit code {code}: {out}{err}"
+            )
         return out
 
     def is_booted(self):
         try:
             return self.run("systemctl", "is-system-running")[1].strip() in ("running", "degraded")
-        except (FileNotFoundError, ProcessLookupError):     # one that ended meanwhile
+        except (FileNotFoundError, ProcessLookupError):  # one that ended meanwhile
             return False
 
     def wait_booted(self, timeout=BOOT_TIMEOUT):
@@ -127,6 +152,7 @@ class Container:
             if not self.program.is_running():
                 raise LabError(f"{self.host.name} did not boot:\n{self.program.text()[-2000:]}")
             return self.is_booted()
+
         self.host.news.wait_for(look, timeout, f"{self.host.name} is booted")
 
     def _control_group(self):
@@ -140,8 +166,11 @@ class Container:
         """Those of the unit, looked up from outside: tests ask for them again and again."""
         place = self._control_group() / "payload/system.slice" / unit
         # Groups come and go meanwhile, which os.walk does not mind.
-        found = [Process.find(pid) for group, _, _ in os.walk(place)
-                 for pid in read(Path(group, "cgroup.procs")).split()]
+        found = [
+            Process.find(pid)
+            for group, _, _ in os.walk(place)
+            for pid in read(Path(group, "cgroup.procs")).split()
+        ]
         return [process for process in found if process is not None]
 
     def _write_group(self, file, text):
@@ -159,5 +188,7 @@ def remove_groups(prefix):
     """Of machines that are gone."""
     for root in ("/sys/fs/cgroup", "/sys/fs/cgroup/unified"):
         for top in Path(root).glob(f"{prefix}*"):
-            subprocess.run(["find", top, "-depth", "-type", "d", "-exec", "rmdir", "{}", ";"],
-                           capture_output=True)
+            subprocess.run(
+                ["find", top, "-depth", "-type", "d", "-exec", "rmdir", "{}", ";"],
+                capture_output=True,
+            )

@@ -10,9 +10,23 @@ from .beacons import Beacons
 from .cluster import UnitCluster
 from .fresh import make_installed
 
-SERVICES = ("postgresql", "nginx-light", "redis-server", "redis-tools", "nfs-ganesha-vfs",
-            "libnfs-utils", "resource-agents", "kmod", "psmisc", "curl", "bind9-dnsutils",
-            "haproxy", "python3", "rsync", "stunnel4")
+SERVICES = (
+    "postgresql",
+    "nginx-light",
+    "redis-server",
+    "redis-tools",
+    "nfs-ganesha-vfs",
+    "libnfs-utils",
+    "resource-agents",
+    "kmod",
+    "psmisc",
+    "curl",
+    "bind9-dnsutils",
+    "haproxy",
+    "python3",
+    "rsync",
+    "stunnel4",
+)
 #: As in failoverd.ini(5); gamma is the one that the README adds.
 ADDRESSES = {"alpha": "10.0.0.11", "beta": "10.0.0.12", "w1": "10.0.0.13", "gamma": "10.0.0.14"}
 
@@ -49,16 +63,23 @@ class EquippedCluster(Beacons, UnitCluster):
     def report(self):
         """With what the services said."""
         return super().report() + "".join(
-            f"\n== services of {name}\n" + container.run("bash", "-c", """
+            f"\n== services of {name}\n"
+            + container.run(
+                "bash",
+                "-c",
+                """
                 journalctl --no-pager -o short-precise -n 300 -u 'postgresql@*' -u nginx -u 'redis*'
-                tail -n 300 /var/log/postgresql/*.log /var/log/redis/*.log""")[1]
-            for name, container in self.containers.items())
+                tail -n 300 /var/log/postgresql/*.log /var/log/redis/*.log""",
+            )[1]
+            for name, container in self.containers.items()
+        )
 
     def add(self, text):
         """Roles for every member, each of which reads them without stopping anything."""
         self.configuration += text
         for name, member in self.members.items():
             (member.directory / "failoverd.ini").write_text(self.configuration)
-            self.containers[name].must("tee", "/etc/failoverd/failoverd.ini",
-                                       text=self.configuration)
+            self.containers[name].must(
+                "tee", "/etc/failoverd/failoverd.ini", text=self.configuration
+            )
         self.everywhere("failoverd check; systemctl reload failoverd", self.members)

@@ -19,15 +19,20 @@ from nodes.database import ADDRESS, ROLE
 
 WEB, WEB_ADDRESS = "web", "10.77.0.101"
 #: The resources of that role. Each has a beacon.
-SERVICES = {"nginx": {"type": "service", "unit": "nginx.service",
-                      "probe": f"http http://{WEB_ADDRESS}/"},
-            "app": {"type": "process", "command": BEACON.format("app"), "user": "sam",
-                    "stop_timeout": "10s"}}
+SERVICES = {
+    "nginx": {"type": "service", "unit": "nginx.service", "probe": f"http http://{WEB_ADDRESS}/"},
+    "app": {
+        "type": "process",
+        "command": BEACON.format("app"),
+        "user": "sam",
+        "stop_timeout": "10s",
+    },
+}
 FILES = {
     "etc/nginx/sites-available/default": "server { access_log off; return 200 $hostname; }\n",
-    "etc/systemd/system/nginx.service.d/beacon.conf":
-        f"[Service]\nExecStartPost=/bin/sh -c '{BEACON.format('nginx')} &'\n",
-    "etc/systemd/system/failoverd.service.d/beacon.conf": "[Service]\nReadWritePaths=/srv/beacon\n"}
+    "etc/systemd/system/nginx.service.d/beacon.conf": f"[Service]\nExecStartPost=/bin/sh -c '{BEACON.format('nginx')} &'\n",
+    "etc/systemd/system/failoverd.service.d/beacon.conf": "[Service]\nReadWritePaths=/srv/beacon\n",
+}
 WAL_MIB = 64
 PATIENCE = 180
 #: A frozen machine cannot stop anything, and these have no watchdog: see failoverd-safety(7). Once
@@ -40,8 +45,11 @@ def make_layers(directory):
     with layer(directory, layers.product.name, layers.installed) as root:
         for name, text in FILES.items():
             write(root, name, text)
-        write(root, f"etc/postgresql/{layers.version}/main/conf.d/soak.conf",
-              f"min_wal_size = 32MB\nmax_wal_size = {WAL_MIB}MB\n")
+        write(
+            root,
+            f"etc/postgresql/{layers.version}/main/conf.d/soak.conf",
+            f"min_wal_size = 32MB\nmax_wal_size = {WAL_MIB}MB\n",
+        )
         shutil.copy(paths.tool("beacon"), root / "usr/local/bin")
         inside(root, "install", "-d", "-o", "sam", "/srv/beacon")
         inside(root, "systemctl", "disable", "nginx")
@@ -56,8 +64,8 @@ class SoakCluster(DatabaseCluster):
         self.ledger.patience = PATIENCE
         self.pages = Ledger(self.client, lab.directory / "pages", PATIENCE)
         self.probe_us = 10000
-        self._runs = {}     # (service, node, boot, process): [first beat, last beat]
-        self._thawed = {}   # the same keys: when
+        self._runs = {}  # (service, node, boot, process): [first beat, last beat]
+        self._thawed = {}  # the same keys: when
 
     def _furnish(self, member):
         """A pushed file survives a power cut."""
@@ -66,8 +74,10 @@ class SoakCluster(DatabaseCluster):
 
     def start_clients(self):
         self.seed(period=0.1)
-        self.pages.program = self.client.start("reader", [
-            sys.executable, Path(__file__).with_name("reader.py"), self.pages.file, WEB_ADDRESS])
+        self.pages.program = self.client.start(
+            "reader",
+            [sys.executable, Path(__file__).with_name("reader.py"), self.pages.file, WEB_ADDRESS],
+        )
         self.probe(WEB)
         self.probers[ROLE] = Prober(self.client, ADDRESS, self.switch, period_us=self.probe_us)
         return self
@@ -102,9 +112,12 @@ class SoakCluster(DatabaseCluster):
         for name in self.nodes:
             self._read_beacons(name)
         runs, self._runs = self._runs, {}
-        found = [f"{a[0]} ran on {a[1]} and on {b[1]} from {max(runs[a][0], runs[b][0])} to "
-                 f"{min(runs[a][1], runs[b][1])}" for a, b in itertools.combinations(runs, 2)
-                 if a[0] == b[0] and runs[a][0] < runs[b][1] and runs[b][0] < runs[a][1]]
+        found = [
+            f"{a[0]} ran on {a[1]} and on {b[1]} from {max(runs[a][0], runs[b][0])} to "
+            f"{min(runs[a][1], runs[b][1])}"
+            for a, b in itertools.combinations(runs, 2)
+            if a[0] == b[0] and runs[a][0] < runs[b][1] and runs[b][0] < runs[a][1]
+        ]
         found += [f"nobody watched {service}" for service in SERVICES.keys() - {k[0] for k in runs}]
         for role, prober in self.probers.items():
             found += prober.duals() if prober.program.is_running() else [f"nobody watched {role}"]
@@ -124,6 +137,14 @@ class SoakCluster(DatabaseCluster):
         """Of all that was ever recorded; the CompletedProcess."""
         self.keep_recordings()
         return subprocess.run(
-            [paths.FAILOVERD, "replay", "--audit", *self.lab.directory.glob("recording-*"),
-             *(directory / "recording" for directory in self.audited())],
-            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            [
+                paths.FAILOVERD,
+                "replay",
+                "--audit",
+                *self.lab.directory.glob("recording-*"),
+                *(directory / "recording" for directory in self.audited()),
+            ],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )

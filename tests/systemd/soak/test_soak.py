@@ -28,13 +28,39 @@ from nodes import UNIT
 from nodes.database import ADDRESS, ROLE
 
 #: These may end the daemon of any member; the next, only that of the victim; the last, none.
-OPENING = ("push", "push_and_rollback", "reload", "power_both", "power_witness",
-           "replica_then_primary", "primary_then_successor")
-ENDING = FREEZES + ("power_primary", "power_replica", "power_during_move", "power_during_rejoin",
-                    "partition_during_rejoin", "kill_worker", "kill_guard", "kill_both",
-                    "restart_unit", "edit_and_rollback")
-SPARING = PARTITIONS + ("kill_postmaster", "kill_service", "move", "move_web", "drain",
-                        "stop_and_start", "restart", "maintenance", "suspend_failover", "look")
+OPENING = (
+    "push",
+    "push_and_rollback",
+    "reload",
+    "power_both",
+    "power_witness",
+    "replica_then_primary",
+    "primary_then_successor",
+)
+ENDING = FREEZES + (
+    "power_primary",
+    "power_replica",
+    "power_during_move",
+    "power_during_rejoin",
+    "partition_during_rejoin",
+    "kill_worker",
+    "kill_guard",
+    "kill_both",
+    "restart_unit",
+    "edit_and_rollback",
+)
+SPARING = PARTITIONS + (
+    "kill_postmaster",
+    "kill_service",
+    "move",
+    "move_web",
+    "drain",
+    "stop_and_start",
+    "restart",
+    "maintenance",
+    "suspend_failover",
+    "look",
+)
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 #: Changes the `stop_timeout` of app to another value.
 EDIT = f"sed -i 's/= 10s$/= 11s/; t; s/= 11s$/= 10s/' {CONFIGURATION}"
@@ -46,9 +72,19 @@ FILL_JOURNAL = f"""while [ "$(stat -c %s /var/lib/failoverd/journal.jsonl)" -lt 
 done"""
 SSH = ("--", "ssh", "root@%m")
 #: Commands that change nothing, and their exit codes in a cluster that is well.
-LOOKS = {"status": (0, 6), f"status {ROLE} --json": (0, 6), f"why {ROLE}": (0,), f"why {WEB}": (0,),
-         "history": (0,), "history --all": (0,), "quorum": (0,), "what-if alpha": (0,),
-         "check": (0,), "check --all": (0,), "bundle /root/bundle.tar": (0,)}
+LOOKS = {
+    "status": (0, 6),
+    f"status {ROLE} --json": (0, 6),
+    f"why {ROLE}": (0,),
+    f"why {WEB}": (0,),
+    "history": (0,),
+    "history --all": (0,),
+    "quorum": (0,),
+    "what-if alpha": (0,),
+    "check": (0,),
+    "check --all": (0,),
+    "bundle /root/bundle.tar": (0,),
+}
 
 
 class Soak(Campaign):
@@ -58,7 +94,7 @@ class Soak(Campaign):
         self.spared, self.victim = self.dice.sample(cluster.nodes, 2)
         self.kind = self.web = None
         self.daemons = {}
-        self.faults = []    # that need not end the run
+        self.faults = []  # that need not end the run
 
     def run(self, seconds, period):
         print(f"{self.spared} and {self.cluster.witness} are spared after {len(OPENING)} steps")
@@ -66,7 +102,8 @@ class Soak(Campaign):
         for container in self.cluster.containers.values():
             container.must("sh", "-ec", FILL_JOURNAL, timeout=PATIENCE)
         steps = plan(self.seed, len(OPENING), OPENING) + plan(
-            self.seed, math.ceil(seconds / period) - len(OPENING), ENDING + SPARING)
+            self.seed, math.ceil(seconds / period) - len(OPENING), ENDING + SPARING
+        )
         began, first = boottime(), None
         for number, (kind, details) in enumerate(steps, 1):
             self.step(number, kind, details)
@@ -90,9 +127,12 @@ class Soak(Campaign):
         self.settle(self.cluster.members if kind in OPENING else [self.victim] * (kind in ENDING))
         self.silences[kind].append(self.ledger.longest_silence(since))
         worker = self.daemons[self.spared]["worker"]
-        print(f"silent for {self.silences[kind][-1]:4.1f} and "
-              f"{self.cluster.pages.longest_silence(since):4.1f} s; spared worker: "
-              f"{worker.memory} KiB, {worker.count('fd')} descriptors", flush=True)
+        print(
+            f"silent for {self.silences[kind][-1]:4.1f} and "
+            f"{self.cluster.pages.longest_silence(since):4.1f} s; spared worker: "
+            f"{worker.memory} KiB, {worker.count('fd')} descriptors",
+            flush=True,
+        )
 
     def aim(self):
         """Gives the victim the part that the fault is for."""
@@ -129,15 +169,28 @@ class Soak(Campaign):
 
         def find():
             seen = list(map(cluster.status, cluster.members))
-            return None not in seen and all(
-                status.json["healthy"] and status.is_active(WEB)
-                and status.owner(WEB) == seen[0].owner(WEB)
-                and all(status.is_ready(WEB, node) for node in cluster.nodes)
-                for status in seen) and seen[0].owner(WEB)
+            return (
+                None not in seen
+                and all(
+                    status.json["healthy"]
+                    and status.is_active(WEB)
+                    and status.owner(WEB) == seen[0].owner(WEB)
+                    and all(status.is_ready(WEB, node) for node in cluster.nodes)
+                    for status in seen
+                )
+                and seen[0].owner(WEB)
+            )
+
         super().settle()
         self.discard_kept()
-        self.web = cluster.wait_for(find, lambda: "all is well, but:\n" + "".join(
-            cluster.command(name, "status")[1] for name in cluster.members), PATIENCE)
+        self.web = cluster.wait_for(
+            find,
+            lambda: (
+                "all is well, but:\n"
+                + "".join(cluster.command(name, "status")[1] for name in cluster.members)
+            ),
+            PATIENCE,
+        )
         cluster.pages.wait_commit(server=self.web)
 
     def settle(self, may_end=()):
@@ -146,8 +199,11 @@ class Soak(Campaign):
         assert not found, found
         self.cluster.keep_recordings()
         for name in self.cluster.members:
-            daemon = self.cluster.wait_for(lambda: usage.daemon_of(self.cluster, name),
-                                           f"guard, worker and starter of {name}", PATIENCE)
+            daemon = self.cluster.wait_for(
+                lambda: usage.daemon_of(self.cluster, name),
+                f"guard, worker and starter of {name}",
+                PATIENCE,
+            )
             if name not in may_end and daemon != self.daemons[name]:
                 self.faults.append(f"the daemon of {name} was replaced in or before {self.kind}")
                 print(self.faults[-1], flush=True)
@@ -189,9 +245,14 @@ class Soak(Campaign):
             self.must(name, "history", "--all")
         figures = usage.measure(self.cluster, self.daemons)
         for name, daemon in self.daemons.items():
-            print(f"measured {name}:", "; ".join(
-                f"{what} {process.age / 60:.0f} min old, {process.memory} KiB"
-                for what, process in daemon.items()), flush=True)
+            print(
+                f"measured {name}:",
+                "; ".join(
+                    f"{what} {process.age / 60:.0f} min old, {process.memory} KiB"
+                    for what, process in daemon.items()
+                ),
+                flush=True,
+            )
         return figures
 
     # processes
@@ -212,9 +273,15 @@ class Soak(Campaign):
         self.cluster.systemctl(self.victim, "restart", UNIT, timeout=PATIENCE)
 
     def kill_service(self):
-        self.cluster.shell(self.web, self.dice.choice([
-            "kill -KILL $(cat /run/nginx.pid)",
-            f"kill -KILL {self.cluster.status(self.web).process('app')}"]))
+        self.cluster.shell(
+            self.web,
+            self.dice.choice(
+                [
+                    "kill -KILL $(cat /run/nginx.pid)",
+                    f"kill -KILL {self.cluster.status(self.web).process('app')}",
+                ]
+            ),
+        )
         self.cluster.pages.wait_commit(boottime() + self.cluster.promise)
 
     # commands
@@ -232,9 +299,15 @@ class Soak(Campaign):
     def stop_and_start(self):
         role = self.dice.choice([ROLE, WEB])
         self.must(self.anybody(), "stop", role)
-        self.cluster.wait_for(lambda: all(
-            node["phase"] not in ("up", "starting", "stopping") for name in self.cluster.nodes
-            for node in self.cluster.status(name).role(role)["nodes"]), f"{role} stops", PATIENCE)
+        self.cluster.wait_for(
+            lambda: all(
+                node["phase"] not in ("up", "starting", "stopping")
+                for name in self.cluster.nodes
+                for node in self.cluster.status(name).role(role)["nodes"]
+            ),
+            f"{role} stops",
+            PATIENCE,
+        )
         since = boottime()
         self.cluster.pass_time(self.cluster.promise)
         assert not (self.ledger if role == ROLE else self.cluster.pages).commits(since)
@@ -293,6 +366,9 @@ def test_hours_of_faults_break_no_promise_and_leak_nothing(cluster):
     seed = int(os.environ.get("FAILOVERD_SOAK_SEED") or random.randrange(10**6))
     minutes = float(os.environ.get("FAILOVERD_SOAK_MINUTES") or 120)
     period = float(os.environ.get("FAILOVERD_SOAK_PERIOD") or 60)
-    print(f"replay with FAILOVERD_SOAK_SEED={seed} FAILOVERD_SOAK_MINUTES={minutes:g} "
-          f"FAILOVERD_SOAK_PERIOD={period:g}", flush=True)
+    print(
+        f"replay with FAILOVERD_SOAK_SEED={seed} FAILOVERD_SOAK_MINUTES={minutes:g} "
+        f"FAILOVERD_SOAK_PERIOD={period:g}",
+        flush=True,
+    )
     Soak(cluster, seed).run(60 * minutes, period)
