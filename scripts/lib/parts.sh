@@ -18,8 +18,8 @@ waiting_release=(services netns mixed drivers systemd windows chaos versions uni
 	domain routed keepalived powershell)
 alone_release=(sanitizers sanitizers-program mutants gate_silence netns-alone)
 
-computing_long=(search sim mutants-generated contracts model)
-alone_long=(sanitizers-program chaos services vm stores agents fresh soak)
+computing_long=(search sim mutants-generated contracts model unit-pure)
+alone_long=(unit sanitizers-program chaos services vm stores agents fresh soak)
 
 computing_named=("${computing_release[@]}" model)
 waiting_named=("${waiting_release[@]}")

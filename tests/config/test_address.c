@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Addresses, against what the C library reads and writes: any bytes, and texts that are nearly
- * addresses. A failure prints the seed; ADDRESS_SEED plays it again.
+ * addresses. A failure prints the seed; FAILOVERD_TEST_SEED plays it again.
  */
 #include "config/address.h"
 
@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "tests/suite.h"
 
@@ -29,9 +28,9 @@ static uint32_t any(uint32_t below)
 
 static void seed(void)
 {
-	const char *given = getenv("ADDRESS_SEED");
-	state = given != NULL ? strtoull(given, NULL, 10) : (uint64_t)time(NULL);
-	printf("ADDRESS_SEED=%llu\n", (unsigned long long)state);
+	const char *given = getenv("FAILOVERD_TEST_SEED");
+	state = given != NULL ? strtoull(given, NULL, 10) : 1;
+	printf("FAILOVERD_TEST_SEED=%llu\n", (unsigned long long)state);
 	fflush(stdout);
 }
 

@@ -7,20 +7,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 struct random random_announced(const char *what)
 {
 	const char *text = getenv("FAILOVERD_TEST_SEED");
-	struct random random;
+	const struct random random = {text != NULL ? strtoull(text, NULL, 10) : 1};
 
-	if (text != NULL) {
-		random.state = strtoull(text, NULL, 10);
-	} else {
-		struct timespec now;
-		clock_gettime(CLOCK_REALTIME, &now);
-		random.state = (uint64_t)now.tv_sec * 1000000000u + (uint64_t)now.tv_nsec;
-	}
 	printf("%s: seed %" PRIu64 "\n", what, random.state);
 	fflush(stdout);
 	return random;

@@ -159,9 +159,9 @@ static void expect_word(char *expected, size_t *length, const char *word)
 
 START_TEST(a_program_gets_its_words_as_they_are)
 {
-	const char *given = getenv("SEED");
-	seed = given != NULL ? strtoull(given, NULL, 10) : (uint64_t)platform_now().ns | 1;
-	(void)fprintf(stderr, "SEED=%llu\n", (unsigned long long)seed);
+	const char *given = getenv("FAILOVERD_TEST_SEED");
+	seed = given != NULL ? strtoull(given, NULL, 10) : 1;
+	(void)fprintf(stderr, "FAILOVERD_TEST_SEED=%llu\n", (unsigned long long)seed);
 	for (int round = 0; round < ROUNDS; round++) {
 		struct command command = actor("words");
 		char word[64], expected[OUTPUT_BYTES] = "";

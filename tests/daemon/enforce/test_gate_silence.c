@@ -292,10 +292,9 @@ static void swallow(const struct gate_fixture *lab)
 START_TEST(junk_does_no_harm)
 {
 	struct gate_fixture lab;
-	const char *given = getenv("JUNK_SEED");
-	const uint64_t seed =
-	    given != NULL ? strtoull(given, NULL, 10) : (uint64_t)platform_now().ns;
-	printf("junk: JUNK_SEED=%llu\n", (unsigned long long)seed);
+	const char *given = getenv("FAILOVERD_TEST_SEED");
+	const uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 1;
+	printf("junk: FAILOVERD_TEST_SEED=%llu\n", (unsigned long long)seed);
 	(void)fflush(stdout);
 	gate_fixture_enter(&lab, _i == 1);
 	struct gate *gate = gate_fixture_open(&lab);

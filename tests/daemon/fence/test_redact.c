@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "tests/suite.h"
 
@@ -90,9 +89,9 @@ END_TEST
 /* What comes out is what a search and replacement of the whole text would give. */
 START_TEST(random_streams_are_masked_like_whole_texts)
 {
-	const char *given = getenv("MASK_SEED");
-	unsigned seed = given == NULL ? (unsigned)time(NULL) : (unsigned)strtoul(given, NULL, 10);
-	printf("MASK_SEED=%u\n", seed);
+	const char *given = getenv("FAILOVERD_TEST_SEED");
+	unsigned seed = given == NULL ? 1 : (unsigned)strtoul(given, NULL, 10);
+	printf("FAILOVERD_TEST_SEED=%u\n", seed);
 	srandom(seed);
 	for (unsigned round = 0; round < 20000; round++) {
 		char secret[5] = "", text[64] = "", expected[256] = "";
