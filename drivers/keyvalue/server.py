@@ -121,7 +121,8 @@ class Server:
             yield "protected-mode", "yes"
 
     def launch(self, is_private=False):
-        """Starts a replica of nobody, which may still be loading. No client reaches a private one."""
+        """Starts a replica of nobody, which may still be loading. No client can reach a private
+        server."""
         import subprocess
 
         self.settings.check()

@@ -101,7 +101,7 @@ class Agent:
         programs.offer_files(NONE)
 
     def check_place(self):
-        """Ends the agent, and so its children, if the directory was replaced, restored or emptied."""
+        """Ends the agent and its children if the directory was replaced, restored or emptied."""
         with contextlib.suppress(OSError):
             if (
                 os.path.samefile(self.path, ".")

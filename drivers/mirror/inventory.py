@@ -37,7 +37,8 @@ def take():
     import hashlib
 
     digest, count = hashlib.sha256(), 0
-    for count, entry in enumerate(describe(".", os.stat(".").st_dev), 1):
+    for entry in describe(".", os.stat(".").st_dev):
+        count += 1
         digest.update(ascii(entry).encode())
     return count, digest.hexdigest()
 

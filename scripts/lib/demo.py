@@ -13,13 +13,13 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/systemd")]
 
 import nodes  # noqa: E402
-from lab import (
+from lab import (  # noqa: E402
     SHORTEST_MS,
     Cluster,
     Lab,
     LabError,
     Role,
-    boottime,  # noqa: E402
+    boottime,
     enter_user_namespace,
     paths,
     why_impossible,

@@ -110,13 +110,13 @@ def asking_status(cluster, times_ms):
         times_ms += stopwatch.times_ms(ANSWERED)
 
 
-def outage_once(cluster, roles, meanwhile=contextlib.nullcontext()):
+def outage_once(cluster, roles, meanwhile=None):
     """(milliseconds until all roles were up again, datagrams a second until then)."""
     owners = list(owned(cluster).values())
     busiest = max(set(owners), key=owners.count)
     meter = Meter(cluster, [name for name in cluster.running() if name != busiest])
     since = cluster.power_off(busiest)
-    with meanwhile:
+    with meanwhile or contextlib.nullcontext():
         cluster.wait_for(
             lambda: len(ups(cluster, since)) >= owners.count(busiest),
             f"the roles of {busiest} are back",

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The binary typed on a host where no daemon runs."""
 
-import os
 import subprocess
 
 from lab import paths

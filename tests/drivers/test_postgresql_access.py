@@ -12,10 +12,10 @@ import golden
 import pytest
 from authorities import issue
 from postgresql_hosts import DEBIAN
-from test_postgresql import (
+from test_postgresql import (  # noqa: F401 (fixtures and marks)
     diverge,
     every_version,
-    install_drivers,  # noqa: F401
+    install_drivers,
     make_hosts,
     make_primary,
     make_synchronous_replica,

@@ -111,9 +111,11 @@ class PostgresCluster(Cluster):
                 "-ec",
                 "\n".join(
                     [
-                        "mount -t tmpfs -o mode=755 none /run; install -d -o postgres /run/postgresql",
+                        "mount -t tmpfs -o mode=755 none /run",
+                        "install -d -o postgres /run/postgresql",
                         *(
-                            f"install -d -o postgres {disk / part}; mount --bind {disk / part} {place}"
+                            f"install -d -o postgres {disk / part}; "
+                            f"mount --bind {disk / part} {place}"
                             for part, place in PLACES.items()
                         ),
                     ]

@@ -146,8 +146,8 @@ DRIVERS = [
     Mutant(
         "directory-serves-any-address",
         "drivers/mirror/programs.py",
-        "return any(ip_address(",
-        "return True or any(ip_address(",
+        "return any(",
+        "return True or any(",
         "only the nodes of the role get the files",
         by("directory_access", "the_secret_is_of_no_use_at_another_address"),
     ),

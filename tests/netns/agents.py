@@ -9,14 +9,20 @@ PROMOTED = "one of its instances must be promoted"
 _WHY_NOT = {
     PROMOTED: "conntrackd galera mariadb mpathpersist rabbitmq-server-ha sg_persist",
     "needs hardware": "ICP LinuxSCSI ServeRAID scsi2reservation",
-    "needs an account of a cloud": "aliyun-vpc-move-ip aws-vpc-move-ip aws-vpc-route53 awseip awsvip azure-events"
-    " azure-events-az gcp-pd-move gcp-vpc-move-ip gcp-vpc-move-route gcp-vpc-move-vip ocivip"
-    " openstack-cinder-volume openstack-floating-ip openstack-info openstack-virtual-ip",
+    "needs an account of a cloud": (
+        "aliyun-vpc-move-ip aws-vpc-move-ip aws-vpc-route53 awseip awsvip azure-events"
+        " azure-events-az gcp-pd-move gcp-vpc-move-ip gcp-vpc-move-route gcp-vpc-move-vip ocivip"
+        " openstack-cinder-volume openstack-floating-ip openstack-info openstack-virtual-ip"
+    ),
     "needs a hypervisor below the kernel": "Xen",
-    "its program is not in Debian 12": "EvmsSCC Evmsd ManageVE SAPDatabase SAPInstance WAS WAS6 asterisk clvm db2 eDir88 ids jboss"
-    " jira minio mysql-proxy oraasm oracle oralsnr pound rkt sybaseASE vdo-vol vmware",
-    "needs another cluster manager: its database or its locks": "ClusterMon NodeUtilization SysInfo ethmonitor lvmlockd lxd-info machine-info ovsmonitor"
-    " pingd rabbitmq-cluster storage-mon",
+    "its program is not in Debian 12": (
+        "EvmsSCC Evmsd ManageVE SAPDatabase SAPInstance WAS WAS6 asterisk clvm db2 eDir88 ids"
+        " jboss jira minio mysql-proxy oraasm oracle oralsnr pound rkt sybaseASE vdo-vol vmware"
+    ),
+    "needs another cluster manager: its database or its locks": (
+        "ClusterMon NodeUtilization SysInfo ethmonitor lvmlockd lxd-info machine-info ovsmonitor"
+        " pingd rabbitmq-cluster storage-mon"
+    ),
     "is at odds with the version of its program in Debian: see findings/": "portblock varnish",
     "its monitor confirms no stop while the address of the tunnel is there": "ipsec",
 }

@@ -5,7 +5,7 @@ import pytest
 
 from lab import Role
 from lab.remote import Remote
-from test_edits import scene  # pylint: disable=unused-import
+from test_edits import scene  # noqa: F401 (a fixture)
 from test_push import file_of, files
 from test_truthful_status import all_are_healthy, all_say
 

@@ -2,7 +2,6 @@
 """What operators type: moves, refusals, stop and start, pause and resume, from any member."""
 
 import re
-import subprocess
 import threading
 from pathlib import Path
 

@@ -4,13 +4,13 @@
 from lab import Role
 from lab.remote import Remote
 
-from test_push import (
+from test_push import (  # noqa: F401 (a fixture)
     OTHER,
     VIP,
     cluster,
     differs,
     edit,
-    file_of,  # pylint: disable=unused-import
+    file_of,
     files,
 )
 

@@ -6,7 +6,7 @@ import pytest
 from lab import Role
 from lab.remote import Remote
 
-from test_push import OTHER, VIP, cluster, file_of, files  # pylint: disable=unused-import
+from test_push import OTHER, VIP, cluster, file_of, files  # noqa: F401 (a fixture)
 
 SCRIPT = {"type": "script", "start": "/bin/true", "stop": "/bin/true"}
 #: What is mistyped, and the words of the error.

@@ -535,7 +535,8 @@ def test_a_node_is_not_ready_before_its_standby_command_answers(make, tmp_path):
                         "start": "/bin/true",
                         "stop": "/bin/true",
                         "user": "root",
-                        "standby": f'/bin/sh -c "while test -e {tmp_path}/$FAILOVERD_NODE; do sleep 0.1; done"',
+                        "standby": f'/bin/sh -c "while test -e {tmp_path}/$FAILOVERD_NODE; '
+                        'do sleep 0.1; done"',
                         "status_timeout": "5m",
                     }
                 },

@@ -44,10 +44,10 @@ EXAMPLES = {
     "Move-FailoverdRole web -Node beta": {"OwnerNode": "beta", "State": "Online"},
     "Get-FailoverdNode beta | Get-FailoverdRole | Move-FailoverdRole": {"OwnerNode": "alpha"},
     "Suspend-FailoverdNode alpha -Drain": {"State": "Paused"},
-    "Get-FailoverdNode | Where-Object State -eq Paused | Resume-FailoverdNode -Failback Immediate": {
-        "Name": "alpha",
-        "State": "Up",
-    },
+    (
+        "Get-FailoverdNode | Where-Object State -eq Paused"
+        " | Resume-FailoverdNode -Failback Immediate"
+    ): {"Name": "alpha", "State": "Up"},
     "Stop-FailoverdRole web": {"State": "Offline", "OwnerNode": None},
     "Get-FailoverdRole | Where-Object State -eq Offline | Start-FailoverdRole": {"State": "Online"},
     "Get-FailoverdLog -TimeSpan 15 | Where-Object Role -eq web": {"Role": "web"},

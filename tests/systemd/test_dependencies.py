@@ -128,7 +128,8 @@ def rows(out):
         ),
         (
             {"front.service": "Wants=helper.service", "helper.service": "Requires=db.service"},
-            "MISSING  front dependency: front.service pulls in db.service (Requires of helper.service)",
+            "MISSING  front dependency: front.service pulls in db.service"
+            " (Requires of helper.service)",
         ),
         (
             {"front.service": "Wants=db.timer"},
@@ -136,22 +137,26 @@ def rows(out):
         ),
         (
             {"front.service": "Requires=front.socket"},
-            "MISSING  front dependency: front.service pulls in front.socket (Requires), which stays",
+            "MISSING  front dependency: front.service pulls in front.socket"
+            " (Requires), which stays",
         ),
         (
             {"front.service": "Requires=front.socket", "front.socket": "PartOf=front.service"},
-            "ok       front dependency: front.service pulls in front.socket (Requires), which stops",
+            "ok       front dependency: front.service pulls in front.socket"
+            " (Requires), which stops",
         ),
         *(
             (
                 {"front.service": f"{word}=db.service"},
-                f"warning  front dependency: front.service is tied to db.service ({word}) of role db",
+                "warning  front dependency: front.service is tied to db.service"
+                f" ({word}) of role db",
             )
             for word in ("PartOf", "Requisite", "Conflicts")
         ),
         (
             {"front.service": "Wants=helper.service storage.service network-online.target"},
-            "warning  front dependency: front.service pulls in helper.service (Wants), which is in no",
+            "warning  front dependency: front.service pulls in helper.service"
+            " (Wants), which is in no",
         ),
         (
             {"app.service": "Requires=db.service"},
@@ -159,7 +164,8 @@ def rows(out):
         ),
         (
             {"db.service": "Wants=app.service"},
-            "warning  db dependency: db.service pulls in app.service (Wants) of role db, out of order",
+            "warning  db dependency: db.service pulls in app.service"
+            " (Wants) of role db, out of order",
         ),
     ],
 )

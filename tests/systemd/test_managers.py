@@ -70,7 +70,9 @@ MANAGERS = {
         "NetworkManager",
         {
             "etc/NetworkManager/system-connections/lan.nmconnection": PROFILE,
-            "etc/NetworkManager/conf.d/lab.conf": "[keyfile]\nunmanaged-devices=interface-name:eth1\n",
+            "etc/NetworkManager/conf.d/lab.conf": (
+                "[keyfile]\nunmanaged-devices=interface-name:eth1\n"
+            ),
         },
         (
             "nmcli -t -f GENERAL.STATE,GENERAL.CONNECTION device show eth0",

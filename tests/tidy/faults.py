@@ -17,7 +17,7 @@ LIST = "tests/FAULTS.md"
 ENTRY = re.compile(r"^### (\d+)\. .*?(?=^#|\Z)", re.M | re.DOTALL)
 NAMED = re.compile(r"^- `([^`]+)`\n", re.M)
 TITLE = r"Faults? (\d[\d, and]*):"
-PYTHON = re.compile(r"^def (test_\w+)\([^\n]*\):\n\s+\"\"\"" + TITLE, re.MULTILINE)
+PYTHON = re.compile(r"^def (test_\w+)\([^()]*\):\n\s+\"\"\"" + TITLE, re.MULTILINE)
 C = re.compile(r"^/\* " + TITLE + r"(?:(?!\*/).)*\*/\nSTART_TEST\((\w+)\)", re.M | re.DOTALL)
 
 

@@ -140,7 +140,7 @@ def web_server():
     class Handler(http.server.BaseHTTPRequestHandler):
         is_first = True
 
-        def do_POST(self):  # pylint: disable=invalid-name
+        def do_POST(self):
             body = self.rfile.read(int(self.headers["Content-Length"]))
             self.send_response(503 if Handler.is_first else 204)
             self.end_headers()

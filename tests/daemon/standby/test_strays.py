@@ -49,7 +49,8 @@ class Scene:
             self.head
             + roles
             + "".join(
-                f"[resource {name}]\ntype = script\nstatus_interval = 1s\nstatus_timeout = 10m\n{USER}"
+                f"[resource {name}]\ntype = script\nstatus_interval = 1s\n"
+                f"status_timeout = 10m\n{USER}"
                 + "".join(
                     f"{act} = {self.path}/script {name} {act}\n"
                     for act in ("start", "stop", "status")

@@ -11,7 +11,7 @@ import time
 import pytest
 
 from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, until
-from test_dns import add_name, make_server  # pylint: disable=unused-import
+from test_dns import add_name, make_server  # noqa: F401 (a fixture)
 from test_web import Web
 
 

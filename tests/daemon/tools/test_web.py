@@ -120,7 +120,8 @@ def test_metrics_are_clean_and_in_the_manual(webs):
     "accept, kind",
     [
         (
-            f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
+            f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,"
+            "text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
             OPEN,
         ),
         (f"text/plain; q=0.2, {OPEN.upper()} ; version=1.0.0 ; q=0.3", OPEN),

@@ -30,7 +30,9 @@ SERVICES = {
 }
 FILES = {
     "etc/nginx/sites-available/default": "server { access_log off; return 200 $hostname; }\n",
-    "etc/systemd/system/nginx.service.d/beacon.conf": f"[Service]\nExecStartPost=/bin/sh -c '{BEACON.format('nginx')} &'\n",
+    "etc/systemd/system/nginx.service.d/beacon.conf": (
+        f"[Service]\nExecStartPost=/bin/sh -c '{BEACON.format('nginx')} &'\n"
+    ),
     "etc/systemd/system/failoverd.service.d/beacon.conf": "[Service]\nReadWritePaths=/srv/beacon\n",
 }
 WAL_MIB = 64
