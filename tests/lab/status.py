@@ -3,6 +3,7 @@
 schema. Asks the daemon itself: tests look many times a second, and a program for each look would
 cost more than the daemons."""
 
+import collections
 import json
 import pathlib
 import socket
@@ -45,6 +46,60 @@ def faults_of(name, status):
     return [
         f"status of {name}: {error.json_path}: {error.message}"
         for error in VALIDATOR.iter_errors(status.json)
+    ]
+
+
+def why_unsettled(statuses):
+    """Returns the reasons why a cluster has not settled, or an empty list if it has.
+
+    `statuses` maps the name of each running member to its Status, or to None if it did not answer.
+    In a settled cluster these members have quorum, hear each other, know that all of them may vote
+    and agree on the voters and the owners. No role is starting or stopping, and no change of the
+    voters is pending. A role may be down, so a test that needs a role waits for it first.
+    """
+    if silent := [name for name, status in statuses.items() if status is None]:
+        return [f"{name} does not answer" for name in silent]
+    reasons = [
+        f"{name}: {reason}"
+        for name, status in statuses.items()
+        for reason in (*_missing_votes(status, statuses), *_pending_changes(status))
+    ]
+    return reasons + _disagreements(statuses)
+
+
+def _missing_votes(status, names):
+    if not status.has_quorum:
+        yield "there is no quorum"
+    if not status.may_vote:
+        yield "this member may not vote"
+    for name in names:
+        if name not in status.heard():
+            yield f"{name} is not heard"
+        elif status.member(name)["abstaining"] or status.member(name)["relearning"]:
+            yield f"{name} abstains"
+
+
+def _pending_changes(status):
+    # While a member is missing, the voters can differ from the configuration indefinitely.
+    hears_all = len(status.heard()) == len(status.json["members"])
+    if status.json["generation"]["change"] or (hears_all and status.json["file_voters_differ"]):
+        yield "a change of the voters is pending"
+    for role in status.configured_roles:
+        if role["owner"] and role["phase"] in ("starting", "stopping"):
+            yield f"{role['name']} is {role['phase']}"
+
+
+def _disagreements(statuses):
+    views = collections.defaultdict(dict)
+    for name, status in statuses.items():
+        views["the voters"][name] = frozenset(status.voters)
+        for role in status.configured_roles:
+            # A member that missed a release and the next acquisition still names the right owner.
+            views[role["name"]][name] = role["owner"] and (role["owner"], role["epoch"])
+    return [
+        f"the members disagree on {subject}: {view}"
+        for subject, view in views.items()
+        if len(set(view.values())) > 1
     ]
 
 
@@ -129,6 +184,10 @@ class Status:
         )
 
     # roles
+
+    @property
+    def configured_roles(self):
+        return [role for role in self.json["roles"] if role["configured"]]
 
     def role(self, name):
         return named(self.json["roles"], name)
